@@ -60,4 +60,5 @@ CALLS = [
 DRAWING = re.compile(r"^## The folders\n.*?```mermaid\n(.*?)```", re.S | re.M)
 WORDS = re.compile(r"\b(TO" + r"DO|FIX" + r"ME|X" + r"XX)\b|^\s*#\s*if\s+0\b")
 LINES_MAX = 400
+FOLDER_FILES_MAX = 28  # about 25
 ROOT_MESON_LINES_MAX = 100

@@ -45,7 +45,7 @@ def domain_of(name):
 
 
 def layer_of(name):
-    """`actors/commerce/rules/cart.cpp` is of layer `actors/commerce`, but its tests are tests, as a protocol's; `tools/node/config.cpp` is of `tools/node`."""
+    """`actors/commerce/rules/cart.cpp` is of layer `actors/commerce`, but its tests are tests, as a protocol's; `tools/node/config/config.cpp` is of `tools/node`."""
     if domain := domain_of(name):
         return "tests/actors" if name.startswith(f"actors/{domain}/tests/") else f"actors/{domain}"
     parts = name.split("/")[:-1]

@@ -3,8 +3,8 @@
 #include <memory>
 #include <string>
 
+#include "protocols/cluster/channel/status.hpp"
 #include "protocols/cluster/link_world.hpp"
-#include "protocols/cluster/status.hpp"
 
 namespace bv::cluster {
 

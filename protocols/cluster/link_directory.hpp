@@ -6,7 +6,7 @@
 #include <shared_mutex>
 
 #include "actors/runtime/cluster/interconnect.hpp"
-#include "protocols/cluster/outbox.hpp"
+#include "protocols/cluster/channel/outbox.hpp"
 
 namespace bv::cluster {
 

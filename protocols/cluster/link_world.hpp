@@ -5,9 +5,9 @@
 
 #include "actors/runtime/cluster/interconnect.hpp"
 #include "actors/runtime/random.hpp"
-#include "protocols/cluster/channel.hpp"
-#include "protocols/cluster/credentials.hpp"
-#include "protocols/cluster/introduction.hpp"
+#include "protocols/cluster/channel/channel.hpp"
+#include "protocols/cluster/channel/credentials.hpp"
+#include "protocols/cluster/channel/introduction.hpp"
 #include "protocols/cluster/link_directory.hpp"
 #include "protocols/cluster/quiet_log.hpp"
 

@@ -7,8 +7,8 @@
 
 #include "actors/runtime/cluster/interconnect.hpp"
 #include "actors/runtime/note.hpp"
-#include "protocols/cluster/options.hpp"
-#include "protocols/cluster/status.hpp"
+#include "protocols/cluster/channel/options.hpp"
+#include "protocols/cluster/channel/status.hpp"
 
 namespace bv::cluster {
 

@@ -7,7 +7,7 @@
 
 #include "actors/runtime/note.hpp"
 #include "base/result.hpp"
-#include "protocols/cluster/options.hpp"
+#include "protocols/cluster/channel/options.hpp"
 
 namespace bv::cluster {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 
 namespace bv::edge {
 namespace {

@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "actors/runtime/gateway.hpp"
-#include "protocols/schema/json.hpp"
-#include "protocols/schema/made_ids.hpp"
+#include "protocols/schema/json/json.hpp"
+#include "protocols/schema/json/made_ids.hpp"
 
 namespace bv::edge {
 

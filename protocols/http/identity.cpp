@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "protocols/edge/ids.hpp"
-#include "protocols/schema/envelope.hpp"
+#include "protocols/schema/json/envelope.hpp"
 
 namespace bv::http {
 namespace {

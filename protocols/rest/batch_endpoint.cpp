@@ -20,9 +20,9 @@
 #include "protocols/http/identity.hpp"
 #include "protocols/http/negotiation.hpp"
 #include "protocols/rest/state_endpoint.hpp"
-#include "protocols/schema/envelope.hpp"
-#include "protocols/schema/json.hpp"
-#include "protocols/schema/json_tape.hpp"
+#include "protocols/schema/json/envelope.hpp"
+#include "protocols/schema/json/json.hpp"
+#include "protocols/schema/json/json_tape.hpp"
 
 namespace bv::rest {
 namespace {

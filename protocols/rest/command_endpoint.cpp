@@ -17,8 +17,8 @@
 #include "protocols/http/identity.hpp"
 #include "protocols/http/negotiation.hpp"
 #include "protocols/rest/state_endpoint.hpp"
-#include "protocols/schema/envelope.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/envelope.hpp"
+#include "protocols/schema/json/json.hpp"
 
 namespace bv::rest {
 namespace {

@@ -2,8 +2,8 @@
 
 #include "protocols/http/static_endpoint.hpp"
 #include "protocols/rest/docs/assets.hpp"
-#include "protocols/schema/json.hpp"
-#include "protocols/schema/openapi.hpp"
+#include "protocols/schema/json/json.hpp"
+#include "protocols/schema/openapi/openapi.hpp"
 
 namespace bv::rest {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "protocols/rest/state_endpoint.hpp"
-#include "protocols/schema/envelope.hpp"
 #include "protocols/schema/event_names.hpp"
+#include "protocols/schema/json/envelope.hpp"
 
 namespace bv::rest {
 namespace {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "protocols/rest/environment.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 
 namespace bv::rest {
 

@@ -6,7 +6,7 @@
 #include "protocols/http/identity.hpp"
 #include "protocols/http/negotiation.hpp"
 #include "protocols/schema/file_answer.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "protocols/schema/tombstone.hpp"
 
 namespace bv::rest {

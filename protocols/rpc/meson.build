@@ -17,20 +17,20 @@ rpc_wire_dep = declare_dependency(link_with: rpc_wire_lib, sources: rpc_schema[0
   dependencies: [schema_dep, capnp_rpc_dep, kj_tls_dep, openssl_dep, threads_dep])
 
 # A node of the same process needs no wire.
-rpc_local_lib = static_library('bv_rpc_local', 'client_gateway.cpp', 'local_client.cpp', 'log_follower.cpp',
+rpc_local_lib = static_library('bv_rpc_local', 'local/client_gateway.cpp', 'local/local_client.cpp', 'local/log_follower.cpp',
   cpp_args: kj_args, include_directories: root_inc, dependencies: [rpc_wire_dep, edge_dep, runtime_dep])
 rpc_local_dep = declare_dependency(link_with: rpc_local_lib, include_directories: root_inc, dependencies: [rpc_wire_dep, edge_dep, runtime_dep])
 
-rpc_server_lib = static_library('bv_rpc_server', 'client_stream.cpp', 'event_sender.cpp', 'server.cpp', 'session.cpp',
+rpc_server_lib = static_library('bv_rpc_server', 'server/client_stream.cpp', 'server/event_sender.cpp', 'server/server.cpp', 'server/session.cpp',
   cpp_args: kj_args, include_directories: root_inc, dependencies: [rpc_wire_dep, edge_dep])
 rpc_server_dep = declare_dependency(link_with: rpc_server_lib, include_directories: root_inc, dependencies: [rpc_wire_dep, edge_dep])
 
-rpc_client_lib = static_library('bv_rpc_client', 'link.cpp', 'remote_client.cpp',
+rpc_client_lib = static_library('bv_rpc_client', 'client/link.cpp', 'client/remote_client.cpp',
   cpp_args: kj_args, include_directories: root_inc, dependencies: [rpc_wire_dep, local_dep, worker_pool_dep])
 rpc_client_dep = declare_dependency(link_with: rpc_client_lib, include_directories: root_inc, dependencies: [rpc_wire_dep, local_dep, worker_pool_dep])
 
 # For others: `meson install` gives them one library, its two headers, and pkg-config's word for both. What it is made of stays inside.
-rpc_json_lib = static_library('bv_rpc_json', 'json_client.cpp', cpp_args: kj_args, include_directories: root_inc, dependencies: [rpc_client_dep, rpc_names_dep, intake_dep])
+rpc_json_lib = static_library('bv_rpc_json', 'client/json_client.cpp', cpp_args: kj_args, include_directories: root_inc, dependencies: [rpc_client_dep, rpc_names_dep, intake_dep])
 rpc_json_dep = declare_dependency(link_with: rpc_json_lib, include_directories: root_inc, dependencies: [rpc_client_dep, rpc_names_dep, intake_dep])
 client_library = shared_library('bitvelocity-client', objects: rpc_json_lib.extract_all_objects(recursive: false), version: meson.project_version(),
   link_args: '-Wl,--exclude-libs,ALL',
@@ -42,5 +42,5 @@ install_headers('earlier/result.hpp', subdir: 'bitvelocity/protocols/schema/base
 import('pkgconfig').generate(client_library, name: 'bitvelocity-client', description: 'Talks to BitVelocity nodes',
   subdirs: 'bitvelocity')
 
-sources = files('protocol.cpp', 'settings.cpp')
+sources = files('server/protocol.cpp', 'server/settings.cpp')
 needs = [rpc_local_dep, rpc_server_dep]

@@ -39,16 +39,19 @@ contracts_made = custom_target('contracts-made', input: schema_headers, output: 
   command: ['sh', '-c', 'test -e "$0" || : > "$0"', '@OUTPUT@'])
 
 schema_lib = static_library('schema',
-  'base64.cpp', 'contract.cpp', 'contract_builder.cpp', 'envelope.cpp', 'event_names.cpp', 'file_answer.cpp', 'json_read.cpp', 'json_tape.cpp',
-  'json_values.cpp', 'json_write.cpp', 'made_ids.cpp', 'message.cpp', 'nearest.cpp', 'openapi.cpp', 'openapi_fixed.cpp',
-  'openapi_types.cpp', 'stored_meaning.cpp', 'tombstone.cpp', 'types.cpp', 'validation.cpp', schema_sources, contracts_made,
+  'contract.cpp', 'contract_builder.cpp', 'event_names.cpp', 'file_answer.cpp', 'message.cpp', 'nearest.cpp', 'tombstone.cpp',
+  'types.cpp', 'validation.cpp',
+  'evolution/stored_meaning.cpp',
+  'json/base64.cpp', 'json/envelope.cpp', 'json/json_read.cpp', 'json/json_tape.cpp', 'json/json_values.cpp',
+  'json/json_write.cpp', 'json/made_ids.cpp',
+  'openapi/openapi.cpp', 'openapi/openapi_fixed.cpp', 'openapi/openapi_types.cpp', schema_sources, contracts_made,
   include_directories: root_inc, link_with: base_lib,
   dependencies: [capnp_dep, fmt_dep, re2_dep, boost_dep])
 schema_dep = declare_dependency(link_with: [schema_lib, base_lib], include_directories: root_inc,
   sources: contracts_made, dependencies: [capnp_dep, fmt_dep, re2_dep])
 
 # Schemas read from their text: the tests compare them with the released ones, `bv repl` makes some. `meson compile -C build refresh-golden` releases the present ones.
-schema_compatibility_lib = static_library('schema_compatibility', 'compatibility.cpp', 'contract_files.cpp', vocabulary[0],
+schema_compatibility_lib = static_library('schema_compatibility', 'evolution/compatibility.cpp', 'contract_files.cpp', vocabulary[0],
   build_by_default: get_option('tests'),
   include_directories: root_inc, dependencies: [capnp_dep, re2_dep])
 schema_compatibility_dep = declare_dependency(link_with: schema_compatibility_lib,

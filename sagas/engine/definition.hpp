@@ -14,7 +14,7 @@
 
 #include "protocols/schema/sagas/saga.hpp"
 #include "sagas/engine/call.hpp"
-#include "sagas/engine/retry.hpp"
+#include "sagas/engine/resilience/retry.hpp"
 
 namespace bv::sagas {
 

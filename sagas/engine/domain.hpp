@@ -14,8 +14,8 @@
 #include "sagas/engine/definition.hpp"
 #include "sagas/engine/delivery.hpp"
 #include "sagas/engine/domain_list.hpp"
-#include "sagas/engine/downstream.hpp"
 #include "sagas/engine/reaction.hpp"
+#include "sagas/engine/resilience/downstream.hpp"
 
 namespace bv::sim {
 struct playbook;

@@ -9,7 +9,7 @@
 #include "actors/runtime/metrics.hpp"
 #include "actors/runtime/note.hpp"
 #include "sagas/engine/definition.hpp"
-#include "sagas/engine/downstream.hpp"
+#include "sagas/engine/resilience/downstream.hpp"
 
 namespace bv::sagas {
 

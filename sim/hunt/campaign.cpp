@@ -8,7 +8,7 @@
 #include "base/hash.hpp"
 #include "sim/hunt/child.hpp"
 #include "sim/hunt/run_folder.hpp"
-#include "sim/plan/draw.hpp"
+#include "sim/plan/scenario/draw.hpp"
 
 namespace bv::sim {
 namespace {

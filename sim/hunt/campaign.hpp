@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/plan/scenario.hpp"
+#include "sim/plan/scenario/scenario.hpp"
 #include "sim/run/run.hpp"
 
 /// Many runs of a scenario: each seed in a process of its own.

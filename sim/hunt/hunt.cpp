@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sim/hunt/shrink.hpp"
-#include "sim/plan/draw.hpp"
+#include "sim/plan/scenario/draw.hpp"
 
 namespace bv::sim {
 namespace {

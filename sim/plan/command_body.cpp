@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 
 namespace bv::sim {
 namespace {

@@ -5,7 +5,7 @@
 #include <charconv>
 #include <utility>
 
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "sim/world/batch_records.hpp"
 
 namespace bv::sim {

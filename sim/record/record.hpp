@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "sim/plan/plan.hpp"
-#include "sim/plan/write_scenario.hpp"
+#include "sim/plan/scenario/write_scenario.hpp"
 #include "sim/record/source.hpp"
 
 /// Makes a scenario of what happened: `bv sim record`. Reading is behind event_source; what belongs to a saga, and what a

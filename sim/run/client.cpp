@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/runtime/refusal.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "sim/run/json_field.hpp"
 #include "sim/world/batch_records.hpp"
 

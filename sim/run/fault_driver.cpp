@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "sim/run/json_field.hpp"
 #include "sim/trace/fault_bands.hpp"
 #include "sim/world/batch_records.hpp"

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/hash.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "sim/run/json_field.hpp"
 #include "sim/run/runner.hpp"
 #include "sim/world/batch_records.hpp"

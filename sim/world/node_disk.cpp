@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "sim/world/exact_derived.hpp"
+#include "sim/world/disk/exact_derived.hpp"
 #include "sim/world/network.hpp"
 
 namespace bv::sim {

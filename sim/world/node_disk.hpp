@@ -10,9 +10,9 @@
 
 #include "actors/runtime/random.hpp"
 #include "sim/plan/plan.hpp"
+#include "sim/world/disk/fault_disk.hpp"
+#include "sim/world/disk/paced_journal.hpp"
 #include "sim/world/event_heap.hpp"
-#include "sim/world/fault_disk.hpp"
-#include "sim/world/paced_journal.hpp"
 #include "storage/memory_store.hpp"
 #include "storage/store.hpp"
 

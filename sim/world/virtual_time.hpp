@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "actors/runtime/clock.hpp"
-#include "sagas/engine/timer.hpp"
+#include "sagas/engine/resilience/timer.hpp"
 #include "sim/plan/plan.hpp"
 #include "sim/world/event_heap.hpp"
 

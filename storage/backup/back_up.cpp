@@ -9,8 +9,8 @@
 #include "base/assert.hpp"
 #include "storage/backup/files.hpp"
 #include "storage/backup/walk.hpp"
+#include "storage/rocks/files/wal.hpp"
 #include "storage/rocks/rocks_journal.hpp"
-#include "storage/rocks/wal.hpp"
 
 namespace bv::storage {
 namespace {

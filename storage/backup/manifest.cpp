@@ -3,8 +3,8 @@
 #include <charconv>
 #include <filesystem>
 
-#include "protocols/schema/json.hpp"
-#include "protocols/schema/json_tape.hpp"
+#include "protocols/schema/json/json.hpp"
+#include "protocols/schema/json/json_tape.hpp"
 #include "storage/backup/files.hpp"
 
 namespace bv::storage {

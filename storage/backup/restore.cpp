@@ -9,7 +9,7 @@
 #include "storage/backup/files.hpp"
 #include "storage/backup/moments.hpp"
 #include "storage/backup/verify.hpp"
-#include "storage/rocks/folder_lock.hpp"
+#include "storage/rocks/files/folder_lock.hpp"
 
 namespace bv::storage {
 namespace {

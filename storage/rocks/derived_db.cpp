@@ -15,7 +15,7 @@
 #include <algorithm>
 
 #include "storage/coding.hpp"
-#include "storage/rocks/file_system.hpp"
+#include "storage/rocks/files/file_system.hpp"
 #include "storage/rocks/options.hpp"
 #include "storage/rocks/status.hpp"
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "storage/rocks/file_system.hpp"
+#include "storage/rocks/files/file_system.hpp"
 #include "storage/types.hpp"
 
 namespace bv::storage {

@@ -11,12 +11,12 @@
 #include "storage/coding.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/rocks/bounded_iterator.hpp"
-#include "storage/rocks/data_folder.hpp"
-#include "storage/rocks/file_system.hpp"
+#include "storage/rocks/files/data_folder.hpp"
+#include "storage/rocks/files/file_system.hpp"
+#include "storage/rocks/files/wal.hpp"
 #include "storage/rocks/log_keys.hpp"
 #include "storage/rocks/options.hpp"
 #include "storage/rocks/status.hpp"
-#include "storage/rocks/wal.hpp"
 
 namespace bv::storage {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "storage/batch.hpp"
 #include "storage/journal.hpp"
-#include "storage/rocks/file_system.hpp"
+#include "storage/rocks/files/file_system.hpp"
 #include "storage/rocks/live_files.hpp"
 #include "storage/store.hpp"
 

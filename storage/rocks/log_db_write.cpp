@@ -1,9 +1,9 @@
 // How a commit reaches the journal's database, and the disk.
 #include "base/mutation.hpp"
+#include "storage/rocks/files/wal.hpp"
 #include "storage/rocks/log_db.hpp"
 #include "storage/rocks/log_keys.hpp"
 #include "storage/rocks/status.hpp"
-#include "storage/rocks/wal.hpp"
 
 namespace bv::storage {
 

@@ -3,7 +3,7 @@
 
 #include "storage/replay.hpp"
 #include "storage/rocks/derived_db.hpp"
-#include "storage/rocks/folder_lock.hpp"
+#include "storage/rocks/files/folder_lock.hpp"
 #include "storage/rocks/log_db.hpp"
 #include "storage/rocks/rocks_derived.hpp"
 #include "storage/rocks/rocks_journal.hpp"

@@ -10,8 +10,8 @@
 #include <future>
 #include <iostream>
 
-#include "protocols/rpc/remote_client.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/rpc/client/remote_client.hpp"
+#include "protocols/schema/json/json.hpp"
 
 using namespace bv;
 namespace json = boost::json;

@@ -15,7 +15,7 @@
 #include "actors/runtime/node/node.hpp"
 #include "protocols/schema/contract.hpp"
 #include "sagas/engine/application.hpp"
-#include "sagas/engine/timer.hpp"
+#include "sagas/engine/resilience/timer.hpp"
 #include "sagas/processor/mock.hpp"
 #include "sim/world/actor_turns.hpp"
 #include "storage/memory_store.hpp"

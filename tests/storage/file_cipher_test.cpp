@@ -1,5 +1,5 @@
 // Encryption at rest: the cipher, and stores, logs and backups that are encrypted.
-// covers: storage/rocks/encrypted_files.cpp
+// covers: storage/rocks/files/encrypted_files.cpp
 #include "storage/file_cipher.hpp"
 
 #include <doctest/doctest.h>

@@ -2,10 +2,11 @@ crash_child = executable('storage_crash_child', 'rocks/crash_child.cpp',
   include_directories: root_inc, dependencies: storage_dep)
 
 test('storage', executable('storage_test',
+  'batch_test.cpp', 'cached_table_test.cpp', 'derived_conformance_test.cpp', 'file_cipher_test.cpp',
+  'journal_conformance_test.cpp', 'memory_store_test.cpp', 'table_conformance_test.cpp',
   'backup/back_up_test.cpp', 'backup/parts_test.cpp', 'backup/restore_test.cpp', 'backup/verify_test.cpp',
-  'batch_test.cpp', 'cached_table_test.cpp', 'derived_conformance_test.cpp', 'file_cipher_test.cpp', 'journal_conformance_test.cpp', 'memory_store_test.cpp',
-  'rocks/crash_test.cpp', 'rocks/crc32c_test.cpp', 'rocks/log_db_test.cpp', 'rocks/rocks_journal_test.cpp', 'rocks/rocks_store_test.cpp',
-  'rocks/wal_test.cpp', 'table_conformance_test.cpp',
+  'rocks/crash_test.cpp', 'rocks/log_db_test.cpp', 'rocks/rocks_journal_test.cpp', 'rocks/rocks_store_test.cpp',
+  'rocks/files/crc32c_test.cpp', 'rocks/files/wal_test.cpp',
   cpp_args: '-DBV_CRASH_CHILD="@0@"'.format(crash_child.full_path()),
   include_directories: root_inc, dependencies: [test_dep, storage_dep]),
   suite: 'storage', depends: crash_child, timeout: 300)

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/world/fault_disk.hpp"
+#include "sim/world/disk/fault_disk.hpp"
 #include "storage/memory_store.hpp"
 #include "storage/store.hpp"
 

@@ -104,10 +104,10 @@ class tidy_test(unittest.TestCase):
             self.header(name, '"actors/commerce/cart.hpp"')
         self.header("storage/log.hpp")
         self.assert_clean()
-        self.header("tools/node/config.hpp", '"actors/commerce/cart.hpp"')
-        self.assert_found("tools/node/config.hpp:2", "domains", "commerce")
-        self.write("tools/node/config.hpp", "#pragma once\n// commerce::cart\nusing bv::commerce::cart;\n")
-        self.assert_found("tools/node/config.hpp:3", "domains", "commerce")
+        self.header("tools/node/config/config.hpp", '"actors/commerce/cart.hpp"')
+        self.assert_found("tools/node/config/config.hpp:2", "domains", "commerce")
+        self.write("tools/node/config/config.hpp", "#pragma once\n// commerce::cart\nusing bv::commerce::cart;\n")
+        self.assert_found("tools/node/config/config.hpp:3", "domains", "commerce")
 
     def test_each_exception_is_still_needed(self):
         sys.path.insert(0, str(TIDY.parent))
@@ -119,8 +119,8 @@ class tidy_test(unittest.TestCase):
                             f"{folder} names no domain any more: take it out of DOMAIN_KNOWN_IN ({reason})")
 
     def test_a_protocol_may_not_include_a_tool(self):
-        self.header("tools/node/config.hpp")
-        self.header("protocols/http/server.hpp", '"tools/node/config.hpp"')
+        self.header("tools/node/config/config.hpp")
+        self.header("protocols/http/server.hpp", '"tools/node/config/config.hpp"')
         self.assert_found("protocols/http/server.hpp:2", "layers")
 
     def test_a_folder_includes_nothing_that_the_build_comes_to_later(self):
@@ -135,6 +135,9 @@ class tidy_test(unittest.TestCase):
         self.assert_clean()
         self.header("sim/run/later.hpp")
         self.header("sim/plan/wrong.hpp", '"sim/run/later.hpp"')
+        self.assert_found("sim/plan/wrong.hpp:2", "order", "sim/run")
+        self.header("sim/run/parts/part.hpp")
+        self.header("sim/plan/wrong.hpp", '"sim/run/parts/part.hpp"')
         self.assert_found("sim/plan/wrong.hpp:2", "order", "sim/run")
         self.header("sim/plan/wrong.hpp", '"sim/sim.hpp"')
         self.assert_found("sim/plan/wrong.hpp:2", "order", "sim after sim/plan")
@@ -164,8 +167,8 @@ class tidy_test(unittest.TestCase):
         self.assert_found("actors/runtime/shards/shard.hpp:2", "libraries", "RocksDB")
 
     def test_asio_is_seen_in_wire_protocols_only(self):
-        self.header("protocols/schema/json.hpp", "<boost/asio.hpp>")
-        self.assert_found("protocols/schema/json.hpp:2", "libraries", "Beast/Asio")
+        self.header("protocols/schema/json/json.hpp", "<boost/asio.hpp>")
+        self.assert_found("protocols/schema/json/json.hpp:2", "libraries", "Beast/Asio")
 
     def test_a_library_may_belong_to_one_folder_of_a_layer(self):
         self.header("sim/plan/document.hpp", "<toml++/toml.h>")
@@ -293,6 +296,13 @@ class tidy_test(unittest.TestCase):
         self.assert_clean()
         self.write("storage/log.hpp", "#pragma once\n" + "int a();\n" * 400)
         self.assert_found("storage/log.hpp:401", "length", "401 lines")
+
+    def test_a_folder_has_at_most_28_files(self) -> None:
+        for number in range(28):
+            self.header(f"storage/part_{number}.hpp")
+        self.assert_clean()
+        self.header("storage/one_more.hpp")
+        self.assert_found("storage:1", "crowded", "29 files")
 
     def test_unfinished_work_is_named(self):
         self.write("storage/log.hpp", f"#pragma once\n// {UNFINISHED}: later\n")

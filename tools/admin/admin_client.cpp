@@ -6,7 +6,7 @@
 
 #include "protocols/admin/socket.hpp"
 #include "protocols/http_client/client.hpp"
-#include "tools/node/own_environment.hpp"
+#include "tools/node/config/own_environment.hpp"
 #include "tools/node/whole_program.hpp"
 
 namespace bv::tools {

@@ -12,8 +12,8 @@
 #include "tools/admin/answers.hpp"
 #include "tools/admin/progress_line.hpp"
 #include "tools/exit_codes.hpp"
-#include "tools/node/backup_operation.hpp"
-#include "tools/node/stored_contracts.hpp"
+#include "tools/node/data_folder/stored_contracts.hpp"
+#include "tools/node/operations/backup_operation.hpp"
 #include "tools/node/whole_program.hpp"
 
 namespace bv::tools {

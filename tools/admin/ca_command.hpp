@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/cluster/certificates.hpp"
+#include "protocols/cluster/certificates/certificates.hpp"
 
 namespace bv::tools {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "tools/bench/bench_result.hpp"
+#include "tools/bench/harness/bench_result.hpp"
 
 namespace bv::bench {
 

@@ -15,8 +15,8 @@
 #include "protocols/schema/sagas/saga.hpp"
 #include "sagas/processor/authorization.hpp"
 #include "tools/bench/benches.hpp"
-#include "tools/bench/closed_loop.hpp"
-#include "tools/bench/log_tail.hpp"
+#include "tools/bench/harness/closed_loop.hpp"
+#include "tools/bench/harness/log_tail.hpp"
 #include "tools/bench/shop.hpp"
 
 namespace bv::bench {

@@ -5,10 +5,10 @@
 #include <cmath>
 #include <map>
 
-#include "tools/bench/bench_nodes.hpp"
 #include "tools/bench/benches.hpp"
-#include "tools/bench/closed_loop.hpp"
-#include "tools/bench/failover_writers.hpp"
+#include "tools/bench/harness/bench_nodes.hpp"
+#include "tools/bench/harness/closed_loop.hpp"
+#include "tools/bench/harness/failover_writers.hpp"
 
 namespace bv::bench {
 namespace {

@@ -3,9 +3,9 @@
 #include <chrono>
 #include <iterator>
 
-#include "tools/bench/bench_nodes.hpp"
 #include "tools/bench/benches.hpp"
-#include "tools/bench/closed_loop.hpp"
+#include "tools/bench/harness/bench_nodes.hpp"
+#include "tools/bench/harness/closed_loop.hpp"
 
 namespace bv::bench {
 namespace {

@@ -3,9 +3,9 @@
 // the commands are sent on to the node that leads their shard. The clients' CPU comes from the same cores in both.
 #include <numeric>
 
-#include "tools/bench/bench_nodes.hpp"
 #include "tools/bench/benches.hpp"
-#include "tools/bench/http_load.hpp"
+#include "tools/bench/harness/bench_nodes.hpp"
+#include "tools/bench/harness/http_load.hpp"
 
 namespace bv::bench {
 namespace {

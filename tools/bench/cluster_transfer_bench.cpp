@@ -4,10 +4,10 @@
 #include <filesystem>
 #include <future>
 
-#include "tools/bench/bench_nodes.hpp"
 #include "tools/bench/benches.hpp"
-#include "tools/bench/closed_loop.hpp"
-#include "tools/bench/http_load.hpp"
+#include "tools/bench/harness/bench_nodes.hpp"
+#include "tools/bench/harness/closed_loop.hpp"
+#include "tools/bench/harness/http_load.hpp"
 
 namespace bv::bench {
 namespace {

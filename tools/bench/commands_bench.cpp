@@ -1,10 +1,10 @@
 // One command at a time over many carts, in process: what the runtime and the journal cost without a protocol.
 #include "actors/commerce/cart.hpp"
 #include "tools/bench/benches.hpp"
-#include "tools/bench/closed_loop.hpp"
-#include "tools/bench/references.hpp"
+#include "tools/bench/harness/closed_loop.hpp"
+#include "tools/bench/harness/references.hpp"
+#include "tools/bench/harness/shopper.hpp"
 #include "tools/bench/shop.hpp"
-#include "tools/bench/shopper.hpp"
 
 namespace bv::bench {
 namespace {

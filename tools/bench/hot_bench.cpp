@@ -1,7 +1,7 @@
 // Everybody wants the same SKU: all commands meet in one entity of one shard.
 #include "actors/commerce/inventory.hpp"
 #include "tools/bench/benches.hpp"
-#include "tools/bench/closed_loop.hpp"
+#include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/shop.hpp"
 
 namespace bv::bench {

@@ -3,9 +3,9 @@
 #include "actors/commerce/cart.hpp"
 #include "protocols/http/settings.hpp"
 #include "tools/bench/benches.hpp"
-#include "tools/bench/http_load.hpp"
+#include "tools/bench/harness/http_load.hpp"
+#include "tools/bench/harness/shopper.hpp"
 #include "tools/bench/shop.hpp"
-#include "tools/bench/shopper.hpp"
 
 namespace bv::bench {
 namespace {

@@ -12,8 +12,8 @@
 #include "storage/batch.hpp"
 #include "storage/store.hpp"
 #include "tools/bench/benches.hpp"
-#include "tools/bench/closed_loop.hpp"
-#include "tools/bench/references.hpp"
+#include "tools/bench/harness/closed_loop.hpp"
+#include "tools/bench/harness/references.hpp"
 
 namespace bv::bench {
 namespace {

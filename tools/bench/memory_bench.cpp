@@ -5,7 +5,7 @@
 #include "actors/commerce/cart.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "tools/bench/benches.hpp"
-#include "tools/bench/closed_loop.hpp"
+#include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/shop.hpp"
 
 /// jemalloc's, with which the program is linked unless it is built with a sanitizer.

@@ -2,12 +2,12 @@
 // beside HTTP in the same run. Both clients are in this process, and their CPU is counted.
 #include "actors/commerce/cart.hpp"
 #include "protocols/http/settings.hpp"
-#include "protocols/rpc/remote_client.hpp"
-#include "protocols/rpc/settings.hpp"
+#include "protocols/rpc/client/remote_client.hpp"
+#include "protocols/rpc/server/settings.hpp"
 #include "tools/bench/benches.hpp"
-#include "tools/bench/http_load.hpp"
+#include "tools/bench/harness/http_load.hpp"
+#include "tools/bench/harness/shopper.hpp"
 #include "tools/bench/shop.hpp"
-#include "tools/bench/shopper.hpp"
 
 namespace bv::bench {
 namespace {

@@ -3,10 +3,10 @@
 #include "actors/commerce/cart.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "protocols/http/settings.hpp"
-#include "protocols/rpc/remote_client.hpp"
-#include "protocols/rpc/settings.hpp"
+#include "protocols/rpc/client/remote_client.hpp"
+#include "protocols/rpc/server/settings.hpp"
 #include "tools/bench/benches.hpp"
-#include "tools/bench/http_load.hpp"
+#include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/shop.hpp"
 #include "tools/repl/session.hpp"
 

@@ -9,8 +9,8 @@
 #include "actors/commerce/product.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "protocols/http/settings.hpp"
-#include "protocols/rpc/settings.hpp"
-#include "tools/bench/closed_loop.hpp"
+#include "protocols/rpc/server/settings.hpp"
+#include "tools/bench/harness/closed_loop.hpp"
 #include "tools/node/whole_program.hpp"
 
 namespace bv::bench {

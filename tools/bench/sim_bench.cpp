@@ -6,12 +6,12 @@
 #include <vector>
 
 #include "actors/domains.hpp"
-#include "sim/plan/draw.hpp"
 #include "sim/plan/playbook.hpp"
+#include "sim/plan/scenario/draw.hpp"
 #include "sim/run/run.hpp"
 #include "sim/world/event_heap.hpp"
 #include "tools/bench/benches.hpp"
-#include "tools/bench/closed_loop.hpp"
+#include "tools/bench/harness/closed_loop.hpp"
 
 namespace bv::bench {
 namespace {

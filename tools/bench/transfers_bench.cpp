@@ -4,8 +4,8 @@
 #include "actors/runtime/send_all.hpp"
 #include "protocols/http/settings.hpp"
 #include "tools/bench/benches.hpp"
-#include "tools/bench/closed_loop.hpp"
-#include "tools/bench/http_load.hpp"
+#include "tools/bench/harness/closed_loop.hpp"
+#include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/shop.hpp"
 
 namespace bv::bench {

@@ -8,7 +8,7 @@
 
 #include "protocols/schema/cluster/meanings.hpp"
 #include "tools/exit_codes.hpp"
-#include "tools/node/stored_contracts.hpp"
+#include "tools/node/data_folder/stored_contracts.hpp"
 #include "tools/node/whole_program.hpp"
 
 namespace bv::tools {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/domains.hpp"
+#include "base/version.hpp"
 #include "protocols/protocols.hpp"
 #include "storage/data_format.hpp"
 #include "tools/bv/above_zero.hpp"
@@ -17,7 +18,6 @@
 #include "tools/bv/repl_command.hpp"
 #include "tools/bv/wrong_command.hpp"
 #include "tools/exit_codes.hpp"
-#include "tools/node/version.hpp"
 #include "tools/sim/mutants_command.hpp"
 #include "tools/sim/record_command.hpp"
 #include "tools/sim/run_command.hpp"

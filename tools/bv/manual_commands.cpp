@@ -6,10 +6,10 @@
 #include <fstream>
 #include <memory>
 
+#include "base/version.hpp"
 #include "tools/bv/man_page.hpp"
 #include "tools/bv/shell_completion.hpp"
 #include "tools/exit_codes.hpp"
-#include "tools/node/version.hpp"
 
 namespace bv::tools {
 namespace {

@@ -9,15 +9,15 @@
 #include <cstdio>
 #include <string_view>
 
+#include "base/version.hpp"
 #include "protocols/http/settings.hpp"
 #include "tools/exit_codes.hpp"
 #include "tools/node/caretaker.hpp"
-#include "tools/node/config.hpp"
-#include "tools/node/logging.hpp"
+#include "tools/node/config/config.hpp"
+#include "tools/node/config/own_environment.hpp"
 #include "tools/node/open_files.hpp"
-#include "tools/node/own_environment.hpp"
 #include "tools/node/running_node.hpp"
-#include "tools/node/version.hpp"
+#include "tools/node/telemetry/logging.hpp"
 
 namespace bv::tools {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "tools/node/program.hpp"
+#include "tools/node/config/program.hpp"
 
 namespace bv::tools {
 

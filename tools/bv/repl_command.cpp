@@ -15,7 +15,7 @@
 
 #include "actors/domains.hpp"
 #include "base/byte_order_mark.hpp"
-#include "sim/plan/draw.hpp"
+#include "sim/plan/scenario/draw.hpp"
 #include "tools/bv/client_commands.hpp"
 #include "tools/client/connection.hpp"
 #include "tools/exit_codes.hpp"

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "sim/checkers/checker.hpp"
-#include "tools/chaos/asker.hpp"
 #include "tools/chaos/fault.hpp"
 #include "tools/chaos/silences.hpp"
+#include "tools/chaos/traffic/asker.hpp"
 
 namespace bv::chaos {
 

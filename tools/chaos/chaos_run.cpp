@@ -15,7 +15,7 @@
 #include "tools/chaos/fault_injector.hpp"
 #include "tools/chaos/judgement.hpp"
 #include "tools/chaos/schedule.hpp"
-#include "tools/chaos/traffic.hpp"
+#include "tools/chaos/traffic/traffic.hpp"
 
 namespace bv::chaos {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "tools/chaos/asker.hpp"
+#include "tools/chaos/traffic/asker.hpp"
 
 namespace bv::chaos {
 namespace {

@@ -3,8 +3,8 @@
 #include <optional>
 
 #include "tools/chaos/fault.hpp"
-#include "tools/chaos/network_lab.hpp"
-#include "tools/chaos/small_disk.hpp"
+#include "tools/chaos/lab/network_lab.hpp"
+#include "tools/chaos/lab/small_disk.hpp"
 #include "tools/processes/process_cluster.hpp"
 
 namespace bv::chaos {

@@ -2,10 +2,10 @@
 
 #include <filesystem>
 
-#include "protocols/rpc/remote_client.hpp"
-#include "protocols/rpc/settings.hpp"
-#include "tools/node/config.hpp"
-#include "tools/node/own_environment.hpp"
+#include "protocols/rpc/client/remote_client.hpp"
+#include "protocols/rpc/server/settings.hpp"
+#include "tools/node/config/config.hpp"
+#include "tools/node/config/own_environment.hpp"
 #include "tools/node/whole_program.hpp"
 
 namespace bv::tools {

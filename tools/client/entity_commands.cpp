@@ -9,8 +9,8 @@
 #include "protocols/rpc/named.hpp"
 #include "protocols/rpc/waiting.hpp"
 #include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/envelope.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/envelope.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "protocols/schema/tombstone.hpp"
 
 namespace bv::tools {

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "protocols/rpc/named.hpp"
-#include "protocols/schema/envelope.hpp"
+#include "protocols/schema/json/envelope.hpp"
 #include "tools/client/log_reading.hpp"
 
 namespace bv::tools {

@@ -7,7 +7,7 @@
 
 #include "base/entity_key.hpp"
 #include "base/time.hpp"
-#include "tools/repl/terminal/render.hpp"
+#include "tools/repl/terminal/text/render.hpp"
 
 namespace bv::tools {
 

@@ -6,7 +6,7 @@
 
 #include "protocols/rpc/named.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "tools/client/entity_commands.hpp"
 
 namespace bv::tools {

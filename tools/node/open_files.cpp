@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "tools/node/program.hpp"
+#include "tools/node/config/program.hpp"
 
 namespace bv::tools {
 namespace {

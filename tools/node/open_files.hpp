@@ -2,8 +2,8 @@
 
 #include <cstddef>
 
-#include "tools/node/config.hpp"
-#include "tools/node/logging.hpp"
+#include "tools/node/config/config.hpp"
+#include "tools/node/telemetry/logging.hpp"
 
 namespace bv::tools {
 

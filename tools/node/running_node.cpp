@@ -4,9 +4,9 @@
 #include <thread>
 #include <utility>
 
+#include "tools/node/config/settings.hpp"
 #include "tools/node/open_files.hpp"
 #include "tools/node/running_node_parts.hpp"
-#include "tools/node/settings.hpp"
 
 namespace bv::tools {
 namespace {

@@ -9,9 +9,9 @@
 #include "actors/runtime/node/node.hpp"
 #include "base/result.hpp"
 #include "protocols/edge/local_node.hpp"
-#include "tools/node/config.hpp"
-#include "tools/node/logging.hpp"
-#include "tools/node/program.hpp"
+#include "tools/node/config/config.hpp"
+#include "tools/node/config/program.hpp"
+#include "tools/node/telemetry/logging.hpp"
 
 namespace bv::tools {
 
@@ -50,7 +50,7 @@ class running_node {
   [[nodiscard]] std::uint16_t rpc_port() const { return port("rpc"); }
   /// The way in without a protocol, for programs that run a node inside.
   runtime::node& actors();
-  /// What a client in this process asks (protocols/rpc/local_client.hpp). It must go before the node stops.
+  /// What a client in this process asks (protocols/rpc/local/local_client.hpp). It must go before the node stops.
   edge::local_node for_clients();
 
  private:

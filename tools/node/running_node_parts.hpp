@@ -8,17 +8,17 @@
 
 #include "protocols/edge/guard.hpp"
 #include "sagas/engine/application.hpp"
-#include "sagas/engine/timer.hpp"
+#include "sagas/engine/resilience/timer.hpp"
 #include "storage/store.hpp"
-#include "tools/node/background_meter.hpp"
-#include "tools/node/cluster_start.hpp"
-#include "tools/node/commit_meter.hpp"
-#include "tools/node/config_reload.hpp"
-#include "tools/node/readiness.hpp"
-#include "tools/node/run_marker.hpp"
+#include "tools/node/cluster/cluster_start.hpp"
+#include "tools/node/data_folder/run_marker.hpp"
+#include "tools/node/data_folder/stored_contracts.hpp"
+#include "tools/node/operations/config_reload.hpp"
 #include "tools/node/running_node.hpp"
 #include "tools/node/spoken.hpp"
-#include "tools/node/stored_contracts.hpp"
+#include "tools/node/telemetry/background_meter.hpp"
+#include "tools/node/telemetry/commit_meter.hpp"
+#include "tools/node/telemetry/readiness.hpp"
 
 namespace bv::tools {
 

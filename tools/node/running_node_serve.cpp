@@ -1,12 +1,12 @@
 // What the protocols of a node are given.
 #include <utility>
 
-#include "tools/node/backup_operation.hpp"
-#include "tools/node/cluster_operations.hpp"
-#include "tools/node/metrics.hpp"
-#include "tools/node/reload_operation.hpp"
+#include "base/version.hpp"
+#include "tools/node/operations/backup_operation.hpp"
+#include "tools/node/operations/cluster_operations.hpp"
+#include "tools/node/operations/reload_operation.hpp"
 #include "tools/node/running_node_parts.hpp"
-#include "tools/node/version.hpp"
+#include "tools/node/telemetry/metrics.hpp"
 
 namespace bv::tools {
 

@@ -2,10 +2,10 @@
 #include <utility>
 
 #include "sagas/processor/mock.hpp"
-#include "tools/node/backup_operation.hpp"
+#include "tools/node/config/settings.hpp"
+#include "tools/node/data_folder/sample_data.hpp"
+#include "tools/node/operations/backup_operation.hpp"
 #include "tools/node/running_node_parts.hpp"
-#include "tools/node/sample_data.hpp"
-#include "tools/node/settings.hpp"
 
 namespace bv::tools {
 namespace {

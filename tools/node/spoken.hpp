@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "protocols/edge/protocol.hpp"
-#include "tools/node/logging.hpp"
-#include "tools/node/request_log.hpp"
+#include "tools/node/telemetry/logging.hpp"
+#include "tools/node/telemetry/request_log.hpp"
 
 namespace bv::tools {
 

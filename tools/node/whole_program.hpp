@@ -1,6 +1,6 @@
 #pragma once
 
-#include "tools/node/program.hpp"
+#include "tools/node/config/program.hpp"
 
 namespace bv::tools {
 

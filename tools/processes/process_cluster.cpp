@@ -9,7 +9,7 @@
 #include <set>
 
 #include "base/assert.hpp"
-#include "protocols/cluster/certificates.hpp"
+#include "protocols/cluster/certificates/certificates.hpp"
 
 namespace bv::processes {
 namespace {

@@ -11,8 +11,8 @@
 #include "sim/hunt/child.hpp"
 #include "sim/hunt/run_folder.hpp"
 #include "sim/hunt/shrink.hpp"
-#include "sim/plan/draw.hpp"
-#include "sim/plan/write_scenario.hpp"
+#include "sim/plan/scenario/draw.hpp"
+#include "sim/plan/scenario/write_scenario.hpp"
 #include "sim/trace/render_html.hpp"
 #include "sim/trace/render_text.hpp"
 

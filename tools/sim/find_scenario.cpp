@@ -7,8 +7,8 @@
 
 #include "base/byte_order_mark.hpp"
 #include "protocols/schema/nearest.hpp"
-#include "sim/plan/check_file.hpp"
 #include "sim/plan/playbook.hpp"
+#include "sim/plan/scenario/check_file.hpp"
 
 namespace bv::tools {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "sim/plan/scenario.hpp"
+#include "sim/plan/scenario/scenario.hpp"
 
 namespace bv::tools {
 

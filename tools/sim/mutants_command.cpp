@@ -14,7 +14,7 @@
 #include "sim/hunt/hunt.hpp"
 #include "sim/hunt/mutants.hpp"
 #include "sim/plan/playbook.hpp"
-#include "sim/plan/write_scenario.hpp"
+#include "sim/plan/scenario/write_scenario.hpp"
 #include "tools/exit_codes.hpp"
 #include "tools/sim/find_mutant.hpp"
 

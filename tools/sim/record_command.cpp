@@ -8,8 +8,8 @@
 
 #include "protocols/http_client/client.hpp"
 #include "sim/plan/playbook.hpp"
+#include "sim/plan/scenario/write_scenario.hpp"
 #include "sim/plan/times.hpp"
-#include "sim/plan/write_scenario.hpp"
 #include "sim/record/node_source.hpp"
 #include "sim/record/record.hpp"
 #include "sim/record/store_source.hpp"

@@ -9,8 +9,8 @@
 #include <thread>
 
 #include "sim/hunt/hunt.hpp"
-#include "sim/plan/draw.hpp"
 #include "sim/plan/playbook.hpp"
+#include "sim/plan/scenario/draw.hpp"
 #include "tools/exit_codes.hpp"
 #include "tools/sim/failure_report.hpp"
 #include "tools/sim/find_mutant.hpp"

@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "protocols/schema/nearest.hpp"
-#include "sim/plan/format.hpp"
-#include "sim/plan/part_names.hpp"
 #include "sim/plan/playbook.hpp"
+#include "sim/plan/scenario/format.hpp"
+#include "sim/plan/scenario/part_names.hpp"
 #include "sim/plan/table_reader.hpp"
 
 namespace bv::sim {

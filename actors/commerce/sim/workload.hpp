@@ -6,7 +6,7 @@
 
 #include "actors/commerce/sim/shelf.hpp"
 #include "actors/runtime/random.hpp"
-#include "sim/plan/format.hpp"
+#include "sim/plan/scenario/format.hpp"
 
 namespace bv::sim {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "protocols/http/core/head.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 
 namespace bv::http {
 

@@ -1,5 +1,5 @@
 # How two nodes introduce themselves when one has dialed the other: a Hello each way, or a Refusal instead of it. What goes
-# around these messages is described in protocols/cluster/frame.hpp; it and Refusal stay as they are in every later version, so that any
+# around these messages is described in protocols/cluster/channel/frame.hpp; it and Refusal stay as they are in every later version, so that any
 # two versions can tell each other why they don't speak.
 @0xb1e7c0a1d5f04401;
 

@@ -1,5 +1,5 @@
 # What stored events and states say to a node, as far as others have to agree with it: names, types and places, no docs, no limits. Nodes compare
-# it when they meet (protocols/schema/stored_meaning.hpp).
+# it when they meet (protocols/schema/evolution/stored_meaning.hpp).
 @0xb1e7c0a1d5f04404;
 
 using Cxx = import "/capnp/c++.capnp";

@@ -1,6 +1,6 @@
-// covers: actors/replication/libraft_consensus.cpp
-// covers: actors/replication/libraft_io.cpp
-// covers: actors/replication/libraft_convert.cpp
+// covers: actors/replication/libraft/libraft_consensus.cpp
+// covers: actors/replication/libraft/libraft_io.cpp
+// covers: actors/replication/libraft/libraft_convert.cpp
 #include <doctest/doctest.h>
 
 #include <cstdlib>

@@ -1,6 +1,6 @@
 // covers: actors/replication/raft_group_settle.cpp
 // covers: actors/replication/raft_group_world.cpp
-// covers: actors/replication/libraft_lost_leader.cpp
+// covers: actors/replication/libraft/libraft_lost_leader.cpp
 #include "actors/replication/raft_group.hpp"
 
 #include <doctest/doctest.h>

@@ -1,10 +1,10 @@
 // covers: protocols/cluster/accepted_link.cpp
-// covers: protocols/cluster/channel.cpp
+// covers: protocols/cluster/channel/channel.cpp
 // covers: protocols/cluster/dialed_link.cpp
 // covers: protocols/cluster/doorman.cpp
-// covers: protocols/cluster/wire.cpp
+// covers: protocols/cluster/channel/wire.cpp
 // covers: protocols/cluster/link_world.cpp
-// covers: protocols/cluster/status.cpp
+// covers: protocols/cluster/channel/status.cpp
 #include "protocols/cluster/links.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // Nodes that would read what is stored as different things do not speak with each other.
-// covers: protocols/schema/stored_meaning.cpp
+// covers: protocols/schema/evolution/stored_meaning.cpp
 #include <doctest/doctest.h>
 
 #include "protocols/schema/cluster/meanings.hpp"

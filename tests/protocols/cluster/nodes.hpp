@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/cluster/certificates.hpp"
+#include "protocols/cluster/certificates/certificates.hpp"
 #include "protocols/cluster/links.hpp"
 
 namespace bv::cluster {

@@ -1,7 +1,7 @@
 // Who is not let in, and what both ends are told.
 #include <doctest/doctest.h>
 
-#include "protocols/cluster/credentials.hpp"
+#include "protocols/cluster/channel/credentials.hpp"
 #include "tests/protocols/cluster/nodes.hpp"
 #include "tests/protocols/cluster/stranger.hpp"
 

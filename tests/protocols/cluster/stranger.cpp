@@ -12,7 +12,7 @@
 #include <csignal>
 #include <utility>
 
-#include "protocols/cluster/frame.hpp"
+#include "protocols/cluster/channel/frame.hpp"
 
 namespace bv::cluster {
 namespace {

@@ -4,9 +4,9 @@
 #include <optional>
 #include <string>
 
-#include "protocols/cluster/introduction.hpp"
-#include "protocols/cluster/openssl.hpp"
-#include "protocols/cluster/options.hpp"
+#include "protocols/cluster/certificates/openssl.hpp"
+#include "protocols/cluster/channel/introduction.hpp"
+#include "protocols/cluster/channel/options.hpp"
 
 namespace bv::cluster {
 

@@ -3,7 +3,7 @@
 
 #include <list>
 
-#include "protocols/cluster/frame.hpp"
+#include "protocols/cluster/channel/frame.hpp"
 #include "tests/protocols/cluster/nodes.hpp"
 #include "tests/protocols/cluster/stranger.hpp"
 

@@ -3,8 +3,8 @@
 #include <capnp/message.h>
 #include <doctest/doctest.h>
 
-#include "protocols/schema/json.hpp"
-#include "protocols/schema/openapi.hpp"
+#include "protocols/schema/json/json.hpp"
+#include "protocols/schema/openapi/openapi.hpp"
 #include "tests/protocols/rest/contracts/coupon.hpp"
 #include "tests/protocols/rest/contracts/coupon_book.hpp"
 #include "tests/protocols/rest/contracts/coupon_search.hpp"

@@ -10,7 +10,7 @@
 #include "actors/runtime/clock.hpp"
 #include "actors/runtime/node/node.hpp"
 #include "protocols/edge/guard.hpp"
-#include "protocols/rpc/local_client.hpp"
+#include "protocols/rpc/local/local_client.hpp"
 #include "storage/memory_store.hpp"
 #include "tests/protocols/rest/coupons.hpp"
 #include "tests/protocols/rest/find_coupons.hpp"

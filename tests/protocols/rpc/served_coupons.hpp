@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "protocols/rpc/remote_client.hpp"
-#include "protocols/rpc/server.hpp"
+#include "protocols/rpc/client/remote_client.hpp"
+#include "protocols/rpc/server/server.hpp"
 #include "tests/protocols/rpc/coupon_node.hpp"
 
 namespace bv::rpc::test {

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "protocols/cluster/certificates.hpp"
+#include "protocols/cluster/certificates/certificates.hpp"
 #include "tests/protocols/local/deep_folder.hpp"
 #include "tests/protocols/rpc/raw_peer.hpp"
 #include "tests/protocols/rpc/served_coupons.hpp"

@@ -2,7 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/commerce/cart.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "tests/protocols/schema/fixtures/sample.hpp"
 #include "tests/protocols/schema/fixtures/sample_v0.hpp"
 

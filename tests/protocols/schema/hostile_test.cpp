@@ -2,7 +2,7 @@
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "tests/protocols/schema/arbitrary.hpp"
 #include "tests/protocols/schema/property.hpp"
 

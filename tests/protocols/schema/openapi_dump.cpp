@@ -12,9 +12,9 @@
 #include "actors/commerce/product.hpp"
 #include "actors/commerce/product_search.hpp"
 #include "actors/commerce/stock_view.hpp"
-#include "protocols/schema/envelope.hpp"
-#include "protocols/schema/json.hpp"
-#include "protocols/schema/openapi.hpp"
+#include "protocols/schema/json/envelope.hpp"
+#include "protocols/schema/json/json.hpp"
+#include "protocols/schema/openapi/openapi.hpp"
 #include "protocols/schema/ordinal.hpp"
 #include "tests/protocols/schema/fixtures/sample.hpp"
 

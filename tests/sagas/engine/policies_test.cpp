@@ -1,18 +1,18 @@
-// covers: sagas/engine/bulkhead.cpp
-// covers: sagas/engine/circuit_breaker.cpp
-// covers: sagas/engine/downstream.cpp
-// covers: sagas/engine/retry.cpp
-// covers: sagas/engine/timer.cpp
+// covers: sagas/engine/resilience/bulkhead.cpp
+// covers: sagas/engine/resilience/circuit_breaker.cpp
+// covers: sagas/engine/resilience/downstream.cpp
+// covers: sagas/engine/resilience/retry.cpp
+// covers: sagas/engine/resilience/timer.cpp
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 
 #include <condition_variable>
 #include <mutex>
 
-#include "sagas/engine/bulkhead.hpp"
-#include "sagas/engine/circuit_breaker.hpp"
-#include "sagas/engine/retry.hpp"
-#include "sagas/engine/timer.hpp"
+#include "sagas/engine/resilience/bulkhead.hpp"
+#include "sagas/engine/resilience/circuit_breaker.hpp"
+#include "sagas/engine/resilience/retry.hpp"
+#include "sagas/engine/resilience/timer.hpp"
 #include "tests/sagas/engine/saga_world.hpp"
 #include "tests/sagas/engine/shop.hpp"
 

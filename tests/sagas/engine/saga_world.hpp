@@ -15,8 +15,8 @@
 #include "actors/runtime/gateway.hpp"
 #include "actors/runtime/random.hpp"
 #include "sagas/engine/engine.hpp"
+#include "sagas/engine/resilience/timer.hpp"
 #include "sagas/engine/saga_entity.hpp"
-#include "sagas/engine/timer.hpp"
 
 namespace bv::sagas::testing {
 

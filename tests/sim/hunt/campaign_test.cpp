@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/plan/draw.hpp"
+#include "sim/plan/scenario/draw.hpp"
 #include "tests/sim/shop.hpp"
 #include "tests/storage/worlds.hpp"
 

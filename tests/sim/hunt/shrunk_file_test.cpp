@@ -2,9 +2,9 @@
 #include <doctest/doctest.h>
 
 #include "sim/hunt/shrink.hpp"
-#include "sim/plan/check_scenario.hpp"
-#include "sim/plan/draw.hpp"
-#include "sim/plan/write_scenario.hpp"
+#include "sim/plan/scenario/check_scenario.hpp"
+#include "sim/plan/scenario/draw.hpp"
+#include "sim/plan/scenario/write_scenario.hpp"
 #include "tests/sim/shop.hpp"
 
 using namespace bv::sim;

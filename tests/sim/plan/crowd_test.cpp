@@ -7,8 +7,8 @@
 #include <set>
 
 #include "actors/commerce/sim/shelf.hpp"
-#include "sim/plan/check_scenario.hpp"
-#include "sim/plan/draw.hpp"
+#include "sim/plan/scenario/check_scenario.hpp"
+#include "sim/plan/scenario/draw.hpp"
 #include "tests/sim/shop.hpp"
 
 using namespace bv;

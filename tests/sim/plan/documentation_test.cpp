@@ -6,10 +6,10 @@
 #include <sstream>
 
 #include "actors/commerce/sim/workload.hpp"
-#include "sim/plan/check_scenario.hpp"
-#include "sim/plan/draw.hpp"
-#include "sim/plan/format.hpp"
-#include "sim/plan/read_plan.hpp"
+#include "sim/plan/scenario/check_scenario.hpp"
+#include "sim/plan/scenario/draw.hpp"
+#include "sim/plan/scenario/format.hpp"
+#include "sim/plan/scenario/read_plan.hpp"
 #include "sim/plan/table_writer.hpp"
 #include "tests/sim/shop.hpp"
 

@@ -1,7 +1,8 @@
 sim_plan_tests = executable('sim_plan_test',
-  'any_fault_test.cpp', 'check_file_test.cpp', 'check_scenario_test.cpp', 'command_body_test.cpp', 'crowd_test.cpp', 'documentation_test.cpp',
-  'draw_test.cpp', 'made_up_body_test.cpp', 'plan_test.cpp', 'scenario_test.cpp', 'shipped_test.cpp', 'times_test.cpp',
-  'write_scenario_test.cpp',
+  'command_body_test.cpp', 'crowd_test.cpp', 'documentation_test.cpp', 'made_up_body_test.cpp', 'plan_test.cpp',
+  'shipped_test.cpp', 'times_test.cpp',
+  'scenario/any_fault_test.cpp', 'scenario/check_file_test.cpp', 'scenario/check_scenario_test.cpp', 'scenario/draw_test.cpp',
+  'scenario/scenario_test.cpp', 'scenario/write_scenario_test.cpp',
   cpp_args: '-DBV_SOURCE_ROOT="' + meson.project_source_root() + '"',
   dependencies: [test_dep, domains_dep, sim_plan_dep, sim_world_dep, boost_dep])
 test('sim_plan', sim_plan_tests, suite: 'sim/plan', timeout: 120)

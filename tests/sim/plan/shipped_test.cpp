@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "sim/plan/check_scenario.hpp"
-#include "sim/plan/draw.hpp"
+#include "sim/plan/scenario/check_scenario.hpp"
+#include "sim/plan/scenario/draw.hpp"
 #include "tests/sim/shop.hpp"
 
 using namespace bv::sim;

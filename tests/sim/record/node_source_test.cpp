@@ -3,8 +3,8 @@
 #include <map>
 
 #include "actors/commerce/tests/sim/told.hpp"
-#include "protocols/schema/envelope.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/envelope.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "tests/sim/shop.hpp"
 
 using namespace bv;

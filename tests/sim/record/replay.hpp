@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "actors/commerce/sim/record/story.hpp"
-#include "sim/plan/draw.hpp"
-#include "sim/plan/write_scenario.hpp"
+#include "sim/plan/scenario/draw.hpp"
+#include "sim/plan/scenario/write_scenario.hpp"
 #include "sim/record/record.hpp"
 #include "sim/record/store_source.hpp"
 #include "sim/run/run.hpp"

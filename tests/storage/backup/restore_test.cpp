@@ -1,7 +1,7 @@
 // covers: storage/backup/moments.cpp
 #include "storage/backup/restore.hpp"
 
-#include "storage/rocks/folder_lock.hpp"
+#include "storage/rocks/files/folder_lock.hpp"
 #include "storage/rocks/log_db.hpp"
 #include "tests/storage/backup/backups.hpp"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/world/fault_disk.hpp"
+#include "sim/world/disk/fault_disk.hpp"
 #include "storage/store.hpp"
 #include "tests/storage/batches.hpp"
 #include "tests/storage/worlds.hpp"

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <thread>
 
-#include "storage/rocks/folder_lock.hpp"
+#include "storage/rocks/files/folder_lock.hpp"
 #include "tests/storage/rocks/damage.hpp"
 
 namespace bv::storage {

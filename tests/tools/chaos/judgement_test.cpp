@@ -6,7 +6,7 @@
 
 #include "sim/observe/breach.hpp"
 #include "tests/sim/checkers/history.hpp"
-#include "tools/chaos/shop_requests.hpp"
+#include "tools/chaos/traffic/shop_requests.hpp"
 
 using namespace bv;
 using namespace bv::chaos;

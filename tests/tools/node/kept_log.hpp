@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "tools/node/logging.hpp"
+#include "tools/node/telemetry/logging.hpp"
 
 namespace bv::tools {
 

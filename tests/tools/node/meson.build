@@ -1,5 +1,12 @@
-tools_node_test = executable('tools_node_test', ['background_meter_test.cpp', 'backup_operation_test.cpp', 'caretaker_test.cpp', 'cluster_report_test.cpp', 'config_files_test.cpp', 'config_test.cpp', 'logging_test.cpp', 'metrics_page_test.cpp', 'metrics_test.cpp',
-  'commit_meter_test.cpp', 'readiness_test.cpp', 'reload_operation_test.cpp', 'request_log_test.cpp', 'run_marker_test.cpp', 'sample_data_test.cpp', 'spoken_test.cpp', 'stored_contracts_test.cpp'],
+tools_node_test = executable('tools_node_test', [
+  'caretaker_test.cpp', 'spoken_test.cpp',
+  'cluster/cluster_report_test.cpp',
+  'config/config_files_test.cpp', 'config/config_test.cpp',
+  'data_folder/run_marker_test.cpp', 'data_folder/sample_data_test.cpp',
+  'operations/backup_operation_test.cpp', 'operations/reload_operation_test.cpp',
+  'telemetry/background_meter_test.cpp', 'telemetry/commit_meter_test.cpp', 'telemetry/logging_test.cpp',
+  'telemetry/metrics_page_test.cpp', 'telemetry/metrics_test.cpp', 'telemetry/readiness_test.cpp',
+  'telemetry/request_log_test.cpp', 'data_folder/stored_contracts_test.cpp'],
   dependencies: [test_dep, whole_program_dep, cluster_links_dep, schema_compatibility_dep, processes_dep],
   cpp_args: '-DBV_SOURCE_ROOT="' + meson.project_source_root() + '"')
 test('tools_node', tools_node_test, suite: 'tools')

@@ -9,7 +9,7 @@
 
 #include "base/hash.hpp"
 #include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "protocols/schema/nearest.hpp"
 #include "tools/repl/defined/shared_contracts.hpp"
 #include "tools/repl/lua/convert.hpp"

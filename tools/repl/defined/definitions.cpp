@@ -5,7 +5,7 @@
 #include <iterator>
 #include <utility>
 
-#include "protocols/schema/compatibility.hpp"
+#include "protocols/schema/evolution/compatibility.hpp"
 #include "tools/repl/defined/declaration.hpp"
 #include "tools/repl/defined/lua_aggregate.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "tools/repl/defined/rules.hpp"
 
 namespace bv::repl {

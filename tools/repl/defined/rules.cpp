@@ -4,13 +4,13 @@
 #include <lua.hpp>
 #include <utility>
 
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "protocols/schema/message.hpp"
 #include "protocols/schema/wire_layout.hpp"
 #include "tools/repl/defined/rules_prelude.hpp"
 #include "tools/repl/lua/convert.hpp"
-#include "tools/repl/lua/errors.hpp"
-#include "tools/repl/lua/sandbox.hpp"
+#include "tools/repl/lua/sandbox/errors.hpp"
+#include "tools/repl/lua/sandbox/sandbox.hpp"
 #include "tools/repl/lua/values.hpp"
 
 namespace bv::repl {

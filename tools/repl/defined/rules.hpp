@@ -7,7 +7,7 @@
 
 #include "actors/runtime/entities/aggregate.hpp"
 #include "protocols/schema/contract.hpp"
-#include "tools/repl/lua/machine.hpp"
+#include "tools/repl/lua/sandbox/machine.hpp"
 
 namespace bv::repl {
 

@@ -13,12 +13,12 @@
 #include <thread>
 
 #include "protocols/http/settings.hpp"
-#include "protocols/rpc/local_client.hpp"
-#include "protocols/rpc/settings.hpp"
-#include "sagas/engine/timer.hpp"
+#include "protocols/rpc/local/local_client.hpp"
+#include "protocols/rpc/server/settings.hpp"
+#include "sagas/engine/resilience/timer.hpp"
 #include "sagas/processor/authorization.hpp"
+#include "tools/node/data_folder/sample_data.hpp"
 #include "tools/node/running_node.hpp"
-#include "tools/node/sample_data.hpp"
 #include "tools/node/whole_program.hpp"
 #include "tools/repl/defined/definitions.hpp"
 

@@ -4,15 +4,15 @@
 #include <utility>
 
 #include "protocols/edge/intake.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "protocols/schema/nearest.hpp"
 #include "protocols/schema/tombstone.hpp"
 #include "tools/repl/lua/actor_value.hpp"
 #include "tools/repl/lua/convert.hpp"
 #include "tools/repl/lua/event_value.hpp"
-#include "tools/repl/lua/functions.hpp"
 #include "tools/repl/lua/library.hpp"
 #include "tools/repl/lua/patience.hpp"
+#include "tools/repl/lua/sandbox/functions.hpp"
 
 namespace bv::repl {
 namespace {

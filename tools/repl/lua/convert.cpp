@@ -9,11 +9,11 @@
 #include <optional>
 #include <vector>
 
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "protocols/schema/validation.hpp"
 #include "tools/repl/lua/actor_value.hpp"
-#include "tools/repl/lua/errors.hpp"
-#include "tools/repl/lua/machine.hpp"
+#include "tools/repl/lua/sandbox/errors.hpp"
+#include "tools/repl/lua/sandbox/machine.hpp"
 #include "tools/repl/lua/values.hpp"
 
 namespace bv::repl {

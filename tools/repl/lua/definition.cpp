@@ -2,10 +2,10 @@
 #include <lua.hpp>
 
 #include "tools/repl/lua/convert.hpp"
-#include "tools/repl/lua/errors.hpp"
-#include "tools/repl/lua/functions.hpp"
 #include "tools/repl/lua/library.hpp"
-#include "tools/repl/lua/sandbox.hpp"
+#include "tools/repl/lua/sandbox/errors.hpp"
+#include "tools/repl/lua/sandbox/functions.hpp"
+#include "tools/repl/lua/sandbox/sandbox.hpp"
 
 namespace bv::repl {
 namespace {

@@ -3,8 +3,8 @@
 #include <utility>
 #include <vector>
 
-#include "tools/repl/lua/errors.hpp"
 #include "tools/repl/lua/patience.hpp"
+#include "tools/repl/lua/sandbox/errors.hpp"
 
 namespace bv::repl {
 namespace {

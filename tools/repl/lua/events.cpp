@@ -3,15 +3,15 @@
 #include <new>
 
 #include "protocols/rpc/named.hpp"
-#include "protocols/schema/envelope.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/envelope.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "tools/repl/lua/actor_value.hpp"
 #include "tools/repl/lua/convert.hpp"
-#include "tools/repl/lua/errors.hpp"
 #include "tools/repl/lua/event_stream.hpp"
 #include "tools/repl/lua/event_value.hpp"
-#include "tools/repl/lua/functions.hpp"
 #include "tools/repl/lua/library.hpp"
+#include "tools/repl/lua/sandbox/errors.hpp"
+#include "tools/repl/lua/sandbox/functions.hpp"
 #include "tools/repl/lua/values.hpp"
 
 namespace bv::repl {

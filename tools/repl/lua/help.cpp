@@ -4,9 +4,9 @@
 
 #include "protocols/schema/contract_builder.hpp"
 #include "tools/repl/lua/convert.hpp"
-#include "tools/repl/lua/errors.hpp"
-#include "tools/repl/lua/functions.hpp"
 #include "tools/repl/lua/library.hpp"
+#include "tools/repl/lua/sandbox/errors.hpp"
+#include "tools/repl/lua/sandbox/functions.hpp"
 
 namespace bv::repl {
 namespace {

@@ -5,8 +5,8 @@
 #include <random>
 
 #include "base/hash.hpp"
-#include "tools/repl/lua/errors.hpp"
 #include "tools/repl/lua/event_stream.hpp"
+#include "tools/repl/lua/sandbox/errors.hpp"
 
 namespace bv::repl {
 namespace {

@@ -10,7 +10,7 @@
 #include "base/entity_key.hpp"
 #include "protocols/rpc/node_client.hpp"
 #include "protocols/schema/contract.hpp"
-#include "tools/repl/lua/machine.hpp"
+#include "tools/repl/lua/sandbox/machine.hpp"
 #include "tools/repl/lua/tasks.hpp"
 #include "tools/repl/session.hpp"
 

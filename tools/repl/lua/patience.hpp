@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/result.hpp"
-#include "tools/repl/lua/errors.hpp"
+#include "tools/repl/lua/sandbox/errors.hpp"
 #include "tools/repl/lua/tasks.hpp"
 
 namespace bv::repl {

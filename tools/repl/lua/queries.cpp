@@ -2,12 +2,12 @@
 #include <algorithm>
 #include <lua.hpp>
 
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "tools/repl/lua/convert.hpp"
-#include "tools/repl/lua/errors.hpp"
-#include "tools/repl/lua/functions.hpp"
 #include "tools/repl/lua/library.hpp"
 #include "tools/repl/lua/patience.hpp"
+#include "tools/repl/lua/sandbox/errors.hpp"
+#include "tools/repl/lua/sandbox/functions.hpp"
 
 namespace bv::repl {
 namespace {

@@ -7,11 +7,11 @@
 
 #include "base/assert.hpp"
 #include "protocols/schema/nearest.hpp"
-#include "tools/repl/lua/errors.hpp"
 #include "tools/repl/lua/event_stream.hpp"
 #include "tools/repl/lua/library.hpp"
-#include "tools/repl/lua/prelude.hpp"
-#include "tools/repl/lua/sandbox.hpp"
+#include "tools/repl/lua/sandbox/errors.hpp"
+#include "tools/repl/lua/sandbox/prelude.hpp"
+#include "tools/repl/lua/sandbox/sandbox.hpp"
 #include "tools/repl/lua/values.hpp"
 
 namespace bv::repl {

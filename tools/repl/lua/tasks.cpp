@@ -3,7 +3,7 @@
 #include <lua.hpp>
 #include <utility>
 
-#include "tools/repl/lua/machine.hpp"
+#include "tools/repl/lua/sandbox/machine.hpp"
 #include "tools/repl/session.hpp"
 
 namespace bv::repl {

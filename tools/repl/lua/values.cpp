@@ -9,8 +9,8 @@
 
 #include "actors/common/currency.hpp"
 #include "actors/common/money.hpp"
-#include "tools/repl/lua/errors.hpp"
-#include "tools/repl/lua/functions.hpp"
+#include "tools/repl/lua/sandbox/errors.hpp"
+#include "tools/repl/lua/sandbox/functions.hpp"
 
 namespace bv::repl {
 namespace {

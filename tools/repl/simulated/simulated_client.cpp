@@ -7,7 +7,7 @@
 
 #include "protocols/edge/cluster_json.hpp"
 #include "protocols/edge/principal.hpp"
-#include "protocols/rpc/client_gateway.hpp"
+#include "protocols/rpc/local/client_gateway.hpp"
 #include "sim/plan/playbook.hpp"
 
 namespace bv::repl {

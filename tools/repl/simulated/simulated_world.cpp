@@ -5,8 +5,8 @@
 #include <limits>
 #include <utility>
 
-#include "sim/plan/check_scenario.hpp"
-#include "sim/plan/draw.hpp"
+#include "sim/plan/scenario/check_scenario.hpp"
+#include "sim/plan/scenario/draw.hpp"
 #include "sim/plan/table_writer.hpp"
 #include "sim/trace/time_text.hpp"
 #include "tools/repl/simulated/library.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "tools/repl/terminal/lua_tokens.hpp"
-#include "tools/repl/terminal/table.hpp"
+#include "tools/repl/terminal/text/table.hpp"
 
 namespace bv::repl {
 namespace {

@@ -7,8 +7,8 @@
 #include "protocols/schema/nearest.hpp"
 #include "tools/repl/simulated/scenario_recording.hpp"
 #include "tools/repl/terminal/lua_meaning.hpp"
-#include "tools/repl/terminal/plain_text.hpp"
-#include "tools/repl/terminal/table.hpp"
+#include "tools/repl/terminal/text/plain_text.hpp"
+#include "tools/repl/terminal/text/table.hpp"
 
 namespace bv::repl {
 namespace {

@@ -12,7 +12,7 @@
 #include "tools/repl/session.hpp"
 #include "tools/repl/terminal/line_source.hpp"
 #include "tools/repl/terminal/recording.hpp"
-#include "tools/repl/terminal/render.hpp"
+#include "tools/repl/terminal/text/render.hpp"
 #include "tools/repl/terminal/vocabulary.hpp"
 
 namespace bv::repl {

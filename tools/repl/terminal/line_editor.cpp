@@ -14,10 +14,10 @@
 
 #include "protocols/schema/validation.hpp"
 #include "tools/repl/terminal/colouring.hpp"
-#include "tools/repl/terminal/plain_text.hpp"
-#include "tools/repl/terminal/render.hpp"
-#include "tools/repl/terminal/table.hpp"
-#include "tools/repl/terminal/utf8_meanwhile.hpp"
+#include "tools/repl/terminal/text/plain_text.hpp"
+#include "tools/repl/terminal/text/render.hpp"
+#include "tools/repl/terminal/text/table.hpp"
+#include "tools/repl/terminal/text/utf8_meanwhile.hpp"
 
 namespace bv::repl {
 namespace {

@@ -11,7 +11,7 @@
 #include "actors/commerce/sim/record/stock.hpp"
 #include "actors/commerce/sim/record/story.hpp"
 #include "actors/commerce/sim/shelf.hpp"
-#include "sim/plan/check_scenario.hpp"
+#include "sim/plan/scenario/check_scenario.hpp"
 #include "sim/plan/times.hpp"
 
 namespace bv::sim {

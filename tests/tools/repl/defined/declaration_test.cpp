@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/schema/compatibility.hpp"
+#include "protocols/schema/evolution/compatibility.hpp"
 #include "tests/tools/repl/defined/coupon.hpp"
 
 using namespace bv;

@@ -4,7 +4,7 @@
 
 #include <thread>
 
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "tests/actors/scenario.hpp"
 #include "tests/tools/repl/defined/coupon.hpp"
 #include "tools/repl/defined/declaration.hpp"

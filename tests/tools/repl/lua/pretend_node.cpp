@@ -5,7 +5,7 @@
 #include "actors/commerce/commerce.hpp"
 #include "actors/commerce/orders_by_customer.hpp"
 #include "actors/commerce/views/stock_view.hpp"
-#include "protocols/schema/json.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "protocols/schema/sagas/saga_list.hpp"
 
 namespace bv::test {

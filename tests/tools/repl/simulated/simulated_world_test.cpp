@@ -7,8 +7,8 @@
 #include <boost/json/serialize.hpp>
 #include <string>
 
-#include "sim/plan/draw.hpp"
-#include "sim/plan/scenario.hpp"
+#include "sim/plan/scenario/draw.hpp"
+#include "sim/plan/scenario/scenario.hpp"
 #include "tests/sim/shop.hpp"
 
 using namespace bv;

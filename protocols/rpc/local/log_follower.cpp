@@ -1,0 +1,106 @@
+#include "protocols/rpc/local/log_follower.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <mutex>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "actors/runtime/log/log_thread.hpp"
+#include "protocols/rpc/follower_call.hpp"
+
+namespace bv::rpc {
+namespace {
+
+/// What is read of a shard's log for one call.
+constexpr std::size_t page_size_bytes_max = std::size_t{256} << 10;
+/// Events that nobody wanted wake nobody: so often the cursors go past them.
+constexpr duration between_moves = std::chrono::seconds{1};
+
+}  // namespace
+
+struct log_follower::parts {
+  struct following {
+    std::vector<runtime::event_interest> wanted;
+    runtime::event_kinds kinds;
+    result<runtime::log_cursor> at;
+    std::shared_ptr<follower_call> who;
+    bool greeted = false, moved = false;  // past events that are not wanted
+  };
+
+  explicit parts(runtime::event_log& log) : events(log) {}
+
+  runtime::event_log& events;
+  std::mutex guard;
+  std::vector<std::shared_ptr<following>> all;
+  runtime::log_thread thread{events, [this](const auto& grown) { return wakes(grown); }, [this] { return turn(); }};
+
+  bool wakes(const runtime::event_kinds& grown);
+  std::optional<duration> turn();
+  bool feed(following& one);
+};
+
+bool log_follower::parts::wakes(const runtime::event_kinds& grown) {
+  const std::lock_guard lock(guard);
+  return std::ranges::any_of(all, [&](const auto& one) { return one->kinds.may_share(grown); });
+}
+
+std::optional<duration> log_follower::parts::turn() {
+  std::vector<std::shared_ptr<following>> now;
+  {
+    const std::lock_guard lock(guard);
+    std::erase_if(all, [](const auto& one) { return one->who->left(); });
+    now = all;
+  }
+  if (now.empty()) return std::nullopt;
+  bool more = false;
+  for (const auto& one : now) more |= feed(*one);
+  return more ? duration::zero() : between_moves;
+}
+
+/// A page of each shard that has more. True if there is still something.
+bool log_follower::parts::feed(following& one) {
+  const auto tell = [&](std::vector<runtime::logged_event> what) {
+    one.who->call(followed_events{std::move(what), to_text(*one.at)});
+  };
+  const auto end = [&](const error& why) {
+    one.who->call(failure(why));
+    return false;
+  };
+  if (!one.at) return end(one.at.error());
+  if (!std::exchange(one.greeted, true)) tell({});
+  bool spoke = false;
+  const auto more =
+      read_on(events, *one.at, page_size_bytes_max, one.wanted, [&](runtime::event_page& page) -> result<void> {
+        one.moved = page.events.empty();
+        if (one.moved) return {};
+        spoke = true;
+        tell(std::move(page.events));
+        return {};
+      });
+  if (!more) return end(more.error());
+  if (!spoke && !*more && std::exchange(one.moved, false)) tell({});
+  return *more;
+}
+
+log_follower::log_follower(runtime::event_log& events) : parts_(std::make_unique<parts>(events)) {}
+
+log_follower::~log_follower() = default;
+
+std::shared_ptr<void> log_follower::follow(follow_request what, std::function<void(result<followed_events>)> seen) {
+  auto& p = *parts_;
+  auto made = std::make_shared<parts::following>();
+  made->kinds = runtime::event_kinds::of(what.wanted);
+  made->wanted = std::move(what.wanted);
+  made->who = std::make_shared<follower_call>(std::move(seen));
+  made->at = what.after.empty() ? ends_of(p.events) : runtime::parse_cursor(what.after, p.events.shard_count());
+  {
+    const std::lock_guard lock(p.guard);
+    p.all.push_back(made);
+  }
+  p.thread.wake();
+  return follower_call::handle_of(made->who);
+}
+
+}  // namespace bv::rpc

@@ -1,0 +1,77 @@
+// RPC in a running node: on its address, if that is wanted, and on the Unix socket in its data folder.
+#include "protocols/edge/protocol.hpp"
+
+#include <optional>
+
+#include "protocols/edge/principal.hpp"
+#include "protocols/rpc/local/local_client.hpp"
+#include "protocols/rpc/server/server.hpp"
+#include "protocols/rpc/server/settings.hpp"
+
+namespace bv::rpc {
+namespace {
+
+class service final : public edge::service {
+ public:
+  explicit service(edge::environment around) : around_(std::move(around)) {}
+
+  result<void> serve(const edge::local_node& node) override {
+    const auto& chosen = around_.config.of<settings>();
+    server_options how{.places = {}, .node_name = node.name, .bounds = {}, .watch = around_.watch};
+    if (chosen.enabled) how.places.push_back({to_text(chosen.listen), chosen.certificate, chosen.key, chosen.insecure});
+    if (!around_.data_dir.empty()) how.places.push_back({.where = "unix:" + socket_of(around_.data_dir)});
+    local_.emplace(node, std::string(edge::anonymous));
+    BV_ASSIGN(serving_, server::start(std::move(how), *local_, [this](std::string principal) {
+                return std::shared_ptr<node_client>(local_->for_principal(std::move(principal)));
+              }));
+    if (!chosen.enabled) return {};
+    auto bound = chosen.listen;
+    bound.port = port();
+    around_.log("listening", {{"address", to_text(bound)}});
+    return {};
+  }
+
+  [[nodiscard]] std::uint16_t port() const override {
+    return serving_ && around_.config.of<settings>().enabled ? serving_->port() : 0;
+  }
+
+  void drain() override {
+    if (serving_) serving_->stop();
+  }
+
+  void measure(edge::metrics& page) const override {
+    if (!serving_) return;
+    const auto& seen = serving_->counts();
+    const auto number = [](const auto& value) { return static_cast<double>(value.load()); };
+    page.gauge("rpc_connections_open", "Open connections.", number(seen.connections_open));
+    page.gauge("rpc_followers_open", "Clients that follow the log.", number(seen.followers_open));
+    page.counter("rpc_connections_total", "Connections accepted.", number(seen.connections_accepted));
+    page.counter("rpc_connections_refused_total", "Connections over the cap.", number(seen.connections_refused));
+    page.counter("rpc_calls_total", "Calls.", number(seen.calls));
+    page.counter("rpc_calls_refused_total", "Calls that were malformed or over a limit.", number(seen.calls_refused));
+  }
+
+ private:
+  const edge::environment around_;
+  std::optional<local_client> local_;
+  std::unique_ptr<server> serving_;  // last: it ends first
+};
+
+}  // namespace
+
+edge::protocol protocol() {
+  return {.name = "rpc",
+          .settings = table(),
+          .listens =
+              [](config::values& all) {
+                auto& own = all.of<settings>();
+                return own.enabled ? &own.listen : nullptr;
+              },
+          .files = [](const config::values& all) -> std::size_t {
+            return limits{}.connections_max * (all.of<settings>().enabled ? 2 : 1);
+          },
+          .certificate = [](const config::values& all) { return all.of<settings>().certificate; },
+          .make = [](const edge::environment& around) { return std::make_unique<service>(around); }};
+}
+
+}  // namespace bv::rpc

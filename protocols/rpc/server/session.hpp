@@ -1,0 +1,42 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "protocols/edge/server_watch.hpp"
+#include "protocols/rpc/event_loop.hpp"
+#include "protocols/rpc/node_client.hpp"
+#include "protocols/rpc/rpc.capnp.h"
+#include "protocols/rpc/server/counters.hpp"
+#include "protocols/rpc/server/limits.hpp"
+
+namespace bv::rpc {
+
+/// The node as somebody sees it who introduced himself as that principal.
+using client_maker = std::function<std::shared_ptr<node_client>(std::string principal)>;
+
+/// What all clients of a server have in common.
+struct served_node {
+  event_loop& loop;
+  const client_maker& client_for;
+  const limits& bounds;
+  counters& counted;
+  std::string name;
+  wire::Contracts::Reader contracts;
+  edge::server_watch* watch = nullptr;  ///< null: nobody is told
+  bool stopping = false;                ///< new calls are refused
+  std::size_t calls_in_flight = 0;
+};
+
+/// What one connection has under way, however often it says hello.
+struct connection_load {
+  std::size_t calls = 0, followers = 0;
+};
+
+/// What whoever connects gets. `introduced` is called when he has said
+/// who he is. On the loop's thread; `node` must outlive the loop's calls.
+wire::Door::Client make_door(served_node& node, std::shared_ptr<connection_load> load,
+                             std::function<void()> introduced);
+
+}  // namespace bv::rpc

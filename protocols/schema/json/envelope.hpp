@@ -1,0 +1,48 @@
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "base/bytes.hpp"
+#include "base/entity_key.hpp"
+#include "base/result.hpp"
+#include "base/time.hpp"
+#include "protocols/schema/contract.hpp"
+#include "protocols/schema/json/json.hpp"
+#include "protocols/schema/json/made_ids.hpp"
+
+namespace bv::schema {
+
+/// What is known of a committed event besides its payload.
+struct event_facts {
+  std::uint16_t shard = 0;
+  std::uint64_t offset = 0;
+  const entity_key& entity;
+  std::uint16_t ordinal = 0;
+  timestamp at;
+  std::string_view trace;  ///< W3C traceparent, or empty
+  std::string_view correlation;
+  std::string_view producer;  ///< the node's name
+};
+
+/// "3-1041": unique for ever, and the place of the event in the log.
+std::string event_id(std::uint16_t shard, std::uint64_t offset);
+
+/// The envelope that every external channel carries: eventId, eventType, occurredAt, producer, traceId,
+/// correlationId, schemaVersion, tenantId, partitionKey (`cart/alice`), payload. What is not known is an empty string.
+/// `message` is the event as the journal holds it: its root is the contract's Event union.
+result<std::string> event_json(const aggregate_contract& contract, const event_facts& about, bytes_view message,
+                               instants how = instants::exact);
+
+/// {"type":"cart","id":"alice","version":3,"events":["ecommerce.cart.checkout_started.v1"],"orderId":"o-17"}: with what was made for the
+/// command's $generated fields, and `"location":"/api/orders/o-17"` if one is given.
+std::string receipt_json(const aggregate_contract& contract, const entity_key& entity, std::uint64_t version,
+                         std::span<const std::uint16_t> events, const made_ids& made = {},
+                         std::string_view location = {});
+
+/// The trace id of a well-formed traceparent; empty for any other text.
+std::string_view trace_id_of(std::string_view traceparent);
+
+}  // namespace bv::schema

@@ -35,12 +35,11 @@ class money_conserved_checker final : public judge {
     if (std::abs(processor.taken - processor.given_back - kept) > unsettled)
       report(found, all.now,
              "the processor has taken " + std::to_string(processor.taken) + " and given back " +
-                 std::to_string(processor.given_back) + ", payments and top-ups say " + std::to_string(kept) +
-                 but_for(unsettled));
+                 std::to_string(processor.given_back) + ", the books say " + std::to_string(kept) + but_for(unsettled));
     if (processor.held < 0 || processor.held > may_be_held)
       report(
           found, all.now,
-          "the processor holds " + std::to_string(processor.held) + " for orders that are over" + but_for(may_be_held));
+          "the processor holds " + std::to_string(processor.held) + " for sagas that are over" + but_for(may_be_held));
   }
 
  private:
@@ -55,8 +54,7 @@ class money_conserved_checker final : public judge {
 
 invariant money_conserved() {
   return {{money_conserved_checker::invariant_name,
-           "What the processor took and gave back is what payments captured and refunded and wallets were topped up "
-           "with; each order is paid at most once."},
+           "What the processor took and gave back is what the books of the domains say; nothing is paid twice."},
           [](const plan& of) -> std::unique_ptr<checker> { return std::make_unique<money_conserved_checker>(of); }};
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/assert.hpp"
 #include "sim/hunt/mutant_areas.hpp"
 #include "sim/plan/playbook.hpp"
 
@@ -15,8 +16,14 @@ std::vector<mutant> all_mutants(const domain_list& hosted) {
   for (const auto part : {journal_mutants, entity_mutants, time_mutants, follower_mutants, replica_mutants,
                           leader_mutants, saga_mutants, found_mutants})
     std::ranges::move(part(), std::back_inserter(all));
-  for (const auto* book : playbooks_of(hosted))
+  for (const auto* book : playbooks_of(hosted)) {
+    for (const auto& hint : book->mutant_hints) {
+      const auto meant = std::ranges::find(all, hint.mutant, &mutant::name);
+      BV_ASSERT(meant != all.end(), "a domain hints at a mutant that there is not");
+      std::ranges::copy(hint.scenarios, std::back_inserter(meant->scenarios));
+    }
     if (book->mutants != nullptr) std::ranges::move(book->mutants(), std::back_inserter(all));
+  }
   return all;
 }
 

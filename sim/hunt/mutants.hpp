@@ -18,7 +18,7 @@ struct mutant {
   bool needs_files = false;                 ///< only the tier on real files has the code that it is in
 };
 
-/// Those of the platform, then those of the domains.
+/// Those of the platform, with the scenarios that the domains hint at, then those of the domains.
 std::vector<mutant> all_mutants(const domain_list& hosted);
 
 }  // namespace bv::sim

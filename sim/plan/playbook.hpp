@@ -64,6 +64,12 @@ struct entity_model {
   history_verdict (*judge)(const entity_history& of);
 };
 
+/// Which of a domain's scenarios show a deliberate bug of the platform, the likeliest first.
+struct mutant_hint {
+  std::string_view mutant;
+  std::vector<std::string_view> scenarios;
+};
+
 struct playbook {
   std::vector<prop_kind> props;
   /// Reads tables of the domain's own, as [workload], and adds the clients that they stand for.
@@ -80,6 +86,7 @@ struct playbook {
   duration sagas_wait_max{};
 
   std::vector<mutant> (*mutants)() = nullptr;
+  std::vector<mutant_hint> mutant_hints;
   std::span<const shipped_scenario> scenarios;
   /// What must be there from the start for people to do the same again who were watched at a running node since `began`.
   result<std::vector<prop>> (*props_for)(event_source& from, const std::vector<client_script>& people,

@@ -14,6 +14,7 @@
 namespace bv::sim {
 
 std::vector<mutant> shop_mutants();  // mutants.cpp
+std::vector<mutant_hint> shop_mutant_hints();
 
 namespace {
 
@@ -42,6 +43,7 @@ std::shared_ptr<const sim::playbook> playbook() {
   all.models = {{"cart", sim::judge_cart}};
   all.sagas_wait_max = sim::goods_held_for;
   all.mutants = sim::shop_mutants;
+  all.mutant_hints = sim::shop_mutant_hints();
   all.scenarios = scenarios();
   all.props_for = sim::session_shelves;
   all.record = sim::record_order;

@@ -1,4 +1,4 @@
-// What the rules of the ledger can do wrong.
+// What the rules of the ledger can do wrong, and which of its scenarios show the platform's bugs.
 #include "sim/hunt/mutants.hpp"
 
 namespace bv::sim {
@@ -26,6 +26,12 @@ std::vector<mutant> ledger_mutants() {
        "Whoever asks can send the platform's money.",
        "books_balance",
        {"money_from_nothing"}},
+  };
+}
+
+std::vector<mutant_hint> ledger_mutant_hints() {
+  return {
+      {"debts-of-an-earlier-lead", {"hot_merchant"}},
   };
 }
 

@@ -31,7 +31,7 @@ TEST_CASE("money: what was taken is what was captured, less what went back") {
 TEST_CASE("money: a cent that only one of the books knows is missed") {
   auto more = one_sale();
   more.seen.processor.taken += 1;
-  CHECK(says(judge_money(more), "taken 2501 and given back 0, payments and top-ups say 2500"));
+  CHECK(says(judge_money(more), "taken 2501 and given back 0, the books say 2500"));
   auto less = one_sale();
   less.seen.processor.given_back = 1;
   CHECK(judge_money(less).size() == 1);
@@ -51,7 +51,7 @@ TEST_CASE("money: what was taken to top up a wallet is in it, when that has ende
 TEST_CASE("money: no money is held for an order that is over") {
   auto h = one_sale();
   h.seen.processor.held = 2500;
-  CHECK(says(judge_money(h), "holds 2500 for orders that are over"));
+  CHECK(says(judge_money(h), "holds 2500 for sagas that are over"));
   h.seen.processor.held = -1;
   CHECK(judge_money(h).size() == 1);
 }

@@ -9,6 +9,9 @@ cpp = meson.get_compiler('cpp')
 add_project_arguments('-Wno-missing-field-initializers', '-Wno-restrict', '-fno-omit-frame-pointer', language: 'cpp')
 # Files are named in messages as in the tree, wherever that is: so ccache finds in one tree what another has compiled.
 add_project_arguments('-fmacro-prefix-map=@0@/../='.format(meson.project_build_root()), language: 'cpp')
+# Nobody replaces our functions at run time, so they may be inlined although the client library wants -fPIC. g++ needs a sixth less
+# time if it collects its garbage only from 1 GB on.
+add_project_arguments(cpp.get_supported_arguments('-fno-semantic-interposition', '--param=ggc-min-heapsize=1000000'), language: 'cpp')
 
 if get_option('mutants')
   add_project_arguments('-DBV_MUTANTS', language: 'cpp')

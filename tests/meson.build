@@ -1,6 +1,8 @@
 # Mirrors the folders; each subdir makes one executable, with `dependencies: [test_dep, …]`, and registers it
 # with the folder's name as its suite.
+# A test's own code takes far longer to compile than to run, most of all beside sanitizers.
 test_dep = declare_dependency(
+  compile_args: ['-DDOCTEST_CONFIG_SUPER_FAST_ASSERTS'] + (get_option('b_sanitize') == 'none' ? [] : ['-Og']),
   link_whole: static_library('test_main', 'main.cpp', include_directories: root_inc),
   link_with: base_lib, dependencies: [rapidcheck_dep, threads_dep])
 

@@ -55,11 +55,12 @@ ONLY_PLAIN = ["tidy", "tutorial", "bench", "rounds", "answers"]
 
 RUNS = [
     Run("plain", ["-Dwerror=true", "-Dcpp_args=-g1"], suites=[*ONLY_PLAIN, "one-thread", "actors/replication"], environment=FEWER_TRANSFERS),
-    # With -pthread the coverage counters are atomic; ccache does not know the option that says so.
+    # With -pthread the coverage counters are atomic, and so dear: the headers of libraries get none.
     # What UBSan would say of null and of objects' sizes ASan says as well, and this machine reads unaligned. Compiling storage without
     # these takes 43 s instead of 61.
     Run("asan", ["-Dwerror=true", "-Db_sanitize=address,undefined", "-Db_coverage=true",
-                 f"-Dcpp_args={SANITIZED_ARGUMENTS} -pthread -fno-sanitize-recover=all -fno-sanitize=null,object-size,alignment"],
+                 f"-Dcpp_args={SANITIZED_ARGUMENTS} -pthread -fprofile-exclude-files=^/usr/ "
+                 "-fno-sanitize-recover=all -fno-sanitize=null,object-size,alignment"],
         without=ONLY_PLAIN, timeout_factor=3,
         environment={
             "BV_SEEDS": "10",  # of each kind of storm that strikes a replicated group: they take 18 times as long

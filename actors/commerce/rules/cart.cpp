@@ -53,16 +53,17 @@ result<stock_view::stock_row> offered(const std::string& sku, const runtime::con
 }
 
 /// More at once than any cart takes is wrong whatever this one holds, as if the contract said so.
-result<void> check_asked(std::uint32_t quantity, const runtime::context& about) {
-  const auto most = rules_of(about).item_quantity_max;
+result<void> check_asked(std::uint32_t quantity, const shop_rules& rules) {
+  const auto most = rules.item_quantity_max;
   if (quantity <= most) return {};
   return malformed("above_max", "must be at most " + std::to_string(most) + ", it is " + std::to_string(quantity),
                    "quantity");
 }
 
 /// The cart's line for `quantity` units at today's price. A cart takes nothing that a checkout then refuses.
-result<line> line_of(const state& now, const std::string& sku, std::uint32_t quantity, const runtime::context& about) {
-  const auto most = rules_of(about).item_quantity_max;
+result<line> line_of(const state& now, const std::string& sku, std::uint32_t quantity, const shop_rules& rules,
+                     const runtime::context& about) {
+  const auto most = rules.item_quantity_max;
   if (quantity > most)
     return rejected(
         "item_limit",
@@ -92,20 +93,22 @@ result<line> line_of(const state& now, const std::string& sku, std::uint32_t qua
 }
 
 decision on(const state& now, const add_item& wish, const runtime::context& about) {
-  BV_TRY(check_asked(wish.quantity, about));
+  const auto rules = rules_of(about);
+  BV_TRY(check_asked(wish.quantity, rules));
   BV_TRY(require_open(now));
   const auto* held = now.lines.find(wish.sku);
-  if (const auto most = rules_of(about).order_lines_max; !held && now.lines.size() >= most)
+  if (const auto most = rules.order_lines_max; !held && now.lines.size() >= most)
     return rejected("cart_full", "a cart holds at most " + std::to_string(most) + " lines");
-  BV_ASSIGN(auto made, line_of(now, wish.sku, (held ? held->quantity : 0) + wish.quantity, about));
+  BV_ASSIGN(auto made, line_of(now, wish.sku, (held ? held->quantity : 0) + wish.quantity, rules, about));
   return std::vector<event>{item_added{std::move(made), wish.quantity, about.now}};
 }
 
 decision on(const state& now, const set_quantity& wish, const runtime::context& about) {
-  BV_TRY(check_asked(wish.quantity, about));
+  const auto rules = rules_of(about);
+  BV_TRY(check_asked(wish.quantity, rules));
   BV_TRY(require_open(now));
   if (!now.lines.find(wish.sku)) return unknown("item_not_in_cart", "the cart has no " + wish.sku, wish.sku);
-  BV_ASSIGN(auto made, line_of(now, wish.sku, wish.quantity, about));
+  BV_ASSIGN(auto made, line_of(now, wish.sku, wish.quantity, rules, about));
   return std::vector<event>{quantity_set{std::move(made), about.now}};
 }
 

@@ -4,6 +4,7 @@ subdir('edge')
 
 # One word a protocol: its folder (docs/protocol.md). Each may live on those before it, as REST does on HTTP's port.
 protocols = [
+  'tls',
   'http',
   'rest',
   'rpc',

@@ -5,17 +5,19 @@ http_args += get_option('b_sanitize') == 'none' ? [] : ['-Wno-maybe-uninitialize
 
 # Servers and clients read the same chunks.
 http_chunks_dep = declare_dependency(include_directories: root_inc,
-  link_with: static_library('http_chunks', 'core/chunk_reader.cpp', include_directories: root_inc))
+  link_with: static_library('http_chunks', 'core/http1/chunk_reader.cpp', include_directories: root_inc))
 
 http_lib = static_library('bv_http',
-  'core/connection.cpp', 'core/core.cpp', 'core/head.cpp', 'core/loop.cpp', 'core/mailbox.cpp', 'core/message.cpp', 'core/outbox.cpp',
-  'core/problem.cpp', 'core/request_note.cpp', 'core/request_reader.cpp', 'core/stream.cpp', 'core/target.cpp',
+  'core/client_socket.cpp', 'core/core.cpp', 'core/loop.cpp', 'core/mailbox.cpp', 'core/message.cpp', 'core/problem.cpp',
+  'core/recipient.cpp', 'core/refusal.cpp', 'core/request_note.cpp', 'core/stream.cpp', 'core/target.cpp',
+  'core/http1/connection.cpp', 'core/http1/head.cpp', 'core/http1/outbox.cpp', 'core/http1/request_reader.cpp',
+  'core/http2/call.cpp', 'core/http2/connection.cpp',
   'early_server.cpp', 'endpoint.cpp', 'front.cpp', 'gzip.cpp', 'identity.cpp', 'negotiation.cpp', 'origin.cpp', 'packed_body.cpp',
   'reply.cpp', 'route_table.cpp', 'server.cpp', 'settings.cpp', 'static_endpoint.cpp',
   cpp_args: http_args,
   cpp_pch: 'pch/http_pch.h',
   include_directories: root_inc,
-  dependencies: [schema_dep, local_dep, edge_dep, runtime_dep, boost_dep, http_chunks_dep, zlib_dep, threads_dep])
+  dependencies: [schema_dep, local_dep, edge_dep, runtime_dep, boost_dep, http_chunks_dep, tls_dep, nghttp2_dep, zlib_dep, threads_dep])
 
 http_dep = declare_dependency(link_with: http_lib, include_directories: root_inc,
   dependencies: [schema_dep, edge_dep, runtime_dep, zlib_dep, threads_dep])

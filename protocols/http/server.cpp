@@ -19,13 +19,25 @@ constexpr unsigned io_threads_max = 64;
 constexpr unsigned blocking_threads = 2;            // for queries and histories, which may touch the disk
 constexpr std::size_t blocking_waiting_max = 1024;  // questions that wait for such a thread; beyond: 429
 
-core_options sockets_of(const edge::environment& around) {
+result<std::shared_ptr<tls::server_certificate>> certificate_of(const edge::environment& around) {
+  const auto& files = around.config.of<tls::settings>();
+  if (files.certificate.empty()) return nullptr;
+  const auto tell = [log = around.log](const result<void>& renewed) {
+    if (renewed) return log("a new certificate was taken up", {});
+    log("the new certificate is not taken up", {{"why", describe(renewed.error())}});
+  };
+  return tls::server_certificate::open(files, {protocols_spoken, tell});
+}
+
+result<core_options> sockets_of(const edge::environment& around) {
+  BV_ASSIGN(auto certificate, certificate_of(around));
   const auto& chosen = around.config.of<settings>();
   const unsigned cores = std::max(1u, std::thread::hardware_concurrency());
-  return {.listen = to_text(chosen.listen),
-          .threads = std::min(chosen.threads == 0 ? cores : chosen.threads, io_threads_max),
-          .bounds = chosen.bounds,
-          .watch = around.watch};
+  return core_options{.listen = to_text(chosen.listen),
+                      .threads = std::min(chosen.threads == 0 ? cores : chosen.threads, io_threads_max),
+                      .bounds = chosen.bounds,
+                      .watch = around.watch,
+                      .certificate = std::move(certificate)};
 }
 
 }  // namespace
@@ -77,7 +89,8 @@ server::~server() {
 }
 
 result<void> server::wait(std::function<error()> why) {
-  BV_ASSIGN(parts_->listening, early_server::start(sockets_of(parts_->around), std::move(why)));
+  BV_ASSIGN(auto sockets, sockets_of(parts_->around));
+  BV_ASSIGN(parts_->listening, early_server::start(std::move(sockets), std::move(why)));
   return {};
 }
 
@@ -87,7 +100,8 @@ result<void> server::serve(const edge::local_node&) {
   if (p.listening) {
     p.listening->open(p.entrance);
   } else {
-    BV_ASSIGN(p.listening, early_server::start(sockets_of(p.around), p.entrance));
+    BV_ASSIGN(auto sockets, sockets_of(p.around));
+    BV_ASSIGN(p.listening, early_server::start(std::move(sockets), p.entrance));
   }
   auto bound = p.around.config.of<settings>().listen;
   bound.port = port();

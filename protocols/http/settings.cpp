@@ -9,6 +9,7 @@ namespace {
 
 constexpr std::int64_t mebibyte = 1024 * 1024;
 constexpr std::int64_t hour_ms = 3'600'000;
+constexpr std::int64_t two_years_s = 63'072'000;
 
 /// A member of the limits.
 template <class T>
@@ -64,6 +65,8 @@ config::table table() {
       .key("request_timeout_ms", time(100), bound(&limits::request_timeout))
       .live()
       .key("answer_timeout_ms", time(100), bound(&limits::answer_timeout))
+      .live()
+      .key("hsts_s", config::span<std::chrono::seconds>(0, two_years_s), bound(&limits::hsts))
       .live()
       .key("drain_timeout_ms", time(0), bound(&limits::drain_timeout))
       .live();

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "protocols/http/core/chunk_reader.hpp"
+#include "protocols/http/core/http1/chunk_reader.hpp"
 
 namespace bv::http_client {
 namespace {

@@ -15,7 +15,7 @@
 #include "base/line_ends.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/edge/worker_pool.hpp"
-#include "protocols/http/core/head.hpp"
+#include "protocols/http/core/message.hpp"
 #include "protocols/http/core/problem.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/http/negotiation.hpp"

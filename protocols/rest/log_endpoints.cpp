@@ -4,7 +4,7 @@
 #include <charconv>
 
 #include "protocols/edge/cluster_json.hpp"
-#include "protocols/http/core/head.hpp"
+#include "protocols/http/core/message.hpp"
 #include "protocols/rest/event_feed.hpp"
 #include "protocols/rest/log_merge.hpp"
 #include "protocols/rest/state_endpoint.hpp"

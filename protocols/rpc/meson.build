@@ -12,9 +12,9 @@ rpc_names_dep = declare_dependency(link_with: rpc_names_lib, include_directories
 
 # What both ends of the wire share.
 rpc_wire_lib = static_library('bv_rpc_wire', 'batched_stream.cpp', 'contract_nodes.cpp', 'event_loop.cpp', 'follower_call.cpp', 'tls.cpp', 'wire_values.cpp', rpc_schema,
-  cpp_args: kj_args, include_directories: root_inc, dependencies: [schema_dep, capnp_rpc_dep, kj_tls_dep, openssl_dep, threads_dep])
+  cpp_args: kj_args, include_directories: root_inc, dependencies: [schema_dep, capnp_rpc_dep, kj_tls_dep, tls_dep, threads_dep])
 rpc_wire_dep = declare_dependency(link_with: rpc_wire_lib, sources: rpc_schema[0], include_directories: root_inc,
-  dependencies: [schema_dep, capnp_rpc_dep, kj_tls_dep, openssl_dep, threads_dep])
+  dependencies: [schema_dep, capnp_rpc_dep, kj_tls_dep, tls_dep, threads_dep])
 
 # A node of the same process needs no wire.
 rpc_local_lib = static_library('bv_rpc_local', 'local/client_gateway.cpp', 'local/local_client.cpp', 'local/log_follower.cpp',

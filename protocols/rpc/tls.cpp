@@ -80,15 +80,8 @@ result<renewed_tls> renewed_tls::open(std::string certificate, std::string key) 
   return made;
 }
 
-renewed_tls::state renewed_tls::look() const {
-  std::error_code absent;
-  return {std::filesystem::last_write_time(certificate_, absent), std::filesystem::last_write_time(key_, absent)};
-}
-
 result<void> renewed_tls::read() {
-  const auto before = look();
   BV_ASSIGN(auto made, server_tls(certificate_, key_));
-  seen_ = before;
   const auto owner = std::make_shared<kj::Own<kj::TlsContext>>(kj::mv(made));
   tls_ = {owner, owner->get()};
   return {};
@@ -96,10 +89,7 @@ result<void> renewed_tls::read() {
 
 std::shared_ptr<kj::TlsContext> renewed_tls::now() {
   constexpr std::chrono::seconds between_looks{1};
-  if (const auto time = std::chrono::steady_clock::now(); time - looked_at_ >= between_looks) {
-    looked_at_ = time;
-    if (look() != seen_) static_cast<void>(read());
-  }
+  if (watched_.changed(std::chrono::steady_clock::now(), between_looks)) static_cast<void>(read());
   return tls_;
 }
 

@@ -2,12 +2,11 @@
 
 #include <kj/compat/tls.h>
 
-#include <chrono>
-#include <filesystem>
 #include <memory>
 #include <string>
 
 #include "base/result.hpp"
+#include "protocols/tls/watched_files.hpp"
 
 namespace bv::rpc {
 
@@ -26,17 +25,12 @@ class renewed_tls {
   std::shared_ptr<kj::TlsContext> now();
 
  private:
-  struct state {
-    std::filesystem::file_time_type certificate, key;
-    friend bool operator==(const state&, const state&) = default;
-  };
-  renewed_tls(std::string certificate, std::string key) : certificate_(std::move(certificate)), key_(std::move(key)) {}
-  [[nodiscard]] state look() const;
+  renewed_tls(std::string certificate, std::string key)
+      : certificate_(std::move(certificate)), key_(std::move(key)), watched_({certificate_, key_}) {}
   result<void> read();
 
   std::string certificate_, key_;
-  state seen_;
-  std::chrono::steady_clock::time_point looked_at_;
+  tls::watched_files watched_;
   std::shared_ptr<kj::TlsContext> tls_;
 };
 

@@ -38,6 +38,7 @@ foreach name, seconds : {
   'shop_test': 180,
   'sim_test': 600,
   'terminal_test': 120,
+  'tls_test': 180,
   'transfer_rounds': 600,
   'upgrade_test': 300,
   'week_of_a_shop_test': 300,

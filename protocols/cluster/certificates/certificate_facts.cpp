@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <ctime>
 
-#include "protocols/cluster/certificates/openssl.hpp"
+#include "protocols/tls/openssl.hpp"
 
 namespace bv::cluster {
 namespace {

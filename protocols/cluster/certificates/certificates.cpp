@@ -10,8 +10,8 @@
 #include <array>
 #include <filesystem>
 
-#include "protocols/cluster/certificates/openssl.hpp"
 #include "protocols/cluster/certificates/whole_file.hpp"
+#include "protocols/tls/openssl.hpp"
 
 namespace bv::cluster {
 namespace {

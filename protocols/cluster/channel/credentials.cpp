@@ -3,7 +3,6 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
-#include <sys/stat.h>
 
 #include <utility>
 
@@ -51,14 +50,7 @@ result<openssl::context> make_context(const certificate_files& files) {
   BV_TRY(openssl::read_certificate(files.authority));
   if (SSL_CTX_load_verify_file(made.get(), files.authority.c_str()) != 1)
     return unusable("certificate_unreadable", files.authority, openssl::last_words());
-  BV_TRY(openssl::read_certificate(files.certificate));
-  if (SSL_CTX_use_certificate_chain_file(made.get(), files.certificate.c_str()) != 1)
-    return unusable("certificate_unreadable", files.certificate, openssl::last_words());
-  BV_ASSIGN(const auto its_key, openssl::read_key(files.key));
-  if (SSL_CTX_use_PrivateKey(made.get(), its_key.get()) != 1 || SSL_CTX_check_private_key(made.get()) != 1) {
-    ERR_clear_error();
-    return unusable("key_mismatch", files.key, "is not the key of " + files.certificate);
-  }
+  BV_TRY(openssl::use_certificate(*made, files.certificate, files.key));
   BV_TRY(check_own(*made, files));
   return made;
 }
@@ -83,22 +75,10 @@ result<void> check_certificate(const certificate_facts& facts, const std::string
   return {};
 }
 
-credentials::file_marks credentials::marks_of(const certificate_files& files) {
-  file_marks marks;
-  const std::string* const names[] = {&files.certificate, &files.key, &files.authority};
-  for (std::size_t i = 0; i < marks.size(); ++i) {
-    struct stat found {};
-    if (::stat(names[i]->c_str(), &found) != 0) continue;
-    marks[i] = {found.st_mtim.tv_sec * 1'000'000'000 + found.st_mtim.tv_nsec, found.st_size, found.st_ino};
-  }
-  return marks;
-}
-
 result<credentials> credentials::load(const certificate_files& files) {
   credentials loaded;
   loaded.files_ = files;
-  // Before they are read: a change in between is seen by the next look.
-  loaded.seen_ = marks_of(files);
+  loaded.watched_ = tls::watched_files({files.certificate, files.key, files.authority});
   BV_ASSIGN(loaded.context_, make_context(files));
   loaded.own_ = facts_of(*SSL_CTX_get0_certificate(loaded.context_.get()));
   return loaded;
@@ -114,11 +94,7 @@ result<void> credentials::require_name(const std::string& name) {
 }
 
 result<bool> credentials::refresh(instant now, milliseconds at_least) {
-  if (now - looked_at_ < at_least) return false;
-  looked_at_ = now;
-  const auto marks = marks_of(files_);
-  if (marks == seen_) return false;
-  seen_ = marks;
+  if (!watched_.changed(now, at_least)) return false;
   BV_ASSIGN(auto loaded, load(files_));
   BV_TRY(loaded.require_name(name_));
   context_ = std::move(loaded.context_);

@@ -1,14 +1,13 @@
 #pragma once
 
-#include <array>
 #include <chrono>
-#include <cstdint>
 #include <string>
 
 #include "base/result.hpp"
 #include "protocols/cluster/certificates/certificate_facts.hpp"
-#include "protocols/cluster/certificates/openssl.hpp"
 #include "protocols/cluster/channel/options.hpp"
+#include "protocols/tls/openssl.hpp"
+#include "protocols/tls/watched_files.hpp"
 
 namespace bv::cluster {
 
@@ -41,21 +40,11 @@ class credentials {
   [[nodiscard]] const certificate_facts& own() const { return own_; }
 
  private:
-  /// Of the three files: when and as what they were written.
-  struct file_mark {
-    std::int64_t modified_ns = 0, size = 0;
-    std::uint64_t inode = 0;
-    friend bool operator==(const file_mark&, const file_mark&) = default;
-  };
-  using file_marks = std::array<file_mark, 3>;
-  static file_marks marks_of(const certificate_files& files);
-
   certificate_files files_;
   openssl::context context_;
   certificate_facts own_;
   std::string name_;  ///< empty: not required yet
-  file_marks seen_;
-  instant looked_at_{};
+  tls::watched_files watched_;
 };
 
 }  // namespace bv::cluster

@@ -6,7 +6,7 @@
 #include "base/bytes.hpp"
 #include "base/result.hpp"
 #include "protocols/cluster/certificates/certificate_facts.hpp"
-#include "protocols/cluster/certificates/openssl.hpp"
+#include "protocols/tls/openssl.hpp"
 
 namespace bv::cluster {
 

@@ -39,11 +39,11 @@ std::string peer_text(const sockaddr_storage& from) {
   return text;
 }
 
-/// Says 503 and closes, without a look at what the client wants.
-void turn_away(int socket) {
+/// Says 503 and closes, without a look at what the client wants. With TLS nothing can be said so quickly.
+void turn_away(int socket, bool in_the_clear) {
   constexpr std::string_view answer =
       "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\nRetry-After: 1\r\nConnection: close\r\n\r\n";
-  static_cast<void>(::send(socket, answer.data(), answer.size(), MSG_NOSIGNAL));
+  if (in_the_clear) static_cast<void>(::send(socket, answer.data(), answer.size(), MSG_NOSIGNAL));
   ::shutdown(socket, SHUT_WR);
   // What is unread when a socket is closed makes the kernel send a reset, which may overtake the answer.
   std::array<char, 4096> request;
@@ -56,7 +56,7 @@ void turn_away(int socket) {
 struct core::parts {
   parts(core_options o, edge::listening_socket l, handler& app) : options(std::move(o)), listening(std::move(l)) {
     for (unsigned i = 0; i < options.threads; ++i)
-      loops.push_back(std::make_unique<loop>(options.bounds, app, counts, options.watch));
+      loops.push_back(std::make_unique<loop>(options.bounds, app, counts, options.watch, options.certificate.get()));
     acceptor.emplace(loops.front()->context(), ::fcntl(listening->get(), F_DUPFD_CLOEXEC, 0));
     pause.emplace(loops.front()->context());
   }
@@ -125,7 +125,7 @@ bool core::parts::turn_next_away() {
   const int socket = spare.give() ? accept(from) : -1;
   const int why = errno;  // EMFILE came before a look at the queue, which may have been empty
   if (socket >= 0 || why != EAGAIN) out_of_descriptors();
-  if (socket >= 0) turn_away(socket);
+  if (socket >= 0) turn_away(socket, !options.certificate);
   spare.take();
   errno = why;
   return socket >= 0;
@@ -140,7 +140,7 @@ void core::parts::take(int socket, const sockaddr_storage& from) {
   const bool full = scarce || open >= bounds.connections_max;
   (full ? counts.connections_refused : counts.connections_accepted).fetch_add(1, std::memory_order_relaxed);
   if (open >= bounds.connections_max + bounds.refusals_max || left < bounds.descriptors_kept / 2)
-    return turn_away(socket);
+    return turn_away(socket, !options.certificate);
   // Counted here, so that a burst is measured before the loops have seen it.
   counts.connections_open.fetch_add(1, std::memory_order_relaxed);
   loops[next_loop]->adopt(socket, peer_text(from), full);

@@ -9,18 +9,23 @@
 #include "protocols/http/core/counters.hpp"
 #include "protocols/http/core/handler.hpp"
 #include "protocols/http/core/limits.hpp"
+#include "protocols/tls/server_certificate.hpp"
 
 namespace bv::http {
+
+/// For tls::server_options::protocols.
+inline constexpr const char* protocols_spoken = "\2h2\10http/1.1\10http/1.0";
 
 struct core_options {
   /// address:port, [address]:port for IPv6, unix:/path for a Unix socket; port 0 takes a free one
   std::string listen = "127.0.0.1:8080";
   unsigned threads = 1;  ///< io threads, 1 to 64
   limits bounds;
-  edge::server_watch* watch = nullptr;  ///< null: nobody is told; else it must outlive the server
+  edge::server_watch* watch = nullptr;                   ///< null: nobody is told; else it must outlive the server
+  std::shared_ptr<tls::server_certificate> certificate;  ///< null: in the clear
 };
 
-/// The HTTP/1.1 server itself: sockets in, requests to a handler, answers out. Knows nothing of aggregates.
+/// The HTTP server itself: sockets in, requests to a handler, answers out. Knows nothing of aggregates.
 class core {
  public:
   /// Errors: `bad_listen_address`, `listen_failed`. `app` must outlive the server.

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 
 #include "protocols/edge/descriptors.hpp"
 
@@ -31,6 +32,9 @@ struct limits {
   milliseconds refusal_timeout{500};
   /// File descriptors of the process that its connections leave to others; see edge/descriptors.hpp.
   std::size_t descriptors_kept = edge::descriptors_kept;
+  std::uint32_t requests_per_connection_max = 128;  ///< under way at a time, in HTTP/2
+  /// Answers that a client of HTTP/2 has asked for and not taken; beyond, further ones are reset.
+  std::size_t unread_answers_bytes_max = 16 * 1024 * 1024;
   std::size_t streams_max = 1024;                    ///< live streams; beyond: 503
   std::size_t stream_buffer_bytes_max = 256 * 1024;  ///< bytes waiting for one stream's client
   /// What a client may still send after an answer that closes the connection, so that it gets to read the answer.
@@ -45,6 +49,8 @@ struct limits {
   std::size_t write_rate_bytes_per_s_min = 16 * 1024;
   milliseconds linger_timeout{2'000};
   milliseconds drain_timeout{10'000};  ///< what stop() gives the requests under way
+  /// For so long a browser that came by TLS comes no other way (RFC 6797); 0: it is not told so.
+  std::chrono::seconds hsts = std::chrono::days{180};
 };
 
 }  // namespace bv::http

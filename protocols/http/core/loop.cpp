@@ -7,6 +7,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <condition_variable>
+#include <csignal>
 #include <ctime>
 #include <mutex>
 #include <thread>
@@ -23,16 +24,25 @@ milliseconds tick_for(const limits& bounds) {
   return std::clamp(shortest / 4, tick_min, tick_max);
 }
 
+/// OpenSSL writes to a socket as to any file: one whose client has gone must not end the process.
+void block_sigpipe() {
+  sigset_t blocked;
+  sigemptyset(&blocked);
+  sigaddset(&blocked, SIGPIPE);
+  pthread_sigmask(SIG_BLOCK, &blocked, nullptr);
+}
+
 }  // namespace
 
 struct loop::parts {
-  parts(const limits& b, handler& a, counters& c, edge::server_watch* w)
-      : bounds(b), app(a), counts(c), watch(w), timer(io) {}
+  parts(const limits& b, handler& a, counters& c, edge::server_watch* w, tls::server_certificate* s)
+      : bounds(b), app(a), counts(c), watch(w), certificate(s), timer(io) {}
 
   limits bounds;
   handler& app;
   counters& counts;
   edge::server_watch* const watch;
+  tls::server_certificate* const certificate;
   boost::asio::io_context io{1};
   boost::asio::steady_timer timer;
   std::shared_ptr<mailbox> box;
@@ -88,8 +98,9 @@ void loop::parts::check_finished() {
   emptied.notify_all();
 }
 
-loop::loop(const limits& bounds, handler& app, counters& counts, edge::server_watch* watch)
-    : parts_(std::make_unique<parts>(bounds, app, counts, watch)) {
+loop::loop(const limits& bounds, handler& app, counters& counts, edge::server_watch* watch,
+           tls::server_certificate* certificate)
+    : parts_(std::make_unique<parts>(bounds, app, counts, watch, certificate)) {
   auto* p = parts_.get();
   p->box = std::make_shared<mailbox>([p] { boost::asio::post(p->io, [p] { p->deliver_all(); }); });
 }
@@ -98,6 +109,7 @@ loop::~loop() { stop(std::chrono::steady_clock::now()); }
 
 void loop::start() {
   parts_->thread = std::thread([p = parts_.get()] {
+    block_sigpipe();
     const auto busy = boost::asio::make_work_guard(p->io);
     p->io.run();
   });
@@ -146,6 +158,7 @@ const limits& loop::bounds() const { return parts_->bounds; }
 handler& loop::app() const { return parts_->app; }
 counters& loop::counts() const { return parts_->counts; }
 edge::server_watch* loop::watch() const { return parts_->watch; }
+tls::server_certificate* loop::certificate() const { return parts_->certificate; }
 const std::shared_ptr<mailbox>& loop::box() const { return parts_->box; }
 bool loop::draining() const { return parts_->is_draining; }
 
@@ -162,7 +175,14 @@ std::string_view loop::date() {
   return parts_->date_text;
 }
 
+void loop::replace(connection& gone, const std::shared_ptr<connection>& next) {
+  next->slot = gone.slot;
+  parts_->open[next->slot] = next;
+  next->start();
+}
+
 void loop::remove(connection& gone) {
+  parts_->counts.connections_open.fetch_sub(1, std::memory_order_relaxed);
   auto& open = parts_->open;
   const auto slot = gone.slot;
   const auto kept = std::move(open[slot]);

@@ -10,7 +10,8 @@
 #include "protocols/http/core/handler.hpp"
 #include "protocols/http/core/limits.hpp"
 #include "protocols/http/core/mailbox.hpp"
-#include "protocols/http/core/request_note.hpp"
+#include "protocols/http/core/recipient.hpp"
+#include "protocols/tls/server_certificate.hpp"
 
 namespace boost::asio {
 class io_context;
@@ -18,31 +19,27 @@ class io_context;
 
 namespace bv::http {
 
-using time_point = std::chrono::steady_clock::time_point;
-
 /// One connection, as its loop sees it. Everything here runs on the loop's thread.
 class connection {
  public:
   virtual ~connection() = default;
   virtual void start() = 0;
-  virtual void deliver(std::uint64_t sequence, const std::function<response()>& make) = 0;
-  virtual void stream_changed() = 0;
   /// Does what is due; called a few times in the shortest timeout.
   virtual void tick(time_point now) = 0;
-  /// Ends as soon as the request under way is answered.
+  /// Ends as soon as the requests under way are answered.
   virtual void drain() = 0;
   virtual void abort() = 0;
 
   std::size_t slot = 0;  ///< in the loop's list
-  request_note asked;    ///< the request under way
 };
 
 /// A thread with its event loop and its share of the connections. A connection lives on one loop, so nothing
 /// of it needs a lock.
 class loop {
  public:
-  /// `watch` may be null.
-  loop(const limits& bounds, handler& app, counters& counts, edge::server_watch* watch);
+  /// `watch` and `certificate` may be null.
+  loop(const limits& bounds, handler& app, counters& counts, edge::server_watch* watch,
+       tls::server_certificate* certificate);
   ~loop();
 
   void start();
@@ -61,17 +58,20 @@ class loop {
   handler& app() const;
   counters& counts() const;
   edge::server_watch* watch() const;
+  tls::server_certificate* certificate() const;  ///< null: in the clear
   const std::shared_ptr<mailbox>& box() const;
   bool draining() const;
   std::string_view date();  ///< the Date field's value
   void remove(connection& gone);
+  /// Its client goes on with another protocol.
+  void replace(connection& gone, const std::shared_ptr<connection>& next);
 
  private:
   struct parts;
   std::unique_ptr<parts> parts_;
 };
 
-/// Makes a connection of an accepted socket (connection.cpp).
+/// Makes a connection of an accepted socket. Each begins as HTTP/1 (http1/connection.cpp).
 std::shared_ptr<connection> make_connection(loop& home, int socket, std::string peer, bool refuse);
 
 }  // namespace bv::http

@@ -1,7 +1,7 @@
 #include "protocols/http/core/mailbox.hpp"
 
 #include "protocols/http/core/handler.hpp"
-#include "protocols/http/core/loop.hpp"
+#include "protocols/http/core/recipient.hpp"
 
 namespace bv::http {
 

@@ -12,18 +12,18 @@
 
 namespace bv::http {
 
-class connection;
+class recipient;
 
 /// Something for a connection's thread to do: the answer to its request `sequence`, or, without `make`, a
 /// look at its stream.
 struct delivery {
-  std::shared_ptr<connection> to;
+  std::shared_ptr<recipient> to;
   std::uint64_t sequence = 0;
   std::function<response()> make;
 };
 
 /// The way from other threads to a loop. However many answers come while the loop is busy, it is woken once.
-/// Bounded by the connections: each has one request and one stream under way at most.
+/// Bounded by the recipients: each has one request and one stream under way at most.
 class mailbox {
  public:
   /// `wake` is called, on the pushing thread, when the mailbox stops being empty.
@@ -44,7 +44,7 @@ class mailbox {
 /// One request's way back.
 class exchange {
  public:
-  exchange(std::shared_ptr<mailbox> box, std::shared_ptr<connection> who, std::uint64_t sequence)
+  exchange(std::shared_ptr<mailbox> box, std::shared_ptr<recipient> who, std::uint64_t sequence)
       : box_(std::move(box)), who_(std::move(who)), sequence_(sequence) {}
   ~exchange();
   exchange(const exchange&) = delete;
@@ -56,7 +56,7 @@ class exchange {
 
  private:
   std::shared_ptr<mailbox> box_;
-  std::shared_ptr<connection> who_;
+  std::shared_ptr<recipient> who_;
   std::uint64_t sequence_;
   std::atomic<bool> answered_{false};
 };

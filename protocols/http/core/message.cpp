@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <utility>
 
 namespace bv::http {
@@ -93,6 +94,13 @@ response& response::add(std::string_view name, std::string_view value) {
   fields_ += "\r\n";
   return *this;
 }
+
+void append_number(std::string& out, std::size_t value, int base) {
+  char digits[24];
+  out.append(digits, std::to_chars(digits, digits + sizeof digits, value, base).ptr);
+}
+
+bool bodiless(int status) { return status == 204 || status == 304; }
 
 std::string_view reason_phrase(int status) {
   for (const auto& [known, phrase] : reasons)

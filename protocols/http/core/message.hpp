@@ -60,7 +60,7 @@ struct response {
   std::shared_ptr<const std::string> shared_body;
   /// Instead of a body: an answer that goes on until its writer ends it.
   std::shared_ptr<stream> streamed;
-  bool close = false;  ///< close the connection after this answer
+  bool close = false;  ///< close a connection of HTTP/1 after this answer
   std::string etag;    ///< with its quotes, or empty
   std::string code;    ///< of the error that it tells, or empty: for the log
 
@@ -72,6 +72,11 @@ struct response {
  private:
   std::string fields_;
 };
+
+void append_number(std::string& out, std::size_t value, int base = 10);
+
+/// 204 and 304 never have a body (RFC 9110 section 6.4.1).
+bool bodiless(int status);
 
 /// "Not Found" for 404.
 std::string_view reason_phrase(int status);

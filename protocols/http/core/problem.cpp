@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "protocols/http/core/head.hpp"
+#include "protocols/http/core/message.hpp"
 #include "protocols/schema/json/json.hpp"
 
 namespace bv::http {

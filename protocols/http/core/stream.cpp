@@ -41,7 +41,7 @@ bool client_stream::closed() const {
   return closed_;
 }
 
-void client_stream::bind(std::shared_ptr<mailbox> box, std::shared_ptr<connection> who) {
+void client_stream::bind(std::shared_ptr<mailbox> box, std::shared_ptr<recipient> who) {
   const std::lock_guard lock(guard_);
   box_ = std::move(box);
   who_ = std::move(who);
@@ -64,7 +64,7 @@ void client_stream::drained() {
 }
 
 void client_stream::lost() {
-  std::shared_ptr<connection> let_go;
+  std::shared_ptr<recipient> let_go;
   {
     const std::lock_guard lock(guard_);
     if (std::exchange(closed_, true)) return;

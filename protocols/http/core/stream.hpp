@@ -22,7 +22,7 @@ class client_stream final : public stream {
   bool closed() const override;
 
   /// From here on `who` is told through `box` when there is something to take.
-  void bind(std::shared_ptr<mailbox> box, std::shared_ptr<connection> who);
+  void bind(std::shared_ptr<mailbox> box, std::shared_ptr<recipient> who);
 
   struct portion {
     std::string data;
@@ -42,7 +42,7 @@ class client_stream final : public stream {
   mutable std::mutex guard_;
   std::function<void()> changed_;  ///< used on the connection's thread only
   std::shared_ptr<mailbox> box_;
-  std::shared_ptr<connection> who_;
+  std::shared_ptr<recipient> who_;
   std::string pending_;
   std::size_t taken_ = 0;  ///< taken and not yet with the kernel
   bool woken_ = false, finished_ = false, closed_ = false, broken_ = false;

@@ -7,6 +7,7 @@
 #include "protocols/rpc/local/local_client.hpp"
 #include "protocols/rpc/server/server.hpp"
 #include "protocols/rpc/server/settings.hpp"
+#include "protocols/tls/settings.hpp"
 
 namespace bv::rpc {
 namespace {
@@ -18,7 +19,9 @@ class service final : public edge::service {
   result<void> serve(const edge::local_node& node) override {
     const auto& chosen = around_.config.of<settings>();
     server_options how{.places = {}, .node_name = node.name, .bounds = {}, .watch = around_.watch};
-    if (chosen.enabled) how.places.push_back({to_text(chosen.listen), chosen.certificate, chosen.key, chosen.insecure});
+    const auto shown = chosen.certificate.empty() && !chosen.insecure ? around_.config.of<tls::settings>()
+                                                                      : tls::settings{chosen.certificate, chosen.key};
+    if (chosen.enabled) how.places.push_back({to_text(chosen.listen), shown.certificate, shown.key, chosen.insecure});
     if (!around_.data_dir.empty()) how.places.push_back({.where = "unix:" + socket_of(around_.data_dir)});
     local_.emplace(node, std::string(edge::anonymous));
     BV_ASSIGN(serving_, server::start(std::move(how), *local_, [this](std::string principal) {

@@ -4,9 +4,9 @@
 #include <optional>
 #include <string>
 
-#include "protocols/cluster/certificates/openssl.hpp"
 #include "protocols/cluster/channel/introduction.hpp"
 #include "protocols/cluster/channel/options.hpp"
+#include "protocols/tls/openssl.hpp"
 
 namespace bv::cluster {
 

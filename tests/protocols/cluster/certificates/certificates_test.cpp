@@ -1,4 +1,4 @@
-// covers: protocols/cluster/certificates/openssl.cpp protocols/cluster/certificates/certificate_facts.cpp
+// covers: protocols/tls/openssl.cpp protocols/cluster/certificates/certificate_facts.cpp
 #include "protocols/cluster/certificates/certificates.hpp"
 
 #include <doctest/doctest.h>

@@ -1,9 +1,9 @@
 // The server core over real sockets, with a handler that does what the path says.
-// covers: protocols/http/core/connection.cpp
-// covers: protocols/http/core/head.cpp
+// covers: protocols/http/core/http1/connection.cpp
+// covers: protocols/http/core/http1/head.cpp
 // covers: protocols/http/core/loop.cpp
 // covers: protocols/http/core/mailbox.cpp
-// covers: protocols/http/core/outbox.cpp
+// covers: protocols/http/core/http1/outbox.cpp
 #include "protocols/http/core/core.hpp"
 
 #include <thread>

@@ -79,11 +79,7 @@ class raw_client {
         got.body += *piece;
       }
     } else {
-      const auto size = static_cast<std::size_t>(std::atol(got.field("Content-Length").c_str()));
-      while (buffer_.size() < size && read_some()) {
-      }
-      got.body = buffer_.substr(0, size);
-      buffer_.erase(0, size);
+      got.body = take(static_cast<std::size_t>(std::atol(got.field("Content-Length").c_str())));
     }
     return got;
   }
@@ -98,6 +94,15 @@ class raw_client {
     auto piece = buffer_.substr(start, size);
     buffer_.erase(0, start + size + 2);
     return piece;
+  }
+
+  /// The next `count` bytes; fewer if the server closed.
+  std::string take(std::size_t count) {
+    while (buffer_.size() < count && read_some()) {
+    }
+    auto taken = buffer_.substr(0, count);
+    buffer_.erase(0, count);
+    return taken;
   }
 
   raw_answer ask(std::string_view text) {

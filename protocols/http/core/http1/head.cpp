@@ -1,15 +1,6 @@
-#include "protocols/http/core/head.hpp"
-
-#include <charconv>
+#include "protocols/http/core/http1/head.hpp"
 
 namespace bv::http {
-
-void append_number(std::string& out, std::size_t value, int base) {
-  char digits[24];
-  out.append(digits, std::to_chars(digits, digits + sizeof digits, value, base).ptr);
-}
-
-bool bodiless(int status) { return status == 204 || status == 304; }
 
 void append_head(std::string& out, const response& answer, const framing& how) {
   out += how.http_1_0 ? "HTTP/1.0 " : "HTTP/1.1 ";

@@ -1,4 +1,4 @@
-#include "protocols/http/core/chunk_reader.hpp"
+#include "protocols/http/core/http1/chunk_reader.hpp"
 
 #include <algorithm>
 

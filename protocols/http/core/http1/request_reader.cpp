@@ -8,7 +8,7 @@
 // Where two readers of the same bytes could disagree about where a request ends (request smuggling), nothing is
 // guessed: Content-Length together with Transfer-Encoding, a list of lengths, an encoding other than just "chunked",
 // folded fields, a bare CR or LF, a missing or second Host are refused, and the connection is closed.
-#include "protocols/http/core/request_reader.hpp"
+#include "protocols/http/core/http1/request_reader.hpp"
 
 #include <algorithm>
 #include <boost/beast/http/basic_parser.hpp>
@@ -16,7 +16,7 @@
 #include <optional>
 #include <string>
 
-#include "protocols/http/core/chunk_reader.hpp"
+#include "protocols/http/core/http1/chunk_reader.hpp"
 
 namespace bv::http {
 namespace {
@@ -30,25 +30,6 @@ std::string_view view_of(boost::beast::string_view text) { return {text.data(), 
 
 refusal bad_request(std::string message) {
   return {400, {error_kind::invalid, "malformed_request", std::move(message), {}}};
-}
-
-refusal header_too_large(std::size_t bound) {
-  return {431,
-          {error_kind::too_large,
-           "header_too_large",
-           "request line and header fields may take " + std::to_string(bound) + " bytes together",
-           {}}};
-}
-
-refusal target_too_long(std::size_t bound) {
-  return {
-      414,
-      {error_kind::too_large, "target_too_long", "a request target may take " + std::to_string(bound) + " bytes", {}}};
-}
-
-refusal body_too_large(std::size_t bound) {
-  return {413,
-          {error_kind::too_large, "body_too_large", "a request body may take " + std::to_string(bound) + " bytes", {}}};
 }
 
 /// Folded fields, and line ends that are not CR LF.
@@ -174,7 +155,7 @@ request_reader::step request_reader::parts::read_header() {
   error_code why;
   tokens->put(boost::asio::const_buffer(header.data(), header.size()), why);
   if (why == beast_http::error::bad_version)
-    return refuse({505, {error_kind::invalid, "bad_version", "this server speaks HTTP/1.1 and HTTP/1.0", {}}});
+    return refuse({505, {error_kind::invalid, "bad_version", "a request line says HTTP/1.1 or HTTP/1.0", {}}});
   if (why) return refuse(bad_request("the request's header is malformed: " + why.message()));
   if (auto wrong = check_header()) return refuse(std::move(*wrong));
   alive = tokens->keep_alive();
@@ -204,8 +185,7 @@ std::optional<refusal> request_reader::parts::check_header() {
       ++encodings;
       just_chunked = same_token(field.value, "chunked");
     } else if (same_token(field.name, "Expect")) {
-      if (!same_token(field.value, "100-continue"))
-        return refusal{417, {error_kind::invalid, "bad_expectation", "the only expectation is 100-continue", {}}};
+      if (!same_token(field.value, "100-continue")) return bad_expectation();
       continue_wanted = tokens->version >= 11;
     }
   }
@@ -280,6 +260,7 @@ request_reader::step request_reader::parse() {
   return outcome;
 }
 
+std::string_view request_reader::unread() const { return parts_->bytes(); }
 request& request_reader::current() { return parts_->found; }
 bool request_reader::keep_alive() const { return parts_->alive; }
 bool request_reader::http_1_0() const { return parts_->tokens && parts_->tokens->version < 11; }

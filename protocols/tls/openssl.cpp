@@ -1,4 +1,4 @@
-#include "protocols/cluster/certificates/openssl.hpp"
+#include "protocols/tls/openssl.hpp"
 
 #include <openssl/err.h>
 #include <openssl/pem.h>
@@ -11,7 +11,7 @@
 
 #include "base/pem_fault.hpp"
 
-namespace bv::cluster::openssl {
+namespace bv::openssl {
 void freed::operator()(x509_st* of) const { X509_free(of); }
 void freed::operator()(evp_pkey_st* of) const { EVP_PKEY_free(of); }
 void freed::operator()(bio_st* of) const { BIO_free(of); }
@@ -61,4 +61,15 @@ result<key> read_key(const std::string& file) {
   return read;
 }
 
-}  // namespace bv::cluster::openssl
+result<void> use_certificate(ssl_ctx_st& context, const std::string& certificate_file, const std::string& key_file) {
+  BV_TRY(read_certificate(certificate_file));
+  if (SSL_CTX_use_certificate_chain_file(&context, certificate_file.c_str()) != 1)
+    return failure(error_kind::invalid, "certificate_unreadable", certificate_file + ": " + last_words(),
+                   certificate_file);
+  BV_ASSIGN(const auto its_key, read_key(key_file));
+  if (SSL_CTX_use_PrivateKey(&context, its_key.get()) == 1 && SSL_CTX_check_private_key(&context) == 1) return {};
+  ERR_clear_error();
+  return failure(error_kind::invalid, "key_mismatch", key_file + ": is not the key of " + certificate_file, key_file);
+}
+
+}  // namespace bv::openssl

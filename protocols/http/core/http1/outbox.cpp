@@ -1,4 +1,4 @@
-#include "protocols/http/core/outbox.hpp"
+#include "protocols/http/core/http1/outbox.hpp"
 
 #include <algorithm>
 

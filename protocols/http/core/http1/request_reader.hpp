@@ -6,15 +6,9 @@
 
 #include "protocols/http/core/limits.hpp"
 #include "protocols/http/core/message.hpp"
+#include "protocols/http/core/refusal.hpp"
 
 namespace bv::http {
-
-/// A request that can't be taken: the answer's status and what to say. The connection ends with it, because
-/// where the next request would start is not known any more.
-struct refusal {
-  int status = 400;
-  error what;
-};
 
 /// Turns the bytes of one connection into requests, one at a time; bytes of later ones wait. Knows no socket.
 /// Used by one thread.
@@ -27,12 +21,14 @@ class request_reader {
   std::span<char> space();
   /// `count` bytes were put there.
   void commit(std::size_t count);
+  /// What has come from the start of the current request on.
+  std::string_view unread() const;
 
   enum class step {
     need_more,
     need_body,  ///< as need_more, and the client waits for "100 Continue" before it sends the body
     ready,      ///< current() is a whole request
-    refused     ///< see why()
+    refused     ///< see why(); the connection ends, because where the next request would start is not known
   };
   step parse();
 

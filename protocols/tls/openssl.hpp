@@ -12,7 +12,7 @@ struct bio_st;
 struct ssl_ctx_st;
 struct ssl_st;
 
-namespace bv::cluster::openssl {
+namespace bv::openssl {
 
 struct freed {
   void operator()(x509_st* of) const;
@@ -37,4 +37,7 @@ result<bio> open_file(const std::string& file, const char* code);
 result<certificate> read_certificate(const std::string& file);
 result<key> read_key(const std::string& file);
 
-}  // namespace bv::cluster::openssl
+/// Makes `context` show a certificate, with the chain behind it in its file. Errors: as above, and `key_mismatch`.
+result<void> use_certificate(ssl_ctx_st& context, const std::string& certificate_file, const std::string& key_file);
+
+}  // namespace bv::openssl

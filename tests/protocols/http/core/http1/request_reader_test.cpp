@@ -1,5 +1,5 @@
 // covers: protocols/http/core/message.cpp
-#include "protocols/http/core/request_reader.hpp"
+#include "protocols/http/core/http1/request_reader.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>

@@ -1,0 +1,60 @@
+#include "protocols/tls/server_certificate.hpp"
+
+#include <openssl/ssl.h>
+
+#include <utility>
+
+#include "base/assert.hpp"
+
+namespace bv::tls {
+namespace {
+
+constexpr const char* ciphers_of_tls_1_2 = "ECDHE+AESGCM:ECDHE+CHACHA20";
+constexpr std::chrono::seconds between_looks{1};
+
+/// Who offers only what is not spoken here is refused, as RFC 7301 section 3.2 asks.
+int choose_protocol(SSL*, const unsigned char** chosen, unsigned char* size, const unsigned char* offered,
+                    unsigned offered_size, void* spoken) {
+  const auto& ours = *static_cast<const std::string*>(spoken);
+  const int found = SSL_select_next_proto(const_cast<unsigned char**>(chosen), size,
+                                          reinterpret_cast<const unsigned char*>(ours.data()),
+                                          static_cast<unsigned>(ours.size()), offered, offered_size);
+  return found == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
+}
+
+}  // namespace
+
+server_certificate::server_certificate(const settings& files, server_options how)
+    : files_(files), how_(std::move(how)), watched_({files.certificate, files.key}) {}
+
+result<std::shared_ptr<server_certificate>> server_certificate::open(const settings& files, server_options how) {
+  std::shared_ptr<server_certificate> made(new server_certificate(files, std::move(how)));
+  BV_TRY(made->read());
+  return made;
+}
+
+result<void> server_certificate::read() {
+  openssl::context made(SSL_CTX_new(TLS_server_method()));
+  BV_ASSERT(made != nullptr, "OpenSSL has memory");
+  SSL_CTX_set_min_proto_version(made.get(), TLS1_2_VERSION);
+  SSL_CTX_set_cipher_list(made.get(), ciphers_of_tls_1_2);
+  SSL_CTX_set_options(made.get(), SSL_OP_NO_RENEGOTIATION);
+  // Sessions are resumed by tickets, which clients keep.
+  SSL_CTX_set_session_cache_mode(made.get(), SSL_SESS_CACHE_OFF);
+  if (!how_.protocols.empty()) SSL_CTX_set_alpn_select_cb(made.get(), choose_protocol, &how_.protocols);
+  BV_TRY(openssl::use_certificate(*made, files_.certificate, files_.key));
+  context_ = std::move(made);
+  return {};
+}
+
+openssl::session server_certificate::accept() {
+  const std::lock_guard lock(guard_);
+  if (watched_.changed(std::chrono::steady_clock::now(), between_looks))
+    if (const auto outcome = read(); how_.renewed) how_.renewed(outcome);
+  openssl::session made(SSL_new(context_.get()));
+  BV_ASSERT(made != nullptr, "OpenSSL has memory");
+  SSL_set_accept_state(made.get());
+  return made;
+}
+
+}  // namespace bv::tls

@@ -1,0 +1,12 @@
+#pragma once
+
+#include <string>
+
+namespace bv::tls {
+
+/// The table `[tls]`: PEM files, for every port that clients come to. Both empty: no TLS.
+struct settings {
+  std::string certificate, key;
+};
+
+}  // namespace bv::tls

@@ -24,4 +24,9 @@ class contract_book {
   std::vector<const schema::aggregate_contract*> all_;
 };
 
+/// What a client is told who names a type that is not in the book.
+inline error unknown_type(std::string_view type) {
+  return {error_kind::not_found, "unknown_type", "there is no aggregate type '" + std::string(type) + "'", {}};
+}
+
 }  // namespace bv::edge

@@ -3,16 +3,14 @@
 #include <functional>
 #include <string>
 
-#include "actors/runtime/cluster/cluster_status.hpp"
-#include "actors/runtime/gateway.hpp"
-#include "actors/runtime/log/event_log.hpp"
-#include "protocols/edge/contract_book.hpp"
+#include "protocols/edge/live/event_source.hpp"
 #include "protocols/http/endpoint.hpp"
 
 namespace bv::rest {
 
 // What every endpoint here is made of.
 using edge::contract_book;
+using edge::unknown_type;
 using http::call;
 using http::endpoint;
 using http::method;
@@ -22,13 +20,8 @@ using http::response;
 using http::target;
 
 /// What endpoints work with. Everything outlives them.
-struct environment {
-  runtime::gateway& entities;
-  runtime::event_log& events;
-  const contract_book& contracts;
+struct environment : edge::event_source {
   edge::worker_pool& blocking;
-  std::string node_name;  ///< `producer` in event envelopes
-  std::function<runtime::cluster_status()> cluster;
 };
 
 /// http::answer_from_worker() with what is kept on this node, as lists and histories: unless `wanted` is stale it is

@@ -1,38 +1,26 @@
 #pragma once
 
-#include <chrono>
 #include <memory>
 
-#include "protocols/rest/environment.hpp"
+#include "protocols/edge/live/hub.hpp"
 #include "protocols/rest/log_endpoints.hpp"
 
 namespace bv::rest {
 
-/// Feeds the log to live streams (server-sent events), within moments of each commit. One thread reads for
-/// all of them. It reads for a stream only what the stream has room for: a slow client lags, and reads on
-/// from the log when it has caught up; one that takes nothing at all is cut off by its connection.
+/// Live streams as server-sent events.
 class event_feed {
  public:
-  /// `heartbeat`: a comment is sent to a stream that had nothing to send for so long, which is how both sides
-  /// notice that the other is gone.
-  event_feed(const environment& around, std::size_t streams_max, std::size_t stream_buffer_bytes_max,
-             std::chrono::milliseconds heartbeat);
-  /// stop()
-  ~event_feed();
+  /// `live` must outlive it.
+  event_feed(edge::hub& live, std::size_t stream_buffer_bytes_max)
+      : live_(live), buffer_bytes_max_(stream_buffer_bytes_max) {}
 
   /// A new stream for an answer, or null if there are as many as may be. Its client gets events once the
   /// answer is sent.
-  std::shared_ptr<http::stream> open(log_question question);
-
-  /// Of streams that are opened from now on; those that are open stay. Any thread.
-  void change_streams_max(std::size_t streams_max);
-
-  /// Ends the thread. The streams stay with their connections. Idempotent.
-  void stop();
+  std::shared_ptr<http::stream> open(const log_question& question);
 
  private:
-  struct parts;
-  std::shared_ptr<parts> parts_;
+  edge::hub& live_;
+  const std::size_t buffer_bytes_max_;
 };
 
 }  // namespace bv::rest

@@ -4,9 +4,9 @@
 #include <charconv>
 
 #include "protocols/edge/cluster_json.hpp"
+#include "protocols/edge/live/log_merge.hpp"
 #include "protocols/http/core/message.hpp"
 #include "protocols/rest/event_feed.hpp"
-#include "protocols/rest/log_merge.hpp"
 #include "protocols/rest/state_endpoint.hpp"
 
 namespace bv::rest {
@@ -100,9 +100,9 @@ result<runtime::log_cursor> cursor_from(const environment& around, std::string_v
   return parsed;
 }
 
-result<event_filter> filter_of(const target& where, const contract_book& contracts) {
+result<edge::event_filter> filter_of(const target& where, const contract_book& contracts) {
   BV_ASSIGN(const auto entity, where.one("entity"));
-  return event_filter::parse(where.list("type"), entity.value_or(""), contracts);
+  return edge::event_filter::parse(where.list("type"), entity.value_or(""), contracts);
 }
 
 class events_endpoint final : public endpoint {
@@ -129,16 +129,17 @@ class events_endpoint final : public endpoint {
     return {};
   }
 
-  result<response> collect(const event_filter& filter, runtime::log_cursor from, log_horizon until,
+  result<response> collect(const edge::event_filter& filter, runtime::log_cursor from, edge::log_horizon until,
                            std::size_t limit) const {
     item_list items;
     const auto pages_max = std::max(pages_read_max, 4 * from.offsets.size());
     std::size_t pages = 0;
-    log_merge merged(std::move(until), from, filter,
-                     [&](storage::shard_id shard, storage::event_offset after) -> result<std::shared_ptr<shown_page>> {
-                       if (pages++ == pages_max) return nullptr;
-                       return shown_page::read(around_, shard, after, page_size_bytes_max, filter.interests());
-                     });
+    edge::log_merge merged(
+        std::move(until), from, filter,
+        [&](storage::shard_id shard, storage::event_offset after) -> result<std::shared_ptr<edge::shown_page>> {
+          if (pages++ == pages_max) return nullptr;
+          return edge::shown_page::read(around_, shard, after, page_size_bytes_max, filter.interests());
+        });
     while (items.count() < limit) {
       BV_ASSIGN(const auto next, merged.next());
       if (!next) break;

@@ -2,8 +2,8 @@
 
 #include <memory>
 
+#include "protocols/edge/live/event_page.hpp"
 #include "protocols/rest/environment.hpp"
-#include "protocols/rest/event_page.hpp"
 
 namespace bv::rest {
 
@@ -11,7 +11,7 @@ class event_feed;
 
 /// Events that a client asked for: the filter of `?type=` and where to start.
 struct log_question {
-  event_filter filter;
+  edge::event_filter filter;
   runtime::log_cursor from;
   bool named = true;  ///< each event of a stream bears its type as its name
 };

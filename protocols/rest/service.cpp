@@ -15,12 +15,14 @@ struct service::parts {
   parts(const edge::local_node& of, const http::places& on, const http::limits& bounds, const options& how)
       : node(of),
         contracts(node.aggregates),
-        around{node.entities, node.events, contracts, on.blocking, node.name, node.cluster},
-        feed(around, bounds.streams_max, bounds.stream_buffer_bytes_max, how.heartbeat) {}
+        around{{node.entities, node.events, contracts, node.name, node.cluster}, on.blocking},
+        live(around, bounds.streams_max, how.heartbeat),
+        feed(live, bounds.stream_buffer_bytes_max) {}
 
   const edge::local_node node;
   const contract_book contracts;
   const environment around;
+  edge::hub live;
   event_feed feed;
 
   result<void> add_routes_of_contracts(http::route_table& routes) const;
@@ -70,11 +72,11 @@ result<void> service::serve(const edge::local_node& node) {
 }
 
 void service::take_up(const config::values& chosen) {
-  if (parts_) parts_->feed.change_streams_max(chosen.of<http::settings>().bounds.streams_max);
+  if (parts_) parts_->live.change_listeners_max(chosen.of<http::settings>().bounds.streams_max);
 }
 
 void service::stop() {
-  if (parts_) parts_->feed.stop();
+  if (parts_) parts_->live.stop();
 }
 
 }  // namespace bv::rest

@@ -167,10 +167,6 @@ bool exists(const schema::aggregate_contract& contract, const runtime::entity_vi
   return seen.version > 0 && !schema::is_gone(contract, seen.state);
 }
 
-error unknown_type(std::string_view type) {
-  return {error_kind::not_found, "unknown_type", "there is no aggregate type '" + std::string(type) + "'", {}};
-}
-
 std::unique_ptr<endpoint> make_state_endpoint(const environment& around, const schema::aggregate_contract& contract,
                                               const schema::route& route) {
   return std::make_unique<state_endpoint>(around, contract, route.entity);

@@ -22,8 +22,6 @@ result<runtime::consistency> consistency_in(const target& where);
 /// What `?times=` asks for: three decimals, or all that is known, for programs that go on counting with them.
 result<schema::instants> times_in(const target& where);
 
-error unknown_type(std::string_view type);
-
 /// A state's route. An entity addressed by path must exist; the caller's own is shown in its initial state
 /// until it does.
 std::unique_ptr<endpoint> make_state_endpoint(const environment& around, const schema::aggregate_contract& contract,

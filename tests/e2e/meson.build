@@ -26,6 +26,7 @@ foreach name, seconds : {
   'encryption_test': 240,
   'health_test': 300,
   'http_test': 240,
+  'listeners_test': 180,
   'members_test': 480,
   'metrics_test': 180,
   'node_test': 300,

@@ -9,6 +9,7 @@ const std::vector<bench>& benches() {
       {"commands", "add-to-cart over 10,000 carts, in process, 1,024 in flight", run_commands},
       {"hot", "reservations of one SKU, 1,024 in flight", run_hot},
       {"http", "add-to-cart over HTTP, 64 keep-alive connections", run_http},
+      {"live", "CPU of a node with 10,000 idle listeners and 100 events a second", run_live},
       {"rpc-throughput", "add-to-cart over one RPC connection, 256 in flight", run_rpc_throughput},
       {"rpc-latency", "add-to-cart over RPC, one at a time", run_rpc_latency},
       {"transfers-spread", "money between 10,000 wallets, 1,024 transfers in flight", run_transfers},

@@ -15,7 +15,8 @@ struct bench_options {
   std::string folder;   ///< an empty one, for the data of this run; the caller removes it
   double seconds = 10;  ///< of measuring; set-up and checks come on top
   std::uint64_t seed = 1;
-  std::uint64_t scale = 1'000'000;  ///< aggregates of `memory` and `recovery`; KiB of log, about, of `cluster-transfer`
+  /// Aggregates of `memory` and `recovery`; KiB of log, about, of `cluster-transfer`; 100 times the listeners of `live`.
+  std::uint64_t scale = 1'000'000;
 };
 
 struct bench {
@@ -33,6 +34,7 @@ result<bench_result> run_encryption(const bench_options& options);
 result<bench_result> run_commands(const bench_options& options);
 result<bench_result> run_hot(const bench_options& options);
 result<bench_result> run_http(const bench_options& options);
+result<bench_result> run_live(const bench_options& options);
 result<bench_result> run_rpc_throughput(const bench_options& options);
 result<bench_result> run_rpc_latency(const bench_options& options);
 result<bench_result> run_transfers(const bench_options& options);

@@ -1,3 +1,4 @@
+// covers: protocols/edge/live/hub.cpp
 #include "protocols/rest/event_feed.hpp"
 
 #include <chrono>

@@ -1,5 +1,5 @@
-// covers: protocols/rest/event_page.cpp
-// covers: protocols/rest/log_merge.cpp
+// covers: protocols/edge/live/event_page.cpp
+// covers: protocols/edge/live/log_merge.cpp
 #include "protocols/rest/log_endpoints.hpp"
 
 #include <set>

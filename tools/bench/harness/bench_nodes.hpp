@@ -16,7 +16,8 @@ namespace bv::bench {
 class bench_nodes {
  public:
   /// Returns when all serve and have the goods. `folder` is made.
-  static result<std::unique_ptr<bench_nodes>> start(const std::string& folder, std::size_t count, std::uint16_t shards);
+  static result<std::unique_ptr<bench_nodes>> start(const std::string& folder, std::size_t count, std::uint16_t shards,
+                                                    processes::variable_list settings = {});
 
   processes::process_cluster& nodes() { return nodes_; }
   [[nodiscard]] std::vector<std::uint16_t> ports();

@@ -1,12 +1,11 @@
-#include "protocols/rest/event_page.hpp"
+#include "protocols/edge/live/event_page.hpp"
 
 #include <algorithm>
 
-#include "protocols/rest/state_endpoint.hpp"
 #include "protocols/schema/event_names.hpp"
 #include "protocols/schema/json/envelope.hpp"
 
-namespace bv::rest {
+namespace bv::edge {
 namespace {
 
 std::vector<std::string> parts_of(std::string_view list) {
@@ -52,7 +51,24 @@ bool event_filter::wants(const shown_event& event) const {
   return types_.empty() || std::ranges::binary_search(types_, event.type);
 }
 
-result<std::string> envelope_of(const environment& around, const runtime::logged_event& event, schema::instants times) {
+std::string event_filter::kinds() const {
+  std::string text(entity_ ? entity_->type() : "");
+  for (const auto type : types_) (text += ',') += type;
+  return text;
+}
+
+std::vector<std::string> event_filter::topics() const {
+  if (entity_) return {entity_->text()};
+  if (types_.empty()) return {""};
+  return {types_.begin(), types_.end()};
+}
+
+std::array<std::string, 3> topics_of(const shown_event& event) {
+  return {event.entity.text(), std::string(event.type), ""};
+}
+
+result<std::string> envelope_of(const event_source& around, const runtime::logged_event& event,
+                                schema::instants times) {
   const auto* contract = around.contracts.find(event.entity.type());
   if (!contract)
     return failure(error_kind::internal, "unknown_type", "the log holds an event of " + event.entity.text(),
@@ -63,7 +79,7 @@ result<std::string> envelope_of(const environment& around, const runtime::logged
                             event.payload, times);
 }
 
-result<std::shared_ptr<shown_page>> shown_page::read(const environment& around, storage::shard_id shard,
+result<std::shared_ptr<shown_page>> shown_page::read(const event_source& around, storage::shard_id shard,
                                                      storage::event_offset after, std::size_t size_bytes_max,
                                                      std::span<const runtime::event_interest> wanted) {
   BV_ASSIGN(auto page, around.events.read(shard, after, size_bytes_max, wanted));
@@ -95,4 +111,4 @@ result<std::string_view> shown_page::envelope(std::size_t index) {
   return std::string_view(one.envelope);
 }
 
-}  // namespace bv::rest
+}  // namespace bv::edge

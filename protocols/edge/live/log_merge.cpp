@@ -1,13 +1,13 @@
-#include "protocols/rest/log_merge.hpp"
+#include "protocols/edge/live/log_merge.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include "actors/runtime/clock.hpp"
 
-namespace bv::rest {
+namespace bv::edge {
 
-void when_causes_are_here(const environment& around, std::function<void()> then) {
+void when_causes_are_here(const event_source& around, std::function<void()> then) {
   constexpr duration patience = std::chrono::milliseconds{250};
   if (!around.cluster || !around.cluster().members) return then();
   around.entities.when_current(runtime::system_clock().now() + patience,
@@ -65,4 +65,4 @@ void log_merge::pass() {
   one.ready = false;
 }
 
-}  // namespace bv::rest
+}  // namespace bv::edge

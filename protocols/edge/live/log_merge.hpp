@@ -6,9 +6,9 @@
 #include <optional>
 #include <vector>
 
-#include "protocols/rest/event_page.hpp"
+#include "protocols/edge/live/event_page.hpp"
 
-namespace bv::rest {
+namespace bv::edge {
 
 /// How far the logs of all shards were at two moments, one after the other, with
 /// when_causes_are_here() between them. An event was committed before whatever it
@@ -21,7 +21,7 @@ struct log_horizon {
 /// Calls `then`, at once or on some thread, when this node has what caused the events
 /// that it has now: in a cluster the log of another shard may be on its way. If a shard
 /// has no leader that can't be known, and `then` is called after a quarter of a second.
-void when_causes_are_here(const environment& around, std::function<void()> then);
+void when_causes_are_here(const event_source& around, std::function<void()> then);
 
 /// Goes through the logs of all shards as through one, in the order of time, so that an effect
 /// does not come before its cause. A shard's own order always stays. Across shards the order is
@@ -64,4 +64,4 @@ class log_merge {
   bool enough_ = false;
 };
 
-}  // namespace bv::rest
+}  // namespace bv::edge

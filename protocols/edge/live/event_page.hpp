@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -9,10 +10,10 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/rest/environment.hpp"
+#include "protocols/edge/live/event_source.hpp"
 #include "protocols/schema/json/json.hpp"
 
-namespace bv::rest {
+namespace bv::edge {
 
 struct shown_event;
 
@@ -26,6 +27,10 @@ class event_filter {
   [[nodiscard]] bool wants(const shown_event& event) const;
   /// What the log has to be read for; empty for all.
   [[nodiscard]] std::span<const runtime::event_interest> interests() const { return interests_; }
+  /// A text that is the same only for filters with the same interests().
+  [[nodiscard]] std::string kinds() const;
+  /// Each event that it wants has exactly one of these among its topics_of().
+  [[nodiscard]] std::vector<std::string> topics() const;
 
  private:
   std::vector<std::string_view> types_;  ///< the contracts' own, sorted; empty: all
@@ -43,11 +48,14 @@ struct shown_event {
   std::string envelope;  ///< JSON, made when somebody first wants it
 };
 
+/// Its entity, its type, and the empty topic, which all events have.
+std::array<std::string, 3> topics_of(const shown_event& event);
+
 /// A stretch of one shard's log, readable by many: what each wants of it is turned into JSON once.
 class shown_page {
  public:
   /// May touch the disk.
-  static result<std::shared_ptr<shown_page>> read(const environment& around, storage::shard_id shard,
+  static result<std::shared_ptr<shown_page>> read(const event_source& around, storage::shard_id shard,
                                                   storage::event_offset after, std::size_t size_bytes_max,
                                                   std::span<const runtime::event_interest> wanted = {});
 
@@ -61,7 +69,7 @@ class shown_page {
   result<std::string_view> envelope(std::size_t index);
 
  private:
-  const environment* around_ = nullptr;
+  const event_source* around_ = nullptr;
   storage::shard_id shard_;
   std::vector<runtime::logged_event> logged_;
   std::vector<shown_event> shown_;
@@ -70,6 +78,6 @@ class shown_page {
 };
 
 /// The envelope of one event, as JSON.
-result<std::string> envelope_of(const environment& around, const runtime::logged_event& event, schema::instants times);
+result<std::string> envelope_of(const event_source& around, const runtime::logged_event& event, schema::instants times);
 
-}  // namespace bv::rest
+}  // namespace bv::edge

@@ -1,0 +1,172 @@
+// One cursor, the head, goes through the log for all. A listener is in one of two states:
+//
+//            ── has all that the head has ──>
+//     behind                                  level
+//            <───────── has no room ─────────
+//
+// Who is level is found by the topics of an event, and costs nothing while there is none for him. Who is behind reads the
+// log by himself, as quickly as he takes it. So nothing is queued for anybody, and nothing has to be dropped.
+//
+// Somebody may be ahead of the head in a shard: he comes from a node that had more, or has just caught up. He is level
+// all the same; he is not told again what he has, and gets cursors of his own until the head has reached him.
+#include "protocols/edge/live/audience.hpp"
+
+#include <algorithm>
+
+namespace bv::edge {
+namespace {
+
+constexpr std::size_t page_size_bytes_max = 32 * 1024, pages_kept_max = 256;
+/// What those who are behind may do before those who are level are served again.
+constexpr std::size_t visits_a_turn_max = 256, reads_a_visit_and_shard_max = 4;
+
+bool covers(const runtime::log_cursor& one, const runtime::log_cursor& other) {
+  return std::ranges::equal(one.offsets, other.offsets, std::ranges::greater_equal{});
+}
+
+runtime::log_cursor furthest(runtime::log_cursor one, const runtime::log_cursor& other) {
+  std::ranges::transform(one.offsets, other.offsets, one.offsets.begin(), std::ranges::max);
+  return one;
+}
+
+result<std::string> render(event_format format, shown_page& page, std::size_t index, runtime::log_cursor before) {
+  BV_ASSIGN(const auto envelope, page.envelope(index));
+  before.offsets[page.shard().value] = page.at(index).offset;
+  return format(page.at(index).type, envelope, before);
+}
+
+}  // namespace
+
+void audience::add(std::shared_ptr<seat> one) {
+  seats_.insert(one);
+  stir(std::move(one));
+}
+
+bool audience::turn(const log_horizon& until) {
+  // What the head can't read, each tries for himself: it may be nothing that he wants.
+  if (!topics_.empty() && !move_head(until))
+    for (const auto& one : seats_)
+      if (one->level) fall_behind(*one);
+  if (topics_.empty()) head_ = until.settled;
+  for (auto left = std::min(waiting_.size(), visits_a_turn_max); left > 0; --left) {
+    const auto next = std::move(waiting_.front());
+    waiting_.pop_front();
+    visit(next, until);
+  }
+  pages_.clear();
+  return !waiting_.empty();
+}
+
+result<void> audience::move_head(const log_horizon& until) {
+  const event_filter all;
+  log_merge merged(until, head_, all, [this](storage::shard_id shard, storage::event_offset after) {
+    return shown_page::read(from_, shard, after, page_size_bytes_max);
+  });
+  for (;; merged.pass()) {
+    BV_ASSIGN(const auto next, merged.next());
+    if (!next) return {};
+    BV_TRY(tell_all(*next->page, next->index));
+  }
+}
+
+/// Only the envelope can fail, and so before anybody has the event.
+result<void> audience::tell_all(shown_page& page, std::size_t index) {
+  const auto& event = page.at(index);
+  std::map<event_format, std::string> shared;
+  std::vector<seat*> full;
+  for (const auto& topic : topics_of(event)) {
+    const auto found = topics_.find(topic);
+    if (found == topics_.end()) continue;
+    for (auto* const one : found->second) {
+      one->ahead = one->ahead && !covers(head_, one->at);
+      if (!one->filter.wants(event) || (one->ahead && event.offset <= one->at.offsets[page.shard().value])) continue;
+      std::string own;
+      auto& text = one->ahead ? own : shared[one->to->format()];
+      if (text.empty()) {
+        BV_ASSIGN(text, render(one->to->format(), page, index, furthest(one->at, head_)));
+      }
+      one->quiet = false;
+      if (!one->to->offer(text)) full.push_back(one);
+    }
+  }
+  for (auto* const one : full) fall_behind(*one);
+  return {};
+}
+
+void audience::visit(const std::shared_ptr<seat>& one, const log_horizon& until) {
+  if (!seats_.contains(one)) return;
+  if (!one->to->gone()) {
+    const auto outcome = one->level ? result<void>() : catch_up(*one, until);
+    if (outcome) return;
+    one->to->end(outcome.error());
+  }
+  if (one->level) leave_topics(*one);
+  seats_.erase(one);
+}
+
+result<void> audience::catch_up(seat& one, const log_horizon& until) {
+  reads_left_ = reads_a_visit_and_shard_max * head_.offsets.size();
+  while (!covers(one.at, head_)) {
+    if (!one.reading)
+      one.reading = std::make_unique<log_merge>(log_horizon{head_, furthest(until.seen, head_)}, one.at, one.filter,
+                                                std::bind_front(&audience::page_for, this, std::cref(one.filter)));
+    BV_ASSIGN(const auto next, one.reading->next());
+    if (next) {
+      BV_ASSIGN(const auto text, render(one.to->format(), *next->page, next->index, one.at));
+      one.quiet = false;
+      if (!one.to->offer(text)) return {};
+      one.reading->pass();
+      continue;
+    }
+    const auto ended = std::move(one.reading);
+    if (reads_left_ == 0) {
+      stir(one.shared_from_this());
+      return {};
+    }
+    one.at = furthest(std::move(one.at), ended->until().settled);
+  }
+  join(one);
+  return {};
+}
+
+result<std::shared_ptr<shown_page>> audience::page_for(const event_filter& filter, storage::shard_id shard,
+                                                       storage::event_offset after) {
+  if (reads_left_ == 0) return nullptr;
+  --reads_left_;
+  if (pages_.size() == pages_kept_max) pages_.clear();
+  auto& page = pages_[{filter.kinds(), shard, after}];
+  if (!page) {
+    BV_ASSIGN(page, shown_page::read(from_, shard, after, page_size_bytes_max, filter.interests()));
+  }
+  return page;
+}
+
+void audience::join(seat& one) {
+  one.reading.reset();
+  one.level = one.ahead = true;
+  for (auto& topic : one.filter.topics()) topics_[std::move(topic)].insert(&one);
+}
+
+void audience::leave_topics(seat& one) {
+  for (const auto& topic : one.filter.topics()) {
+    auto& all = topics_[topic];
+    all.erase(&one);
+    if (all.empty()) topics_.erase(topic);
+  }
+}
+
+void audience::fall_behind(seat& one) {
+  leave_topics(one);
+  one.at = furthest(std::move(one.at), head_);
+  one.level = false;
+  stir(one.shared_from_this());  // it may have got room while it still counted as level
+}
+
+void audience::greet_the_quiet() {
+  for (const auto& one : seats_) {
+    if (one->quiet) one->to->still_at(one->level ? furthest(one->at, head_) : one->at);
+    one->quiet = !one->quiet;
+  }
+}
+
+}  // namespace bv::edge

@@ -1,0 +1,65 @@
+#pragma once
+
+#include <atomic>
+#include <deque>
+#include <map>
+#include <memory>
+#include <tuple>
+#include <unordered_map>
+#include <unordered_set>
+
+#include "protocols/edge/live/listener.hpp"
+#include "protocols/edge/live/log_merge.hpp"
+
+namespace bv::edge {
+
+/// A listener's place in the log.
+struct seat : std::enable_shared_from_this<seat> {
+  std::unique_ptr<listener> to;
+  event_filter filter;
+  /// It has all up to here; while it is level, all up to the head as well.
+  runtime::log_cursor at;
+  /// It is told events as they come. If not, it has to say when it has room again. Threads: any.
+  std::atomic<bool> level{false};
+  bool ahead = false;                  ///< of the head, in some shard, when that was last looked at
+  bool quiet = false;                  ///< it was told nothing since the last greet_the_quiet()
+  std::unique_ptr<log_merge> reading;  ///< goes on where it had no more room
+};
+
+/// All listeners of a node, and who is told what. It has no thread and no clock: the hub gives it turns.
+class audience {
+ public:
+  /// `from` must outlive it.
+  explicit audience(const event_source& from) : from_(from) {}
+
+  void add(std::shared_ptr<seat> one);
+  /// Its listener has room again, or is gone.
+  void stir(std::shared_ptr<seat> one) { waiting_.push_back(std::move(one)); }
+  /// Tells who is level what is new up to there, and lets some of the others read on. True if more of them could.
+  bool turn(const log_horizon& until);
+  /// Tells those where they are who were told nothing since it was last called.
+  void greet_the_quiet();
+  [[nodiscard]] std::size_t size() const { return seats_.size(); }
+
+ private:
+  result<void> move_head(const log_horizon& until);
+  result<void> tell_all(shown_page& page, std::size_t index);
+  void visit(const std::shared_ptr<seat>& one, const log_horizon& until);
+  result<void> catch_up(seat& one, const log_horizon& until);
+  result<std::shared_ptr<shown_page>> page_for(const event_filter& filter, storage::shard_id shard,
+                                               storage::event_offset after);
+  void join(seat& one);
+  void leave_topics(seat& one);
+  void fall_behind(seat& one);
+
+  const event_source& from_;
+  runtime::log_cursor head_;
+  std::unordered_set<std::shared_ptr<seat>> seats_;
+  std::unordered_map<std::string, std::unordered_set<seat*>> topics_;  ///< of those who are level
+  std::deque<std::shared_ptr<seat>> waiting_;
+  /// Read in this turn for somebody who is behind: after a restart many are, at the same place.
+  std::map<std::tuple<std::string, storage::shard_id, storage::event_offset>, std::shared_ptr<shown_page>> pages_;
+  std::size_t reads_left_ = 0;  ///< to the one who is visited
+};
+
+}  // namespace bv::edge

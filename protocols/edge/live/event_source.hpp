@@ -1,0 +1,22 @@
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "actors/runtime/cluster/cluster_status.hpp"
+#include "actors/runtime/gateway.hpp"
+#include "actors/runtime/log/event_log.hpp"
+#include "protocols/edge/contract_book.hpp"
+
+namespace bv::edge {
+
+/// What it takes to show a node's events to clients. Everything outlives those who use it.
+struct event_source {
+  runtime::gateway& entities;
+  runtime::event_log& events;
+  const contract_book& contracts;
+  std::string node_name;  ///< `producer` in event envelopes
+  std::function<runtime::cluster_status()> cluster;
+};
+
+}  // namespace bv::edge

@@ -1,0 +1,114 @@
+// The audience's thread. It sleeps until the log grows, somebody comes, goes or can catch up, or a heartbeat is due.
+#include "protocols/edge/live/hub.hpp"
+
+#include <future>
+#include <mutex>
+#include <utility>
+
+#include "actors/runtime/log/log_thread.hpp"
+#include "protocols/edge/live/audience.hpp"
+
+namespace bv::edge {
+
+struct hub::parts {
+  using clock = std::chrono::steady_clock;
+
+  parts(const event_source& source, std::size_t most, std::chrono::milliseconds h)
+      : from(source), heartbeat(h), listeners_max(most) {}
+
+  const event_source& from;
+  const duration heartbeat;
+
+  std::mutex guard;
+  std::size_t listeners_max;
+  std::atomic<std::size_t> listeners{0};
+  bool stopping = false;
+  std::vector<std::shared_ptr<seat>> added, stirred;
+
+  // Of the thread.
+  audience all{from};
+  log_horizon horizon;
+  clock::time_point next_look;
+
+  std::optional<duration> turn();
+  void look_around();
+  void stir(std::shared_ptr<seat> one);
+
+  /// Without listeners a commit must not wake it. Last: it uses all the others.
+  runtime::log_thread thread{from.events, [this](const auto&) { return listeners > 0; }, [this] { return turn(); }};
+};
+
+std::optional<duration> hub::parts::turn() {
+  {
+    const std::lock_guard lock(guard);
+    for (auto& one : std::exchange(added, {})) all.add(std::move(one));
+    for (auto& one : std::exchange(stirred, {})) all.stir(std::move(one));
+  }
+  look_around();
+  const auto before = all.size();
+  if (all.turn(horizon)) thread.wake();
+  listeners -= before - all.size();
+  if (all.size() == 0) return std::nullopt;
+  const auto now = clock::now();
+  if (now >= next_look) {
+    all.greet_the_quiet();
+    next_look = now + heartbeat / 2;
+  }
+  return next_look - now;
+}
+
+/// Finds out how far the logs may be told.
+void hub::parts::look_around() {
+  auto settled = ends_of(from.events);
+  if (settled == horizon.settled) return;
+  // If a node that stops drops the function, its promise goes with it, and that ends the wait too.
+  auto here = std::make_shared<std::promise<void>>();
+  const auto causes = here->get_future();
+  when_causes_are_here(from, [here = std::move(here)] { here->set_value(); });
+  causes.wait();
+  horizon = {std::move(settled), ends_of(from.events)};
+}
+
+void hub::parts::stir(std::shared_ptr<seat> one) {
+  const std::lock_guard lock(guard);
+  stirred.push_back(std::move(one));
+  thread.wake();
+}
+
+hub::hub(const event_source& from, std::size_t listeners_max, std::chrono::milliseconds heartbeat)
+    : parts_(std::make_shared<parts>(from, listeners_max, heartbeat)) {}
+
+hub::~hub() { stop(); }
+
+bool hub::listen(event_filter wanted, runtime::log_cursor after, const listener_maker& make) {
+  auto& p = *parts_;
+  const std::lock_guard lock(p.guard);
+  if (p.stopping || p.listeners >= p.listeners_max) return false;
+  auto made = std::make_shared<seat>();
+  made->filter = std::move(wanted);
+  made->at = std::move(after);
+  made->to = make([at = std::weak_ptr(parts_), of = std::weak_ptr(made)] {
+    auto one = of.lock();
+    if (!one || (one->level && !one->to->gone())) return;
+    if (const auto still_there = at.lock()) still_there->stir(std::move(one));
+  });
+  ++p.listeners;
+  p.added.push_back(std::move(made));
+  p.thread.wake();
+  return true;
+}
+
+void hub::change_listeners_max(std::size_t listeners_max) {
+  const std::lock_guard lock(parts_->guard);
+  parts_->listeners_max = listeners_max;
+}
+
+void hub::stop() {
+  {
+    const std::lock_guard lock(parts_->guard);
+    parts_->stopping = true;
+  }
+  parts_->thread.stop();
+}
+
+}  // namespace bv::edge

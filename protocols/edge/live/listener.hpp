@@ -1,0 +1,31 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "actors/runtime/log/event_log.hpp"
+
+namespace bv::edge {
+
+/// Makes a wire's bytes of an event: its type, its envelope as JSON, and the cursor after it.
+using event_format = std::string (*)(std::string_view type, std::string_view envelope,
+                                     const runtime::log_cursor& after);
+
+/// A client of some wire who follows the log. It is called on the hub's thread, and must not block.
+class listener {
+ public:
+  virtual ~listener() = default;
+
+  /// All who have the same one share what it makes of an event.
+  [[nodiscard]] virtual event_format format() const = 0;
+  /// False if there is no room: the event is offered again when the listener says that something has changed.
+  virtual bool offer(std::string_view event) = 0;
+  /// There was nothing for it for a heartbeat's time, up to `at`.
+  virtual void still_at(const runtime::log_cursor& at) = 0;
+  /// It can't go on, as with `offset_dropped`; nothing comes after this.
+  virtual void end(const error& why) = 0;
+  /// Threads: any.
+  [[nodiscard]] virtual bool gone() const = 0;
+};
+
+}  // namespace bv::edge

@@ -1,47 +1,15 @@
 """Each rule of tools/tidy is broken once in a small tree of its own, and tidy must name the file, the line and the rule."""
-import subprocess
 import sys
-import tempfile
-import textwrap
 import unittest
-from pathlib import Path
 
-TIDY = Path(__file__).resolve().parents[2] / "tools" / "tidy"
+from small_tree import TIDY, small_tree
+
 # Written in two parts, because tidy reads this file too.
 UNFINISHED = "TO" + "DO"
 SWITCHED_OFF = "#if" + " 0"
 
 
-class tidy_test(unittest.TestCase):
-    def setUp(self):
-        self.folder = tempfile.TemporaryDirectory(prefix="bv-tidy-")
-        self.addCleanup(self.folder.cleanup)
-        self.root = Path(self.folder.name)
-
-    def write(self, name, text):
-        path = self.root / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(textwrap.dedent(text))
-
-    def header(self, name, *includes):
-        self.write(name, "#pragma once\n" + "".join(f"#include {i}\n" for i in includes))
-
-    def run_tidy(self):
-        done = subprocess.run([sys.executable, TIDY, "--root", self.root], capture_output=True, text=True, timeout=60)
-        return done.returncode, done.stdout
-
-    def assert_found(self, place, rule, *words):
-        status, output = self.run_tidy()
-        self.assertEqual(status, 1, output)
-        lines = [line for line in output.splitlines() if line.startswith(f"{place}: [{rule}] ")]
-        self.assertEqual(len(lines), 1, f"no single finding '{place}: [{rule}]' in:\n{output}")
-        for word in words:
-            self.assertIn(word, lines[0])
-
-    def assert_clean(self):
-        status, output = self.run_tidy()
-        self.assertEqual(status, 0, output)
-
+class tidy_test(small_tree):
     def test_a_well_formed_tree_has_no_findings(self):
         self.header("base/result.hpp")
         self.write("storage/meson.build", "storage = static_library('storage', 'log.cpp')\n")

@@ -65,6 +65,8 @@ void call::await_body() {
   if (continue_wanted_) nghttp2_submit_headers(line_.session, NGHTTP2_FLAG_NONE, id_, nullptr, &go_on, 1, nullptr);
 }
 
+/// The rest of a request that was refused is thrown away until the answer's time is up. RFC 9113 section 8.1 would let us
+/// reset the stream at once, but curl 7.88 then loses the answer.
 void call::add_body(std::string_view piece) {
   if (phase_ != phase::receiving) return;
   if (const auto most = home_.bounds().body_size_bytes_max; body_.size() + piece.size() > most)

@@ -111,13 +111,6 @@ void multiplexed::listen_with(nghttp2_session_callbacks* callbacks) {
                                                          of(user).on_frame(*frame);
                                                          return 0;
                                                        });
-  // Who has his whole answer need not send the rest of his request (RFC 9113 section 8.1).
-  nghttp2_session_callbacks_set_on_frame_send_callback(
-      callbacks, [](nghttp2_session* session, const nghttp2_frame* frame, void*) {
-        if (ends_message(*frame) && nghttp2_session_get_stream_remote_close(session, frame->hd.stream_id) == 0)
-          nghttp2_submit_rst_stream(session, NGHTTP2_FLAG_NONE, frame->hd.stream_id, NGHTTP2_NO_ERROR);
-        return 0;
-      });
   nghttp2_session_callbacks_set_on_stream_close_callback(
       callbacks, [](nghttp2_session*, std::int32_t id, std::uint32_t, void* user) {
         of(user).on_closed(id);

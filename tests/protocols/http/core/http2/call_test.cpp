@@ -53,14 +53,16 @@ TEST_CASE("http2: limits and failures are told as in HTTP/1") {
   }
 }
 
-TEST_CASE("http2: a body that grows too large is refused, and its rest is not wanted") {
+TEST_CASE("http2: a body that grows too large is refused, and its rest is thrown away") {
   fixture f({.body_size_bytes_max = 3});
   client one(f);
   one.send(begin_post(1, field("expect", "100-continue")));
   CHECK(one.next(headers).payload.ends_with("\x08\x01"));  // "100" by the Huffman code of RFC 7541
   one.send(frame(data, 0, 1, "ab") + frame(data, 0, 1, "cd"));
   CHECK(one.is_told(1, "body_too_large"));
-  CHECK(one.next(rst_stream).error() == no_error);
+  one.send(frame(data, end_stream, 1, "e") + ask(3, "/x"));
+  CHECK(one.body(3) == "GET /x ");
+  CHECK(f.server->counts().requests == 1);
 }
 
 TEST_CASE("http2: nobody is waited for without end") {

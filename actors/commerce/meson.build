@@ -20,8 +20,9 @@ sources = files('domain.cpp', 'sagas/checkout.cpp', 'sagas/reactions.cpp', 'saga
   'sim/record/processor.cpp', 'sim/record/record_order.cpp', 'sim/record/session_shelves.cpp', 'sim/record/stock.cpp', 'sim/record/story.cpp', 'sim/shelf.cpp',
   'sim/shop_book.cpp', 'sim/unknown_goods.cpp', 'sim/workload.cpp')
 scenarios = files('scenarios/cancel_while_paying.toml', 'scenarios/cart_expiry.toml', 'scenarios/carts_end.toml',
+  'scenarios/cluster_answer_outlives_asker.toml',
   'scenarios/cluster_bad_moments.toml', 'scenarios/cluster_bit_rot.toml', 'scenarios/cluster_carts_end.toml',
-  'scenarios/cluster_disk_faults.toml', 'scenarios/cluster_echoes.toml', 'scenarios/cluster_happy_path.toml',
+  'scenarios/cluster_deposed_leader.toml', 'scenarios/cluster_disk_faults.toml', 'scenarios/cluster_echoes.toml', 'scenarios/cluster_happy_path.toml',
   'scenarios/cluster_late_copies.toml', 'scenarios/cluster_leader_dies_asleep.toml', 'scenarios/cluster_new_goods.toml', 'scenarios/cluster_partitions.toml',
   'scenarios/cluster_quiet_hours.toml', 'scenarios/cluster_sleeping_leader.toml', 'scenarios/cluster_slow_network.toml',
   'scenarios/cluster_storm.toml', 'scenarios/crash_at_every_write.toml', 'scenarios/crowded_cart.toml', 'scenarios/disk_full.toml',

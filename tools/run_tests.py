@@ -142,7 +142,8 @@ def build(run, jobs):
         files = {target["id"]: target["filename"] for target in introspect(run, "targets")}
         wanted = {name for test in selected(run) for target in test["depends"] for name in files[target]}
         targets = [os.path.relpath(name, run.folder) for name in sorted(wanted)]
-    return call(["ninja", "-C", run.folder, "-j", jobs, "--quiet", *targets], env={**os.environ, **environment_of_build(ROOT)}).returncode == 0
+    return call(["ninja", "-C", run.folder, "-j", jobs, "-k", "0", "--quiet", *targets],
+                env={**os.environ, **environment_of_build(ROOT)}).returncode == 0
 
 
 def cases_of(entry):

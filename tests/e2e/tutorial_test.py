@@ -23,7 +23,7 @@ OPTIONS = shlex.split(os.environ.get("BV_BUILD_OPTIONS", "-Dbuildtype=plain -Dop
 
 
 def copy_tree(target):
-    kept = shutil.ignore_patterns("build*", ".git", ".bv", "node_modules", "__pycache__")
+    kept = shutil.ignore_patterns("build", "build-*", ".git", ".bv", "node_modules", "__pycache__")
     shutil.copytree(ROOT, target, ignore=kept, symlinks=True)
 
 

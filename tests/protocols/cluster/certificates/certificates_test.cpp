@@ -19,7 +19,7 @@ using namespace std::chrono_literals;
 namespace {
 
 /// What the openssl program prints, both its outputs.
-std::string openssl(const std::string& arguments) {
+std::string run_openssl(const std::string& arguments) {
   std::FILE* const from = ::popen(("openssl " + arguments + " 2>&1").c_str(), "r");
   REQUIRE(from);
   std::string said;
@@ -72,21 +72,21 @@ TEST_CASE("certificates: openssl verifies what is issued and prints what it is f
   const auto made = w.issue(asked);
   REQUIRE(made);
   const auto verify = "verify -CAfile " + w.ca.folder() + "/ca.crt -x509_strict ";
-  CHECK(has(openssl(verify + "-purpose sslserver " + made->certificate_file), ": OK"));
-  CHECK(has(openssl(verify + "-purpose sslclient " + made->certificate_file), ": OK"));
-  CHECK(has(openssl(verify + w.ca.folder() + "/ca.crt"), ": OK"));
-  const auto names = openssl("x509 -noout -ext subjectAltName,keyUsage,extendedKeyUsage,basicConstraints -in " +
-                             made->certificate_file);
+  CHECK(has(run_openssl(verify + "-purpose sslserver " + made->certificate_file), ": OK"));
+  CHECK(has(run_openssl(verify + "-purpose sslclient " + made->certificate_file), ": OK"));
+  CHECK(has(run_openssl(verify + w.ca.folder() + "/ca.crt"), ": OK"));
+  const auto names = run_openssl("x509 -noout -ext subjectAltName,keyUsage,extendedKeyUsage,basicConstraints -in " +
+                                 made->certificate_file);
   CHECK(has(names, "DNS:node-a, DNS:a.example, IP Address:10.1.2.3, IP Address:0:0:0:0:0:0:0:1, URI:bv://role/node\n"));
   CHECK(has(names, "TLS Web Server Authentication, TLS Web Client Authentication"));
   CHECK(has(names, "Digital Signature\n"));
   CHECK(has(names, "CA:FALSE"));
-  const auto printed = openssl("x509 -noout -fingerprint -sha256 -in " + made->certificate_file);
+  const auto printed = run_openssl("x509 -noout -fingerprint -sha256 -in " + made->certificate_file);
   auto hex = printed.substr(printed.find('=') + 1);
   std::erase_if(hex, [](char c) { return c == ':' || c == '\n'; });
   for (auto& c : hex) c = static_cast<char>(std::tolower(c));
   CHECK(hex == made->facts.fingerprint);
-  CHECK(has(openssl("pkey -noout -text -in " + made->key_file), "NIST CURVE: P-256"));
+  CHECK(has(run_openssl("pkey -noout -text -in " + made->key_file), "NIST CURVE: P-256"));
 }
 
 TEST_CASE("certificates: a client's is not accepted as a server's") {
@@ -96,8 +96,8 @@ TEST_CASE("certificates: a client's is not accepted as a server's") {
   const auto made = w.issue(asked);
   REQUIRE(made);
   const auto verify = "verify -CAfile " + w.ca.folder() + "/ca.crt ";
-  CHECK(has(openssl(verify + "-purpose sslclient " + made->certificate_file), ": OK"));
-  CHECK(has(openssl(verify + "-purpose sslserver " + made->certificate_file), "unsuitable certificate purpose"));
+  CHECK(has(run_openssl(verify + "-purpose sslclient " + made->certificate_file), ": OK"));
+  CHECK(has(run_openssl(verify + "-purpose sslserver " + made->certificate_file), "unsuitable certificate purpose"));
   CHECK(made->facts.role == "client");
 }
 
@@ -142,10 +142,10 @@ TEST_CASE("certificates: two roles are none") {
   const certificates_world w;
   const auto in = [&](const char* name) { return w.folder.path(name); };
   std::ofstream(in("ext")) << "subjectAltName=DNS:a,URI:bv://role/client,URI:bv://role/node\n";
-  openssl("req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=a -keyout " + in("a.key") + " -out " +
-          in("a.csr"));
-  openssl("x509 -req -days 1 -in " + in("a.csr") + " -CA " + w.ca.folder() + "/ca.crt -CAkey " + w.ca.folder() +
-          "/ca.key -extfile " + in("ext") + " -out " + in("a.crt"));
+  run_openssl("req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=a -keyout " + in("a.key") +
+              " -out " + in("a.csr"));
+  run_openssl("x509 -req -days 1 -in " + in("a.csr") + " -CA " + w.ca.folder() + "/ca.crt -CAkey " + w.ca.folder() +
+              "/ca.key -extfile " + in("ext") + " -out " + in("a.crt"));
   const auto read = read_certificate_facts(in("a.crt"));
   REQUIRE(read);
   CHECK(read->front().names_node("a"));
@@ -190,7 +190,8 @@ TEST_CASE("certificates: a renewed one says the same, later, for the same key or
   CHECK(content(made->key_file) != key_before);
   CHECK(mode_of(made->key_file) == 0600);
   // The two belong together.
-  CHECK(openssl("x509 -noout -pubkey -in " + made->certificate_file) == openssl("pkey -pubout -in " + made->key_file));
+  CHECK(run_openssl("x509 -noout -pubkey -in " + made->certificate_file) ==
+        openssl("pkey -pubout -in " + made->key_file));
 }
 
 TEST_CASE("certificates: a renewed one keeps its file's name, whatever that is") {
@@ -205,7 +206,7 @@ TEST_CASE("certificates: a renewed one keeps its file's name, whatever that is")
   CHECK(renewed->certificate_file == moved);
   CHECK(renewed->key_file == w.folder.path("certs/mine.key"));
   CHECK_FALSE(std::filesystem::exists(made->certificate_file));
-  CHECK(openssl("x509 -noout -pubkey -in " + moved) == openssl("pkey -pubout -in " + renewed->key_file));
+  CHECK(run_openssl("x509 -noout -pubkey -in " + moved) == openssl("pkey -pubout -in " + renewed->key_file));
 }
 
 TEST_CASE("certificates: another authority's is not renewed, nor the authority's own") {

@@ -52,6 +52,8 @@ struct topology {
   std::uint32_t message_bytes_max = 1U << 20;
   /// Of a cluster: batches that a shard's leader proposes before they are committed.
   std::uint32_t uncommitted_max = 1024;
+  /// Little, and a short log comes to a follower in as many pieces as one of years does.
+  std::uint32_t send_bytes_max = 8U << 20;
   [[nodiscard]] bool clustered() const { return replicas > 0; }
   [[nodiscard]] std::uint16_t bootstrap_nodes() const { return founders == 0 || founders > nodes ? nodes : founders; }
   /// The system that a node is part of, its cluster or itself alone: the number of its first node.

@@ -163,6 +163,10 @@ std::optional<runtime::cluster_options> sim_node::place_in_cluster() const {
                                  .lost_after = where.lost_after};
   place.group.message_bytes_max = where.message_bytes_max;
   place.group.uncommitted_max = where.uncommitted_max;
+  place.group.send_bytes_max = where.send_bytes_max;
+  auto& feed = place.group.feed;
+  feed.chunk_bytes = std::min(feed.chunk_bytes, place.group.send_bytes_max);
+  feed.window_bytes = std::min(feed.window_bytes, place.group.send_bytes_max);
   place.group.between_looks_ms = between_looks_ms;
   for (std::uint16_t i = 0; i < where.bootstrap_nodes(); ++i) place.addresses.push_back(node_name_of(i));
   return place;

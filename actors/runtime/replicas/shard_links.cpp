@@ -326,7 +326,9 @@ void shard_links::on_frame(node_id from, bytes data) {
     net_.send(from, frames::encode(frames::frame{0, welcome_for(from, asked->question)}));
     return;
   }
-  if (!speaks_with(from)) return;
+  // Who reads the log from its start passes through the members of long ago, and may have forgotten the very leader
+  // that sends it the rest. When the link is made anew, admit() sees who knows more.
+  if (!speaks_with(from)) return net_.disconnect(from);
   if (const auto* const said = std::get_if<frames::welcome>(&arrived.content)) {
     hear_of_others(*said);
     return survey_.hear(from, *said);

@@ -41,6 +41,7 @@ void describe_world(Fields& f, plan& p) {
   f.time("lost_after", p.where.lost_after);
   f.number("message_bytes_max", p.where.message_bytes_max, 1, count_max);
   f.number("uncommitted_max", p.where.uncommitted_max, 1, count_max);
+  f.number("send_bytes_max", p.where.send_bytes_max, 1, count_max);
   f.number("shards", p.where.shards, 1, 1024);
   f.choice("tier", p.where.tier, tiers);
   f.flag("shuffle_turns", p.shuffle_turns);

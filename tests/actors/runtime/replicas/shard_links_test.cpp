@@ -223,6 +223,27 @@ TEST_CASE("shard links: a stranger that knows more of the members than this node
   CHECK(here.heard.size() == 1);
 }
 
+TEST_CASE("shard links: no link stays with a node that is not listened to, so that it is admitted anew") {
+  links_world here;
+  REQUIRE(here.links.start({}));
+  auto leader = test::hello_of(2, 7);
+  leader.members_version = 9;
+  REQUIRE(here.links.admit(leader));
+  here.links.on_link_up(leader);
+  members::state before_it_joined{.cluster = 7, .replicas = 3};
+  before_it_joined.nodes.push_back({.id = 5, .name = "n5", .address = "n5"});
+  here.members_known.update(4, before_it_joined);
+
+  const auto said = frames::encode(frames::frame{0, frames::look{5, "default/counter/a", 100}});
+  here.links.on_frame(leader.node, said);
+  CHECK(here.net.ended == std::vector<node_id>{leader.node});
+  REQUIRE(here.links.admit(leader));
+  here.links.on_frame(leader.node, said);
+  here.run();
+  CHECK(here.heard.size() == 1);
+  CHECK(here.net.ended.size() == 1);
+}
+
 TEST_CASE("shard links: follow the members: whom they dial, what they say of themselves, and whom they leave") {
   links_world here;
   REQUIRE(here.links.start({"seed"}));

@@ -94,12 +94,14 @@ void shard_member::tick(bool in_heartbeat) {
   if (elsewhere_.any()) elsewhere_.tick();
   if (replica_.joining()) help_newcomer();
   level_.go_on(around_.host.now_ms(), replica_.taken_in());
+  remind_leader();
   if (stopping_) go_on_stopping();
   const bool busy = elsewhere_.any() || level_.any() || seats_.changing() || replica_.joining() || stopping_;
   around_.standing.resting.store(replica_.rests() && !busy, std::memory_order_relaxed);
 }
 
 void shard_member::on_link(node_id peer, bool up) {
+  told_able_at_ms_.erase(peer);
   replica_.on_link(peer, up, !place_.links.understands(peer, feature::lead_notice));
   elsewhere_.on_link(peer, up);
   tell_leader();
@@ -239,7 +241,20 @@ void shard_member::help_newcomer() {
 void shard_member::on_facts_level(const std::vector<node_id>& told) {
   replica_.on_facts_level();
   if (stopping_) return;
-  for (const auto peer : told) tell_whether_able(peer, true);
+  for (const auto peer : told) {
+    tell_whether_able(peer, true);
+    told_able_at_ms_[peer] = around_.host.now_ms();
+  }
+}
+
+/// The leader forgets that this node is able whenever its own link hither is made anew, of which nothing is known here.
+void shard_member::remind_leader() {
+  if (stopping_ || !replica_.is_preferred()) return;
+  const auto told = told_able_at_ms_.find(replica_.leader());
+  const auto now_ms = around_.host.now_ms();
+  if (told == told_able_at_ms_.end() || now_ms < told->second + between_reminders_ms) return;
+  told->second = now_ms;
+  tell_whether_able(told->first, true);
 }
 
 void shard_member::ask_for_end(std::uint64_t number) {

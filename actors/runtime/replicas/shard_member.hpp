@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 
 #include "actors/runtime/cluster/level_watch.hpp"
@@ -63,6 +64,7 @@ class shard_member final : private replication::transport {
  private:
   /// What is not done in this time after stop() is left undone.
   static constexpr std::uint64_t stop_ms_max = 3000;
+  static constexpr std::uint64_t between_reminders_ms = 1'000;
   /// A newcomer that is not level by then asks anew how far it has to come.
   static constexpr std::uint64_t newcomer_ms_max = 60'000;
 
@@ -93,6 +95,7 @@ class shard_member final : private replication::transport {
   void tell_committed(node_id to);
   void help_newcomer();
   void tell_whether_able(node_id to, bool able);
+  void remind_leader();
   void go_on_stopping();
   /// Something waits for ticks.
   void expect_ticks() { around_.standing.resting.store(false, std::memory_order_relaxed); }
@@ -108,6 +111,7 @@ class shard_member final : private replication::transport {
   std::function<void()> stopped_;
   bool stopping_ = false, in_heartbeat_ = false, asked_for_newcomer_ = false;
   std::uint64_t stop_until_ms_ = 0;
+  std::map<node_id, std::uint64_t> told_able_at_ms_;  ///< over the link that there is now
 };
 
 }  // namespace bv::runtime

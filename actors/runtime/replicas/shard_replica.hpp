@@ -126,6 +126,7 @@ class shard_replica final : public shard_log, private replication::group_listene
   [[nodiscard]] bool handing_over() const { return role_ == role::draining || heir_.value > 0; }
   /// Who should lead if all is well; null id: anybody.
   void prefer(node_id leader) { preferred_ = leader; }
+  [[nodiscard]] bool is_preferred() const { return preferred_ == self_; }
   /// The group is being changed: the leadership stays meanwhile, if nothing forces it to move.
   void on_changing(bool now) { changing_ = now; }
   /// Whether frames reach `peer`; `able`: it may be given the lead without saying so.

@@ -98,6 +98,17 @@ TEST_CASE("member: who was away is given the lead only once it says that what it
   CHECK(world.run_until([&] { return away.serves(); }, 5s));
 }
 
+TEST_CASE("member: who is to lead is given the lead although only the leader's link was made anew") {
+  member_world world;
+  world.settle();
+  auto& leader = world.leader();
+  auto& next = world.other_than(leader);
+  leader.member().on_link(next.id, false);
+  leader.member().on_link(next.id, true);
+  for (const auto& one : world.seats) one->replica().prefer(next.id);
+  CHECK(world.run_until([&] { return next.serves(); }, 5s));
+}
+
 TEST_CASE("member: who is elected before what it decides by is level says how far the shard is, and serves later") {
   member_world world(1);
   world.settle();

@@ -191,7 +191,7 @@ TEST_CASE("certificates: a renewed one says the same, later, for the same key or
   CHECK(mode_of(made->key_file) == 0600);
   // The two belong together.
   CHECK(run_openssl("x509 -noout -pubkey -in " + made->certificate_file) ==
-        openssl("pkey -pubout -in " + made->key_file));
+        run_openssl("pkey -pubout -in " + made->key_file));
 }
 
 TEST_CASE("certificates: a renewed one keeps its file's name, whatever that is") {
@@ -206,7 +206,7 @@ TEST_CASE("certificates: a renewed one keeps its file's name, whatever that is")
   CHECK(renewed->certificate_file == moved);
   CHECK(renewed->key_file == w.folder.path("certs/mine.key"));
   CHECK_FALSE(std::filesystem::exists(made->certificate_file));
-  CHECK(run_openssl("x509 -noout -pubkey -in " + moved) == openssl("pkey -pubout -in " + renewed->key_file));
+  CHECK(run_openssl("x509 -noout -pubkey -in " + moved) == run_openssl("pkey -pubout -in " + renewed->key_file));
 }
 
 TEST_CASE("certificates: another authority's is not renewed, nor the authority's own") {

@@ -233,6 +233,8 @@ TEST_CASE("shard links: no link stays with a node that is not listened to, so th
   members::state before_it_joined{.cluster = 7, .replicas = 3};
   before_it_joined.nodes.push_back({.id = 5, .name = "n5", .address = "n5"});
   here.members_known.update(4, before_it_joined);
+  here.run();
+  here.heard.clear();  // of the link
 
   const auto said = frames::encode(frames::frame{0, frames::look{5, "default/counter/a", 100}});
   here.links.on_frame(leader.node, said);

@@ -86,7 +86,10 @@ log_cursor ends_of(const event_log& log);
 
 /// The next page of each shard that has more, as event_log::read() gives it: `at` moves past it, then `take` has it. True
 /// if some shard has more still. After an error `at` may have moved; who must not miss anything reads on from a copy.
+///
+/// With `turn` it ends at the first page that is full, however many shards there are. `turn` is the shard that it begins
+/// with, and is set to the one for the next time.
 result<bool> read_on(event_log& log, log_cursor& at, std::size_t size_bytes_max, std::span<const event_interest> wanted,
-                     const std::function<result<void>(event_page&)>& take);
+                     const std::function<result<void>(event_page&)>& take, std::uint16_t* turn = nullptr);
 
 }  // namespace bv::runtime

@@ -37,9 +37,14 @@ class log_waker {
 
   ~log_waker() { state_->closed = true; }
 
-  /// Mails the action without a rest: for a follower that lets others run before it goes on.
+  /// Mails the action without a rest: for a follower that lets others run before it goes on. One such mail is on its way
+  /// at a time.
   void again() {
-    caf::anon_send(state_->follower, run_action{[to = state_] { act(to); }});
+    if (state_->mailed_again.exchange(true)) return;
+    caf::anon_send(state_->follower, run_action{[to = state_] {
+                     to->mailed_again = false;
+                     act(to);
+                   }});
   }
 
   log_waker(const log_waker&) = delete;
@@ -56,7 +61,7 @@ class log_waker {
     duration rest;
     std::atomic<bool> grown{false};   ///< since the last turn began
     std::atomic<bool> mailed{false};  ///< a turn is on its way or being rested from
-    std::atomic<bool> mailed_for_later{false};
+    std::atomic<bool> mailed_for_later{false}, mailed_again{false};
     std::atomic<bool> closed{false};
   };
   using shared_state = std::shared_ptr<state>;

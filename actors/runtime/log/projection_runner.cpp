@@ -10,7 +10,7 @@ namespace bv::runtime {
 projection_runner::projection_runner(caf::actor_config& config, std::shared_ptr<const projection> rules,
                                      const limits& bounds, storage::table_store& tables, event_log& log,
                                      std::shared_ptr<served_projection> served, const note_handler& notes)
-    : mailed_actor(config),
+    : yielding_actor(config),
       rules_(std::move(rules)),
       wanted_(rules_->interests()),
       bounds_(bounds),
@@ -125,8 +125,9 @@ void projection_runner::step() {
   stumbled_.clear();
   publish();
   if (!behind) tell_level();
-  // Through the mailbox, so that other actors get their turn between two pages.
-  if (more) waker_->again();
+  if (!more) return;
+  give_way();
+  waker_->again();
 }
 
 void projection_runner::fail(const error& why) {

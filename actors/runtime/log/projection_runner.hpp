@@ -10,7 +10,7 @@
 #include "actors/runtime/log/log_waker.hpp"
 #include "actors/runtime/log/projection_track.hpp"
 #include "actors/runtime/log/served_projection.hpp"
-#include "actors/runtime/mailed_actor.hpp"
+#include "actors/runtime/log/yielding_actor.hpp"
 #include "actors/runtime/note.hpp"
 
 namespace bv::runtime {
@@ -21,7 +21,7 @@ namespace bv::runtime {
 ///
 /// Tables are called `NAME.GENERATION`; the table `projections` says which generation is served, and by which revision
 /// it was made. Runs on CAF's scheduler; takes run_action, rebuild_projection and tell_when_level.
-class projection_runner final : public mailed_actor {
+class projection_runner final : public yielding_actor {
  public:
   projection_runner(caf::actor_config& config, std::shared_ptr<const projection> rules, const limits& bounds,
                     storage::table_store& tables, event_log& log, std::shared_ptr<served_projection> served,

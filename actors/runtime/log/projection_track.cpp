@@ -60,7 +60,7 @@ result<bool> projection_track::advance(const projection& rules, event_log& log, 
     for (const auto& event : page.events) BV_TRY(rules.apply(event, rows));
     return {};
   };
-  BV_ASSIGN(const bool more, read_on(log, cursors, page_size_bytes_max, wanted, apply));
+  BV_ASSIGN(const bool more, read_on(log, cursors, page_size_bytes_max, wanted, apply, &turn_));
   if (mutated("projection-cursor-ahead")) cursors = ends_of(log);
   // Cursors alone are worth a write once in a while only: after a restart a few events are skipped again.
   if (!rows.empty() || total_of(cursors) - total_of(written_) >= unwritten_events_max) {

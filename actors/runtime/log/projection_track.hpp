@@ -15,8 +15,8 @@ class projection_track {
   static result<std::unique_ptr<projection_track>> open(storage::table_store& tables, std::string table_name,
                                                         std::uint16_t shard_count);
 
-  /// Applies the next page of each shard and writes rows and cursors in one piece. True if a shard has more. `wanted`
-  /// is what the rules are interested in.
+  /// Applies what is new in the shards, up to the first page that is full, and writes rows and cursors in one piece. True
+  /// if a shard has more. `wanted` is what the rules are interested in.
   result<bool> advance(const projection& rules, event_log& log, std::span<const event_interest> wanted,
                        std::size_t page_size_bytes_max);
 
@@ -37,6 +37,7 @@ class projection_track {
   std::shared_ptr<storage::table> table_;
   log_cursor cursors_;
   log_cursor written_;  ///< what the table says
+  std::uint16_t turn_ = 0;  ///< the shard that is read first
 };
 
 }  // namespace bv::runtime

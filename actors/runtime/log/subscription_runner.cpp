@@ -11,7 +11,7 @@ subscription_runner::subscription_runner(caf::actor_config& config, std::shared_
                                          const limits& bounds, storage::journal& log_store, event_log& log,
                                          gateway& entities, subscription_metrics& measured, cursor_teller tell,
                                          const note_handler& notes)
-    : mailed_actor(config),
+    : yielding_actor(config),
       handler_(std::move(handler)),
       wanted_(handler_->interests()),
       bounds_(bounds),
@@ -64,7 +64,10 @@ result<void> subscription_runner::read_and_hand_over(followed_shard& of) {
   if (!of.led) BV_TRY(take_over(of));
   if (of.events.has_room() && of.events.read_until() < log_.end(of.id)) {
     BV_ASSIGN(auto page, log_.read_kept(of.id, of.events.read_until(), bounds_.log_page_size_bytes_max, wanted_));
-    if (!page.at_end) waker_->again();
+    if (!page.at_end) {
+      give_way();
+      waker_->again();
+    }
     of.events.add(std::move(page));
     if (of.events.empty()) move_cursor(of);
   }

@@ -12,7 +12,7 @@
 #include "actors/runtime/log/event_window.hpp"
 #include "actors/runtime/log/log_waker.hpp"
 #include "actors/runtime/log/subscription.hpp"
-#include "actors/runtime/mailed_actor.hpp"
+#include "actors/runtime/log/yielding_actor.hpp"
 #include "actors/runtime/metrics.hpp"
 #include "actors/runtime/note.hpp"
 #include "storage/journal.hpp"
@@ -36,7 +36,7 @@ using cursor_teller = std::function<void(storage::shard_id, const std::string& s
 ///
 /// Whoever leads next goes on at the cursor that it heard last: what was done after that is done once more.
 /// Runs on CAF's scheduler; takes run_action.
-class subscription_runner final : public mailed_actor {
+class subscription_runner final : public yielding_actor {
  public:
   subscription_runner(caf::actor_config& config, std::shared_ptr<event_handler> handler, const limits& bounds,
                       storage::journal& log_store, event_log& log, gateway& entities, subscription_metrics& measured,

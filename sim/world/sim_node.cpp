@@ -198,9 +198,21 @@ void sim_node::when_read(std::uint64_t number, std::function<void()> request) {
     process_->unanswered[number].read = true;
     return request();
   }
-  around_.time.after(paused_until_ - now, [this, mine = starts_, number, request = std::move(request)] {
-    if (mine == starts_ && process_ && !stopping_) when_read(number, request);
+  process_->unread.emplace(number, std::move(request));
+  read_after_pause(number);
+}
+
+void sim_node::read_after_pause(std::uint64_t number) {
+  around_.time.after(std::max(paused_until_ - around_.time.now(), duration::zero()), [this, mine = starts_, number] {
+    if (mine != starts_ || !process_ || stopping_) return;
+    if (auto waiting = process_->unread.extract(number)) when_read(number, std::move(waiting.mapped()));
   });
+}
+
+void sim_node::pause_until(timestamp until) {
+  if (until >= std::exchange(paused_until_, until) || !process_) return;
+  // It goes on sooner than was planned: what comes from now on must not overtake what has waited.
+  for (const auto& [number, request] : process_->unread) read_after_pause(number);
 }
 
 void sim_node::ask(runtime::command_request request, runtime::receipt_handler answer) {

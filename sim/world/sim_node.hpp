@@ -64,7 +64,7 @@ class sim_node {
   /// Whether it answers: up, recovered, its journal sound.
   [[nodiscard]] bool serving() const;
   /// Its actors get no turns until then.
-  void pause_until(timestamp until) { paused_until_ = until; }
+  void pause_until(timestamp until);
 
   /// Counts its processes.
   [[nodiscard]] std::uint64_t life() const { return starts_; }
@@ -117,6 +117,7 @@ class sim_node {
   /// In a cluster: whether the process leads already, and may.
   void see_whether_it_leads();
   void when_read(std::uint64_t number, std::function<void()> request);
+  void read_after_pause(std::uint64_t number);
   [[nodiscard]] std::optional<runtime::cluster_options> place_in_cluster() const;
   result<void> see_unseen();
   /// The batch as it was when it was committed. Error `log_changed`: what is there now says something else.

@@ -46,6 +46,7 @@ struct sim_node::process {
   bool recovered = false;
   bool has_led = false;  ///< a shard, in a cluster
   std::map<std::uint64_t, waiting> unanswered;
+  std::map<std::uint64_t, std::function<void()>> unread;  ///< of these, what has come while it stood still
   std::uint64_t asked = 0;
 };
 

@@ -82,26 +82,45 @@ struct Restock {
 
 struct Expire {}
 
+const skuTaken :Bv.Rejection = (code = "sku_taken", why = "Another product has this SKU.");
+const stockAboveMaximum :Bv.Rejection = (code = "stock_above_maximum", why = "The stock would be more than can be counted.");
+const skuUnknown :Bv.Rejection = (code = "sku_unknown", why = "No product has brought stock of this SKU.");
+const stockBelowZero :Bv.Rejection = (code = "stock_below_zero", why = "Fewer units are available than would be taken.");
+const skuRetired :Bv.Rejection = (code = "sku_retired", why = "The product is no longer sold.");
+const outOfStock :Bv.Rejection = (code = "out_of_stock", why = "Fewer units are available.");
+const reservationConflict :Bv.Rejection = (code = "reservation_conflict", why = "There is another reservation of this id.");
+const tooManyReservations :Bv.Rejection = (code = "too_many_reservations", why = "The SKU has as many open reservations as it may.");
+const forbidden :Bv.Rejection = (code = "forbidden", why = "Somebody else has made the reservation.");
+const reservationExpired :Bv.Rejection = (code = "reservation_expired", why = "The reservation is not open any more, or never was.");
+const moreThanSold :Bv.Rejection = (code = "more_than_sold", why = "More units would come back than were sold.");
+
 struct Command {
   union {
     initialise @0 :Initialise $Bv.internal
-        $Bv.doc("A product was created: puts its stock on the shelf. Without effect for the product that has it already. If another product has the SKU, it waits until that is removed. Rejections: sku_taken (one waits already), stock_above_maximum.");
+        $Bv.doc("A product was created: puts its stock on the shelf. Without effect for the product that has it already. If another product has the SKU, it waits until that is removed.")
+        $Bv.rejects([.skuTaken, .stockAboveMaximum]);
     receive @1 :Receive $Bv.scope("inventory:write")
-        $Bv.doc("Goods came in. Rejections: sku_unknown, stock_above_maximum.")
+        $Bv.doc("Goods came in.")
+        $Bv.rejects([.skuUnknown, .stockAboveMaximum])
         $Bv.route(method = "POST", path = "/api/inventory/{id}/receipts");
     adjust @2 :Adjust $Bv.scope("inventory:write")
-        $Bv.doc("Corrects the count of available units. Rejections: sku_unknown, stock_below_zero, stock_above_maximum.")
+        $Bv.doc("Corrects the count of available units.")
+        $Bv.rejects([.skuUnknown, .stockBelowZero, .stockAboveMaximum])
         $Bv.route(method = "POST", path = "/api/inventory/{id}/adjustments");
     reserve @3 :Reserve $Bv.scope("inventory:reserve")
-        $Bv.doc("Holds units for some minutes, first come first served. The same reservation again is accepted without effect. A checkout that needs the id takes it. Rejections: sku_unknown, sku_retired, out_of_stock, reservation_conflict, too_many_reservations.")
+        $Bv.doc("Holds units for some minutes, first come first served. The same reservation again is accepted without effect. A checkout that needs the id takes it.")
+        $Bv.rejects([.skuUnknown, .skuRetired, .outOfStock, .reservationConflict, .tooManyReservations])
         $Bv.route(method = "POST", path = "/api/inventory/{id}/reservations", success = 201);
     release @4 :Release $Bv.scope("inventory:reserve") $Bv.sender(maker)
         $Bv.doc("Frees a reservation; accepted without effect if it is not open.")
+        $Bv.rejects([.forbidden])
         $Bv.route(method = "DELETE", path = "/api/inventory/{id}/reservations/{reservationId}");
     commit @5 :Commit $Bv.internal
-        $Bv.doc("The reserved units are sold. Rejections: sku_unknown, reservation_expired (not open any more, or never was).");
+        $Bv.doc("The reserved units are sold.")
+        $Bv.rejects([.skuUnknown, .reservationExpired]);
     restock @6 :Restock $Bv.internal
-        $Bv.doc("Sold units come back to the shelf; those of a product that had the SKU before are written off. Told apart by command id alone. Rejections: sku_unknown, more_than_sold.");
+        $Bv.doc("Sold units come back to the shelf; those of a product that had the SKU before are written off. Told apart by command id alone.")
+        $Bv.rejects([.skuUnknown, .moreThanSold, .stockAboveMaximum]);
     retire @7 :Retire $Bv.internal
         $Bv.doc("The product was removed: nothing more can be reserved (sku_retired) until another product takes the SKU. Without effect for any other product.");
     expire @8 :Expire $Bv.internal $Bv.timer $Bv.doc("Sent by the timer of the oldest reservation; without effect before its time.");

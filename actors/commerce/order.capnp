@@ -58,7 +58,7 @@ struct Grant {
 struct State $Bv.doc("The order as it stands.")
     $Bv.route(method = "GET", path = "/api/orders/{id}") $Bv.scope("order:read") {
   id @0 :Text;
-  customer @1 :Text;
+  customer @1 :Text $Bv.owner;
   status @2 :Status;
   lines @3 :List(Line) $Bv.key("sku");
   total @4 :Money;
@@ -109,44 +109,77 @@ struct RecordRefund {
   left @3 :Money $Bv.doc("What of the payment is left after it.");
 }
 
+const orderExists :Bv.Rejection = (code = "order_exists", why = "There is another order of this id.");
+const orderTooManyLines :Bv.Rejection = (code = "order_too_many_lines", why = "The order has more lines than the shop allows.");
+const itemLimit :Bv.Rejection = (code = "item_limit", why = "It is more of one item than the shop allows.");
+const orderTotalMismatch :Bv.Rejection = (code = "order_total_mismatch", why = "The total is not the sum of the lines.");
+const orderBelowMinimum :Bv.Rejection = (code = "order_below_minimum", why = "The order is worth less than the shop asks for.");
+const orderAboveMaximum :Bv.Rejection = (code = "order_above_maximum", why = "The order would be worth more than the shop allows.");
+const priceOutOfRange :Bv.Rejection = (code = "price_out_of_range", why = "A price is not above 0, or more than the shop allows.");
+const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The amounts are of different currencies.");
+const orderUnknown :Bv.Rejection = (code = "order_unknown", why = "There is no such order.");
+const orderTransition :Bv.Rejection = (code = "order_transition", why = "The order's status does not allow it.");
+const orderRequestPending :Bv.Rejection = (code = "order_request_pending", why = "A cancellation or a refund is under way.");
+const orderNotYours :Bv.Rejection = (code = "order_not_yours", why = "Only the order's customer may ask for that.");
+const amountNotPositive :Bv.Rejection = (code = "amount_not_positive", why = "The amount is not above 0.");
+const refundAboveTotal :Bv.Rejection = (code = "refund_above_total", why = "It is more than is left of the order's money.");
+const orderYours :Bv.Rejection = (code = "order_yours", why = "The order's own customer does not decide that.");
+const refundUnclear :Bv.Rejection = (code = "refund_unclear", why = "It does not say what is refunded: lines, an amount, or everything.");
+const unitsUnknown :Bv.Rejection = (code = "units_unknown", why = "The order does not have these units, or not any more.");
+
 struct Command {
   union {
     place @0 :Place $Bv.internal
-        $Bv.doc("Makes the order, PENDING. The same order again is accepted without effect. Rejections: order_exists, order_too_many_lines, order_total_mismatch, order_below_minimum, order_above_maximum, price_out_of_range, currency_mixed.");
+        $Bv.doc("Makes the order, PENDING. The same order again is accepted without effect.")
+        $Bv.rejects([.orderExists, .orderTooManyLines, .itemLimit, .orderTotalMismatch, .orderBelowMinimum, .orderAboveMaximum, .priceOutOfRange,
+                     .currencyMixed]);
     confirm @1 :Confirm $Bv.internal
-        $Bv.doc("Stock is reserved and the payment authorized. Accepted without effect if it is confirmed already. Rejections: order_unknown, order_transition, order_request_pending.");
+        $Bv.doc("Stock is reserved and the payment authorized. Accepted without effect if it is confirmed already.")
+        $Bv.rejects([.orderUnknown, .orderTransition, .orderRequestPending]);
     markPaid @2 :MarkPaid $Bv.internal
-        $Bv.doc("The payment is captured. Accepted without effect if it is paid already. Rejections: order_unknown, order_transition, order_request_pending.");
+        $Bv.doc("The payment is captured. Accepted without effect if it is paid already.")
+        $Bv.rejects([.orderUnknown, .orderTransition, .orderRequestPending]);
     ship @3 :Ship $Bv.scope("order:fulfil")
-        $Bv.doc("The parcel has left. Rejections: order_unknown, order_transition, order_request_pending.")
+        $Bv.doc("The parcel has left.")
+        $Bv.rejects([.orderUnknown, .orderTransition, .orderRequestPending])
         $Bv.route(method = "POST", path = "/api/orders/{id}/ship");
     deliver @4 :Deliver $Bv.scope("order:fulfil")
-        $Bv.doc("The parcel has arrived. Rejections: order_unknown, order_transition.")
+        $Bv.doc("The parcel has arrived.")
+        $Bv.rejects([.orderUnknown, .orderTransition])
         $Bv.route(method = "POST", path = "/api/orders/{id}/deliver");
     cancel @5 :Cancel $Bv.internal
-        $Bv.doc("The order comes to nothing. Accepted without effect if it is cancelled already or was never placed. Rejections: order_transition.");
+        $Bv.doc("The order comes to nothing. Accepted without effect if it is cancelled already or was never placed.")
+        $Bv.rejects([.orderTransition]);
     requestCancellation @6 :RequestCancellation $Bv.scope("order:write")
-        $Bv.doc("The customer wants to cancel before the parcel leaves; a saga gives stock and money back, then cancels. Asking again is accepted without effect. Rejections: order_unknown, order_not_yours, order_transition, order_request_pending.")
+        $Bv.doc("The customer wants to cancel before the parcel leaves; a saga gives stock and money back, then cancels. Asking again is accepted without effect.")
+        $Bv.rejects([.orderUnknown, .orderNotYours, .orderTransition, .orderRequestPending])
         $Bv.route(method = "POST", path = "/api/orders/{id}/cancel", success = 202, location = "/api/orders/{id}");
     requestRefund @7 :RequestRefund $Bv.scope("order:write")
-        $Bv.doc("The customer of a paid order wants the money back. If the parcel has not left he gets it at once; otherwise the merchant decides (acceptRefund, declineRefund). Asking again is accepted without effect. Rejections: order_unknown, order_not_yours, order_transition, order_request_pending.")
+        $Bv.doc("The customer of a paid order wants the money back. If the parcel has not left he gets it at once; otherwise the merchant decides (acceptRefund, declineRefund). Asking again is accepted without effect.")
+        $Bv.rejects([.orderUnknown, .orderNotYours, .orderTransition, .orderRequestPending, .refundAboveTotal, .amountNotPositive])
         $Bv.route(method = "POST", path = "/api/orders/{id}/refund", success = 202, location = "/api/orders/{id}");
     completeRefund @8 :CompleteRefund $Bv.internal
-        $Bv.doc("The money went back. Accepted without effect if the order is refunded already. Rejections: order_unknown, order_transition, amount_not_positive, refund_above_total, currency_mixed.");
+        $Bv.doc("The money went back. Accepted without effect if the order is refunded already.")
+        $Bv.rejects([.orderUnknown, .orderTransition, .amountNotPositive, .refundAboveTotal, .currencyMixed]);
     declineRequest @9 :DeclineRequest $Bv.internal
         $Bv.doc("What the customer asked for could not be done; the order goes on. Without effect if nothing was asked for.");
     expire @10 :Expire $Bv.internal $Bv.timer $Bv.doc("Sent by the order's timer some time after it was placed; cancels it if it is still unpaid.");
     acceptRefund @11 :AcceptRefund $Bv.scope("order:fulfil")
-        $Bv.doc("The merchant gives money back for all or part of an order, whether or not its customer has asked. Rejections: order_unknown, order_yours, order_transition, order_request_pending, refund_unclear, units_unknown, amount_not_positive, refund_above_total, currency_mixed.")
+        $Bv.doc("The merchant gives money back for all or part of an order, whether or not its customer has asked.")
+        $Bv.rejects([.orderUnknown, .orderYours, .orderTransition, .orderRequestPending, .refundUnclear, .unitsUnknown, .amountNotPositive,
+                     .refundAboveTotal, .currencyMixed])
         $Bv.route(method = "POST", path = "/api/orders/{id}/refund/accept", success = 202, location = "/api/orders/{id}");
     declineRefund @12 :DeclineRefund $Bv.scope("order:fulfil")
-        $Bv.doc("The merchant gives nothing back of what the customer has asked for. Accepted without effect if no refund is asked for. Rejections: order_unknown, order_yours, order_request_pending.")
+        $Bv.doc("The merchant gives nothing back of what the customer has asked for. Accepted without effect if no refund is asked for.")
+        $Bv.rejects([.orderUnknown, .orderYours, .orderRequestPending])
         $Bv.route(method = "POST", path = "/api/orders/{id}/refund/decline", location = "/api/orders/{id}");
     takeBack @13 :TakeBack $Bv.scope("order:fulfil")
-        $Bv.doc("Goods of a parcel have come back and can be sold again. Rejections: order_unknown, order_yours, order_transition, units_unknown.")
+        $Bv.doc("Goods of a parcel have come back and can be sold again.")
+        $Bv.rejects([.orderUnknown, .orderYours, .orderTransition, .unitsUnknown])
         $Bv.route(method = "POST", path = "/api/orders/{id}/returns", location = "/api/orders/{id}");
     recordRefund @14 :RecordRefund $Bv.internal
-        $Bv.doc("The order's payment has given money back. The same refund again is accepted without effect. Rejections: order_unknown.");
+        $Bv.doc("The order's payment has given money back. The same refund again is accepted without effect.")
+        $Bv.rejects([.orderUnknown]);
   }
 }
 

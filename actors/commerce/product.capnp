@@ -39,14 +39,23 @@ struct Update $Bv.doc("Only what is given changes.") {
 
 struct Remove {}
 
+const productExists :Bv.Rejection = (code = "product_exists", why = "There is another product of this id.");
+const productRemoved :Bv.Rejection = (code = "product_removed", why = "This id was a product that has been removed.");
+const skuTaken :Bv.Rejection = (code = "sku_taken", why = "Another product has this SKU.");
+const priceOutOfRange :Bv.Rejection = (code = "price_out_of_range", why = "A price is not above 0, or more than the shop allows.");
+const currencyUnknown :Bv.Rejection = (code = "currency_unknown", why = "There is no such currency.");
+const productUnknown :Bv.Rejection = (code = "product_unknown", why = "The catalogue has no such product.");
+
 struct Command {
   union {
     create @0 :Create $Bv.scope("product:write")
-        $Bv.doc("Puts a product into the catalogue and its stock on the shelf. Rejections: product_exists, product_removed, sku_taken, price_out_of_range, currency_unknown.")
+        $Bv.doc("Puts a product into the catalogue and its stock on the shelf.")
+        $Bv.rejects([.productExists, .productRemoved, .skuTaken, .priceOutOfRange, .currencyUnknown])
         $Bv.route(method = "POST", path = "/api/catalog/products", entity = generated, success = 201,
                   location = "/api/catalog/products/{id}");
     update @1 :Update $Bv.scope("product:write")
-        $Bv.doc("Changes what is given. Carts keep the price that they showed until they are touched or checked out. Rejections: product_unknown, price_out_of_range, currency_unknown.")
+        $Bv.doc("Changes what is given. Carts keep the price that they showed until they are touched or checked out.")
+        $Bv.rejects([.productUnknown, .priceOutOfRange, .currencyUnknown])
         $Bv.route(method = "PATCH", path = "/api/catalog/products/{id}");
     remove @2 :Remove $Bv.scope("product:write")
         $Bv.doc("Takes the product out of the catalogue for good; without effect if it is not there.")

@@ -7,7 +7,10 @@
 
 namespace bv::common {
 
-/// The state forbids it. The codes are documented at the commands of the contracts.
+// For read models, and for what the rules of several aggregates share. An aggregate's own rules have functions of these
+// names from its contract, which take only the codes that it declares (protocols/schema/rejector.hpp).
+
+/// The state forbids it.
 inline tl::unexpected<error> rejected(std::string code, std::string message, std::string context = {}) {
   return failure(error_kind::conflict, std::move(code), std::move(message), std::move(context));
 }

@@ -51,7 +51,7 @@ struct Place { shard @0 :UInt16; offset @1 :UInt64; }
 struct State $Bv.doc("The account as it stands. Amounts are in minor units of its currency.")
     $Bv.route(method = "GET", path = "/api/accounts/{id}") $Bv.scope("wallet:read") {
   id @0 :Text;
-  owner @1 :Text;
+  owner @1 :Text $Bv.owner;
   kind @2 :Kind;
   currency @3 :Text;
   balance @4 :Int64;
@@ -111,24 +111,56 @@ struct Receive {
 }
 struct Expire {}
 
+const accountExists :Bv.Rejection = (code = "account_exists", why = "The account is there already, and is another one.");
+const currencyUnknown :Bv.Rejection = (code = "currency_unknown", why = "There is no such currency.");
+const idReserved :Bv.Rejection = (code = "id_reserved", why = "No account of this kind may have this id.");
+const notOwner :Bv.Rejection = (code = "not_owner", why = "It is somebody else's.");
+const kindUnknown :Bv.Rejection = (code = "kind_unknown", why = "It is no kind of account that can be meant here.");
+const accountUnknown :Bv.Rejection = (code = "account_unknown", why = "There is no such account.");
+const amountNotPositive :Bv.Rejection = (code = "amount_not_positive", why = "The amount is not above 0.");
+const amountTooLarge :Bv.Rejection = (code = "amount_too_large", why = "The amount is more than can be moved or counted.");
+const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The amounts are of different currencies.");
+const sameAccount :Bv.Rejection = (code = "same_account", why = "The money is there already.");
+const recipientUnknown :Bv.Rejection = (code = "recipient_unknown", why = "There is no account of this id that money can be sent to.");
+const insufficientFunds :Bv.Rejection = (code = "insufficient_funds", why = "Less money is available.");
+const approvalNeeded :Bv.Rejection = (code = "approval_needed", why = "So much has to be approved: send it as a payment intent.");
+const aboveLimit :Bv.Rejection = (code = "above_limit", why = "It is more than may be sent at a time, in a day or in a month.");
+const tooManyTransfers :Bv.Rejection = (code = "too_many_transfers", why = "The account has made as many transfers in this minute as it may.");
+const holdConflict :Bv.Rejection = (code = "hold_conflict", why = "There is another hold of this id.");
+const tooManyHolds :Bv.Rejection = (code = "too_many_holds", why = "The account has as many holds as it may.");
+const holdUnknown :Bv.Rejection = (code = "hold_unknown", why = "The hold was released or posted, has expired, or never was.");
+const aboveHold :Bv.Rejection = (code = "above_hold", why = "It is more than is held.");
+const notMerchant :Bv.Rejection = (code = "not_merchant", why = "The account is no merchant's.");
+const nothingToSettle :Bv.Rejection = (code = "nothing_to_settle", why = "There is nothing to pay out.");
+
 struct Command {
   union {
     open @0 :Open $Bv.scope("wallet:manage") $Bv.route(method = "POST", path = "/api/wallets", entity = principal, success = 201, location = "/api/accounts/{id}")
-        $Bv.doc("Opens the caller's wallet. The same currency again is accepted without effect; another one is, as long as nothing has moved. Rejections: account_exists, currency_unknown, id_reserved, not_owner.");
+        $Bv.doc("Opens the caller's wallet. The same currency again is accepted without effect; another one is, as long as nothing has moved.")
+        $Bv.rejects([.accountExists, .currencyUnknown, .idReserved, .notOwner]);
     establish @1 :Establish $Bv.scope("ledger:manage") $Bv.sender(operator)
-        $Bv.doc("Opens an account of any kind. The same again is accepted without effect. Rejections: account_exists, kind_unknown, currency_unknown, id_reserved.");
+        $Bv.doc("Opens an account of any kind. The same again is accepted without effect.")
+        $Bv.rejects([.accountExists, .kindUnknown, .currencyUnknown, .idReserved]);
     transfer @2 :Transfer $Bv.scope("wallet:pay") $Bv.route(method = "POST", path = "/api/transfers", entity = principal, success = 201, location = "/api/accounts/{id}/statement?transfer={transferId}")
-        $Bv.doc("Sends money to another account. Rejections: account_unknown, not_owner, amount_not_positive, amount_too_large, currency_mixed, same_account, recipient_unknown, insufficient_funds, approval_needed (send it as a payment intent), above_limit, too_many_transfers.");
+        $Bv.doc("Sends money to another account.")
+        $Bv.rejects([.accountUnknown, .notOwner, .amountNotPositive, .amountTooLarge, .currencyMixed, .sameAccount, .recipientUnknown,
+                     .insufficientFunds, .approvalNeeded, .aboveLimit, .tooManyTransfers]);
     putOnHold @3 :PutOnHold $Bv.scope("wallet:pay")
-        $Bv.doc("Promises money to another account: nobody else gets it until it is posted, released, or its time is over. The same hold again is accepted without effect. Rejections: as of transfer, hold_conflict, too_many_holds.");
-    post @4 :Post $Bv.scope("wallet:pay") $Bv.doc("Sends what is held, or a part of it. Rejections: account_unknown, not_owner, hold_unknown (released, posted or expired), above_hold, amount_not_positive, currency_mixed.");
-    release @5 :Release $Bv.scope("wallet:pay") $Bv.doc("Lets go of what is held. Accepted without effect if it is not held any more. Rejections: account_unknown, not_owner.");
+        $Bv.doc("Promises money to another account: nobody else gets it until it is posted, released, or its time is over. The same hold again is accepted without effect.")
+        $Bv.rejects([.accountUnknown, .notOwner, .amountNotPositive, .amountTooLarge, .currencyMixed, .sameAccount, .recipientUnknown,
+                     .insufficientFunds, .approvalNeeded, .aboveLimit, .tooManyTransfers, .holdConflict, .tooManyHolds]);
+    post @4 :Post $Bv.scope("wallet:pay") $Bv.doc("Sends what is held, or a part of it.")
+        $Bv.rejects([.accountUnknown, .notOwner, .holdUnknown, .aboveHold, .amountNotPositive, .currencyMixed, .amountTooLarge]);
+    release @5 :Release $Bv.scope("wallet:pay") $Bv.doc("Lets go of what is held. Accepted without effect if it is not held any more.")
+        $Bv.rejects([.accountUnknown, .notOwner]);
     receive @6 :Receive $Bv.internal $Bv.doc("Money that others have sent. Never rejected; what came before is passed over.");
     expire @7 :Expire $Bv.internal $Bv.timer $Bv.doc("Sent by the account's timer when a hold's time is over.");
     openMerchant @8 :OpenMerchant $Bv.scope("merchant:manage") $Bv.route(method = "POST", path = "/api/merchants", entity = generated, prefix = "m-", success = 201, location = "/api/accounts/{id}")
-        $Bv.doc("Opens a merchant's account, which is the caller's, under an id that is made for it. The same again is accepted without effect; another currency or name is, as long as nothing has moved. Rejections: account_exists, currency_unknown, id_reserved.");
+        $Bv.doc("Opens a merchant's account, which is the caller's, under an id that is made for it. The same again is accepted without effect; another currency or name is, as long as nothing has moved.")
+        $Bv.rejects([.accountExists, .currencyUnknown, .idReserved]);
     settle @9 :Settle $Bv.scope("merchant:manage") $Bv.route(method = "POST", path = "/api/accounts/{id}/settlements", success = 202, location = "/api/accounts/{id}/statement?transfer={settlementId}")
-        $Bv.doc("Pays out what a merchant has, less the fee. Rejections: account_unknown, not_owner, not_merchant, nothing_to_settle, too_many_holds.");
+        $Bv.doc("Pays out what a merchant has, less the fee.")
+        $Bv.rejects([.accountUnknown, .notOwner, .notMerchant, .nothingToSettle, .tooManyHolds]);
   }
 }
 

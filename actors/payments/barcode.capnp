@@ -29,7 +29,7 @@ enum Status {
 struct State $Bv.doc("The barcode as it stands.") $Bv.route(method = "GET", path = "/api/barcodes/{id}") $Bv.scope("barcode:read") {
   id @0 :Text;
   account @1 :Text $Bv.doc("Who is paid.");
-  owner @2 :Text;
+  owner @2 :Text $Bv.owner;
   amount @3 :Money $Bv.doc("0: whoever pays says how much.");
   memo @4 :Text;
   once @5 :Bool $Bv.doc("It can be paid once.");
@@ -53,13 +53,29 @@ struct Claim { paymentId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); }
 struct Release { paymentId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); }
 struct Complete { paymentId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); }
 
+const barcodeExists :Bv.Rejection = (code = "barcode_exists", why = "There is a barcode of this number.");
+const barcodeNumberInvalid :Bv.Rejection = (code = "barcode_number_invalid", why = "The id is no number of a barcode.");
+const accountUnknown :Bv.Rejection = (code = "account_unknown", why = "There is no such account.");
+const notOwner :Bv.Rejection = (code = "not_owner", why = "It is somebody else's.");
+const amountNotPositive :Bv.Rejection = (code = "amount_not_positive", why = "The amount is not above 0.");
+const amountTooLarge :Bv.Rejection = (code = "amount_too_large", why = "The amount is more than can be moved or counted.");
+const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The amounts are of different currencies.");
+const barcodeUnknown :Bv.Rejection = (code = "barcode_unknown", why = "There is no such barcode.");
+const barcodeInUse :Bv.Rejection = (code = "barcode_in_use", why = "A payment is being made with it.");
+const barcodeWithdrawn :Bv.Rejection = (code = "barcode_withdrawn", why = "The barcode was withdrawn.");
+const barcodeExpired :Bv.Rejection = (code = "barcode_expired", why = "The barcode's time is over.");
+const barcodeUsed :Bv.Rejection = (code = "barcode_used", why = "The barcode was for one payment, and somebody has made it.");
+
 struct Command {
   union {
     create @0 :Create $Bv.scope("barcode:manage") $Bv.route(method = "POST", path = "/api/barcodes", entity = ean13, success = 201, location = "/api/barcodes/{id}")
-        $Bv.doc("Makes a barcode. Rejections: barcode_exists, barcode_number_invalid, account_unknown, not_owner, amount_not_positive, amount_too_large, currency_mixed.");
+        $Bv.doc("Makes a barcode.")
+        $Bv.rejects([.barcodeExists, .barcodeNumberInvalid, .accountUnknown, .notOwner, .amountNotPositive, .amountTooLarge, .currencyMixed]);
     withdraw @1 :Withdraw $Bv.scope("barcode:manage") $Bv.route(method = "DELETE", path = "/api/barcodes/{id}")
-        $Bv.doc("Nobody can pay it any more. Accepted without effect if nobody can. Rejections: barcode_unknown, not_owner, barcode_in_use.");
-    claim @2 :Claim $Bv.internal $Bv.doc("A payment begins. Rejections: barcode_unknown, barcode_withdrawn, barcode_expired, barcode_used.");
+        $Bv.doc("Nobody can pay it any more. Accepted without effect if nobody can.")
+        $Bv.rejects([.barcodeUnknown, .notOwner, .barcodeInUse]);
+    claim @2 :Claim $Bv.internal $Bv.doc("A payment begins.")
+        $Bv.rejects([.barcodeUnknown, .barcodeWithdrawn, .barcodeExpired, .barcodeUsed]);
     release @3 :Release $Bv.internal $Bv.doc("It came to nothing. Accepted without effect if the payment does not have the code.");
     complete @4 :Complete $Bv.internal $Bv.doc("It was paid. Accepted without effect if the payment does not have the code.");
   }

@@ -23,10 +23,13 @@ struct State $Bv.doc("The limits as they are.") $Bv.route(method = "GET", path =
   changedAt @2 :Int64 $Bv.instant;
 }
 
+const kindUnknown :Bv.Rejection = (code = "kind_unknown", why = "It is no kind of account that can be meant here.");
+
 struct Command {
   union {
     set @0 :Rules $Bv.scope("ledger:manage") $Bv.sender(operator) $Bv.route(method = "PUT", path = "/api/limits/{id}")
-        $Bv.doc("Sets all of them; what is left out has no limit. Accepted without effect if they are so already. Rejections: kind_unknown.");
+        $Bv.doc("Sets all of them; what is left out has no limit. Accepted without effect if they are so already.")
+        $Bv.rejects([.kindUnknown]);
     reset @1 :Reset $Bv.scope("ledger:manage") $Bv.sender(operator) $Bv.route(method = "DELETE", path = "/api/limits/{id}") $Bv.doc("No limits any more. Accepted without effect if there are none.");
   }
 }

@@ -37,6 +37,11 @@ enum Sender {
   maker @3;       # who has made what it is about, as a reservation; and operators. Who that was, the entity knows: its rules ask context::acts_for()
 }
 
+struct Rejection {
+  code @0 :Text;              # stable, for programs: "cart_full"
+  why @1 :Text;               # one sentence for people
+}
+
 # --- On a file ---------------------------------------------------------------------------------------------
 annotation aggregate @0xb1e7c0a1d5f04002 (file) :Aggregate;
 
@@ -57,6 +62,9 @@ annotation generated @0xb1e7c0a1d5f0400d (field) :Void;    # a Text that the edg
 annotation drawn @0xb1e7c0a1d5f04019 (field) :Void;      # beside $generated: it must not be guessed, so no client brings it
 annotation tombstone @0xb1e7c0a1d5f04013 (field) :Void;  # a Bool of State: once true the entity is gone; a GET answers 404
 
+annotation owner @0xb1e7c0a1d5f0401c (field) :Void;      # a Text of State: the entity belongs to who is named there. So does one to the caller whose id it has by a route with `entity = principal`
+annotation ownerOf @0xb1e7c0a1d5f0401d (field) :Text;    # a Text of State with the id of an entity of this type: it belongs to whom that belongs
+
 annotation entityId @0xb1e7c0a1d5f04016 (field) :Void;   # a Text that is some entity's id: has the length and the characters of one. $maxLength may say less
 annotation ifAbsent @0xb1e7c0a1d5f04017 (field) :Text;
 # Of an $optional field: what leaving it out does, where that acts: "all that is left". `null` is then refused: it often is a value that got lost.
@@ -64,6 +72,9 @@ annotation ifAbsent @0xb1e7c0a1d5f04017 (field) :Text;
 # --- On the members of the Command union, on State, on queries ------------------------------------------------
 annotation route @0xb1e7c0a1d5f0400e (field, struct) :Route;
 annotation scope @0xb1e7c0a1d5f0400f (field, struct) :Text;  # what the caller must have been granted: "cart:manage"
+# On Event too, for hearing them; else State's counts. Without one it is TYPE:read or TYPE:write. For what belongs to others he needs it with ":any" behind it.
+annotation rejects @0xb1e7c0a1d5f0401b (field, struct) :List(Rejection);
+# On a command or a query: how it may be refused. With it the file's namespace has rejected(), unknown(), malformed() and forbidden(), which take no other code.
 annotation internal @0xb1e7c0a1d5f04010 (field) :Void;
 # On a command: sent by timers and sagas only; no protocol offers it. On a field of State: no protocol shows it.
 annotation timer @0xb1e7c0a1d5f0401a (field) :Void;
@@ -76,6 +87,7 @@ annotation version @0xb1e7c0a1d5f04011 (field) :UInt16;      # the payload's sch
 
 # --- On a query struct: its answer -------------------------------------------------------------------------------
 annotation answers @0xb1e7c0a1d5f04012 (struct) :Text;       # the name of the struct in the same file that answers it
+annotation everybodys @0xb1e7c0a1d5f0401e (struct) :Void;   # it shows what belongs to others: its scope is needed with ":any"
 annotation file @0xb1e7c0a1d5f04014 (struct) :Void;
 # The answer is a file, as a picture: HTTP sends its `content` (Data) alone, with its `mediaType` (Text).
 annotation mediaTypes @0xb1e7c0a1d5f04018 (struct) :List(Text);  # beside $file: what the file may be

@@ -38,11 +38,17 @@ struct route {
 /// Who may send a command. The platform's own sagas and timers may send every one.
 enum class sender : std::uint8_t { anybody, operators, sagas, maker };
 
+/// One way in which a command or a query may be refused.
+struct rejection {
+  std::string code, why;
+};
+
 /// A member of the Command union.
 struct command_type {
   std::string name;  ///< addItem
   std::uint16_t ordinal = 0;
-  std::string doc, scope;
+  std::string doc, scope;  ///< only one that is internal has no scope
+  std::vector<rejection> rejections;
   std::vector<route> routes;
   schema::sender sender = schema::sender::anybody;
   bool internal = false;  ///< no protocol offers it; `sender` is then sagas
@@ -67,7 +73,10 @@ class aggregate_contract {
     std::uint32_t snapshot_every = 100, retain_days = 0;
     const struct_type *state = nullptr, *command = nullptr, *event = nullptr;
     std::vector<route> state_routes;
-    std::string state_scope;
+    std::string state_scope, events_scope;
+    std::vector<std::string> without_scope;
+    bool owned_by_id = false;
+    std::vector<const field*> owner_fields;
     std::vector<command_type> commands;
     std::vector<event_type> events;
     std::shared_ptr<const contract_source> source;
@@ -84,6 +93,16 @@ class aggregate_contract {
   /// Where the state is served beside the generic route; usually one or none.
   [[nodiscard]] const std::vector<route>& state_routes() const { return of_.state_routes; }
   [[nodiscard]] const std::string& state_scope() const { return of_.state_scope; }
+  [[nodiscard]] const std::string& events_scope() const { return of_.events_scope; }
+  /// "State", and the commands, for which the contract names no scope: they have one that is made of its name.
+  [[nodiscard]] const std::vector<std::string>& without_scope() const { return of_.without_scope; }
+
+  /// Whether an entity belongs to the caller whose id it has.
+  [[nodiscard]] bool owned_by_id() const { return of_.owned_by_id; }
+  /// The fields of State with $owner or $ownerOf.
+  [[nodiscard]] const std::vector<const field*>& owner_fields() const { return of_.owner_fields; }
+  /// Whether its entities are somebody's.
+  [[nodiscard]] bool owned() const { return of_.owned_by_id || !of_.owner_fields.empty(); }
 
   /// The unions: roots of the messages that gateway and journal carry.
   [[nodiscard]] const struct_type& command_root() const { return *of_.command; }
@@ -108,6 +127,8 @@ class query_contract {
     type_pool pool;
     std::string name;  ///< SearchProducts
     std::string doc, scope;
+    bool without_scope = false, everybodys = false;
+    std::vector<rejection> rejections;
     schema::route route;
     const struct_type *parameters = nullptr, *answer = nullptr;
     bool answers_file = false;
@@ -119,6 +140,11 @@ class query_contract {
   [[nodiscard]] const std::string& name() const { return of_.name; }
   [[nodiscard]] const std::string& doc() const { return of_.doc; }
   [[nodiscard]] const std::string& scope() const { return of_.scope; }
+  /// The contract names none: it has one that is made of its name.
+  [[nodiscard]] bool without_scope() const { return of_.without_scope; }
+  /// Whether it shows what belongs to others.
+  [[nodiscard]] bool everybodys() const { return of_.everybodys; }
+  [[nodiscard]] const std::vector<rejection>& rejections() const { return of_.rejections; }
   [[nodiscard]] const schema::route& route() const { return of_.route; }
   [[nodiscard]] const struct_type& parameters() const { return *of_.parameters; }
   [[nodiscard]] const struct_type& answer() const { return *of_.answer; }

@@ -1,5 +1,6 @@
 #include "protocols/schema/contract_builder.hpp"
 
+#include <algorithm>
 #include <cstring>
 #include <map>
 #include <optional>
@@ -54,6 +55,15 @@ std::vector<route> routes_of(annotations all) {
     routes.push_back(std::move(made));
   }
   return routes;
+}
+
+std::vector<rejection> rejections_of(annotations all) {
+  std::vector<rejection> found;
+  for (auto one : all)
+    if (one.getId() == vocabulary::rejects)
+      for (auto said : one.getValue().getList().getAs<capnp::List<wire::Rejection>>())
+        found.push_back({said.getCode().cStr(), said.getWhy().cStr()});
+  return found;
 }
 
 kind kind_of(cs::Type::Which which) {
@@ -200,6 +210,8 @@ class builder {
     made.drawn = noted(notes, vocabulary::drawn).has_value();
     made.tombstone = noted(notes, vocabulary::tombstone).has_value();
     made.internal = noted(notes, vocabulary::internal).has_value();
+    made.owner = noted(notes, vocabulary::owner).has_value();
+    made.owner_of = noted_text(notes, vocabulary::owner_of);
     made.key = noted_text(notes, vocabulary::key);
     if (noted(notes, vocabulary::entity_id))
       made.bounds = {
@@ -226,6 +238,7 @@ command_type read_command(const capnp::StructSchema::Field& member, const field&
   made.ordinal = member.getProto().getDiscriminantValue();
   made.doc = of.doc.empty() ? of.structure->doc() : of.doc;
   made.scope = noted_text(notes, vocabulary::scope);
+  made.rejections = rejections_of(notes);
   made.routes = routes_of(notes);
   made.internal = of.internal;
   if (const auto said = noted(notes, vocabulary::sender)) made.sender = static_cast<sender>(said->getEnum());
@@ -244,6 +257,29 @@ event_type read_event(const aggregate_declaration& about, const capnp::StructSch
   made.doc = of.doc.empty() ? of.structure->doc() : of.doc;
   made.payload = of.structure;
   return made;
+}
+
+/// Nothing is open because its scope was forgotten.
+void complete_scopes(aggregate_contract::parts& of) {
+  const auto complete = [&](std::string& scope, const std::string& element, const char* verb) {
+    if (!scope.empty()) return;
+    scope = of.name + verb;
+    of.without_scope.push_back(element);
+  };
+  complete(of.state_scope, "State", ":read");
+  for (auto& command : of.commands)
+    if (!command.internal) complete(command.scope, command.name, ":write");
+  if (of.events_scope.empty()) of.events_scope = of.state_scope;
+}
+
+void find_owners(aggregate_contract::parts& of) {
+  const auto by_principal = [](const std::vector<route>& routes) {
+    return std::ranges::find(routes, entity_source::principal, &route::entity) != routes.end();
+  };
+  of.owned_by_id =
+      by_principal(of.state_routes) || std::ranges::any_of(of.commands, by_principal, &command_type::routes);
+  for (const auto& one : of.state->fields())
+    if (one.owner || !one.owner_of.empty()) of.owner_fields.push_back(&one);
 }
 
 }  // namespace
@@ -273,10 +309,13 @@ aggregate_contract build_aggregate_contract(const aggregate_declaration& about, 
   made.source = std::make_shared<contract_source>(contract_source{{state, command, event}, std::move(home)});
   made.state_routes = routes_of(state.getProto().getAnnotations());
   made.state_scope = noted_text(state.getProto().getAnnotations(), vocabulary::scope);
+  made.events_scope = noted_text(event.getProto().getAnnotations(), vocabulary::scope);
   for (auto member : command.getFields())
     made.commands.push_back(read_command(member, made.command->fields()[member.getIndex()]));
   for (auto member : event.getFields())
     made.events.push_back(read_event(about, member, made.event->fields()[member.getIndex()]));
+  complete_scopes(made);
+  find_owners(made);
   return aggregate_contract(std::move(made));
 }
 
@@ -296,6 +335,10 @@ query_contract build_query_contract(capnp::StructSchema parameters, capnp::Struc
   made.doc = made.parameters->doc();
   const auto notes = parameters.getProto().getAnnotations();
   made.scope = noted_text(notes, vocabulary::scope);
+  made.everybodys = noted(notes, vocabulary::everybodys).has_value();
+  made.without_scope = made.scope.empty();
+  if (made.without_scope) made.scope = snake_case(made.name) + ":read";
+  made.rejections = rejections_of(notes);
   auto routes = routes_of(notes);
   BV_ASSERT(routes.size() == 1, "a query has one route");
   made.route = std::move(routes.front());

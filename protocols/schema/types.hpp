@@ -74,6 +74,8 @@ struct field {
   bool internal = false;           ///< of State: no protocol shows it. Of a command: no protocol offers it
   bool required = false;           ///< what it is if it is left out would break a limit
   std::string key;                 ///< of a keyed list: the field in which its elements differ
+  bool owner = false;              ///< of State: the entity belongs to who is named there
+  std::string owner_of;  ///< of State: it has the id of an entity of this type, whose owner is an owner here too
   limits bounds;
 };
 

@@ -31,6 +31,13 @@ inline constexpr std::uint64_t if_absent = 0xb1e7c0a1d5f04017;
 inline constexpr std::uint64_t media_types = 0xb1e7c0a1d5f04018;
 inline constexpr std::uint64_t drawn = 0xb1e7c0a1d5f04019;
 inline constexpr std::uint64_t timer = 0xb1e7c0a1d5f0401a;
+inline constexpr std::uint64_t rejects = 0xb1e7c0a1d5f0401b;
+inline constexpr std::uint64_t owner = 0xb1e7c0a1d5f0401c;
+inline constexpr std::uint64_t owner_of = 0xb1e7c0a1d5f0401d;
+inline constexpr std::uint64_t everybodys = 0xb1e7c0a1d5f0401e;
+
+/// Behind a scope: it is granted for everybody's entities, not only the caller's own.
+inline constexpr const char* for_anybodys = ":any";
 
 /// What $entityId stands for: what entity_key takes as an id.
 inline constexpr const char* entity_id_pattern = "[A-Za-z0-9._:~@+|'&=#-]+";

@@ -64,17 +64,21 @@ inline void write_discriminant(kj::ArrayPtr<kj::byte> data, const struct_type& o
   std::memcpy(data.begin() + sizeof(which) * of.wire().discriminant, &which, sizeof(which));
 }
 
+/// What a struct says in one of its Text fields; empty if it is not there, or no Text. The view is the message's.
+inline std::string_view read_text(capnp::AnyStruct::Reader in, const field& text) {
+  const auto fields = in.getPointerSection();
+  if (text.of != kind::text || text.slot >= fields.size()) return {};
+  const auto found = fields[text.slot].getAs<capnp::Text>();
+  return {found.begin(), found.size()};
+}
+
 /// What the member `ordinal` of a union says in one of its Text fields;
 /// empty if it is not there, or no Text. The view is the message's.
 inline std::string_view read_member_text(capnp::AnyStruct::Reader root, const struct_type& of, std::uint16_t ordinal,
                                          const field& text) {
   const auto members = root.getPointerSection();
   const auto slot = of.fields()[ordinal].slot;
-  if (text.of != kind::text || slot >= members.size()) return {};
-  const auto fields = members[slot].getAs<capnp::AnyStruct>().getPointerSection();
-  if (text.slot >= fields.size()) return {};
-  const auto found = fields[text.slot].getAs<capnp::Text>();
-  return {found.begin(), found.size()};
+  return slot < members.size() ? read_text(members[slot].getAs<capnp::AnyStruct>(), text) : std::string_view();
 }
 
 /// Sign-extends what read_bits() gave for a signed integer.

@@ -29,11 +29,9 @@ class unfolding {
 
 decision nothing() { return std::vector<run::event>{}; }
 
-tl::unexpected<error> rejected(std::string code, std::string message) {
-  return failure(error_kind::conflict, std::move(code), std::move(message));
-}
+using run::rejected;
 
-tl::unexpected<error> unknown_saga() { return failure(error_kind::not_found, "saga_unknown", "there is no such saga"); }
+tl::unexpected<error> unknown_saga() { return run::unknown("saga_unknown", "there is no such saga"); }
 
 bool follows(const run::state& now, const run::follower& who) {
   return std::ranges::any_of(now.followers, [&](const auto& one) {
@@ -107,10 +105,10 @@ decision on(const definitions& known, run::state& now, const run::start& wish, c
   }
   const auto* chosen = known.find(wish.definition, wish.version);
   if (!chosen)
-    return failure(error_kind::not_found, "saga_definition_unknown",
-                   "there is no definition '" + wish.definition + "' of that version", "start.definition");
+    return run::unknown("saga_definition_unknown", "there is no definition '" + wish.definition + "' of that version",
+                        "start.definition");
   if (auto input = chosen->decode_input(wish.input); !input)
-    return failure(error_kind::invalid, "saga_input_invalid", describe(input.error()), "start.input");
+    return run::malformed("saga_input_invalid", describe(input.error()), "start.input");
   run::started fact{.definition = chosen->name,
                     .version = chosen->version,
                     .input = wish.input,

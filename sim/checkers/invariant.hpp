@@ -39,6 +39,7 @@ invariant timers_fire();
 invariant linearizable();
 invariant stale_is_committed();
 invariant one_state_a_version();
+invariant rejections_declared();
 invariant last_state_is_the_log();
 invariant read_models_follow();
 invariant bounded_memory();

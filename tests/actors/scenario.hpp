@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <string>
@@ -10,6 +11,7 @@
 
 #include "actors/runtime/entities/aggregate.hpp"
 #include "actors/runtime/refusal.hpp"
+#include "protocols/schema/contract.hpp"
 #include "tests/actors/known_facts.hpp"
 
 namespace bv::test {
@@ -106,7 +108,18 @@ class scenario {
     const runtime::context about{now_, self_, version_, principal_, "command-1", 7, facts_, by_operator_};
     outcome_ = type_->handle(*held_, asked, about);
     if (outcome_) version_ += outcome_->size();
+    if (!outcome_) check_declared(asked, outcome_.error());
     return *this;
+  }
+  /// A contract that declares rejections declares all, each at its command.
+  static void check_declared(const bytes& asked, const error& why) {
+    const auto& all = Contract::reflection().commands();
+    command typed;
+    if (!runtime::is_refusal(why.kind) || !Contract::decode(asked, typed) || !Contract::validate(typed)) return;
+    if (std::ranges::all_of(all, [](const auto& one) { return one.rejections.empty(); })) return;
+    const auto& declared = all[typed.index()];
+    INFO(declared.name, " lacks ", why.code, " in its $Bv.rejects");
+    CHECK(std::ranges::count(declared.rejections, why.code, &schema::rejection::code) == 1);
   }
   std::string failure_text() const { return outcome_ ? "accepted" : describe(outcome_.error()); }
 

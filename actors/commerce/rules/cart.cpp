@@ -10,7 +10,6 @@
 #include "actors/commerce/rules/shop_rules.hpp"
 #include "actors/commerce/views/orders_by_customer.hpp"
 #include "actors/commerce/views/stock_view.hpp"
-#include "actors/common/rejection.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "base/mutation.hpp"
 
@@ -20,20 +19,15 @@ void evolve(state& now, const event& happened);
 
 namespace {
 
-using common::malformed;
-using common::rejected;
-using common::unknown;
-
 constexpr duration idle_max = std::chrono::days{30};
 
 using decision = result<std::vector<event>>;
 
-constexpr std::string_view locked_code = "cart_checking_out";
+constexpr const char* locked_code = "cart_checking_out";
 
 result<void> require_open(const state& now) {
   if (now.checking_out.empty()) return {};
-  return runtime::for_now(
-      rejected(std::string(locked_code), "order " + now.checking_out + " is being made of this cart"));
+  return runtime::for_now(rejected(locked_code, "order " + now.checking_out + " is being made of this cart"));
 }
 
 /// Whether the order that is being made of the cart is paid, and the cart

@@ -12,16 +12,12 @@
 #include "actors/commerce/inventory.hpp"
 #include "actors/commerce/rules/inventory_limits.hpp"
 #include "actors/commerce/rules/shop_rules.hpp"
-#include "actors/common/rejection.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
 
 namespace bv::commerce::inventory {
 namespace {
-
-using common::rejected;
-using common::unknown;
 
 using decision = result<std::vector<event>>;
 
@@ -137,8 +133,8 @@ decision on(const state& now, const release& wish, const runtime::context& about
   const auto* open = now.reservations.find(wish.reservation_id);
   if (!open) return std::vector<event>{};
   if (!about.acts_for(open->by))
-    return failure(error_kind::forbidden, "forbidden",
-                   "reservation " + open->id + " is freed by who has made it, by its checkout or by an operator");
+    return forbidden("forbidden",
+                     "reservation " + open->id + " is freed by who has made it, by its checkout or by an operator");
   return std::vector<event>{released{open->id, open->quantity, about.now, is_former(now, *open)}};
 }
 

@@ -12,7 +12,6 @@
 #include "actors/commerce/rules/lines.hpp"
 #include "actors/commerce/rules/order_refunds.hpp"
 #include "actors/commerce/rules/shop_rules.hpp"
-#include "actors/common/rejection.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "base/mutation.hpp"
 
@@ -21,10 +20,6 @@ namespace bv::commerce::order {
 void evolve(state& now, const event& happened);
 
 namespace {
-
-using common::malformed;
-using common::rejected;
-using common::unknown;
 
 using decision = result<std::vector<event>>;
 
@@ -71,13 +66,12 @@ result<void> require_no_request(const state& now) {
 /// The other side of the counter: who bought does not decide about the refund.
 result<void> require_merchant(const state& now, bytes_view principal) {
   if (principal.empty() || principal != now.customer) return {};
-  return failure(error_kind::forbidden, "order_yours",
-                 "a customer can't decide about what comes back of an order of his own");
+  return forbidden("order_yours", "a customer can't decide about what comes back of an order of his own");
 }
 
 result<void> require_customer(const state& now, bytes_view principal) {
   if (principal.empty() || principal == now.customer) return {};  // empty: the system itself
-  return failure(error_kind::forbidden, "order_not_yours", "only its customer may ask for that");
+  return forbidden("order_not_yours", "only its customer may ask for that");
 }
 
 /// Whether the parcel is still in the house.

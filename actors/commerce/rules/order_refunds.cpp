@@ -2,13 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/common/rejection.hpp"
-
 namespace bv::commerce::order {
 namespace {
-
-using common::malformed;
-using common::rejected;
 
 std::uint32_t count_of(const unit_list& in, const std::string& sku) {
   const auto* found = in.find(sku);

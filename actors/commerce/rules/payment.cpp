@@ -11,7 +11,6 @@
 #include "actors/commerce/rules/shop_rules.hpp"
 #include "actors/commerce/views/orders_by_customer.hpp"
 #include "actors/common/money.hpp"
-#include "actors/common/rejection.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
@@ -19,10 +18,7 @@
 namespace bv::commerce::payment {
 namespace {
 
-using common::malformed;
 using common::money;
-using common::rejected;
-using common::unknown;
 
 constexpr std::uint32_t failed_attempts_max = 5;
 constexpr std::size_t refunds_max = 100;
@@ -63,8 +59,8 @@ result<void> require_merchant(const state& now, const runtime::context& about) {
   if (about.principal.empty() || about.principal != now.customer) return {};
   const auto ordered = find_order(about, now.order_id);
   if (!ordered || (ordered->status != order::status::shipped && ordered->status != order::status::delivered)) return {};
-  return failure(error_kind::forbidden, "payment_yours",
-                 "the parcel has left: ask for a refund of order " + now.order_id + ", its merchant decides");
+  return forbidden("payment_yours",
+                   "the parcel has left: ask for a refund of order " + now.order_id + ", its merchant decides");
 }
 
 refund_made refund_of(const state& now, const std::string& id, const money& amount, std::string reason, timestamp at) {

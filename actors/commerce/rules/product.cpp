@@ -6,16 +6,12 @@
 #include "actors/commerce/views/stock_view.hpp"
 #include "actors/common/currency.hpp"
 #include "actors/common/money.hpp"
-#include "actors/common/rejection.hpp"
 #include "actors/runtime/refusal.hpp"
 
 namespace bv::commerce::product {
 namespace {
 
-using common::malformed;
 using common::money;
-using common::rejected;
-using common::unknown;
 
 using decision = result<std::vector<event>>;
 

@@ -6,7 +6,6 @@
 
 #include "actors/common/currency.hpp"
 #include "actors/common/money.hpp"
-#include "actors/common/rejection.hpp"
 #include "actors/payments/account.hpp"
 #include "actors/payments/payments.hpp"
 #include "actors/payments/rules/spending.hpp"
@@ -18,10 +17,7 @@
 namespace bv::payments::account {
 namespace {
 
-using common::malformed;
 using common::money;
-using common::rejected;
-using common::unknown;
 
 /// An account remembers so many: what its owner puts aside, what sagas are about to send, and settlements.
 constexpr std::size_t own_holds_max = 100, holds_of_sagas_max = 1'000, holds_max = 1'200;
@@ -39,18 +35,16 @@ result<void> require_owner(const state& now, const runtime::context& about) {
     return unknown("account_unknown", "there is no account " + std::string(about.self.id()));
   if (about.principal.empty() || mutated("outside-money-for-anybody")) return {};
   if (is_platforms(now.kind))
-    return failure(error_kind::forbidden, "not_owner",
-                   "account " + now.id + " is the platform's: only its sagas move money there");
+    return forbidden("not_owner", "account " + now.id + " is the platform's: only its sagas move money there");
   if (about.principal == now.owner) return {};
-  return failure(error_kind::forbidden, "not_owner", "account " + now.id + " is " + now.owner + "'s");
+  return forbidden("not_owner", "account " + now.id + " is " + now.owner + "'s");
 }
 
 /// What a saga has put aside is promised to somebody, with a fee or an approval that nobody gets round.
 result<void> require_own_hold(const hold& there, const runtime::context& about) {
   if (about.principal.empty() || !there.by_saga) return {};
-  return failure(
-      error_kind::forbidden, "not_owner",
-      "hold " + there.id + " belongs to a payment that is under way, which sends the money or lets go of it");
+  return forbidden("not_owner", "hold " + there.id +
+                                    " belongs to a payment that is under way, which sends the money or lets go of it");
 }
 
 result<void> require_amount(const state& now, const money& amount) {
@@ -129,8 +123,7 @@ result<void> require_realm(const state& now, bool fits, const runtime::context& 
 decision on(const state& now, const open& wish, const runtime::context& about) {
   const std::string owner(about.self.id());
   if (!about.principal.empty() && about.principal != owner)
-    return failure(error_kind::forbidden, "not_owner",
-                   "a wallet is called as its owner: only " + owner + " opens this one");
+    return forbidden("not_owner", "a wallet is called as its owner: only " + owner + " opens this one");
   BV_TRY(require_realm(now, realm_of(owner) == realm::people, about));
   return open_as(now, kind::wallet, owner, wish.currency, about);
 }

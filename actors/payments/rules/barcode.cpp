@@ -6,7 +6,6 @@
 #include <chrono>
 
 #include "actors/common/money.hpp"
-#include "actors/common/rejection.hpp"
 #include "actors/payments/payments.hpp"
 #include "actors/payments/views/accounts.hpp"
 #include "actors/payments/views/barcodes.hpp"
@@ -16,10 +15,7 @@
 namespace bv::payments::barcode {
 namespace {
 
-using common::malformed;
 using common::money;
-using common::rejected;
-using common::unknown;
 
 using decision = result<std::vector<event>>;
 
@@ -32,7 +28,7 @@ result<void> require_made(const state& now, const runtime::context& about) {
 
 result<void> require_owner(const std::string& owner, const runtime::context& about, const std::string& what) {
   if (about.principal.empty() || about.principal == owner) return {};
-  return failure(error_kind::forbidden, "not_owner", what + " is " + owner + "'s");
+  return forbidden("not_owner", what + " is " + owner + "'s");
 }
 
 bool over(const state& now, const runtime::context& about) {

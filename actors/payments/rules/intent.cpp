@@ -7,7 +7,6 @@
 #include <array>
 
 #include "actors/common/money.hpp"
-#include "actors/common/rejection.hpp"
 #include "actors/payments/payments.hpp"
 #include "actors/payments/views/accounts.hpp"
 #include "actors/payments/views/barcodes.hpp"
@@ -15,10 +14,7 @@
 namespace bv::payments::intent {
 namespace {
 
-using common::malformed;
 using common::money;
-using common::rejected;
-using common::unknown;
 
 constexpr std::size_t refunds_max = 100;
 
@@ -157,7 +153,7 @@ decision on(const state& now, const make_refund& wish, const runtime::context& a
   BV_TRY(require_asked(now, about));
   const auto paid = find_account(about, now.to);
   if (!about.principal.empty() && (!paid || about.principal != paid->owner))
-    return failure(error_kind::forbidden, "not_owner", "only who was paid gives money back");
+    return forbidden("not_owner", "only who was paid gives money back");
   if (const auto* made = now.refunds.find(wish.refund_id)) {
     const money before{made->minor, now.amount.currency};
     if (!wish.amount || *wish.amount == before) return std::vector<event>{};

@@ -21,12 +21,8 @@ namespace {
 
 using decision = result<std::vector<event>>;
 
-tl::unexpected<error> rejected(std::string code, std::string message) {
-  return failure(error_kind::conflict, std::move(code), std::move(message));
-}
-
 tl::unexpected<error> unknown_node(const std::string& name) {
-  return failure(error_kind::not_found, "unknown_node", "the cluster has no node " + name);
+  return unknown("unknown_node", "the cluster has no node " + name);
 }
 
 bool goes(const node& one) { return one.standing == standing::leaving || one.standing == standing::parting; }
@@ -185,8 +181,7 @@ decision on(const state& now, const rebalance&, const context& about) {
 
 decision on(const state& now, const prefer& wish, const context& about) {
   if (wish.shard >= now.shards.size())
-    return failure(error_kind::not_found, "unknown_shard",
-                   "there are shards 0 to " + std::to_string(now.shards.size() - 1), "shard");
+    return unknown("unknown_shard", "there are shards 0 to " + std::to_string(now.shards.size() - 1), "shard");
   BV_ASSIGN(const auto* const who, member_that_stays(now, wish.name));
   auto voters = now.shards[wish.shard].voters;
   const auto at = std::ranges::find(voters, who->id);

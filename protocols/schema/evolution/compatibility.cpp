@@ -54,6 +54,7 @@ class comparison {
     structs(name + ".State", before.state(), now.state(), stored);
     routes(name + ".State", before.state_routes(), now.state_routes());
     same(name + ".State", "scope", before.state_scope(), now.state_scope());
+    same(name + ".Event", "scope", before.events_scope(), now.events_scope());
     commands(before, now);
     events(before, now);
   }
@@ -146,7 +147,7 @@ class comparison {
         continue;
       }
       if (!old.internal && fresh.internal) report(where, "is not offered any more");
-      same(where, "scope", old.scope, fresh.scope);
+      if (!old.internal && !fresh.internal) same(where, "scope", old.scope, fresh.scope);
       routes(where, old.routes, fresh.routes);
       structs(where, *old.parameters, *fresh.parameters, sent);
     }

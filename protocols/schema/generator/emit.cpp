@@ -294,6 +294,7 @@ std::string emit_header(const file& from) {
       "#include <vector>\n\n#include \"base/bytes.hpp\"\n#include "
       "\"base/keyed_list.hpp\"\n"
       "#include \"base/result.hpp\"\n#include \"base/time.hpp\"\n";
+  if (!from.rejection_codes.empty()) out += "#include \"protocols/schema/rejector.hpp\"\n";
   for (const auto& import : from.imports) out += fmt::format("#include \"{}.hpp\"\n", base_name(import));
   out += "\nnamespace bv::schema {\nclass aggregate_contract;\nclass query_contract;\n}\n";
   out += fmt::format("\nnamespace {} {{\n\n", from.cpp_space);
@@ -306,6 +307,13 @@ std::string emit_header(const file& from) {
     out += fmt::format("::bv::result<void> validate(const {}& value);\n", one.cpp);
     if (one.is_query) out += fmt::format("const ::bv::schema::query_contract& contract_of(const {}&);\n", one.cpp);
   }
+  if (!from.rejection_codes.empty())
+    out += fmt::format(
+        "\ninline constexpr std::string_view rejection_codes[] = {{\"{}\"}};\n"
+        "/// The state forbids it; what it is about is not there; it can't be right in any state; he may not.\n"
+        "inline constexpr ::bv::schema::rejector<rejection_codes> rejected{{error_kind::conflict}}, "
+        "unknown{{error_kind::not_found}}, malformed{{error_kind::invalid}}, forbidden{{error_kind::forbidden}};\n",
+        fmt::join(from.rejection_codes, "\", \""));
   if (from.is_aggregate) {
     for (const auto* needed : {"state", "command", "event"})
       if (!declares(from, needed))

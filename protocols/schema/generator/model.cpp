@@ -49,6 +49,17 @@ std::optional<cs::Value::Reader> annotation(capnp::List<cs::Annotation>::Reader 
   return std::nullopt;
 }
 
+void add_rejection_codes(const cs::Node::Reader& of, std::set<std::string>& to) {
+  const auto add = [&](capnp::List<cs::Annotation>::Reader all) {
+    for (auto one : all)
+      if (one.getId() == words::rejects)
+        for (auto said : one.getValue().getList().getAs<capnp::List<bv::wire::Rejection>>())
+          to.insert(said.getCode().cStr());
+  };
+  add(of.getAnnotations());
+  for (auto member : of.getStruct().getFields()) add(member.getAnnotations());
+}
+
 class reader {
  public:
   explicit reader(const std::vector<cs::Node::Reader>& nodes) {
@@ -78,6 +89,7 @@ class reader {
       const auto child = nodes_.at(nested.getId());
       if (child.isEnum()) made.enums.push_back(read_enum(child, nested.getName().cStr()));
       if (child.isStruct()) found.push_back(read_struct(child, nested.getName().cStr()));
+      if (child.isStruct()) add_rejection_codes(child, made.rejection_codes);
       if (child.isStruct() && made.is_aggregate)
         for (auto member : child.getStruct().getFields())
           made.has_timer = made.has_timer || annotation(member.getAnnotations(), words::timer);

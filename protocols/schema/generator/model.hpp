@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -65,7 +66,8 @@ struct file {
   bool is_aggregate = false;
   std::string name, domain;  ///< of the aggregate
   std::uint32_t snapshot_every = 0, retain_days = 0;
-  bool has_timer = false;  ///< it has a command that its own timer sends
+  bool has_timer = false;                 ///< it has a command that its own timer sends
+  std::set<std::string> rejection_codes;  ///< of all its commands and queries
 };
 
 /// Reads one requested file. Throws std::runtime_error with the place and the reason if the schema uses what a

@@ -50,6 +50,10 @@ class rules {
       for (auto member : node.getStruct().getFields())
         if (member.isSlot()) check_field(node, member);
       if (!aggregate || name != "Command") check_no_sender(node);
+      check_owners(node, aggregate && name == "State");
+      check_access(node, "", node.getAnnotations());
+      if (has(node.getAnnotations(), words::rejects) && !has(node.getAnnotations(), words::answers))
+        refuse(node, "", "$rejects stands on a command or a query");
       if (has(node.getAnnotations(), words::answers)) check_query(file, node);
       if (has(node.getAnnotations(), words::answers_file))
         check_file(node);
@@ -107,9 +111,37 @@ class rules {
 
   static void check_no_sender(const cs::Node::Reader& node) {
     for (auto member : node.getStruct().getFields())
-      for (const auto& [note, name] : {std::pair(words::sender, "$sender"), std::pair(words::timer, "$timer")})
+      for (const auto& [note, name] : {std::pair(words::sender, "$sender"), std::pair(words::timer, "$timer"),
+                                       std::pair(words::rejects, "$rejects"), std::pair(words::scope, "$scope")})
         if (has(member.getAnnotations(), note))
           refuse(node, member.getName().cStr(), std::string(name) + " stands on the commands of an aggregate");
+  }
+
+  static void check_owners(const cs::Node::Reader& node, bool is_state) {
+    for (auto member : node.getStruct().getFields())
+      if ((has(member.getAnnotations(), words::owner) || has(member.getAnnotations(), words::owner_of)) &&
+          !(is_state && member.isSlot() && member.getSlot().getType().isText()))
+        refuse(node, member.getName().cStr(), "$owner and $ownerOf stand on a Text of an aggregate's State");
+  }
+
+  /// Scopes and rejections.
+  static void check_access(const cs::Node::Reader& node, std::string_view member, annotations notes) {
+    std::set<std::string> codes;
+    for (auto one : notes) {
+      if (one.getId() == words::scope) {
+        const std::string_view scope = one.getValue().getText().cStr();
+        if (scope.empty() || scope.find_first_of(" *") != scope.npos || scope.ends_with(words::for_anybodys))
+          refuse(node, member, "a $scope is one word without a star, and does not end with :any");
+      }
+      if (one.getId() != words::rejects) continue;
+      for (auto said : one.getValue().getList().getAs<capnp::List<bv::wire::Rejection>>()) {
+        const std::string code = said.getCode().cStr();
+        if (code.empty() || code.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != code.npos)
+          refuse(node, member, "the code of a rejection is of [a-z0-9_], and '" + code + "' is not");
+        if (said.getWhy().size() == 0) refuse(node, member, "its rejection " + code + " does not say why");
+        if (!codes.insert(code).second) refuse(node, member, "it has the rejection " + code + " twice");
+      }
+    }
   }
 
   void check_key(const cs::Node::Reader& node, const cs::Field::Reader& member, std::string_view key) const {
@@ -162,6 +194,7 @@ class rules {
         refuse(union_node, name, "an $internal command is sent by sagas and timers: it needs no $sender");
       if (has(member.getAnnotations(), words::timer) && !has(member.getAnnotations(), words::internal))
         refuse(union_node, name, "$timer stands beside $internal");
+      check_access(union_node, name, member.getAnnotations());
       check_routes(union_node, name, member.getAnnotations(), &parameters);
     }
   }

@@ -31,6 +31,23 @@ struct json_node {
 inline const json_node* first_child(const json_node& node) { return &node + 1; }
 inline const json_node* next_sibling(const json_node& node) { return &node + node.span; }
 
+/// The same for a loop: `for (const auto& member : children_of(object))`.
+class children_of {
+ public:
+  struct iterator {
+    const json_node* at;
+    const json_node& operator*() const { return *at; }
+    void operator++() { at = next_sibling(*at); }
+    bool operator==(const iterator&) const = default;
+  };
+  explicit children_of(const json_node& parent) : parent_(parent) {}
+  [[nodiscard]] iterator begin() const { return {first_child(parent_)}; }
+  [[nodiscard]] iterator end() const { return {next_sibling(parent_)}; }
+
+ private:
+  const json_node& parent_;
+};
+
 /// Where a text begins in what its author sees as the whole: a line of a file with many.
 struct text_start {
   std::size_t line = 1, byte = 0;

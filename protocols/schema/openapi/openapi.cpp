@@ -91,9 +91,10 @@ class document {
     // What the path names may not exist, or not be fit for the question.
     if (names_something) add_failures(responses, {"404 NotFound", "409 Conflict"});
     auto operation = described(query.name(), "queries", query.doc());
+    add_rejections(operation, query.rejections());
     operation["parameters"] = std::move(parameters);
     operation["responses"] = std::move(responses);
-    add_access(operation, query.scope());
+    add_access(operation, query.scope() + (query.everybodys() ? vocabulary::for_anybodys : ""), false);
     put(query.route(), std::move(operation));
   }
 
@@ -166,9 +167,24 @@ class document {
   json::array security() const { return {json::object{{scheme(), json::array()}}}; }
 
   /// Neither scheme has scopes in OpenAPI's sense, so what the caller must have been granted has a name of its own.
-  void add_access(json::object& operation, const std::string& scope) const {
+  void add_access(json::object& operation, const std::string& scope, bool owned) const {
     operation["security"] = security();
-    if (!scope.empty()) operation["x-scope"] = scope;
+    operation["x-scope"] = scope;
+    if (owned) operation["x-scope-for-others"] = scope + vocabulary::for_anybodys;
+  }
+
+  /// For programs, and in the description for people.
+  static void add_rejections(json::object& operation, const std::vector<rejection>& all) {
+    if (all.empty()) return;
+    json::object by_code;
+    std::string list = "\n\nRejections:\n";
+    for (const auto& [code, why] : all) {
+      by_code[code] = why;
+      list.append("\n- `").append(code).append("`: ").append(why);
+    }
+    operation["x-rejections"] = std::move(by_code);
+    if (!operation.contains("description")) operation["description"] = "";
+    operation["description"].as_string() += list;
   }
 
   static json::object headers(std::initializer_list<std::string_view> names) {
@@ -226,7 +242,7 @@ class document {
     auto operation = described(operation_id, contract.name(), contract.state().doc());
     operation["parameters"] = std::move(parameters);
     operation["responses"] = std::move(responses);
-    add_access(operation, contract.state_scope());
+    add_access(operation, contract.state_scope(), contract.owned());
     put(on, std::move(operation));
   }
 
@@ -246,13 +262,14 @@ class document {
         described("actor_events_" + contract.name(), contract.name(), "The events of one " + contract.name() + ".");
     operation["parameters"] = std::move(parameters);
     operation["responses"] = std::move(responses);
-    add_access(operation, contract.state_scope());
+    add_access(operation, contract.events_scope(), contract.owned());
     put(on, std::move(operation));
   }
 
   void add_command(const aggregate_contract& contract, const command_type& command, const route& on,
                    const std::string& operation_id) {
     auto operation = described(operation_id, contract.name(), command.doc + sent_by(command));
+    add_rejections(operation, command.rejections);
     auto parameters = path_parameters(on, command.parameters);
     for (const auto* one : {"IdempotencyKey", "IfMatch", "IfNew", "Prefer"})
       parameters.push_back(reference_to("parameters", one));
@@ -281,7 +298,7 @@ class document {
                              "412 PreconditionFailed", "413 TooLarge", "415 UnsupportedMediaType", "422 KeyReused",
                              "429 Overloaded", "503 Unavailable", "504 TimedOut"});
     operation["responses"] = std::move(responses);
-    add_access(operation, command.scope);
+    add_access(operation, command.scope, contract.owned());
     put(on, std::move(operation));
   }
 

@@ -78,11 +78,19 @@ REFUSED = [
     (PLAIN + 'struct A { x @0 :Text $Bv.ifAbsent("all"); }', "$ifAbsent stands beside $optional"),
     (PLAIN + 'struct A $Bv.mediaTypes(["image/png"]) {}', "$mediaTypes stands beside $file"),
     (aggregate(state='$Bv.route(method = "GET", path = "/x/{id}/{sku}")'), "names {sku}"),
+    (PLAIN + "struct A { x @0 :Text $Bv.owner; }", "$owner and $ownerOf stand on a Text of an aggregate's State"),
+    (PLAIN + 'struct A { x @0 :Text $Bv.scope("a"); }', "$scope stands on the commands of an aggregate"),
+    (aggregate('$Bv.scope("trial:write:any")'), "does not end with :any"),
+    (aggregate('$Bv.scope("*")'), "one word without a star"),
+    (aggregate('$Bv.rejects([(code = "Full", why = "It is.")])'), "'Full' is not"),
+    (aggregate('$Bv.rejects([(code = "full")])'), "does not say why"),
+    (aggregate('$Bv.rejects([(code = "full", why = "It is."), (code = "full", why = "Very.")])'), "the rejection full twice"),
+    (aggregate(state='$Bv.rejects([])'), "$rejects stands on a command or a query"),
 ]
 ACCEPTED = aggregate('$Bv.route(method = "PUT", path = "/x/{id}/{sku}", location = "/x/{id}")',
                      '$Bv.route(method = "GET", path = "/x/{id}")')
 
-EVENTFUL = aggregate().replace("struct Happened {}", """struct Happened {
+EVENTFUL = aggregate('$Bv.rejects([(code = "full", why = "It is.")])').replace("struct Happened {}", """struct Happened {
   sku @0 :Text; many @1 :UInt32; at @2 :Int64 $Bv.instant; since @3 :Int64 = 5 $Bv.instant; note @4 :Text $Bv.optional; }""")
 # The compiler must complain of the lines that say so, and of no other.
 EVENTS_MADE = """#include "trial.hpp"
@@ -93,9 +101,11 @@ const happened named{.sku = "MUG", .many = 2, .at = now}, later, empty{};
 const event in_place{std::in_place_type<happened>, "MUG", 2u, now};
 const auto& [sku, many, at, since, note] = whole;
 const one brief_command{"MUG"}, named_command{.sku = "MUG"};
-const happened cut{"MUG", 2};  // incomplete
-const event cut_within{happened{"MUG"}};  // incomplete
-const happened named_cut{.sku = "MUG", .many = 2};  // incomplete
+const happened cut{"MUG", 2};  // refused
+const event cut_within{happened{"MUG"}};  // refused
+const happened named_cut{.sku = "MUG", .many = 2};  // refused
+const auto declared = rejected("full", "it is");
+const auto undeclared = rejected("empty", "it is");  // refused
 constexpr auto defined = [] { happened made; return made.many + made.at.ns + made.since.ns; }();
 static_assert(defined == 5);
 """
@@ -106,7 +116,7 @@ def lines_refused(compiler, root, folder):
     (folder / "made.cpp").write_text(EVENTS_MADE)
     run = subprocess.run([*compiler, "-std=c++20", "-Werror", "-fsyntax-only", f"-I{root}", f"-I{folder}", "made.cpp"],
                          cwd=folder, capture_output=True, text=True, timeout=120)
-    return sorted({int(line) for line in re.findall(r"^made\.cpp:(\d+):\d+: error", run.stderr, re.M)}), run.stderr
+    return sorted({int(line) for line in re.findall(r"^made\.cpp:(\d+):\d+: +(?:error|in .constexpr. expansion)", run.stderr, re.M)}), run.stderr
 
 
 def compile_contract(text, plugin, root, folder):
@@ -138,10 +148,10 @@ def main():
             print(f"a sound contract was refused: {run.stderr} {made}")
         eventful = compile_contract(EVENTFUL, plugin, root, folder)
         refused, said = lines_refused(sys.argv[3:], root, folder)
-        incomplete = [i for i, line in enumerate(EVENTS_MADE.splitlines(), 1) if line.endswith("// incomplete")]
+        incomplete = [i for i, line in enumerate(EVENTS_MADE.splitlines(), 1) if line.endswith("// refused")]
         if eventful.returncode != 0 or refused != incomplete:
             failures += 1
-            print(f"lines {incomplete} make incomplete events, refused are {refused}: {eventful.stderr}{said}")
+            print(f"lines {incomplete} make incomplete events or undeclared rejections, refused are {refused}: {eventful.stderr}{said}")
     print(f"{len(REFUSED)} contracts refused as they must be" if not failures else f"{failures} failures")
     return 1 if failures else 0
 

@@ -51,6 +51,11 @@ void append_fields(std::string& to, const schema::struct_type& of) {
   }
 }
 
+void append_rejections(std::string& to, const std::vector<schema::rejection>& all) {
+  if (!all.empty()) to += "\n\n  is refused with";
+  for (const auto& [code, why] : all) to.append("\n    ").append(code).append(": ").append(why);
+}
+
 std::string call_of(const schema::aggregate_contract& of, const schema::command_type& command) {
   std::string fields;
   for (const auto& field : command.parameters->fields())
@@ -82,6 +87,7 @@ int help_type(lua_State* in) {
   if (!command || command->internal) return 0;
   auto text = call_of(*of, *command) + "\n    " + command->doc + "\n";
   append_fields(text, *command->parameters);
+  append_rejections(text, command->rejections);
   push_text(in, text);
   return 1;
 }
@@ -96,6 +102,7 @@ int help_query(lua_State* in) {
   append_fields(text, (*found)->parameters());
   text += "\n\n  gives";
   append_fields(text, (*found)->answer());
+  append_rejections(text, (*found)->rejections());
   push_text(in, text);
   return 1;
 }

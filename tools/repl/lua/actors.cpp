@@ -3,6 +3,7 @@
 #include <lua.hpp>
 #include <utility>
 
+#include "protocols/edge/ids.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "protocols/schema/nearest.hpp"
@@ -88,8 +89,11 @@ wish read_wish(lua_State* in, environment& around, const schema::command_type& c
         command.name + " takes its fields by name, as in " + command.name + "{…}, not a " + luaL_typename(in, 2));
   schema::message_draft draft(*self.of, command);
   draft.set_body(body);
-  auto ids = edge::take_in(draft, *self.of, command,
-                           edge::naming_of_client([&](std::string_view) { return around.fresh_id(); }), made.request);
+  // A session's own ids are counted: who has seen one could guess the next.
+  const auto make_id = [&](std::string_view field) {
+    return command.parameters->find(field)->drawn ? edge::random_hex(16) : around.fresh_id();
+  };
+  auto ids = edge::take_in(draft, *self.of, command, edge::naming_of_client(make_id), made.request);
   if (!ids) raise(in, ids.error());
   made.generated = *std::move(ids);
   return made;

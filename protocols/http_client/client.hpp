@@ -15,8 +15,9 @@ namespace bv::http_client {
 struct address {
   std::string host, port;
   std::string socket = {};
+  bool tls = false;  ///< the server has to prove that it is `host`
 };
-/// "http://HOST:PORT", "HOST:PORT" or "http://HOST" (port 80). Error `bad_address`: says what is wrong.
+/// "http://HOST:PORT", "HOST:PORT", "http://HOST" (port 80), or with https (443). Error `bad_address`: says what is wrong.
 result<address> parse_address(const std::string& text);
 
 struct answer {
@@ -31,11 +32,12 @@ struct options {
   std::chrono::milliseconds within{30'000};  ///< of one request, from connecting to the last byte
   std::size_t body_size_bytes_max = 256u << 20;
   std::chrono::milliseconds begins_within = within;  ///< until the answer's header is there
+  std::string authority = {};  ///< PEM file of who vouches for servers; empty: the system's authorities
 };
 
 /// One GET on a connection of its own; blocks. `target` is a path with its query,
 /// already escaped. Errors, all of kind unavailable or timeout: `connect_failed`
-/// (nobody listens, no such host), `no_answer` (broken off, or no HTTP), `timeout`.
+/// (nobody listens, no such host), `tls_failed` (he is not who he should be, or speaks no TLS), `no_answer` (broken off, or no HTTP), `timeout`.
 result<answer> get(const address& from, const std::string& target, const options& how = {});
 
 /// One POST of JSON whose answer may take long: `on_line` sees each line of a 200 as it comes, without

@@ -15,7 +15,7 @@ struct request {
   std::string json = {};  ///< the body; empty: none
 };
 
-/// Requests one after the other over one connection on TCP. It is made when it is
+/// Requests one after the other over one connection. It is made when it is
 /// first needed, and anew after it broke. No request is ever sent twice: whether
 /// one that failed was acted on, is for the caller to know. One thread at a time.
 class connection {
@@ -24,12 +24,13 @@ class connection {
   ~connection();
   connection(connection&&) noexcept;
 
-  /// Blocks. Errors: as get()'s; after `connect_failed` surely nothing happened.
-  result<answer> ask(const request& what);
+  /// Blocks. Errors: as get()'s; after `connect_failed` and `tls_failed` surely nothing happened.
+  /// With `on_line`: as post_for_lines().
+  result<answer> ask(const request& what, const std::function<void(std::string_view)>& on_line = {});
 
  private:
-  class wire;
-  std::unique_ptr<wire> wire_;
+  struct parts;
+  std::unique_ptr<parts> parts_;
 };
 
 }  // namespace bv::http_client

@@ -23,17 +23,18 @@ int wrong(const error& why, int code) {
   return code;
 }
 
-result<std::unique_ptr<sim::event_source>> open_node(const domain_list& hosted, const std::string& text) {
-  BV_ASSIGN(auto address, http_client::parse_address(text));
-  const auto get = [address = std::move(address)](const std::string& target) -> result<sim::node_answer> {
-    BV_ASSIGN(auto said, http_client::get(address, target));
+result<std::unique_ptr<sim::event_source>> open_node(const sim_record_options& options) {
+  BV_ASSIGN(auto address, http_client::parse_address(options.address));
+  const auto get = [address = std::move(address), how = http_client::options{.authority = options.authority}](
+                       const std::string& target) -> result<sim::node_answer> {
+    BV_ASSIGN(auto said, http_client::get(address, target, how));
     return sim::node_answer{said.status, std::move(said.etag), std::move(said.body)};
   };
-  return sim::open_node_source(get, sim::hosted_contracts(hosted));
+  return sim::open_node_source(get, sim::hosted_contracts(options.hosted));
 }
 
 result<std::unique_ptr<sim::event_source>> open_source(const sim_record_options& options) {
-  if (!options.address.empty()) return open_node(options.hosted, options.address);
+  if (!options.address.empty()) return open_node(options);
   BV_ASSIGN(auto cipher, storage::file_cipher::read_keys(options.encryption_key_file));
   return sim::open_store_source(options.data_dir, options.shards, std::move(cipher));
 }

@@ -16,6 +16,7 @@ struct sim_record_options {
   std::string encryption_key_file;  ///< with data_dir: if it is encrypted
   std::string out_file;             ///< empty: standard output
   bool json = false;                ///< one JSON object instead of text
+  std::string authority;            ///< with an address of https: PEM file; empty: the system's
 };
 
 /// `bv sim record`: writes a scenario that replays a saga of production. Notes on what was left out go to standard

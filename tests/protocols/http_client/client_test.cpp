@@ -73,8 +73,9 @@ TEST_CASE("http client: an address is a host and a port, with or without its sch
   CHECK_EQ(text_of("http://10.0.0.1:8080/"), "10.0.0.1 8080");
   CHECK_EQ(text_of("shop.example:81"), "shop.example 81");
   CHECK_EQ(text_of("http://shop.example"), "shop.example 80");
+  CHECK_EQ(text_of("https://a:1"), "a 1");
   CHECK_EQ(text_of("http://[::1]:8080"), "::1 8080");
-  for (const auto* wrong : {"", "http://", "https://a:1", "a:b", "a:", ":80", "a:123456", "a/b:80", "http://a:80/path",
+  for (const auto* wrong : {"", "http://", "ftp://a:1", "a:b", "a:", ":80", "a:123456", "a/b:80", "http://a:80/path",
                             "[::1:80", "u@a:80"}) {
     CAPTURE(wrong);
     CHECK_EQ(text_of(wrong), "bad_address");

@@ -1,0 +1,33 @@
+#include "protocols/http_client/authorities.hpp"
+
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
+
+#include "base/assert.hpp"
+
+namespace bv::http_client {
+
+result<openssl::session> authorities::session_with(const std::string& host) {
+  if (!context_) {
+    openssl::context made(SSL_CTX_new(TLS_client_method()));
+    BV_ASSERT(made != nullptr, "OpenSSL has memory");
+    SSL_CTX_set_min_proto_version(made.get(), TLS1_2_VERSION);
+    SSL_CTX_set_verify(made.get(), SSL_VERIFY_PEER, nullptr);
+    if ((file_.empty() ? SSL_CTX_set_default_verify_paths(made.get())
+                       : SSL_CTX_load_verify_file(made.get(), file_.c_str())) != 1)
+      return failure(error_kind::unavailable, "tls_failed",
+                     "no authority can be read from " + file_ + ": " + openssl::last_words());
+    context_ = std::move(made);
+  }
+  openssl::session made(SSL_new(context_.get()));
+  BV_ASSERT(made != nullptr, "OpenSSL has memory");
+  SSL_set_hostflags(made.get(), X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
+  if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(made.get()), host.c_str()) == 1) return made;
+  // Only a name is told to the server (RFC 6066 section 3).
+  if (!host.empty() && SSL_set1_host(made.get(), host.c_str()) == 1 &&
+      SSL_set_tlsext_host_name(made.get(), host.c_str()) == 1)
+    return made;
+  return failure(error_kind::unavailable, "tls_failed", "no certificate can be for \"" + host + "\"");
+}
+
+}  // namespace bv::http_client

@@ -1,0 +1,225 @@
+//   resolve -> connect -> shake hands -> write -> read … -> the answer
+//   `------- unless it is open -------'
+//
+// One timer stands over all steps. When it strikes the line is dropped and the caller is told at once; a step of a line
+// that was dropped ends without a word, as a resolver does that can't be interrupted.
+#include "protocols/http_client/channel.hpp"
+
+#include <array>
+#include <boost/asio/generic/stream_protocol.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/local/stream_protocol.hpp>
+#include <boost/asio/ssl/stream.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/write.hpp>
+#include <deque>
+#include <optional>
+#include <utility>
+
+#include "protocols/http_client/answer_reader.hpp"
+#include "protocols/local/socket_path.hpp"
+
+namespace bv::http_client {
+namespace {
+
+namespace asio = boost::asio;
+using boost::system::error_code;
+using any_protocol = asio::generic::stream_protocol;
+using clock = std::chrono::steady_clock;
+
+std::string name_of(const address& of) {
+  if (!of.socket.empty()) return of.socket;
+  return (of.host.find(':') == of.host.npos ? of.host : "[" + of.host + "]") + ":" + of.port;
+}
+
+/// Error `bad_request` if a text could end its line, and so add to the request.
+result<std::string> bytes_of(const request& what, const address& to) {
+  constexpr std::string_view line_ends{"\r\n\0", 3};
+  bool sound = (what.method + what.target).find(' ') == std::string::npos;
+  std::string text;
+  const auto add_line = [&](const std::string& line) {
+    sound = sound && line.find_first_of(line_ends) == line.npos;
+    text.append(line) += "\r\n";
+  };
+  add_line(what.method + " " + what.target + " HTTP/1.1");
+  add_line("Host: " + (to.socket.empty() ? name_of(to) : "localhost"));
+  for (const auto& [name, value] : what.headers) add_line(name + ": " + value);
+  if (!what.json.empty()) add_line("Content-Type: application/json");
+  if (!what.json.empty() || what.method.starts_with('P'))
+    add_line("Content-Length: " + std::to_string(what.json.size()));
+  if (!sound) return failure(error_kind::invalid, "bad_request", "a line end or a blank is where none may be");
+  return text.append("\r\n").append(what.json);
+}
+
+/// One connection; whoever waits for it keeps it alive.
+struct line {
+  line(asio::io_context& loop, std::size_t body_size_bytes_max) : socket(loop), reader(body_size_bytes_max) {}
+
+  std::deque<any_protocol::endpoint> places;  ///< not tried yet
+  any_protocol::socket socket;
+  std::optional<asio::ssl::stream<any_protocol::socket&>> secured;
+  answer_reader reader;
+  std::string asked;
+  std::array<char, 16 * 1024> page;
+};
+
+class asio_channel final : public channel, public std::enable_shared_from_this<asio_channel> {
+  /// A handler for Asio that does nothing if the line has been dropped.
+  template <class Then>
+  auto step(Then then) {
+    return [self = shared_from_this(), of = line_, then](const auto&... outcome) {
+      if (self->line_ == of) then(outcome...);
+    };
+  }
+
+ public:
+  asio_channel(asio::io_context& loop, address to, options how, std::shared_ptr<authorities> trusted)
+      : loop_(loop),
+        to_(std::move(to)),
+        how_(std::move(how)),
+        trusted_(std::move(trusted)),
+        resolver_(loop),
+        timer_(loop) {}
+
+  void ask(const request& what, std::function<void(std::string_view)> on_line,
+           std::function<void(result<answer>)> done) override {
+    auto text = bytes_of(what, to_);
+    if (!text) return asio::post(loop_, [done = std::move(done), why = text.error()] { done(failure(why)); });
+    target_ = what.target;
+    on_line_ = std::move(on_line);
+    done_ = std::move(done);
+    began_ = clock::now();
+    wait(began_, std::min(how_.within, how_.begins_within));
+    const bool open = line_ != nullptr;
+    if (!open) line_ = std::make_shared<line>(loop_, how_.body_size_bytes_max);
+    line_->asked = *std::move(text);
+    open ? write() : asio::post(loop_, step([this] { resolve(); }));
+  }
+
+  void cancel() override {
+    if (done_) end(failure(error_kind::unavailable, "cancelled", "nobody waits for " + name_of(to_) + " any more"));
+  }
+
+ private:
+  void wait(clock::time_point from, std::chrono::milliseconds patience) {
+    timer_.expires_at(from + patience);
+    timer_.async_wait([self = shared_from_this(), patience](const error_code& cancelled) {
+      if (cancelled || !self->done_ || self->timer_.expiry() > clock::now()) return;
+      self->end(failure(error_kind::timeout, "timeout",
+                        name_of(self->to_) + " did not answer within " + std::to_string(patience.count()) + " ms"));
+    });
+  }
+
+  void resolve() {
+    if (!to_.socket.empty()) {
+      if (const auto path = local::socket_path::of(to_.socket)) {
+        line_->places.emplace_back(asio::local::stream_protocol::endpoint(path->name()));
+        return connect({});  // while `path` is there
+      }
+      return connect(asio::error::not_found);
+    }
+    resolver_.async_resolve(to_.host, to_.port, step([this](const error_code& why, const auto& found) {
+                              for (const auto& one : found) line_->places.emplace_back(one.endpoint());
+                              connect(why);
+                            }));
+  }
+
+  void connect(const error_code& last_failure) {
+    if (line_->places.empty())
+      return fail("connect_failed", "can't connect to " + name_of(to_), last_failure.message());
+    error_code ignored;
+    line_->socket.close(ignored);
+    line_->socket.async_connect(line_->places.front(), step([this](const error_code& why) {
+                                  if (why) return connect(why);
+                                  error_code not_tcp;
+                                  line_->socket.set_option(asio::ip::tcp::no_delay(true), not_tcp);
+                                  to_.tls ? shake_hands() : write();
+                                }));
+    line_->places.pop_front();
+  }
+
+  void shake_hands() {
+    auto session = trusted_->session_with(to_.host);
+    if (!session) return end(failure(session.error()));
+    auto& secured = line_->secured.emplace(line_->socket, session->release());
+    secured.async_handshake(asio::ssl::stream_base::client, step([this, &secured](const error_code& why) {
+                              if (!why) return write();
+                              const auto verdict = SSL_get_verify_result(secured.native_handle());
+                              fail("tls_failed", "no TLS with " + name_of(to_),
+                                   verdict == X509_V_OK ? why.message() : X509_verify_cert_error_string(verdict));
+                            }));
+  }
+
+  void write() {
+    const auto then = step([this](const error_code& why, std::size_t) { why ? no_answer(why.message()) : read(); });
+    const auto text = asio::buffer(line_->asked);
+    line_->secured ? asio::async_write(*line_->secured, text, then) : asio::async_write(line_->socket, text, then);
+  }
+
+  void read() {
+    if (line_->reader.whole()) return answered();
+    const auto then = step([this](const error_code& why, std::size_t count) { on_read(why, count); });
+    const auto page = asio::buffer(line_->page);
+    line_->secured ? line_->secured->async_read_some(page, then) : line_->socket.async_read_some(page, then);
+  }
+
+  void on_read(const error_code& why, std::size_t count) {
+    if (why && why != asio::error::eof) return no_answer(why.message());
+    auto& reader = line_->reader;
+    const bool had_begun = reader.status() != 0;
+    const auto taken = why ? reader.end() : reader.take({line_->page.data(), count});
+    if (on_line_ && reader.status() == 200) reader.take_lines(on_line_);
+    if (!taken) return no_answer(taken.error().message);
+    if (reader.status() != 0 && (on_line_ || !had_begun)) wait(on_line_ ? clock::now() : began_, how_.within);
+    read();
+  }
+
+  void answered() {
+    const bool goes_on = line_->reader.keeps_alive();
+    auto whole = line_->reader.release();
+    if (!goes_on) drop_line();
+    end(std::move(whole));
+  }
+
+  void no_answer(const std::string& why) {
+    fail("no_answer", name_of(to_) + " gives no HTTP answer at " + target_, why);
+  }
+  void fail(const char* code, const std::string& what, const std::string& why) {
+    end(failure(error_kind::unavailable, code, what + ": " + why));
+  }
+
+  void drop_line() {
+    error_code ignored;
+    if (const auto dropped = std::exchange(line_, nullptr)) dropped->socket.close(ignored);
+    resolver_.cancel();
+  }
+
+  void end(result<answer> outcome) {
+    timer_.cancel();
+    if (!outcome) drop_line();
+    on_line_ = {};
+    std::exchange(done_, {})(std::move(outcome));
+  }
+
+  asio::io_context& loop_;
+  const address to_;
+  const options how_;
+  const std::shared_ptr<authorities> trusted_;
+  asio::ip::tcp::resolver resolver_;
+  asio::steady_timer timer_;
+  std::shared_ptr<line> line_;  ///< null: there is no connection
+  std::string target_;
+  clock::time_point began_;
+  std::function<void(std::string_view)> on_line_;
+  std::function<void(result<answer>)> done_;  ///< while a request is under way
+};
+
+}  // namespace
+
+std::shared_ptr<channel> make_channel(asio::io_context& loop, address to, options how,
+                                      std::shared_ptr<authorities> trusted) {
+  return std::make_shared<asio_channel>(loop, std::move(to), std::move(how), std::move(trusted));
+}
+
+}  // namespace bv::http_client

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "protocols/http_client/connection.hpp"
+
+namespace bv::http_client {
+
+/// Requests for those who must not wait, as a node's actors: one thread has all of them under way, each on a connection
+/// of its own. Threads: any.
+class dispatcher {
+ public:
+  explicit dispatcher(options how = {}, std::size_t under_way_max = 1024);
+  /// What is under way ends with `cancelled`. Not from a handler.
+  ~dispatcher();
+
+  /// `done` is called once, on the dispatcher's thread, and must not block. Errors: as get()'s; `too_many_requests`.
+  void send(address to, request what, std::function<void(result<answer>)> done);
+
+ private:
+  struct parts;
+  std::unique_ptr<parts> parts_;
+};
+
+}  // namespace bv::http_client

@@ -7,6 +7,7 @@ protocols = [
   'tls',
   'http',
   'rest',
+  'websocket',
   'rpc',
   'admin',
 ]

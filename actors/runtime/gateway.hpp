@@ -15,12 +15,16 @@
 
 namespace bv::runtime {
 
+/// Where a command comes from. The last three are the system itself, and have no name.
+enum class origin : std::uint8_t { unsaid, credential, operators_socket, saga, timer, node };
+
 /// Who asks, and what the answer is to be traced by. Travels with every command and into the journal.
 struct caller {
   std::string principal;     ///< user id; empty for the system itself (timers, sagas)
   std::string trace;         ///< W3C traceparent, or empty
   std::string correlation;   ///< as the client sent it, or empty
   bool is_operator = false;  ///< runs the platform; said only where a command's rules want to know ($Bv.sender(maker))
+  origin source = origin::unsaid;  ///< without a name it has to be said: nobody is the system by default
 };
 
 /// What begins a command's id if it stands for the id that the client gave to what the

@@ -14,7 +14,7 @@ class service final : public edge::service {
     BV_ASSIGN(serving_, server::start_waiting(socket_of(around_.data_dir), std::move(why)));
     return {};
   }
-  result<void> serve(const edge::local_node&) override {
+  result<void> serve(edge::door&) override {
     serving_.reset();
     BV_ASSIGN(serving_, server::start(socket_of(around_.data_dir), around_.operations()));
     return {};

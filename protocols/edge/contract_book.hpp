@@ -1,12 +1,26 @@
 #pragma once
 
+#include <algorithm>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "base/entity_key.hpp"
 #include "protocols/schema/contract.hpp"
 
 namespace bv::edge {
+
+/// What a client is told who names a type that is not in the book.
+inline error unknown_type(std::string_view type) {
+  return {error_kind::not_found, "unknown_type", "there is no aggregate type '" + std::string(type) + "'", {}};
+}
+
+inline error no_such_entity(const entity_key& entity) {
+  return {error_kind::not_found,
+          "not_found",
+          "there is no " + std::string(entity.type()) + " '" + std::string(entity.id()) + "'",
+          {}};
+}
 
 /// The contracts of the node, by type.
 class contract_book {
@@ -19,14 +33,15 @@ class contract_book {
       if (one->name() == type) return one;
     return nullptr;
   }
+  /// "cart/alice", of a type that is in the book. Errors: `unknown_type`, and as entity_key::make.
+  [[nodiscard]] result<entity_key> entity(std::string_view text) const {
+    const auto type = text.substr(0, text.find('/'));
+    if (!find(type)) return failure(unknown_type(type));
+    return entity_key::make(entity_key::default_tenant, type, text.substr(std::min(text.size(), type.size() + 1)));
+  }
 
  private:
   std::vector<const schema::aggregate_contract*> all_;
 };
-
-/// What a client is told who names a type that is not in the book.
-inline error unknown_type(std::string_view type) {
-  return {error_kind::not_found, "unknown_type", "there is no aggregate type '" + std::string(type) + "'", {}};
-}
 
 }  // namespace bv::edge

@@ -27,4 +27,19 @@ result<schema::made_ids> take_in(schema::message_draft& said, const schema::aggr
   return made;
 }
 
+result<taken_command> take_in(named_command said, const contract_book& contracts, std::string_view principal) {
+  BV_ASSIGN(const auto entity, contracts.entity(said.entity));
+  const auto& contract = *contracts.find(entity.type());
+  const auto* const command = contract.find_command(said.command);
+  if (!command || command->internal)
+    return failure(error_kind::not_found, "unknown_command",
+                   contract.name() + " has no command '" + std::string(said.command) + "'", "command");
+  taken_command taken{&contract, entity, {.entity = entity, .command_id = said.command_id}, {}};
+  schema::message_draft draft(contract, *command);
+  if (said.body) draft.set_body(*said.body);
+  BV_ASSIGN(taken.made,
+            take_in(draft, contract, *command, naming_of(said.command_id, contract.name(), principal), taken.request));
+  return taken;
+}
+
 }  // namespace bv::edge

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "actors/runtime/gateway.hpp"
+#include "protocols/edge/contract_book.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "protocols/schema/json/made_ids.hpp"
 
@@ -31,5 +32,20 @@ naming naming_of_client(std::function<std::string(std::string_view field)> make_
 result<schema::made_ids> take_in(schema::message_draft& said, const schema::aggregate_contract& contract,
                                  const schema::command_type& command, const naming& how,
                                  runtime::command_request& request);
+
+/// A command that a client has named in a message of JSON.
+struct named_command {
+  std::string_view entity, command;  ///< "cart/alice", "addItem"
+  const schema::json_node* body = nullptr;
+  std::string command_id = {};
+};
+struct taken_command {
+  const schema::aggregate_contract* contract;
+  entity_key entity;
+  runtime::command_request request;
+  schema::made_ids made;
+};
+/// Errors: as above, and as contract_book::entity(); `unknown_command`.
+result<taken_command> take_in(named_command said, const contract_book& contracts, std::string_view principal);
 
 }  // namespace bv::edge

@@ -135,4 +135,9 @@ listening_socket::~listening_socket() {
   if (!path_.empty()) ::unlink(path_.c_str());
 }
 
+bool is_loopback(const std::string& where) {
+  auto place = parse_listen(where);
+  return !place || place->is_loopback();
+}
+
 }  // namespace bv::edge

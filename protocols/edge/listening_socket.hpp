@@ -42,4 +42,7 @@ class listening_socket {
   std::string path_;  ///< empty: TCP
 };
 
+/// Whether only this machine would reach `address:port`. So it is with what can't be listened on.
+bool is_loopback(const std::string& where);
+
 }  // namespace bv::edge

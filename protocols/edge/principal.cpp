@@ -33,4 +33,10 @@ bool is_correlation(std::string_view said) {
          std::ranges::all_of(said, [](char c) { return c > 0x20 && c < 0x7f; });
 }
 
+result<void> check_correlation(std::string_view said, std::string_view where) {
+  if (is_correlation(said)) return {};
+  return failure(error_kind::invalid, "bad_correlation_id",
+                 std::string(where) + " takes 1 to 128 visible ASCII characters", std::string(where));
+}
+
 }  // namespace bv::edge

@@ -26,5 +26,7 @@ std::string own_command_id(std::string_view principal, std::string_view id);
 /// Whether a client may give that as the correlation of what it asks:
 /// it is kept in the journal. 1 to 128 visible ASCII characters.
 bool is_correlation(std::string_view said);
+/// Error `bad_correlation_id`, of what he says at `where`.
+result<void> check_correlation(std::string_view said, std::string_view where);
 
 }  // namespace bv::edge

@@ -18,6 +18,8 @@ struct protocol {
   config::table settings = {};  ///< its table of the config file; without a name: it has none
   /// Where it listens on TCP; null if it does not. So a port is given once, and a node that starts again keeps its own.
   std::function<config::listen_address*(config::values&)> listens = {};
+  /// Whether its own table says in words that anybody may come in there, unencrypted.
+  std::function<bool(const config::values&)> said_open = {};
   /// How many file descriptors its clients may have at a time.
   std::function<std::size_t(const config::values&)> files = {};
   /// The certificate that it shows to clients, a PEM file: operators see in time when it ends. Empty: none.

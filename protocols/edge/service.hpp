@@ -5,7 +5,6 @@
 
 #include "base/config/values.hpp"
 #include "base/result.hpp"
-#include "protocols/edge/local_node.hpp"
 #include "protocols/edge/metrics.hpp"
 
 namespace bv::http {
@@ -13,6 +12,8 @@ struct places;
 }
 
 namespace bv::edge {
+
+class door;
 
 /// A protocol in a running node. Its life:
 ///
@@ -25,8 +26,8 @@ class service {
 
   /// The node has no cluster yet, and may wait for it as long as operators like: `why` says for what. Threads of `why`: any.
   virtual result<void> wait(std::function<error()>) { return {}; }
-  /// Opens its way in.
-  virtual result<void> serve(const local_node& node) = 0;
+  /// Opens its way in. All that it asks of the node goes through `in`, which outlives it.
+  virtual result<void> serve(door& in) = 0;
 
   /// Of TCP; 0: none.
   [[nodiscard]] virtual std::uint16_t port() const { return 0; }

@@ -14,7 +14,8 @@ namespace {
 constexpr std::string_view problem_type = "application/problem+json";
 constexpr std::string_view every_method = "GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS";
 constexpr std::string_view preflight_fields =
-    "Accept, Content-Encoding, Content-Type, Idempotency-Key, If-Match, If-None-Match, Last-Event-ID, Prefer, "
+    "Accept, Authorization, Content-Encoding, Content-Type, Idempotency-Key, If-Match, If-None-Match, Last-Event-ID, "
+    "Prefer, "
     "X-Requested-With, "
     "X-User-Id, X-Correlation-Id, traceparent";
 constexpr std::string_view preflight_age_s = "600";
@@ -26,9 +27,17 @@ response with_allow(response answer, std::string_view allowed) {
 
 }  // namespace
 
-front::front(const route_table& routes, const std::vector<std::string>& allowed_origins, const limits& bounds)
-    : routes_(routes), body_size_bytes_max_(bounds.body_size_bytes_max) {
+front::front(const route_table& routes, const std::vector<std::string>& allowed_origins, const limits& bounds,
+             const edge::credentials& callers)
+    : routes_(routes), callers_(callers), body_size_bytes_max_(bounds.body_size_bytes_max) {
   for (const auto& one : allowed_origins) allowed_origins_.push_back(as_browsers_write(one));
+}
+
+result<void> front::identify(const request& asked, reply_context& into) const {
+  BV_TRY(read_trace(asked, into.from));
+  BV_ASSIGN(const auto shown, credential_of(asked, "http"));
+  BV_ASSIGN(into.who, callers_.identify(shown));
+  return {};
 }
 
 std::string front::allowed_origin(const request& asked) const {
@@ -65,7 +74,7 @@ bool front::is_probe(const request& asked) const {
 
 void front::on_request(const request& asked, responder to) {
   auto about = std::make_shared<reply_context>();
-  const auto identified = identify(asked, about->from);
+  const auto identified = identify(asked, *about);
   to.known_as(about->from.correlation);
   about->accepts_gzip = accepts_gzip(asked.headers.get("Accept-Encoding"));
   about->allowed_origin = allowed_origin(asked);

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "protocols/edge/door/credentials.hpp"
 #include "protocols/http/core/handler.hpp"
 #include "protocols/http/core/limits.hpp"
 #include "protocols/http/route_table.hpp"
@@ -15,7 +16,8 @@ namespace bv::http {
 class front final : public handler {
  public:
   /// `allowed_origins`: origins whose pages may read answers; "*" for all.
-  front(const route_table& routes, const std::vector<std::string>& allowed_origins, const limits& bounds);
+  front(const route_table& routes, const std::vector<std::string>& allowed_origins, const limits& bounds,
+        const edge::credentials& callers);
 
   void on_request(const request& asked, responder answer) override;
   bool is_probe(const request& asked) const override;
@@ -23,11 +25,13 @@ class front final : public handler {
   void change(const limits& bounds) { body_size_bytes_max_ = bounds.body_size_bytes_max; }
 
  private:
+  result<void> identify(const request& asked, reply_context& into) const;
   [[nodiscard]] std::string allowed_origin(const request& asked) const;
   void describe(const request& asked, const route_table::node& there, const reply& answer) const;
   void serve_unpacked(const endpoint& what, const call& packed) const;
 
   const route_table& routes_;
+  const edge::credentials& callers_;
   std::vector<std::string> allowed_origins_;  ///< as browsers write them
   std::atomic<std::size_t> body_size_bytes_max_;
 };

@@ -39,25 +39,33 @@ std::string unquoted(std::string_view field) {
 
 }  // namespace
 
-result<void> identify(const request& asked, runtime::caller& from) {
-  from.principal = edge::anonymous;
+result<void> read_trace(const request& asked, runtime::caller& from) {
   from.trace = continue_trace(asked.headers.get("traceparent"));
   const auto correlation = asked.headers.find("X-Correlation-Id");
   const bool usable = correlation && edge::is_correlation(*correlation);
   from.correlation = usable ? *correlation : schema::trace_id_of(from.trace);
-  if (correlation && !usable)
-    return failure(error_kind::invalid, "bad_correlation_id",
-                   "X-Correlation-Id takes 1 to 128 visible ASCII characters", "X-Correlation-Id");
-  if (!asked.headers.find("X-User-Id")) return {};
-  BV_ASSIGN(from.principal, edge::believed_principal(asked.headers.joined("X-User-Id"), "X-User-Id"));
-  return {};
+  return correlation ? edge::check_correlation(*correlation, "X-Correlation-Id") : result<void>();
 }
 
-result<std::string_view> required_principal(const runtime::caller& from) {
-  if (from.principal == edge::anonymous)
+result<edge::credential> credential_of(const request& asked, std::string_view wire) {
+  edge::credential shown{wire};
+  if (const auto user = asked.headers.find("X-User-Id")) {
+    BV_TRY(edge::believed_principal(asked.headers.joined("X-User-Id"), "X-User-Id"));
+    shown.user = *user;
+  }
+  constexpr std::string_view scheme = "Bearer ";
+  if (auto said = asked.headers.get("Authorization"); same_token(said.substr(0, scheme.size()), scheme)) {
+    said.remove_prefix(std::min(said.size(), said.find_first_not_of(' ', scheme.size())));
+    if (edge::credentials::is_ours(said)) shown.token = said;
+  }
+  return shown;
+}
+
+result<std::string_view> required_principal(const edge::caller& who) {
+  if (who.principal() == edge::anonymous)
     return failure(error_kind::unauthenticated, "user_required", "say who you are in the X-User-Id header",
                    "X-User-Id");
-  return std::string_view(from.principal);
+  return std::string_view(who.principal());
 }
 
 result<std::string> command_id_of(const request& asked, std::string_view principal) {

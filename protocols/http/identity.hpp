@@ -5,18 +5,21 @@
 
 #include "actors/runtime/gateway.hpp"
 #include "base/result.hpp"
+#include "protocols/edge/door/credentials.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/http/core/message.hpp"
 
 namespace bv::http {
 
-/// Who asks, by the headers: X-User-Id (auth mode `dev` believes it), X-Correlation-Id, traceparent. What is
-/// not given is made up; a traceparent that is malformed counts as not given, as its specification wants.
-/// Errors: `bad_user_id`, `bad_correlation_id`; `from` is then filled as far as it goes.
-result<void> identify(const request& asked, runtime::caller& from);
+/// What a request can be traced by: X-Correlation-Id, traceparent. What is not given is made up; a traceparent that is
+/// malformed counts as not given, as its specification wants. Error `bad_correlation_id`; `from` is filled all the same.
+result<void> read_trace(const request& asked, runtime::caller& from);
+
+/// What its client shows: X-User-Id, and `Authorization: Bearer`. Both are empty if he shows nothing. Error `bad_user_id`.
+result<edge::credential> credential_of(const request& asked, std::string_view wire);
 
 /// The caller's id; the error is a 401.
-result<std::string_view> required_principal(const runtime::caller& from);
+result<std::string_view> required_principal(const edge::caller& who);
 
 /// The command id of an Idempotency-Key, empty if there is none. `"k-1"`, a structured
 /// field's string, is the same key as `k-1`. Two users' keys never meet each other, nor

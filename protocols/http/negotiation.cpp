@@ -3,29 +3,13 @@
 #include <algorithm>
 #include <charconv>
 
+#include "protocols/http/core/field_list.hpp"
 #include "protocols/http/core/message.hpp"
 
 namespace bv::http {
 namespace {
 
 constexpr std::string_view gzip_suffix = "-gzip";
-
-std::string_view trim(std::string_view text) {
-  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-  while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
-  return text;
-}
-
-/// Calls `each` for the trimmed parts of a list; stops when it returns true, and says so.
-template <class Each>
-bool any_of(std::string_view list, char separator, Each each) {
-  for (;;) {
-    const auto end = list.find(separator);
-    if (const auto part = trim(list.substr(0, end)); !part.empty() && each(part)) return true;
-    if (end == list.npos) return false;
-    list.remove_prefix(end + 1);
-  }
-}
 
 struct weighted {
   std::string_view name;

@@ -19,7 +19,7 @@ void decorate(response& answer, const reply_context& about) {
   answer.add("X-Correlation-Id", about.from.correlation);
   answer.add("traceparent", about.from.trace);
   answer.add("X-Content-Type-Options", "nosniff");
-  answer.add("Vary", "Accept-Encoding, Origin, X-User-Id");
+  answer.add("Vary", "Accept-Encoding, Authorization, Origin, X-User-Id");
   if (!about.allowed_origin.empty()) {
     answer.add("Access-Control-Allow-Origin", about.allowed_origin);
     answer.add("Access-Control-Expose-Headers", exposed_fields);

@@ -2,16 +2,18 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
-#include "actors/runtime/gateway.hpp"
+#include "protocols/edge/door/caller.hpp"
 #include "protocols/http/core/handler.hpp"
 
 namespace bv::http {
 
 /// What must be known of a request when its answer is made.
 struct reply_context {
-  runtime::caller from;  ///< who asks, and by what the answer can be traced
+  runtime::caller from;             ///< by what the answer can be traced
+  std::optional<edge::caller> who;  ///< there before an endpoint sees the request
   bool accepts_gzip = false;
   std::string allowed_origin;  ///< for CORS: the origin that may read the answer; empty for none
 };
@@ -22,6 +24,9 @@ class reply {
   reply(responder to, std::shared_ptr<const reply_context> about) : to_(std::move(to)), about_(std::move(about)) {}
 
   [[nodiscard]] const runtime::caller& from() const { return about_->from; }
+  [[nodiscard]] const edge::caller& who() const { return *about_->who; }
+  /// Whether the request is from a page of another origin, which the config allows.
+  [[nodiscard]] bool origin_allowed() const { return !about_->allowed_origin.empty(); }
   [[nodiscard]] bool accepts_gzip() const { return about_->accepts_gzip; }
 
   void send(response answer) const;

@@ -5,6 +5,7 @@
 #include <thread>
 #include <utility>
 
+#include "protocols/edge/door/door.hpp"
 #include "protocols/http/core/core.hpp"
 #include "protocols/http/early_server.hpp"
 #include "protocols/http/front.hpp"
@@ -16,7 +17,7 @@ namespace bv::http {
 namespace {
 
 constexpr unsigned io_threads_max = 64;
-constexpr unsigned blocking_threads = 2;            // for queries and histories, which may touch the disk
+constexpr unsigned blocking_threads = 2;            // for what takes its time: batches, documents
 constexpr std::size_t blocking_waiting_max = 1024;  // questions that wait for such a thread; beyond: 429
 
 result<std::shared_ptr<tls::server_certificate>> certificate_of(const edge::environment& around) {
@@ -44,15 +45,15 @@ result<core_options> sockets_of(const edge::environment& around) {
 
 struct server::parts {
   explicit parts(edge::environment given)
-      : around(std::move(given)),
-        blocking(blocking_threads, blocking_waiting_max),
-        entrance(routes, around.config.of<settings>().cors_origins, around.config.of<settings>().bounds) {}
+      : around(std::move(given)), blocking(blocking_threads, blocking_waiting_max) {}
 
   const edge::environment around;
   edge::worker_pool blocking;
+  edge::worker_pool probes{1, blocking_waiting_max};  // they wait behind no client's work
   route_table routes;
   http::places offered{routes, blocking};
-  front entrance;
+  edge::door* door = nullptr;
+  std::optional<front> entrance;
   std::atomic<bool> stopping{false};
   std::unique_ptr<early_server> listening;  // last: it ends first
 
@@ -73,10 +74,10 @@ result<std::string> server::parts::readiness() const {
 result<void> server::parts::add_own_routes() {
   BV_TRY(routes.add(method::get, "/healthz", make_alive_endpoint()));
   BV_TRY(routes.add(method::get, "/readyz",
-                    make_asking_endpoint(blocking, "application/json", [this] { return readiness(); })));
+                    make_asking_endpoint(probes, "application/json", [this] { return readiness(); })));
   return routes.add(
       method::get, "/metrics",
-      make_asking_endpoint(blocking, "text/plain; version=0.0.4; charset=utf-8", [this]() -> result<std::string> {
+      make_asking_endpoint(probes, "text/plain; version=0.0.4; charset=utf-8", [this]() -> result<std::string> {
         return around.metrics ? around.metrics() : std::string();
       }));
 }
@@ -94,16 +95,20 @@ result<void> server::wait(std::function<error()> why) {
   return {};
 }
 
-result<void> server::serve(const edge::local_node&) {
+result<void> server::serve(edge::door& in) {
   auto& p = *parts_;
+  const auto& chosen = p.around.config.of<settings>();
+  p.door = &in;
+  in.change_listeners_max(chosen.bounds.streams_max);
+  p.entrance.emplace(p.routes, chosen.cors_origins, chosen.bounds, in.callers());
   BV_TRY(p.add_own_routes());
   if (p.listening) {
-    p.listening->open(p.entrance);
+    p.listening->open(*p.entrance);
   } else {
     BV_ASSIGN(auto sockets, sockets_of(p.around));
-    BV_ASSIGN(p.listening, early_server::start(std::move(sockets), p.entrance));
+    BV_ASSIGN(p.listening, early_server::start(std::move(sockets), *p.entrance));
   }
-  auto bound = p.around.config.of<settings>().listen;
+  auto bound = chosen.listen;
   bound.port = port();
   p.around.log("serving", {{"address", to_text(bound)}});
   return {};
@@ -118,7 +123,9 @@ http::places* server::places() { return &parts_->offered; }
 void server::take_up(const config::values& chosen) {
   const auto& bounds = chosen.of<settings>().bounds;
   if (parts_->listening) parts_->listening->sockets().change(bounds);
-  parts_->entrance.change(bounds);
+  if (!parts_->door) return;
+  parts_->entrance->change(bounds);
+  parts_->door->change_listeners_max(bounds.streams_max);
 }
 
 void server::announce_stop() { parts_->stopping = true; }
@@ -128,7 +135,10 @@ void server::drain() {
   if (parts_->listening) parts_->listening->sockets().stop();
 }
 
-void server::stop() { parts_->blocking.stop(); }
+void server::stop() {
+  parts_->blocking.stop();
+  parts_->probes.stop();
+}
 
 void server::measure(edge::metrics& page) const {
   const auto* const seen = counts();

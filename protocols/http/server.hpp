@@ -19,7 +19,7 @@ class server final : public edge::service {
   /// Answers health checks, and says why there is nothing else yet. Errors: `bad_listen_address`, `listen_failed`.
   result<void> wait(std::function<error()> why) override;
   /// As wait(); and `route_taken`, if somebody has /healthz, /readyz or /metrics.
-  result<void> serve(const edge::local_node& node) override;
+  result<void> serve(edge::door& in) override;
 
   [[nodiscard]] std::uint16_t port() const override;
   /// Null before there is a port.

@@ -19,7 +19,6 @@
 #include "protocols/http/core/problem.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/http/negotiation.hpp"
-#include "protocols/rest/state_endpoint.hpp"
 #include "protocols/schema/json/envelope.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "protocols/schema/json/json_tape.hpp"
@@ -28,13 +27,6 @@ namespace bv::rest {
 namespace {
 
 constexpr std::string_view lines_type = "application/x-ndjson";
-
-struct read_command {
-  const schema::aggregate_contract* contract;
-  entity_key entity;
-  runtime::command_request request;
-  schema::made_ids made;
-};
 
 /// What a line says, before it is known whether there is such a thing.
 struct command_line {
@@ -47,23 +39,22 @@ result<command_line> members_of(const schema::json_node& line) {
   if (line.of != type::object)
     return failure(error_kind::invalid, "wrong_type", "a line is an object with entity, command, id and body");
   command_line found;
-  const auto* member = schema::first_child(line);
-  for (std::uint32_t i = 0; i < line.children; ++i, member = schema::next_sibling(*member)) {
-    if (member->of == type::null) continue;  // as if it were not there
-    if (member->key == "body") {
-      found.body = member;
+  for (const auto& member : schema::children_of(line)) {
+    if (member.of == type::null) continue;  // as if it were not there
+    if (member.key == "body") {
+      found.body = &member;
       continue;
     }
-    auto* const into = member->key == "entity"    ? &found.entity
-                       : member->key == "command" ? &found.command
-                       : member->key == "id"      ? &found.id
-                                                  : nullptr;
+    auto* const into = member.key == "entity"    ? &found.entity
+                       : member.key == "command" ? &found.command
+                       : member.key == "id"      ? &found.id
+                                                 : nullptr;
     if (!into)
       return failure(error_kind::invalid, "unknown_field", "a line has entity, command, id and body",
-                     std::string(member->key));
-    if (member->of != type::text || member->text.empty())
-      return failure(error_kind::invalid, "wrong_type", "must be a text, and not empty", std::string(member->key));
-    *into = member->text;
+                     std::string(member.key));
+    if (member.of != type::text || member.text.empty())
+      return failure(error_kind::invalid, "wrong_type", "must be a text, and not empty", std::string(member.key));
+    *into = member.text;
   }
   if (found.entity.empty() || found.command.empty())
     return failure(error_kind::invalid, "missing_field", "must be given", found.entity.empty() ? "entity" : "command");
@@ -75,8 +66,8 @@ bool lines_were_joined(std::string_view text, const error& why) {
   return why.code == "malformed_json" && text.find("}{") != text.npos;
 }
 
-result<read_command> read_line(std::string_view text, schema::text_start at, const environment& around,
-                               const runtime::caller& from) {
+result<edge::taken_command> read_line(std::string_view text, schema::text_start at, const environment& around,
+                                      const reply& answer) {
   auto tape = schema::json_tape::parse(text, at);
   if (!tape) {
     if (lines_were_joined(text, tape.error()))
@@ -84,27 +75,14 @@ result<read_command> read_line(std::string_view text, schema::text_start at, con
     return failure(tape.error());
   }
   BV_ASSIGN(const auto line, members_of(tape->root()));
-  const auto slash = std::min(line.entity.find('/'), line.entity.size());
-  const auto* contract = around.contracts.find(line.entity.substr(0, slash));
-  if (!contract) return failure(unknown_type(line.entity.substr(0, slash)));
-  const auto* command = contract->find_command(line.command);
-  if (!command || command->internal)
-    return failure(error_kind::not_found, "unknown_command",
-                   contract->name() + " has no command '" + std::string(line.command) + "'", "command");
-
-  read_command made{contract, {}, {}, {}};
-  made.request.from = from;
-  BV_ASSIGN(made.entity, entity_key::make(entity_key::default_tenant, contract->name(),
-                                          line.entity.substr(std::min(slash + 1, line.entity.size()))));
-  made.request.entity = made.entity;
+  edge::named_command said{line.entity, line.command, line.body};
+  const auto& principal = answer.who().principal();
   if (!line.id.empty()) {
-    BV_ASSIGN(made.request.command_id, http::command_id_for(line.id, from.principal, "id"));
+    BV_ASSIGN(said.command_id, http::command_id_for(line.id, principal, "id"));
   }
-  schema::message_draft draft(*contract, *command);
-  if (line.body) draft.set_body(*line.body);
-  const auto names = edge::naming_of(made.request.command_id, contract->name(), from.principal);
-  BV_ASSIGN(made.made, edge::take_in(draft, *contract, *command, names, made.request));
-  return made;
+  BV_ASSIGN(auto taken, edge::take_in(std::move(said), around.door.contracts(), principal));
+  taken.request.from = answer.from();
+  return taken;
 }
 
 /// One request, from the reading of its lines until the last of them is answered.
@@ -124,7 +102,7 @@ class batch : public std::enable_shared_from_this<batch> {
       if (commands_.size() == batch_commands_max)
         return failure(error_kind::too_large, "too_many_commands",
                        "one request has at most " + std::to_string(batch_commands_max) + " commands");
-      commands_.push_back(read_line(line, at, around_, answer_.from()));
+      commands_.push_back(read_line(line, at, around_, answer_));
       lines_.push_back(number);
     }
     if (commands_.empty())
@@ -149,8 +127,8 @@ class batch : public std::enable_shared_from_this<batch> {
     const auto at = next_++;
     auto& command = commands_[at];
     if (!command) return answered(at, failure(command.error()));
-    around_.entities.ask(
-        std::move(command->request),
+    around_.door.entities().ask(
+        answer_.who(), std::move(command->request),
         [self = shared_from_this(), at](const result<runtime::receipt>& told) { self->answered(at, told); });
   }
 
@@ -184,7 +162,7 @@ class batch : public std::enable_shared_from_this<batch> {
 
   const environment& around_;
   const reply answer_;
-  std::vector<result<read_command>> commands_;
+  std::vector<result<edge::taken_command>> commands_;
   std::vector<std::size_t> lines_;  ///< of the file, for each command
   std::vector<std::optional<result<runtime::receipt>>> answers_;
   std::size_t next_ = 0;  ///< of whoever has the permits

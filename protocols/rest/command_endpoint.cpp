@@ -16,7 +16,6 @@
 #include "protocols/http/core/problem.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/http/negotiation.hpp"
-#include "protocols/rest/state_endpoint.hpp"
 #include "protocols/schema/json/envelope.hpp"
 #include "protocols/schema/json/json.hpp"
 
@@ -25,7 +24,7 @@ namespace {
 
 /// What is needed from the question until the answer.
 struct exchange_of_command {
-  runtime::gateway& entities;
+  const edge::guard& entities;
   reply answer;
   const schema::aggregate_contract& contract;
   std::uint16_t success;
@@ -67,16 +66,17 @@ void answer_with_receipt(const shared_exchange& about, runtime::receipt receipt)
 /// Prefer: return=representation. The state may already be a later one; its version is the tag. An entity
 /// that the command ended has none: then the receipt is the answer.
 void answer_with_state(const shared_exchange& about, runtime::receipt receipt) {
-  about->entities.view({.entity = about->entity}, [about, receipt = std::move(receipt)](auto seen) mutable {
-    if (!seen || !exists(about->contract, *seen)) return answer_with_receipt(about, std::move(receipt));
-    about->answer.send([about, receipt = std::move(receipt), seen = *std::move(seen)] {
-      auto body = schema::to_json(about->contract.state(), seen.state, schema::instants::milliseconds);
-      if (!body) return about->answer.problem_of(body.error());
-      auto answer = accepted(receipt, http::json_response(about->success, *std::move(body)));
-      answer.etag = http::version_tag(seen.version);
-      return answer.add("Preference-Applied", "return=representation");
-    });
-  });
+  about->entities.view(
+      about->answer.who(), {.entity = about->entity}, [about, receipt = std::move(receipt)](auto seen) mutable {
+        if (!seen || !exists(about->contract, *seen)) return answer_with_receipt(about, std::move(receipt));
+        about->answer.send([about, receipt = std::move(receipt), seen = *std::move(seen)] {
+          auto body = schema::to_json(about->contract.state(), seen.state, schema::instants::milliseconds);
+          if (!body) return about->answer.problem_of(body.error());
+          auto answer = accepted(receipt, http::json_response(about->success, *std::move(body)));
+          answer.etag = http::version_tag(seen.version);
+          return answer.add("Preference-Applied", "return=representation");
+        });
+      });
 }
 
 void answer(const shared_exchange& about, runtime::receipt receipt) {
@@ -91,14 +91,14 @@ response refused(const exchange_of_command& about, const error& why) {
 }
 
 void ask(const shared_exchange& about) {
-  about->entities.ask(std::move(about->request), [about](result<runtime::receipt> outcome) {
+  about->entities.ask(about->answer.who(), std::move(about->request), [about](result<runtime::receipt> outcome) {
     if (!outcome) return about->answer.send([about, why = std::move(outcome).error()] { return refused(*about, why); });
     answer(about, *std::move(outcome));
   });
 }
 
 void ask_if_version_fits(const shared_exchange& about) {
-  about->entities.view({.entity = about->entity}, [about](result<runtime::entity_view> seen) {
+  about->entities.view(about->answer.who(), {.entity = about->entity}, [about](result<runtime::entity_view> seen) {
     if (!seen) return about->answer.fail(seen.error());
     const auto version = std::to_string(seen->version);
     if (about->only_at && !about->only_at->contain(seen->version))
@@ -126,8 +126,8 @@ class command_endpoint final : public endpoint {
 
  private:
   result<shared_exchange> prepare(const call& asked) const {
-    const auto& from = asked.answer.from();
-    BV_ASSIGN(const auto command_id, http::command_id_of(asked.asked, from.principal));
+    const auto& who = asked.answer.who();
+    BV_ASSIGN(const auto command_id, http::command_id_of(asked.asked, who.principal()));
 
     schema::message_draft draft(*route_.contract, *route_.command);
     draft.set_body(asked.asked.body);
@@ -138,16 +138,16 @@ class command_endpoint final : public endpoint {
       else
         draft.set_from_text(route_.parameters[i], asked.values[i]);
     }
-    const auto names = edge::naming_of(command_id, route_.contract->name(), from.principal);
+    const auto names = edge::naming_of(command_id, route_.contract->name(), who.principal());
     std::string made;
     if (route_.entity == schema::entity_source::generated) id = made = route_.prefix + names.make_id("id");
     if (route_.entity == schema::entity_source::ean13) id = made = ean13_for(hash64(names.make_id("id")));
     if (route_.entity == schema::entity_source::principal) {
-      BV_ASSIGN(id, http::required_principal(from));
+      BV_ASSIGN(id, http::required_principal(who));
     }
     BV_ASSIGN(auto entity, entity_key::make(entity_key::default_tenant, route_.contract->name(), id));
 
-    auto about = std::make_shared<exchange_of_command>(exchange_of_command{.entities = around_.entities,
+    auto about = std::make_shared<exchange_of_command>(exchange_of_command{.entities = around_.door.entities(),
                                                                            .answer = asked.answer,
                                                                            .contract = *route_.contract,
                                                                            .success = route_.success,
@@ -155,7 +155,7 @@ class command_endpoint final : public endpoint {
     about->representation = http::prefers_representation(asked.asked.headers.get("Prefer"));
     about->request.entity = std::move(entity);
     about->request.command_id = command_id;
-    about->request.from = from;
+    about->request.from = asked.answer.from();
     BV_ASSIGN(about->made, edge::take_in(draft, *route_.contract, *route_.command, names, about->request));
     BV_TRY(set_conditions(asked.asked.headers, *about));
     return about;
@@ -198,7 +198,7 @@ std::vector<std::string> names_in(std::string_view pattern) {
 class any_command_endpoint final : public endpoint {
  public:
   explicit any_command_endpoint(const environment& around) : around_(around) {
-    for (const auto* contract : around.contracts.all())
+    for (const auto* contract : around.door.contracts().all())
       for (const auto& command : contract->commands())
         if (!command.internal)
           all_.push_back({contract->name(), command.name,
@@ -211,7 +211,7 @@ class any_command_endpoint final : public endpoint {
     for (const auto& [known_type, known_command, what] : all_)
       if (known_type == type && known_command == command)
         return what->serve({asked.asked, {asked.values[1]}, asked.answer});
-    const auto* contract = around_.contracts.find(type);
+    const auto* contract = around_.door.contracts().find(type);
     if (!contract) return asked.answer.fail(unknown_type(type));
     std::string message = std::string(type) + " has no command '" + std::string(command) + "'; it has ";
     std::string_view separator;

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <charconv>
 
-#include "protocols/edge/cluster_json.hpp"
-#include "protocols/edge/live/log_merge.hpp"
 #include "protocols/http/core/message.hpp"
 #include "protocols/rest/event_feed.hpp"
 #include "protocols/rest/state_endpoint.hpp"
@@ -13,9 +11,6 @@ namespace bv::rest {
 namespace {
 
 constexpr std::size_t limit_default = 100, limit_max = 1000;
-constexpr std::size_t page_size_bytes_max = 32 * 1024;  // of each shard
-// What one question may read before it answers with what it has found: a filter may hold back nearly everything.
-constexpr std::size_t pages_read_max = 64;
 
 result<std::uint64_t> number_parameter(const request& asked, std::string_view name, std::uint64_t otherwise,
                                        std::uint64_t min, std::uint64_t max) {
@@ -39,15 +34,12 @@ class item_list {
     body_ += first_ ? "" : ",";
     body_ += envelope;
     first_ = false;
-    ++count_;
   }
-  [[nodiscard]] std::size_t count() const { return count_; }
   std::string& close() { return body_ += ']'; }
 
  private:
   std::string body_ = R"({"items":[)";
   bool first_ = true;
-  std::size_t count_ = 0;
 };
 
 response uncached(response answer) {
@@ -65,40 +57,38 @@ class history_endpoint final : public endpoint {
 
  private:
   result<void> try_serve(const call& asked) const {
-    const auto* contract = around_.contracts.find(asked.values[0]);
+    const auto* contract = around_.door.contracts().find(asked.values[0]);
     if (!contract) return failure(unknown_type(asked.values[0]));
     BV_ASSIGN(auto entity, entity_key::make(entity_key::default_tenant, contract->name(), asked.values[1]));
     BV_ASSIGN(const auto after, number_parameter(asked.asked, "after", 0, 0, UINT64_MAX));
     BV_ASSIGN(const auto limit, number_parameter(asked.asked, "limit", limit_default, 1, limit_max));
     BV_ASSIGN(const auto wanted, consistency_in(asked.asked.where));
     BV_ASSIGN(const auto times, times_in(asked.asked.where));
-    answer_from_level_node(around_, wanted, asked.answer, [=, this]() -> result<response> {
-      BV_ASSIGN(const auto events, around_.events.history(entity, after, limit));
-      if (events.empty() && after == 0)
-        return failure(error_kind::not_found, "not_found",
-                       "there is no " + std::string(entity.type()) + " '" + std::string(entity.id()) + "'");
-      item_list items;
-      for (const auto& event : events) {
-        BV_ASSIGN(const auto envelope, envelope_of(around_, event, times));
-        items.add(envelope);
-      }
-      auto& body = items.close() += ",\"version\":";
-      http::append_number(body, events.empty() ? after : events.back().version);
-      if (events.size() == limit) http::append_number(body += ",\"nextAfter\":", events.back().version);
-      return uncached(http::json_response(200, std::move(body += '}')));
-    });
+    around_.door.history(asked.answer.who(), entity, after, limit, wanted,
+                         [=, this, answer = asked.answer](const result<std::vector<runtime::logged_event>>& events) {
+                           if (!events) return answer.fail(events.error());
+                           if (events->empty() && after == 0) return answer.fail(edge::no_such_entity(entity));
+                           auto shown = show(*events, after, limit, times);
+                           shown ? answer.send(*std::move(shown)) : answer.fail(shown.error());
+                         });
     return {};
+  }
+
+  result<response> show(const std::vector<runtime::logged_event>& events, std::uint64_t after, std::size_t limit,
+                        schema::instants times) const {
+    item_list items;
+    for (const auto& event : events) {
+      BV_ASSIGN(const auto envelope, envelope_of(around_.door.log(), event, times));
+      items.add(envelope);
+    }
+    auto& body = items.close() += ",\"version\":";
+    http::append_number(body, events.empty() ? after : events.back().version);
+    if (events.size() == limit) http::append_number(body += ",\"nextAfter\":", events.back().version);
+    return uncached(http::json_response(200, std::move(body += '}')));
   }
 
   const environment& around_;
 };
-
-result<runtime::log_cursor> cursor_from(const environment& around, std::string_view text, std::string_view where) {
-  if (text.empty()) return runtime::log_cursor{std::vector<storage::event_offset>(around.events.shard_count())};
-  auto parsed = runtime::parse_cursor(text, around.events.shard_count());
-  if (!parsed) parsed.error().context = where;
-  return parsed;
-}
 
 result<edge::event_filter> filter_of(const target& where, const contract_book& contracts) {
   BV_ASSIGN(const auto entity, where.one("entity"));
@@ -116,42 +106,25 @@ class events_endpoint final : public endpoint {
  private:
   result<void> try_serve(const call& asked) const {
     const auto& where = asked.asked.where;
-    BV_ASSIGN(auto filter, filter_of(where, around_.contracts));
+    BV_ASSIGN(auto filter, filter_of(where, around_.door.contracts()));
     BV_ASSIGN(const auto after, where.one("after"));
-    BV_ASSIGN(auto from, cursor_from(around_, after.value_or(""), "after"));
+    BV_ASSIGN(auto from, around_.door.cursor(after.value_or(""), "after"));
     BV_ASSIGN(const auto limit, number_parameter(asked.asked, "limit", limit_default, 1, limit_max));
-    when_causes_are_here(around_, [this, limit, filter = std::move(filter), from = std::move(from),
-                                   settled = ends_of(around_.events), answer = asked.answer] {
-      http::answer_from_worker(around_.blocking, answer, [this, limit, filter, from, settled] {
-        return collect(filter, from, {settled, ends_of(around_.events)}, limit);
-      });
-    });
+    around_.door.clear(asked.answer.who(), std::move(filter),
+                       [&door = around_.door, limit, from, answer = asked.answer](result<edge::clearance> cleared) {
+                         if (!cleared) return answer.fail(cleared.error());
+                         door.read(answer.who(), *std::move(cleared), from, limit, [answer](const auto& found) {
+                           found ? answer.send(show(*found)) : answer.fail(found.error());
+                         });
+                       });
     return {};
   }
 
-  result<response> collect(const edge::event_filter& filter, runtime::log_cursor from, edge::log_horizon until,
-                           std::size_t limit) const {
+  static response show(const edge::events_read& found) {
     item_list items;
-    const auto pages_max = std::max(pages_read_max, 4 * from.offsets.size());
-    std::size_t pages = 0;
-    edge::log_merge merged(
-        std::move(until), from, filter,
-        [&](storage::shard_id shard, storage::event_offset after) -> result<std::shared_ptr<edge::shown_page>> {
-          if (pages++ == pages_max) return nullptr;
-          return edge::shown_page::read(around_, shard, after, page_size_bytes_max, filter.interests());
-        });
-    while (items.count() < limit) {
-      BV_ASSIGN(const auto next, merged.next());
-      if (!next) break;
-      BV_ASSIGN(const auto envelope, next->page->envelope(next->index));
-      items.add(envelope);
-      merged.pass();
-    }
-    bool more = false;
-    for (std::uint16_t number = 0; number < from.offsets.size() && !more; ++number)
-      more = from.offsets[number] < around_.events.end(storage::shard_id{number});
-    auto& body = items.close() += ",\"cursor\":\"";
-    body.append(to_text(from)).append(more ? "\",\"atEnd\":false}" : "\",\"atEnd\":true}");
+    for (const auto& envelope : found.envelopes) items.add(envelope);
+    auto& body = (items.close() += R"(,"cursor":")").append(to_text(found.after));
+    body += found.at_end ? R"(","atEnd":true})" : R"(","atEnd":false})";
     return uncached(http::json_response(200, std::move(body)));
   }
 
@@ -186,32 +159,39 @@ class stream_endpoint final : public endpoint {
     if (asked.asked.headers.get("Last-Event-ID") == ended_stream_id) return asked.answer.send(no_content());
     auto question = parse(asked.asked);
     if (!question) return asked.answer.fail(question.error());
-    response head;
-    head.add("Content-Type", "text/event-stream").add("Cache-Control", "no-store").add("X-Accel-Buffering", "no");
-    if (asked.asked.verb == method::head) return asked.answer.send(std::move(head));
-    // Opened only when the connection is there to take it.
-    asked.answer.send([this, head, answer = asked.answer, question = *std::move(question)]() -> response {
-      auto streamed = head;
-      streamed.streamed = feed_.open(question);
-      if (streamed.streamed) return streamed;
-      return answer.problem_of(
-          {error_kind::unavailable, "too_many_streams", "this server has as many live streams as it may", {}, 5000});
-    });
+    around_.door.clear(asked.answer.who(), question->filter,
+                       [this, question = *question, answer = asked.answer,
+                        with_body = asked.asked.verb != method::head](result<edge::clearance> cleared) {
+                         if (!cleared) return answer.fail(cleared.error());
+                         // Opened only when the connection is there to take it.
+                         answer.send([=, this] { return open(question, *cleared, answer, with_body); });
+                       });
   }
 
  private:
+  response open(const log_question& question, const edge::clearance& cleared, const reply& answer,
+                bool with_body) const {
+    response head;
+    head.add("Content-Type", "text/event-stream").add("Cache-Control", "no-store").add("X-Accel-Buffering", "no");
+    if (!with_body) return head;
+    auto opened = feed_.open(answer.who(), cleared, question);
+    if (!opened) return answer.problem_of(opened.error());
+    head.streamed = *std::move(opened);
+    return head;
+  }
+
   result<log_question> parse(const request& asked) const {
     log_question question;
-    BV_ASSIGN(question.filter, filter_of(asked.where, around_.contracts));
+    BV_ASSIGN(question.filter, filter_of(asked.where, around_.door.contracts()));
     BV_ASSIGN(question.named, wants_names(asked.where));
     const auto last = asked.headers.find("Last-Event-ID");
     BV_ASSIGN(const auto after, asked.where.one("after"));
     if (last && !last->empty()) {
-      BV_ASSIGN(question.from, cursor_from(around_, *last, "Last-Event-ID"));
+      BV_ASSIGN(question.from, around_.door.cursor(*last, "Last-Event-ID"));
     } else if (after) {
-      BV_ASSIGN(question.from, cursor_from(around_, *after, "after"));
+      BV_ASSIGN(question.from, around_.door.cursor(*after, "after"));
     } else {
-      question.from = ends_of(around_.events);
+      question.from = ends_of(around_.door.log().events);
     }
     return question;
   }
@@ -225,8 +205,8 @@ class cluster_endpoint final : public endpoint {
   explicit cluster_endpoint(const environment& around) : around_(around) {}
 
   void serve(const call& asked) const override {
-    const auto seen = around_.cluster ? around_.cluster() : runtime::cluster_status{};
-    asked.answer.send(uncached(http::json_response(200, edge::cluster_json(seen, around_.events, around_.node_name))));
+    auto seen = around_.door.cluster(asked.answer.who());
+    seen ? asked.answer.send(uncached(http::json_response(200, *std::move(seen)))) : asked.answer.fail(seen.error());
   }
 
  private:

@@ -1,7 +1,7 @@
 # Any aggregate over HTTP: its routes, the generic ones, events, OpenAPI.
 subdir('docs')
 
-rest_lib = static_library('bv_rest', 'batch_endpoint.cpp', 'command_endpoint.cpp', 'documents.cpp', 'environment.cpp', 'event_feed.cpp',
+rest_lib = static_library('bv_rest', 'batch_endpoint.cpp', 'command_endpoint.cpp', 'documents.cpp', 'event_feed.cpp',
   'log_endpoints.cpp', 'service.cpp', 'state_endpoint.cpp', rest_docs,
   include_directories: root_inc, dependencies: http_dep)
 rest_dep = declare_dependency(link_with: rest_lib, include_directories: root_inc, dependencies: http_dep)

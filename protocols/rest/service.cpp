@@ -12,17 +12,10 @@
 namespace bv::rest {
 
 struct service::parts {
-  parts(const edge::local_node& of, const http::places& on, const http::limits& bounds, const options& how)
-      : node(of),
-        contracts(node.aggregates),
-        around{{node.entities, node.events, contracts, node.name, node.cluster}, on.blocking},
-        live(around, bounds.streams_max, how.heartbeat),
-        feed(live, bounds.stream_buffer_bytes_max) {}
+  parts(edge::door& in, const http::places& on, const http::limits& bounds)
+      : around{in, on.blocking}, feed(in, bounds.stream_buffer_bytes_max) {}
 
-  const edge::local_node node;
-  const contract_book contracts;
   const environment around;
-  edge::hub live;
   event_feed feed;
 
   result<void> add_routes_of_contracts(http::route_table& routes) const;
@@ -30,7 +23,7 @@ struct service::parts {
 };
 
 result<void> service::parts::add_routes_of_contracts(http::route_table& routes) const {
-  for (const auto* contract : contracts.all()) {
+  for (const auto* contract : around.door.contracts().all()) {
     for (const auto& route : contract->state_routes())
       BV_TRY(routes.add(http::method_from(route.method), route.path, make_state_endpoint(around, *contract, route)));
     for (const auto& command : contract->commands()) {
@@ -41,8 +34,8 @@ result<void> service::parts::add_routes_of_contracts(http::route_table& routes) 
       }
     }
   }
-  for (const auto& query : node.queries) {
-    const auto& route = query->contract().route();
+  for (const auto* query : around.door.queries()) {
+    const auto& route = query->route();
     BV_TRY(routes.add(http::method_from(route.method), route.path, make_query_endpoint(around, *query)));
   }
   return {};
@@ -58,25 +51,15 @@ result<void> service::parts::add_common_routes(http::route_table& routes) {
   return routes.add(method::get, "/api/cluster", make_cluster_endpoint(around));
 }
 
-service::service(const edge::environment& around, const options& how) : around_(around), how_(how) {}
+service::service(const edge::environment& around) : around_(around) {}
 service::~service() = default;
 
-result<void> service::serve(const edge::local_node& node) {
-  parts_ = std::make_unique<parts>(node, *around_.http, around_.config.of<http::settings>().bounds, how_);
+result<void> service::serve(edge::door& in) {
+  parts_ = std::make_unique<parts>(in, *around_.http, around_.config.of<http::settings>().bounds);
   auto& routes = around_.http->routes;
   BV_TRY(parts_->add_routes_of_contracts(routes));
   BV_TRY(parts_->add_common_routes(routes));
-  std::vector<const schema::query_contract*> queries;
-  for (const auto& query : node.queries) queries.push_back(&query->contract());
-  return add_documents(routes, parts_->contracts, queries, around_.version);
-}
-
-void service::take_up(const config::values& chosen) {
-  if (parts_) parts_->live.change_listeners_max(chosen.of<http::settings>().bounds.streams_max);
-}
-
-void service::stop() {
-  if (parts_) parts_->live.stop();
+  return add_documents(routes, in.contracts(), in.queries(), around_.version);
 }
 
 }  // namespace bv::rest

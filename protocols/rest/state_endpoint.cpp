@@ -1,13 +1,11 @@
 #include "protocols/rest/state_endpoint.hpp"
 
-#include "actors/runtime/query.hpp"
 #include "base/hash.hpp"
 #include "protocols/http/core/problem.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/http/negotiation.hpp"
 #include "protocols/schema/file_answer.hpp"
 #include "protocols/schema/json/json.hpp"
-#include "protocols/schema/tombstone.hpp"
 
 namespace bv::rest {
 namespace {
@@ -51,15 +49,12 @@ void serve_state(const environment& around, const schema::aggregate_contract& co
   if (!wanted) return asked.answer.fail(wanted.error());
   const auto times = times_in(asked.asked.where);
   if (!times) return asked.answer.fail(times.error());
-  auto view = [answer = asked.answer, times = *times, contract = &contract, must_exist, id = std::string(id),
+  auto view = [answer = asked.answer, times = *times, contract = &contract, must_exist, entity = *entity,
                if_none_match = asked.asked.headers.joined("If-None-Match")](result<runtime::entity_view> seen) {
     answer.send([=, seen = std::move(seen)] {
       if (!seen) return answer.problem_of(seen.error());
       if (must_exist && !exists(*contract, *seen))
-        return marked(
-            answer.problem_of(
-                {error_kind::not_found, "not_found", "there is no " + contract->name() + " '" + id + "'", {}}),
-            seen->stale);
+        return marked(answer.problem_of(edge::no_such_entity(entity)), seen->stale);
       const auto tag = http::version_tag(seen->version);
       if (http::same_tag(if_none_match, tag)) return marked(tagged({}, tag, if_none_match), seen->stale);
       auto body = schema::to_json(contract->state(), seen->state, times);
@@ -67,7 +62,7 @@ void serve_state(const environment& around, const schema::aggregate_contract& co
       return marked(tagged(http::json_response(200, *std::move(body)), tag, {}), seen->stale);
     });
   };
-  around.entities.view({.entity = *std::move(entity), .wanted = *wanted}, std::move(view));
+  around.door.entities().view(asked.answer.who(), {.entity = *std::move(entity), .wanted = *wanted}, std::move(view));
 }
 
 class state_endpoint final : public endpoint {
@@ -78,7 +73,7 @@ class state_endpoint final : public endpoint {
   void serve(const call& asked) const override {
     if (entity_ != schema::entity_source::principal)
       return serve_state(around_, contract_, asked, asked.values.front(), true);
-    const auto caller = http::required_principal(asked.answer.from());
+    const auto caller = http::required_principal(asked.answer.who());
     if (!caller) return asked.answer.fail(caller.error());
     serve_state(around_, contract_, asked, *caller, false);
   }
@@ -94,7 +89,7 @@ class any_state_endpoint final : public endpoint {
   explicit any_state_endpoint(const environment& around) : around_(around) {}
 
   void serve(const call& asked) const override {
-    const auto* contract = around_.contracts.find(asked.values[0]);
+    const auto* contract = around_.door.contracts().find(asked.values[0]);
     if (!contract) return asked.answer.fail(unknown_type(asked.values[0]));
     serve_state(around_, *contract, asked, asked.values[1], true);
   }
@@ -105,13 +100,13 @@ class any_state_endpoint final : public endpoint {
 
 class query_endpoint final : public endpoint {
  public:
-  query_endpoint(const environment& around, const runtime::query_handler& query) : around_(around), query_(query) {
-    for (const auto& segment : query.contract().route().segments)
+  query_endpoint(const environment& around, const schema::query_contract& query) : around_(around), query_(query) {
+    for (const auto& segment : query.route().segments)
       if (segment.is_parameter) parameters_.push_back(segment.text);
   }
 
   void serve(const call& asked) const override {
-    schema::message_draft draft(query_.contract().parameters());
+    schema::message_draft draft(query_.parameters());
     for (std::size_t i = 0; i < parameters_.size(); ++i) draft.set_from_text(parameters_[i], asked.values[i]);
     for (const auto& one : asked.asked.where.query())
       if (one.name != "consistency") draft.set_from_query(one.name, one.value);
@@ -119,35 +114,33 @@ class query_endpoint final : public endpoint {
     if (!wanted) return asked.answer.fail(wanted.error());
     auto question = draft.finish();
     if (!question) return asked.answer.fail(question.error());
-    answer_from_level_node(around_, *wanted, asked.answer,
-                           [this, question = *std::move(question), from = asked.answer.from(),
-                            if_none_match = asked.asked.headers.joined("If-None-Match")]() -> result<response> {
-                             BV_ASSIGN(const auto found, query_.answer(question, from, entity_key::default_tenant));
-                             BV_ASSIGN(auto shown, show(found));
-                             auto tag = "W/\"" + to_hex(hash128(shown.body)) + "\"";
-                             return tagged(std::move(shown), std::move(tag), if_none_match);
-                           });
+    around_.door.query(asked.answer.who(), query_, *std::move(question), *wanted,
+                       [this, answer = asked.answer,
+                        if_none_match = asked.asked.headers.joined("If-None-Match")](const result<bytes>& found) {
+                         auto shown = found.and_then([this](const bytes& message) { return show(message); });
+                         if (!shown) return answer.fail(shown.error());
+                         auto tag = "W/\"" + to_hex(hash128(shown->body)) + "\"";
+                         answer.send(tagged(*std::move(shown), std::move(tag), if_none_match));
+                       });
   }
   /// A file has a type of its own, which is known when it is there.
-  std::string_view media_type() const override {
-    return query_.contract().answers_file() ? "" : endpoint::media_type();
-  }
+  std::string_view media_type() const override { return query_.answers_file() ? "" : endpoint::media_type(); }
 
  private:
   result<response> show(bytes_view found) const {
-    if (query_.contract().answers_file()) {
-      BV_ASSIGN(auto file, schema::file_in(query_.contract(), found));
+    if (query_.answers_file()) {
+      BV_ASSIGN(auto file, schema::file_in(query_, found));
       response answer;
       answer.add("Content-Type", file.media_type);
       answer.body = std::move(file.content);
       return answer;
     }
-    BV_ASSIGN(auto body, schema::to_json(query_.contract().answer(), found, schema::instants::milliseconds));
+    BV_ASSIGN(auto body, schema::to_json(query_.answer(), found, schema::instants::milliseconds));
     return http::json_response(200, std::move(body));
   }
 
   const environment& around_;
-  const runtime::query_handler& query_;
+  const schema::query_contract& query_;
   std::vector<std::string> parameters_;
 };
 
@@ -163,10 +156,6 @@ result<schema::instants> times_in(const target& where) {
 
 result<runtime::consistency> consistency_in(const target& where) { return wanted_consistency(where); }
 
-bool exists(const schema::aggregate_contract& contract, const runtime::entity_view& seen) {
-  return seen.version > 0 && !schema::is_gone(contract, seen.state);
-}
-
 std::unique_ptr<endpoint> make_state_endpoint(const environment& around, const schema::aggregate_contract& contract,
                                               const schema::route& route) {
   return std::make_unique<state_endpoint>(around, contract, route.entity);
@@ -176,7 +165,7 @@ std::unique_ptr<endpoint> make_any_state_endpoint(const environment& around) {
   return std::make_unique<any_state_endpoint>(around);
 }
 
-std::unique_ptr<endpoint> make_query_endpoint(const environment& around, const runtime::query_handler& query) {
+std::unique_ptr<endpoint> make_query_endpoint(const environment& around, const schema::query_contract& query) {
   return std::make_unique<query_endpoint>(around, query);
 }
 

@@ -4,17 +4,11 @@
 
 #include "protocols/rest/environment.hpp"
 
-namespace bv::runtime {
-class query_handler;
-}
 namespace bv::schema {
 enum class instants : std::uint8_t;
 }
 
 namespace bv::rest {
-
-/// Whether there is an entity: it has events and its state is no tombstone.
-bool exists(const schema::aggregate_contract& contract, const runtime::entity_view& seen);
 
 /// What `?consistency=` asks for; linearizable if it is not there. Error `consistency_unknown`.
 result<runtime::consistency> consistency_in(const target& where);
@@ -31,6 +25,6 @@ std::unique_ptr<endpoint> make_state_endpoint(const environment& around, const s
 std::unique_ptr<endpoint> make_any_state_endpoint(const environment& around);
 
 /// GET on the route of a query. Parameters of the path and of the query string are fields of the question.
-std::unique_ptr<endpoint> make_query_endpoint(const environment& around, const runtime::query_handler& query);
+std::unique_ptr<endpoint> make_query_endpoint(const environment& around, const schema::query_contract& query);
 
 }  // namespace bv::rest

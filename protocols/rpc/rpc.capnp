@@ -15,11 +15,12 @@ using Schema = import "/capnp/schema.capnp";
 $Cxx.namespace("bv::rpc::wire");
 
 const major :UInt16 = 1;
-const minor :UInt16 = 1;
+const minor :UInt16 = 2;
 
 interface Door {
-  hello @0 (major :UInt16, minor :UInt16, principal :Text, program :Text) -> (greeting :Greeting);
+  hello @0 (major :UInt16, minor :UInt16, principal :Text, program :Text, token :Text) -> (greeting :Greeting);
   # `principal`: who asks; empty: anonymous. `program`: for people, in logs. There is a limit to how long the node waits for this.
+  # `token` (since 1.2): who asks and what he may, as with HTTP's `Authorization: Bearer`.
 }
 
 struct Greeting {
@@ -80,7 +81,7 @@ struct Command {
   entity @0 :Text;                 # tenant/type/id
   message @1 :Data;                # root: the contract's Command
   id @2 :Text;                     # a retry with the same id is answered the same and acts once; empty: it acts again
-  principal @3 :Text;              # empty: who said hello
+  principal @3 :Text;              # empty: who said hello. With a token he speaks for nobody else
   trace @4 :Text;                  # W3C traceparent
   correlation @5 :Text;
   patienceNs @6 :UInt64;           # after that the answer is `timeout`; 0: the node's default

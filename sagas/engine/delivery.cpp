@@ -78,7 +78,7 @@ class deliveries final : public runtime::event_handler {
     entities.ask({.entity = where.second,
                   .command = *std::move(command),
                   .command_id = {},
-                  .from = {},
+                  .from = {.principal = {}, .trace = {}, .correlation = {}, .source = runtime::origin::saga},
                   .deadline = {},
                   .expected_version = {}},
                  [this, where, shared, &entities](const result<runtime::receipt>& told) {

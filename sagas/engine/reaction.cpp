@@ -89,17 +89,19 @@ class reactions final : public runtime::event_handler {
   /// Makes a call of the event at `place`, and what it says for the case that it is refused.
   void make(const reaction& one, const call& asked, const std::string& place, const runtime::logged_event& event,
             runtime::gateway& entities, const std::function<void(result<void>)>& done) const {
-    entities.ask(to_request(asked, event.entity.tenant(), one.name + ":" + to_hex(hash128(place)),
-                            {.principal = {}, .trace = event.trace, .correlation = event.correlation}),
-                 [this, &one, event, place, &entities, done,
-                  otherwise = asked.otherwise](const result<runtime::receipt>& outcome) {
-                   if (outcome) return done({});
-                   if (!is_refusal(outcome.error().kind)) return done(failure(outcome.error()));
-                   if (otherwise) return make(one, *otherwise, place + "/otherwise", event, entities, done);
-                   const auto message = "reaction '" + one.name + "' was refused: " + describe(outcome.error());
-                   notes_({runtime::note_level::warning, message, event.entity.text(), event.trace, {}});
-                   done({});
-                 });
+    entities.ask(
+        to_request(
+            asked, event.entity.tenant(), one.name + ":" + to_hex(hash128(place)),
+            {.principal = {}, .trace = event.trace, .correlation = event.correlation, .source = runtime::origin::saga}),
+        [this, &one, event, place, &entities, done,
+         otherwise = asked.otherwise](const result<runtime::receipt>& outcome) {
+          if (outcome) return done({});
+          if (!is_refusal(outcome.error().kind)) return done(failure(outcome.error()));
+          if (otherwise) return make(one, *otherwise, place + "/otherwise", event, entities, done);
+          const auto message = "reaction '" + one.name + "' was refused: " + describe(outcome.error());
+          notes_({runtime::note_level::warning, message, event.entity.text(), event.trace, {}});
+          done({});
+        });
   }
 
   const std::string name_;

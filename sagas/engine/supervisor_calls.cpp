@@ -78,7 +78,10 @@ runtime::command_request supervisor::request_to(const entity_key& who, bytes com
   return {.entity = who,
           .command = std::move(command),
           .command_id = std::move(id),
-          .from = {.principal = {}, .trace = latest_.trace, .correlation = latest_.correlation},
+          .from = {.principal = {},
+                   .trace = latest_.trace,
+                   .correlation = latest_.correlation,
+                   .source = runtime::origin::saga},
           .deadline = {},
           .expected_version = {}};
 }

@@ -215,7 +215,9 @@ void client::send_copy(const shared_conversation& about) {
     node.ask({.entity = asked.entity,
               .command = asked.body,
               .command_id = asked.command_id,
-              .from = {.principal = asked.user, .trace = {}, .correlation = {}, .is_operator = script_.is_operator},
+              .from = {.principal = asked.user,
+                       .is_operator = script_.is_operator,
+                       .source = asked.user.empty() ? runtime::origin::node : runtime::origin::credential},
               .deadline = {},
               .expected_version = {}},
              [reply](result<runtime::receipt> got) {

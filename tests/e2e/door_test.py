@@ -1,26 +1,17 @@
 """The one door: what a contract keeps for sagas and operators is refused to everybody else on every route and wire, by every contract that the node has; and people
 have the ids that e-mail and identity providers give them."""
 import json
-import os
 import subprocess
 import unittest
 from pathlib import Path
 from urllib.parse import quote, unquote
 
 from bv_node import Node, binary, eventually, temporary_folder
+from wires import as_lua, elements_of, told_by_rpc
 
 TIMEOUT_S = 120
 LINES = {"Content-Type": "application/x-ndjson"}
 PEOPLE = ("ada+shop@example.org", "auth0|5f7c8ec7c33c6c004bbafe82", "o'neill#2")
-
-
-def as_lua(value):
-    """A JSON value as a Lua script says it."""
-    if isinstance(value, dict):
-        return "{" + ", ".join(f"{name} = {as_lua(one)}" for name, one in value.items()) + "}"
-    if isinstance(value, list):
-        return "{" + ", ".join(map(as_lua, value)) + "}"
-    return json.dumps(value)
 
 
 def usd(minor):
@@ -59,9 +50,8 @@ class door_test(unittest.TestCase):
 
     def guarded(self, user):
         """Every command that is not for everybody, after it was sent by RPC."""
-        done = subprocess.run([os.environ["BV_GUARDED_COMMANDS"], f"unix:{self.socket}", user], capture_output=True, text=True, timeout=TIMEOUT_S)
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return [json.loads(line) for line in done.stdout.splitlines()]
+        wishes = [{**one, "id": user} for one in elements_of(self.node) if one.get("guarded")]
+        return [{**one, "told": told} for one, told in zip(wishes, told_by_rpc(self.node, wishes, user=user))]
 
     def test_nobody_sends_what_is_kept_for_others_on_any_wire(self):
         user = "eve"

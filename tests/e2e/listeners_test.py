@@ -8,6 +8,7 @@ import unittest
 from pathlib import Path
 
 from bv_node import Node, temporary_folder
+from web_socket import WebSocket
 
 LISTENERS = int(os.environ.get("BV_LISTENERS", "300"))
 EVENTS_A_ROUND = 10
@@ -42,12 +43,35 @@ class Listener:
                 self.heard.append(json.loads(message["data"])["partitionKey"])
 
 
+class SocketListener:
+    def __init__(self) -> None:
+        self.cursor: str | None = None
+        self.heard: list[str] = []
+
+    def connect(self, port: int) -> None:
+        self.lines = WebSocket(port, {"X-User-Id": "ann"})
+        self.cursor = self.lines.ask({"type": "subscribe", "id": 1, "types": ["product"], "after": self.cursor})["cursor"]
+
+    def hear(self, count: int) -> None:
+        while len(self.heard) < count:
+            message = self.lines.next()
+            self.cursor = message["cursor"]
+            if "event" in message:
+                self.heard.append(message["event"]["partitionKey"])
+
+
 class listeners_test(unittest.TestCase):
-    def test_all_go_on_where_they_were(self) -> None:
+    def test_event_streams_go_on_where_they_were(self) -> None:
+        self.kill_under(Listener)
+
+    def test_web_sockets_go_on_where_they_were(self) -> None:
+        self.kill_under(SocketListener)
+
+    def kill_under(self, kind: type[Listener] | type[SocketListener]) -> None:
         files_max = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
         resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
         node = Node(Path(self.enterContext(temporary_folder())), {"BV_NODE_SAMPLE_DATA": "false", "BV_HTTP_STREAMS_MAX": LISTENERS,
-                                                                  "BV_HTTP_CONNECTIONS_MAX": LISTENERS + 100})
+                                                                  "BV_HTTP_CONNECTIONS_MAX": LISTENERS + 100, "BV_WEBSOCKET_HEARTBEAT_MS": 600_000})
         self.addCleanup(node.close)
         made: list[str] = []
 
@@ -58,7 +82,7 @@ class listeners_test(unittest.TestCase):
                 self.assertTrue(node.request("POST", f"/api/actors/{made[-1]}/create", body).ok)
 
         node.start()
-        listeners = [Listener() for _ in range(LISTENERS)]
+        listeners = [kind() for _ in range(LISTENERS)]
         for one in listeners:
             one.connect(node.port)
         make_products()

@@ -42,6 +42,7 @@ foreach name, seconds : {
   'tls_test': 180,
   'transfer_rounds': 600,
   'upgrade_test': 300,
+  'websocket_test': 180,
   'week_of_a_shop_test': 300,
   'year_of_a_cluster_test': 600,
 }
@@ -49,9 +50,11 @@ foreach name, seconds : {
     is_parallel: name != 'bench_test', timeout: seconds)
 endforeach
 # What it walks, the node itself tells.
-guarded_commands = executable('guarded_commands', 'guarded_commands.cpp', include_directories: root_inc, dependencies: [rpc_client_dep, boost_dep])
-test('e2e door_test', python, args: files('door_test.py'), suite: 'e2e', depends: [bv, guarded_commands], timeout: 180,
-  env: {'BV_BINARY': bv.full_path(), 'BV_GUARDED_COMMANDS': guarded_commands.full_path(), 'PYTHONDONTWRITEBYTECODE': '1'})
+contract_elements = executable('contract_elements', 'contract_elements.cpp', include_directories: root_inc, dependencies: [rpc_client_dep, boost_dep])
+foreach name, suites : {'door_test': ['e2e'], 'access_test': ['e2e', 'answers']}
+  test('e2e ' + name, python, args: files(name + '.py'), suite: suites, depends: [bv, contract_elements], timeout: 240,
+    env: {'BV_BINARY': bv.full_path(), 'BV_CONTRACT_ELEMENTS': contract_elements.full_path(), 'PYTHONDONTWRITEBYTECODE': '1'})
+endforeach
 test('e2e rpc_test', executable('rpc_e2e_test', 'rpc_test.cpp', dependencies: [test_dep, rpc_client_dep, processes_dep]),
   suite: 'e2e', env: e2e_environment, depends: bv, timeout: 120)
 # Its library would need the sanitizers' own beside it.

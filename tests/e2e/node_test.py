@@ -37,6 +37,13 @@ class node_test(unittest.TestCase):
 
     # --- Command line and config -------------------------------------------------------------------------------
 
+    def test_a_port_that_others_reach_has_to_be_meant(self):
+        wide = {"BV_NODE_DATA_DIR": str(self.folder / "data"), "BV_HTTP_LISTEN": "0.0.0.0:0"}
+        refused = run_bv("node", "--check", **wide)
+        self.assertEqual(refused.returncode, 2)
+        self.assertIn("trust_network", refused.stderr)
+        self.assertEqual(run_bv("node", "--check", **wide, BV_AUTH_TRUST_NETWORK="true").returncode, 0)
+
     def test_the_version_is_told(self):
         done = run_bv("--version")
         self.assertEqual(done.returncode, 0)

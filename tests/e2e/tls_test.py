@@ -9,6 +9,7 @@ from pathlib import Path
 
 from bv_node import START_TIMEOUT_S, Node, binary, eventually, temporary_folder
 from event_stream import Stream
+from web_socket import WebSocket
 
 TIMEOUT_S = 120
 VERSIONS = {"--http1.1": "1.1", "--http2": "2"}
@@ -67,6 +68,19 @@ class tls_test(unittest.TestCase):
             self.assertIn("strict-transport-security: max-age=15552000", told)
             self.assertIn('etag: "1"', told)
             self.assertIn("product", live.next_event_of(f"product/mug-{version}")["event"])
+
+    def test_web_sockets(self) -> None:
+        line = WebSocket(self.node.port, {"X-User-Id": "ann"}, ssl.create_default_context(cafile=self.folder / "ca/ca.crt"))
+        self.addCleanup(line.close)
+        self.assertIn("upgrade_required", self.curl("/api/ws", "--http2"))
+        line.ask({"type": "subscribe", "id": 1, "entity": "product/by-wss"})
+        line.send({"type": "command", "id": 2, "entity": "product/by-wss", "command": {"create": {**json.loads(product("MUG-W")), "description": "d" * 4000}}})
+        self.assertEqual({line.next()["type"] for _ in range(2)}, {"result", "event"})
+
+    def test_our_own_client_believes_the_node_only_with_its_authority(self) -> None:
+        record = (binary(), "sim", "record", "--saga", "none", "--connect", self.url)
+        self.assertIn("tls_failed", run(*record).stderr)
+        self.assertIn("saga", run(*record, "--ca", self.folder / "ca/ca.crt").stderr)
 
     def test_a_body_too_large_is_told_so(self) -> None:
         (self.folder / "large").write_text(" " * 3_000_000)

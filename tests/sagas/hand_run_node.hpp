@@ -84,7 +84,7 @@ class hand_run_node {
     node->entities().ask({.entity = key<Contract>(id),
                           .command = Contract::encode(typename Contract::command_type(std::move(command))),
                           .command_id = {},
-                          .from = {.principal = principal.value_or(id), .trace = {}, .correlation = {}},
+                          .from = {.principal = principal.value_or(id), .source = runtime::origin::node},
                           .deadline = {},
                           .expected_version = {}},
                          [&](result<runtime::receipt> got) { answer = std::move(got); });

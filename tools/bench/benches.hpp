@@ -15,9 +15,10 @@ struct bench_options {
   std::string folder;   ///< an empty one, for the data of this run; the caller removes it
   double seconds = 10;  ///< of measuring; set-up and checks come on top
   std::uint64_t seed = 1;
-  /// Aggregates of `memory` and `recovery`; KiB of log, about, of `cluster-transfer`; 100 times the listeners of `live`.
+  /// Aggregates of `memory` and `recovery`; KiB of log, about, of `cluster-transfer`; 100 times the listeners of `live` and `websocket`.
   std::uint64_t scale = 1'000'000;
 };
+inline std::uint64_t listeners_of(const bench_options& options) { return (options.scale + 99) / 100; }
 
 struct bench {
   std::string_view name;
@@ -35,6 +36,10 @@ result<bench_result> run_commands(const bench_options& options);
 result<bench_result> run_hot(const bench_options& options);
 result<bench_result> run_http(const bench_options& options);
 result<bench_result> run_live(const bench_options& options);
+result<bench_result> run_websocket_commands(const bench_options& options);
+result<bench_result> run_websocket_fan_out(const bench_options& options);
+result<bench_result> run_websocket_memory(const bench_options& options);
+result<bench_result> run_websocket_tls_memory(const bench_options& options);
 result<bench_result> run_rpc_throughput(const bench_options& options);
 result<bench_result> run_rpc_latency(const bench_options& options);
 result<bench_result> run_transfers(const bench_options& options);

@@ -8,7 +8,6 @@
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/http_load.hpp"
-#include "tools/node/open_files.hpp"
 
 namespace bv::bench {
 namespace {
@@ -16,7 +15,6 @@ namespace {
 using live_socket = boost::asio::ip::tcp::socket;
 
 constexpr double events_per_s = 100;
-constexpr std::uint64_t scale_per_listener = 100;
 
 result<void> hear(live_socket& from, std::string_view words) {
   constexpr int patience_ms = 30'000;
@@ -58,17 +56,14 @@ result<double> load_at_even_pace(bench_nodes& world, std::uint32_t shopper, doub
 }  // namespace
 
 result<bench_result> run_live(const bench_options& options) {
-  const auto count = std::max<std::uint64_t>(1, options.scale / scale_per_listener);
+  const auto count = listeners_of(options);
   bench_result said{.name = "live",
                     .unit = "% of a core",
                     .reference = "the same node and commands without listeners",
                     .in_flight = count,
                     .durability = "fsync",
                     .seed = options.seed};
-  tools::raise_limit_of_open_files();
-  const auto room = std::to_string(count + 100);
-  BV_ASSIGN(const auto world, bench_nodes::start(options.folder + "/node", 1, 64,
-                                                 {{"BV_HTTP_CONNECTIONS_MAX", room}, {"BV_HTTP_STREAMS_MAX", room}}));
+  BV_ASSIGN(const auto world, bench_nodes::start(options.folder + "/node", 1, 64, room_for(count)));
   BV_ASSIGN(said.reference_value, load_at_even_pace(*world, 0, options.seconds));
 
   boost::asio::io_context io;
@@ -78,9 +73,8 @@ result<bench_result> run_live(const bench_options& options) {
   BV_ASSIGN(said.value, load_at_even_pace(*world, 1, options.seconds));
   said.ratio = said.value / *said.reference_value;
 
-  BV_TRY(run_http_load(world->ports(), 1, 1 / events_per_s, [&](std::uint32_t, std::uint64_t) {
-    return http_request("POST /api/cart/items", "listener-0", R"({"sku":")" + world->skus().front() + "\"}");
-  }));
+  BV_TRY(ask_once(world->ports().front(),
+                  http_request("POST /api/cart/items", "listener-0", R"({"sku":")" + world->skus().front() + "\"}")));
   BV_TRY(hear(listeners.front(), "item_added"));
   listeners.clear();
   BV_TRY(world->stop());

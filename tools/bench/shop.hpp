@@ -61,7 +61,7 @@ runtime::command_request request(std::string_view type, std::string_view id,
   return {.entity = entity_key::trusted(entity_key::default_tenant, type, id),
           .command = Contract::encode(command),
           .command_id = std::move(command_id),
-          .from = {},
+          .from = {.source = runtime::origin::node},
           .deadline = {},
           .expected_version = {}};
 }

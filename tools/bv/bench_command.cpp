@@ -56,8 +56,8 @@ int run_bench_command(const bench_command_options& options) {
   if (found) return succeeded ? exit_done : exit_failed;
   std::fprintf(stderr, "there is no benchmark \"%s\"; there are:\n", options.name.c_str());
   for (const auto& each : bench::benches())
-    std::fprintf(stderr, "  %-18s %s\n", std::string(each.name).c_str(), std::string(each.purpose).c_str());
-  std::fprintf(stderr, "  %-18s %s\n", "all", "every one of them");
+    std::fprintf(stderr, "  %-20s %s\n", std::string(each.name).c_str(), std::string(each.purpose).c_str());
+  std::fprintf(stderr, "  %-20s %s\n", "all", "every one of them");
   return exit_usage;
 }
 

@@ -204,7 +204,8 @@ void add_ledger(CLI::App& app, std::function<int()>& run) {
 void add_connection_options(CLI::App& to, connection_options& where) {
   to.add_option("--connect", where.address,
                 "The node: HOST:PORT, or the path of its socket; default: the one on this machine");
-  to.add_option("--user", where.principal, "Who asks")->capture_default_str();
+  auto* const user = to.add_option("--user", where.principal, "Who asks")->capture_default_str();
+  to.add_option("--token", where.token, "Who asks and what he may: a token, as bv token makes it")->excludes(user);
   to.add_flag("--tls", where.tls, "Speak TLS");
   to.add_option("--ca", where.authority, "PEM file of the authority that the node's certificate is from; speaks TLS");
   to.add_option("--tls-name", where.tls_name,

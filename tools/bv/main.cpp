@@ -16,6 +16,7 @@
 #include "tools/bv/manual_commands.hpp"
 #include "tools/bv/node_command.hpp"
 #include "tools/bv/repl_command.hpp"
+#include "tools/bv/token_command.hpp"
 #include "tools/bv/wrong_command.hpp"
 #include "tools/exit_codes.hpp"
 #include "tools/sim/mutants_command.hpp"
@@ -70,8 +71,10 @@ void add_sim_record(CLI::App& sim, request& to) {
   record->add_option("--saga", options.saga, "Its id, as checkout-ORDER")->required();
   auto* from = record->add_option_group("from", "Where its events are");
   from->add_option("--data-dir", options.data_dir, "Data directory of a node that is not running");
-  from->add_option("--connect", options.address, "A running node: http://HOST:PORT");
+  from->add_option("--connect", options.address, "A running node: http://HOST:PORT, or with https");
   from->require_option(1);
+  record->add_option("--ca", options.authority,
+                     "With https: PEM file of the authority that the node's certificate is from");
   record->add_option("--shards", options.shards, "With --data-dir: as many as the node has")
       ->check(CLI::Range(1, 1024));
   record->add_option("--encryption-key-file", options.encryption_key_file,
@@ -138,6 +141,7 @@ int main(int argc, char** argv) {
   tools::add_client_commands(app, asked.run);
   tools::add_contracts_commands(app, asked.run);
   tools::add_repl_command(app, asked.run);
+  tools::add_token_command(app, asked.run);
   tools::add_manual_commands(app, asked.run);
   try {
     app.parse(argc, argv);

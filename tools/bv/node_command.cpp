@@ -15,6 +15,7 @@
 #include "tools/node/caretaker.hpp"
 #include "tools/node/config/config.hpp"
 #include "tools/node/config/own_environment.hpp"
+#include "tools/node/data_folder/exposure.hpp"
 #include "tools/node/open_files.hpp"
 #include "tools/node/running_node.hpp"
 #include "tools/node/telemetry/logging.hpp"
@@ -152,6 +153,10 @@ int run_node_command(const node_command_options& options) {
   const auto config = load_config(options.config_file, own_environment(), options.runs);
   if (!config) {
     std::fputs(to_text(config.error()).c_str(), stderr);
+    return exit_usage;
+  }
+  if (const auto problems = check_exposure(*config, options.runs); !problems.empty()) {
+    std::fputs(to_text(problems).c_str(), stderr);
     return exit_usage;
   }
   if (options.check_only) {

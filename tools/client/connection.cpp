@@ -48,7 +48,7 @@ result<std::unique_ptr<rpc::node_client>> connect_to(const connection_options& w
   if (where.address.empty()) BV_TRY(check_environment());
   const auto address = where.address.empty() ? usual_address() : where.address;
   BV_ASSIGN(const auto place, rpc_address(address));
-  rpc::remote_options how{.principal = where.principal};
+  rpc::remote_options how{.principal = where.token.empty() ? where.principal : "", .token = where.token};
   if (where.tls || !where.authority.empty() || !where.tls_name.empty())
     how.tls = {.authority = where.authority, .name = where.tls_name};
   // Told once for each loss, however often the client tries.

@@ -12,6 +12,7 @@ namespace bv::tools {
 struct connection_options {
   std::string address;  ///< HOST:PORT, or the path of a socket; empty: usual_address()
   std::string principal = "dev";
+  std::string token;  ///< instead of the principal
   bool tls = false;
   std::string authority;  ///< PEM file that the node's certificate is checked with; empty: the system's
   std::string tls_name;   ///< that is in the certificate; empty: the host of the address

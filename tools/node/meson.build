@@ -5,7 +5,7 @@ embedded_config = configure_file(
 tools_node = static_library('tools_node',
   'caretaker.cpp', 'open_files.cpp', 'running_node.cpp', 'running_node_serve.cpp', 'running_node_start.cpp', 'spoken.cpp',
   'cluster/cluster_progress.cpp', 'cluster/cluster_report.cpp', 'cluster/cluster_start.cpp',
-  'config/config.cpp', 'config/config_files.cpp', 'config/own_environment.cpp', 'config/settings.cpp',
+  'config/config.cpp', 'config/config_files.cpp', 'data_folder/exposure.cpp', 'config/own_environment.cpp', 'config/settings.cpp',
   'data_folder/identity.cpp', 'data_folder/run_marker.cpp', 'data_folder/sample_data.cpp', 'data_folder/stored_contracts.cpp',
   'operations/backup_operation.cpp', 'operations/cluster_operations.cpp', 'operations/config_reload.cpp',
   'operations/reload_operation.cpp',

@@ -38,6 +38,7 @@ result<void> running_node::stop() {
     // tidy-allow: sleep: as long as was asked for
     std::this_thread::sleep_for(parts_->config.node.stop_delay);
   parts_->protocols->stop();
+  if (parts_->door) parts_->door->stop();
   parts_->measured.reset();
   parts_->node->stop_and_wait();
   const auto closed = parts_->store.close();
@@ -81,11 +82,6 @@ std::uint16_t running_node::port(std::string_view protocol) const { return parts
 
 runtime::node& running_node::actors() { return *parts_->node; }
 
-edge::local_node running_node::for_clients() {
-  auto& node = *parts_->node;
-  return {
-      *parts_->door,         node.events(), parts_->contracts(), parts_->queries(), [&node] { return node.cluster(); },
-      parts_->config.node.id};
-}
+edge::door& running_node::for_clients() { return *parts_->door; }
 
 }  // namespace bv::tools

@@ -8,7 +8,7 @@
 
 #include "actors/runtime/node/node.hpp"
 #include "base/result.hpp"
-#include "protocols/edge/local_node.hpp"
+#include "protocols/edge/door/door.hpp"
 #include "tools/node/config/config.hpp"
 #include "tools/node/config/program.hpp"
 #include "tools/node/telemetry/logging.hpp"
@@ -51,7 +51,7 @@ class running_node {
   /// The way in without a protocol, for programs that run a node inside.
   runtime::node& actors();
   /// What a client in this process asks (protocols/rpc/local/local_client.hpp). It must go before the node stops.
-  edge::local_node for_clients();
+  edge::door& for_clients();
 
  private:
   struct parts;

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/edge/guard.hpp"
+#include "protocols/edge/door/door.hpp"
 #include "sagas/engine/application.hpp"
 #include "sagas/engine/resilience/timer.hpp"
 #include "storage/store.hpp"
@@ -40,7 +40,7 @@ struct running_node::parts {
   cluster_seat seat;  ///< empty if the node is alone
   std::unique_ptr<runtime::node> node;
   std::optional<background_meter> measured;
-  std::optional<edge::guard> door;             ///< what all protocols ask in place of the node's entities
+  std::optional<edge::door> door;              ///< what all protocols ask in place of the node
   std::unique_ptr<sagas::timer> between_goes;  ///< at the sample data; goes before the node
   std::mutex waits_mutex;
   error waits_for{
@@ -52,6 +52,7 @@ struct running_node::parts {
   result<void> make_node();
   [[nodiscard]] std::vector<const schema::aggregate_contract*> contracts() const;
   std::vector<std::shared_ptr<const runtime::query_handler>> queries();
+  void open_door();
   result<void> find_seat(const folder_history& history, const std::function<bool()>& cancelled);
   [[nodiscard]] edge::environment surroundings();
   std::vector<std::unique_ptr<admin::operation>> operations();

@@ -23,6 +23,23 @@ std::vector<std::shared_ptr<const runtime::query_handler>> running_node::parts::
   return all;
 }
 
+void running_node::parts::open_door() {
+  door.emplace(edge::node_behind{node->entities(), node->events(), contracts(), queries(),
+                                 [this] { return node->cluster(); }, config.node.id},
+               edge::door_options{.guarded = {.operators = config.auth.operators,
+                                              .in_flight_per_shard_max = config.runtime.in_flight_per_shard_max,
+                                              .each = config.door}});
+  std::string forgotten;
+  const auto add = [&](const std::string& element) { forgotten.append(forgotten.empty() ? "" : ", ").append(element); };
+  for (const auto* contract : door->contracts().all())
+    for (const auto& element : contract->without_scope()) add(contract->name() + "." + element);
+  for (const auto* query : door->queries())
+    if (query->without_scope()) add(query->name());
+  if (!forgotten.empty())
+    log.write(log_level::info, "door", "without a $Bv.scope; they have one that is made of their name",
+              {{"elements", forgotten}});
+}
+
 edge::environment running_node::parts::surroundings() {
   edge::environment around;
   around.config = config.others;

@@ -3,6 +3,7 @@
 
 #include "sagas/processor/mock.hpp"
 #include "tools/node/config/settings.hpp"
+#include "tools/node/data_folder/exposure.hpp"
 #include "tools/node/data_folder/sample_data.hpp"
 #include "tools/node/operations/backup_operation.hpp"
 #include "tools/node/running_node_parts.hpp"
@@ -94,7 +95,7 @@ result<void> running_node::parts::make_node() {
   BV_TRY(check_retention(options.retention.rules, options.aggregates, options.projections));
   node = std::make_unique<runtime::node>(actors.system(), store, time, std::move(options));
   measured.emplace(config.node.data_dir, certificates_of(config, whole), oldest_event(*store.log, node->events()));
-  door.emplace(node->entities(), contracts(), config.auth.operators);
+  open_door();
   return {};
 }
 
@@ -151,14 +152,14 @@ result<std::unique_ptr<running_node>> running_node::start(const node_config& con
   const auto before = look_at_folder(config.node.data_dir);
   BV_ASSIGN(made->store, storage::open_rocks_store(on_disk));
   made->run.emplace(config.node.data_dir, before, log);
+  note_exposure(config, of, log);
   const auto history = history_of(made->store, config.cluster.shards, made->contracts());
   BV_TRY(keep_contracts(config.node.data_dir, made->contracts(), history.has_log));
   made->protocols.emplace(made->whole.protocols, made->surroundings(), log);
   if (config.cluster.wanted()) BV_TRY(made->find_seat(history, cancelled));
   BV_TRY(made->make_node());
   made->make_readiness();
-  BV_TRY(made->protocols->serve({*made->door, made->node->events(), made->contracts(), made->queries(),
-                                 [node = made->node.get()] { return node->cluster(); }, config.node.id}));
+  BV_TRY(made->protocols->serve(*made->door));
   made->node->start([p = made.get()](result<void> outcome) { p->recovered(std::move(outcome)); });
   return std::unique_ptr<running_node>(new running_node(std::move(made)));
 }

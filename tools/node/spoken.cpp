@@ -35,10 +35,10 @@ result<void> spoken_protocols::wait(const std::function<error()>& why) {
   return {};
 }
 
-result<void> spoken_protocols::serve(const edge::local_node& node) {
+result<void> spoken_protocols::serve(edge::door& in) {
   for (auto& each : std::views::reverse(made_)) {
     const std::lock_guard lock(guard_);
-    BV_TRY(each.service->serve(node));
+    BV_TRY(each.service->serve(in));
   }
   return {};
 }

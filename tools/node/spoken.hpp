@@ -23,7 +23,7 @@ class spoken_protocols {
   /// Errors are those of the protocols.
   result<void> wait(const std::function<error()>& why);
   /// The first is the last to serve: who sees HTTP may use the others as well.
-  result<void> serve(const edge::local_node& node);
+  result<void> serve(edge::door& in);
   void announce_stop();
   /// drain() and stop() of all. Idempotent.
   void stop();

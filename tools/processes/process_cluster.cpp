@@ -45,7 +45,8 @@ std::string config_of(const cluster_options& options, const std::vector<node_pla
   std::string text = "[node]\nid = " + quoted(name) + "\ndata_dir = \"data\"\n";
   if (options.sample_data && which == 0) text += "sample_data = true\n";
   text += "\n[http]\nlisten = " + quoted(place.host + ":" + std::to_string(place.http_port)) + "\n";
-  text += "\n[rpc]\nenabled = false\n";  // its Unix socket is there
+  if (!place.host.starts_with("127.")) text += "\n[auth]\ntrust_network = true\n";  // a network of the test's own
+  text += "\n[rpc]\nenabled = false\n";                                             // its Unix socket is there
   text += "\n[cluster]\nshards = " + std::to_string(options.shards) + "\n";
   if (options.names.size() > 1) {
     std::string seeds;

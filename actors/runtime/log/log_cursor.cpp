@@ -1,11 +1,10 @@
 // A cursor's text: the shard count and each offset as base-128 varints, in URL-safe base64. Offsets of a
 // young log take a character or two each.
 #include "actors/runtime/log/event_log.hpp"
+#include "base/base64url.hpp"
 
 namespace bv::runtime {
 namespace {
-
-constexpr std::string_view alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
 void put_varint(std::string& to, std::uint64_t value) {
   for (; value >= 0x80; value >>= 7) to.push_back(static_cast<char>(value | 0x80));
@@ -21,30 +20,6 @@ bool take_varint(std::string_view& from, std::uint64_t& value) {
     if (byte < 0x80) return true;
   }
   return false;
-}
-
-std::string to_base64url(std::string_view data) {
-  std::string text;
-  std::uint32_t bits = 0;
-  int held = 0;
-  for (const char c : data) {
-    bits = (bits << 8) | static_cast<unsigned char>(c);
-    for (held += 8; held >= 6; held -= 6) text.push_back(alphabet[(bits >> (held - 6)) & 63]);
-  }
-  if (held > 0) text.push_back(alphabet[(bits << (6 - held)) & 63]);
-  return text;
-}
-
-bool from_base64url(std::string_view text, std::string& data) {
-  std::uint32_t bits = 0;
-  int held = 0;
-  for (const char c : text) {
-    const auto value = alphabet.find(c);
-    if (value == alphabet.npos) return false;
-    bits = (bits << 6) | static_cast<std::uint32_t>(value);
-    if ((held += 6) >= 8) data.push_back(static_cast<char>(bits >> (held -= 8)));
-  }
-  return true;
 }
 
 }  // namespace

@@ -36,7 +36,7 @@ class projection_track {
   std::string name_;
   std::shared_ptr<storage::table> table_;
   log_cursor cursors_;
-  log_cursor written_;  ///< what the table says
+  log_cursor written_;      ///< what the table says
   std::uint16_t turn_ = 0;  ///< the shard that is read first
 };
 

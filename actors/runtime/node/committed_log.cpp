@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/runtime/log/retention.hpp"
-#include "actors/runtime/node/router.hpp"
+#include "actors/runtime/shard_of.hpp"
 #include "base/assert.hpp"
 #include "storage/batch.hpp"
 

@@ -91,7 +91,7 @@ void membership_keeper::ask(const members::command& what) {
   around_.entities.ask({.entity = key_,
                         .command = members::contract::encode(what),
                         .command_id = {},
-                        .from = {},
+                        .from = {.source = origin::node},
                         .deadline = {},
                         .expected_version = {}},
                        [to = caf::actor_cast<caf::weak_actor_ptr>(this), this](const result<receipt>&) {

@@ -7,14 +7,9 @@
 #include "actors/runtime/node/facts_rounds.hpp"
 #include "actors/runtime/replicas/request_forwarder.hpp"
 #include "actors/runtime/replicas/shard_actor.hpp"
-#include "base/hash.hpp"
 #include "base/mutation.hpp"
 
 namespace bv::runtime {
-
-storage::shard_id shard_of(const entity_key& who, std::size_t shard_count) {
-  return storage::shard_id{static_cast<std::uint16_t>(hash64(who.type_and_id()) % shard_count)};
-}
 
 router::router(const clock& time, const aggregate_types& types, const limits& bounds)
     : time_(time), types_(types), bounds_(bounds) {}
@@ -41,6 +36,9 @@ result<void> router::admit(storage::shard_id shard) const {
 }
 
 void router::ask(command_request request, receipt_handler answer) {
+  if (request.from.principal.empty() && request.from.source < origin::saga)
+    return answer(failure(error_kind::unauthenticated, "caller_unknown",
+                          "a command says who sends it: somebody by his name, a saga, a timer or the node"));
   if (auto known = check(request.entity); !known) return answer(failure(known.error()));
   if (request.command.size() > bounds_.command_size_bytes_max)
     return answer(failure(error_kind::too_large, "command_too_large",

@@ -10,12 +10,10 @@
 #include "actors/runtime/gateway.hpp"
 #include "actors/runtime/limits.hpp"
 #include "actors/runtime/metrics.hpp"
+#include "actors/runtime/shard_of.hpp"
 #include "actors/runtime/shards/shard.hpp"
 
 namespace bv::runtime {
-
-/// The shard of an entity: XXH3 of `type/id`.
-storage::shard_id shard_of(const entity_key& who, std::size_t shard_count);
 
 /// The gateway of a node: checks a request, admits it, and mails it to the shard's actor. Threads: any.
 class router final : public gateway {

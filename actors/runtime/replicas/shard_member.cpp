@@ -120,7 +120,7 @@ void shard_member::settle(std::uint32_t revision) {
   around_.entities.ask({.entity = members::key(),
                         .command = members::contract::encode(members::command(members::settle{shard_.value, revision})),
                         .command_id = {},
-                        .from = {},
+                        .from = {.source = origin::node},
                         .deadline = {},
                         .expected_version = {}},
                        [](const result<receipt>&) {});

@@ -79,7 +79,7 @@ void shard::check_wake(entity& who) {
         {.request = {.entity = key,
                      .command = who.type->wake_command(*who.state),
                      .command_id = {},
-                     .from = {},
+                     .from = {.source = origin::timer},
                      .deadline = now + around_.bounds.default_deadline,
                      .expected_version = {}},
          .answer =

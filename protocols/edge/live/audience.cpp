@@ -162,6 +162,12 @@ void audience::fall_behind(seat& one) {
   stir(one.shared_from_this());  // it may have got room while it still counted as level
 }
 
+void audience::pass_on(const entity_key& about, std::string_view notice) {
+  if (const auto found = topics_.find(about.text()); found != topics_.end())
+    for (auto* const one : found->second)
+      if (one->filter.entity()) one->to->notice(notice);
+}
+
 void audience::greet_the_quiet() {
   for (const auto& one : seats_) {
     if (one->quiet) one->to->still_at(one->level ? furthest(one->at, head_) : one->at);

@@ -37,6 +37,8 @@ class audience {
   void stir(std::shared_ptr<seat> one) { waiting_.push_back(std::move(one)); }
   /// Tells who is level what is new up to there, and lets some of the others read on. True if more of them could.
   bool turn(const log_horizon& until);
+  /// For those who listen to that entity by its name, and are level.
+  void pass_on(const entity_key& about, std::string_view notice);
   /// Tells those where they are who were told nothing since it was last called.
   void greet_the_quiet();
   [[nodiscard]] std::size_t size() const { return seats_.size(); }

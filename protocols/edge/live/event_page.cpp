@@ -2,52 +2,70 @@
 
 #include <algorithm>
 
+#include "base/split.hpp"
 #include "protocols/schema/event_names.hpp"
 #include "protocols/schema/json/envelope.hpp"
 
 namespace bv::edge {
-namespace {
-
-std::vector<std::string> parts_of(std::string_view list) {
-  std::vector<std::string> parts;
-  while (!list.empty()) {
-    const auto one = list.substr(0, list.find(','));
-    list.remove_prefix(std::min(list.size(), one.size() + 1));
-    if (!one.empty()) parts.emplace_back(one);
-  }
-  return parts;
-}
-
-}  // namespace
 
 result<event_filter> event_filter::parse(std::string_view types, std::string_view entity,
                                          const contract_book& contracts) {
   event_filter made;
-  const auto names = parts_of(types);
+  const auto names = split(types, ',');
   if (!entity.empty()) {
-    const auto type = entity.substr(0, entity.find('/'));
-    if (!contracts.find(type)) return failure(unknown_type(type));
-    BV_ASSIGN(made.entity_, entity_key::make(entity_key::default_tenant, type,
-                                             entity.substr(std::min(entity.size(), type.size() + 1))));
-    if (names.empty()) made.interests_.push_back({std::string(type)});
+    BV_ASSIGN(made.entity_, contracts.entity(entity));
+    if (names.empty()) made.interests_.push_back({std::string(made.entity_->type())});
   }
   if (names.empty()) return made;
   auto found = schema::find_events(contracts.all(), names);
   if (!found) return failure(error_kind::invalid, "unknown_event_type", std::move(found.error().message), "type");
   for (const auto& [of, events] : *found) {
     runtime::event_interest one{of->name(), {}};
-    for (const auto* event : events) {
-      one.ordinals.push_back(event->ordinal);
-      made.types_.emplace_back(event->type);
-    }
-    made.interests_.push_back(std::move(one));
+    for (const auto* event : events) one.ordinals.push_back(event->ordinal);
+    made.add(*of, std::move(one));
   }
-  std::ranges::sort(made.types_);
   return made;
 }
 
+void event_filter::add(const schema::aggregate_contract& of, runtime::event_interest interest) {
+  const bool own = std::ranges::find(own_, of.name(), &entity_key::type) != own_.end();
+  for (const auto& event : of.events()) {
+    if (!interest.ordinals.empty() && std::ranges::count(interest.ordinals, event.ordinal) == 0) continue;
+    types_.insert(std::ranges::upper_bound(types_, event.type), event.type);
+    if (own) types_of_own_.emplace_back(event.type);
+  }
+  interests_.push_back(std::move(interest));
+}
+
+event_filter event_filter::of(std::span<const runtime::event_interest> wanted, const contract_book& contracts) {
+  event_filter made;
+  for (const auto& one : wanted)
+    if (const auto* const contract = contracts.find(one.type))
+      made.add(*contract, one);
+    else
+      made.interests_.push_back(one);
+  return made;
+}
+
+event_filter event_filter::only(std::span<const schema::aggregate_contract* const> aggregates,
+                                std::vector<entity_key> own) const {
+  event_filter made;
+  made.own_ = std::move(own);
+  for (const auto* contract : aggregates) {
+    if (interests_.empty()) made.add(*contract, {contract->name()});
+    for (const auto& one : interests_)
+      if (one.type == contract->name()) made.add(*contract, one);
+  }
+  return made;
+}
+
+bool event_filter::shows(const entity_key& entity) const {
+  const auto own = std::ranges::find(own_, entity.type(), &entity_key::type);
+  return own == own_.end() || *own == entity;
+}
+
 bool event_filter::wants(const shown_event& event) const {
-  if (event.type.empty() || (entity_ && event.entity != *entity_)) return false;
+  if (event.type.empty() || (entity_ && event.entity != *entity_) || !shows(event.entity)) return false;
   return types_.empty() || std::ranges::binary_search(types_, event.type);
 }
 
@@ -60,7 +78,11 @@ std::string event_filter::kinds() const {
 std::vector<std::string> event_filter::topics() const {
   if (entity_) return {entity_->text()};
   if (types_.empty()) return {""};
-  return {types_.begin(), types_.end()};
+  std::vector<std::string> all;
+  for (const auto& one : own_) all.push_back(one.text());
+  for (const auto type : types_)
+    if (std::ranges::count(types_of_own_, type) == 0) all.emplace_back(type);
+  return all;
 }
 
 std::array<std::string, 3> topics_of(const shown_event& event) {

@@ -24,6 +24,17 @@ class event_filter {
   /// `types`: names separated by commas; `entity`: as cart/alice. Errors:
   /// `unknown_event_type`, `unknown_type`, and as entity_key::make.
   static result<event_filter> parse(std::string_view types, std::string_view entity, const contract_book& contracts);
+  /// The same of what a program asks for, by ordinals. What the book does not have is passed over.
+  static event_filter of(std::span<const runtime::event_interest> wanted, const contract_book& contracts);
+
+  [[nodiscard]] const std::optional<entity_key>& entity() const { return entity_; }
+  /// Of all that it wants only that of these aggregates, of which there is at least one. Of the types of `own` only that
+  /// entity's. It must name no entity.
+  [[nodiscard]] event_filter only(std::span<const schema::aggregate_contract* const> aggregates,
+                                  std::vector<entity_key> own) const;
+  /// False of the entities that only() has left out of a type.
+  [[nodiscard]] bool shows(const entity_key& entity) const;
+
   [[nodiscard]] bool wants(const shown_event& event) const;
   /// What the log has to be read for; empty for all.
   [[nodiscard]] std::span<const runtime::event_interest> interests() const { return interests_; }
@@ -33,7 +44,11 @@ class event_filter {
   [[nodiscard]] std::vector<std::string> topics() const;
 
  private:
+  void add(const schema::aggregate_contract& of, runtime::event_interest interest);
+
   std::vector<std::string_view> types_;  ///< the contracts' own, sorted; empty: all
+  std::vector<entity_key> own_;
+  std::vector<std::string_view> types_of_own_;  ///< among types_
   std::vector<runtime::event_interest> interests_;
   std::optional<entity_key> entity_;
 };

@@ -24,6 +24,7 @@ struct hub::parts {
   std::atomic<std::size_t> listeners{0};
   bool stopping = false;
   std::vector<std::shared_ptr<seat>> added, stirred;
+  std::vector<std::pair<entity_key, std::string>> notices;
 
   // Of the thread.
   audience all{from};
@@ -39,14 +40,17 @@ struct hub::parts {
 };
 
 std::optional<duration> hub::parts::turn() {
+  decltype(notices) passed_on;
   {
     const std::lock_guard lock(guard);
+    passed_on.swap(notices);
     for (auto& one : std::exchange(added, {})) all.add(std::move(one));
     for (auto& one : std::exchange(stirred, {})) all.stir(std::move(one));
   }
   look_around();
   const auto before = all.size();
   if (all.turn(horizon)) thread.wake();
+  for (const auto& [about, notice] : passed_on) all.pass_on(about, notice);
   listeners -= before - all.size();
   if (all.size() == 0) return std::nullopt;
   const auto now = clock::now();
@@ -96,6 +100,14 @@ bool hub::listen(event_filter wanted, runtime::log_cursor after, const listener_
   p.added.push_back(std::move(made));
   p.thread.wake();
   return true;
+}
+
+void hub::pass_on(entity_key about, std::string notice) {
+  constexpr std::size_t notices_waiting_max = 4096;
+  const std::lock_guard lock(parts_->guard);
+  if (parts_->notices.size() == notices_waiting_max) return;
+  parts_->notices.emplace_back(std::move(about), std::move(notice));
+  parts_->thread.wake();
 }
 
 void hub::change_listeners_max(std::size_t listeners_max) {

@@ -22,6 +22,9 @@ class listener {
   virtual bool offer(std::string_view event) = 0;
   /// There was nothing for it for a heartbeat's time, up to `at`.
   virtual void still_at(const runtime::log_cursor& at) = 0;
+  /// Something about an entity that it listens to, which is never stored. It may drop it, and does so before it lacks
+  /// room for events.
+  virtual void notice(std::string_view) {}
   /// It can't go on, as with `offset_dropped`; nothing comes after this.
   virtual void end(const error& why) = 0;
   /// Threads: any.

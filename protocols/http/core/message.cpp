@@ -18,8 +18,9 @@ constexpr std::array<std::pair<method, std::string_view>, 7> method_names{{
     {method::options, "OPTIONS"},
 }};
 
-constexpr std::array<std::pair<int, std::string_view>, 29> reasons{{
+constexpr std::array<std::pair<int, std::string_view>, 31> reasons{{
     {100, "Continue"},
+    {101, "Switching Protocols"},
     {200, "OK"},
     {201, "Created"},
     {202, "Accepted"},
@@ -41,6 +42,7 @@ constexpr std::array<std::pair<int, std::string_view>, 29> reasons{{
     {415, "Unsupported Media Type"},
     {417, "Expectation Failed"},
     {422, "Unprocessable Content"},
+    {426, "Upgrade Required"},
     {429, "Too Many Requests"},
     {431, "Request Header Fields Too Large"},
     {500, "Internal Server Error"},
@@ -100,7 +102,7 @@ void append_number(std::string& out, std::size_t value, int base) {
   out.append(digits, std::to_chars(digits, digits + sizeof digits, value, base).ptr);
 }
 
-bool bodiless(int status) { return status == 204 || status == 304; }
+bool bodiless(int status) { return status < 200 || status == 204 || status == 304; }
 
 std::string_view reason_phrase(int status) {
   for (const auto& [known, phrase] : reasons)

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -43,13 +44,21 @@ struct request {
   target where;
   header_fields headers;
   std::string_view body;
-  std::string_view peer;  ///< the client's address, without the port
+  std::string_view peer;    ///< the client's address, without the port
+  bool upgradable = false;  ///< it has come by HTTP/1.1, which can go on as another protocol
 
   /// HEAD is GET without the body.
   [[nodiscard]] method routed_verb() const { return verb == method::head ? method::get : verb; }
 };
 
+class client_socket;
+class connection;
+class loop;
 class stream;
+
+/// Makes the connection of another protocol, once its client has been told 101. `unread` has come behind his request.
+using upgrade = std::function<std::shared_ptr<connection>(loop& home, std::unique_ptr<client_socket> socket,
+                                                          std::string_view unread)>;
 
 /// An answer. The server adds Date, Content-Length or Transfer-Encoding and Connection, and leaves the body
 /// out where HEAD, 204 or 304 ask for that.
@@ -60,6 +69,7 @@ struct response {
   std::shared_ptr<const std::string> shared_body;
   /// Instead of a body: an answer that goes on until its writer ends it.
   std::shared_ptr<stream> streamed;
+  upgrade goes_on_as;  ///< with status 101, to a request that is `upgradable`
   bool close = false;  ///< close a connection of HTTP/1 after this answer
   std::string etag;    ///< with its quotes, or empty
   std::string code;    ///< of the error that it tells, or empty: for the log
@@ -75,7 +85,7 @@ struct response {
 
 void append_number(std::string& out, std::size_t value, int base = 10);
 
-/// 204 and 304 never have a body (RFC 9110 section 6.4.1).
+/// 1xx, 204 and 304 never have a body (RFC 9110 section 6.4.1).
 bool bodiless(int status);
 
 /// "Not Found" for 404.

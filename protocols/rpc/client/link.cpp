@@ -90,13 +90,18 @@ kj::Promise<result<void>> link::introduce(const remote_options& how) {
   hello.setMinor(wire::MINOR);
   hello.setPrincipal(how.principal);
   hello.setProgram(how.program);
-  return hello.send().then([this](capnp::Response<wire::Door::HelloResults>&& answer) -> result<void> {
-    auto greeting = answer.getGreeting();
-    if (greeting.isRefused()) return failure(read(greeting.getRefused()));
-    node_name_ = text_of(greeting.getNodeName());
-    node_.emplace(greeting.getNode());
-    return {};
-  });
+  hello.setToken(how.token);
+  return hello.send().then(
+      [this, with_token = !how.token.empty()](capnp::Response<wire::Door::HelloResults>&& answer) -> result<void> {
+        auto greeting = answer.getGreeting();
+        if (greeting.isRefused()) return failure(read(greeting.getRefused()));
+        constexpr std::uint16_t minor_with_tokens = 2;  // an earlier node would take him for anonymous
+        if (with_token && greeting.getMinor() < minor_with_tokens)
+          return failure(error_kind::invalid, "rpc_version_unsupported", "this node knows no tokens");
+        node_name_ = text_of(greeting.getNodeName());
+        node_.emplace(greeting.getNode());
+        return {};
+      });
 }
 
 }  // namespace bv::rpc

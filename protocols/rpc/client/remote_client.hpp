@@ -26,6 +26,7 @@ struct tls_options {
 
 struct remote_options {
   std::string principal = {};  ///< empty: anonymous
+  std::string token = {};      ///< says who he is and what he may; empty: none
   std::string program = "bv";
   std::optional<tls_options> tls = {};  ///< nothing: in the clear
   std::chrono::milliseconds connect_timeout{5'000};
@@ -44,7 +45,7 @@ struct remote_options {
 class remote_client final : public node_client {
  public:
   /// `address`: HOST:PORT, [ADDRESS]:PORT, or unix:/path/of/rpc.sock. Waits until the node has
-  /// answered. Errors: `node_unreachable`, `rpc_version_unsupported`, `bad_user_id`, `bad_certificate`.
+  /// answered. Errors: `node_unreachable`, `rpc_version_unsupported`, `bad_user_id`, `bad_token`, `bad_certificate`.
   static result<std::unique_ptr<remote_client>> connect(const std::string& address, remote_options how = {});
   /// Calls that are under way end with `connection_lost`. Not from a handler.
   ~remote_client() override;

@@ -1,6 +1,5 @@
 #include "protocols/rpc/local/client_gateway.hpp"
 
-#include "base/assert.hpp"
 #include "base/hash.hpp"
 #include "protocols/edge/principal.hpp"
 
@@ -23,35 +22,30 @@ std::string own_id(std::string_view principal, std::string_view id) {
 
 class client_gateway final : public runtime::gateway {
  public:
-  client_gateway(runtime::gateway& entities, std::string principal)
-      : entities_(entities), principal_(std::move(principal)) {
-    BV_ASSERT(!principal_.empty(), "a client is somebody");
-  }
+  client_gateway(const edge::guard& entities, edge::caller who) : entities_(entities), who_(std::move(who)) {}
 
   void ask(runtime::command_request request, runtime::receipt_handler answer) override {
-    if (request.from.principal.empty()) request.from.principal = principal_;
-    request.command_id = own_id(request.from.principal, request.command_id);
-    request.voids = own_id(request.from.principal, request.voids);
-    entities_.ask(std::move(request), std::move(answer));
+    const auto& named = request.from.principal;
+    const auto who = named.empty() ? who_ : entities_.callers().speak_for(who_, named);
+    if (!who) return answer(failure(who.error()));
+    request.command_id = own_id(who->principal(), request.command_id);
+    request.voids = own_id(who->principal(), request.voids);
+    entities_.ask(*who, std::move(request), std::move(answer));
   }
 
   void view(runtime::view_request request, runtime::view_handler answer) override {
-    entities_.view(std::move(request), std::move(answer));
-  }
-
-  void when_current(timestamp deadline, std::function<void(result<void>)> done) override {
-    entities_.when_current(deadline, std::move(done));
+    entities_.view(who_, std::move(request), std::move(answer));
   }
 
  private:
-  runtime::gateway& entities_;
-  const std::string principal_;
+  const edge::guard& entities_;
+  const edge::caller who_;
 };
 
 }  // namespace
 
-std::unique_ptr<runtime::gateway> make_client_gateway(runtime::gateway& entities, std::string principal) {
-  return std::make_unique<client_gateway>(entities, std::move(principal));
+std::unique_ptr<runtime::gateway> make_client_gateway(const edge::guard& entities, edge::caller who) {
+  return std::make_unique<client_gateway>(entities, std::move(who));
 }
 
 }  // namespace bv::rpc

@@ -5,27 +5,23 @@
 #include <string>
 #include <vector>
 
-#include "protocols/edge/local_node.hpp"
+#include "protocols/edge/door/door.hpp"
 #include "protocols/rpc/node_client.hpp"
 
 namespace bv::rpc {
 
-using edge::local_node;
-
-struct local_options {
-  unsigned blocking_threads = 2;            ///< for queries and histories, which may touch the disk
-  std::size_t blocking_waiting_max = 1024;  ///< questions that wait for such a thread; beyond: `too_many_queries`
-};
-
 /// A node of the same process.
 class local_client final : public node_client {
  public:
-  /// `principal` must not be empty: that would be the system itself.
-  local_client(local_node node, std::string principal, const local_options& how = {});
-  /// Answers what was asked of the threads of its own, then ends them if no other client has them. Not from a handler.
+  /// `in` must outlive it.
+  local_client(edge::door& in, edge::caller who);
+  /// For somebody of this process, who is believed.
+  local_client(edge::door& in, std::string_view principal);
+  /// Not from a handler.
   ~local_client() override;
 
-  /// A client of the same node for somebody else, with the same threads.
+  /// A client of the same node for somebody else, with the same thread for following the log.
+  [[nodiscard]] std::unique_ptr<node_client> for_caller(edge::caller who) const;
   [[nodiscard]] std::unique_ptr<node_client> for_principal(std::string principal) const override;
 
   [[nodiscard]] const std::vector<const schema::aggregate_contract*>& aggregates() const override;
@@ -39,10 +35,10 @@ class local_client final : public node_client {
 
  private:
   struct parts;
-  local_client(std::shared_ptr<parts> shared, std::string principal);
+  local_client(std::shared_ptr<parts> shared, edge::caller who);
 
   std::shared_ptr<parts> parts_;
-  const std::string principal_;
+  const edge::caller who_;
   std::unique_ptr<runtime::gateway> entities_;
 };
 

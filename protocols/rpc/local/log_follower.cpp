@@ -22,15 +22,17 @@ constexpr duration between_moves = std::chrono::seconds{1};
 
 struct log_follower::parts {
   struct following {
-    std::vector<runtime::event_interest> wanted;
+    edge::caller hearer;
+    edge::event_filter wanted;
     runtime::event_kinds kinds;
     result<runtime::log_cursor> at;
     std::shared_ptr<follower_call> who;
     bool greeted = false, moved = false;  // past events that are not wanted
   };
 
-  explicit parts(runtime::event_log& log) : events(log) {}
+  explicit parts(edge::door& in) : door(in), events(in.log().events) {}
 
+  edge::door& door;
   runtime::event_log& events;
   std::mutex guard;
   std::vector<std::shared_ptr<following>> all;
@@ -69,10 +71,12 @@ bool log_follower::parts::feed(following& one) {
     return false;
   };
   if (!one.at) return end(one.at.error());
+  if (const auto in_time = door.callers().check_time(one.hearer); !in_time) return end(in_time.error());
   if (!std::exchange(one.greeted, true)) tell({});
   bool spoke = false;
-  const auto more =
-      read_on(events, *one.at, page_size_bytes_max, one.wanted, [&](runtime::event_page& page) -> result<void> {
+  const auto more = read_on(
+      events, *one.at, page_size_bytes_max, one.wanted.interests(), [&](runtime::event_page& page) -> result<void> {
+        std::erase_if(page.events, [&](const auto& event) { return !one.wanted.shows(event.entity); });
         one.moved = page.events.empty();
         if (one.moved) return {};
         spoke = true;
@@ -84,17 +88,22 @@ bool log_follower::parts::feed(following& one) {
   return *more;
 }
 
-log_follower::log_follower(runtime::event_log& events) : parts_(std::make_unique<parts>(events)) {}
+log_follower::log_follower(edge::door& in) : parts_(std::make_unique<parts>(in)) {}
 
 log_follower::~log_follower() = default;
 
-std::shared_ptr<void> log_follower::follow(follow_request what, std::function<void(result<followed_events>)> seen) {
+std::shared_ptr<void> log_follower::follow(const edge::caller& who, follow_request what,
+                                           std::function<void(result<followed_events>)> seen) {
   auto& p = *parts_;
-  auto made = std::make_shared<parts::following>();
-  made->kinds = runtime::event_kinds::of(what.wanted);
-  made->wanted = std::move(what.wanted);
+  const auto made = std::make_shared<parts::following>(parts::following{who});
   made->who = std::make_shared<follower_call>(std::move(seen));
-  made->at = what.after.empty() ? ends_of(p.events) : runtime::parse_cursor(what.after, p.events.shard_count());
+  if (const auto cleared = p.door.clear(who, what.wanted)) {
+    made->wanted = cleared->filter();
+    made->kinds = runtime::event_kinds::of(made->wanted.interests());
+    made->at = what.after.empty() ? ends_of(p.events) : p.door.cursor(what.after, "after");
+  } else {
+    made->at = failure(cleared.error());
+  }
   {
     const std::lock_guard lock(p.guard);
     p.all.push_back(made);

@@ -16,16 +16,17 @@ class service final : public edge::service {
  public:
   explicit service(edge::environment around) : around_(std::move(around)) {}
 
-  result<void> serve(const edge::local_node& node) override {
+  result<void> serve(edge::door& in) override {
     const auto& chosen = around_.config.of<settings>();
-    server_options how{.places = {}, .node_name = node.name, .bounds = {}, .watch = around_.watch};
+    server_options how{.places = {}, .node_name = in.node_name(), .bounds = {}, .watch = around_.watch};
     const auto shown = chosen.certificate.empty() && !chosen.insecure ? around_.config.of<tls::settings>()
                                                                       : tls::settings{chosen.certificate, chosen.key};
     if (chosen.enabled) how.places.push_back({to_text(chosen.listen), shown.certificate, shown.key, chosen.insecure});
     if (!around_.data_dir.empty()) how.places.push_back({.where = "unix:" + socket_of(around_.data_dir)});
-    local_.emplace(node, std::string(edge::anonymous));
-    BV_ASSIGN(serving_, server::start(std::move(how), *local_, [this](std::string principal) {
-                return std::shared_ptr<node_client>(local_->for_principal(std::move(principal)));
+    local_.emplace(in, edge::anonymous);
+    BV_ASSIGN(serving_, server::start(std::move(how), *local_, [this, &in](const edge::credential& said) {
+                return in.callers().identify(said).map(
+                    [this](edge::caller who) { return std::shared_ptr(local_->for_caller(std::move(who))); });
               }));
     if (!chosen.enabled) return {};
     auto bound = chosen.listen;
@@ -70,6 +71,7 @@ edge::protocol protocol() {
                 auto& own = all.of<settings>();
                 return own.enabled ? &own.listen : nullptr;
               },
+          .said_open = [](const config::values& all) { return all.of<settings>().insecure; },
           .files = [](const config::values& all) -> std::size_t {
             return limits{}.connections_max * (all.of<settings>().enabled ? 2 : 1);
           },

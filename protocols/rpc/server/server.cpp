@@ -43,15 +43,18 @@ void keep_alive(kj::AsyncIoStream& socket) {
 
 /// One client.
 struct connection {
-  connection(kj::Own<kj::AsyncIoStream> socket, served_node& node)
+  connection(kj::Own<kj::AsyncIoStream> socket, served_node& node, bool by_operators_socket)
       : bounds(node.bounds),
         timer(node.loop.timer()),
         stream(kj::mv(socket), bounds, timer),
         network(stream, capnp::rpc::twoparty::Side::SERVER, answer_bounds()),
-        rpc(capnp::makeRpcServer(network, make_door(node, std::make_shared<connection_load>(), [this] {
-                                   introduced = true;
-                                   stream.introduced();
-                                 }))) {
+        rpc(capnp::makeRpcServer(network, make_door(node,
+                                                    std::make_shared<connection_load>(
+                                                        connection_load{.by_operators_socket = by_operators_socket}),
+                                                    [this] {
+                                                      introduced = true;
+                                                      stream.introduced();
+                                                    }))) {
     stream.answers_in(network);
   }
 
@@ -120,7 +123,7 @@ struct server::parts {
     kj::Promise<void> accept(kj::ConnectionReceiver& from, open_place& place);
     [[nodiscard]] bool takes_from_others(const kj::AsyncIoStream& socket, const open_place& place) const;
     void take(kj::Own<kj::AsyncIoStream> socket, open_place& place);
-    kj::Promise<void> serve(kj::Own<kj::AsyncIoStream> socket);
+    kj::Promise<void> serve(kj::Own<kj::AsyncIoStream> socket, const open_place& at);
     kj::Promise<void> until_drained(kj::TimePoint latest);
     void taskFailed(kj::Exception&&) override {}  // of one client: he is gone
 
@@ -179,7 +182,7 @@ void server::parts::inside::take(kj::Own<kj::AsyncIoStream> socket, open_place& 
     --place.connections;
     --home.counted.connections_open;
   });
-  if (!place.tls) return clients.add(serve(kj::mv(socket)).attach(kj::mv(counted)));
+  if (!place.tls) return clients.add(serve(kj::mv(socket), place).attach(kj::mv(counted)));
   auto late =
       home.loop.timer().afterDelay(to_kj(home.how.bounds.greeting_timeout)).then([]() -> kj::Own<kj::AsyncIoStream> {
         kj::throwFatalException(KJ_EXCEPTION(DISCONNECTED, "no TLS in time"));
@@ -187,12 +190,12 @@ void server::parts::inside::take(kj::Own<kj::AsyncIoStream> socket, open_place& 
   const auto tls = place.tls->now();
   clients.add(tls->wrapServer(kj::mv(socket))
                   .exclusiveJoin(kj::mv(late))
-                  .then([this](kj::Own<kj::AsyncIoStream>&& secured) { return serve(kj::mv(secured)); })
+                  .then([this, &place](kj::Own<kj::AsyncIoStream>&& secured) { return serve(kj::mv(secured), place); })
                   .attach(kj::mv(counted), std::shared_ptr(tls)));
 }
 
-kj::Promise<void> server::parts::inside::serve(kj::Own<kj::AsyncIoStream> socket) {
-  auto client = kj::heap<connection>(kj::mv(socket), *home.node);
+kj::Promise<void> server::parts::inside::serve(kj::Own<kj::AsyncIoStream> socket, const open_place& at) {
+  auto client = kj::heap<connection>(kj::mv(socket), *home.node, at.socket.port() == 0);
   auto gone = client->network.onDisconnect();
   auto unfit = client->until_unfit();
   connected.insert(client.get());

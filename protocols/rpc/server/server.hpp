@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "protocols/edge/door/credentials.hpp"
 #include "protocols/edge/server_watch.hpp"
 #include "protocols/rpc/node_client.hpp"
 #include "protocols/rpc/server/counters.hpp"
@@ -32,8 +33,8 @@ struct server_options {
 /// Serves a node to programs, as rpc.capnp says. One thread of its own.
 class server {
  public:
-  /// Gives the node as a principal sees it; called on the server's thread, must not block.
-  using client_maker = std::function<std::shared_ptr<node_client>(std::string principal)>;
+  /// Gives the node as he sees it who has shown that, or why not; called on the server's thread, must not block.
+  using client_maker = std::function<result<std::shared_ptr<node_client>>(const edge::credential& shown)>;
 
   /// `contracts` is a client too: what it knows is what is served. Errors:
   /// `bad_listen_address`, `listen_failed`, `insecure_listen`, `bad_certificate`.

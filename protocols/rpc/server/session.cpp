@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "protocols/edge/call_note.hpp"
 #include "protocols/edge/principal.hpp"
-#include "protocols/rpc/server/call_note.hpp"
 #include "protocols/rpc/server/event_sender.hpp"
 #include "protocols/rpc/wall_clock.hpp"
 #include "protocols/rpc/wire_values.hpp"
@@ -16,9 +16,7 @@ namespace {
 result<runtime::command_request> with_sound_caller(runtime::command_request request) {
   auto& from = request.from;
   if (!from.principal.empty()) BV_TRY(edge::believed_principal(from.principal, "principal"));
-  if (!from.correlation.empty() && !edge::is_correlation(from.correlation))
-    return failure(error_kind::invalid, "bad_correlation_id", "a correlation takes 1 to 128 visible ASCII characters",
-                   "correlation");
+  if (!from.correlation.empty()) BV_TRY(edge::check_correlation(from.correlation, "correlation"));
   // One that is malformed counts as not given, as its specification wants.
   constexpr std::size_t traceparent_size = 55;
   if (from.trace.size() != traceparent_size || schema::trace_id_of(from.trace).empty()) from.trace.clear();
@@ -57,7 +55,7 @@ class session final : public wire::Node::Server {
   kj::Promise<void> ask(AskContext context) override {
     auto request = read(context.getParams().getCommand(), wall_clock()).and_then(with_sound_caller);
     context.releaseParams();
-    call_note note{"ask", request ? request->entity.text() : ""};
+    edge::call_note note{"ask", request ? request->entity.text() : ""};
     if (request) note.correlation = request->from.correlation;
     return answer<runtime::receipt>(
         context, std::move(note), std::move(request),
@@ -147,7 +145,7 @@ class session final : public wire::Node::Server {
 
   /// Admits, asks, and writes the answer when it has come. `request` is no value: the note beside it may be made of it.
   template <class T, class Context, class Request, class Ask, class Write>
-  kj::Promise<void> answer(Context context, call_note note, result<Request>&& request, Ask ask, Write write_to) {
+  kj::Promise<void> answer(Context context, edge::call_note note, result<Request>&& request, Ask ask, Write write_to) {
     if (const auto admitted = admit(); request && !admitted) request = failure(admitted.error());
     if (!request) {
       ++node_.counted.calls_refused;
@@ -185,24 +183,25 @@ class door final : public wire::Door::Server {
     greeting.setMajor(wire::MAJOR);
     greeting.setMinor(wire::MINOR);
     greeting.setNodeName(node_.name);
-    auto principal = admit(asked.getMajor(), text_of(asked.getPrincipal()));
-    if (!principal) {
-      write(principal.error(), greeting.initRefused());
+    auto client = admit(asked.getMajor(), text_of(asked.getPrincipal()), text_of(asked.getToken()));
+    if (!client) {
+      write(client.error(), greeting.initRefused());
       return kj::READY_NOW;
     }
     introduced_();
-    greeting.setNode(kj::heap<session>(node_, node_.client_for(*std::move(principal)), load_));
+    greeting.setNode(kj::heap<session>(node_, *std::move(client), load_));
     return kj::READY_NOW;
   }
 
  private:
-  [[nodiscard]] static result<std::string> admit(std::uint16_t major, const std::string& principal) {
+  [[nodiscard]] result<std::shared_ptr<node_client>> admit(std::uint16_t major, const std::string& principal,
+                                                           const std::string& token) const {
     if (major != wire::MAJOR)
       return failure(error_kind::invalid, "rpc_version_unsupported",
                      "this node speaks version " + std::to_string(wire::MAJOR) +
                          " of the protocol, the client version " + std::to_string(major));
-    if (principal.empty()) return std::string(edge::anonymous);
-    return edge::believed_principal(principal, "the principal of hello");
+    if (!principal.empty()) BV_TRY(edge::believed_principal(principal, "the principal of hello"));
+    return node_.client_for({"rpc", principal, token, load_->by_operators_socket});
   }
 
   served_node& node_;

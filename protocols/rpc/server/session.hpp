@@ -8,18 +8,14 @@
 #include "protocols/rpc/event_loop.hpp"
 #include "protocols/rpc/node_client.hpp"
 #include "protocols/rpc/rpc.capnp.h"
-#include "protocols/rpc/server/counters.hpp"
-#include "protocols/rpc/server/limits.hpp"
+#include "protocols/rpc/server/server.hpp"
 
 namespace bv::rpc {
-
-/// The node as somebody sees it who introduced himself as that principal.
-using client_maker = std::function<std::shared_ptr<node_client>(std::string principal)>;
 
 /// What all clients of a server have in common.
 struct served_node {
   event_loop& loop;
-  const client_maker& client_for;
+  const server::client_maker& client_for;
   const limits& bounds;
   counters& counted;
   std::string name;
@@ -32,6 +28,7 @@ struct served_node {
 /// What one connection has under way, however often it says hello.
 struct connection_load {
   std::size_t calls = 0, followers = 0;
+  bool by_operators_socket = false;
 };
 
 /// What whoever connects gets. `introduced` is called when he has said

@@ -96,7 +96,7 @@ struct node_world {
     node->entities().ask({.entity = counter_key(id),
                           .command = counter::contract::encode(command),
                           .command_id = std::move(command_id),
-                          .from = {},
+                          .from = {.source = runtime::origin::node},
                           .deadline = {},
                           .expected_version = {}},
                          [answer](result<runtime::receipt> got) { *answer = std::move(got); });

@@ -1,3 +1,3 @@
-test('edge', executable('edge_test', 'cluster_json_test.cpp', 'descriptors_test.cpp', 'guard_test.cpp', 'listening_socket_test.cpp', 'principal_test.cpp', 'worker_pool_test.cpp',
-  'live/audience_test.cpp', schema_fixtures, dependencies: [test_dep, edge_dep, commerce_dep]),
+test('edge', executable('edge_test', 'cluster_json_test.cpp', 'descriptors_test.cpp', 'listening_socket_test.cpp', 'principal_test.cpp', 'worker_pool_test.cpp',
+  'door/bulkhead_test.cpp', 'door/credentials_test.cpp', 'door/guard_test.cpp', 'live/audience_test.cpp', schema_fixtures, dependencies: [test_dep, edge_dep, commerce_dep, payments_dep]),
   suite: 'protocols/edge')

@@ -11,7 +11,7 @@ int main() {
   // finds his kept connection closed while he sends must start anew.
   how.bounds.idle_timeout = std::chrono::seconds(30);
   how.bounds.streams_max = 16;
-  bv::rest::test::coupon_server server(how, {}, {.heartbeat = std::chrono::milliseconds(200)});
+  bv::rest::test::coupon_server server(how, {}, {.heartbeat = std::chrono::milliseconds(200)}, {.deflate = true});
   std::printf("%u\n", static_cast<unsigned>(server.http->port()));
   std::fflush(stdout);
   while (std::getchar() != EOF) {

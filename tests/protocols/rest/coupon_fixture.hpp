@@ -5,10 +5,12 @@
 #include <memory>
 #include <string>
 
-#include "protocols/edge/guard.hpp"
+#include "protocols/edge/door/door.hpp"
 #include "protocols/http/server.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/rest/service.hpp"
+#include "protocols/websocket/service.hpp"
+#include "protocols/websocket/settings.hpp"
 #include "tests/protocols/http/core/raw_client.hpp"
 #include "tests/protocols/rest/coupons.hpp"
 #include "tests/protocols/rest/fake_node.hpp"
@@ -21,39 +23,44 @@ using http::test::raw_client;
 using coupon_contract = bv::test::coupon::contract;
 using book_contract = bv::test::coupon_book::contract;
 
-/// HTTP with REST on it, over a fake node with the test's own aggregates.
+/// HTTP with REST and WebSocket on it, over a fake node with the test's own aggregates.
 struct coupon_server {
-  explicit coupon_server(http::settings how = {}, std::function<result<void>()> ready = {}, options rest_options = {}) {
+  explicit coupon_server(http::settings how = {}, std::function<result<void>()> ready = {},
+                         edge::door_options door_options = {}, const websocket::settings& sockets = {})
+      : door({.entities = node,
+              .events = node,
+              .aggregates = {&coupon_contract::reflection(), &book_contract::reflection()},
+              .queries = {std::make_shared<find_coupons>(), std::make_shared<print_coupon>()},
+              .name = "n1"},
+             std::move(door_options)) {
     how.listen.port = 0;
     how.threads = 1;
     edge::environment around;
     around.config.of<http::settings>() = std::move(how);
+    around.config.of<websocket::settings>() = sockets;
     around.ready = std::move(ready);
     around.metrics = [] { return std::string("# HELP up Whether it is.\nup 1\n"); };
     http = std::make_unique<http::server>(around);
     around.http = http->places();
-    rest = std::make_unique<service>(around, rest_options);
-    const edge::local_node served{door,
-                                  node,
-                                  {&coupon_contract::reflection(), &book_contract::reflection()},
-                                  {std::make_shared<find_coupons>(), std::make_shared<print_coupon>()},
-                                  {},
-                                  "n1"};
-    if (const auto added = rest->serve(served); !added) FAIL(describe(added.error()));
-    if (const auto started = http->serve(served); !started) FAIL(describe(started.error()));
+    rest = std::make_unique<service>(around);
+    web_sockets = websocket::make_service(around);
+    if (const auto added = web_sockets->serve(door); !added) FAIL(describe(added.error()));
+    if (const auto added = rest->serve(door); !added) FAIL(describe(added.error()));
+    if (const auto started = http->serve(door); !started) FAIL(describe(started.error()));
   }
+
+  ~coupon_server() { stop(); }
 
   /// As a node does it.
   void take_up(const http::settings& how) const {
     config::values chosen;
     chosen.of<http::settings>() = how;
     http->take_up(chosen);
-    rest->take_up(chosen);
   }
-  void stop() const {
+  void stop() {
     http->drain();
-    rest->stop();
     http->stop();
+    door.stop();
   }
 
   raw_client connect() const { return raw_client(http->port()); }
@@ -86,7 +93,8 @@ struct coupon_server {
 
   fake_node node{{std::make_shared<runtime::typed_aggregate<coupon_contract>>(),
                   std::make_shared<runtime::typed_aggregate<book_contract>>()}};
-  edge::guard door{node, {&coupon_contract::reflection(), &book_contract::reflection()}, {}};
+  edge::door door;
+  std::unique_ptr<edge::service> web_sockets;
   std::unique_ptr<service> rest;
   std::unique_ptr<http::server> http;  // first its paths go, then what they lead to
 };

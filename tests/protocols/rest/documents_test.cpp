@@ -1,5 +1,4 @@
 // covers: protocols/rest/service.cpp
-// covers: protocols/rest/environment.cpp
 #include "protocols/rest/documents.hpp"
 
 #include <boost/json/parse.hpp>
@@ -16,8 +15,8 @@ TEST_CASE("rest: two contracts that claim the same route are refused") {
   edge::environment around;
   http::server port(around);
   around.http = port.places();
-  const auto started = rest::service(around).serve(
-      {s.door, s.node, {&coupon_contract::reflection(), &coupon_contract::reflection()}, {}, {}});
+  edge::door twice({s.node, s.node, {&coupon_contract::reflection(), &coupon_contract::reflection()}});
+  const auto started = rest::service(around).serve(twice);
   REQUIRE_FALSE(started);
   CHECK(started.error().code == "route_taken");
 }

@@ -9,7 +9,7 @@
 
 #include "actors/runtime/clock.hpp"
 #include "actors/runtime/node/node.hpp"
-#include "protocols/edge/guard.hpp"
+#include "protocols/edge/door/door.hpp"
 #include "protocols/rpc/local/local_client.hpp"
 #include "storage/memory_store.hpp"
 #include "tests/protocols/rest/coupons.hpp"
@@ -61,25 +61,24 @@ class coupon_node {
                                         .projections = {},
                                         .handlers = {},
                                         .notes = [](const runtime::note&) {}});
-    door_.emplace(node_->entities(), contracts(), std::vector<std::string>{});
+    door_.emplace(edge::node_behind{node_->entities(),
+                                    node_->events(),
+                                    contracts(),
+                                    {std::make_shared<rest::test::find_coupons>()},
+                                    [this] { return node_->cluster(); },
+                                    "n1"});
     std::promise<result<void>> ready;
     node_->start([&](result<void> outcome) { ready.set_value(std::move(outcome)); });
     REQUIRE(ready.get_future().get().has_value());
   }
   void stop() {
     if (!node_) return;
+    door_->stop();
     node_->stop_and_wait();
     node_.reset();
   }
 
-  local_node parts() {
-    return {.entities = *door_,
-            .events = node_->events(),
-            .aggregates = contracts(),
-            .queries = {std::make_shared<rest::test::find_coupons>()},
-            .cluster = [this] { return node_->cluster(); },
-            .name = "n1"};
-  }
+  edge::door& door() { return *door_; }
   runtime::node& operator*() { return *node_; }
 
  private:
@@ -92,7 +91,7 @@ class coupon_node {
   runtime::system_clock time_;
   storage::store store_;
   std::optional<runtime::node> node_;
-  std::optional<edge::guard> door_;
+  std::optional<edge::door> door_;
 };
 
 }  // namespace bv::rpc::test

@@ -29,14 +29,16 @@ inline std::unique_ptr<remote_client> connect(const std::string& address, remote
 
 /// A real node behind a socket.
 struct served_coupons {
-  explicit served_coupons(server_options how = {}) {
-    served = serve(
-        *local, [this](std::string who) { return std::shared_ptr<node_client>(local->for_principal(std::move(who))); },
-        std::move(how));
+  explicit served_coupons(server_options how = {}) { served = serve(*local, maker(), std::move(how)); }
+  server::client_maker maker() {
+    return [this](const edge::credential& shown) {
+      return node.door().callers().identify(shown).map(
+          [this](edge::caller who) { return std::shared_ptr(local->for_caller(std::move(who))); });
+    };
   }
 
   coupon_node node;
-  std::unique_ptr<local_client> local = std::make_unique<local_client>(node.parts(), "ann");
+  std::unique_ptr<local_client> local = std::make_unique<local_client>(node.door(), "ann");
   std::unique_ptr<server> served;
 };
 

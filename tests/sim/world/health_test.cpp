@@ -101,9 +101,10 @@ TEST_CASE(
   namespace members = runtime::members;
   told_health here(1);
   std::optional<result<runtime::receipt>> said;
-  here.node(0).ask(
-      {.entity = members::key(), .command = members::contract::encode(members::command(members::remove{"n4", false}))},
-      [&](result<runtime::receipt> one) { said = std::move(one); });
+  here.node(0).ask({.entity = members::key(),
+                    .command = members::contract::encode(members::command(members::remove{"n4", false})),
+                    .from = {.source = runtime::origin::node}},
+                   [&](result<runtime::receipt> one) { said = std::move(one); });
   REQUIRE(here.world.run_until(here.world.time().now() + 1min,
                                [&] { return !members::find(here.node(0).members()->state, "n4"); }));
   CHECK(said->has_value());

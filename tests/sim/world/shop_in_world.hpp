@@ -52,7 +52,7 @@ class shop_in_world {
     node(number).ask({.entity = shelf(sku),
                       .command = commerce::inventory::contract::encode(what),
                       .command_id = id,
-                      .from = {},
+                      .from = {.source = runtime::origin::node},
                       .deadline = {},
                       .expected_version = {}},
                      [place](result<runtime::receipt> said) { *place = std::move(said); });

@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "protocols/edge/door/door.hpp"
 #include "tests/protocols/edge/empty_log.hpp"
 #include "tests/tools/node/kept_log.hpp"
 
@@ -17,7 +18,7 @@ class noting_service final : public edge::service {
  public:
   noting_service(std::string name, lines& to) : name_(std::move(name)), to_(to) {}
   ~noting_service() override { note("goes"); }
-  result<void> serve(const edge::local_node& node) override { return note("serves " + node.name), result<void>(); }
+  result<void> serve(edge::door& in) override { return note("serves " + in.node_name()), result<void>(); }
   [[nodiscard]] std::uint16_t port() const override { return 7; }
   void drain() override { note("drains"); }
   void stop() override { note("stops"); }
@@ -49,10 +50,11 @@ TEST_CASE("spoken protocols: the first serves last and goes first, for others li
   {
     nothing_to_ask entities;
     edge::test::empty_log events(1);
+    edge::door in({.entities = entities, .events = events, .aggregates = {}, .name = "n1"});
     spoken_protocols all(std::make_shared<const std::vector<edge::protocol>>(
                              std::vector{noting("port", seen), noting("off", seen), noting("guest", seen)}),
                          {}, log.log());
-    REQUIRE(all.serve({entities, events, {}, {}, {}, "n1"}));
+    REQUIRE(all.serve(in));
     CHECK(all.port("guest") == 7);
     CHECK(all.port("off") == 0);
   }

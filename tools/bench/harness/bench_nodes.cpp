@@ -16,6 +16,7 @@
 #include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/harness/shopper.hpp"
+#include "tools/node/open_files.hpp"
 
 namespace bv::bench {
 namespace {
@@ -170,6 +171,12 @@ result<std::vector<std::string>> bench_nodes::leaders() {
 }
 
 result<void> bench_nodes::stop() { return nodes_.stop(stopped_within); }
+
+processes::variable_list room_for(std::uint64_t listeners) {
+  tools::raise_limit_of_open_files();
+  const auto room = std::to_string(listeners + 100);
+  return {{"BV_HTTP_CONNECTIONS_MAX", room}, {"BV_HTTP_STREAMS_MAX", room}};
+}
 
 std::string cart_request(const std::vector<std::string>& skus, std::uint32_t connection, std::uint64_t count) {
   constexpr std::uint64_t carts_per_connection = 10;

@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace bv::bench {
@@ -20,6 +21,7 @@ using boost::system::error_code;
 
 struct load_state {
   const std::function<std::string(std::uint32_t, std::uint64_t)>& next;
+  const wire_form& form;
   double until = 0;
   loop_outcome seen{};
   std::vector<float> latencies_ms{};
@@ -40,7 +42,7 @@ class client {
   void send() {
     sent_at_ = wall_seconds();
     if (sent_at_ >= load_.until || load_.failed) return socket_.close();
-    request_ = load_.next(number_, count_++);
+    request_ = opened_ ? load_.next(number_, count_++) : load_.form.opening;
     asio::async_write(socket_, asio::buffer(request_), [this](const error_code& fault, std::size_t) {
       if (fault) return fail(fault.message());
       receive();
@@ -51,11 +53,13 @@ class client {
     socket_.async_read_some(asio::buffer(chunk_), [this](const error_code& fault, std::size_t size) {
       if (fault) return fail(fault.message());
       answer_.append(chunk_.data(), size);
-      const auto whole = answer_size(answer_);
+      const auto whole = load_.form.first_answer(answer_);
       if (!whole) return receive();
-      ++(answer_class(answer_) == '2' ? load_.seen.accepted : load_.seen.failed);
-      load_.latencies_ms.push_back(static_cast<float>((wall_seconds() - sent_at_) * 1e3));
-      answer_.erase(0, *whole);
+      if (std::exchange(opened_, true)) {
+        ++(whole->accepted ? load_.seen.accepted : load_.seen.failed);
+        load_.latencies_ms.push_back(static_cast<float>((wall_seconds() - sent_at_) * 1e3));
+      }
+      answer_.erase(0, whole->size_bytes);
       send();
     });
   }
@@ -69,6 +73,7 @@ class client {
   load_state& load_;
   const std::uint32_t number_;
   std::uint64_t count_ = 0;
+  bool opened_ = load_.form.opening.empty();
   double sent_at_ = 0;
   std::string request_, answer_;
   std::array<char, 8192> chunk_{};
@@ -92,6 +97,14 @@ char answer_class(std::string_view answer) {
   return answer.size() > status_at ? answer[status_at] : '0';
 }
 
+wire_form plain_http() {
+  return {[](std::string_view data) -> std::optional<wire_form::answer> {
+    const auto size = answer_size(data);
+    if (!size) return std::nullopt;
+    return wire_form::answer{*size, answer_class(data) == '2'};
+  }};
+}
+
 std::string http_request(std::string_view line, std::string_view user, std::string_view body, std::string_view type) {
   auto text = std::string(line) + " HTTP/1.1\r\nHost: 127.0.0.1\r\nX-User-Id: " + std::string(user) + "\r\n";
   if (!body.empty())
@@ -100,8 +113,9 @@ std::string http_request(std::string_view line, std::string_view user, std::stri
 }
 
 result<loop_outcome> run_http_load(const std::vector<std::uint16_t>& ports, std::uint32_t connections, double seconds,
-                                   const std::function<std::string(std::uint32_t, std::uint64_t)>& next) try {
-  load_state load{.next = next};
+                                   const std::function<std::string(std::uint32_t, std::uint64_t)>& next,
+                                   const wire_form& form) try {
+  load_state load{.next = next, .form = form};
   asio::io_context io(1);
   std::vector<std::unique_ptr<client>> clients;
   const auto cpu_before = cpu_seconds();
@@ -120,6 +134,20 @@ result<loop_outcome> run_http_load(const std::vector<std::uint16_t>& ports, std:
   load.seen.p99_ms = quantile(load.latencies_ms, 0.99);
   load.seen.latencies_ms = std::move(load.latencies_ms);
   return std::move(load.seen);
+} catch (const boost::system::system_error& fault) {
+  return failure(error_kind::unavailable, "http_load_failed", fault.what());
+}
+
+result<void> ask_once(std::uint16_t port, const std::string& request) try {
+  asio::io_context io(1);
+  asio::ip::tcp::socket socket(io);
+  socket.connect({asio::ip::address_v4::loopback(), port});
+  asio::write(socket, asio::buffer(request));
+  std::string answer;
+  for (std::array<char, 4096> piece; !answer_size(answer);)
+    answer.append(piece.data(), socket.read_some(asio::buffer(piece)));
+  if (answer_class(answer) == '2') return {};
+  return failure(error_kind::unavailable, "http_load_failed", answer);
 } catch (const boost::system::system_error& fault) {
   return failure(error_kind::unavailable, "http_load_failed", fault.what());
 }

@@ -12,12 +12,28 @@
 
 namespace bv::bench {
 
+/// What the connections of a load speak.
+struct wire_form {
+  struct answer {
+    std::size_t size_bytes = 0;
+    bool accepted = false;
+  };
+  /// The first answer in `data`; nothing if it is not whole yet.
+  std::optional<answer> (*first_answer)(std::string_view data);
+  std::string opening = {};  ///< is sent first, and its answer is not counted; empty: there is none
+};
+wire_form plain_http();
+
 /// Keeps one request going on each of `connections` keep-alive connections, which are spread evenly over `ports` of
 /// 127.0.0.1, for `seconds`, from a thread of its own. `next(connection, count)` makes the text of a connection's
 /// count-th request. An answer that is no 2xx counts as failed. Errors: `http_load_failed`, with what the socket said.
 result<loop_outcome> run_http_load(
     const std::vector<std::uint16_t>& ports, std::uint32_t connections, double seconds,
-    const std::function<std::string(std::uint32_t connection, std::uint64_t count)>& next);
+    const std::function<std::string(std::uint32_t connection, std::uint64_t count)>& next,
+    const wire_form& form = plain_http());
+
+/// One request on a connection of its own. Error `http_load_failed`, also if the answer is no 2xx.
+result<void> ask_once(std::uint16_t port, const std::string& request);
 
 /// The text of a request as `user`; with a body if there is one.
 std::string http_request(std::string_view line, std::string_view user, std::string_view body = {},

@@ -12,6 +12,7 @@
 #include "base/config/listen_address.hpp"
 #include "base/config/values.hpp"
 #include "base/result.hpp"
+#include "protocols/edge/door/shares.hpp"
 #include "protocols/edge/principal.hpp"
 #include "storage/store.hpp"
 
@@ -51,6 +52,7 @@ struct storage_settings {
 struct auth_settings {
   std::string mode = "dev";
   std::vector<std::string> operators = edge::usual_operators();
+  bool trust_network = false;  ///< whoever reaches the ports for clients may be believed, and hear what is said
 };
 
 struct log_settings {
@@ -67,6 +69,7 @@ struct node_config {
   runtime::retention_options retention;
   runtime::limits runtime;
   auth_settings auth;
+  edge::shares door;
   log_settings log;
   config::values others;  ///< of protocols and domains
 

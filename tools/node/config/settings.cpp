@@ -146,7 +146,16 @@ result<std::vector<std::string>> parse_operators(const std::vector<std::string>&
 config::table auth_table() {
   return table_of<auth_settings>("auth")
       .key("mode", config::text("\"dev\"", parse_auth_mode), &auth_settings::mode)
-      .key("operators", config::list("a list of user ids; [] for nobody", parse_operators), &auth_settings::operators);
+      .key("operators", config::list("a list of user ids; [] for nobody", parse_operators), &auth_settings::operators)
+      .key("trust_network", config::boolean(), &auth_settings::trust_network);
+}
+
+config::table door_table() {
+  using edge::shares;
+  return table_of<shares>("door")
+      .key("caller_percent", integer(1, 100), &shares::caller_percent)
+      .key("wire_percent", integer(1, 100), &shares::wire_percent)
+      .key("all_percent", integer(1, 100), &shares::all_percent);
 }
 
 config::table log_table() {
@@ -175,6 +184,7 @@ void each_own(Config& of, Do what) {
   what(of.retention);
   what(of.runtime);
   what(of.auth);
+  what(of.door);
   what(of.log);
 }
 
@@ -189,6 +199,7 @@ std::vector<config::table> tables_of(const program& of) {
   for (const auto& one : *of.domains)
     for (const auto& chosen : one.configurations) all.push_back(chosen.table);
   all.push_back(auth_table());
+  all.push_back(door_table());
   all.push_back(log_table());
   return all;
 }

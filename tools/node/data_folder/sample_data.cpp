@@ -32,6 +32,7 @@ struct sequence : std::enable_shared_from_this<sequence> {
 
   void go_on() {
     if (next == commands.size()) return done(outcome);
+    commands[next].from.source = runtime::origin::node;
     entities.ask(commands[next], [self = shared_from_this()](result<runtime::receipt> answer) {
       if (may_come_right(answer) && ++self->goes < goes_max)
         return self->later.after(between_goes, [self] { self->go_on(); });

@@ -228,7 +228,7 @@ class change_operation final : public admin::operation {
     of_.entities().ask({.entity = members::key(),
                         .command = members::contract::encode(what),
                         .command_id = id,
-                        .from = {.principal = "operator", .trace = {}, .correlation = {}},
+                        .from = {.principal = "operator", .source = runtime::origin::operators_socket},
                         .deadline = {},
                         .expected_version = {}},
                        [answered](result<runtime::receipt> said) { answered->set_value(std::move(said)); });

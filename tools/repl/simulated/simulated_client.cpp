@@ -71,8 +71,9 @@ simulated_client::simulated_client(simulated_place in, std::string principal)
     : in_(in), principal_(std::move(principal)), aggregates_(sim::hosted_contracts(in.what.hosted)) {
   std::ranges::sort(aggregates_, {}, [](const auto* one) { return std::string_view(one->name()); });
   if (const auto node = speaker()) queries_ = (*node)->queries();
-  door_.emplace(*this, aggregates_, edge::usual_operators(), edge::guard::time_source());
-  entities_ = rpc::make_client_gateway(*door_, principal_);
+  door_.emplace(*this, aggregates_, edge::guard_options{.operators = edge::usual_operators(), .now = {}});
+  entities_ =
+      rpc::make_client_gateway(*door_, door_->callers().identify({.wire = "local", .user = principal_}).value());
 }
 
 std::unique_ptr<rpc::node_client> simulated_client::for_principal(std::string principal) const {

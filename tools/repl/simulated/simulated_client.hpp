@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/edge/guard.hpp"
+#include "protocols/edge/door/guard.hpp"
 #include "protocols/rpc/node_client.hpp"
 #include "sim/run/runner.hpp"
 

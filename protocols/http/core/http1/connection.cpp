@@ -8,7 +8,7 @@
 //                                                   v                              |
 //                                               lingering <------------------------+ finished
 //                                                   |
-//            client gone, too slow, abort ------> closed
+//       client gone, too slow, abort, 101 ------> closed
 //
 // Requests are answered one after the other: while one is being answered nothing is read, so that a client
 // that pipelines fills its own socket buffer and not our memory, and answers can't change places. A
@@ -91,6 +91,7 @@ class tcp_connection final : public connection, public recipient, public std::en
   bool asked_http_1_0_ = false, asked_head_ = false, asked_keep_alive_ = true;
 
   outbox out_;
+  upgrade next_;
   std::size_t discarded_ = 0;
   bool watching_ = false;
   std::array<char, 512> discard_;
@@ -153,6 +154,7 @@ void tcp_connection::dispatch() {
   auto& found = reader_.current();
   asked_head_ = found.verb == method::head;
   found.peer = peer_;
+  found.upgradable = !asked_http_1_0_;
   if (!hand_over(found, refuse_, shared_from_this(), ++sequence_)) return refuse_client();
   reader_.next();
   account_reader();
@@ -162,6 +164,8 @@ void tcp_connection::begin_answer(response answer) {
   close_after_ = answer.close || refuse_ || !asked_keep_alive_ || home_.draining();
   // A streamed body has no length: its end is told by the chunks, or to HTTP/1.0 by closing.
   close_after_ |= answer.streamed != nullptr;
+  next_ = std::move(answer.goes_on_as);
+  close_after_ &= !next_;
   const bool with_body = !asked_head_ && !bodiless(answer.status);
   deadline_ = send_off(answer);
   phase_ = phase::writing;
@@ -221,6 +225,12 @@ void tcp_connection::sent() {
     return pump();
   }
   if (close_after_) return begin_linger();
+  if (next_) {
+    phase_ = phase::closed;
+    account(0);
+    const auto kept = shared_from_this();
+    return home_.replace(*this, next_(home_, std::move(socket_), reader_.unread()));
+  }
   phase_ = phase::reading;
 }
 

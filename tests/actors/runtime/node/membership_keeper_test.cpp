@@ -53,7 +53,7 @@ struct lone_cluster {
     node->entities().ask({.entity = members::key(),
                           .command = members::contract::encode(what),
                           .command_id = {},
-                          .from = {},
+                          .from = {.source = runtime::origin::node},
                           .deadline = {},
                           .expected_version = {}},
                          [](const result<receipt>& got) { CHECK(got.has_value()); });

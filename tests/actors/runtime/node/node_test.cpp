@@ -37,7 +37,7 @@ class totaller final : public runtime::event_handler {
     entities.ask({.entity = counter_key("total"),
                   .command = counter::contract::encode(counter::command(counter::add{fact->amount})),
                   .command_id = event.entity.text() + "#" + std::to_string(event.version),
-                  .from = {},
+                  .from = {.source = runtime::origin::node},
                   .deadline = {},
                   .expected_version = {}},
                  [done](result<runtime::receipt> answer) {
@@ -121,7 +121,7 @@ TEST_CASE("node: a shard with too much in flight sheds load with a hint when to 
     world.node->entities().ask({.entity = counter_key("a"),
                                 .command = counter::contract::encode(counter::command(counter::add{1})),
                                 .command_id = {},
-                                .from = {},
+                                .from = {.source = runtime::origin::node},
                                 .deadline = {},
                                 .expected_version = {}},
                                [&](result<runtime::receipt> got) {
@@ -294,9 +294,10 @@ TEST_CASE("node: nothing is decided before the projections know what was committ
   std::size_t refused = 0;
   do {
     answer.reset();
-    world.node->entities().ask(
-        {.entity = counter_key("b"), .command = counter::contract::encode(counter::command(counter::add{1}))},
-        [&](result<runtime::receipt> got) { answer = std::move(got); });
+    world.node->entities().ask({.entity = counter_key("b"),
+                                .command = counter::contract::encode(counter::command(counter::add{1})),
+                                .from = {.source = runtime::origin::node}},
+                               [&](result<runtime::receipt> got) { answer = std::move(got); });
     while (!answer) REQUIRE(world.actors.run_one());
     if (*answer) break;
     CHECK(answer->error().code == "starting");
@@ -356,4 +357,20 @@ TEST_CASE("node: a subscription acts on each event once, through refusals and re
   CHECK(sum_of_total(world) == 30);
   world.add("a", 1);
   CHECK(sum_of_total(world) == 31);
+}
+
+TEST_CASE("node: a command without a name is the system's only if it says so") {
+  storage::memory_disk disk(4);
+  node_world world(disk);
+  world.start({}, {});
+  using enum runtime::origin;
+  for (const auto source : {unsaid, credential, operators_socket, saga, timer, node}) {
+    std::string told = "silent";
+    world.node->entities().ask({.entity = counter_key("a"),
+                                .command = counter::contract::encode(counter::command(counter::add{1})),
+                                .from = {.source = source}},
+                               [&](const auto& answer) { told = answer ? "" : answer.error().code; });
+    world.run();
+    CHECK(told == (source == saga || source == timer || source == node ? "" : "caller_unknown"));
+  }
 }

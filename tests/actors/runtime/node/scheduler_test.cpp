@@ -64,7 +64,7 @@ TEST_CASE("scheduler: many clients on real threads lose nothing and double nothi
     node.entities().ask({.entity = counter_key(id),
                          .command = counter::contract::encode(counter::command(counter::add{1})),
                          .command_id = std::to_string(client) + "/" + std::to_string(number),
-                         .from = {},
+                         .from = {.source = runtime::origin::node},
                          .deadline = {},
                          .expected_version = {}},
                         [&, client, number](const result<runtime::receipt>& answer) {
@@ -111,7 +111,7 @@ TEST_CASE("scheduler: a read model that is far behind lets the shards work betwe
     wait_for([&](auto done) {
       node.entities().ask({.entity = counter_key(std::to_string(i)),
                            .command = counter::contract::encode(counter::command(counter::add{1})),
-                           .from = {}},
+                           .from = {.source = runtime::origin::node}},
                           done);
     });
   wait_for([&](auto done) { node.entities().when_current({}, done); });

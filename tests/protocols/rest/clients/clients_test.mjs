@@ -1,7 +1,8 @@
-// Other people's clients against the server: Node's fetch (undici), the npm package eventsource, curl.
+// Other people's clients against the server: Node's fetch (undici), the npm packages eventsource and ws, curl.
 //   node clients_test.mjs SERVER NODE_MODULES
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
+import { on, once } from "node:events";
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
@@ -11,6 +12,7 @@ import test, { after, before } from "node:test";
 const [serverProgram, nodeModules] = process.argv.slice(2);
 const require = createRequire(pathToFileURL(nodeModules + "/"));
 const { EventSource } = require("eventsource");
+const { WebSocket } = require("ws");
 const run = promisify(execFile);
 
 let server, base, stopping = false;
@@ -147,3 +149,30 @@ test("curl: one connection serves several requests, and --compressed reads packe
   assert.equal(JSON.parse(await curl("--compressed", `${base}/openapi.json`)).openapi, "3.1.0");
   assert.match(await curl("--compressed", "--location", `${base}/`), /swagger-ui-bundle/);
 });
+
+for (const perMessageDeflate of [false, { threshold: 0 }])
+  test(`ws: hello, a command in fragments, its event, a ping, a close; deflate ${Boolean(perMessageDeflate)}`, async () => {
+    const socket = new WebSocket(`${base.replace("http", "ws")}/api/ws`, "bv.v1", { perMessageDeflate });
+    const messages = on(socket, "message");
+    const next = async (type) => {
+      for (;;) {
+        const message = JSON.parse((await messages.next()).value[0]);
+        assert.notEqual(message.type, "error", JSON.stringify(message));
+        if (message.type === type) return message;
+      }
+    };
+    await once(socket, "open");
+    assert.equal(socket.extensions, perMessageDeflate ? "permessage-deflate" : "");
+    const entity = `coupon/ws-${Boolean(perMessageDeflate)}`, text = "grün ".repeat(3000);
+    socket.send(JSON.stringify({ type: "hello", user: "ann" }));
+    socket.send(JSON.stringify({ type: "subscribe", id: 1, entity }));
+    await next("subscribed");
+    const command = JSON.stringify({ type: "command", id: 2, entity, command: { issue: { percent: 5, text } } });
+    socket.send(command.slice(0, 50), { fin: false });
+    socket.send(command.slice(50));
+    assert.equal((await next("event")).event.payload.text, text);
+    socket.ping("there?");
+    assert.equal(String((await once(socket, "pong"))[0]), "there?");
+    socket.close(4000);
+    assert.equal((await once(socket, "close"))[0], 4000);
+  });

@@ -4,7 +4,7 @@ client_modules = custom_target('http_client_modules',
   command: ['sh', '-c', 'cp "$2" "$3" "$5" && cd "$5" && "$1" ci --ignore-scripts --no-audit --no-fund --loglevel=error && cd - >/dev/null && touch "$4"',
             'sh', npm.full_path(), '@INPUT0@', '@INPUT1@', '@OUTPUT@', '@OUTDIR@'])
 http_test_server = executable('http_test_server', '../clients_server.cpp', '../fake_node.cpp', coupon_contracts,
-  dependencies: [rest_dep, threads_dep])
+  dependencies: [rest_dep, websocket_dep, threads_dep])
 test('http_clients', node, suite: 'protocols/http', timeout: 120,
   args: ['--test-reporter=spec', files('clients_test.mjs'), http_test_server, meson.current_build_dir() / 'node_modules'],
   depends: [client_modules])

@@ -125,9 +125,7 @@ TEST_CASE("remote client: a node that goes and comes back is followed on, and ca
   CHECK(meanwhile.error().kind == error_kind::unavailable);
   REQUIRE(ask(*world->local, issue("unseen")).has_value());
 
-  auto& local = *world->local;
-  world->served = serve(
-      local, [&](std::string who) { return std::shared_ptr<node_client>(local.for_principal(std::move(who))); }, how);
+  world->served = serve(*world->local, world->maker(), how);
   news.wait_until(true, 3);
   REQUIRE(ask(*client, issue("c")).has_value());
   CHECK(notes.ids(3) == names{"a", "c", "unseen"});
@@ -138,7 +136,7 @@ TEST_CASE("remote client: what was under way when the connection was lost may ha
   server_options how;
   how.bounds.drain_timeout = std::chrono::milliseconds(0);
   auto served = serve(
-      *node, [&](const std::string&) { return node; }, how);
+      *node, [&](const edge::credential&) { return std::shared_ptr<node_client>(node); }, how);
   const auto client = connect(address_of(*served));
   std::promise<result<runtime::receipt>> answer;
   client->entities().ask(issue("c1"), [&](result<runtime::receipt> got) { answer.set_value(std::move(got)); });
@@ -152,7 +150,7 @@ TEST_CASE("remote client: what was under way when the connection was lost may ha
 
 TEST_CASE("remote client: a node that does not answer is waited for no longer than was said") {
   const auto node = std::make_shared<held_node>();
-  const auto served = serve(*node, [&](const std::string&) { return node; },
+  const auto served = serve(*node, [&](const edge::credential&) { return std::shared_ptr<node_client>(node); },
                             {.bounds = {.drain_timeout = std::chrono::milliseconds(0)}});
   const auto client = connect(address_of(*served), {.patience = std::chrono::milliseconds(30)});
   auto request = issue("c1");
@@ -165,7 +163,7 @@ TEST_CASE("remote client: a node that does not answer is waited for no longer th
 
 TEST_CASE("remote client: one that goes answers all that it was asked") {
   const auto node = std::make_shared<held_node>();
-  const auto served = serve(*node, [&](const std::string&) { return node; },
+  const auto served = serve(*node, [&](const edge::credential&) { return std::shared_ptr<node_client>(node); },
                             {.bounds = {.drain_timeout = std::chrono::milliseconds(0)}});
   auto client = connect(address_of(*served));
   std::atomic<int> lost{0};

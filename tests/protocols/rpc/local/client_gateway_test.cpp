@@ -10,7 +10,7 @@ using namespace bv::rpc::test;
 
 TEST_CASE("client gateway: what only the system sends is refused") {
   coupon_node node;
-  local_client client(node.parts(), "ann");
+  local_client client(node.door(), "ann");
   REQUIRE(ask(client, issue("c1")).has_value());
   const auto expired = ask(client, to_coupon("c1", bv::test::coupon::expire{}));
   REQUIRE_FALSE(expired.has_value());
@@ -20,7 +20,7 @@ TEST_CASE("client gateway: what only the system sends is refused") {
 
 TEST_CASE("client gateway: a command id is remembered for the one who used it") {
   coupon_node node;
-  local_client ann(node.parts(), "ann");
+  local_client ann(node.door(), "ann");
   const auto bob = ann.for_principal("bob");
   const std::string long_id(200, 'x');
   for (const auto& id : {std::string("same"), long_id}) {
@@ -37,7 +37,7 @@ TEST_CASE("client gateway: a command id is remembered for the one who used it") 
 
 TEST_CASE("client gateway: what is no message is refused before the node sees it") {
   coupon_node node;
-  local_client client(node.parts(), "ann");
+  local_client client(node.door(), "ann");
   auto request = issue("c1");
   for (const std::string_view bad : {"", "nonsense", "12345678"}) {
     request.command = bad;
@@ -45,4 +45,16 @@ TEST_CASE("client gateway: what is no message is refused before the node sees it
     REQUIRE_FALSE(refused.has_value());
     CHECK(refused.error().code == "malformed_message");
   }
+}
+
+TEST_CASE("client gateway: who has shown a token speaks for nobody else") {
+  coupon_node node;
+  const auto token = edge::dev_token("ann", {"*:any"});
+  local_client ann(node.door(), node.door().callers().identify({.wire = "rpc", .token = token}).value());
+  auto request = issue("c1");
+  request.from.principal = "bob";
+  CHECK(ask(ann, request).error().code == "forbidden");
+  CHECK(ann.for_principal("bob") == nullptr);
+  request.from.principal = "ann";
+  CHECK(ask(ann, request).has_value());
 }

@@ -14,7 +14,7 @@ namespace search = bv::test::coupon_search;
 
 struct local_world {
   coupon_node node;
-  local_client client{node.parts(), "ann"};
+  local_client client{node.door(), "ann"};
 };
 
 }  // namespace

@@ -15,7 +15,7 @@ namespace {
 
 struct followed_world {
   coupon_node node;
-  local_client client{node.parts(), "ann"};
+  local_client client{node.door(), "ann"};
   void issue_all(const names& ids) {
     for (const auto& id : ids) REQUIRE(ask(client, issue(id)).has_value());
   }

@@ -38,7 +38,7 @@ class endless_node final : public held_node {
 
 TEST_CASE("event sender: while a follower is slow, nobody reads the log for him") {
   const auto node = std::make_shared<endless_node>();
-  const auto served = serve(*node, [&](const std::string&) { return node; });
+  const auto served = serve(*node, [&](const edge::credential&) { return std::shared_ptr<node_client>(node); });
   const auto client = connect(address_of(*served));
   std::promise<void> gate, asleep;
   auto opened = gate.get_future().share();

@@ -168,7 +168,8 @@ TEST_CASE("server: whoever watches it is told of every call, and which failed fo
   };
   edge::test::kept_watch watch;
   const auto node = std::make_shared<leaderless>();
-  const auto served = serve(*node, [&](const std::string&) { return node; }, {.watch = &watch});
+  const auto served =
+      serve(*node, [&](const edge::credential&) { return std::shared_ptr<node_client>(node); }, {.watch = &watch});
   const auto client = connect(address_of(*served));
   CHECK_FALSE(view(*client, "c1").has_value());
   const auto entity = issue("c1").entity;
@@ -180,7 +181,8 @@ TEST_CASE("server: whoever watches it is told of every call, and which failed fo
 
 TEST_CASE("server: a connection has so many calls in flight, and others are served meanwhile") {
   const auto node = std::make_shared<held_node>();
-  const auto served = serve(*node, [&](const std::string&) { return node; }, {.bounds = {.calls_in_flight_max = 3}});
+  const auto served = serve(*node, [&](const edge::credential&) { return std::shared_ptr<node_client>(node); },
+                            {.bounds = {.calls_in_flight_max = 3}});
   const auto greedy = connect(address_of(*served)), modest = connect(address_of(*served));
   std::atomic<int> done{0};
   for (int i = 0; i < 3; ++i)
@@ -224,9 +226,7 @@ TEST_CASE("server: what a command says of its caller is checked before it is kep
 
 TEST_CASE("server: what others reach needs a certificate, or the word that it need not") {
   served_coupons world;
-  const auto maker = [&](std::string who) {
-    return std::shared_ptr<node_client>(world.local->for_principal(std::move(who)));
-  };
+  const auto maker = world.maker();
   const auto refused = server::start({.places = {{.where = "0.0.0.0:0"}}}, *world.local, maker);
   REQUIRE_FALSE(refused);
   CHECK(refused.error().code == "insecure_listen");
@@ -236,7 +236,7 @@ TEST_CASE("server: what others reach needs a certificate, or the word that it ne
 
 TEST_CASE("server: a stop answers what is under way and takes nothing new") {
   const auto node = std::make_shared<held_node>();
-  auto served = serve(*node, [&](const std::string&) { return node; });
+  auto served = serve(*node, [&](const edge::credential&) { return std::shared_ptr<node_client>(node); });
   const auto client = connect(address_of(*served));
   std::promise<result<runtime::receipt>> answer;
   client->entities().ask(issue("c1"), [&](result<runtime::receipt> got) { answer.set_value(std::move(got)); });

@@ -1,4 +1,4 @@
-#include "protocols/edge/places.hpp"
+#include "protocols/edge/door/places.hpp"
 
 #include <algorithm>
 

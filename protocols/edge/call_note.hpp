@@ -7,7 +7,7 @@
 #include "base/result.hpp"
 #include "protocols/edge/server_watch.hpp"
 
-namespace bv::rpc {
+namespace bv::edge {
 
 /// What is kept of a call until it is answered, for whoever watches the server.
 struct call_note {
@@ -17,7 +17,7 @@ struct call_note {
   std::chrono::steady_clock::time_point begun = std::chrono::steady_clock::now();
 
   template <class T>
-  void tell(edge::server_watch& watch, const result<T>& got) const {
+  void tell(server_watch& watch, const result<T>& got) const {
     const bool failed = !got && (got.error().kind == error_kind::unavailable ||
                                  got.error().kind == error_kind::timeout || got.error().kind == error_kind::internal);
     watch.answered({.method = method,
@@ -29,4 +29,4 @@ struct call_note {
   }
 };
 
-}  // namespace bv::rpc
+}  // namespace bv::edge

@@ -1,0 +1,242 @@
+#include "protocols/edge/door/door.hpp"
+
+#include <algorithm>
+#include <exception>
+#include <utility>
+
+#include "protocols/edge/cluster_json.hpp"
+#include "protocols/edge/door/bulkhead.hpp"
+#include "protocols/edge/live/log_merge.hpp"
+#include "protocols/edge/worker_pool.hpp"
+#include "protocols/schema/nearest.hpp"
+#include "protocols/schema/tombstone.hpp"
+
+namespace bv::edge {
+namespace {
+
+constexpr unsigned reading_threads = 2;
+constexpr std::size_t usual_listeners_max = 1024;
+
+guard_options for_shards_of(const runtime::event_log& log, guard_options how) {
+  how.shard_count = log.shard_count();
+  return how;
+}
+
+error too_many_queries() {
+  return {error_kind::overloaded, "too_many_queries", "too many queries wait for an answer", {}, 1000};
+}
+
+template <class T>
+result<T> caught(const std::function<result<T>()>& make) {
+  try {
+    return make();
+  } catch (const std::exception&) {
+    return failure(error_kind::internal, "internal", "the answer could not be made");
+  }
+}
+
+result<events_read> collect(const event_source& from, const event_filter& filter, runtime::log_cursor after,
+                            log_horizon until, std::size_t count_max) {
+  constexpr std::size_t page_size_bytes_max = 32 * 1024;  // of each shard
+  // What one question may read before it answers with what it has found: a filter may hold back nearly everything.
+  auto pages_left = std::max<std::size_t>(64, 4 * after.offsets.size());
+  events_read found{.after = std::move(after)};
+  log_merge merged(std::move(until), found.after, filter,
+                   [&](storage::shard_id shard, storage::event_offset at) -> result<std::shared_ptr<shown_page>> {
+                     if (pages_left == 0) return nullptr;
+                     --pages_left;
+                     return shown_page::read(from, shard, at, page_size_bytes_max, filter.interests());
+                   });
+  for (; found.envelopes.size() < count_max; merged.pass()) {
+    BV_ASSIGN(const auto next, merged.next());
+    if (!next) break;
+    BV_ASSIGN(const auto envelope, next->page->envelope(next->index));
+    found.envelopes.emplace_back(envelope);
+  }
+  found.at_end = std::ranges::equal(found.after.offsets, ends_of(from.events).offsets, std::ranges::greater_equal{});
+  return found;
+}
+
+/// A filter that names no entity, cut down to what `who` may hear.
+result<event_filter> what_he_may_hear(const guard& entities, const caller& who, const event_filter& wanted) {
+  const auto named = wanted.interests();
+  std::vector<const schema::aggregate_contract*> heard;
+  std::vector<entity_key> own;
+  std::optional<error> first_refusal;
+  for (const auto* contract : entities.contracts().all()) {
+    if (!named.empty() && std::ranges::count(named, contract->name(), &runtime::event_interest::type) == 0) continue;
+    auto said = entities.allows(who, element::events_of(*contract), nullptr);
+    if (said == verdict::if_his_own && !contract->owned_by_id())
+      said = failure(not_yours(who, contract->events_scope(), "name an entity: every " + contract->name()));
+    if (said) heard.push_back(contract);
+    if (said == verdict::if_his_own)
+      own.push_back(entity_key::trusted(entity_key::default_tenant, contract->name(), who.principal()));
+    if (!said && !first_refusal) first_refusal = said.error();
+  }
+  if (first_refusal && (!named.empty() || heard.empty())) return failure(*first_refusal);
+  // The log may have events of types that the node no longer knows: no scope but that of all is for them.
+  if (who.reach_of("*") == reach::any) return wanted;
+  if (heard.empty()) return failure(unknown_type(named.empty() ? "" : named.front().type));
+  return wanted.only(heard, std::move(own));
+}
+
+}  // namespace
+
+struct door::parts : std::enable_shared_from_this<parts> {
+  parts(node_behind of, const door_options& how)
+      : node(std::move(of)),
+        entities(node.entities, node.aggregates, for_shards_of(node.events, how.guarded)),
+        source{node.entities, node.events, entities.contracts(), node.name, node.cluster},
+        readings(how.readings_waiting_max, how.guarded.each),
+        readers(reading_threads, how.readings_waiting_max),
+        live(source, usual_listeners_max, how.heartbeat) {
+    for (const auto& one : node.queries) queries.push_back(&one->contract());
+  }
+
+  const node_behind node;
+  std::vector<const schema::query_contract*> queries;
+  const guard entities;
+  const event_source source;
+  bulkhead readings;
+  worker_pool readers;
+  hub live;
+
+  /// Calls its argument when the node has what is to be read.
+  using preparation = std::function<void(handler<void>)>;
+  [[nodiscard]] preparation as_level_as(runtime::consistency wanted) const {
+    return [&behind = node.entities, wanted](handler<void> then) {
+      wanted == runtime::consistency::stale ? then({}) : behind.when_current({}, std::move(then));
+    };
+  }
+
+  /// Answers with what `make` gives on one of the readers.
+  template <class T>
+  void read(const caller& who, const preparation& first, std::function<result<T>()> make, handler<T> answer) {
+    const auto taken = readings.take(who);
+    if (!taken) return answer(failure(too_many_queries()));
+    const handler<T> done = [self = shared_from_this(), place = *taken, answer = std::move(answer)](result<T> outcome) {
+      self->readings.give_back(place);
+      answer(std::move(outcome));
+    };
+    first([this, done, make = std::move(make)](const result<void>& ready) {
+      if (!ready) return done(failure(ready.error()));
+      if (!readers.run([done, make] { done(caught(make)); })) done(failure(too_many_queries()));
+    });
+  }
+};
+
+door::door(node_behind node, door_options how) : parts_(std::make_shared<parts>(std::move(node), how)) {}
+door::~door() { stop(); }
+
+const std::string& door::node_name() const { return parts_->node.name; }
+const std::vector<const schema::query_contract*>& door::queries() const { return parts_->queries; }
+const guard& door::entities() const { return parts_->entities; }
+const event_source& door::log() const { return parts_->source; }
+
+result<const schema::query_contract*> door::find_query(std::string_view name) const {
+  std::vector<std::string_view> known;
+  for (const auto* one : queries()) {
+    if (one->name() == name) return one;
+    known.push_back(one->name());
+  }
+  const auto near = schema::nearest_name(name, known);
+  return failure(error_kind::not_found, "unknown_query",
+                 "there is no query '" + std::string(name) + "'" +
+                     (near.empty() ? "" : "; did you mean " + std::string(near) + "?"));
+}
+
+void door::query(const caller& who, const schema::query_contract& which, bytes parameters, runtime::consistency wanted,
+                 handler<bytes> answer) {
+  if (const auto said = entities().allows(who, element::query(which), nullptr); !said)
+    return answer(failure(said.error()));
+  const auto number = static_cast<std::size_t>(std::ranges::find(queries(), &which) - queries().begin());
+  parts_->read<bytes>(
+      who, parts_->as_level_as(wanted),
+      [query = parts_->node.queries.at(number), parameters = std::move(parameters),
+       from = runtime::caller{.principal = who.principal(), .source = who.source()}] {
+        return query->answer(parameters, from, entity_key::default_tenant);
+      },
+      std::move(answer));
+}
+
+void door::history(const caller& who, const entity_key& entity, std::uint64_t after_version, std::size_t count_max,
+                   runtime::consistency wanted, handler<std::vector<runtime::logged_event>> answer) {
+  const auto* const contract = contracts().find(entity.type());
+  if (!contract) return answer(failure(unknown_type(entity.type())));
+  entities().allow(who, element::events_of(*contract), entity, [=, p = parts_](const result<void>& allowed) {
+    if (!allowed) return answer(failure(allowed.error()));
+    p->read<std::vector<runtime::logged_event>>(
+        who, p->as_level_as(wanted), [=] { return p->node.events.history(entity, after_version, count_max); }, answer);
+  });
+}
+
+result<std::string> door::cluster(const caller& who) const {
+  BV_TRY(entities().allows(who, element::cluster(), nullptr));
+  const auto& node = parts_->node;
+  return cluster_json(node.cluster ? node.cluster() : runtime::cluster_status{}, node.events, node.name);
+}
+
+void door::clear(const caller& who, event_filter wanted, handler<clearance> answer) const {
+  if (!wanted.entity())
+    return answer(
+        what_he_may_hear(entities(), who, wanted).map([](event_filter cut) { return clearance(std::move(cut)); }));
+  const auto& entity = *wanted.entity();
+  entities().allow(who, element::events_of(*contracts().find(entity.type())), entity,
+                   [wanted, answer = std::move(answer)](const result<void>& allowed) {
+                     allowed ? answer(clearance(wanted)) : answer(failure(allowed.error()));
+                   });
+}
+
+result<clearance> door::clear(const caller& who, std::span<const runtime::event_interest> wanted) const {
+  BV_ASSIGN(auto cut, what_he_may_hear(entities(), who, event_filter::of(wanted, contracts())));
+  return clearance(std::move(cut));
+}
+
+void door::read(const caller& who, clearance of, runtime::log_cursor after, std::size_t count_max,
+                handler<events_read> answer) {
+  const auto& from = parts_->source;
+  parts_->read<events_read>(
+      who, [&from](const handler<void>& then) { when_causes_are_here(from, [then] { then({}); }); },
+      [&from, of = std::move(of), after = std::move(after), settled = ends_of(from.events), count_max] {
+        return collect(from, of.filter(), after, {settled, ends_of(from.events)}, count_max);
+      },
+      std::move(answer));
+}
+
+result<void> door::listen(const clearance& of, runtime::log_cursor after, const hub::listener_maker& make) {
+  if (parts_->live.listen(of.filter(), std::move(after), make)) return {};
+  return failure(
+      {error_kind::unavailable, "too_many_streams", "this server has as many live streams as it may", {}, 5000});
+}
+
+void door::change_listeners_max(std::size_t listeners_max) { parts_->live.change_listeners_max(listeners_max); }
+
+void door::pass_on(const caller& who, const entity_key& about, std::string notice, handler<void> answer) {
+  const auto* const contract = contracts().find(about.type());
+  if (!contract) return answer(failure(unknown_type(about.type())));
+  const auto scope = contract->name() + ":notify";
+  entities().allow(who, {scope, contract}, about,
+                   [p = parts_, about, notice = std::move(notice), answer = std::move(answer)](result<void> allowed) {
+                     if (allowed) p->live.pass_on(about, notice);
+                     answer(std::move(allowed));
+                   });
+}
+
+result<runtime::log_cursor> door::cursor(std::string_view text, std::string_view where) const {
+  const auto shards = parts_->node.events.shard_count();
+  if (text.empty()) return runtime::log_cursor{std::vector<storage::event_offset>(shards)};
+  auto parsed = runtime::parse_cursor(text, shards);
+  if (!parsed) parsed.error().context = where;
+  return parsed;
+}
+
+void door::stop() {
+  parts_->live.stop();
+  parts_->readers.stop();
+}
+
+bool exists(const schema::aggregate_contract& contract, const runtime::entity_view& seen) {
+  return seen.version > 0 && !schema::is_gone(contract, seen.state);
+}
+
+}  // namespace bv::edge

@@ -1,0 +1,111 @@
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "actors/runtime/query.hpp"
+#include "protocols/edge/door/guard.hpp"
+#include "protocols/edge/live/hub.hpp"
+
+namespace bv::edge {
+
+/// The node behind a door. All of it must outlive the door, and the answers that it owes.
+struct node_behind {
+  runtime::gateway& entities;
+  runtime::event_log& events;
+  std::vector<const schema::aggregate_contract*> aggregates;
+  std::vector<std::shared_ptr<const runtime::query_handler>> queries = {};
+  std::function<runtime::cluster_status()> cluster = {};  ///< nothing in it if the node is alone
+  std::string name = "node";
+};
+
+struct door_options {
+  guard_options guarded = {};                   ///< its count of shards is the log's
+  std::size_t readings_waiting_max = 1024;      ///< queries, histories and pages of events: they may touch the disk
+  std::chrono::milliseconds heartbeat{15'000};  ///< of listeners
+};
+
+/// The events that somebody may hear of those that he has asked for. Only a door makes one.
+class clearance {
+ public:
+  [[nodiscard]] const event_filter& filter() const { return filter_; }
+
+ private:
+  friend class door;
+  explicit clearance(event_filter of) : filter_(std::move(of)) {}
+  event_filter filter_;
+};
+
+/// Events of all shards in the order of log_merge.
+struct events_read {
+  std::vector<std::string> envelopes;  ///< JSON
+  runtime::log_cursor after;
+  bool at_end = false;
+};
+
+/// All that a protocol can ask of a node, each for a caller: so what is not for everybody is refused on all wires alike.
+/// Threads, handlers and errors: as guard's. What is read from the disk is answered on a thread that may take its time
+/// to render it; `too_many_queries` if too much waits for one.
+class door {
+ public:
+  template <class T>
+  using handler = std::function<void(result<T>)>;
+
+  explicit door(node_behind node, door_options how = {});
+  /// stop()
+  ~door();
+
+  [[nodiscard]] const std::string& node_name() const;
+  [[nodiscard]] const contract_book& contracts() const { return entities().contracts(); }
+  [[nodiscard]] const std::vector<const schema::query_contract*>& queries() const;
+  /// Error `unknown_query`, which tells the name that was most likely meant.
+  [[nodiscard]] result<const schema::query_contract*> find_query(std::string_view name) const;
+  [[nodiscard]] const credentials& callers() const { return entities().callers(); }
+
+  /// Commands and states.
+  [[nodiscard]] const guard& entities() const;
+
+  /// `which` is one of queries(). Unless `wanted` is stale, the node first gets all that was committed anywhere: so the
+  /// answer misses nothing that somebody was told before.
+  void query(const caller& who, const schema::query_contract& which, bytes parameters, runtime::consistency wanted,
+             handler<bytes> answer);
+  /// Events of one entity after a version, oldest first. `wanted`: as above.
+  void history(const caller& who, const entity_key& entity, std::uint64_t after_version, std::size_t count_max,
+               runtime::consistency wanted, handler<std::vector<runtime::logged_event>> answer);
+  /// As every protocol tells it: JSON.
+  [[nodiscard]] result<std::string> cluster(const caller& who) const;
+
+  /// What he names he must be allowed to hear; who names nothing hears what he may. With a scope for his own only he hears
+  /// the entity that has his id, or the one that he names if it is his.
+  void clear(const caller& who, event_filter wanted, handler<clearance> answer) const;
+  /// The same at once, of events of any entity.
+  [[nodiscard]] result<clearance> clear(const caller& who, std::span<const runtime::event_interest> wanted) const;
+  /// At most `count_max`, and fewer if much of the log had to be read for them.
+  void read(const caller& who, clearance of, runtime::log_cursor after, std::size_t count_max,
+            handler<events_read> answer);
+  /// As hub::listen(); it is for the listener to end when its caller's token does. Error `too_many_streams`.
+  result<void> listen(const clearance& of, runtime::log_cursor after, const hub::listener_maker& make);
+  void change_listeners_max(std::size_t listeners_max);
+  /// As hub::pass_on(). It takes the scope TYPE:notify.
+  void pass_on(const caller& who, const entity_key& about, std::string notice, handler<void> answer);
+
+  /// A cursor's text; empty: before the first event. Error `bad_cursor`, with `where` as its context.
+  [[nodiscard]] result<runtime::log_cursor> cursor(std::string_view text, std::string_view where) const;
+  /// The log itself: for its ends and for envelopes, and for who reads it at his own pace with a clearance.
+  [[nodiscard]] const event_source& log() const;
+
+  /// Answers what waits to be read, and ends its threads. Idempotent; not from a handler.
+  void stop();
+
+ private:
+  struct parts;
+  std::shared_ptr<parts> parts_;
+};
+
+/// Whether there is an entity: it has events and its state is no tombstone.
+bool exists(const schema::aggregate_contract& contract, const runtime::entity_view& seen);
+
+}  // namespace bv::edge

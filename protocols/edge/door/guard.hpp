@@ -1,0 +1,55 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "actors/runtime/limits.hpp"
+#include "protocols/edge/contract_book.hpp"
+#include "protocols/edge/door/authorize.hpp"
+#include "protocols/edge/door/credentials.hpp"
+#include "protocols/edge/door/shares.hpp"
+
+namespace bv::edge {
+
+struct guard_options {
+  std::vector<std::string> operators = {};  ///< the principals that run the platform
+  /// Without it nobody waits for what a saga is still to make, and no token may expire.
+  time_source now = machine_time;
+  std::uint16_t shard_count = 1;
+  std::size_t in_flight_per_shard_max = runtime::limits{}.in_flight_per_shard_max;
+  shares each = {};
+};
+
+/// The door's way to entities: who may send a command or see a state, and how many at a time. It has no thread, so a
+/// simulated world has one too. Sagas, timers and the node's own work stand behind it.
+///
+/// Threads: any. A handler is called exactly once, on any thread, possibly before the call returns; it must not block.
+/// Errors of all calls: those of authorize(); `token_expired`, `unknown_type`, `overloaded`.
+class guard {
+ public:
+  /// `behind` must outlive it, and the answers that it owes.
+  guard(runtime::gateway& behind, std::vector<const schema::aggregate_contract*> contracts, guard_options how = {});
+
+  [[nodiscard]] const credentials& callers() const;
+  [[nodiscard]] const contract_book& contracts() const;
+
+  /// Of `request.from` only trace and correlation count. The receipt says where that can be read which the command has
+  /// made, and is told when it can be, if a saga makes it. Errors also: `malformed_message`, `unknown_member`; `bad_id`,
+  /// `id_taken`: an id that the client has brought.
+  void ask(const caller& who, runtime::command_request request, runtime::receipt_handler answer) const;
+  void view(const caller& who, runtime::view_request request, runtime::view_handler answer) const;
+
+  /// authorize(), while his token lasts.
+  [[nodiscard]] result<verdict> allows(const caller& who, const element& what, const entity_key* entity) const;
+  /// The same to the end: it finds out whose the entity is. If that has to be, and there is none yet: `not_found`.
+  void allow(const caller& who, const element& what, const entity_key& entity,
+             std::function<void(result<void>)> answer) const;
+
+ private:
+  struct parts;
+  std::shared_ptr<parts> parts_;
+};
+
+}  // namespace bv::edge

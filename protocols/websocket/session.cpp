@@ -1,0 +1,255 @@
+#include "protocols/websocket/session.hpp"
+
+#include <map>
+#include <utility>
+
+#include "base/hash.hpp"
+#include "protocols/edge/call_note.hpp"
+#include "protocols/edge/intake.hpp"
+#include "protocols/http/identity.hpp"
+#include "protocols/schema/json/envelope.hpp"
+#include "protocols/websocket/messages.hpp"
+#include "protocols/websocket/subscription.hpp"
+
+namespace bv::websocket {
+namespace {
+
+constexpr std::size_t under_way_max = 128, subscriptions_max = 256, notice_size_bytes_max = 1024;
+
+runtime::consistency consistency_of(const client_message& said) {
+  return said.stale ? runtime::consistency::stale : runtime::consistency::linearizable;
+}
+
+class session final : public conversation {
+ public:
+  session(served_node& node, std::shared_ptr<outlet> to, std::optional<edge::caller> who, runtime::caller traced_by)
+      : node_(node), door_(node.door), to_(std::move(to)), who_(std::move(who)), traced_by_(std::move(traced_by)) {
+    ++node_.counted.connections;
+    ++node_.counted.connections_open;
+    if (who_) welcome({});
+  }
+  ~session() override { --node_.counted.connections_open; }
+
+  void on_message(std::string_view message, opcode of) override {
+    if (of != opcode::text) return to_->close(close_code::unsupported_data, "messages of bv.v1 are text");
+    node_.counted.messages.fetch_add(1, std::memory_order_relaxed);
+    client_message said;
+    const auto tape = schema::json_tape::parse(message);
+    auto done = tape ? read_message(tape->root(), said) : failure(tape.error());
+    if (done) done = act_on(said);
+    if (!done) refuse(said.id, done.error());
+  }
+
+  bool busy() const override { return under_way_ >= under_way_max; }
+
+  void on_room() override {
+    for (const auto& [id, one] : subscriptions_) one->go_on();
+  }
+
+  void tick(http::time_point now) override {
+    if (!who_ && now >= hello_by_) to_->close(close_code::no_hello, "say hello first");
+    if (who_ && under_way_ == 0 && !door_.callers().check_time(*who_))
+      to_->close(close_code::unauthenticated, "the token has expired");
+  }
+
+  void leave() override {
+    leaving_ = true;
+    if (under_way_ > 0) return;
+    const auto within = static_cast<std::uint64_t>(node_.how.return_within.count());
+    to_->send(message_head("bye", {}) + R"(,"returnAfterMs":)" +
+              std::to_string(hash64(traced_by_.trace) % (within + 1)) + '}');
+    to_->close(close_code::going_away, "the node stops");
+  }
+
+ private:
+  result<void> act_on(const client_message& said) {
+    using kind = client_message::kind;
+    if (leaving_) return failure(error_kind::unavailable, "stopping", "the node is stopping; nothing was done");
+    if (!who_ && said.is != kind::hello && said.is != kind::ping)
+      return failure(error_kind::unauthenticated, "hello_required",
+                     R"(say {"type":"hello"} first, with a token or a user)");
+    switch (said.is) {
+      case kind::hello: return hello(said);
+      case kind::command: return command(said);
+      case kind::get: return get(said);
+      case kind::query: return query(said);
+      case kind::subscribe: return subscribe(said);
+      case kind::notify: return notify(said);
+      case kind::unsubscribe:
+        subscriptions_.erase(said.id);
+        to_->send(message_head("unsubscribed", said.id) + '}');
+        break;
+      case kind::ping: to_->send(message_head("pong", said.id) + '}'); break;
+    }
+    return {};
+  }
+
+  void refuse(std::string_view id, const error& why, std::string_view correlation = {}) {
+    node_.counted.messages_refused.fetch_add(1, std::memory_order_relaxed);
+    to_->send(error_message(id, why, correlation.empty() ? traced_by_.correlation : correlation));
+  }
+
+  /// A handler for the door, which any thread may call: `then(id, T)` runs on the connection's, if that is still there.
+  template <class T, class Then>
+  std::function<void(result<T>)> answered_by(const client_message& said, Then then) {
+    ++under_way_;
+    edge::call_note note{said.type, std::string(said.entity.empty() ? said.name : said.entity),
+                         said.correlation.empty() ? traced_by_.correlation : std::string(said.correlation)};
+    return [this, to = to_, id = said.id, note = std::move(note), then = std::move(then)](result<T> outcome) mutable {
+      to->post(
+          [this, id = std::move(id), note = std::move(note), then = std::move(then), outcome = std::move(outcome)] {
+            const result<void> told = then(id, outcome);
+            if (!told) refuse(id, told.error(), note.correlation);
+            if (node_.watch) note.tell(*node_.watch, told);
+            --under_way_;
+            if (leaving_) leave();
+          });
+    };
+  }
+
+  void welcome(std::string_view id) {
+    auto text = message_head("welcome", id);
+    schema::append_json_string(text += R"(,"principal":)", who_->principal());
+    schema::append_json_string(text += R"(,"node":)", door_.node_name());
+    if (who_->expires_at() != timestamp{})
+      schema::append_json_string(text += R"(,"expiresAt":)", to_rfc3339(who_->expires_at()));
+    text.append(R"(,"limits":{"messageBytes":)").append(std::to_string(node_.how.message_size_bytes_max));
+    text.append(R"(,"underWay":)").append(std::to_string(under_way_max));
+    text.append(R"(,"subscriptions":)").append(std::to_string(subscriptions_max));
+    to_->send(text += "}}");
+  }
+
+  result<void> hello(const client_message& said) {
+    if (!said.user.empty()) BV_TRY(edge::believed_principal(said.user, "user"));
+    BV_ASSIGN(auto next, door_.callers().identify({wire_name, said.user, said.token}));
+    if (who_ && next.principal() != who_->principal())
+      return failure(error_kind::forbidden, "other_principal",
+                     "this connection is " + who_->principal() + "'s; open another");
+    if (who_ && !next.covers(*who_))
+      for (const auto& [id, ended] : std::exchange(subscriptions_, {})) {
+        ended->end();
+        refuse(id, {error_kind::forbidden, "scopes_changed",
+                    "the new token has fewer scopes; subscribe again after the last cursor"});
+      }
+    who_ = std::move(next);
+    welcome(said.id);
+    for (const auto& [id, one] : subscriptions_) one->good_until(who_->expires_at());
+    return {};
+  }
+
+  result<void> command(const client_message& said) {
+    const auto& member = *schema::first_child(*said.command);
+    edge::named_command named{said.entity, member.key, member.of == schema::json_node::type::null ? nullptr : &member};
+    if (!said.key.empty()) {
+      BV_ASSIGN(named.command_id, http::command_id_for(said.key, who_->principal(), "key"));
+    }
+    if (!said.correlation.empty()) BV_TRY(edge::check_correlation(said.correlation, "correlation"));
+    BV_ASSIGN(auto taken, edge::take_in(std::move(named), door_.contracts(), who_->principal()));
+    auto request = std::move(taken.request);
+    request.expected_version = said.version;
+    request.from = traced_by_;
+    if (!said.correlation.empty()) request.from.correlation = said.correlation;
+    auto tell = [this, of = taken.contract, entity = std::move(taken.entity), made = std::move(taken.made)](
+                    std::string_view id, const result<runtime::receipt>& told) -> result<void> {
+      if (!told) return failure(told.error());
+      const auto receipt = schema::receipt_json(*of, entity, told->version, told->events, made, told->location);
+      // Type and id are the message's own here.
+      to_->send(message_head("result", id)
+                    .append(told->repeated ? R"(,"repeated":true)" : "")
+                    .append(receipt, receipt.find(R"(,"version":)")));
+      return {};
+    };
+    door_.entities().ask(*who_, std::move(request), answered_by<runtime::receipt>(said, std::move(tell)));
+    return {};
+  }
+
+  result<void> get(const client_message& said) {
+    BV_ASSIGN(const auto entity, door_.contracts().entity(said.entity));
+    const auto tell = [this, entity](std::string_view id, const result<runtime::entity_view>& seen) -> result<void> {
+      if (!seen) return failure(seen.error());
+      const auto& contract = *door_.contracts().find(entity.type());
+      if (!edge::exists(contract, *seen)) return failure(edge::no_such_entity(entity));
+      auto text = message_head("result", id) + R"(,"version":)" + std::to_string(seen->version) + R"(,"state":)";
+      BV_TRY(schema::append_json(text, contract.state(), seen->state, schema::instants::milliseconds));
+      to_->send(text += '}');
+      return {};
+    };
+    door_.entities().view(*who_, {.entity = entity, .wanted = consistency_of(said)},
+                          answered_by<runtime::entity_view>(said, tell));
+    return {};
+  }
+
+  result<void> query(const client_message& said) {
+    BV_ASSIGN(const auto* const which, door_.find_query(said.name));
+    schema::message_draft draft(which->parameters());
+    if (said.parameters) draft.set_body(*said.parameters);
+    BV_ASSIGN(auto question, draft.finish());
+    const auto tell = [this, which](std::string_view id, const result<bytes>& found) -> result<void> {
+      if (!found) return failure(found.error());
+      auto text = message_head("result", id) + R"(,"answer":)";
+      BV_TRY(schema::append_json(text, which->answer(), *found, schema::instants::milliseconds));
+      to_->send(text += '}');
+      return {};
+    };
+    door_.query(*who_, *which, std::move(question), consistency_of(said), answered_by<bytes>(said, tell));
+    return {};
+  }
+
+  result<void> subscribe(const client_message& said) {
+    std::erase_if(subscriptions_, [](const auto& one) { return one.second->ended(); });
+    if (subscriptions_.contains(said.id))
+      return failure(error_kind::conflict, "id_in_use", "there is a subscription of this id; it goes on", "id");
+    if (subscriptions_.size() == subscriptions_max)
+      return failure(error_kind::overloaded, "too_many_subscriptions",
+                     "a connection has at most " + std::to_string(subscriptions_max) + " subscriptions");
+    BV_ASSIGN(auto filter, edge::event_filter::parse(said.types, said.entity, door_.contracts()));
+    BV_ASSIGN(const auto after, said.after ? door_.cursor(*said.after, "after") : ends_of(door_.log().events));
+    const auto& made = subscriptions_[said.id] = std::make_shared<subscription>(to_, said.id);
+    const auto begin = [this, kept = std::weak_ptr(made), after, resumed = said.after.has_value()](
+                           const std::string& id, const result<edge::clearance>& cleared) -> result<void> {
+      const auto still_wanted = kept.lock();
+      if (!still_wanted) return {};
+      still_wanted->good_until(who_->expires_at());
+      auto begun = cleared.and_then([&](const auto& of) { return still_wanted->begin(door_, of, after, resumed); });
+      if (!begun) subscriptions_.erase(id);
+      return begun;
+    };
+    door_.clear(*who_, std::move(filter), answered_by<edge::clearance>(said, begin));
+    return {};
+  }
+
+  result<void> notify(const client_message& said) {
+    BV_ASSIGN(const auto entity, door_.contracts().entity(said.entity));
+    if (said.name.size() + said.data.size() > notice_size_bytes_max)
+      return failure(error_kind::too_large, "notice_too_large", "name and data have at most 1,024 bytes");
+    std::string rest;
+    schema::append_json_string(rest += R"(,"from":)", who_->principal());
+    schema::append_json_string(rest += R"(,"name":)", said.name);
+    schema::append_json_string(rest += R"(,"data":)", said.data);
+    const auto tell = [this](std::string_view id, const result<void>& passed) {
+      if (passed && !id.empty()) to_->send(message_head("result", id) + '}');
+      return passed;
+    };
+    door_.pass_on(*who_, entity, std::move(rest += '}'), answered_by<void>(said, tell));
+    return {};
+  }
+
+  served_node& node_;
+  edge::door& door_;
+  const std::shared_ptr<outlet> to_;
+  std::optional<edge::caller> who_;
+  const runtime::caller traced_by_;
+  const http::time_point hello_by_ = std::chrono::steady_clock::now() + node_.how.hello_timeout;
+  std::map<std::string, std::shared_ptr<subscription>> subscriptions_;
+  std::size_t under_way_ = 0;
+  bool leaving_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<conversation> make_session(served_node& node, std::shared_ptr<outlet> to,
+                                           std::optional<edge::caller> who, runtime::caller traced_by) {
+  return std::make_unique<session>(node, std::move(to), std::move(who), std::move(traced_by));
+}
+
+}  // namespace bv::websocket

@@ -1,0 +1,97 @@
+// An event's message has two parts: type and id, which are one listener's, and the rest, which the hub makes once for all.
+// Packed it is the same: the first part goes as a stored block before what was deflated once.
+#include "protocols/websocket/subscription.hpp"
+
+#include <utility>
+
+#include "protocols/websocket/deflate.hpp"
+#include "protocols/websocket/messages.hpp"
+
+namespace bv::websocket {
+namespace {
+
+std::string cursor_member(const runtime::log_cursor& at) { return R"(,"cursor":")" + to_text(at) + '"'; }
+
+std::string plain_rest(std::string_view, std::string_view envelope, const runtime::log_cursor& after) {
+  return cursor_member(after).append(R"(,"event":)").append(envelope) += '}';
+}
+
+std::string packed_rest(std::string_view type, std::string_view envelope, const runtime::log_cursor& after) {
+  return pack(plain_rest(type, envelope, after));
+}
+
+}  // namespace
+
+/// With the hub's thread.
+struct subscription::shared {
+  shared(std::shared_ptr<outlet> out, std::string_view name) : to(std::move(out)), id(name) {}
+
+  const std::shared_ptr<outlet> to;
+  const std::string id;
+  std::atomic<bool> over{false};
+  std::atomic<std::int64_t> until_ns{0};
+};
+
+class subscription::ear final : public edge::listener {
+ public:
+  explicit ear(std::shared_ptr<shared> of)
+      : of_(std::move(of)), packs_(of_->to->packs()), head_(message_head("event", of_->id)) {
+    if (packs_) head_ = as_stored_block(head_);
+  }
+
+  edge::event_format format() const override { return packs_ ? packed_rest : plain_rest; }
+  bool offer(std::string_view rest) override { return tell(head_, rest, packs_, outlet::urgency::can_wait); }
+  void still_at(const runtime::log_cursor& at) override {
+    tell(message_head("position", of_->id), cursor_member(at) + '}', false, outlet::urgency::droppable);
+  }
+  void notice(std::string_view rest) override {
+    tell(message_head("notice", of_->id), rest, false, outlet::urgency::droppable);
+  }
+  void end(const error& why) override {
+    of_->to->offer(error_message(of_->id, why), {}, false, outlet::urgency::last_word, of_->over);
+  }
+  bool gone() const override { return of_->over; }
+
+ private:
+  bool tell(std::string_view head, std::string_view rest, bool packed, outlet::urgency how) {
+    if (const auto until = of_->until_ns.load(); until != 0 && edge::machine_time().ns >= until) return false;
+    return of_->to->offer(head, rest, packed, how, of_->over);
+  }
+
+  const std::shared_ptr<shared> of_;
+  const bool packs_;
+  std::string head_;
+};
+
+subscription::subscription(std::shared_ptr<outlet> to, std::string_view id)
+    : shared_(std::make_shared<shared>(std::move(to), id)) {}
+
+subscription::~subscription() { end(); }
+
+void subscription::end() {
+  shared_->over = true;
+  go_on();
+}
+
+result<void> subscription::begin(edge::door& in, const edge::clearance& of, const runtime::log_cursor& after,
+                                 bool resumed) {
+  return in.listen(of, after, [&](std::function<void()> changed) {
+    changed_ = std::move(changed);
+    shared_->to->send(message_head("subscribed", shared_->id) + cursor_member(after) +
+                      (resumed ? R"(,"resumed":true})" : R"(,"resumed":false})"));
+    return std::make_unique<ear>(shared_);
+  });
+}
+
+void subscription::go_on() const {
+  if (changed_) changed_();
+}
+
+void subscription::good_until(timestamp moment) {
+  shared_->until_ns = moment.ns;
+  go_on();
+}
+
+bool subscription::ended() const { return shared_->over; }
+
+}  // namespace bv::websocket

@@ -1,0 +1,109 @@
+"""The walk: every command, state, event and query of every contract that the node has, over every wire, without its scope and as a stranger."""
+import json
+import re
+import unittest
+from collections.abc import Iterator
+from pathlib import Path
+
+from bv_node import Node, binary, eventually, temporary_folder
+from web_socket import WebSocket
+from wires import WAYS, Wish, elements_of, names_its_entity, run, socket_of
+
+OWNER = "ann-of-the-walk"
+AT_THE_DOOR = {"scope_missing", "not_yours"}
+USD = {"minor": 5_00, "currency": "USD"}
+
+
+def token(user: str, *scopes: str) -> str:
+    return run(binary(), "token", user, *scopes).stdout.strip()
+
+
+class access_test(unittest.TestCase):
+    def setUp(self) -> None:
+        self.node = Node(Path(self.enterContext(temporary_folder())), {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_HTTP_STREAMS_MAX": 10_000})
+        self.addCleanup(self.node.close)
+        self.node.start()
+        for path, body in (("/api/wallets", {"currency": "USD"}), ("/api/top-ups", {"amount": USD}), ("/api/barcodes", {"account": OWNER}),
+                           ("/api/cart/items", {"sku": "MUG-1"}), ("/api/orders", {})):
+            self.assertTrue(self.node.request("POST", path, body, OWNER).ok, path)
+        self.ids = eventually("her sagas have ended", self.her_entities)
+        # An id of hers where the type has owners; of a type that she has nothing of, the one that would be hers.
+        self.wishes = [{**one, "id": self.ids.get(one.get("type", ""), OWNER)} for one in elements_of(self.node) if not one.get("internal")]
+
+    def events(self, headers: dict[str, str] | None = None) -> list[Wish]:
+        events: list[Wish] = self.node.request("GET", "/api/events?limit=1000", headers=headers).json["items"]
+        return events
+
+    def her_entities(self) -> dict[str, str]:
+        sagas = self.node.request("GET", "/api/sagas").json["items"]
+        if len(sagas) < 2 or any(one["status"] != "completed" for one in sagas):
+            return {}
+        named = [one["partitionKey"].split("/") for one in self.events() if OWNER in json.dumps(one)]
+        return {kind: name for kind, name in named} | {"account": OWNER}
+
+    def walk(self, wishes: list[Wish], with_token: str) -> Iterator[tuple[str, Wish, str]]:
+        for ways in WAYS.values():
+            for name, way in ways.items():
+                told = way(self.node, wishes, with_token)
+                yield from ((name, wish, code) for wish, code in zip(wishes, told, strict=True) if code is not None)
+
+    def test_each_protocol_is_walked(self) -> None:
+        listed = re.findall(r"^  '(\w+)',$", (Path(__file__).parents[2] / "protocols/meson.build").read_text(), re.M)
+        self.assertEqual(set(listed), set(WAYS), "a protocol's ways in are named in wires.py")
+        self.assertEqual(self.node.log.count("without a $Bv.scope"), 0)
+
+    def test_without_its_scope_nothing_is_done_or_shown(self) -> None:
+        before = self.events()
+        scopes = {one["scope"] for one in self.wishes}
+        walked = set()
+        for lacking in sorted(scopes):
+            # An operator with all the others, for everybody's.
+            others = token("boss", *(f"{one}:any" for one in scopes - {lacking}))
+            for way, wish, code in self.walk([one for one in self.wishes if one["scope"] == lacking], others):
+                self.assertEqual(code, "scope_missing", (way, wish))
+                walked.add(way)
+        self.assertEqual(walked, {name for ways in WAYS.values() for name in ways})
+        self.assertEqual(self.node.request("GET", "/api/cluster", headers={"Authorization": "Bearer " + token("boss")}).status, 403)
+        self.assertEqual(self.events(), before)
+
+    def test_a_stranger_with_every_scope_gets_at_nothing_of_hers(self) -> None:
+        before = self.events()
+        stranger = token("boss", "*")
+        self.assertLessEqual({"cart", "order", "payment", "account", "barcode", "intent"}, {one["type"] for one in self.wishes if one.get("owned")} & set(self.ids))
+        hers = [{**one, "routes": [route for route in one.get("routes", []) if "{id}" in route["path"]]} for one in self.wishes if one.get("owned")]
+        for way, wish, code in self.walk(hers, stranger):
+            # RPC follows types, not entities: of those that have their owner's id he is sent his own.
+            if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account")):
+                self.assertEqual(code, "not_yours", (way, wish))
+        for query in (one for one in self.wishes if one["kind"] == "query" and names_its_entity(one["routes"][0])):
+            about_hers = [{**query, "body": {name: value for name in query["body"]}} for value in self.ids.values()]
+            for way, wish, code in self.walk(about_hers, stranger):
+                self.assertRegex(code, "not_owner|_unknown$", (way, wish))
+        self.assertEqual(self.events(), before)
+
+    def test_what_a_stranger_may_list_and_follow_has_nothing_of_hers(self) -> None:
+        stranger = token("eve", *{one["scope"] for one in self.wishes if one.get("owned")})
+        shown = {"Authorization": "Bearer " + stranger}
+        self.assertTrue(self.node.request("POST", "/api/cart/items", {"sku": "MUG-1"}, headers=shown).ok)
+        self.assertEqual({one["partitionKey"] for one in self.events(shown)}, {"cart/eve"})
+        for query in (one for one in self.wishes if one["kind"] == "query" and not names_its_entity(one["routes"][0])):
+            self.assertNotIn(OWNER.encode(), self.node.request("GET", query["routes"][0]["path"], headers=shown).body, query)
+        by_rpc = run(binary(), "events", "--json", "--connect", socket_of(self.node), "--token", stranger, "--type", "cart")
+        self.assertEqual([json.loads(line)["partitionKey"] for line in by_rpc.stdout.splitlines()], ["cart/eve"], by_rpc.stderr)
+        line = WebSocket(self.node.port, shown)
+        self.addCleanup(line.close)
+        line.ask({"type": "subscribe", "id": 1, "after": ""})
+        self.assertEqual(line.next()["event"]["partitionKey"], "cart/eve")
+        for user in (OWNER, "eve"):
+            self.assertTrue(self.node.request("POST", "/api/cart/items", {"sku": "MUG-1"}, user).ok)
+        self.assertEqual(line.next()["event"]["partitionKey"], "cart/eve")
+
+    def test_with_its_scope_she_gets_through_the_door(self) -> None:
+        for way, wish, code in self.walk(self.wishes, token(OWNER, *{one["scope"] for one in self.wishes})):
+            of_everybody = wish.get("name") == "ListOrders" or (way == "RPC" and wish["kind"] == "events" and wish["owned"])
+            if not of_everybody:
+                self.assertNotIn(code, AT_THE_DOOR, (way, wish))
+
+
+if __name__ == "__main__":
+    unittest.main()

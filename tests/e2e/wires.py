@@ -1,0 +1,168 @@
+"""Every way into a node. Each is given wishes, which are lines of contract_elements.cpp with the `id` of an entity, and tells for each the code that it is
+refused with: "" if it is not, None if that can't be asked this way."""
+import json
+import os
+import re
+import subprocess
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote, urlencode
+
+from bv_node import Node, binary
+from web_socket import WebSocket
+
+TIMEOUT_S = 120
+Wish = dict[str, Any]
+Way = Callable[[Node, list[Wish], str], list[str | None]]
+
+
+def socket_of(node: Node) -> str:
+    return str(Path(node.folder) / "data" / "rpc.sock")
+
+
+def run(*command: object, text: str = "") -> subprocess.CompletedProcess[str]:
+    return subprocess.run([str(word) for word in command], input=text, capture_output=True, text=True, timeout=TIMEOUT_S)
+
+
+def as_lua(value: Any) -> str:
+    """A JSON value as a Lua script says it."""
+    if isinstance(value, dict):
+        return "{" + ", ".join(f"{name} = {as_lua(one)}" for name, one in value.items()) + "}"
+    if isinstance(value, list):
+        return "{" + ", ".join(map(as_lua, value)) + "}"
+    return json.dumps(value)
+
+
+def elements_of(node: Node) -> list[Wish]:
+    done = run(os.environ["BV_CONTRACT_ELEMENTS"], "unix:" + socket_of(node))
+    assert done.returncode == 0, done.stderr
+    return [json.loads(line) for line in done.stdout.splitlines()]
+
+
+def told_by_rpc(node: Node, wishes: list[Wish], token: str = "", user: str = "") -> list[str]:
+    done = run(os.environ["BV_CONTRACT_ELEMENTS"], "unix:" + socket_of(node), user, token, text="".join(json.dumps(one) + "\n" for one in wishes))
+    assert done.returncode == 0, done.stderr
+    return done.stdout.splitlines()
+
+
+def names_its_entity(route: dict[str, str]) -> bool:
+    return "{" in route["path"]
+
+
+def one_by_one(way: Callable[[Node, Wish, str], str | None]) -> Way:
+    return lambda node, wishes, token: [way(node, one, token) for one in wishes]
+
+
+def entity_of(wish: Wish) -> str:
+    return f"{wish['type']}/{wish['id']}"
+
+
+def by_http(node: Node, token: str, method: str, path: str, body: object = None, headers: dict[str, str] | None = None) -> str:
+    answer = node.request(method, path, body, headers={"Authorization": f"Bearer {token}", **(headers or {})})
+    return str(answer.json.get("code", "")) if not answer.ok or path == "/api/commands" else ""
+
+
+def generic_request(wish: Wish) -> tuple[str, str] | None:
+    if wish["kind"] == "query":
+        return None
+    actor = f"/api/actors/{wish['type']}/{quote(wish['id'], safe='')}"
+    if wish["kind"] == "events":
+        return "GET", "/api/events?" + urlencode({"type": wish["event"], "entity": entity_of(wish)})
+    return ("POST", f"{actor}/{wish['command']}") if wish["kind"] == "command" else ("GET", actor + "/events" * (wish["kind"] == "history"))
+
+
+def generic_route(node: Node, wish: Wish, token: str) -> str | None:
+    request = generic_request(wish)
+    return by_http(node, token, *request, wish.get("body")) if request else None
+
+
+def own_route(node: Node, wish: Wish, token: str) -> str | None:
+    if not wish.get("routes"):
+        return None
+    route, body = wish["routes"][0], dict(wish.get("body", {}))
+    path = re.sub(r"\{(\w+)\}", lambda name: quote(str(body.pop(name[1], wish.get("id"))), safe=""), route["path"])
+    if route["method"] == "GET":
+        return by_http(node, token, "GET", path + "?" + urlencode(body))
+    return by_http(node, token, route["method"], path, body)
+
+
+def batch(node: Node, wish: Wish, token: str) -> str | None:
+    if wish["kind"] != "command":
+        return None
+    line = json.dumps({"entity": entity_of(wish), "command": wish["command"], "body": wish["body"]}).encode()
+    return by_http(node, token, "POST", "/api/commands", line, {"Content-Type": "application/x-ndjson"})
+
+
+def event_stream(node: Node, wish: Wish, token: str) -> str | None:
+    if wish["kind"] != "events":
+        return None
+    with node.connect() as line:
+        line.http.request("GET", "/api/events/stream?" + urlencode({"type": wish["event"], "entity": entity_of(wish)}), headers={"Authorization": f"Bearer {token}"})
+        answer = line.http.getresponse()
+        return "" if answer.status == 200 else str(json.load(answer)["code"])
+
+
+def http2(node: Node, wish: Wish, token: str) -> str | None:
+    if not (request := generic_request(wish)):
+        return None
+    body = ["--json", json.dumps(wish["body"])] if "body" in wish else []
+    done = run("curl", "-sS", "--http2-prior-knowledge", "--oauth2-bearer", token, *body, f"http://127.0.0.1:{node.port}{request[1]}")
+    said = json.loads(done.stdout)
+    return str(said["code"]) if "detail" in said else ""
+
+
+def web_socket(node: Node, wishes: list[Wish], token: str) -> list[str | None]:
+    line = WebSocket(node.port, {"Authorization": f"Bearer {token}"})
+    told: list[str | None] = []
+    for number, wish in enumerate(wishes):
+        if wish["kind"] == "query":
+            message = {"type": "query", "name": wish["name"], "parameters": wish["body"]}
+        elif wish["kind"] == "command":
+            message = {"type": "command", "entity": entity_of(wish), "command": {wish["command"]: wish["body"]}}
+        elif wish["kind"] == "state":
+            message = {"type": "get", "entity": entity_of(wish)}
+        else:
+            message = {"type": "subscribe", "entity": entity_of(wish), "types": [wish.get("event", wish["type"])]}
+        told.append(line.ask({**message, "id": number}).get("problem", {}).get("code", ""))
+    line.close()
+    return told
+
+
+def rpc(node: Node, wishes: list[Wish], token: str) -> list[str | None]:
+    return list(told_by_rpc(node, wishes, token))
+
+
+def command_line(node: Node, wish: Wish, token: str) -> str | None:
+    if wish["kind"] not in ("command", "state"):
+        return None
+    words = ["ask", entity_of(wish), wish["command"], json.dumps(wish["body"])] if wish["kind"] == "command" else ["get", entity_of(wish)]
+    done = run(binary(), *words, "--json", "--connect", socket_of(node), "--token", token)
+    return "" if done.returncode == 0 else str(json.loads(done.stdout or done.stderr)["error"]["code"])
+
+
+def repl(node: Node, wishes: list[Wish], token: str) -> list[str | None]:
+    def expression(wish: Wish) -> str | None:
+        if wish["kind"] == "query":
+            return re.sub(r"(?<!^)([A-Z])", r"_\1", wish["name"]).lower() + as_lua(wish["body"])
+        actor = f"{wish['type']}({json.dumps(wish['id'])})"
+        if wish["kind"] == "command":
+            return f"{actor}:{wish['command']}{as_lua(wish['body'])}"
+        return {"state": actor + ".state", "history": actor + ":history()"}.get(wish["kind"])
+
+    lines = [f'do local ok, why = pcall(function() return {one} end) print(ok and "" or why.code) end' for one in map(expression, wishes) if one]
+    done = run(binary(), "repl", "--connect", socket_of(node), "--token", token, "-", text="\n".join(lines))
+    assert done.returncode == 0, done.stderr
+    told = iter(done.stdout.splitlines())
+    return [next(told) if expression(one) else None for one in wishes]
+
+
+# By the protocols of protocols/meson.build. Those without a way offer nothing of the contracts.
+WAYS: dict[str, dict[str, Way]] = {
+    "tls": {},
+    "http": {"HTTP/2": one_by_one(http2)},
+    "rest": {"own route": one_by_one(own_route), "generic route": one_by_one(generic_route), "batch": one_by_one(batch), "SSE": one_by_one(event_stream)},
+    "websocket": {"WebSocket": web_socket},
+    "rpc": {"RPC": rpc, "bv": one_by_one(command_line), "REPL": repl},
+    "admin": {},
+}

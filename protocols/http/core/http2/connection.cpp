@@ -6,6 +6,7 @@
 // answers to what was asked before it, and a moment of lingering, as in HTTP/1.
 #include "protocols/http/core/http2/connection.hpp"
 
+#include <algorithm>
 #include <array>
 #include <map>
 #include <utility>
@@ -39,6 +40,22 @@ bool ends_message(const nghttp2_frame& frame) {
   return (frame.hd.type == NGHTTP2_HEADERS || frame.hd.type == NGHTTP2_DATA) &&
          (frame.hd.flags & NGHTTP2_FLAG_END_STREAM);
 }
+
+/// A client who passes over stream ids has closed them (section 5.1.1). nghttp2 would take a request on one for a late frame
+/// and say nothing, so that its sender waits for ever. Only the last gap is remembered, for a client could make any number.
+class stream_order {
+ public:
+  void saw_headers(std::int32_t id) {
+    broken_ |= gap_after_ < id && id < gap_before_;
+    if (id - highest_ > 2) gap_after_ = highest_, gap_before_ = id;
+    highest_ = std::max(highest_, id);
+  }
+  [[nodiscard]] bool broken() const { return broken_; }
+
+ private:
+  std::int32_t highest_ = 0, gap_after_ = 0, gap_before_ = 0;
+  bool broken_ = false;
+};
 
 class multiplexed final : public connection, public std::enable_shared_from_this<multiplexed> {
  public:
@@ -77,6 +94,7 @@ class multiplexed final : public connection, public std::enable_shared_from_this
   const std::unique_ptr<client_socket> socket_;
   line line_;
   std::map<std::int32_t, std::shared_ptr<call>> calls_;
+  stream_order order_;
   phase phase_ = phase::open;
   time_point idle_until_ = never;
   time_point given_up_at_ = never;  ///< while the socket takes nothing, and while lingering
@@ -86,6 +104,12 @@ class multiplexed final : public connection, public std::enable_shared_from_this
 };
 
 void multiplexed::listen_with(nghttp2_session_callbacks* callbacks) {
+  nghttp2_session_callbacks_set_on_begin_frame_callback(callbacks,
+                                                        [](nghttp2_session*, const nghttp2_frame_hd* head, void* user) {
+                                                          if (head->type == NGHTTP2_HEADERS)
+                                                            of(user).order_.saw_headers(head->stream_id);
+                                                          return 0;
+                                                        });
   nghttp2_session_callbacks_set_on_begin_headers_callback(
       callbacks, [](nghttp2_session*, const nghttp2_frame* frame, void* user) {
         auto& self = of(user);
@@ -184,6 +208,7 @@ void multiplexed::take_in(std::size_t count) {
   // What breaks the protocol is answered by the session. What it gives up on is a flood, or no HTTP/2.
   if (nghttp2_session_mem_recv(line_.session, reinterpret_cast<const std::uint8_t*>(in_.data()), count) < 0)
     return abort();
+  if (order_.broken()) nghttp2_session_terminate_session(line_.session, NGHTTP2_PROTOCOL_ERROR);
   flush_soon();
 }
 

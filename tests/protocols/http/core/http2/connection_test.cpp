@@ -28,6 +28,8 @@ TEST_CASE("http2: what breaks the protocol ends the connection with its code") {
       {"data on no stream", frame(data, 0, 0, "x"), protocol_error},
       {"data on an idle stream", frame(data, 0, 1, "x"), protocol_error},
       {"an even stream", ask(2, "/x"), protocol_error},
+      {"a stream that was passed over", ask(5, "/x") + ask(3, "/x"), protocol_error},
+      {"one that was passed over earlier", ask(1, "/x") + ask(5, "/x") + ask(7, "/x") + ask(3, "/x"), protocol_error},
       {"a frame too large", frame(headers, end_headers, 1, std::string(16385, 'x')), frame_size_error},
       {"a short ping", frame(ping, 0, 0, "1"), frame_size_error},
       {"half a setting", frame(settings, 0, 0, "abc"), frame_size_error},
@@ -48,6 +50,16 @@ TEST_CASE("http2: what breaks the protocol ends the connection with its code") {
     CHECK(wrong.closed());
   }
   CHECK(client(f, "PRI * HTTP/2.0\r\n\r\nXX\r\n\r\n").closed());
+}
+
+TEST_CASE("http2: a client may pass over streams, and end the requests on both sides of them") {
+  fixture f;
+  client leaping(f);
+  const auto trailer = [](std::uint32_t id) { return frame(headers, end_headers | end_stream, id, field("t", "t")); };
+  leaping.send(begin_post(3) + begin_post(9) + trailer(3));
+  CHECK(leaping.body(3) == "POST /x ");
+  leaping.send(trailer(9));
+  CHECK(leaping.body(9) == "POST /x ");
 }
 
 TEST_CASE("http2: requests that are taken back in a flood end the connection") {

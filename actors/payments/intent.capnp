@@ -60,7 +60,7 @@ struct State $Bv.doc("The payment as it stands.") $Bv.route(method = "GET", path
 }
 
 struct PayBarcode {
-  code @0 :Text $Bv.minLength(1) $Bv.maxLength(200) $Bv.doc("What the barcode says.") $Bv.example("\"2012345678905\"");
+  code @0 :Text $Bv.minLength(1) $Bv.maxLength(200) $Bv.doc("What the barcode says.") $Bv.example("\"2012345678903\"");
   amount @1 :Money $Bv.optional $Bv.doc("If the barcode does not say how much.") $Bv.example("{\"minor\": 1250, \"currency\": \"USD\"}");
 }
 struct Send {

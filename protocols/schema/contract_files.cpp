@@ -67,6 +67,19 @@ void add_structs(contract_set& made, const std::string& path, capnp::ParsedSchem
   }
 }
 
+/// The generator refuses such a struct, and what walks a contract's types relies on that.
+void refuse_cycles(const struct_type& type, std::map<const struct_type*, bool>& finished) {
+  if (const auto [seen, is_new] = finished.try_emplace(&type, false); !is_new) {
+    if (!seen->second)
+      throw kj::Exception(kj::Exception::Type::FAILED, __FILE__, __LINE__,
+                          kj::str(type.name().c_str(), ": a struct that holds itself is not supported"));
+    return;
+  }
+  for (const auto& one : type.fields())
+    if (one.structure) refuse_cycles(*one.structure, finished);
+  finished[&type] = true;
+}
+
 void add_contracts(contract_set& made, const std::string& path, capnp::ParsedSchema file, const parsed_home& home) {
   capnp::schema::Annotation::Reader note;
   const auto* aggregate = noted(file.getProto().getAnnotations(), vocabulary::aggregate, note);
@@ -110,6 +123,11 @@ result<contract_set> parse_contracts(const schema_texts& texts) {
     for (const auto& [path, text] : texts)
       if (!path.ends_with("/bv.capnp"))
         add_contracts(made, path, home->parser.parseFromDirectory(tree, path_of(path), import_path), home);
+    std::map<const struct_type*, bool> finished;
+    for (const auto& [name, one] : made.aggregates)
+      for (const auto* root : {&one.state(), &one.command_root(), &one.event_root()}) refuse_cycles(*root, finished);
+    for (const auto& [name, one] : made.queries)
+      for (const auto* root : {&one.parameters(), &one.answer()}) refuse_cycles(*root, finished);
     return made;
   } catch (const kj::Exception& e) {
     return failure(error_kind::invalid, "schema_invalid", e.getDescription().cStr());

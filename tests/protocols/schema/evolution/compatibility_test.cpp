@@ -197,3 +197,18 @@ TEST_CASE("compatibility: an aggregate that is gone, and a schema that is none")
   CHECK(broken.error().code == "schema_invalid");
   CHECK(schema::read_schema_texts("/nowhere", "x").error().code == "schema_unreadable");
 }
+
+TEST_CASE("contract files: a struct that holds itself is refused, as the generator refuses it") {
+  const auto read = schema::parse_contracts(
+      {{"protocols/schema/bv.capnp", all_texts().at("protocols/schema/bv.capnp")}, {"tree.capnp", R"(
+      @0xb1e7c0a1d5f0f0b3;
+      using Bv = import "/protocols/schema/bv.capnp";
+      $Bv.aggregate(name = "tree", domain = "test");
+      struct Branch { below @0 :List(Branch); }
+      struct Fell {}
+      struct State { top @0 :Branch; }
+      struct Command { union { grow @0 :Branch; fell @1 :Fell; } }
+      struct Event { union { grown @0 :Branch; felled @1 :Fell; } })"}});
+  REQUIRE_FALSE(read);
+  CHECK(read.error().message == "Branch: a struct that holds itself is not supported");
+}

@@ -31,10 +31,10 @@ struct Successor {
 }
 
 struct State $Bv.doc("The stock of one SKU as it stands.")
-    $Bv.route(method = "GET", path = "/api/inventory/{id}") $Bv.scope("inventory:read")
+    $Bv.route(method = "GET", path = "/api/inventory/{id}") $Bv.scope("inventory:read") $Bv.method("QueryStock")
     $Bv.grants(role = "staff", scopes = ["inventory:read", "inventory:write", "inventory:reserve"]) {
   sku @0 :Text;
-  productId @1 :Text $Bv.doc("The product that sells it; empty once that was taken out of the catalogue.");
+  productId @1 :Text $Bv.refers("product") $Bv.doc("The product that sells it; empty once that was taken out of the catalogue.");
   available @2 :Int64;
   reserved @3 :Int64;
   sold @4 :Int64;
@@ -108,7 +108,7 @@ struct Command {
         $Bv.doc("Corrects the count of available units.")
         $Bv.rejects([.skuUnknown, .stockBelowZero, .stockAboveMaximum])
         $Bv.route(method = "POST", path = "/api/inventory/{id}/adjustments");
-    reserve @3 :Reserve $Bv.scope("inventory:reserve")
+    reserve @3 :Reserve $Bv.scope("inventory:reserve") $Bv.method("ReserveStock")
         $Bv.doc("Holds units for some minutes, first come first served. The same reservation again is accepted without effect. A checkout that needs the id takes it.")
         $Bv.rejects([.skuUnknown, .skuRetired, .outOfStock, .reservationConflict, .tooManyReservations])
         $Bv.route(method = "POST", path = "/api/inventory/{id}/reservations", success = 201);

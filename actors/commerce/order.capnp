@@ -64,7 +64,7 @@ struct State $Bv.doc("The order as it stands.")
   status @2 :Status;
   lines @3 :List(Line) $Bv.key("sku");
   total @4 :Money;
-  paymentId @5 :Text;
+  paymentId @5 :Text $Bv.refers("payment");
   request @6 :Request $Bv.doc("What the customer has asked for and is not decided or done yet.");
   reason @7 :Text $Bv.doc("Why it was cancelled or refunded; empty otherwise.");
   trackingCode @8 :Text;

@@ -10,12 +10,12 @@ using Request = import "/actors/commerce/order.capnp".Request;
 $Cxx.namespace("bv::commerce::orders_by_customer::wire");
 
 struct OrderRow {
-  id @0 :Text;
+  id @0 :Text $Bv.refers("order");
   customer @1 :Text;
   status @2 :Status;
   total @3 :Money;
   lineCount @4 :UInt32;
-  paymentId @5 :Text;
+  paymentId @5 :Text $Bv.refers("payment");
   reason @6 :Text $Bv.doc("Why it was cancelled or refunded; empty otherwise.");
   placedAt @7 :Int64 $Bv.instant;
   updatedAt @8 :Int64 $Bv.instant;

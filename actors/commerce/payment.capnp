@@ -36,7 +36,7 @@ struct State $Bv.doc("The payment as it stands.")
     $Bv.grants(role = "customer", scopes = ["payment:read"])
     $Bv.grants(role = "staff", scopes = ["payment:read:any", "payment:refund:any"]) {
   id @0 :Text;
-  orderId @1 :Text;
+  orderId @1 :Text $Bv.refers("order");
   customer @2 :Text $Bv.owner;
   amount @3 :Money $Bv.optional;
   status @4 :Status;

@@ -9,9 +9,9 @@ using Status = import "/actors/commerce/payment.capnp".Status;
 $Cxx.namespace("bv::commerce::payments_by_customer::wire");
 
 struct PaymentRow {
-  id @0 :Text;
+  id @0 :Text $Bv.refers("payment");
   customer @1 :Text;
-  orderId @2 :Text;
+  orderId @2 :Text $Bv.refers("order");
   status @3 :Status;
   amount @4 :Money;
   refundedMinor @5 :Int64 $Bv.doc("Sum of the refunds, in minor units of the amount's currency.");

@@ -13,7 +13,7 @@ struct State $Bv.doc("The product as it stands.")
     $Bv.grants(role = "anybody", scopes = ["product:read"])
     $Bv.grants(role = "staff", scopes = ["product:write"]) {
   id @0 :Text;
-  sku @1 :Text;
+  sku @1 :Text $Bv.refers("inventory");
   name @2 :Text;
   description @3 :Text;
   category @4 :Text;

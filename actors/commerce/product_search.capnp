@@ -9,7 +9,7 @@ $Cxx.namespace("bv::commerce::product_search::wire");
 
 struct ProductRow {
   id @0 :Text;
-  sku @1 :Text;
+  sku @1 :Text $Bv.refers("inventory");
   name @2 :Text;
   description @3 :Text;
   category @4 :Text;

@@ -10,7 +10,7 @@ $Cxx.namespace("bv::commerce::stock_view::wire");
 
 struct StockRow {
   sku @0 :Text;
-  productId @1 :Text $Bv.doc("Empty if the stock is there before the product.");
+  productId @1 :Text $Bv.refers("product") $Bv.doc("Empty if the stock is there before the product.");
   name @2 :Text;
   price @3 :Money;
   available @4 :Int64;

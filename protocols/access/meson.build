@@ -11,8 +11,8 @@ access_lib = static_library('bv_access', 'checked_node.cpp',
   'store/audit_writer.cpp', 'store/records.cpp',
   'web/form_fields.cpp', 'web/html.cpp', 'web/site.cpp', page_sources,
   include_directories: root_inc,
-  dependencies: [http_dep, http_client_dep, boost_dep, icu_dep, dependency('libargon2'), dependency('libcurl'), zint_dep])
-access_dep = declare_dependency(link_with: access_lib, include_directories: root_inc, dependencies: [http_dep, http_client_dep, boost_dep])
+  dependencies: [pages_dep, http_client_dep, boost_dep, icu_dep, dependency('libargon2'), dependency('libcurl'), zint_dep])
+access_dep = declare_dependency(link_with: access_lib, include_directories: root_inc, dependencies: [pages_dep, http_client_dep, boost_dep])
 
 sources = files('protocol.cpp')
 needs = access_dep

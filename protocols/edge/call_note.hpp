@@ -9,6 +9,11 @@
 
 namespace bv::edge {
 
+/// Whether it is for the node's reasons, or for want of time: not because of what was asked.
+inline bool is_failure(const error& why) {
+  return why.kind == error_kind::unavailable || why.kind == error_kind::timeout || why.kind == error_kind::internal;
+}
+
 /// What is kept of a call until it is answered, for whoever watches the server.
 struct call_note {
   std::string_view method;  ///< a literal
@@ -18,14 +23,12 @@ struct call_note {
 
   template <class T>
   void tell(server_watch& watch, const result<T>& got) const {
-    const bool failed = !got && (got.error().kind == error_kind::unavailable ||
-                                 got.error().kind == error_kind::timeout || got.error().kind == error_kind::internal);
     watch.answered({.method = method,
                     .path = path,
                     .code = got ? std::string_view() : got.error().code,
                     .correlation = correlation,
                     .took = std::chrono::steady_clock::now() - begun,
-                    .failed = failed});
+                    .failed = !got && is_failure(got.error())});
   }
 };
 

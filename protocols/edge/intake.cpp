@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "base/ean13.hpp"
+#include "base/hash.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/edge/principal.hpp"
 
@@ -25,6 +27,11 @@ result<schema::made_ids> take_in(schema::message_draft& said, const schema::aggr
   BV_ASSIGN(const auto own, schema::take_own_id(made, contract, command, request.command));
   if (!own.empty()) request.command_id = how.own_id(own);
   return made;
+}
+
+std::string new_entity_id(schema::entity_source source, std::string_view prefix, const naming& how) {
+  if (source == schema::entity_source::generated) return std::string(prefix) + how.make_id("id");
+  return source == schema::entity_source::ean13 ? ean13_for(hash64(how.make_id("id"))) : std::string();
 }
 
 result<taken_command> take_in(named_command said, const contract_book& contracts, std::string_view principal) {

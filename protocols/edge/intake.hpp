@@ -33,6 +33,9 @@ result<schema::made_ids> take_in(schema::message_draft& said, const schema::aggr
                                  const schema::command_type& command, const naming& how,
                                  runtime::command_request& request);
 
+/// The id of an entity that a command makes, where its route says that there is a new one; else empty.
+std::string new_entity_id(schema::entity_source source, std::string_view prefix, const naming& how);
+
 /// A command that a client has named in a message of JSON.
 struct named_command {
   std::string_view entity, command;  ///< "cart/alice", "addItem"

@@ -27,6 +27,16 @@ bool early_server::is_probe(const request& asked) const {
   return asked.where.path() == "/healthz" || asked.where.path() == "/readyz";
 }
 
+bool early_server::reads_as_it_comes(std::string_view path, std::string_view content_type) const {
+  const auto* const app = behind_.load(std::memory_order_acquire);
+  return app && app->reads_as_it_comes(path, content_type);
+}
+
+std::optional<response> early_server::refusal_for(std::string_view content_type, const error& why) const {
+  const auto* const app = behind_.load(std::memory_order_acquire);
+  return app ? app->refusal_for(content_type, why) : std::nullopt;
+}
+
 void early_server::on_request(const request& asked, responder answer) {
   if (auto* const app = behind_.load(std::memory_order_acquire)) return app->on_request(asked, std::move(answer));
   auto said = asked.where.path() == "/healthz" ? json_response(200, R"({"status":"ok"})") : problem(why_());

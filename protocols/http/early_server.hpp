@@ -27,6 +27,8 @@ class early_server final : private handler {
   static result<std::unique_ptr<early_server>> listen(core_options options, std::unique_ptr<early_server> made);
   void on_request(const request& asked, responder answer) override;
   bool is_probe(const request& asked) const override;
+  bool reads_as_it_comes(std::string_view path, std::string_view content_type) const override;
+  std::optional<response> refusal_for(std::string_view content_type, const error& why) const override;
 
   const std::function<error()> why_;
   std::atomic<handler*> behind_{nullptr};

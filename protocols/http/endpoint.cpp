@@ -4,8 +4,13 @@
 #include <utility>
 
 #include "protocols/edge/worker_pool.hpp"
+#include "protocols/http/core/problem.hpp"
 
 namespace bv::http {
+
+response endpoint::refusal(std::string_view, const error& why, std::string_view correlation) const {
+  return problem(why, correlation);
+}
 
 void answer_from_worker(edge::worker_pool& blocking, const reply& answer, std::function<result<response>()> make) {
   const bool taken = blocking.run([answer, make = std::move(make)] {

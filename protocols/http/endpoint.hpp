@@ -34,6 +34,12 @@ class endpoint {
   /// What it answers with, for Accept; empty if that is not asked.
   virtual std::string_view media_type() const { return "application/json"; }
   virtual visitors is_for() const { return visitors::callers; }
+  /// What policies, shares and the audit trail call the way by which its callers come. A literal.
+  virtual std::string_view wire() const { return "http"; }
+  /// Whether its requests count among commands, not among reads.
+  virtual bool changes(const request& asked) const { return asked.routed_verb() != method::get; }
+  /// What somebody is told whose request does not reach it; problem+json, unless its protocol has a form of its own.
+  virtual response refusal(std::string_view content_type, const error& why, std::string_view correlation) const;
   /// Runs on an io thread, or on one that has looked the caller up: must not block.
   virtual void serve(const call& asked) const = 0;
 };

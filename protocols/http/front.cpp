@@ -7,7 +7,7 @@
 #include "protocols/http/identity.hpp"
 #include "protocols/http/negotiation.hpp"
 #include "protocols/http/origin.hpp"
-#include "protocols/http/packed_body.hpp"
+#include "protocols/http/packing/packed_body.hpp"
 
 namespace bv::http {
 namespace {
@@ -27,12 +27,17 @@ response with_allow(response answer, std::string_view allowed) {
   return answer;
 }
 
-/// Of a preflight: whom the endpoint is for that it asks about.
-visitors visitors_at(const route_table::node* there, const request& asked) {
+/// Of a preflight: the one that it asks about. Null if there is none.
+const endpoint* endpoint_at(const route_table::node* there, const request& asked) {
   const auto verb =
       asked.verb == method::options ? method_from(asked.headers.get("Access-Control-Request-Method")) : asked.verb;
-  const auto* const endpoint = there ? there->find(verb) : nullptr;
-  return endpoint ? endpoint->is_for() : visitors::callers;
+  return there ? there->find(verb) : nullptr;
+}
+
+void turn_away(const route_table::node* there, const request& asked, const reply& answer, const error& why) {
+  const auto* const endpoint = endpoint_at(there, asked);
+  endpoint ? answer.send(endpoint->refusal(asked.headers.get("Content-Type"), why, answer.from().correlation))
+           : answer.fail(why);
 }
 
 }  // namespace
@@ -48,6 +53,7 @@ front::front(const route_table& routes, const settings& chosen, const edge::guar
 front::way front::find_way(const request& asked) const {
   way found;
   if (asked.verb != method::other) found.there = routes_.find(asked.where.segments(), found.values);
+  if (!found.there && asked.verb == method::post) found.there = routes_.fallback_for(asked.headers.get("Content-Type"));
   return found;
 }
 
@@ -83,24 +89,31 @@ bool front::is_probe(const request& asked) const {
   return path == "/healthz" || path == "/readyz" || path == "/metrics";
 }
 
+std::optional<response> front::refusal_for(std::string_view content_type, const error& why) const {
+  const auto* const there = routes_.fallback_for(content_type);
+  return there ? std::optional(there->find(method::post)->refusal(content_type, why, {})) : std::nullopt;
+}
+
 void front::on_request(const request& asked, responder to) {
   auto about = std::make_shared<reply_context>();
   const auto traced = read_trace(asked, about->from);
   to.known_as(about->from.correlation);
   const auto found = find_way(asked);
-  const auto is_for = visitors_at(found.there, asked);
+  const auto* const endpoint = endpoint_at(found.there, asked);
+  const auto is_for = endpoint ? endpoint->is_for() : visitors::callers;
   about->accepts_gzip = accepts_gzip(asked.headers.get("Accept-Encoding"));
   about->allowed_origin = is_for == visitors::all_pages ? "*"
                           : is_for == visitors::callers ? allowed_origin(asked)
                                                         : "";
   about->address = client_address(asked, trusted_proxies_);
   about->limits = door_.limits();
-  about->is_command = asked.routed_verb() != method::get;
+  about->is_command = endpoint ? endpoint->changes(asked) : asked.routed_verb() != method::get;
   if (traced && is_for != visitors::callers) return serve(asked, found, {std::move(to), std::move(about)});
 
   std::string cookies;
   auto shown = traced.and_then([&] { return credential_of(asked, door_.callers(), cookies); });
   if (shown) shown->address = about->address;
+  if (shown && endpoint) shown->wire = endpoint->wire();
   auto who = shown.and_then([this](const edge::credential& it) { return door_.callers().identify(it); });
   if (edge::credentials::takes_time(who)) return identify_later(asked, *shown, std::move(to), std::move(about));
   go_on(asked, found, std::move(to), std::move(about), std::move(who));
@@ -110,8 +123,8 @@ void front::identify_later(const request& asked, const edge::credential& shown, 
                            std::shared_ptr<reply_context> about) {
   const auto size = asked.body.size();
   if (size > 0 && kept_bytes_ + size > kept_bytes_max)
-    return reply(std::move(to), std::move(about))
-        .fail({error_kind::overloaded, "overloaded", "too many callers are being looked up; nothing was done"});
+    return turn_away(find_way(asked).there, asked, {std::move(to), std::move(about)},
+                     {error_kind::overloaded, "overloaded", "too many callers are being looked up; nothing was done"});
   kept_bytes_ += size;
   door_.callers().identify(shown,
                            [=, this, kept = std::make_shared<const kept_request>(asked)](result<edge::caller> who) {
@@ -125,7 +138,7 @@ void front::go_on(const request& asked, const way& found, responder to, std::sha
   const auto admitted = who.and_then([&](const edge::caller& he) { return check_origin(asked, he); });
   if (who) about->who = *std::move(who);
   const reply answer(std::move(to), std::move(about));
-  admitted ? serve(asked, found, answer) : answer.fail(admitted.error());
+  admitted ? serve(asked, found, answer) : turn_away(found.there, asked, answer, admitted.error());
 }
 
 void front::serve(const request& asked, const way& found, const reply& answer) const {

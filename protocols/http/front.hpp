@@ -20,6 +20,10 @@ class front final : public handler {
 
   void on_request(const request& asked, responder answer) override;
   bool is_probe(const request& asked) const override;
+  bool reads_as_it_comes(std::string_view path, std::string_view content_type) const override {
+    return routes_.reads_as_it_comes(path, content_type);
+  }
+  std::optional<response> refusal_for(std::string_view content_type, const error& why) const override;
   /// Threads: any.
   void change(const limits& bounds) { body_size_bytes_max_ = bounds.body_size_bytes_max; }
 

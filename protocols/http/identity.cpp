@@ -82,12 +82,15 @@ result<edge::credential> credential_of(const request& asked, const edge::credent
     BV_TRY(edge::believed_principal(asked.headers.joined("X-User-Id"), "X-User-Id"));
     shown.user = *user;
   }
-  constexpr std::string_view scheme = "Bearer ";
-  if (auto said = asked.headers.get("Authorization"); same_token(said.substr(0, scheme.size()), scheme)) {
-    said.remove_prefix(std::min(said.size(), said.find_first_not_of(' ', scheme.size())));
-    if (callers.is_ours(said)) shown.token = said;
-  }
+  shown.token = bearer_token(asked.headers.get("Authorization"), callers);
   return shown;
+}
+
+std::string_view bearer_token(std::string_view authorization, const edge::credentials& callers) {
+  constexpr std::string_view scheme = "Bearer ";
+  if (!same_token(authorization.substr(0, scheme.size()), scheme)) return {};
+  authorization.remove_prefix(std::min(authorization.size(), authorization.find_first_not_of(' ', scheme.size())));
+  return callers.is_ours(authorization) ? authorization : std::string_view();
 }
 
 result<std::string_view> required_principal(const edge::caller& who) {
@@ -99,10 +102,22 @@ result<std::string_view> required_principal(const edge::caller& who) {
   return std::string_view(who.principal());
 }
 
+result<runtime::consistency> consistency_named(std::optional<std::string_view> said, std::string_view where) {
+  if (!said || *said == "linearizable") return runtime::consistency::linearizable;
+  if (*said == "stale") return runtime::consistency::stale;
+  return failure(error_kind::invalid, "consistency_unknown",
+                 "consistency is linearizable, the default, or stale; not '" + std::string(*said) + "'",
+                 std::string(where));
+}
+
 result<std::string> command_id_of(const request& asked, std::string_view principal) {
-  const auto given = asked.headers.find("Idempotency-Key");
-  if (!given) return std::string();
-  return command_id_for(unquoted(asked.headers.joined("Idempotency-Key")), principal, "Idempotency-Key");
+  const auto key = idempotency_key_of(asked);
+  return key ? command_id_for(*key, principal, "Idempotency-Key") : std::string();
+}
+
+std::optional<std::string> idempotency_key_of(const request& asked) {
+  if (!asked.headers.find("Idempotency-Key")) return std::nullopt;
+  return unquoted(asked.headers.joined("Idempotency-Key"));
 }
 
 result<std::string> command_id_for(std::string_view key, std::string_view principal, std::string_view where) {

@@ -22,17 +22,25 @@ std::string_view client_address(const request& asked, const std::vector<edge::ne
 /// What its client shows: X-User-Id, `Authorization: Bearer`, a certificate. `cookies` is memory for those. Error `bad_user_id`.
 result<edge::credential> credential_of(const request& asked, const edge::credentials& callers, std::string& cookies);
 
+/// Of an Authorization field; empty if it has none that is meant for this node.
+std::string_view bearer_token(std::string_view authorization, const edge::credentials& callers);
+
 /// A browser shows cookies and certificates by itself, for whichever page asks it to. Error `origin_not_allowed`.
 result<void> check_origin(const request& asked, const edge::caller& who);
 
 /// The caller's id; the error is a 401.
 result<std::string_view> required_principal(const edge::caller& who);
 
+/// `stale`, or `linearizable`, which is meant without a word. Error `consistency_unknown`, at `where`.
+result<runtime::consistency> consistency_named(std::optional<std::string_view> said, std::string_view where);
+
 /// The command id of an Idempotency-Key, empty if there is none. `"k-1"`, a structured
 /// field's string, is the same key as `k-1`. Two users' keys never meet each other, nor
 /// the ids that sagas and timers make. Errors: `bad_idempotency_key`.
 result<std::string> command_id_of(const request& asked, std::string_view principal);
-/// The same of a key that stands elsewhere, at `where`.
+/// The key itself; nothing if there is none.
+std::optional<std::string> idempotency_key_of(const request& asked);
+/// The command id of a key that stands elsewhere, at `where`.
 result<std::string> command_id_for(std::string_view key, std::string_view principal, std::string_view where);
 
 }  // namespace bv::http

@@ -12,7 +12,7 @@ http_lib = static_library('bv_http',
   'core/recipient.cpp', 'core/refusal.cpp', 'core/request_note.cpp', 'core/stream.cpp', 'core/target.cpp',
   'core/http1/connection.cpp', 'core/http1/head.cpp', 'core/http1/outbox.cpp', 'core/http1/request_reader.cpp',
   'core/http2/call.cpp', 'core/http2/connection.cpp',
-  'early_server.cpp', 'endpoint.cpp', 'front.cpp', 'gzip.cpp', 'identity.cpp', 'core/kept_request.cpp', 'negotiation.cpp', 'origin.cpp', 'packed_body.cpp',
+  'early_server.cpp', 'endpoint.cpp', 'front.cpp', 'packing/gzip.cpp', 'identity.cpp', 'core/kept_request.cpp', 'negotiation.cpp', 'origin.cpp', 'packing/packed_body.cpp',
   'reply.cpp', 'route_table.cpp', 'server.cpp', 'settings.cpp', 'static_endpoint.cpp',
   cpp_args: http_args,
   cpp_pch: 'pch/http_pch.h',
@@ -21,6 +21,12 @@ http_lib = static_library('bv_http',
 
 http_dep = declare_dependency(link_with: http_lib, include_directories: root_inc,
   dependencies: [schema_dep, edge_dep, runtime_dep, zlib_dep, threads_dep])
+
+subdir('pages')
+
+# For protocols that make types of their own of the contracts.
+typed_dep = declare_dependency(dependencies: [pages_dep, schema_names_dep], link_with: static_library('bv_http_typed',
+  'typed/manual.cpp', 'typed/offered_command.cpp', 'typed/operation_counts.cpp', 'typed/reading.cpp', include_directories: root_inc, dependencies: [pages_dep, schema_names_dep]))
 
 sources = files('protocol.cpp')
 needs = http_dep

@@ -20,6 +20,8 @@ bool accepts_gzip(std::string_view accept_encoding);
 bool is_json(std::string_view content_type);
 /// Whether a Prefer field holds `return=representation`.
 bool prefers_representation(std::string_view prefer);
+/// So long a request waits for a saga at most: well inside the time that HTTP gives an answer.
+inline constexpr unsigned wait_s_max = 20;
 /// The seconds of its first `wait=N` (RFC 7240, 4.3), `seconds_max` at most; 0 if there is none, or that is no number.
 unsigned preferred_wait_s(std::string_view prefer, unsigned seconds_max);
 

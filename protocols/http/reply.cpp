@@ -1,8 +1,8 @@
 #include "protocols/http/reply.hpp"
 
 #include "protocols/http/core/problem.hpp"
-#include "protocols/http/gzip.hpp"
 #include "protocols/http/negotiation.hpp"
+#include "protocols/http/packing/gzip.hpp"
 
 namespace bv::http {
 namespace {
@@ -36,10 +36,18 @@ void decorate(response& answer, const reply_context& about) {
     answer.add("Access-Control-Allow-Origin", about.allowed_origin);
     answer.add("Access-Control-Expose-Headers", exposed_fields);
   }
-  if (!about.accepts_gzip || answer.streamed || answer.shared_body || answer.body.size() < gzip_size_bytes_min) return;
+  const bool whole = !answer.streamed && !answer.shared_body && answer.trailers.empty();
+  if (!about.accepts_gzip || !whole || answer.body.size() < gzip_size_bytes_min) return;
   answer.body = gzip(answer.body);
   answer.add("Content-Encoding", "gzip");
   if (!answer.etag.empty()) answer.etag = gzip_tag(answer.etag);
+}
+
+reply reply::as_command() const {
+  if (!about_->limits) return *this;
+  auto about = std::make_shared<reply_context>(*about_);
+  about->is_command = true;
+  return {to_, std::move(about)};
 }
 
 void reply::send(response answer) const {

@@ -32,6 +32,9 @@ class reply {
   [[nodiscard]] bool origin_allowed() const { return !about_->allowed_origin.empty(); }
   [[nodiscard]] bool accepts_gzip() const { return about_->accepts_gzip; }
 
+  /// The same, of a request that has turned out to be a command: that is the limit which its client is told of.
+  [[nodiscard]] reply as_command() const;
+
   void send(response answer) const;
   /// `make` runs on the connection's thread.
   void send(std::function<response()> make) const;

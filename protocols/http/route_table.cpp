@@ -1,6 +1,9 @@
 #include "protocols/http/route_table.hpp"
 
+#include <algorithm>
 #include <span>
+
+#include "protocols/http/core/field_list.hpp"
 
 namespace bv::http {
 namespace {
@@ -78,6 +81,25 @@ const node* route_table::find(const std::vector<std::string_view>& segments,
   const auto* found = descend(root_, all, values);
   if (found || all.size() < 2 || !all.back().empty()) return found;
   return descend(root_, all.first(all.size() - 1), values);
+}
+
+void route_table::add_fallback(std::string content_type, std::unique_ptr<endpoint> what) {
+  auto& there = fallbacks_.emplace_back(std::move(content_type), node{}).second;
+  there.by_method[static_cast<std::size_t>(method::post)] = std::move(what);
+}
+
+const node* route_table::fallback_for(std::string_view content_type) const {
+  for (const auto& [beginning, there] : fallbacks_)
+    if (content_type.starts_with(beginning)) return &there;
+  return nullptr;
+}
+
+bool route_table::reads_as_it_comes(std::string_view path, std::string_view content_type) const {
+  if (!fallback_for(content_type)) return false;
+  // Who sends a stream to a path that there is not is told so without waiting for its end.
+  const auto* at = &root_;
+  any_of(path, '/', [&](std::string_view segment) { return !(at = literal(*at, segment)); });
+  return !at || std::ranges::find(read_as_they_come_, path) != read_as_they_come_.end();
 }
 
 }  // namespace bv::http

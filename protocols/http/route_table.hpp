@@ -37,8 +37,19 @@ class route_table {
   [[nodiscard]] const node* find(const std::vector<std::string_view>& segments,
                                  std::vector<std::string_view>& values) const;
 
+  /// Who answers a POST for a path that there is not, if its Content-Type begins so.
+  void add_fallback(std::string content_type, std::unique_ptr<endpoint> what);
+  /// Null if nobody does.
+  [[nodiscard]] const node* fallback_for(std::string_view content_type) const;
+
+  /// See handler::reads_as_it_comes(); for a Content-Type that has a fallback.
+  void read_as_it_comes(std::string path) { read_as_they_come_.push_back(std::move(path)); }
+  [[nodiscard]] bool reads_as_it_comes(std::string_view path, std::string_view content_type) const;
+
  private:
   node root_;
+  std::vector<std::pair<std::string, node>> fallbacks_;
+  std::vector<std::string> read_as_they_come_;
 };
 
 }  // namespace bv::http

@@ -2,8 +2,8 @@
 
 #include "base/assert.hpp"
 #include "base/hash.hpp"
-#include "protocols/http/gzip.hpp"
 #include "protocols/http/negotiation.hpp"
+#include "protocols/http/packing/gzip.hpp"
 
 namespace bv::http {
 namespace {

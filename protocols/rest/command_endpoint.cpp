@@ -10,8 +10,6 @@
 #include <utility>
 
 #include "actors/runtime/refusal.hpp"
-#include "base/ean13.hpp"
-#include "base/hash.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/http/core/problem.hpp"
 #include "protocols/http/identity.hpp"
@@ -21,9 +19,6 @@
 
 namespace bv::rest {
 namespace {
-
-/// Well inside the time that HTTP gives an answer.
-constexpr unsigned wait_s_max = 20;
 
 /// What is needed from the question until the answer.
 struct exchange_of_command {
@@ -166,9 +161,8 @@ class command_endpoint final : public endpoint {
         draft.set_from_text(route_.parameters[i], asked.values[i]);
     }
     const auto names = edge::naming_of(command_id, route_.contract->name(), who.principal());
-    std::string made;
-    if (route_.entity == schema::entity_source::generated) id = made = route_.prefix + names.make_id("id");
-    if (route_.entity == schema::entity_source::ean13) id = made = ean13_for(hash64(names.make_id("id")));
+    const auto made = edge::new_entity_id(route_.entity, route_.prefix, names);
+    if (!made.empty()) id = made;
     if (route_.entity == schema::entity_source::principal) {
       BV_ASSIGN(id, http::required_principal(who));
     }
@@ -181,7 +175,7 @@ class command_endpoint final : public endpoint {
                                                                            .entity = entity});
     const auto prefer = asked.asked.headers.joined("Prefer");
     about->representation = http::prefers_representation(prefer);
-    about->wait_s = http::preferred_wait_s(prefer, wait_s_max);
+    about->wait_s = http::preferred_wait_s(prefer, http::wait_s_max);
     about->request.entity = std::move(entity);
     about->request.command_id = command_id;
     about->request.from = asked.answer.from();

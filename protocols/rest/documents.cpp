@@ -1,18 +1,17 @@
 #include "protocols/rest/documents.hpp"
 
+#include "protocols/http/pages/assets.hpp"
 #include "protocols/http/static_endpoint.hpp"
-#include "protocols/rest/docs/assets.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "protocols/schema/openapi/openapi.hpp"
 
 namespace bv::rest {
+
+/// Swagger UI and the page that starts it: docs/meson.build.
+std::vector<http::packed_asset> docs_assets();
+
 namespace {
 
-// Swagger UI styles its elements in place and holds its icons as data; everything else comes from us only.
-constexpr std::string_view docs_policy =
-    "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; "
-    "connect-src 'self'; "
-    "frame-ancestors 'none'; base-uri 'none'; form-action 'none'";
 constexpr std::string_view nothing_else = "default-src 'none'; frame-ancestors 'none'";
 
 void append_route(std::string& out, std::string_view name, const schema::route& route) {
@@ -63,18 +62,7 @@ result<void> add_documents(http::route_table& routes, const contract_book& contr
       routes.add(method::get, "/openapi.json",
                  page(http::make_document("application/json", schema::openapi_document(contracts.all(), queries, how)),
                       nothing_else)));
-  for (const auto& asset : docs_assets()) {
-    const auto make = [&] {
-      return page(http::make_packed_document(std::string(asset.media_type), std::string(asset.gzip)), docs_policy);
-    };
-    if (asset.name == "index.html") {
-      BV_TRY(routes.add(method::get, "/docs", make()));
-      BV_TRY(routes.add(method::get, "/docs/", make()));
-    } else {
-      BV_TRY(routes.add(method::get, "/docs/" + std::string(asset.name), make()));
-    }
-  }
-  return {};
+  return http::add_assets(routes, "/docs", docs_assets());
 }
 
 }  // namespace bv::rest

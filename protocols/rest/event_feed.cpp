@@ -5,51 +5,39 @@
 #include <utility>
 
 #include "protocols/http/core/problem.hpp"
+#include "protocols/http/stream_listener.hpp"
 
 namespace bv::rest {
 namespace {
 
 std::string id_line(const runtime::log_cursor& cursor) { return "id: " + to_text(cursor) + "\n"; }
 
-std::string named_message(std::string_view type, std::string_view envelope, const runtime::log_cursor& after) {
-  return id_line(after).append("event: ").append(type).append("\ndata: ").append(envelope).append("\n\n");
+std::string named_message(const edge::told_event& event) {
+  return id_line(event.after).append("event: ").append(event.type).append("\ndata: ").append(event.envelope) += "\n\n";
 }
 
-std::string plain_message(std::string_view, std::string_view envelope, const runtime::log_cursor& after) {
-  return id_line(after).append("data: ").append(envelope).append("\n\n");
+std::string plain_message(const edge::told_event& event) {
+  return id_line(event.after).append("data: ").append(event.envelope) += "\n\n";
 }
 
-class stream_listener final : public edge::listener {
+class feed_listener final : public http::stream_listener {
  public:
-  stream_listener(std::shared_ptr<http::stream> to, std::size_t buffer_bytes_max, bool named, edge::caller who)
-      : to_(std::move(to)), buffer_bytes_max_(buffer_bytes_max), who_(std::move(who)), named_(named) {}
+  feed_listener(std::shared_ptr<http::stream> to, bool named, edge::caller who)
+      : stream_listener(std::move(to), std::move(who)), named_(named) {}
 
-  edge::event_format format() const override { return named_ ? named_message : plain_message; }
-
-  bool offer(std::string_view message) override {
-    // He comes back, and is told that he needs another token.
-    if (who_.lapsed(who_.expires_at() == timestamp{} ? timestamp{} : edge::machine_time())) to_->finish();
-    const auto room = to_->room();
-    // A piece that never fits goes when nothing else waits.
-    return (message.size() <= room || room == buffer_bytes_max_) && to_->write(message);
+  const edge::event_format& format() const override {
+    return named_ ? edge::format_by<named_message>() : edge::format_by<plain_message>();
   }
 
   /// So both sides notice if the other is gone, and the cursor moves past events that the filter held back.
   void still_at(const runtime::log_cursor& at) override { offer(": still here\n" + id_line(at) + "\n"); }
 
-  /// The client is told why, and gets an id with which it is not let in again: it makes no sense to come back. If even
-  /// that has no room, it hears it when it comes back with the id before.
+  /// The client is told why, and gets an id with which it is not let in again: it makes no sense to come back.
   void end(const error& why) override {
-    offer("id: " + std::string(ended_stream_id) + "\nevent: error\ndata: " + http::problem(why).body + "\n\n");
-    to_->finish();
+    to().finish({"id: " + std::string(ended_stream_id) + "\nevent: error\ndata: " + http::problem(why).body + "\n\n"});
   }
 
-  bool gone() const override { return to_->closed(); }
-
  private:
-  const std::shared_ptr<http::stream> to_;
-  const std::size_t buffer_bytes_max_;
-  const edge::caller who_;
   const bool named_;
 };
 
@@ -62,7 +50,7 @@ result<std::shared_ptr<http::stream>> event_feed::open(const edge::caller& who, 
     made = http::stream::make(buffer_bytes_max_, std::move(changed));
     // So that a client that has seen no event yet comes back to where it began.
     made->write("retry: 1000\n" + id_line(question.from) + "\n");
-    return std::make_unique<stream_listener>(made, buffer_bytes_max_, question.named, who);
+    return std::make_unique<feed_listener>(made, question.named, who);
   }));
   return made;
 }

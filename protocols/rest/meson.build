@@ -3,8 +3,8 @@ subdir('docs')
 
 rest_lib = static_library('bv_rest', 'batch_endpoint.cpp', 'command_endpoint.cpp', 'documents.cpp', 'event_feed.cpp',
   'log_endpoints.cpp', 'service.cpp', 'state_endpoint.cpp', rest_docs,
-  include_directories: root_inc, dependencies: http_dep)
-rest_dep = declare_dependency(link_with: rest_lib, include_directories: root_inc, dependencies: http_dep)
+  include_directories: root_inc, dependencies: pages_dep)
+rest_dep = declare_dependency(link_with: rest_lib, include_directories: root_inc, dependencies: pages_dep)
 
 sources = files('protocol.cpp')
 needs = rest_dep

@@ -16,10 +16,7 @@ constexpr std::string_view revalidate = "private, no-cache";
 /// What `?consistency=` asks for.
 result<runtime::consistency> wanted_consistency(const target& where) {
   BV_ASSIGN(const auto said, where.one("consistency"));
-  if (!said || *said == "linearizable") return runtime::consistency::linearizable;
-  if (*said == "stale") return runtime::consistency::stale;
-  return failure(error_kind::invalid, "consistency_unknown",
-                 "consistency is linearizable, the default, or stale; not '" + std::string(*said) + "'", "consistency");
+  return http::consistency_named(said, "consistency");
 }
 
 /// Says of an answer that it may be old (a structured field, RFC 9651).

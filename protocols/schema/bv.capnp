@@ -76,6 +76,7 @@ annotation personal @0xb1e7c0a1d5f0401f (field) :Void;
 # have it sealed, and once he is erased it is empty. It is marked in the command, and wherever it goes from there.
 
 annotation entityId @0xb1e7c0a1d5f04016 (field) :Void;   # a Text that is some entity's id: has the length and the characters of one. $maxLength may say less
+annotation refers @0xb1e7c0a1d5f04021 (field) :Text;   # a Text with the id of an entity of this type, as one with $ownerOf has: GraphQL leads there
 annotation ifAbsent @0xb1e7c0a1d5f04017 (field) :Text;
 # Of an $optional field: what leaving it out does, where that acts: "all that is left". `null` is then refused: it often is a value that got lost.
 
@@ -83,6 +84,7 @@ annotation ifAbsent @0xb1e7c0a1d5f04017 (field) :Text;
 annotation route @0xb1e7c0a1d5f0400e (field, struct) :Route;  # where REST offers it
 annotation scope @0xb1e7c0a1d5f0400f (field, struct) :Text;  # what the caller must have been granted: "cart:manage"
 # On Event too, for hearing them; else State's counts. Without one it is TYPE:read or TYPE:write. For what belongs to others he needs it with ":any" behind it.
+annotation method @0xb1e7c0a1d5f04022 (field, struct) :Text;  # on a command or on State: one more name of its method in gRPC, "ReserveStock"
 annotation grants @0xb1e7c0a1d5f04020 (struct) :Grant;       # on State, once for each role: what who has it may do
 annotation rejects @0xb1e7c0a1d5f0401b (field, struct) :List(Rejection);
 # On a command or a query: how it may be refused. With it the file's namespace has rejected(), unknown(), malformed() and forbidden(), which take no other code.

@@ -61,6 +61,7 @@ struct command_type {
   schema::sender sender = schema::sender::anybody;
   bool internal = false;  ///< no protocol offers it; `sender` is then sagas
   const struct_type* parameters = nullptr;
+  std::string method = {};  ///< one more name in gRPC; empty for none
 };
 
 /// A member of the Event union.
@@ -88,6 +89,7 @@ class aggregate_contract {
     std::vector<const field*> owner_fields;
     std::vector<command_type> commands;
     std::vector<event_type> events;
+    std::string state_method;
     std::shared_ptr<const contract_source> source;
   };
   explicit aggregate_contract(parts of) : of_(std::move(of)) {}
@@ -101,6 +103,8 @@ class aggregate_contract {
   [[nodiscard]] const struct_type& state() const { return *of_.state; }
   /// Where the state is served beside the generic route; usually one or none.
   [[nodiscard]] const std::vector<route>& state_routes() const { return of_.state_routes; }
+  /// One more name of the method in gRPC that reads the state; empty for none.
+  [[nodiscard]] const std::string& state_method() const { return of_.state_method; }
   [[nodiscard]] const std::string& state_scope() const { return of_.state_scope; }
   [[nodiscard]] const std::string& events_scope() const { return of_.events_scope; }
   [[nodiscard]] const std::string& notices_scope() const { return of_.notices_scope; }

@@ -185,7 +185,9 @@ class builder {
     const auto proto = schema.getProto();
     if (const auto known = enums_.find(proto.getId()); known != enums_.end()) return known->second;
     auto made = std::make_unique<enum_type>();
-    made->name = std::string(proto.getDisplayName().cStr()).substr(proto.getDisplayNamePrefixLength());
+    const std::string shown = proto.getDisplayName().cStr();
+    made->name = shown.substr(proto.getDisplayNamePrefixLength());
+    made->home = shown.substr(0, shown.rfind(':'));
     for (auto value : schema.getEnumerants()) made->values.emplace_back(value.getProto().getName().cStr());
     const auto* type = made.get();
     pool_.enums.push_back(std::move(made));
@@ -225,6 +227,7 @@ class builder {
     made.personal = noted(notes, vocabulary::personal).has_value();
     made.owner = noted(notes, vocabulary::owner).has_value();
     made.owner_of = noted_text(notes, vocabulary::owner_of);
+    made.refers = made.owner_of.empty() ? noted_text(notes, vocabulary::refers) : made.owner_of;
     made.key = noted_text(notes, vocabulary::key);
     if (noted(notes, vocabulary::entity_id))
       made.bounds = {
@@ -253,6 +256,7 @@ command_type read_command(const capnp::StructSchema::Field& member, const field&
   made.scope = noted_text(notes, vocabulary::scope);
   made.rejections = rejections_of(notes);
   made.routes = routes_of(notes);
+  made.method = noted_text(notes, vocabulary::method);
   made.internal = of.internal;
   if (const auto said = noted(notes, vocabulary::sender)) made.sender = static_cast<sender>(said->getEnum());
   if (made.internal) made.sender = sender::sagas;
@@ -323,6 +327,7 @@ aggregate_contract build_aggregate_contract(const aggregate_declaration& about, 
   made.source = std::make_shared<contract_source>(contract_source{{state, command, event}, std::move(home)});
   made.state_routes = routes_of(state.getProto().getAnnotations());
   made.state_scope = noted_text(state.getProto().getAnnotations(), vocabulary::scope);
+  made.state_method = noted_text(state.getProto().getAnnotations(), vocabulary::method);
   made.grants = grants_of(state.getProto().getAnnotations());
   made.events_scope = noted_text(event.getProto().getAnnotations(), vocabulary::scope);
   for (auto member : command.getFields())

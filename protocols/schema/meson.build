@@ -56,6 +56,10 @@ schema_lib = static_library('schema',
 schema_dep = declare_dependency(link_with: [schema_lib, base_lib], include_directories: root_inc,
   sources: contracts_made, dependencies: [capnp_dep, fmt_dep, re2_dep])
 
+# What type systems of other protocols are made with.
+schema_names_dep = declare_dependency(dependencies: schema_dep, link_with: static_library('schema_names', 'foreign/example.cpp', 'foreign/names.cpp',
+  include_directories: root_inc, dependencies: [schema_dep, boost_dep]))
+
 # Schemas read from their text: the tests compare them with the released ones, `bv repl` makes some. `meson compile -C build refresh-golden` releases the present ones.
 shared_contracts = configure_file(input: 'shared_contracts.cpp.in', output: 'shared_contracts.cpp',
   configuration: {'vocabulary': fs.read('bv.capnp'), 'common': fs.read('common.capnp')})

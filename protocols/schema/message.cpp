@@ -44,7 +44,7 @@ error unknown_member(std::string_view of) {
       error_kind::invalid, "unknown_member", "a member of " + std::string(of) + " that this version does not know", {}};
 }
 
-result<void> read_message(bytes_view data, const std::function<void(capnp::MessageReader&)>& read) {
+result<void> read_message(bytes_view data, const std::function<void(capnp::MessageReader&)>& read, std::size_t passes) {
   if (data.size() % sizeof(capnp::word) != 0 || data.empty()) return malformed("its size is not a multiple of 8 bytes");
   const std::size_t count = data.size() / sizeof(capnp::word);
   // Views into journal batches are not aligned, and Cap'n Proto insists.
@@ -58,7 +58,7 @@ result<void> read_message(bytes_view data, const std::function<void(capnp::Messa
   std::memcpy(static_cast<void*>(words), data.data(), data.size());
   // A message may point twice at one place, but not so often that reading it costs more than a few times its size.
   capnp::ReaderOptions bounds;
-  bounds.traversalLimitInWords = 8 * count + 64;
+  bounds.traversalLimitInWords = passes * (8 * count + 64);
   bounds.nestingLimit = nesting_max;
   try {
     capnp::FlatArrayMessageReader reader(kj::arrayPtr(words, count), bounds);

@@ -23,8 +23,10 @@ inline constexpr std::size_t scratch_words = 256;
 bytes to_bytes(capnp::MessageBuilder& message);
 
 /// Calls `read` with a reader over `data`, which may be anything: not aligned, cut short, hostile. Bounds what it may
-/// make us do. Errors (kind invalid): `malformed_message`, or what the reader found.
-result<void> read_message(bytes_view data, const std::function<void(capnp::MessageReader&)>& read);
+/// make us do. Errors (kind invalid): `malformed_message`, or what the reader found. `passes`: how often each part of it
+/// may be looked at.
+result<void> read_message(bytes_view data, const std::function<void(capnp::MessageReader&)>& read,
+                          std::size_t passes = 1);
 
 error duplicate_key(std::string_view list);
 error unknown_member(std::string_view of);

@@ -43,6 +43,7 @@ inline bool is_inline(kind of) { return of <= kind::float64 || of == kind::enume
 struct enum_type {
   std::string name;
   std::vector<std::string> values;  ///< by ordinal
+  std::string home = {};            ///< the file that declares it
 };
 
 struct limits {
@@ -78,6 +79,7 @@ struct field {
   bool owner = false;              ///< of State: the entity belongs to who is named there
   std::string owner_of;  ///< of State: it has the id of an entity of this type, whose owner is an owner here too
   limits bounds;
+  std::string refers = {};  ///< it has the id of an entity of this type
 };
 
 /// A struct, or a struct that is just one unnamed union: then exactly one of the fields is there.

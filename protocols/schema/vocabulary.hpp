@@ -37,6 +37,8 @@ inline constexpr std::uint64_t owner_of = 0xb1e7c0a1d5f0401d;
 inline constexpr std::uint64_t everybodys = 0xb1e7c0a1d5f0401e;
 inline constexpr std::uint64_t personal = 0xb1e7c0a1d5f0401f;
 inline constexpr std::uint64_t grants = 0xb1e7c0a1d5f04020;
+inline constexpr std::uint64_t refers = 0xb1e7c0a1d5f04021;
+inline constexpr std::uint64_t method = 0xb1e7c0a1d5f04022;
 
 /// Behind a scope: it is granted for everybody's entities, not only the caller's own.
 inline constexpr const char* for_anybodys = ":any";

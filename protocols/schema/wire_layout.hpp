@@ -7,6 +7,7 @@
 #include <cstring>
 #include <string_view>
 
+#include "protocols/schema/message.hpp"
 #include "protocols/schema/types.hpp"
 
 namespace bv::schema {
@@ -62,6 +63,25 @@ inline std::uint16_t read_discriminant(kj::ArrayPtr<const kj::byte> data, const 
 
 inline void write_discriminant(kj::ArrayPtr<kj::byte> data, const struct_type& of, std::uint16_t which) {
   std::memcpy(data.begin() + sizeof(which) * of.wire().discriminant, &which, sizeof(which));
+}
+
+/// The member that a union has. Throws contract_breach if this version does not know it.
+inline const field& member_of(const struct_type& of, capnp::AnyStruct::Reader in) {
+  const auto which = read_discriminant(in.getDataSection(), of);
+  if (which >= of.fields().size()) throw contract_breach{unknown_member(of.name())};
+  return of.fields()[which];
+}
+
+inline capnp::AnyPointer::Reader pointer_of(capnp::AnyStruct::Reader in, const field& of) {
+  const auto pointers = in.getPointerSection();
+  return of.slot < pointers.size() ? pointers[of.slot] : capnp::AnyPointer::Reader();
+}
+
+inline capnp::List<capnp::AnyStruct>::Reader structs_of(capnp::AnyPointer::Reader from) {
+  const auto list = from.getAs<capnp::AnyList>();
+  KJ_REQUIRE(list.size() == 0 || list.getElementSize() == capnp::ElementSize::INLINE_COMPOSITE,
+             "not a list of structs");
+  return list.as<capnp::List<capnp::AnyStruct>>();
 }
 
 /// What a struct says in one of its Text fields; empty if it is not there, or no Text. The view is the message's.

@@ -21,8 +21,12 @@ enum class close_code : std::uint16_t {
   not_utf8 = 1007,
   too_big = 1009,
   try_again_later = 1013,
+  bad_request = 4400,
   unauthenticated = 4401,
+  forbidden = 4403,
   no_hello = 4408,
+  id_in_use = 4409,
+  hello_again = 4429,
 };
 
 /// What a server puts before a whole message of that size.

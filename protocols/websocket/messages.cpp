@@ -46,12 +46,6 @@ bool names(std::string_view list, std::string_view name) {
 }
 
 /// null is as if it were not there.
-const schema::json_node* member_of(const schema::json_node& object, std::string_view name) {
-  for (const auto& one : schema::children_of(object))
-    if (one.key == name && one.of != json_type::null) return &one;
-  return nullptr;
-}
-
 result<void> require(bool fits, const schema::json_node& member, std::string_view what) {
   if (fits) return {};
   return failure(error_kind::invalid, "wrong_type", "must be " + std::string(what), std::string(member.key));
@@ -95,8 +89,8 @@ result<void> read_member(const schema::json_node& said, client_message& into) {
 result<void> read_message(const schema::json_node& root, client_message& into) {
   if (root.of != json_type::object)
     return failure(error_kind::invalid, "wrong_type", "a message is an object with a type");
-  if (const auto* const id = member_of(root, "id")) BV_TRY(read_id(*id, into.id));
-  const auto* const type = member_of(root, "type");
+  if (const auto* const id = find_member(root, "id")) BV_TRY(read_id(*id, into.id));
+  const auto* const type = find_member(root, "type");
   const auto form = std::ranges::find(forms, type ? type->text : "", &message_form::type);
   if (form == forms.end())
     return failure(error_kind::invalid, "unknown_message",
@@ -111,7 +105,7 @@ result<void> read_message(const schema::json_node& root, client_message& into) {
     BV_TRY(read_member(member, into));
   }
   std::string_view missing;
-  if (!http::any_of(form->required, ',', [&](std::string_view name) { return !member_of(root, missing = name); }))
+  if (!http::any_of(form->required, ',', [&](std::string_view name) { return !find_member(root, missing = name); }))
     return {};
   return failure(error_kind::invalid, "missing_field", "must be given", std::string(missing));
 }

@@ -12,13 +12,11 @@ namespace {
 
 std::string cursor_member(const runtime::log_cursor& at) { return R"(,"cursor":")" + to_text(at) + '"'; }
 
-std::string plain_rest(std::string_view, std::string_view envelope, const runtime::log_cursor& after) {
-  return cursor_member(after).append(R"(,"event":)").append(envelope) += '}';
+std::string plain_rest(const edge::told_event& event) {
+  return cursor_member(event.after).append(R"(,"event":)").append(event.envelope) += '}';
 }
 
-std::string packed_rest(std::string_view type, std::string_view envelope, const runtime::log_cursor& after) {
-  return pack(plain_rest(type, envelope, after));
-}
+std::string packed_rest(const edge::told_event& event) { return pack(plain_rest(event)); }
 
 }  // namespace
 
@@ -39,7 +37,9 @@ class subscription::ear final : public edge::listener {
     if (packs_) head_ = as_stored_block(head_);
   }
 
-  edge::event_format format() const override { return packs_ ? packed_rest : plain_rest; }
+  const edge::event_format& format() const override {
+    return packs_ ? edge::format_by<packed_rest>() : edge::format_by<plain_rest>();
+  }
   bool offer(std::string_view rest) override { return tell(head_, rest, packs_, outlet::urgency::can_wait); }
   void still_at(const runtime::log_cursor& at) override {
     tell(message_head("position", of_->id), cursor_member(at) + '}', false, outlet::urgency::droppable);

@@ -1,27 +1,8 @@
 #include "protocols/access/web/html.hpp"
 
-#include "base/assert.hpp"
 #include "base/text/percent.hpp"
 
 namespace bv::access {
-
-html::html(std::string_view text) {
-  constexpr std::string_view special = "&<>\"'", entities[] = {"&amp;", "&lt;", "&gt;", "&quot;", "&#39;"};
-  for (const char& c : text)
-    markup_ += special.find(c) == special.npos ? std::string_view(&c, 1) : entities[special.find(c)];
-}
-
-html html::fill(std::string_view markup, std::initializer_list<html> values) {
-  html made;
-  for (const auto& one : values) {
-    const auto gap = markup.find("{}");
-    BV_ASSERT(gap != markup.npos, "each value has its place");
-    made.markup_.append(markup.substr(0, gap)).append(one.markup_);
-    markup.remove_prefix(gap + 2);
-  }
-  made.markup_ += markup;
-  return made;
-}
 
 html hidden(std::string_view name, std::string_view value) {
   return html::of(R"(<input type="hidden" name="{}" value="{}">)", {name, value});

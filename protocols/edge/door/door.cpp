@@ -219,8 +219,11 @@ void door::read(const caller& who, clearance of, runtime::log_cursor after, std:
 
 result<void> door::listen(const clearance& of, runtime::log_cursor after, const hub::listener_maker& make) {
   if (parts_->live.listen(of.filter(), std::move(after), make)) return {};
-  return failure(
-      {error_kind::unavailable, "too_many_streams", "this server has as many live streams as it may", {}, 5000});
+  return failure(too_many_streams());
+}
+
+error too_many_streams() {
+  return {error_kind::unavailable, "too_many_streams", "this server has as many live streams as it may", {}, 5000};
 }
 
 void door::change_listeners_max(std::size_t listeners_max) { parts_->live.change_listeners_max(listeners_max); }

@@ -107,6 +107,8 @@ class door {
   std::shared_ptr<parts> parts_;
 };
 
+error too_many_streams();
+
 /// Whether there is an entity: it has events and its state is no tombstone.
 bool exists(const schema::aggregate_contract& contract, const runtime::entity_view& seen);
 

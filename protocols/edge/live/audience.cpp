@@ -29,10 +29,11 @@ runtime::log_cursor furthest(runtime::log_cursor one, const runtime::log_cursor&
   return one;
 }
 
-result<std::string> render(event_format format, shown_page& page, std::size_t index, runtime::log_cursor before) {
+result<std::string> render(const event_format& format, shown_page& page, std::size_t index,
+                           runtime::log_cursor before) {
   BV_ASSIGN(const auto envelope, page.envelope(index));
   before.offsets[page.shard().value] = page.at(index).offset;
-  return format(page.at(index).type, envelope, before);
+  return format.render({page.logged(index), page.contract(index), page.at(index).type, envelope, before});
 }
 
 }  // namespace
@@ -72,7 +73,7 @@ result<void> audience::move_head(const log_horizon& until) {
 /// Only the envelope can fail, and so before anybody has the event.
 result<void> audience::tell_all(shown_page& page, std::size_t index) {
   const auto& event = page.at(index);
-  std::map<event_format, std::string> shared;
+  std::map<const event_format*, std::string> shared;
   std::vector<seat*> full;
   for (const auto& topic : topics_of(event)) {
     const auto found = topics_.find(topic);
@@ -81,7 +82,7 @@ result<void> audience::tell_all(shown_page& page, std::size_t index) {
       one->ahead = one->ahead && !covers(head_, one->at);
       if (!one->filter.wants(event) || (one->ahead && event.offset <= one->at.offsets[page.shard().value])) continue;
       std::string own;
-      auto& text = one->ahead ? own : shared[one->to->format()];
+      auto& text = one->ahead ? own : shared[&one->to->format()];
       if (text.empty()) {
         BV_ASSIGN(text, render(one->to->format(), page, index, furthest(one->at, head_)));
       }

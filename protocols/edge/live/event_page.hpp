@@ -83,6 +83,11 @@ class shown_page {
   [[nodiscard]] bool at_end() const { return at_end_; }
   /// Aggregate, type and offset of an event; types that this version does not know have an empty `type`.
   [[nodiscard]] const shown_event& at(std::size_t index) const { return shown_[index]; }
+  [[nodiscard]] const runtime::logged_event& logged(std::size_t index) const { return logged_[index]; }
+  /// Of an event that has a `type`.
+  [[nodiscard]] const schema::aggregate_contract& contract(std::size_t index) const {
+    return *around_->contracts.find(shown_[index].aggregate);
+  }
   /// Its envelope.
   result<std::string_view> envelope(std::size_t index);
 

@@ -4,12 +4,33 @@
 #include <string_view>
 
 #include "actors/runtime/log/event_log.hpp"
+#include "protocols/schema/contract.hpp"
 
 namespace bv::edge {
 
-/// Makes a wire's bytes of an event: its type, its envelope as JSON, and the cursor after it.
-using event_format = std::string (*)(std::string_view type, std::string_view envelope,
-                                     const runtime::log_cursor& after);
+/// An event on its way to listeners.
+struct told_event {
+  const runtime::logged_event& logged;
+  const schema::aggregate_contract& of;
+  std::string_view type, envelope;  ///< the second is JSON: so the event is known to be readable
+  const runtime::log_cursor& after;
+};
+
+/// Makes a wire's bytes of an event.
+class event_format {
+ public:
+  virtual ~event_format() = default;
+  [[nodiscard]] virtual std::string render(const told_event& event) const = 0;
+};
+
+/// The format that is just that function.
+template <std::string (*Render)(const told_event&)>
+const event_format& format_by() {
+  static const struct : event_format {
+    std::string render(const told_event& event) const override { return Render(event); }
+  } one{};
+  return one;
+}
 
 /// A client of some wire who follows the log. It is called on the hub's thread, and must not block.
 class listener {
@@ -17,7 +38,7 @@ class listener {
   virtual ~listener() = default;
 
   /// All who have the same one share what it makes of an event.
-  [[nodiscard]] virtual event_format format() const = 0;
+  [[nodiscard]] virtual const event_format& format() const = 0;
   /// False if there is no room: the event is offered again when the listener says that something has changed.
   virtual bool offer(std::string_view event) = 0;
   /// There was nothing for it for a heartbeat's time, up to `at`.

@@ -16,11 +16,6 @@ outcome outcome_of(bool truth) { return truth ? outcome::yes : outcome::no; }
 
 using record = std::optional<capnp::AnyStruct::Reader>;
 
-capnp::AnyPointer::Reader pointer_of(capnp::AnyStruct::Reader in, const schema::field& of) {
-  const auto pointers = in.getPointerSection();
-  return of.slot < pointers.size() ? pointers[of.slot] : capnp::AnyPointer::Reader();
-}
-
 bool fits(std::string_view text, const std::vector<test>& pattern) {
   const auto &first = pattern.front().right.text, &last = pattern.back().right.text;
   if (pattern.size() == 1) return text == first;

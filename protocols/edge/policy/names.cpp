@@ -106,7 +106,7 @@ std::vector<std::string> groups_of(const element& action) {
 }
 
 std::vector<element> vocabulary::actions() const {
-  std::vector all{element::cluster(), element::metrics(), element::key_making()};
+  std::vector all{element::cluster(), element::metrics(), element::key_making(), element::description()};
   for (const auto* of : aggregates) {
     all.insert(all.end(), {element::state_of(*of), element::events_of(*of), element::notices_of(*of)});
     for (const auto& command : of->commands())

@@ -34,13 +34,13 @@ result<void> check_tenant(const caller& who, const element& what, const entity_k
 }  // namespace
 
 std::string element::name() const {
-  constexpr const char* verbs[] = {"", "read", "listen", "notify", "", "cluster", "metrics", "makeKey"};
+  constexpr const char* verbs[] = {"", "read", "listen", "notify", "", "cluster", "metrics", "makeKey", "schema"};
   if (asked) return "query." + asked->name();
   return (of ? of->name() : "node") + "." + (command ? command->name : verbs[static_cast<std::size_t>(is)]);
 }
 
 std::uintptr_t element::key() const {
-  static_assert(alignof(schema::aggregate_contract) > static_cast<std::size_t>(deed::make_key));
+  static_assert(alignof(schema::aggregate_contract) > static_cast<std::size_t>(deed::query));  // the last with a place
   const void* const place = command ? static_cast<const void*>(command) : asked ? static_cast<const void*>(asked) : of;
   return reinterpret_cast<std::uintptr_t>(place) + static_cast<std::uintptr_t>(is);
 }

@@ -11,7 +11,7 @@ namespace bv::edge {
 
 /// What somebody may want of a node. It refers to its contract.
 struct element {
-  enum class deed : std::uint8_t { command, read, listen, notify, query, cluster, metrics, make_key };
+  enum class deed : std::uint8_t { command, read, listen, notify, query, cluster, metrics, make_key, schema };
 
   static element state_of(const schema::aggregate_contract& of) { return {deed::read, of.state_scope(), &of}; }
   static element events_of(const schema::aggregate_contract& of) { return {deed::listen, of.events_scope(), &of}; }
@@ -25,6 +25,8 @@ struct element {
   static element cluster() { return {deed::cluster, "cluster:read"}; }
   static element metrics() { return {deed::metrics, "metrics:read"}; }
   static element key_making() { return {deed::make_key, "apikey:manage"}; }
+  /// What GraphQL's introspection and gRPC's reflection tell.
+  static element description() { return {deed::schema, "schema:read"}; }
 
   deed is = deed::command;
   std::string_view scope;

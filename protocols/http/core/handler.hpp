@@ -38,22 +38,37 @@ class handler {
   virtual void on_request(const request& asked, responder answer) = 0;
   /// Whether it asks after the node itself: then it is answered even if there is no room for more clients.
   virtual bool is_probe(const request&) const { return false; }
+  /// Whether a request of HTTP/2 for that path and of that Content-Type is handed over before its body has come: see response::reads.
+  virtual bool reads_as_it_comes(std::string_view, std::string_view) const { return false; }
+  /// The same as a problem, for a request of HTTP/2 with that Content-Type whose client would not understand one.
+  virtual std::optional<response> refusal_for(std::string_view, const error&) const { return std::nullopt; }
+};
+
+/// What a stream ends with, however much waits before it.
+struct last_words {
+  std::string body = {};
+  std::string trailers = {};  ///< as response::trailers
 };
 
 /// The body of an answer that goes on: bytes on their way to one client, a bounded number of them. Threads: any.
 class stream {
  public:
   /// `changed` is called on the connection's thread when all bytes written so far are with the kernel, and
-  /// when the client has gone. It must not block.
-  static std::shared_ptr<stream> make(std::size_t buffer_bytes_max, std::function<void()> changed);
+  /// when the client has gone. It must not block. `usual`: what finish() says, as when the server stops.
+  static std::shared_ptr<stream> make(std::size_t buffer_bytes_max, std::function<void()> changed,
+                                      last_words usual = {});
   virtual ~stream() = default;
 
   /// False if the client is gone, or too slow: the piece does not fit, and the client is cut off.
   virtual bool write(std::string_view piece) = 0;
+  /// Writes it if there is room, or, as it may never fit, if nothing else waits.
+  virtual bool offer(std::string_view piece) = 0;
   /// How many bytes write() would take now.
   virtual std::size_t room() const = 0;
   /// Ends the answer properly after what was written.
   virtual void finish() = 0;
+  /// Only the first ending counts.
+  virtual void finish(const last_words& with) = 0;
   virtual bool closed() const = 0;
 };
 

@@ -13,6 +13,8 @@ kept_request::kept_request(const request& asked) {
   copy_.peer = asked.peer;
   copy_.certified = asked.certified;
   copy_.upgradable = asked.upgradable;
+  copy_.by_http2 = asked.by_http2;
+  copy_.body_follows = asked.body_follows;
   std::vector views{&target, &copy_.method_name, &copy_.body, &copy_.peer, &copy_.certified};
   for (auto& [name, value] : copy_.headers.all) views.insert(views.end(), {&name, &value});
   for (const auto* one : views) texts_ += *one;

@@ -47,6 +47,8 @@ struct request {
   std::string_view peer;       ///< the client's address, without the port
   std::string_view certified;  ///< the name in his certificate; empty without one
   bool upgradable = false;     ///< it has come by HTTP/1.1, which can go on as another protocol
+  bool by_http2 = false;
+  bool body_follows = false;  ///< handler::reads_as_it_comes(): `body` is empty
 
   /// HEAD is GET without the body.
   [[nodiscard]] method routed_verb() const { return verb == method::head ? method::get : verb; }
@@ -70,10 +72,15 @@ struct response {
   std::shared_ptr<const std::string> shared_body;
   /// Instead of a body: an answer that goes on until its writer ends it.
   std::shared_ptr<stream> streamed;
-  upgrade goes_on_as;  ///< with status 101, to a request that is `upgradable`
-  bool close = false;  ///< close a connection of HTTP/1 after this answer
-  std::string etag;    ///< with its quotes, or empty
-  std::string code;    ///< of the error that it tells, or empty: for the log
+  upgrade goes_on_as;   ///< with status 101, to a request that is `upgradable`
+  bool close = false;   ///< close a connection of HTTP/1 after this answer
+  std::string etag;     ///< with its quotes, or empty
+  std::string code;     ///< of the error that it tells, or empty: for the log
+  bool failed = false;  ///< for the node's reasons, although its status does not say so
+  /// Fields behind the body, "name: value\r\n" each. HTTP/2 only.
+  std::string trailers;
+  /// Beside `streamed`: is given a body that follows, on the connection's thread. It must bound what it keeps.
+  std::function<void(std::string_view piece, bool last)> reads;
 
   /// Appends a field. Bytes that could end the line are dropped, so that no input can add fields of its own.
   response& add(std::string_view name, std::string_view value);

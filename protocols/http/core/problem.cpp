@@ -54,6 +54,12 @@ response problem(int status, const error& what, std::string_view correlation) {
   if (!what.context.empty()) append_json_string(body += R"(,"path":)", what.context);
   if (!correlation.empty()) append_json_string(body += R"(,"correlationId":)", correlation);
   body += '}';
+  add_advice(answer, what);
+  return answer;
+}
+
+void add_advice(response& answer, const error& what) {
+  const auto status = answer.status;
   // RFC 9110 wants to know the scheme; this one is OpenAPI's apiKey, which has no registered name.
   constexpr std::string_view by_name = R"(ApiKey realm="bitvelocity", in="header", name="X-User-Id")";
   constexpr std::string_view by_token = R"(Bearer realm="bitvelocity", error="invalid_token")";  // RFC 6750 section 3
@@ -69,7 +75,6 @@ response problem(int status, const error& what, std::string_view correlation) {
     append_number(seconds, static_cast<std::size_t>(std::max(1, (what.retry_after_ms + 999) / 1000)));
     answer.add("Retry-After", seconds);
   }
-  return answer;
 }
 
 }  // namespace bv::http

@@ -20,4 +20,7 @@ response problem(const error& what, std::string_view correlation = {});
 /// The same with a status that the kind alone does not tell (405, 415 …).
 response problem(int status, const error& what, std::string_view correlation = {});
 
+/// Those two fields, for an answer of another form that has its status.
+void add_advice(response& answer, const error& what);
+
 }  // namespace bv::http

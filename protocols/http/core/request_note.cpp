@@ -33,7 +33,7 @@ response request_note::problem_of(const error& why) const {
 void request_note::tell(edge::server_watch& watch, const response& answer, time_point now) const {
   // Of those from 500 on, 501 and 505 are about what was asked.
   constexpr std::array failures{408, 500, 502, 503, 504, 507};
-  const bool failed = std::ranges::find(failures, answer.status) != failures.end();
+  const bool failed = answer.failed || std::ranges::find(failures, answer.status) != failures.end();
   watch.answered({.method = method_,
                   .path = path_,
                   .status = answer.status,

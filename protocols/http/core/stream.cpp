@@ -4,8 +4,8 @@
 
 namespace bv::http {
 
-std::shared_ptr<stream> stream::make(std::size_t buffer_bytes_max, std::function<void()> changed) {
-  return std::make_shared<client_stream>(buffer_bytes_max, std::move(changed));
+std::shared_ptr<stream> stream::make(std::size_t buffer_bytes_max, std::function<void()> changed, last_words usual) {
+  return std::make_shared<client_stream>(buffer_bytes_max, std::move(changed), std::move(usual));
 }
 
 void client_stream::wake_locked() {
@@ -24,15 +24,22 @@ bool client_stream::write(std::string_view piece) {
   return !broken_;
 }
 
+bool client_stream::offer(std::string_view piece) {
+  const auto free = room();
+  return (piece.size() <= free || free == buffer_bytes_max_) && write(piece);
+}
+
 std::size_t client_stream::room() const {
   const std::lock_guard lock(guard_);
   const auto waiting = pending_.size() + taken_;
   return closed_ || finished_ || broken_ || waiting > buffer_bytes_max_ ? 0 : buffer_bytes_max_ - waiting;
 }
 
-void client_stream::finish() {
+void client_stream::finish(const last_words& with) {
   const std::lock_guard lock(guard_);
-  finished_ = true;
+  if (std::exchange(finished_, true) || closed_) return;
+  pending_ += with.body;
+  trailers_ = with.trailers;
   wake_locked();
 }
 
@@ -50,7 +57,7 @@ void client_stream::bind(std::shared_ptr<mailbox> box, std::shared_ptr<recipient
 client_stream::portion client_stream::take() {
   const std::lock_guard lock(guard_);
   woken_ = false;
-  portion all{std::exchange(pending_, {}), finished_, broken_};
+  portion all{std::exchange(pending_, {}), finished_, broken_, trailers_};
   taken_ = all.data.size();
   return all;
 }

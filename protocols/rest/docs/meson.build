@@ -1,11 +1,6 @@
-npm = find_program('npm', required: false)
-if not npm.found()
-  error('npm is missing: /docs is made of the npm package swagger-ui-dist (apt-get install npm)')
-endif
-
-web = meson.project_source_root() / 'web'
-rest_docs = custom_target('rest_docs',
-  input: files('embed.py', web / 'package.json', web / 'package-lock.json', 'index.html', 'start.js'),
-  output: 'docs_assets.cpp',
-  command: [find_program('python3'), '@INPUT0@', npm.full_path(), '@INPUT1@', '@INPUT2@', '@OUTPUT@',
-            '@PRIVATE_DIR@', '@INPUT3@', '@INPUT4@'])
+swagger_files = []
+foreach name : ['swagger-ui-bundle.js', 'swagger-ui.css', 'favicon-32x32.png', 'LICENSE', 'NOTICE']
+  swagger_files += web_modules / 'swagger-ui-dist' / name
+endforeach
+rest_docs = custom_target('rest_docs', input: ['index.html', 'start.js'], output: 'docs_assets.cpp', depends: web_installed,
+  command: [embed, 'bv::rest::docs_assets', '@PRIVATE_DIR@', '@INPUT@', swagger_files])

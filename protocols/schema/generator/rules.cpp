@@ -97,6 +97,7 @@ class rules {
       refuse(node, name, "$entityId stands on a Text, and has a pattern of its own");
     if (has(notes, words::if_absent) && !has(notes, words::optional))
       refuse(node, name, "$ifAbsent stands beside $optional");
+    if (has(notes, words::refers) && !type.isText()) refuse(node, name, "$refers stands on a Text");
     if (has(notes, words::tombstone) && !type.isBool()) refuse(node, name, "$tombstone stands on a Bool");
     for (auto one : notes) {
       if (one.getId() == words::key) check_key(node, member, one.getValue().getText().cStr());
@@ -115,7 +116,8 @@ class rules {
   static void check_no_sender(const cs::Node::Reader& node) {
     for (auto member : node.getStruct().getFields())
       for (const auto& [note, name] : {std::pair(words::sender, "$sender"), std::pair(words::timer, "$timer"),
-                                       std::pair(words::rejects, "$rejects"), std::pair(words::scope, "$scope")})
+                                       std::pair(words::rejects, "$rejects"), std::pair(words::scope, "$scope"),
+                                       std::pair(words::method, "$method")})
         if (has(member.getAnnotations(), note))
           refuse(node, member.getName().cStr(), std::string(name) + " stands on the commands of an aggregate");
   }

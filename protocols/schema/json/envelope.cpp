@@ -26,6 +26,12 @@ std::string_view trace_id_of(std::string_view traceparent) {
   return id;
 }
 
+event_cause cause_of(const aggregate_contract& contract, std::string_view principal) {
+  if (!contract.owned()) return {};
+  const auto by = signature::of(principal);
+  return {by.actor, by.actor == by.principal ? std::string_view() : by.principal};
+}
+
 result<std::string> event_json(const aggregate_contract& contract, const event_facts& about, bytes_view message,
                                instants how) {
   const auto* type = contract.find_event(about.ordinal);
@@ -43,11 +49,9 @@ result<std::string> event_json(const aggregate_contract& contract, const event_f
   out.append(",\"schemaVersion\":").append(std::to_string(type->version));
   append_member(out, "tenantId", about.entity.tenant());
   append_member(out, "partitionKey", about.entity.type_and_id());
-  // Who may hear of what is nobody's need not know who else uses it.
-  if (const auto by = signature::of(about.principal); contract.owned() && !by.actor.empty()) {
-    append_member(out, "actor", by.actor);
-    if (by.actor != by.principal) append_member(out, "onBehalfOf", by.principal);
-  }
+  const auto by = cause_of(contract, about.principal);
+  if (!by.actor.empty()) append_member(out, "actor", by.actor);
+  if (!by.on_behalf_of.empty()) append_member(out, "onBehalfOf", by.on_behalf_of);
   out.append(",\"payload\":");
   BV_TRY(append_member_json(out, contract.event_root(), about.ordinal, message, how));
   out.push_back('}');

@@ -31,6 +31,12 @@ struct event_facts {
 /// "3-1041": unique for ever, and the place of the event in the log.
 std::string event_id(std::uint16_t shard, std::uint64_t offset);
 
+/// Who has caused an event, as far as its listeners are told. Who may hear of what is nobody's need not know who else uses it.
+struct event_cause {
+  std::string_view actor = {}, on_behalf_of = {};  ///< the second only if that is another
+};
+event_cause cause_of(const aggregate_contract& contract, std::string_view principal);
+
 /// The envelope that every external channel carries: eventId, eventType, occurredAt, producer, traceId,
 /// correlationId, schemaVersion, tenantId, partitionKey (`cart/alice`), payload. What is not known is an empty string.
 /// Of what has an owner also `actor`, who has caused it, and `onBehalfOf` if he has done so as another.

@@ -48,6 +48,13 @@ class children_of {
   const json_node& parent_;
 };
 
+/// The first member of that name; null if there is none.
+inline const json_node* find_member(const json_node& object, std::string_view name) {
+  for (const auto& one : children_of(object))
+    if (one.key == name) return &one;
+  return nullptr;
+}
+
 /// Where a text begins in what its author sees as the whole: a line of a file with many.
 struct text_start {
   std::size_t line = 1, byte = 0;

@@ -8,7 +8,7 @@
 #include "base/assert.hpp"
 #include "base/time.hpp"
 #include "protocols/schema/json/base64.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "protocols/schema/json/json_field.hpp"
 #include "protocols/schema/message.hpp"
 #include "protocols/schema/validation.hpp"
 #include "protocols/schema/wire_layout.hpp"
@@ -77,13 +77,6 @@ void append_elements(std::string& out, List list, Append append) {
   out.push_back(']');
 }
 
-capnp::List<capnp::AnyStruct>::Reader structs_of(capnp::AnyPointer::Reader from) {
-  const auto list = from.getAs<capnp::AnyList>();
-  KJ_REQUIRE(list.size() == 0 || list.getElementSize() == capnp::ElementSize::INLINE_COMPOSITE,
-             "not a list of structs");
-  return list.as<capnp::List<capnp::AnyStruct>>();
-}
-
 template <class Number>
 void append_numbers(std::string& out, capnp::AnyPointer::Reader from) {
   append_elements(out, from.getAs<capnp::List<Number>>(), [&](Number n) { append_number(out, n); });
@@ -137,34 +130,16 @@ void append_name(std::string& out, std::string_view name) {
 }
 
 void append_struct(std::string& out, const struct_type& type, capnp::AnyStruct::Reader from, instants how) {
-  const auto data = from.getDataSection();
-  const auto pointers = from.getPointerSection();
-  const auto pointer = [&](const field& of) {
-    return of.slot < pointers.size() ? pointers[of.slot] : capnp::AnyPointer::Reader();
+  const auto append = [&](const field& member) {
+    append_name(out, member.name);
+    append_field_json(out, member, from, how);
   };
   out.push_back('{');
-  if (type.is_union()) {
-    const auto which = read_discriminant(data, type);
-    if (which >= type.fields().size()) throw contract_breach{unknown_member(type.name())};
-    const auto& member = type.fields()[which];
-    append_name(out, member.name);
-    append_pointer(out, member, pointer(member), how);
-  } else {
-    for (const auto& member : type.fields()) {
-      if (member.internal) continue;
-      if (is_inline(member.of)) {
-        const auto bits = read_bits(data, member);
-        if (member.instant && bits == 0) continue;
-        append_name(out, member.name);
-        append_inline(out, member, bits, how);
-      } else {
-        const auto at = pointer(member);
-        if (member.optional && at.isNull()) continue;
-        append_name(out, member.name);
-        append_pointer(out, member, at, how);
-      }
-    }
-  }
+  if (type.is_union())
+    append(member_of(type, from));
+  else
+    for (const auto& member : type.fields())
+      if (!member.internal && !is_absent(member, from)) append(member);
   out.push_back('}');
 }
 
@@ -184,6 +159,16 @@ std::string escaped(char c) {
 }
 
 }  // namespace
+
+bool is_absent(const field& of, capnp::AnyStruct::Reader in) {
+  if (is_inline(of.of)) return of.instant && read_bits(in.getDataSection(), of) == 0;
+  return of.optional && pointer_of(in, of).isNull();
+}
+
+void append_field_json(std::string& out, const field& of, capnp::AnyStruct::Reader in, instants how) {
+  is_inline(of.of) ? append_inline(out, of, read_bits(in.getDataSection(), of), how)
+                   : append_pointer(out, of, pointer_of(in, of), how);
+}
 
 std::string instant_text(timestamp moment, instants how) {
   auto text = to_rfc3339(moment);
@@ -228,9 +213,7 @@ result<void> append_member_json(std::string& out, const struct_type& root, std::
     if (ordinal >= root.fields().size() || read_discriminant(from.getDataSection(), root) != ordinal)
       throw contract_breach{unknown_member(root.name())};
     const auto& member = root.fields()[ordinal];
-    const auto pointers = from.getPointerSection();
-    const auto at = member.slot < pointers.size() ? pointers[member.slot] : capnp::AnyPointer::Reader();
-    append_struct(out, *member.structure, at.getAs<capnp::AnyStruct>(), how);
+    append_struct(out, *member.structure, pointer_of(from, member).getAs<capnp::AnyStruct>(), how);
   });
   if (!written) out.resize(size_before);
   return written;

@@ -3,7 +3,7 @@
 
 #include <boost/json/parse.hpp>
 
-#include "protocols/http/gzip.hpp"
+#include "protocols/http/packing/gzip.hpp"
 #include "tests/protocols/rest/coupon_fixture.hpp"
 
 using namespace bv;

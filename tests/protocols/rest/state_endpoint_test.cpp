@@ -2,7 +2,7 @@
 // covers: protocols/schema/tombstone.cpp
 #include "protocols/rest/state_endpoint.hpp"
 
-#include "protocols/http/gzip.hpp"
+#include "protocols/http/packing/gzip.hpp"
 #include "tests/protocols/rest/coupon_fixture.hpp"
 
 using namespace bv;

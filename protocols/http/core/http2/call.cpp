@@ -12,6 +12,7 @@ namespace {
 
 /// Bodies count among all from here on: sooner than in HTTP/1, since a connection has many.
 constexpr std::size_t counted_body_min = 4 * 1024;
+constexpr std::size_t content_type_size_kept = 64;
 
 time_point in(milliseconds time) { return std::chrono::steady_clock::now() + time; }
 
@@ -28,6 +29,13 @@ std::string_view take_until(std::string_view& text, std::string_view end) {
   const auto taken = text.substr(0, text.find(end));
   text.remove_prefix(taken.size() + end.size());
   return taken;
+}
+
+void append_fields(std::vector<nghttp2_nv>& to, std::string_view lines) {
+  while (!lines.empty()) {
+    const auto name = take_until(lines, ": ");
+    to.push_back(field(name, take_until(lines, "\r\n")));
+  }
 }
 
 }  // namespace
@@ -50,6 +58,7 @@ void call::add_field(std::string_view name, std::string_view value) {
   } else if (name != ":scheme") {
     (fields_.append(name == ":authority" ? "host" : name) += '\0').append(value) += '\0';
   }
+  if (name == "content-type") content_type_ = value.substr(0, content_type_size_kept);
   if (name == "expect" && !(continue_wanted_ = same_token(value, "100-continue"))) refused_ = bad_expectation();
   if (name != "content-length") return;
   std::size_t announced = 0;  // that it is a number, and true, nghttp2 sees to
@@ -59,30 +68,49 @@ void call::add_field(std::string_view name, std::string_view value) {
 
 void call::await_body() {
   if (phase_ != phase::receiving) return;
-  if (refused_) return answer(answer_to(*refused_));
+  if (refused_) return refuse(*refused_);
   if (line_.probes_only) return answer(asked.problem_of(too_many_connections()));
   const auto go_on = field(":status", "100");
   if (continue_wanted_) nghttp2_submit_headers(line_.session, NGHTTP2_FLAG_NONE, id_, nullptr, &go_on, 1, nullptr);
+  if ((body_follows_ = home_.app().reads_as_it_comes(target_, content_type_))) hand_on();
 }
 
 /// The rest of a request that was refused is thrown away until the answer's time is up. RFC 9113 section 8.1 would let us
 /// reset the stream at once, but curl 7.88 then loses the answer.
 void call::add_body(std::string_view piece) {
-  if (phase_ != phase::receiving) return;
+  if (answer_.reads) return answer_.reads(piece, false);
+  if (phase_ != (body_follows_ ? phase::answering : phase::receiving)) return;
   if (const auto most = home_.bounds().body_size_bytes_max; body_.size() + piece.size() > most)
-    return answer(answer_to(body_too_large(most)));
+    return refuse(body_too_large(most));
   body_ += piece;
-  if (body_.size() > counted_body_min && !account(body_.capacity())) answer(answer_to(too_many_large_requests()));
+  if (body_.size() > counted_body_min && !account(body_.capacity())) refuse(too_many_large_requests());
 }
 
 void call::end_request() {
+  body_ended_ = true;
+  if (answer_.reads) return answer_.reads({}, true);
   if (phase_ != phase::receiving) return;
-  if (refused_) return answer(answer_to(*refused_));
+  if (refused_) return refuse(*refused_);
+  held_ = true;
+  ++line_.held;
+  go_on();
+}
+
+/// A client who sends more quickly than he reads is kept waiting long before answers of his are given up.
+bool call::go_on() {
+  if (!held_ || line_.answers_bytes > home_.bounds().unread_answers_bytes_max / 2) return false;
+  hand_on();
+  return true;
+}
+
+void call::hand_on() {
   auto& whole = line_.whole;
-  if (auto parsed = whole.where.parse(target_); !parsed) return answer(answer_to({400, std::move(parsed).error()}));
+  if (auto parsed = whole.where.parse(target_); !parsed) return refuse({400, std::move(parsed).error()});
   whole.method_name = method_;
   whole.verb = method_from(method_);
   whole.body = body_;
+  whole.by_http2 = true;
+  whole.body_follows = body_follows_;
   whole.peer = line_.peer;
   whole.certified = line_.certified;
   whole.headers.all.clear();
@@ -96,6 +124,7 @@ void call::end_request() {
 }
 
 void call::forget_request() {
+  if (std::exchange(held_, false)) --line_.held;
   std::string().swap(body_);
   std::string().swap(fields_);
   account(0);
@@ -105,9 +134,14 @@ void call::deliver(std::uint64_t, const std::function<response()>& make) {
   if (phase_ == phase::answering) answer(made_by(make));
 }
 
+void call::refuse(const refusal& with) {
+  auto problem = answer_to(with);
+  answer(home_.app().refusal_for(content_type_, with.what).value_or(std::move(problem)));
+}
+
 void call::answer(response with) {
-  forget_request();
   answer_ = std::move(with);
+  pass_body_on();
   phase_ = phase::sending;
   deadline_ = send_off(answer_);
   const bool body = method_ != "HEAD" && !bodiless(answer_.status);
@@ -121,6 +155,12 @@ void call::answer(response with) {
   line_.flush();
 }
 
+/// What has come while the answer was made.
+void call::pass_body_on() {
+  if (answer_.reads) answer_.reads(body_, body_ended_);
+  forget_request();
+}
+
 bool call::submit_head(bool body) {
   constexpr std::size_t usual_fields = 16;
   const auto status = std::to_string(answer_.status), length = std::to_string(answer_.content().size());
@@ -128,12 +168,11 @@ bool call::submit_head(bool body) {
   fields.reserve(usual_fields);
   fields.push_back(field(":status", status));
   fields.push_back(field("date", home_.date()));
-  if (!answer_.streamed && !bodiless(answer_.status)) fields.push_back(field("content-length", length));
+  const bool known_length = !answer_.streamed && answer_.trailers.empty();
+  if (known_length && !bodiless(answer_.status)) fields.push_back(field("content-length", length));
   if (!answer_.etag.empty()) fields.push_back(field("etag", answer_.etag));
-  for (std::string_view rest = answer_.fields(); !rest.empty();) {
-    const auto name = take_until(rest, ": ");
-    fields.push_back(field(name, take_until(rest, "\r\n")));
-  }
+  append_fields(fields, answer_.fields());
+  if (known_length && answer_.content().empty()) body = false;
   const nghttp2_data_provider from_here{{.ptr = this},
                                         [](nghttp2_session*, std::int32_t, std::uint8_t* into, std::size_t room,
                                            std::uint32_t* flags, nghttp2_data_source* source, void*) {
@@ -153,6 +192,10 @@ ssize_t call::give(std::span<std::uint8_t> into, std::uint32_t& flags) {
     if (left_.empty()) home_.box()->push({shared_from_this(), 0, {}});
   } else if (left_.empty()) {
     flags |= NGHTTP2_DATA_FLAG_EOF;
+    std::vector<nghttp2_nv> trailers;
+    append_fields(trailers, answer_.trailers);
+    if (!trailers.empty() && nghttp2_submit_trailer(line_.session, id_, trailers.data(), trailers.size()) == 0)
+      flags |= NGHTTP2_DATA_FLAG_NO_END_STREAM;
   }
   return static_cast<ssize_t>(count);
 }
@@ -172,7 +215,9 @@ void call::take_from_stream() {
   answer_.body.swap(portion.data);
   left_ = answer_.body;
   deadline_ = left_.empty() && !portion.last ? never : in(home_.bounds().write_timeout);
-  if (portion.last) close_stream();
+  if (!portion.last) return;
+  answer_.trailers = std::move(portion.trailers);
+  close_stream();
 }
 
 void call::cut_off() {
@@ -183,6 +228,7 @@ void call::cut_off() {
 }
 
 void call::tick(time_point now) {
+  go_on();
   if (now < deadline_ || phase_ == phase::over) return;
   if (phase_ == phase::sending) return cut_off();
   home_.counts().requests_timed_out.fetch_add(1, std::memory_order_relaxed);
@@ -197,6 +243,7 @@ void call::close() {
   phase_ = phase::over;
   forget_request();
   left_ = {};
+  answer_.reads = {};
   std::string().swap(answer_.body);
   line_.answers_bytes -= std::exchange(answer_bytes_, 0);
   close_stream();

@@ -16,6 +16,7 @@ struct line {
   std::string peer, certified;
   bool probes_only = false;       ///< the server has no room for this client
   std::size_t answers_bytes = 0;  ///< of bodies that the client has not taken
+  std::size_t held = 0;           ///< whole requests that wait until he has taken some
   request whole;                  ///< memory for the one that is being handed over
   std::function<void()> flush;    ///< has the session's frames sent, soon
 };
@@ -24,6 +25,8 @@ struct line {
 ///
 ///     receiving ── whole ──> answering ── answer, 504 ──> sending ──> over
 ///         └──────────────── refused, 408 ───────────────────┘
+///
+/// Where the handler reads a body as it comes, the request counts as whole with its fields.
 class call final : public recipient, public std::enable_shared_from_this<call> {
  public:
   /// `on` is used until close().
@@ -34,6 +37,8 @@ class call final : public recipient, public std::enable_shared_from_this<call> {
   void await_body();
   void add_body(std::string_view piece);
   void end_request();
+  /// Hands its request on if that is held and there is room now; else false.
+  bool go_on();
 
   void deliver(std::uint64_t, const std::function<response()>& make) override;
   void stream_changed() override;
@@ -45,7 +50,10 @@ class call final : public recipient, public std::enable_shared_from_this<call> {
  private:
   enum class phase { receiving, answering, sending, over };
 
+  void hand_on();
+  void refuse(const refusal& with);
   void answer(response with);
+  void pass_body_on();
   bool submit_head(bool body);
   ssize_t give(std::span<std::uint8_t> into, std::uint32_t& flags);
   void take_from_stream();
@@ -57,11 +65,12 @@ class call final : public recipient, public std::enable_shared_from_this<call> {
   phase phase_ = phase::receiving;
   time_point deadline_;
 
-  std::string method_, target_, body_;
+  std::string method_, target_, content_type_, body_;
   std::string fields_;  ///< names and values, each ended by a NUL, which nghttp2 lets into neither
   std::size_t header_bytes_ = 0;
   std::optional<refusal> refused_;
   bool continue_wanted_ = false;
+  bool body_follows_ = false, body_ended_ = false, held_ = false;
 
   response answer_;
   std::string_view left_;         ///< of its body

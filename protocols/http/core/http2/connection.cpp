@@ -190,6 +190,8 @@ void multiplexed::on_frame(const nghttp2_frame& frame) {
 
 void multiplexed::on_closed(std::int32_t id) {
   if (const auto gone = calls_.extract(id)) gone.mapped()->close();
+  for (auto next = calls_.begin(); line_.held > 0 && next != calls_.end(); ++next)
+    if (next->second->go_on()) break;
   if (line_.probes_only) go_away();
   if (calls_.empty()) idle_until_ = std::chrono::steady_clock::now() + home_.bounds().idle_timeout;
 }

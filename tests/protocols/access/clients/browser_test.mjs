@@ -1,23 +1,18 @@
 // Chromium at the provider's pages: with a virtual authenticator, without scripts, and as oidc-client-ts in twenty tabs.
 // covers: protocols/access/pages/passkeys.cpp
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
-import { after, test } from "node:test";
-import { library, modules, password, serve, startNode, Visitor } from "./node.mjs";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { modules, password, serve, startBrowser, startNode, Visitor } from "./node.mjs";
 
-const { chromium } = (await library("playwright-core")).default;
 const client = readFileSync(join(modules, "oidc-client-ts/dist/browser/oidc-client-ts.min.js"));
 const site = await serve((asked, answer) => answer.setHeader("Content-Type", asked.url === "/client.js" ? "text/javascript" : "text/html").end(asked.url === "/client.js" ? client : `<script src="/client.js"></script>
   <script>users = new oidc.UserManager({ authority: "${node.url}", client_id: "spa", redirect_uri: "${app}", post_logout_redirect_uri: "${app}",
     scope: "openid email cart:read", loadUserInfo: true, automaticSilentRenew: false, userStore: new oidc.WebStorageStateStore({ store: localStorage }) })</script>`));
 const app = `http://127.0.0.1:${site.address().port}/`;
 const node = await startNode({ BV_HTTP_CORS_ORIGINS: app.slice(0, -1) });
-const browser = await chromium.launch({
-  executablePath: process.env.PATH.split(delimiter).map((folder) => join(folder, "chromium")).find(existsSync),
-  args: ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
-});
-after(() => browser.close());
+const browser = await startBrowser();
 const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 const sees = (page, name) => page.getByRole("heading", { name, exact: true }).waitFor();
 

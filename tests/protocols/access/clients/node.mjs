@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node
 import { createServer } from "node:http";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { after } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -23,12 +23,26 @@ export async function eventually(what, look) {
   assert.fail(`${what}: not within 60 s`);
 }
 
+export async function startBrowser() {
+  const { chromium } = (await library("playwright-core")).default;
+  const browser = await chromium.launch({
+    executablePath: process.env.PATH.split(delimiter).map((folder) => join(folder, "chromium")).find(existsSync),
+    args: ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
+  });
+  after(() => browser.close());
+  return browser;
+}
+
 /** A server of the test's own, at any port. */
 export async function serve(handler) {
   const server = createServer(handler).listen(0, "127.0.0.1").unref();
   await once(server, "listening");
   return server;
 }
+
+const isReady = (url, env) => (env.BV_TLS_CERTIFICATE
+  ? promisify(execFile)("curl", ["--fail", "--insecure", `${url.replace("http", "https")}/readyz`]).then(() => true, () => false)
+  : fetch(`${url}/readyz`).then((it) => it.ok, () => false));
 
 export async function startNode(settings = {}) {
   const folder = mkdtempSync(join(tmpdir(), "bv-access-"));
@@ -40,9 +54,13 @@ export async function startNode(settings = {}) {
     BV_AUTH_MODE: "jwt", BV_ACCESS_URL: url, BV_ACCESS_KEY_FILE: join(folder, "access.keys"), BV_ACCESS_TENANTS: "acme", ...settings,
   };
   await new Promise((closed) => place.close(closed));
-  const child = spawn(program, ["node"], { env }), ended = once(child, "exit");
-  let log = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (log += text));
+  let child, ended, log = "";
+  const start = async () => {
+    child = spawn(program, ["node"], { env });
+    ended = once(child, "exit");
+    for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (log += text));
+    await eventually("the node is ready", () => (assert.equal(child.exitCode, null, log), isReady(url, env)));
+  };
   process.on("exit", () => child.kill("SIGKILL"));
   after(async () => {
     child.kill();
@@ -50,11 +68,21 @@ export async function startNode(settings = {}) {
     rmSync(folder, { recursive: true });
     assert.equal(code, 0, log.slice(-3000));
   });
-  await eventually("the node is ready", () => (assert.equal(child.exitCode, null, log), fetch(`${url}/readyz`).then((it) => it.ok, () => false)));
+  await start();
   const mail = join(folder, "data", "mail");
   return {
     url,
+    address: `127.0.0.1:${port}`,
+    socket: join(folder, "data", "rpc.sock"),
     log: () => log,
+    residentBytes: () => 1024 * readFileSync(`/proc/${child.pid}/status`, "utf8").match(/VmRSS:\s*(\d+)/)[1],
+    /** On the same port, with the same data. */
+    async restart(signal, meanwhile = () => {}) {
+      child.kill(signal);
+      assert.deepEqual(await ended, signal === "SIGKILL" ? [null, signal] : [0, null], log.slice(-3000));
+      await meanwhile();
+      await start();
+    },
     bv: (...words) => JSON.parse(execFileSync(program, [...words, "--json"], { env })),
     bvMeanwhile: (...words) => promisify(execFile)(program, words, { env }),
     /** The code that the API refuses with; empty if it does not. */

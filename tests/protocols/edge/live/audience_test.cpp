@@ -72,15 +72,15 @@ struct hearer {
 
 std::size_t rendered = 0;
 
+std::string counted(const told_event& event) {
+  ++rendered;
+  return to_text(event.after).append(event.envelope);
+}
+
 class ear final : public listener {
  public:
   explicit ear(hearer& of) : of_(of), connection_(++of.connection) {}
-  event_format format() const override {
-    return [](std::string_view, std::string_view envelope, const log_cursor& after) {
-      ++rendered;
-      return to_text(after).append(envelope);
-    };
-  }
+  const event_format& format() const override { return format_by<counted>(); }
   bool offer(std::string_view event) override {
     if (gone() || of_.room == 0) return false;
     --of_.room;

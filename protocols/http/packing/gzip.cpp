@@ -1,4 +1,4 @@
-#include "protocols/http/gzip.hpp"
+#include "protocols/http/packing/gzip.hpp"
 
 #include <zlib.h>
 

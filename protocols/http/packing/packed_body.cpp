@@ -1,10 +1,10 @@
-#include "protocols/http/packed_body.hpp"
+#include "protocols/http/packing/packed_body.hpp"
 
 #include <algorithm>
 #include <iterator>
 
 #include "base/assert.hpp"
-#include "protocols/http/gzip.hpp"
+#include "protocols/http/packing/gzip.hpp"
 
 namespace bv::http {
 namespace {

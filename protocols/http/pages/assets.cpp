@@ -1,0 +1,25 @@
+#include "protocols/http/pages/assets.hpp"
+
+#include "protocols/http/static_endpoint.hpp"
+
+namespace bv::http {
+namespace {
+
+// Swagger UI and GraphiQL style their elements in place and hold icons and fonts as data; everything else comes from us only.
+constexpr std::string_view assets_policy =
+    "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; font-src data:; "
+    "connect-src 'self'; frame-ancestors 'none'; base-uri 'none'; form-action 'none'";
+
+}  // namespace
+
+result<void> add_assets(route_table& routes, std::string_view folder, const std::vector<packed_asset>& assets) {
+  for (const auto& asset : assets) {
+    auto made = make_packed_document(std::string(asset.media_type), std::string(asset.gzip));
+    made.content_security_policy = assets_policy;
+    const auto path = std::string(folder).append(asset.name == "index.html" ? "" : "/" + std::string(asset.name));
+    BV_TRY(routes.add(method::get, path, make_static_endpoint(std::move(made))));
+  }
+  return {};
+}
+
+}  // namespace bv::http

@@ -1,0 +1,59 @@
+#include "protocols/websocket/opening.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "protocols/http/identity.hpp"
+#include "protocols/http/origin.hpp"
+
+namespace bv::websocket {
+namespace {
+
+/// A page can set no header field, and an address ends up in logs: so its token is offered as if it were a subprotocol.
+constexpr std::string_view before_token = "bv.bearer.";
+
+result<edge::credential> shown_in(const http::call& call, const edge::credentials& callers, subprotocol spoken,
+                                  const std::vector<std::string_view>& offered, std::string& cookies) {
+  if (!is_from_own_origin(call.asked) && !call.answer.origin_allowed())
+    return failure(error_kind::forbidden, "origin_not_allowed",
+                   "pages of this origin may not come in; the node's config names those that may: [http] cors_origins",
+                   "Origin");
+  if (!offered.empty() && std::ranges::count(offered, spoken.name) == 0)
+    return failure(error_kind::invalid, "subprotocol_unknown", "what is spoken here is " + std::string(spoken.name),
+                   "Sec-WebSocket-Protocol");
+  BV_ASSIGN(auto shown, http::credential_of(call.asked, callers, cookies));
+  shown.wire = spoken.wire;
+  shown.address = call.answer.address();
+  for (const auto one : offered)
+    if (one.starts_with(before_token)) shown.token = one.substr(before_token.size());
+  return shown;
+}
+
+}  // namespace
+
+void open(const http::call& call, const edge::credentials& callers, const settings& how, subprotocol spoken,
+          std::function<std::unique_ptr<conversation>(std::shared_ptr<outlet> to, visitor he)> make) {
+  auto shaken = shake_hands(call.asked, how.deflate);
+  if (!shaken) return call.answer.send(refuse_handshake(call.asked, shaken.error(), call.answer.from().correlation));
+  std::string cookies;
+  const auto shown = shown_in(call, callers, spoken, shaken->subprotocols, cookies);
+  if (!shown) return call.answer.fail(shown.error());
+  if (!shaken->subprotocols.empty()) shaken->accepted.add("Sec-WebSocket-Protocol", spoken.name);
+  const auto accept = [how, make = std::move(make), to = call.answer, accepted = shaken->accepted,
+                       agreed = shaken->agreed](const std::optional<edge::caller>& who) {
+    auto answer = accepted;
+    answer.goes_on_as =
+        as_websocket(how, agreed, [make, he = visitor{who, to.from(), to.address()}](std::shared_ptr<outlet> out) {
+          return make(std::move(out), he);
+        });
+    to.send(std::move(answer));
+  };
+  const auto by = call.answer.who().is().shown;
+  if (shown->user.empty() && shown->token.empty() && by != edge::proof::cookie && by != edge::proof::certificate)
+    return accept(std::nullopt);
+  callers.identify(*shown, [accept, to = call.answer](const result<edge::caller>& who) {
+    who ? accept(*who) : to.fail(who.error());
+  });
+}
+
+}  // namespace bv::websocket

@@ -10,6 +10,7 @@ protocols = [
   'http_client',
   'rest',
   'websocket',
+  'graphql',
   'rpc',
   'admin',
   'access',

@@ -121,8 +121,8 @@ class taken_signals {
 int fail(logger& log, service_report& report, const error& why) {
   report.on_failed(why);
   log.write(log_level::error, "node", why.message, {{"code", why.code}, {"context", why.context}});
-  // Policies are a part of the config that only a node with its contracts can judge.
-  return why.code == "policy_invalid" ? exit_usage : exit_failed;
+  // Policies and persisted documents are parts of the config that only a node with its contracts can judge.
+  return why.code == "policy_invalid" || why.code == "persisted_invalid" ? exit_usage : exit_failed;
 }
 
 /// One node after the other on the same folder and ports, until one is stopped.

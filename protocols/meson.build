@@ -11,6 +11,7 @@ protocols = [
   'rest',
   'websocket',
   'graphql',
+  'grpc',
   'rpc',
   'admin',
   'access',

@@ -6,5 +6,5 @@ sdk_runtime_lib = static_library('sdk_runtime', sdk_runtime, cpp_args: '-Wno-ove
 sdk_lib = static_library('sdk', 'typescript.cpp', 'typescript_types.cpp', link_with: sdk_runtime_lib, include_directories: root_inc, dependencies: schema_dep)
 sdk_dep = declare_dependency(link_with: sdk_lib, include_directories: root_inc, dependencies: schema_dep)
 
-sdk_commands_lib = static_library('sdk_commands', 'sdk_commands.cpp', include_directories: root_inc, dependencies: [sdk_dep, tools_connection_dep, cli11_dep])
-sdk_commands_dep = declare_dependency(link_with: sdk_commands_lib, include_directories: root_inc, dependencies: [sdk_dep, tools_connection_dep, cli11_dep])
+sdk_commands_lib = static_library('sdk_commands', 'sdk_commands.cpp', include_directories: root_inc, dependencies: [sdk_dep, proto_dep, tools_connection_dep, cli11_dep])
+sdk_commands_dep = declare_dependency(link_with: sdk_commands_lib, include_directories: root_inc, dependencies: [sdk_dep, proto_dep, tools_connection_dep, cli11_dep])

@@ -1,0 +1,88 @@
+#include "protocols/grpc/calls/status.hpp"
+
+#include <chrono>
+
+#include "base/text/percent.hpp"
+#include "protocols/grpc/protobuf/codec.hpp"
+#include "protocols/schema/contract_builder.hpp"
+#include "protocols/schema/json/base64.hpp"
+
+namespace bv::grpc {
+namespace {
+
+/// Clients take about 8 KiB of trailers, and a message may repeat what was sent.
+constexpr std::size_t told_size_bytes_max = 512;
+
+/// gRPC's own list of codes (doc/statuscodes.md) has a word for what goes wrong below the contracts.
+code code_of(const error& why) {
+  if (why.code == "no_such_method" || why.code == "unsupported_compression" || why.code == "one_message_wanted")
+    return code::unimplemented;
+  if (why.code == "malformed_protobuf" || why.code == "malformed_frame" || why.code == "malformed_gzip")
+    return code::internal;
+  switch (why.kind) {
+    case error_kind::invalid:
+    case error_kind::too_large: return code::invalid_argument;  // not with what is tried again
+    case error_kind::unauthenticated: return code::unauthenticated;
+    case error_kind::forbidden: return code::permission_denied;
+    case error_kind::not_found: return code::not_found;
+    case error_kind::conflict: return code::failed_precondition;
+    case error_kind::precondition_failed: return code::aborted;
+    case error_kind::overloaded: return code::resource_exhausted;
+    case error_kind::unavailable: return code::unavailable;
+    case error_kind::timeout: return code::deadline_exceeded;
+    case error_kind::internal: break;
+  }
+  return code::internal;
+}
+
+/// A string of protobuf is UTF-8, or its message is refused.
+std::string shortened(std::string text) {
+  if (text.size() > told_size_bytes_max) text.resize(told_size_bytes_max);
+  while (!schema::is_utf8(text)) text.pop_back();
+  return text;
+}
+
+template <class Fill>
+void put_detail(std::string& out, const std::string& type, Fill fill) {
+  put_message(out, 3, [&] {
+    put_text(out, 1, "type.googleapis.com/google.rpc." + type);
+    put_message(out, 2, fill);
+  });
+}
+
+}  // namespace
+
+status status::of(const error& why) {
+  const bool of_field = why.kind == error_kind::invalid && !why.context.empty();
+  const auto field = shortened(schema::snake_case(why.context == "idempotencyKey" ? "requestId" : why.context));
+  status made{code_of(why), shortened(of_field ? field + ": " + why.message : why.message)};
+  std::string all;
+  put_number(all, 1, static_cast<std::uint64_t>(made.is));
+  put_text(all, 2, made.message);
+  put_detail(all, "ErrorInfo", [&] { put_text(all, 1, why.code), put_text(all, 2, "bitvelocity"); });
+  if (of_field)
+    put_detail(all, "BadRequest", [&] {
+      put_message(all, 1, [&] { put_text(all, 1, field), put_text(all, 2, shortened(why.message)); });
+    });
+  if (why.kind == error_kind::overloaded || why.kind == error_kind::unavailable) {
+    const std::chrono::milliseconds delay{why.retry_after_ms > 0 ? why.retry_after_ms : 1000};
+    put_detail(all, "RetryInfo", [&] { put_instant(all, 1, timestamp{} + delay); });  // a Duration has the same fields
+  }
+  made.more = "grpc-status-details-bin: " + schema::to_base64(all) + "\r\nbv-code: ";
+  append_percent_encoded(made.more, why.code);
+  made.more += "\r\n";
+  return made;
+}
+
+std::string status::trailers() const {
+  auto lines = "grpc-status: " + std::to_string(static_cast<int>(is)) + "\r\n";
+  if (!message.empty()) append_percent_encoded(lines += "grpc-message: ", message), lines += "\r\n";
+  return lines += more;
+}
+
+error deadline_passed() {
+  return {error_kind::timeout, "deadline_exceeded",
+          "its deadline has passed; the call may or may not have had its effect"};
+}
+
+}  // namespace bv::grpc

@@ -11,7 +11,11 @@
 #include <iostream>
 #include <mutex>
 
+#include "base/sha256.hpp"
+#include "protocols/grpc/proto/services.hpp"
 #include "protocols/rpc/client/remote_client.hpp"
+#include "protocols/schema/foreign/example.hpp"
+#include "protocols/schema/foreign/names.hpp"
 #include "protocols/schema/json/json.hpp"
 
 using namespace bv;
@@ -19,77 +23,75 @@ namespace json = boost::json;
 
 namespace {
 
-json::object example_of(const schema::struct_type& type);
-
-std::string text_within(const schema::limits& bounds) {
-  for (const std::string text : {"eve", "USD", "0123456789abcdef0123456789abcdef", "1"})
-    if (text.size() >= bounds.min_length.value_or(0) && text.size() <= bounds.max_length.value_or(1000) &&
-        (!bounds.matches || bounds.matches->matches(text)))
-      return text;
-  return {};
-}
-
-json::value example_of(const schema::field& of, schema::kind as) {
-  if (!of.example.empty() && as == of.of) return json::parse(of.example);
-  switch (as) {
-    case schema::kind::boolean: return true;
-    case schema::kind::text: return json::string(text_within(of.bounds));
-    case schema::kind::data: return json::string("AAAA");
-    case schema::kind::enumeration: return json::string(of.enumeration->values.back());
-    case schema::kind::structure: return example_of(*of.structure);
-    case schema::kind::list: return json::array{example_of(of, of.element)};
-    default: break;
-  }
-  if (of.instant) return json::string("2030-01-01T00:00:00Z");
-  return std::max<std::int64_t>(1, of.bounds.min.value_or(1));
-}
-
-json::object example_of(const schema::struct_type& type) {
-  json::object made;
-  for (const auto& one : type.fields()) {
-    if (one.optional || one.generated || one.internal) continue;
-    made[one.name] = example_of(one, one.of);
-    if (type.is_union()) break;
-  }
-  return made;
-}
-
 json::array routes_of(const std::vector<schema::route>& all) {
   json::array routes;
   for (const auto& one : all) routes.push_back({{"method", one.method}, {"path", one.path}});
   return routes;
 }
 
+/// The first method of gRPC that is that.
+template <class Is>
+std::string method_that(const grpc::described_services& all, Is is) {
+  const auto found = std::ranges::find_if(all.offers, is);
+  return found == all.offers.end() ? "" : found->name;
+}
+
+std::string protobuf_in_hex(const schema::struct_type& parameters) {
+  std::string message;
+  const auto example = schema::to_message(parameters, schema::example_json(parameters));
+  return example && grpc::put_struct(message, parameters, *example) ? to_hex(message) : "";
+}
+
+json::value graphql_input(const schema::struct_type& parameters) {
+  return json::parse(schema::example_json(parameters, {false, [](const schema::enum_type& of, std::size_t ordinal) {
+                                                         return schema::capital_case(of.values[ordinal]);
+                                                       }}));
+}
+
 void list_elements(const rpc::node_client& node) {
+  using offer = grpc::offer;
+  const auto services = grpc::services_of(node.aggregates(), node.queries());
   for (const auto* contract : node.aggregates()) {
     const auto print = [&](json::object line) {
       line["type"] = contract->name();
       line["owned"] = contract->owned();
       std::cout << json::serialize(line) << '\n';
     };
-    print({{"kind", "state"}, {"scope", contract->state_scope()}, {"routes", routes_of(contract->state_routes())}});
-    print({{"kind", "history"}, {"scope", contract->events_scope()}});
+    const auto method = [&](offer::kind is) {
+      return method_that(services, [&](const offer& one) { return one.is == is && one.of == contract; });
+    };
+    print({{"kind", "state"},
+           {"grpc", method(offer::kind::state)},
+           {"scope", contract->state_scope()},
+           {"routes", routes_of(contract->state_routes())}});
+    print({{"kind", "history"}, {"grpc", method(offer::kind::history)}, {"scope", contract->events_scope()}});
     for (const auto& event : contract->events())
-      print({{"kind", "events"}, {"scope", contract->events_scope()}, {"event", event.type}});
+      print({{"kind", "events"},
+             {"grpc", method(offer::kind::events)},
+             {"scope", contract->events_scope()},
+             {"event", event.type}});
     for (const auto& command : contract->commands())
       print({{"kind", "command"},
              {"scope", command.scope},
              {"command", command.name},
+             {"grpc", method_that(services, [&](const offer& one) { return one.command == &command; })},
+             {"protobuf", protobuf_in_hex(*command.parameters)},
+             {"graphql", graphql_input(*command.parameters)},
              {"internal", command.internal},
              {"operators", command.sender == schema::sender::operators},
              {"guarded", command.sender == schema::sender::operators || command.sender == schema::sender::sagas},
              {"routes", routes_of(command.routes)},
-             {"body", example_of(*command.parameters)}});
+             {"body", json::parse(schema::example_json(*command.parameters))}});
   }
   for (const auto* query : node.queries()) {
-    json::object body;
-    for (const auto& one : query->parameters().fields())
-      if (one.required) body[one.name] = example_of(one, one.of);
-    const json::object line{{"kind", "query"},
-                            {"scope", query->scope()},
-                            {"name", query->name()},
-                            {"routes", routes_of({query->route()})},
-                            {"body", body}};
+    const auto body = json::parse(schema::example_json(query->parameters(), {.only_required = true}));
+    json::object numbers;
+    for (const auto& one : query->parameters().fields()) numbers[one.name] = grpc::number_of(one);
+    const json::object line{
+        {"kind", "query"},       {"grpc", method_that(services, [&](const offer& one) { return one.query == query; })},
+        {"numbers", numbers},    {"scope", query->scope()},
+        {"name", query->name()}, {"routes", routes_of({query->route()})},
+        {"body", body}};
     std::cout << json::serialize(line) << '\n';
   }
 }

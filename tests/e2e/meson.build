@@ -55,7 +55,7 @@ foreach name, seconds : {
     is_parallel: name != 'bench_test', timeout: seconds)
 endforeach
 # What it walks, the node itself tells.
-contract_elements = executable('contract_elements', 'contract_elements.cpp', include_directories: root_inc, dependencies: [rpc_client_dep, boost_dep])
+contract_elements = executable('contract_elements', 'contract_elements.cpp', include_directories: root_inc, dependencies: [rpc_client_dep, proto_dep, boost_dep])
 foreach name, suites : {'door_test': ['e2e'], 'access_test': ['e2e', 'answers'], 'checked_walk_test': ['e2e', 'answers']}
   test('e2e ' + name, python, args: files(name + '.py'), suite: suites, depends: [bv, contract_elements],
     timeout: name == 'checked_walk_test' ? 480 : 240,

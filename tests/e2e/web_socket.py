@@ -9,14 +9,14 @@ Message = dict[str, Any]
 
 
 class WebSocket:
-    def __init__(self, port: int, headers: dict[str, str], secured: ssl.SSLContext | None = None) -> None:
+    def __init__(self, port: int, headers: dict[str, str], secured: ssl.SSLContext | None = None, path: str = "/api/ws") -> None:
         """`headers` say who he is; without them he has to say hello."""
         self.line = socket.create_connection(("127.0.0.1", port), TIMEOUT_S)
         if secured:
             self.line = secured.wrap_socket(self.line, server_hostname="localhost")
         fields = {"Host": "localhost", "Upgrade": "websocket", "Connection": "Upgrade", "Sec-WebSocket-Version": "13",
                   "Sec-WebSocket-Key": "AAAAAAAAAAAAAAAAAAAAAA==", **headers}
-        self.line.sendall(("GET /api/ws HTTP/1.1\r\n" + "".join(f"{name}: {value}\r\n" for name, value in fields.items()) + "\r\n").encode())
+        self.line.sendall((f"GET {path} HTTP/1.1\r\n" + "".join(f"{name}: {value}\r\n" for name, value in fields.items()) + "\r\n").encode())
         self.incoming = self.line.makefile("rb")
         status = self.incoming.readline()
         assert b" 101 " in status, status

@@ -5,6 +5,7 @@ import os
 import re
 import subprocess
 from collections.abc import Callable
+from itertools import takewhile
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote, urlencode
@@ -148,6 +149,90 @@ def web_socket(node: Node, wishes: list[Wish], token: str) -> list[str | None]:
     return told
 
 
+def graphql_request(wish: Wish) -> dict[str, Any]:
+    if wish["kind"] == "query":
+        arguments = ", ".join(f"{name}: {json.dumps(value)}" for name, value in wish["body"].items())
+        return {"query": f"{{ it: {wish['name'][0].lower()}{wish['name'][1:]}{arguments and f'({arguments})'} {{ __typename }} }}"}
+    kind, named = re.sub(r"_(\w)", lambda letter: letter[1].upper(), wish["type"]), f"id: {json.dumps(wish['id'])}"
+    if wish["kind"] == "events":
+        return {"query": f"subscription {{ it: {kind}Events({named}, types: {json.dumps(wish['event'])}) {{ type }} }}"}
+    if wish["kind"] != "command":
+        return {"query": f"{{ it: {kind}{'History' * (wish['kind'] == 'history')}({named}) {{ __typename }} }}"}
+    field = kind + wish["command"][0].upper() + wish["command"][1:]
+    head, given = (f"($input: {field[0].upper()}{field[1:]}Input!)", ", input: $input") if wish["graphql"] else ("", "")
+    return {"query": f"mutation {head} {{ it: {field}({named}{given}) {{ errors {{ reason }} }} }}", "variables": {"input": wish["graphql"]}}
+
+
+def graphql_code(answer: dict[str, Any]) -> str:
+    if "errors" in answer:
+        return str(answer["errors"][0]["extensions"]["code"])
+    it = answer["data"]["it"]
+    return "not_found" if it is None else str(it["errors"][0]["reason"]) if isinstance(it, dict) and it.get("errors") else ""
+
+
+def graphql(node: Node, wish: Wish, token: str) -> str | None:
+    with node.connect() as line:
+        accepted = "text/event-stream" if wish["kind"] == "events" else "application/json"
+        line.http.request("POST", "/api/graphql", json.dumps(graphql_request(wish)), {"Content-Type": "application/json", "Accept": accepted, **shown(token)})
+        answer = line.http.getresponse()
+        first = answer.readline()
+        return "" if first == b":\n" else graphql_code(json.loads(answer.readline().removeprefix(b"data:") if first.startswith(b"event:") else first))
+
+
+def graphql_socket(node: Node, wishes: list[Wish], token: str) -> list[str | None]:
+    """A subscription that is let in says nothing, and a token that is not closes the socket: tests/protocols/graphql has both."""
+    if by_http(node, token, "GET", "/api"):
+        return [None] * len(wishes)
+    line = WebSocket(node.port, {"Sec-WebSocket-Protocol": "graphql-transport-ws"}, path="/api/graphql")
+    assert line.ask({"type": "connection_init", "payload": shown(token)}) == {"type": "connection_ack"}
+
+    def ask(wish: Wish) -> str:
+        said = line.ask({"type": "subscribe", "id": "it", "payload": graphql_request(wish)})
+        assert said["type"] == "next" and line.next()["type"] == "complete", said
+        return graphql_code(said["payload"])
+
+    told = [None if one["kind"] == "events" else ask(one) for one in wishes]
+    line.close()
+    return told
+
+
+def grpc_body(wish: Wish) -> bytes:
+    def varint(number: int) -> bytes:
+        return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
+
+    def field(number: int, text: str) -> bytes:
+        return varint(number << 3 | 2) + varint(len(text.encode())) + text.encode()
+
+    if wish["kind"] == "query":
+        message = b"".join(field(wish["numbers"][name], value) for name, value in wish["body"].items())
+    elif wish["kind"] == "command":
+        message = bytes.fromhex(wish["protobuf"]) + field(1001, wish["id"])
+    else:
+        message = field(1, wish["id"]) + (field(2, wish["event"]) if wish["kind"] == "events" else b"")
+    return len(message).to_bytes(5) + message
+
+
+def grpc(node: Node, wish: Wish, token: str) -> str | None:
+    """What is refused has its status among the first fields."""
+    command = ["curl", "-sSiN", "--http2-prior-knowledge", *(["--oauth2-bearer", token] if token else []), "-H", "Content-Type: application/grpc",
+               "--max-time", str(TIMEOUT_S), "--data-binary", "@-", f"http://127.0.0.1:{node.port}/{wish['grpc']}"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as curl:
+        assert curl.stdin and curl.stdout
+        curl.stdin.write(grpc_body(wish))
+        curl.stdin.close()
+        assert curl.stdout.readline().startswith(b"HTTP/2 200")
+        fields = dict(line.decode().strip().split(": ", 1) for line in takewhile(bytes.strip, curl.stdout))
+        curl.kill()
+    return fields.get("bv-code", "")
+
+
+def grpc_web(node: Node, wish: Wish, token: str) -> str | None:
+    with node.connect() as line:
+        line.http.request("POST", "/" + wish["grpc"], grpc_body(wish), {"Content-Type": "application/grpc-web", **shown(token)})
+        answer = line.http.getresponse()
+        return "" if answer.read(5)[0] == 0 else answer.read().decode().split("bv-code: ")[1].strip()
+
+
 def rpc(node: Node, wishes: list[Wish], token: str) -> list[str | None]:
     place = rpc_place(node, token)
     done = run(os.environ["BV_CONTRACT_ELEMENTS"], "unix:" * ("/" in place) + place, "", token, text="".join(json.dumps(one) + "\n" for one in wishes))
@@ -184,6 +269,8 @@ WAYS: dict[str, dict[str, Way]] = {
     "http": {"HTTP/2": one_by_one(http2)},
     "rest": {"own route": one_by_one(own_route), "generic route": one_by_one(generic_route), "batch": one_by_one(batch), "SSE": one_by_one(event_stream)},
     "websocket": {"WebSocket": web_socket},
+    "graphql": {"GraphQL": one_by_one(graphql), "graphql-ws": graphql_socket},
+    "grpc": {"gRPC": one_by_one(grpc), "gRPC-Web": one_by_one(grpc_web)},
     "rpc": {"RPC": rpc, "bv": one_by_one(command_line), "REPL": repl},
     "admin": {},
     "access": {},

@@ -40,6 +40,11 @@ SEEDS: dict[str, list[bytes]] = {
     "policies": [b'@id("a") permit (principal in Role::"staff", action in [Action::"sample.read"], resource is sample) when { resource.everything has item && '
                  b'resource.everything.item.sku like "a*\\u{e9}" || !["x"].contains(principal.id) } unless { if context.hour < -3 then true else resource["gone"] == false };',
                  b'// a\nforbid (principal == User::"a", action == Action::"sample.store", resource == sample::"b") when { context.input.everything.words.contains("a") };'],
+    "graphql": [b'query A($i: ID!, $s: Boolean = true) { a: sample(id: $i) { ...F @skip(if: $s) } __type(name: """a""") { name } } fragment F on Sample '
+                b'{ everything { choice { ... on SampleLeft { weight } } } }\0{"i": 1}',
+                b'mutation ($e: SampleEverythingInput) { sampleStore(id: "\\u{e9}", input: {everything: $e}) { id } b: sampleStore(id: 1, input: {everything: '
+                b'{colours: [RED], exact: -1e3, choice: {left: {}}}}) { id } }\0{"e": {"words": "a", "items": [{"sku": "a"}]}}', b"subscription { events { type } }"],
+    "protobuf": [bytes.fromhex("0801 20ffffffff0f 550000003f 62026162 7003 7a0408011001 8201030a0161 aa01020203 e201030a0178 fa01040a020801")],
     "texts": [b'sep=;\na; "b""c"\n\n', b"a=%41+b&c=&d"],
 }
 

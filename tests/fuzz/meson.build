@@ -7,13 +7,16 @@ parsers = files(
   '../../protocols/http/core/http1/request_reader.cpp', '../../protocols/http/core/target.cpp', '../../protocols/http_client/answer_reader.cpp',
   '../../protocols/schema/json/json_read.cpp', '../../protocols/schema/json/json_tape.cpp', '../../protocols/schema/json/json_values.cpp',
   '../../protocols/schema/json/json_write.cpp', '../../protocols/schema/message.cpp', '../../protocols/schema/personal.cpp',
+  '../../protocols/graphql/language/lexer.cpp', '../../protocols/graphql/language/parser.cpp', '../../protocols/graphql/checks/merging.cpp',
+  '../../protocols/graphql/checks/validation.cpp', '../../protocols/graphql/checks/values.cpp', '../../protocols/graphql/run/inputs.cpp',
+  '../../protocols/graphql/run/plan.cpp', '../../protocols/grpc/protobuf/codec_read.cpp', '../../protocols/grpc/protobuf/wire.cpp',
   '../../protocols/websocket/frames.cpp', '../../protocols/websocket/messages.cpp')
 libfuzzer = cpp.find_library('clang_rt.fuzzer-' + host_machine.cpu_family(), static: true,
   dirs: run_command('sh', '-c', 'ls -d /usr/lib/llvm-14/lib/clang/*/lib/linux', check: true).stdout().split())
 fuzz = executable('fuzz', 'coverage.cpp', 'targets.cpp', parsers, schema_fixtures,
   cpp_args: [http_args, '-fsanitize-coverage=trace-pc,trace-cmp', '-fno-profile-arcs', '-fno-test-coverage'],
   link_args: ['-Wl,--wrap=__sanitizer_cov_trace_pc', '-Wl,--allow-multiple-definition'],
-  dependencies: [libfuzzer, access_dep, websocket_dep, cluster_links_dep, openssl_dep])
-foreach target : ['http', 'frames', 'json', 'wire', 'tokens', 'policies', 'texts']
+  dependencies: [libfuzzer, access_dep, graphql_dep, proto_dep, cluster_links_dep, openssl_dep])
+foreach target : ['http', 'frames', 'json', 'wire', 'tokens', 'policies', 'texts', 'graphql', 'protobuf']
   test('fuzz ' + target, python, args: [files('fuzz_test.py'), fuzz, meson.current_build_dir() / 'corpus', '10', target], suite: 'fuzz', timeout: 60)
 endforeach

@@ -12,6 +12,11 @@
 #include "protocols/cluster/channel/frame.hpp"
 #include "protocols/edge/door/credentials.hpp"
 #include "protocols/edge/policy/policies.hpp"
+#include "protocols/graphql/checks/validation.hpp"
+#include "protocols/graphql/contracts/served_schema.hpp"
+#include "protocols/graphql/language/parser.hpp"
+#include "protocols/graphql/run/plan.hpp"
+#include "protocols/grpc/protobuf/codec.hpp"
 #include "protocols/http/core/http1/request_reader.hpp"
 #include "protocols/http_client/answer_reader.hpp"
 #include "protocols/schema/cluster/frames.hpp"
@@ -140,13 +145,41 @@ void fuzz_texts(std::string_view input) {
     BV_ASSERT(access::form_fields::parse(fields->text())->text() == fields->text(), "a form is written as it is read");
 }
 
+/// A document, and behind a NUL its variables.
+void fuzz_graphql(std::string_view input) {
+  static const edge::contract_book contracts({&sample::reflection()});
+  static const auto served = graphql::schema_of(contracts, {});
+  const auto text = input.substr(0, input.find('\0'));
+  const auto written = graphql::parse(std::string(text), graphql::limits{}.tokens_max);
+  if (!written || !validate(**written, served->types, true).empty()) return;
+  const auto variables = schema::json_tape::parse(input.substr(std::min(input.size(), text.size() + 1)));
+  const bool given = variables && variables->root().of == schema::json_node::type::object;
+  if (const auto whole = make_plan(*written, {.variables = given ? &variables->root() : nullptr}, {}))
+    BV_ASSERT((*whole)->cost <= graphql::limits{}.cost_max, "its limit");
+}
+
+void fuzz_protobuf(std::string_view input) {
+  const auto& type = *sample::reflection().state().find("everything")->structure;
+  const auto message_of = [&](std::string_view protobuf) -> result<bytes> {
+    BV_ASSIGN(auto said, grpc::entries::of(protobuf));
+    BV_ASSIGN(const auto tape, read_struct(type, std::move(said)));
+    schema::message_draft draft(type);
+    draft.set_body(tape.root());
+    return draft.finish();
+  };
+  if (std::string again; const auto message = message_of(input))
+    BV_ASSERT(grpc::put_struct(again, type, *message) && message_of(again) == *message,
+              "what was taken is told as it was");
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const char* data, std::size_t size) {
   static const auto target =
       std::map<std::string_view, void (*)(std::string_view)>{
-          {"http", fuzz_http},     {"frames", fuzz_frames},     {"json", fuzz_json},  {"wire", fuzz_wire},
-          {"tokens", fuzz_tokens}, {"policies", fuzz_policies}, {"texts", fuzz_texts}}
+          {"http", fuzz_http},   {"frames", fuzz_frames},   {"json", fuzz_json},
+          {"wire", fuzz_wire},   {"tokens", fuzz_tokens},   {"policies", fuzz_policies},
+          {"texts", fuzz_texts}, {"graphql", fuzz_graphql}, {"protobuf", fuzz_protobuf}}
           .at(std::getenv("BV_FUZZ"));
   target({data, size});
   return 0;

@@ -1,10 +1,10 @@
 // covers: protocols/http/route_table.cpp
 // covers: protocols/http/origin.cpp
-// covers: protocols/http/packed_body.cpp
+// covers: protocols/http/packing/packed_body.cpp
 // covers: protocols/http/reply.cpp
 #include "protocols/http/front.hpp"
 
-#include "protocols/http/gzip.hpp"
+#include "protocols/http/packing/gzip.hpp"
 #include "tests/protocols/rest/coupon_fixture.hpp"
 
 using namespace bv;

@@ -1,10 +1,10 @@
-// covers: protocols/http/gzip.cpp
+// covers: protocols/http/packing/gzip.cpp
 #include "protocols/http/negotiation.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 
-#include "protocols/http/gzip.hpp"
+#include "protocols/http/packing/gzip.hpp"
 
 using namespace bv::http;
 

@@ -12,6 +12,7 @@ from bv_node import binary
 
 NAMES = ["journal", "encryption", "commands", "hot", "http", "access-http", "access-token", "access-policy", "live",
          "websocket-commands", "websocket-fan-out", "websocket-memory", "websocket-tls-memory",
+         "graphql-catalogue", "graphql-product", "graphql-orders", "graphql-validate", "grpc-commands",
          "rpc-throughput", "rpc-latency", "transfers-spread", "transfers-hot", "transfers-batch", "script-throughput", "script-latency", "latency",
          "checkout", "checkout-http", "memory", "recovery", "recovery-hot",
          "growth-entities", "growth-shards", "growth-state", "growth-journal", "growth-history", "growth-rare", "cluster-throughput", "cluster-latency", "cluster-failover", "cluster-idle", "cluster-transfer", "sim"]

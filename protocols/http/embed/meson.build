@@ -12,6 +12,3 @@ web_installed = custom_target('web_modules', input: files(web / 'package.json', 
   command: npm_modules['command'] + '--omit=dev')
 web_modules = meson.current_build_dir() / 'node_modules'
 embed = [find_program('python3'), files('embed.py'), '@OUTPUT@']
-
-pages_dep = declare_dependency(dependencies: http_dep,
-  link_with: static_library('bv_http_pages', 'assets.cpp', 'html.cpp', include_directories: root_inc, dependencies: http_dep))

@@ -81,7 +81,9 @@ result<std::optional<std::string>> fill_page(const runtime::projection_view& vie
   std::size_t taken = 0, seen = 0;
   for (;;) {
     // One more than could be needed, so that a full last page knows that it is the last.
-    const auto wanted = std::min(std::max(chunk_entries_min, limit + 1), rows_per_request_max + 1 - seen);
+    // Mostly each entry makes a row: only where some have not, more are read at a time.
+    const auto wanted =
+        std::min(std::max(seen == 0 ? 0 : chunk_entries_min, limit + 1), rows_per_request_max + 1 - seen);
     BV_ASSIGN(const auto entries, read_index(view, range, at, wanted));
     for (const auto& entry : entries) {
       if (taken == limit || seen == rows_per_request_max) return to_cursor(mark, *at);

@@ -53,6 +53,8 @@ front::front(const route_table& routes, const settings& chosen, const edge::guar
 front::way front::find_way(const request& asked) const {
   way found;
   if (asked.verb != method::other) found.there = routes_.find(asked.where.segments(), found.values);
+  // Any other endpoint would take a body that follows for an empty one.
+  if (asked.body_follows && !routes_.is_read_as_it_comes(asked.where.path())) found.there = nullptr;
   if (!found.there && asked.verb == method::post) found.there = routes_.fallback_for(asked.headers.get("Content-Type"));
   return found;
 }

@@ -27,9 +27,12 @@ void tell_allowance(response& answer, const edge::allowance& his) {
 void decorate(response& answer, const reply_context& about) {
   answer.add("X-Correlation-Id", about.from.correlation);
   answer.add("traceparent", about.from.trace);
-  answer.add("X-Content-Type-Options", "nosniff");
-  answer.add("Vary", about.limits ? "Accept-Encoding, Authorization, Cookie, Origin, X-User-Id"
-                                  : "Accept-Encoding, Authorization, Origin, X-User-Id");
+  // What has trailers is for no browser and no cache.
+  if (answer.trailers.empty()) {
+    answer.add("X-Content-Type-Options", "nosniff");
+    answer.add("Vary", about.limits ? "Accept-Encoding, Authorization, Cookie, Origin, X-User-Id"
+                                    : "Accept-Encoding, Authorization, Origin, X-User-Id");
+  }
   if (const auto his = about.limits && about.who ? about.limits->left(*about.who, about.is_command) : std::nullopt)
     tell_allowance(answer, *his);
   if (!about.allowed_origin.empty()) {

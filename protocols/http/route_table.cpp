@@ -99,7 +99,11 @@ bool route_table::reads_as_it_comes(std::string_view path, std::string_view cont
   // Who sends a stream to a path that there is not is told so without waiting for its end.
   const auto* at = &root_;
   any_of(path, '/', [&](std::string_view segment) { return !(at = literal(*at, segment)); });
-  return !at || std::ranges::find(read_as_they_come_, path) != read_as_they_come_.end();
+  return !at || is_read_as_it_comes(path);
+}
+
+bool route_table::is_read_as_it_comes(std::string_view path) const {
+  return std::ranges::find(read_as_they_come_, path) != read_as_they_come_.end();
 }
 
 }  // namespace bv::http

@@ -44,6 +44,8 @@ class route_table {
 
   /// See handler::reads_as_it_comes(); for a Content-Type that has a fallback.
   void read_as_it_comes(std::string path) { read_as_they_come_.push_back(std::move(path)); }
+  [[nodiscard]] bool is_read_as_it_comes(std::string_view path) const;
+  /// Of those paths, and of what may be for a fallback.
   [[nodiscard]] bool reads_as_it_comes(std::string_view path, std::string_view content_type) const;
 
  private:

@@ -90,9 +90,12 @@ std::string header_fields::joined(std::string_view name) const {
 }
 
 response& response::add(std::string_view name, std::string_view value) {
-  fields_.append(name).append(": ");
-  for (const char c : value)
-    if (c != '\r' && c != '\n' && c != '\0') fields_ += c;
+  constexpr std::size_t usual_size_bytes = 256;
+  constexpr auto ends_line = [](char c) { return c == '\r' || c == '\n' || c == '\0'; };
+  if (fields_.empty()) fields_.reserve(usual_size_bytes);
+  const auto start = static_cast<std::ptrdiff_t>(fields_.append(name).append(": ").size());
+  fields_ += value;
+  fields_.erase(std::remove_if(fields_.begin() + start, fields_.end(), ends_line), fields_.end());
   fields_ += "\r\n";
   return *this;
 }

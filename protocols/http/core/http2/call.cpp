@@ -24,24 +24,29 @@ nghttp2_nv field(std::string_view name, std::string_view value) {
   return {bytes_of(name), bytes_of(value), name.size(), value.size(), NGHTTP2_NV_FLAG_NONE};
 }
 
-/// What stands before `end`; both are taken from `text`.
-std::string_view take_until(std::string_view& text, std::string_view end) {
+/// What stands before the first `end`; it is taken from `text`, with `passed` bytes from there on.
+std::string_view take_until(std::string_view& text, char end, std::size_t passed = 1) {
   const auto taken = text.substr(0, text.find(end));
-  text.remove_prefix(taken.size() + end.size());
+  text.remove_prefix(taken.size() + passed);
   return taken;
 }
 
 void append_fields(std::vector<nghttp2_nv>& to, std::string_view lines) {
   while (!lines.empty()) {
-    const auto name = take_until(lines, ": ");
-    to.push_back(field(name, take_until(lines, "\r\n")));
+    const auto name = take_until(lines, ':', 2);
+    to.push_back(field(name, take_until(lines, '\r', 2)));
+    // They never come again, and would push out of the client's table what does.
+    if (name == "traceparent" || name == "X-Correlation-Id") to.back().flags = NGHTTP2_NV_FLAG_NO_INDEX;
   }
 }
 
 }  // namespace
 
 call::call(loop& home, line& on, std::int32_t id)
-    : recipient(home), line_(on), id_(id), deadline_(in(home.bounds().request_timeout)) {}
+    : recipient(home), line_(on), id_(id), deadline_(in(home.bounds().request_timeout)) {
+  constexpr std::size_t usual_fields_bytes = 256;
+  fields_.reserve(usual_fields_bytes);
+}
 
 void call::add_field(std::string_view name, std::string_view value) {
   if (refused_ || phase_ != phase::receiving) return;
@@ -114,9 +119,8 @@ void call::hand_on() {
   whole.peer = line_.peer;
   whole.certified = line_.certified;
   whole.headers.all.clear();
-  constexpr std::string_view nul("\0", 1);
   for (std::string_view rest = fields_; !rest.empty();)
-    whole.headers.all.push_back({take_until(rest, nul), take_until(rest, nul)});
+    whole.headers.all.push_back({take_until(rest, '\0'), take_until(rest, '\0')});
   phase_ = phase::answering;
   deadline_ = in(home_.bounds().answer_timeout);
   if (!hand_over(whole, line_.probes_only, shared_from_this(), 0)) answer(asked.problem_of(too_many_connections()));

@@ -115,7 +115,8 @@ void multiplexed::listen_with(nghttp2_session_callbacks* callbacks) {
       callbacks, [](nghttp2_session*, const nghttp2_frame* frame, void* user) {
         auto& self = of(user);
         const auto id = frame->hd.stream_id;
-        if (begins_request(*frame)) self.calls_.emplace(id, std::make_shared<call>(self.home_, self.line_, id));
+        if (begins_request(*frame))
+          self.calls_.emplace_hint(self.calls_.end(), id, std::make_shared<call>(self.home_, self.line_, id));
         return 0;
       });
   nghttp2_session_callbacks_set_on_header_callback(
@@ -175,6 +176,7 @@ void multiplexed::start() {
 }
 
 call* multiplexed::find(std::int32_t id) const {
+  if (!calls_.empty() && calls_.rbegin()->first == id) return calls_.rbegin()->second.get();  // as it mostly is
   const auto found = calls_.find(id);
   return found == calls_.end() ? nullptr : found->second.get();
 }

@@ -28,6 +28,7 @@ result<void> serve(const std::vector<const schema::aggregate_contract*>& aggrega
   how.listen.port = 0;
   how.threads = 1;
   how.bounds.streams_max = 16;
+  how.bounds.request_timeout = how.bounds.write_timeout = std::chrono::minutes(5);  // beside sanitizers
   http::server port(around);
   around.http = port.places();
   const std::unique_ptr<edge::service> services[] = {std::make_unique<rest::service>(around),

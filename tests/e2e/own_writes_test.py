@@ -1,11 +1,14 @@
 """What somebody was told is there, is there for him in the next request, on whichever node of a cluster. BV_OWN_WRITES says how many times each is tried."""
 import os
 import unittest
+from functools import partial
 from itertools import count, cycle
+from typing import Any
 
 from bv_node import eventually, temporary_folder
 from cluster import NAMES, Cluster
 from shop import UNDECIDED
+from wires import grpc_body
 
 TIMES = int(os.environ.get("BV_OWN_WRITES", "100"))
 USD = "USD"
@@ -64,6 +67,25 @@ class own_writes_test(unittest.TestCase):
             self.ask(there, "GET", f"/api/actors/product/{made.json['id']}/events")
             found = self.ask(there, "GET", f"/api/catalog/products?text={sku}&limit=100").json["items"]
             self.assertIn(sku, [one["sku"] for one in found])
+
+    def test_graphql_and_grpc_miss_nothing_either(self) -> None:
+        def graphql(name: str, query: str) -> Any:
+            return eventually(f"{name} decides {query}", lambda: self.ask(name, "POST", "/api/graphql", {"query": query}).json["data"]["it"])
+
+        def by_grpc(name: str, sku: str) -> bytes | None:
+            body = grpc_body({"kind": "query", "numbers": {"text": 1}, "body": {"text": sku}})
+            told: bytes = self.connections[name].request("POST", "/bitvelocity.product_search.v1.ProductSearchService/SearchProducts", body,
+                                                         headers={"Content-Type": "application/grpc-web"}).body
+            return told if told.endswith(b"grpc-status: 0\r\n") else None
+
+        for number in range(TIMES):
+            (here, there), sku = next(self.turns), f"TYPED{number}X"
+            graphql(here, f'mutation {{ it: productCreate(idempotencyKey: "{sku}", input: {{sku: "{sku}", name: "Typed", category: "new", '
+                          'price: {minor: 1, currency: "USD"}}) { id } }')
+            if number % 2:
+                self.assertEqual(graphql(there, f'{{ it: searchProducts(text: "{sku}") {{ nodes {{ sku }} }} }}')["nodes"], [{"sku": sku}])
+            else:
+                self.assertIn(sku.encode(), eventually(f"{there} decides", partial(by_grpc, there, sku)))
 
     def test_a_barcode_can_be_paid_at_once(self):
         self.ask("a", "POST", "/api/wallets", {"currency": USD}, "payer")

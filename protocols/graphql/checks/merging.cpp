@@ -1,5 +1,5 @@
 // The specification compares fields pair by pair, which is quadratic. Here all of one key are looked at together, each
-// against the first, and what is below them as one set (the idea is Simon Adameit's, "GraphQL: Overlapping fields can be merged fast").
+// against the first, and what is below them as one set (the idea is Simon Adameit's: graphql-js, issue 2185).
 #include "protocols/graphql/checks/merging.hpp"
 
 #include <algorithm>

@@ -94,7 +94,7 @@ class writer {
   }
 
   void write_key(const planned& one) {
-    if (out_.size() > whole_.bounds.answer_size_bytes_max)
+    if (out_.size() + errors_.size() > whole_.bounds.answer_size_bytes_max)
       throw no_data{
           beyond("answer_too_large", whole_.bounds.answer_size_bytes_max, "bytes make an answer; ask for less")};
     if (!out_.empty() && out_.back() != '{') out_ += ',';

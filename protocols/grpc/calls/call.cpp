@@ -14,9 +14,11 @@ namespace {
 
 constexpr std::size_t packed_size_bytes_min = 1024;
 
-http::response head_for(form as) {
+/// Who packs, or is refused, must be told what we can unpack (gRPC's doc/compression.md).
+http::response head_for(form as, bool with_codings) {
   http::response head;
-  head.add("content-type", content_type_of(as)).add("grpc-accept-encoding", "gzip");
+  head.add("content-type", content_type_of(as));
+  if (with_codings) head.add("grpc-accept-encoding", "gzip");
   return head;
 }
 
@@ -76,7 +78,7 @@ class dialog_reader {
 }  // namespace
 
 http::response refusal_in(form as, const error& why) {
-  auto answer = head_for(as);
+  auto answer = head_for(as, true);
   auto last = ending(as, status::of(why));
   answer.body = std::move(last.body);
   add_lines(answer, last.trailers);  // "Trailers-Only"
@@ -98,13 +100,14 @@ void call::fail(const error& why) const {
 }
 
 void call::send(std::function<result<outcome>()> make) const {
-  answer.send([make = std::move(make), counted = counted, as = as, packs = packs, begun = begun, deadline = deadline] {
+  answer.send([make = std::move(make), counted = counted, as = as, sends_gzip = sends_gzip, packs = packs,
+               begun = begun, deadline = deadline] {
     auto made = make();
     if (made && deadline != no_deadline && std::chrono::steady_clock::now() >= deadline)
       made = failure(deadline_passed());
     counted->count(begun, made.has_value());
     if (!made) return refusal_in(as, made.error());
-    auto whole = head_for(as);
+    auto whole = head_for(as, sends_gzip);
     add_lines(whole, made->fields);
     const bool packed = packs && made->message.size() >= packed_size_bytes_min;
     if (packed) whole.add("grpc-encoding", "gzip");
@@ -120,7 +123,7 @@ void call::send(std::function<result<outcome>()> make) const {
 void call::stream(std::function<result<void>(const opener& open, http::response& head)> begin) const {
   answer.send([begin = std::move(begin), bounds = bounds, counted = counted, as = as, begun = begun,
                deadline = deadline] {
-    auto head = head_for(as);
+    auto head = head_for(as, true);
     const opener open = [&](std::function<void()> changed,
                             std::function<void(const outflow&)> look) -> result<outflow> {
       const error come_back{

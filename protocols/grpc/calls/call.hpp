@@ -29,7 +29,7 @@ struct call {
   const call_limits* bounds;
   http::operation_counts::counter* counted;
   form as = form::native;
-  bool packs = false;  ///< its client takes gzip
+  bool sends_gzip = false, packs = false;  ///< its client may pack his messages; we pack ours
   time_point begun = std::chrono::steady_clock::now(), deadline = no_deadline;
 
   /// The deadline for the node; 0 if its own is the nearer one.

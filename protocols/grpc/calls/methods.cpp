@@ -3,11 +3,12 @@
 #include <charconv>
 #include <utility>
 
+#include "protocols/http/negotiation.hpp"
+
 namespace bv::grpc {
 namespace {
 
-/// Whether its messages may be gzip.
-result<bool> read_fields(const http::request& asked, call& into) {
+result<void> read_fields(const http::request& asked, call& into) {
   if (const auto said = asked.headers.find("grpc-timeout")) {
     const auto timeout = timeout_in(*said);
     if (!timeout)
@@ -18,8 +19,10 @@ result<bool> read_fields(const http::request& asked, call& into) {
   }
   const auto coding = asked.headers.get("grpc-encoding");
   // Nearly all clients can unpack; those who pack are those who care more for bytes than for time.
-  into.packs = coding == "gzip";
-  if (coding.empty() || coding == "identity" || coding == "gzip") return coding == "gzip";
+  const auto accepted = asked.headers.find("grpc-accept-encoding");
+  into.sends_gzip = coding == "gzip";
+  into.packs = into.sends_gzip && (!accepted || http::accepts_gzip(*accepted));
+  if (coding.empty() || coding == "identity" || coding == "gzip") return {};
   return failure(error_kind::invalid, "unsupported_compression", "messages are packed by gzip, or not at all");
 }
 
@@ -52,7 +55,7 @@ class method_endpoint final : public http::endpoint {
 
  private:
   result<void> begin(call& it, const http::request& asked) const {
-    BV_ASSIGN(const bool gzip, read_fields(asked, it));
+    BV_TRY(read_fields(asked, it));
     std::string decoded;
     if (it.as == form::web_text) {
       if (asked.body_follows)
@@ -62,10 +65,10 @@ class method_endpoint final : public http::endpoint {
     const auto body = it.as == form::web_text ? std::string_view(decoded) : asked.body;
     if (what_.talk) {
       BV_ASSIGN(auto make, what_.talk(it, asked));
-      it.talk({gzip, what_.talk_size_bytes_max}, std::string(body), !asked.body_follows, std::move(make));
+      it.talk({it.sends_gzip, what_.talk_size_bytes_max}, std::string(body), !asked.body_follows, std::move(make));
       return {};
     }
-    unframer messages(gzip, bounds_.message_size_bytes_max);
+    unframer messages(it.sends_gzip, bounds_.message_size_bytes_max);
     BV_ASSIGN(const auto message, messages.only(body));
     return what_.serve(it, asked, message);
   }

@@ -42,6 +42,12 @@ std::string shortened(std::string text) {
   return text;
 }
 
+/// As the .proto files have it. The names of metadata stay.
+std::string field_named(const std::string& context) {
+  if (context == "idempotencyKey") return "request_id";
+  return context.find('-') == context.npos ? schema::snake_case(context) : context;
+}
+
 template <class Fill>
 void put_detail(std::string& out, const std::string& type, Fill fill) {
   put_message(out, 3, [&] {
@@ -54,7 +60,7 @@ void put_detail(std::string& out, const std::string& type, Fill fill) {
 
 status status::of(const error& why) {
   const bool of_field = why.kind == error_kind::invalid && !why.context.empty();
-  const auto field = shortened(schema::snake_case(why.context == "idempotencyKey" ? "requestId" : why.context));
+  const auto field = shortened(field_named(why.context));
   status made{code_of(why), shortened(of_field ? field + ": " + why.message : why.message)};
   std::string all;
   put_number(all, 1, static_cast<std::uint64_t>(made.is));

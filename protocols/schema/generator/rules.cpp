@@ -136,7 +136,7 @@ class rules {
         refuse(node, member.getName().cStr(), "$personal stands on a Text that is no $owner");
   }
 
-  /// Scopes and rejections.
+  /// Scopes, names of methods, and rejections.
   static void check_access(const cs::Node::Reader& node, std::string_view member, annotations notes) {
     std::set<std::string> codes;
     for (auto one : notes) {
@@ -145,6 +145,8 @@ class rules {
         if (scope.empty() || scope.find_first_of(" *") != scope.npos || scope.ends_with(words::for_anybodys))
           refuse(node, member, "a $scope is one word without a star, and does not end with :any");
       }
+      if (one.getId() == words::method && !re2::RE2::FullMatch(one.getValue().getText().cStr(), "[A-Z][A-Za-z0-9]*"))
+        refuse(node, member, "a $method is a capital letter, and then letters and digits");
       if (one.getId() != words::rejects) continue;
       for (auto said : one.getValue().getList().getAs<capnp::List<bv::wire::Rejection>>()) {
         const std::string code = said.getCode().cStr();

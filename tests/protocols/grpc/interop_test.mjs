@@ -36,6 +36,8 @@ test("client_compressed_unary and server_compressed_unary", async () => {
   assert.equal(sizeOf(await call(clientOf(testing.TestService, server, undefined, { "grpc.default_compression_algorithm": 2 }), "unaryCall", large)), 314159);
   const text = "a".repeat(5000), packed = await line.ask(echo, frame(gzipSync(text), 1), { "grpc-encoding": "gzip" });
   assert.deepEqual([packed["grpc-encoding"], packed.body[0], gunzipSync(packed.body.subarray(5)).toString()], ["gzip", 1, text]);
+  const unwilling = await line.ask(echo, frame(gzipSync(text), 1), { "grpc-encoding": "gzip", "grpc-accept-encoding": "identity" });
+  assert.deepEqual([unwilling["grpc-accept-encoding"], unwilling.body], ["gzip", frame(text)]);
   assert.deepEqual((await line.ask(echo, frame(text), { "accept-encoding": "gzip" })).body, frame(text));
 });
 
@@ -109,6 +111,8 @@ test("what is no call of gRPC is told what it is", async () => {
     assert.deepEqual([answer[":status"], `${answer["grpc-status"]} ${answer["bv-code"]}`, answer.body.length], [200, told, 0]);
   }
   assert.equal((await line.ask(duplex, frame("abc").subarray(0, 6)))["bv-code"], "malformed_frame");
+  assert.equal((await line.ask("/api/actors/sample/s/store", frame("")))["bv-code"], "no_such_method");
+  assert.equal((await fetch(`${server.url}/api/samples/s`)).status, 404, "REST has not taken it for a command without a body");
   assert.equal((await line.ask(echo, frame(""), { "content-type": "application/json" }))[":status"], 415);
   assert.equal((await fetch(server.url + echo, { method: "POST", body: frame(""), headers: { "content-type": "application/grpc" } })).status, 505);
 });

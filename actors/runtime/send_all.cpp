@@ -23,7 +23,7 @@ class series : public std::enable_shared_from_this<series> {
     const auto number = sent_++;
     lock.unlock();
     auto request = next_(number);
-    request.deadline = patient_until_;
+    request.deadline = system_clock().now() + std::chrono::minutes{5};
     entities_.ask(std::move(request),
                   [self = shared_from_this()](const result<receipt>& answer) { self->heard(answer); });
   }
@@ -48,7 +48,6 @@ class series : public std::enable_shared_from_this<series> {
   gateway& entities_;
   const std::uint64_t count_;
   const std::function<command_request(std::uint64_t)>& next_;  ///< used only while somebody waits
-  const timestamp patient_until_ = system_clock().now() + std::chrono::minutes{5};
   std::mutex mutex_;
   std::uint64_t sent_ = 0, answered_ = 0;
   result<void> outcome_;

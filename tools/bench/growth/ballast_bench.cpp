@@ -30,7 +30,7 @@ void evolve(state& now, const event& happened) {
 namespace bv::bench {
 namespace {
 
-constexpr std::uint64_t kib = 1024, ballast_in_use = 1'000, kib_of_a_stored_one = 16, ballast_loaded_at_once = 50'000;
+constexpr std::uint64_t kib = 1024, ballast_in_use = 1'000, kib_of_a_stored_one = 16;
 constexpr std::uint32_t knocks_in_flight = 1024, loads_in_flight = 256;
 
 const tools::program& program_with_ballast() {
@@ -55,12 +55,10 @@ bytes noise(std::uint64_t seed, std::size_t size_bytes) {
 
 result<void> load_ballast(shop& in, const std::string& family, std::uint64_t from, std::uint64_t until,
                           std::size_t size_bytes) {
-  for (; from < until; from += ballast_loaded_at_once)
-    BV_TRY(
-        send_all(in.entities(), loads_in_flight, std::min(until - from, ballast_loaded_at_once), [&](std::uint64_t i) {
-          return request<ballast::contract>("ballast", family + std::to_string(from + i),
-                                            ballast::take{noise(from + i, size_bytes)});
-        }));
+  BV_TRY(send_all(in.entities(), loads_in_flight, until - from, [&](std::uint64_t i) {
+    return request<ballast::contract>("ballast", family + std::to_string(from + i),
+                                      ballast::take{noise(from + i, size_bytes)});
+  }));
   return in.wait_until_level();
 }
 

@@ -12,18 +12,14 @@ namespace {
 
 namespace cart = commerce::cart;
 
-constexpr std::uint64_t carts_stored_at_once = 1'000'000;
-
 std::string stored_cart(std::uint64_t number) { return "stored-" + std::to_string(number); }
 std::string sku_in(std::uint64_t stored) { return shop::sku(stored % checkout_skus); }
 
 result<void> store_carts(shop& in, std::uint64_t from, std::uint64_t until) {
-  for (; from < until; from += carts_stored_at_once)
-    BV_TRY(
-        send_all(in.entities(), filling_in_flight, std::min(until - from, carts_stored_at_once), [&](std::uint64_t i) {
-          return request<cart::contract>("cart", stored_cart(from + i),
-                                         cart::add_item{.sku = sku_in(from + i), .quantity = 1});
-        }));
+  BV_TRY(send_all(in.entities(), filling_in_flight, until - from, [&](std::uint64_t i) {
+    return request<cart::contract>("cart", stored_cart(from + i),
+                                   cart::add_item{.sku = sku_in(from + i), .quantity = 1});
+  }));
   return in.wait_until_level();
 }
 

@@ -183,8 +183,9 @@ def graphql_socket(node: Node, wishes: list[Wish], token: str) -> list[str | Non
     """A subscription that is let in says nothing, and a token that is not closes the socket: tests/protocols/graphql has both."""
     if by_http(node, token, "GET", "/api"):
         return [None] * len(wishes)
-    line = WebSocket(node.port, {"Sec-WebSocket-Protocol": "graphql-transport-ws"}, path="/api/graphql")
-    assert line.ask({"type": "connection_init", "payload": shown(token)}) == {"type": "connection_ack"}
+    line = WebSocket(node.port, {}, path="/api/graphql")
+    line.send({"type": "connection_init", "payload": shown(token)})
+    assert line.next() == {"type": "connection_ack"}
 
     def ask(wish: Wish) -> str:
         said = line.ask({"type": "subscribe", "id": "it", "payload": graphql_request(wish)})

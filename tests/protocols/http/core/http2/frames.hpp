@@ -104,8 +104,11 @@ class client : public raw_client {
   }
   /// Reads on to the end of that answer.
   std::string body(std::uint32_t id) {
-    for (;;)
-      if (const auto one = next(data); one.id == id && (one.flags & end_stream)) return bodies[id];
+    for (;;) {
+      const auto one = next();
+      REQUIRE(one.of != none);
+      if ((one.of == data || one.of == headers) && one.id == id && (one.flags & end_stream)) return bodies[id];
+    }
   }
   bool is_told(std::uint32_t id, const std::string& problem) {
     return body(id).find("\"code\":\"" + problem + '"') != std::string::npos;

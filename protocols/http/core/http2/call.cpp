@@ -98,12 +98,10 @@ void call::end_request() {
   if (refused_) return refuse(*refused_);
   held_ = true;
   ++line_.held;
-  go_on();
 }
 
-/// A client who sends more quickly than he reads is kept waiting long before answers of his are given up.
 bool call::go_on() {
-  if (!held_ || line_.answers_bytes > home_.bounds().unread_answers_bytes_max / 2) return false;
+  if (!held_) return false;
   hand_on();
   return true;
 }
@@ -232,7 +230,6 @@ void call::cut_off() {
 }
 
 void call::tick(time_point now) {
-  go_on();
   if (now < deadline_ || phase_ == phase::over) return;
   if (phase_ == phase::sending) return cut_off();
   home_.counts().requests_timed_out.fetch_add(1, std::memory_order_relaxed);

@@ -16,7 +16,7 @@ struct line {
   std::string peer, certified;
   bool probes_only = false;       ///< the server has no room for this client
   std::size_t answers_bytes = 0;  ///< of bodies that the client has not taken
-  std::size_t held = 0;           ///< whole requests that wait until he has taken some
+  std::size_t held = 0;           ///< whole requests that are not handed on yet
   request whole;                  ///< memory for the one that is being handed over
   std::function<void()> flush;    ///< has the session's frames sent, soon
 };
@@ -37,7 +37,7 @@ class call final : public recipient, public std::enable_shared_from_this<call> {
   void await_body();
   void add_body(std::string_view piece);
   void end_request();
-  /// Hands its request on if that is held and there is room now; else false.
+  /// A request that is whole is held until this is called. False if it is not held.
   bool go_on();
 
   void deliver(std::uint64_t, const std::function<response()>& make) override;

@@ -82,6 +82,8 @@ class multiplexed final : public connection, public std::enable_shared_from_this
   void open_session();
   call* find(std::int32_t id) const;
   void on_frame(const nghttp2_frame& frame);
+  [[nodiscard]] bool has_room() const;
+  void hand_one_on();
   void on_closed(std::int32_t id);
   void read();
   void take_in(std::size_t count);
@@ -184,16 +186,25 @@ call* multiplexed::find(std::int32_t id) const {
 void multiplexed::on_frame(const nghttp2_frame& frame) {
   auto* const one = find(frame.hd.stream_id);
   if (!one) return;
-  if (ends_message(frame))
-    one->end_request();
-  else if (begins_request(frame))
-    one->await_body();
+  if (!ends_message(frame)) return begins_request(frame) ? one->await_body() : void();
+  const bool others_wait = line_.held > 0;
+  one->end_request();
+  if (others_wait || !has_room() || !one->go_on()) hand_one_on();
+}
+
+/// A client who sends more quickly than he reads is kept waiting, long before answers of his are given up.
+bool multiplexed::has_room() const { return line_.answers_bytes <= home_.bounds().unread_answers_bytes_max / 2; }
+
+/// The oldest, and only one at a time: how large its answer is, shows later.
+void multiplexed::hand_one_on() {
+  if (line_.held == 0 || !has_room()) return;
+  for (const auto& [_, one] : calls_)
+    if (one->go_on()) return;
 }
 
 void multiplexed::on_closed(std::int32_t id) {
   if (const auto gone = calls_.extract(id)) gone.mapped()->close();
-  for (auto next = calls_.begin(); line_.held > 0 && next != calls_.end(); ++next)
-    if (next->second->go_on()) break;
+  hand_one_on();
   if (line_.probes_only) go_away();
   if (calls_.empty()) idle_until_ = std::chrono::steady_clock::now() + home_.bounds().idle_timeout;
 }
@@ -276,6 +287,7 @@ void multiplexed::tick(time_point now) {
     return abort();
   }
   if (calls_.empty() && now >= idle_until_) go_away();
+  hand_one_on();
   for (const auto& [_, one] : calls_) one->tick(now);
 }
 

@@ -57,13 +57,14 @@ capnp::List<capnp::AnyStruct>::Reader window::rows(capnp::AnyStruct::Reader page
   return schema::structs_of(pointer_of(page, *in_.items));
 }
 
-/// A row is called by its first field.
+/// A row is called by its `id`, or else by its first field.
 std::uint64_t window::name_of(capnp::AnyStruct::Reader row) const {
   const auto& type = *in_.items->structure;
-  std::string first;
-  if (!type.is_union() && !type.fields().empty())
-    append_field_json(first, type.fields().front(), row, schema::instants::exact);
-  return hash64(first) >> 32;
+  if (type.is_union() || type.fields().empty()) return 0;
+  const auto* const id = type.find_shown("id");
+  std::string name;
+  append_field_json(name, id ? *id : type.fields().front(), row, schema::instants::exact);
+  return hash64(name) >> 32;
 }
 
 window::range window::shown(capnp::AnyStruct::Reader page) const {

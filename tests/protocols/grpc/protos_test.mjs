@@ -85,7 +85,9 @@ test("a client of today works against a contract that has grown, and what is new
       if command[1] == "dim" then return {"dimmed"} end
       return {"switched", mode = command.mode, name = command.name${more.field ? ", brightness = command.brightness" : ""}}
     end,
-    evolve = function(state, event) if event[1] == "switched" then state.mode, state.name = event.mode, event.name ${more.field ? "state.brightness = event.brightness" : ""} end end})`);
+    evolve = function(state, event) if event[1] == "switched" then state.mode, state.name = event.mode, event.name ${more.field ? "state.brightness = event.brightness" : ""} end end})
+    view("lamps", {row = {name = "text"${more.field ?? ""}}, on = {["lamp.switched"] = function(event, rows, about) rows:put({"id", about.id}, {name = event.name}) end},
+      queries = {list_lamps = {parameters = {name = "text"${more.field ?? ""}}, ask = function(query, rows) return rows:page({"id"}) end}}})`);
   const home = await startShop({ BV_LUA_FILES: lamp() }), serviceOf = (name) => packagesOf(protos(name, "--connect", home.socket)).home.lamp.v1.LampService;
   const today = clientOf(serviceOf("today"), home);
   assert.equal((await call(today, "switch", { id: "desk", mode: "SWITCH_MODE_ON", name: "one" })).version, 1);

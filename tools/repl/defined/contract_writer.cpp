@@ -264,7 +264,14 @@ result<void> contract_writer::structure(const std::string& name, const json::obj
   if (how_ == numbering::by_text) BV_TRY(keeps_order(fields, before, where));
   std::string text = "struct " + name + besides.notes + " {\n";
   int ordinal = 0;
+  // They came with the first version: what comes later takes no number of theirs, which clients of gRPC have.
+  auto added = besides.fields;
+  const auto add_own = [&] {
+    for (const auto& [field, type] : std::exchange(added, {}))
+      text.append("  ").append(field).append(" @").append(std::to_string(ordinal++)).append(" :" + type + ";\n");
+  };
   for (const auto& field : in_order(fields, before)) {
+    if (since_of(fields.at(field)) > 1) add_own();
     const auto place = where + "." + field;
     if (!is_name(field))
       return bad_declaration(place, "a name takes letters, digits and _, and begins with a small letter");
@@ -280,8 +287,7 @@ result<void> contract_writer::structure(const std::string& name, const json::obj
         .append(of.notes)
         .append(";\n");
   }
-  for (const auto& [field, type] : besides.fields)
-    text.append("  ").append(field).append(" @").append(std::to_string(ordinal++)).append(" :" + type + ";\n");
+  add_own();
   done_ += text + "}\n\n";
   return {};
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string_view>
 #include <utility>
@@ -15,18 +16,18 @@ using view_handle = std::shared_ptr<const runtime::projection_view>;
 template <class Query, class Answer>
 class query_of final : public runtime::query_handler {
  public:
-  using function = result<Answer> (*)(const Query&, const runtime::caller&, std::string_view tenant,
-                                      const runtime::projection_view&);
-  query_of(view_handle view, function ask) : view_(std::move(view)), ask_(ask) {}
+  using function = std::function<result<Answer>(const Query&, const runtime::asking&, std::string_view tenant,
+                                                const runtime::projection_view&)>;
+  query_of(view_handle view, function ask) : view_(std::move(view)), ask_(std::move(ask)) {}
 
   const schema::query_contract& contract() const override { return contract_of(Query{}); }
 
-  result<bytes> answer(bytes_view parameters, const runtime::caller& from, std::string_view tenant) const override {
+  result<bytes> answer(bytes_view parameters, const runtime::asking& from, std::string_view tenant) const override {
     Query query;
     BV_TRY(decode(parameters, query));  // these three are generated beside Query and Answer
     BV_TRY(validate(query));
     BV_ASSIGN(auto found, ask_(query, from, tenant, *view_));
-    found.lag = view_->status().events_behind;
+    if constexpr (requires { found.lag; }) found.lag = view_->status().events_behind;
     return encode(found);
   }
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/runtime/entities/aggregate.hpp"
 #include "actors/runtime/gateway.hpp"
 #include "base/bytes.hpp"
 #include "base/result.hpp"
@@ -15,6 +16,23 @@ class query_contract;
 
 namespace bv::runtime {
 
+/// Who asks a query, and what it may know besides its own table.
+struct asking : caller {
+  timestamp now = {};            ///< what holds from a time on is judged when it is read
+  const facts* known = nullptr;  ///< the node's other read models; null: there are none
+  /// Opens what is `$Bv.personal`; null: nothing is sealed.
+  std::function<std::string(std::string_view)> open = {};
+
+  /// A personal text in plain: for a document, or to search in. Those that an answer has as fields the door opens.
+  [[nodiscard]] std::string plain(std::string_view text) const { return open ? open(text) : std::string(text); }
+
+  /// As context::find().
+  template <class Row>
+  std::optional<Row> find(std::string_view projection, std::string_view key) const {
+    return known ? find_row<Row>(*known, projection, key) : std::nullopt;
+  }
+};
+
 /// A question that a projection answers (a list, a search). The contract describes parameters, answer and
 /// route, so that every protocol can offer it. Threads: any; may touch the disk.
 class query_handler {
@@ -22,7 +40,7 @@ class query_handler {
   virtual ~query_handler() = default;
   virtual const schema::query_contract& contract() const = 0;
   /// `parameters` and the answer are Cap'n Proto messages of the contract's two structs.
-  virtual result<bytes> answer(bytes_view parameters, const caller& from, std::string_view tenant) const = 0;
+  virtual result<bytes> answer(bytes_view parameters, const asking& from, std::string_view tenant) const = 0;
 };
 
 }  // namespace bv::runtime

@@ -1,5 +1,6 @@
 #include "sagas/engine/application.hpp"
 
+#include <map>
 #include <utility>
 
 #include "sagas/engine/saga_list.hpp"
@@ -11,6 +12,33 @@ template <class Each>
 void append(std::vector<Each>& all, const std::vector<Each>& more) {
   all.insert(all.end(), more.begin(), more.end());
 }
+
+/// The served tables of a node, by name.
+struct all_views final : runtime::facts {
+  std::optional<bytes> find(std::string_view projection, std::string_view key) const override {
+    const auto view = by_name.find(projection);
+    return view == by_name.end() ? std::nullopt : view->second->get(key).value_or(std::nullopt);
+  }
+  std::map<std::string, std::shared_ptr<const runtime::projection_view>, std::less<>> by_name;
+};
+
+/// A query that may look into the other read models too.
+class informed_query final : public runtime::query_handler {
+ public:
+  informed_query(std::unique_ptr<runtime::query_handler> query, std::shared_ptr<const all_views> views)
+      : query_(std::move(query)), views_(std::move(views)) {}
+
+  const schema::query_contract& contract() const override { return query_->contract(); }
+  result<bytes> answer(bytes_view parameters, const runtime::asking& from, std::string_view tenant) const override {
+    auto informed = from;
+    informed.known = views_.get();
+    return query_->answer(parameters, informed, tenant);
+  }
+
+ private:
+  const std::unique_ptr<runtime::query_handler> query_;
+  const std::shared_ptr<const all_views> views_;
+};
 
 }  // namespace
 
@@ -38,8 +66,11 @@ void application::register_with(runtime::node_options& node) const {
 
 query_handlers application::queries(const view_finder& find) const {
   query_handlers all;
-  for (const auto& one : views_)
-    for (const auto& make : one.queries) all.push_back(make(find(one.rules->name())));
+  const auto served = std::make_shared<all_views>();
+  for (const auto& one : views_) {
+    const auto view = served->by_name[one.rules->name()] = find(one.rules->name());
+    for (const auto& make : one.queries) all.push_back(std::make_unique<informed_query>(make(view), served));
+  }
   return all;
 }
 

@@ -199,7 +199,7 @@ class list_query final : public runtime::query_handler {
 
   const schema::query_contract& contract() const override { return contract_of(Query{}); }
 
-  result<bytes> answer(bytes_view parameters, const runtime::caller&, std::string_view tenant) const override {
+  result<bytes> answer(bytes_view parameters, const runtime::asking&, std::string_view tenant) const override {
     Query query;
     BV_TRY(decode(parameters, query));
     BV_TRY(validate(query));

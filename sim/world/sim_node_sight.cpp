@@ -85,7 +85,7 @@ std::vector<const schema::query_contract*> sim_node::queries() const {
 result<bytes> sim_node::answer(std::string_view query, bytes_view parameters, const runtime::caller& from,
                                std::string_view tenant) const {
   for (const auto& one : process_->queries())
-    if (one->contract().name() == query) return one->answer(parameters, from, tenant);
+    if (one->contract().name() == query) return one->answer(parameters, {from, clock_.now()}, tenant);
   return failure(error_kind::not_found, "unknown_query", "there is no query '" + std::string(query) + "'");
 }
 

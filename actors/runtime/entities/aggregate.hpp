@@ -29,6 +29,16 @@ class facts {
   virtual std::optional<bytes> find(std::string_view projection, std::string_view key) const = 0;
 };
 
+/// A fact as a generated type.
+template <class Row>
+std::optional<Row> find_row(const facts& known, std::string_view projection, std::string_view key) {
+  const auto found = known.find(projection, key);
+  if (!found) return std::nullopt;
+  Row row;
+  if (!decode(*found, row)) return std::nullopt;  // generated beside Row
+  return row;
+}
+
 /// All that a decision may know besides the state and the command.
 struct context {
   timestamp now;
@@ -49,11 +59,7 @@ struct context {
   /// Looks a fact up and decodes it into a generated type.
   template <class Row>
   std::optional<Row> find(std::string_view projection, std::string_view key) const {
-    const auto found = known.find(projection, key);
-    if (!found) return std::nullopt;
-    Row row;
-    if (!decode(*found, row)) return std::nullopt;  // generated beside Row
-    return row;
+    return find_row<Row>(known, projection, key);
   }
 };
 

@@ -59,7 +59,7 @@ result<std::optional<bytes>> input_of(const why& asked, const edge::element& wha
 
 const schema::query_contract& why_query::contract() const { return contract_of(why{}); }
 
-result<bytes> why_query::answer(bytes_view parameters, const runtime::caller&, std::string_view tenant) const {
+result<bytes> why_query::answer(bytes_view parameters, const runtime::asking&, std::string_view tenant) const {
   if (!serving_) return failure(error_kind::unavailable, "starting", "the node is starting");
   why asked;
   BV_TRY(decode(parameters, asked));

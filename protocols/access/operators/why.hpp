@@ -17,7 +17,7 @@ class why_query final : public runtime::query_handler {
   }
 
   const schema::query_contract& contract() const override;
-  result<bytes> answer(bytes_view parameters, const runtime::caller& from, std::string_view tenant) const override;
+  result<bytes> answer(bytes_view parameters, const runtime::asking& from, std::string_view tenant) const override;
 
  private:
   const edge::door* door_ = nullptr;

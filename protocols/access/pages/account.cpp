@@ -21,7 +21,8 @@ html section(std::string_view title, const html& rows, const html& more = {}) {
 
 result<html> keys_section(const environment& around, const std::string& tenant, const std::string& id) {
   identity::directory::keys_page found;
-  BV_ASSIGN(const auto sealed, around.my_keys.answer(encode(identity::directory::my_keys{.limit = 200}), {id}, tenant));
+  BV_ASSIGN(const auto sealed,
+            around.my_keys.answer(encode(identity::directory::my_keys{.limit = 200}), {{id}}, tenant));
   BV_ASSIGN(const auto plain, edge::opened(around.my_keys.contract().answer(), sealed, around.keys));
   BV_TRY(decode(plain, found));
   html rows;

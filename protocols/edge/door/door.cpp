@@ -96,6 +96,7 @@ struct door::parts : std::enable_shared_from_this<parts> {
       : node(std::move(of)),
         entities(node.entities, node.aggregates, for_shards_of(node.events, how.guarded)),
         keys(how.guarded.with.keys),
+        now(how.guarded.now),
         opened_log(keys ? opening(node.events, entities.contracts(), keys) : nullptr),
         source{node.entities, opened_log ? *opened_log : node.events, entities.contracts(), node.name, node.cluster},
         readings(how.readings_waiting_max, how.guarded.each),
@@ -108,6 +109,7 @@ struct door::parts : std::enable_shared_from_this<parts> {
   std::vector<const schema::query_contract*> queries;
   const guard entities;
   const std::shared_ptr<personal_keys> keys;
+  const time_source now;
   const std::unique_ptr<runtime::event_log> opened_log;
   const event_source source;
   bulkhead readings;
@@ -165,8 +167,11 @@ void door::query(const caller& who, const schema::query_contract& which, bytes p
   const auto number = static_cast<std::size_t>(std::ranges::find(queries(), &which) - queries().begin());
   parts_->read<bytes>(
       who, parts_->as_level_as(wanted),
-      [query = parts_->node.queries.at(number), parameters = std::move(parameters), who, keys = parts_->keys] {
-        auto found = query->answer(parameters, {.principal = who.principal(), .source = who.source()}, who.tenant());
+      [query = parts_->node.queries.at(number), parameters = std::move(parameters), who, keys = parts_->keys,
+       now = parts_->now] {
+        runtime::asking from{{.principal = who.principal(), .source = who.source()}, now()};
+        if (keys) from.open = [&](std::string_view sealed) { return keys->open(sealed); };
+        auto found = query->answer(parameters, from, who.tenant());
         return found && keys ? opened(query->contract().answer(), *found, *keys) : found;
       },
       std::move(answer));

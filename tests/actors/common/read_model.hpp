@@ -81,7 +81,7 @@ struct read_model {
 template <class Answer, class Query>
 result<Answer> ask(const runtime::query_handler& handler, const Query& query, std::string principal = "alice",
                    std::string_view tenant = "default") {
-  BV_ASSIGN(const auto data, handler.answer(encode(query), {std::move(principal), "", ""}, tenant));
+  BV_ASSIGN(const auto data, handler.answer(encode(query), {{std::move(principal)}}, tenant));
   Answer answer;
   BV_TRY(decode(data, answer));
   return answer;

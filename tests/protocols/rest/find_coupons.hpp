@@ -13,7 +13,7 @@ class find_coupons final : public runtime::query_handler {
   const schema::query_contract& contract() const override {
     return contract_of(bv::test::coupon_search::find_coupons{});
   }
-  result<bytes> answer(bytes_view parameters, const runtime::caller& from, std::string_view) const override {
+  result<bytes> answer(bytes_view parameters, const runtime::asking& from, std::string_view) const override {
     bv::test::coupon_search::find_coupons asked;
     BV_TRY(decode(parameters, asked));
     if (asked.min_percent == 13) return failure(error_kind::unavailable, "rebuilding", "the view is being rebuilt");
@@ -29,7 +29,7 @@ class print_coupon final : public runtime::query_handler {
   const schema::query_contract& contract() const override {
     return contract_of(bv::test::coupon_search::print_coupon{});
   }
-  result<bytes> answer(bytes_view parameters, const runtime::caller&, std::string_view) const override {
+  result<bytes> answer(bytes_view parameters, const runtime::asking&, std::string_view) const override {
     bv::test::coupon_search::print_coupon asked;
     BV_TRY(decode(parameters, asked));
     return encode(

@@ -44,7 +44,7 @@ class lua_query final : public runtime::query_handler {
 
   const schema::query_contract& contract() const override { return *which_.contract; }
 
-  result<bytes> answer(bytes_view parameters, const runtime::caller& from, std::string_view tenant) const override {
+  result<bytes> answer(bytes_view parameters, const runtime::asking& from, std::string_view tenant) const override {
     BV_ASSIGN(const auto asked, schema::to_json(contract().parameters(), parameters));
     BV_TRY(schema::to_message(contract().parameters(), asked));  // not every wire has checked the limits
     const auto status = table_->status();

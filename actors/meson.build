@@ -3,6 +3,10 @@ domains = [
   'commerce',
   'payments',
   'identity',
+  'post',
+  'webhooks',
+  'catalogue',
+  'providers',
 ]
 
 if not alone

@@ -15,6 +15,9 @@ protocols = [
   'rpc',
   'admin',
   'access',
+  'webhook',
+  'post',
+  'stripe',
 ]
 
 protocol_deps = []

@@ -8,7 +8,7 @@ aggregates = [
 ]
 
 # Values that they share, queries, and what sagas begin with.
-foreach name : aggregates + ['checkout', 'line', 'orders_by_customer', 'payments_by_customer', 'product_search', 'shop_settings', 'stock_view']
+foreach name : aggregates + ['checkout', 'line', 'means', 'orders_by_customer', 'payments_by_customer', 'product_search', 'shop_settings', 'stock_view']
   contracts += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
 endforeach
 

@@ -1,0 +1,2 @@
+# What is around products.
+sources = files('domain.cpp')

@@ -1,0 +1,24 @@
+// How the shop's sagas move money, whatever an order is paid with.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "actors/commerce/means.hpp"
+#include "sagas/processor/calls.hpp"
+
+namespace bv::commerce_sagas {
+
+/// All calls about one payment have the same of these.
+struct charge {
+  std::string payment_id, order_id, customer;
+  std::optional<commerce::means> means;  ///< absent: a card
+};
+
+/// `reference`: of a refund.
+inline sagas::call move_money(processor::operation what, const charge& of, const common::money& amount,
+                              std::string reference = {}) {
+  return processor::ask(what, of.payment_id, of.order_id, amount, std::move(reference));
+}
+
+}  // namespace bv::commerce_sagas

@@ -1,0 +1,2 @@
+# Letters to people.
+sources = files('domain.cpp')

@@ -1,0 +1,2 @@
+# Who takes the money.
+sources = files('domain.cpp')

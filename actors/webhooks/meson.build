@@ -1,0 +1,2 @@
+# Events to partners.
+sources = files('domain.cpp')

@@ -10,6 +10,7 @@
 using Cxx = import "/capnp/c++.capnp";
 using Bv = import "/protocols/schema/bv.capnp";
 using Money = import "/protocols/schema/common.capnp".Money;
+using Means = import "/actors/commerce/means.capnp".Means;
 
 $Cxx.namespace("bv::commerce::payment::wire");
 $Bv.aggregate(name = "payment", domain = "ecommerce");
@@ -48,12 +49,14 @@ struct State $Bv.doc("The payment as it stands.")
   requestedAt @10 :Int64 $Bv.instant;
   updatedAt @11 :Int64 $Bv.instant;
   expiresAt @12 :Int64 $Bv.instant $Bv.doc("If the money is not captured by then, it is not taken any more.");
+  means @13 :Means $Bv.optional $Bv.doc("What it is paid with; absent: a card.");
 }
 
 struct Request {
   orderId @0 :Text $Bv.minLength(1) $Bv.maxLength(128);
   customer @1 :Text $Bv.minLength(1) $Bv.maxLength(128);
   amount @2 :Money;
+  means @3 :Means $Bv.optional;
 }
 struct Authorize { authorizationCode @0 :Text $Bv.minLength(1) $Bv.maxLength(100); }
 struct Decline { reason @0 :Text $Bv.minLength(1) $Bv.maxLength(200); }
@@ -119,6 +122,7 @@ struct Requested {
   amount @3 :Money;
   at @4 :Int64 $Bv.instant;
   expiresAt @5 :Int64 $Bv.instant $Bv.doc("Absent in old events: 30 minutes later.");
+  means @6 :Means $Bv.optional;
 }
 struct Authorized { authorizationCode @0 :Text; at @1 :Int64 $Bv.instant; }
 struct Declined { reason @0 :Text; at @1 :Int64 $Bv.instant; }

@@ -73,13 +73,15 @@ result<void> check_refund_count(const state& now) {
 }
 
 decision on(const state& now, const request& wish, const runtime::context& about) {
-  const bool same = now.order_id == wish.order_id && now.customer == wish.customer && now.amount == wish.amount;
+  const bool same = now.order_id == wish.order_id && now.customer == wish.customer && now.amount == wish.amount &&
+                    now.means == wish.means;
   if (now.amount && same) return std::vector<event>{};
   if (now.amount) return rejected("payment_exists", "this id is the payment of order " + now.order_id);
   if (now.status != status::unrequested) return rejected("payment_transition", "it was voided before it was asked for");
   if (wish.amount.minor <= 0) return malformed("amount_not_positive", "a payment is above 0", "request.amount.minor");
   return std::vector<event>{requested{std::string(about.self.id()), wish.order_id, wish.customer, wish.amount,
-                                      about.now, about.now + std::chrono::minutes{rules_of(about).payment_minutes}}};
+                                      about.now, about.now + std::chrono::minutes{rules_of(about).payment_minutes},
+                                      wish.means}};
 }
 
 decision on(const state& now, const authorize& answer, const runtime::context& about) {
@@ -169,6 +171,7 @@ void apply(state& now, const requested& fact) {
   now.amount = fact.amount;
   now.requested_at = fact.at;
   now.expires_at = fact.expires_at;
+  now.means = fact.means;
   move_to(now, status::requested, fact.at);
 }
 void apply(state& now, const authorized& fact) {

@@ -94,6 +94,24 @@ TEST_CASE("product search: by category") {
   CHECK(made.ids(query).size() == 5);
 }
 
+TEST_CASE("product search: a category has all that are below it") {
+  auto made = shop();
+  made.add("6", "Tall mug", "Office > Mugs", 9'00);
+  CHECK(made.ids({.category = "office"}) == names{"3", "6"});
+  CHECK(made.ids({.category = "office>mugs"}) == names{"6"});
+  CHECK(made.ids({.text = "mug", .category = "office"}) == names{"6"});
+}
+
+TEST_CASE("product search: drafts, and products before their date, are not found") {
+  catalogue made;
+  for (const auto& [id, when] :
+       {std::pair{"draft", product::publication{true}}, {"later", {false, start}}, {"now", {}}})
+    made.see<product::contract>(
+        "product", id, product::created{id, id, "Mug", "", "c", {1, "USD"}, 1, start, {{.publication = when}}});
+  CHECK(made.ids({}) == names{"now"});
+  CHECK(made.ids(text("mug")) == names{"now"});
+}
+
 TEST_CASE("product search: a category is one, composed or not") {
   catalogue made;
   made.add("1", "Pan", "K\u00fcche", 1'00);

@@ -88,6 +88,52 @@ TEST_CASE("product: an update that changes nothing has no effect") {
   story.when(update{"Enamel mug", {}, {}, price}).without_effect();
 }
 
+TEST_CASE("product: of its details only what is given changes, and what is empty goes") {
+  product_story story;
+  const auto change = [&](details given) {
+    story.when(update{.details = std::move(given)});
+    return story.now_held().details;
+  };
+  story.given({mug_created});
+  change({.family = "MUG",
+          .options = {{{"size", "M"}, {"colour", "blue"}}},
+          .translations = {{{"de", "Becher", "Hält."}}}});
+  CHECK(change({.options = {{{"size", ""}, {"lid", "cork"}}}, .translations = {{{"de", "Tasse"}}}}) ==
+        details{.family = "MUG",
+                .options = {{{"colour", "blue"}, {"lid", "cork"}}},
+                .translations = {{{"de", "Tasse", "Hält."}}}});
+  story.when(update{.details = details{.family = "MUG", .weight = weight{0}}}).without_effect();
+  CHECK_FALSE(change({.family = "", .options = std::vector<option>{}, .translations = {{{"de", "", ""}}}}));
+}
+
+TEST_CASE("product: details that make no sense are refused") {
+  product_story story;
+  const auto refused = [&](details given, const char* code = "details_invalid") {
+    story.when(update{.details = std::move(given)}).rejected(code, error_kind::invalid);
+  };
+  story.given({mug_created});
+  refused({.options = {{{"size", "M"}, {"size", "L"}}}});
+  for (const auto* number : {"1,5", "1.", "-", "1e3", "1234567890123456"})
+    refused({.attributes = {{{"litres", number, attribute_type::number}}}});
+  refused({.attributes = {{{"lid", "perhaps", attribute_type::yes_no}}}});
+  refused({.prices = {{{11'00, "USD"}}}});
+  refused({.prices = {{{-1, "EUR"}}}}, "price_out_of_range");
+  refused({.pictures = {{"../front"}}});
+  for (char name = 'a'; name < 'k'; ++name) story.when(update{.details = details{.options = {{{{name}, "x"}}}}});
+  refused({.options = {{{"eleventh", "x"}}}});
+}
+
+TEST_CASE("product: an entry creates it if it is whole, and changes it from then on") {
+  product_story story;
+  story.when(entry{.sku = "MUG-1", .name = "Mug", .price = price}).rejected("product_incomplete", error_kind::invalid);
+  const entry whole{"MUG-1", "Enamel mug", "Holds 350 ml.", "kitchen", price, 100};
+  story.when(whole).then({mug_created});
+  story.when(whole).without_effect();
+  story.when(entry{.sku = "MUG-1", .name = "Mug"})
+      .then({updated{"p-1", "MUG-1", "Mug", "Holds 350 ml.", "kitchen", price, start}});
+  story.when(entry{"PAN-1", "Pan", "", "kitchen", price}).rejected("product_exists");
+}
+
 TEST_CASE("product: what was never created can't be changed, and need not be removed") {
   product_story story;
   story.when(update{"Mug", {}, {}, {}}).rejected("product_unknown", error_kind::not_found);

@@ -37,13 +37,41 @@ const inventory::initialised hundred{"MUG-1", "p-1", 100, start};
 
 }  // namespace
 
+TEST_CASE("stock view: a row knows what selling a variant takes") {
+  stock_model model;
+  auto variant = mug;
+  variant.details = {.options = {{{"size", "M"}, {"colour", "blue"}}},
+                     .prices = {{{11'00, "EUR"}}},
+                     .translations = {{{"de-AT", "Häferl"}, {"de", "Becher"}, {"fr", {}, "Une tasse."}}},
+                     .tax_class = "reduced",
+                     .weight = {{300}},
+                     .publication = {{false, start}}};
+  model.product(variant);
+  const auto row = model.row();
+  CHECK(row.tax_class == "reduced");
+  CHECK(row.weight_grams == 300);
+  CHECK(is_published(row, start));
+  CHECK_FALSE(is_published(row, start - duration{1}));
+  CHECK(price_in(row, "") == mug.price);
+  CHECK(price_in(row, "EUR") == common::money{11'00, "EUR"});
+  CHECK_FALSE(price_in(row, "JPY"));
+  CHECK(name_in(row, "de-at") == "Häferl (M, blue)");
+  CHECK(name_in(row, "de-CH") == "Becher (M, blue)");
+  for (const auto* other : {"", "fr", "den"}) CHECK(name_in(row, other) == "Mug (M, blue)");
+}
+
+TEST_CASE("stock view: a category is in itself and in those above it") {
+  for (const auto* above : {"", "kuche", "Küche>MUGS "}) CHECK(is_in_category("Küche > Mugs", above));
+  for (const auto* other : {"Kü", "Mugs", "Küche > Mugs > Tall"}) CHECK_FALSE(is_in_category("Küche > Mugs", other));
+}
+
 TEST_CASE("stock view: the catalogue and the stock meet in one row, whichever comes first") {
   stock_model one, other;
   one.product(mug);
   one.stock(hundred);
   other.stock(hundred);
   other.product(mug);
-  CHECK(one.row() == stock_row{"MUG-1", "p-1", "Mug", {12'50, "USD"}, 100, 0, 0, false, true});
+  CHECK(one.row() == stock_row{"MUG-1", "p-1", "Mug", {12'50, "USD"}, 100, 0, 0, false, true, 10, "kitchen"});
   CHECK(one.rows->all() == other.rows->all());
 }
 

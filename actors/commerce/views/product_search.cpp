@@ -1,5 +1,5 @@
 // The catalogue to browse. Besides a row for each product there are, for each sort order, an index of all
-// products and one for each category, and an index of words:
+// products and one for each category with all below it, and an index of words:
 //
 //   p/<tenant>/<id>                                      the row
 //   i/<tenant>/<order>/*\0<sort key>\0<id>               → id, all products
@@ -19,6 +19,7 @@
 #include "actors/commerce/product.hpp"
 #include "actors/commerce/product_search.hpp"
 #include "actors/commerce/views/queries.hpp"
+#include "actors/commerce/views/stock_view.hpp"
 #include "actors/common/listing.hpp"
 #include "actors/common/text.hpp"
 
@@ -62,7 +63,7 @@ bytes product_key(std::string_view tenant, std::string_view id) {
 bytes index_prefix(std::string_view tenant, sort by, const std::optional<std::string>& category) {
   bytes key("i/");
   key.append(tenant).append("/") += letter(by);
-  key.append(category ? "/=" + common::folded(*category) : "/*") += '\0';
+  key.append(category ? "/=" + category_key(*category) : "/*") += '\0';
   return key;
 }
 
@@ -115,7 +116,9 @@ std::vector<bytes> index_keys(std::string_view tenant, const product_row& row, c
   for (const auto by : {sort::name, sort::price, sort::created_at}) {
     const auto place = place_of(row, by);
     keys.push_back(index_prefix(tenant, by, std::nullopt) + place);
-    keys.push_back(index_prefix(tenant, by, row.category) + place);
+    std::string path;
+    for (const auto& step : category_steps(row.category))
+      keys.push_back(index_prefix(tenant, by, path.append(">").append(step)) + place);
   }
   for (const auto& word : has) keys.push_back(word_prefix(tenant, word) + '\0' + row.id);
   return keys;
@@ -124,7 +127,7 @@ std::vector<bytes> index_keys(std::string_view tenant, const product_row& row, c
 class search_projection final : public runtime::projection {
  public:
   std::string name() const override { return "product_search"; }
-  std::uint32_t revision() const override { return 3 + 100 * common::text_revision(); }
+  std::uint32_t revision() const override { return 4 + 100 * common::text_revision(); }
   std::vector<runtime::event_interest> interests() const override { return {{"product"}}; }
 
   result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {
@@ -144,10 +147,11 @@ class search_projection final : public runtime::projection {
       return {};
     }
     if (const auto* made = std::get_if<product::created>(&happened))
-      row = {made->id, made->sku, made->name, made->description, made->category, made->price, made->at, made->at};
+      row = {made->id,    made->sku, made->name, made->description, made->category,
+             made->price, made->at,  made->at,   made->details};
     if (const auto* changed = std::get_if<product::updated>(&happened))
-      row = {changed->id,       changed->sku,   changed->name,  changed->description,
-             changed->category, changed->price, row.created_at, changed->at};
+      row = {changed->id,    changed->sku,   changed->name, changed->description, changed->category,
+             changed->price, row.created_at, changed->at,   changed->details};
     row.category = common::composed(row.category);  // typed on one machine or another, it is one category
     const auto has = words_of(row);
     for (auto& fresh : index_keys(tenant, row, has)) rows.put(std::move(fresh), row.id);
@@ -161,10 +165,11 @@ class search_projection final : public runtime::projection {
 struct wanted {
   const search_products& query;
   std::vector<common::searched_word> words;
-  std::string category;  ///< folded; empty for all
+  const runtime::asking& from;
 
   bool fits(const product_row& row) const {
-    if (!category.empty() && common::folded(row.category) != category) return false;
+    if (!is_published(row.details, from.now)) return false;
+    if (query.category && !is_in_category(row.category, *query.category)) return false;
     if (row.price.minor < query.min_price) return false;
     return query.max_price == 0 || row.price.minor <= query.max_price;
   }
@@ -251,11 +256,11 @@ result<product_page> walk_in_order(const runtime::projection_view& view, std::st
   return page;
 }
 
-result<product_page> search(const search_products& asked, const runtime::caller&, std::string_view tenant,
+result<product_page> search(const search_products& asked, const runtime::asking& from, std::string_view tenant,
                             const runtime::projection_view& view) {
   auto query = asked;
-  if (query.category && query.category->empty()) query.category.reset();  // a form that was left blank
-  wanted want{query, common::words_searched(query.text.value_or("")), common::folded(query.category.value_or(""))};
+  if (query.category && category_key(*query.category).empty()) query.category.reset();  // a form that was left blank
+  wanted want{query, common::words_searched(query.text.value_or("")), from};
   if (want.words.size() > query_words_max) want.words.resize(query_words_max);
   if (!want.words.empty()) {
     const auto longest = std::max_element(want.words.begin(), want.words.end(), [](const auto& a, const auto& b) {

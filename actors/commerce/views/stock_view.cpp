@@ -14,6 +14,8 @@
 #include "actors/commerce/product.hpp"
 #include "actors/commerce/views/queries.hpp"
 #include "actors/common/listing.hpp"
+#include "actors/common/text.hpp"
+#include "base/text/split.hpp"
 
 namespace bv::commerce {
 namespace {
@@ -33,16 +35,35 @@ result<stock_row> row_of(std::string_view tenant, std::string_view sku, const ru
   return row;
 }
 
-void describe(stock_row& row, const product::created& fact) {
-  row.product_id = fact.id;
+/// Of a product no more than what selling it takes: each addition to a cart reads the row.
+template <class Fact>
+void copy_terms(stock_row& row, const Fact& fact) {
+  const auto details = fact.details.value_or(product::details{});
+  const auto publication = details.publication.value_or(product::publication{});
   row.name = fact.name;
   row.price = fact.price;
+  row.category = fact.category;
+  row.tax_class = details.tax_class.value_or("");
+  row.weight_grams = details.weight ? details.weight->grams : 0;
+  row.draft = publication.draft;
+  row.published_from = publication.from;
+  row.prices = details.prices.value_or(std::vector<common::money>{});
+  row.variant.clear();
+  for (const auto& one : all_of(fact.details, &product::details::options))
+    row.variant.append(row.variant.empty() ? "" : ", ").append(one.value);
+  row.names.clear();
+  for (const auto& one : all_of(fact.details, &product::details::translations))
+    if (one.name) row.names.push_back({one.language, *one.name});
+}
+
+void describe(stock_row& row, const product::created& fact) {
+  row.product_id = fact.id;
+  copy_terms(row, fact);
   row.on_sale = true;
 }
 void describe(stock_row& row, const product::updated& fact) {
   if (row.product_id != fact.id) return;  // another product has the SKU by now
-  row.name = fact.name;
-  row.price = fact.price;
+  copy_terms(row, fact);
 }
 void describe(stock_row& row, const product::removed& fact) {
   if (row.product_id == fact.id) row.on_sale = false;
@@ -99,7 +120,7 @@ result<void> stock(stock_row& row, std::string_view tenant, std::string_view pro
 class stock_projection final : public runtime::projection {
  public:
   std::string name() const override { return std::string(stock_view_name); }
-  std::uint32_t revision() const override { return 3; }
+  std::uint32_t revision() const override { return 4; }
   std::vector<runtime::event_interest> interests() const override { return {{"product"}, {"inventory"}}; }
 
   result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {
@@ -157,6 +178,52 @@ bytes stock_key(std::string_view tenant, std::string_view sku) {
 
 std::optional<stock_view::stock_row> find_stock(const runtime::context& about, std::string_view sku) {
   return about.find<stock_view::stock_row>(stock_view_name, stock_key(about.self.tenant(), sku));
+}
+
+bool is_published(const stock_view::stock_row& row, timestamp now) { return !row.draft && row.published_from <= now; }
+
+bool is_published(const std::optional<product::details>& details, timestamp now) {
+  return !details || !details->publication || (!details->publication->draft && details->publication->from <= now);
+}
+
+std::optional<common::money> price_in(const stock_view::stock_row& row, std::string_view currency) {
+  if (currency.empty() || currency == row.price.currency) return row.price;
+  for (const auto& one : row.prices)
+    if (one.currency == currency) return one;
+  return std::nullopt;
+}
+
+std::size_t language_fit(std::string_view offered, std::string_view wanted) {
+  const bool whole_parts =
+      wanted.size() == offered.size() || (wanted.size() > offered.size() && wanted[offered.size()] == '-');
+  return whole_parts && common::folded(wanted).starts_with(common::folded(offered)) ? offered.size() : 0;
+}
+
+std::string name_in(const stock_view::stock_row& row, std::string_view language) {
+  const std::string* name = &row.name;
+  std::size_t best = 0;
+  for (const auto& one : row.names) {
+    const auto fit = language_fit(one.language, language);
+    if (fit <= best) continue;
+    best = fit;
+    name = &one.name;
+  }
+  return row.variant.empty() ? *name : *name + " (" + row.variant + ")";
+}
+
+std::vector<std::string> category_steps(std::string_view category) {
+  std::vector<std::string> steps;
+  for (const auto& step : split(category, '>'))
+    if (const auto first = step.find_first_not_of(' '); first != step.npos)
+      steps.push_back(step.substr(first, step.find_last_not_of(' ') + 1 - first));
+  return steps;
+}
+
+std::string category_key(std::string_view category) { return join(category_steps(common::folded(category)), ">"); }
+
+bool is_in_category(std::string_view category, std::string_view ancestor) {
+  const auto above = category_key(ancestor);
+  return above.empty() || (category_key(category) + '>').starts_with(above + '>');
 }
 
 std::unique_ptr<runtime::projection> make_stock_view() { return std::make_unique<stock_projection>(); }

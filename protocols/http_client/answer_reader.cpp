@@ -68,7 +68,10 @@ struct answer_reader::parts {
     about->header_limit(static_cast<std::uint32_t>(size + 1));
     boost::beast::error_code why;
     about->put(boost::asio::const_buffer(header.data(), header.size()), why);
-    if (why) return no_http(why.message());
+    if (why) {
+      about.reset();
+      return no_http(why.message());
+    }
     return begin_body();
   }
 
@@ -148,10 +151,19 @@ void answer_reader::take_lines(const std::function<void(std::string_view)>& on_l
   body.erase(0, begin);
 }
 
+answer answer_reader::head() const {
+  const auto& fields = parts_->about->get();
+  return {.status = status(),
+          .etag = std::string(fields[beast_http::field::etag]),
+          .body = {},
+          .retry_after = std::string(fields[beast_http::field::retry_after])};
+}
+
 answer answer_reader::release() {
   BV_ASSERT(whole(), "an answer is taken before it is whole");
   auto& p = *parts_;
-  answer made{status(), std::string(p.about->get()[beast_http::field::etag]), std::exchange(p.body, {})};
+  auto made = head();
+  made.body = std::exchange(p.body, {});
   p.header.clear();
   p.about.reset();
   p.at = parts::stage::header;

@@ -31,6 +31,8 @@ class answer_reader {
   /// Whether another answer can come after this one.
   [[nodiscard]] bool keeps_alive() const;
 
+  /// What the header says, which must be there: an answer without its body.
+  [[nodiscard]] answer head() const;
   /// The answer, which must be whole. The next one begins.
   answer release();
 

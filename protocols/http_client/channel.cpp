@@ -33,6 +33,12 @@ std::string name_of(const address& of) {
   return (of.host.find(':') == of.host.npos ? of.host : "[" + of.host + "]") + ":" + of.port;
 }
 
+std::string host_field_of(const address& of) {
+  if (!of.socket.empty()) return "localhost";
+  const auto name = name_of(of);
+  return of.port == (of.tls ? "443" : "80") ? name.substr(0, name.rfind(':')) : name;
+}
+
 /// Error `bad_request` if a text could end its line, and so add to the request.
 result<std::string> bytes_of(const request& what, const address& to) {
   constexpr std::string_view line_ends{"\r\n\0", 3};
@@ -43,7 +49,7 @@ result<std::string> bytes_of(const request& what, const address& to) {
     text.append(line) += "\r\n";
   };
   add_line(what.method + " " + what.target + " HTTP/1.1");
-  add_line("Host: " + (to.socket.empty() ? name_of(to) : "localhost"));
+  add_line("Host: " + host_field_of(to));
   for (const auto& [name, value] : what.headers) add_line(name + ": " + value);
   if (!what.json.empty()) add_line("Content-Type: " + what.media_type);
   if (!what.json.empty() || what.method.starts_with('P'))
@@ -100,6 +106,7 @@ class asio_channel final : public channel, public std::enable_shared_from_this<a
   void cancel() override {
     if (done_) end(failure(error_kind::unavailable, "cancelled", "nobody waits for " + name_of(to_) + " any more"));
   }
+  [[nodiscard]] bool is_open() const override { return line_ != nullptr; }
 
  private:
   void wait(clock::time_point from, std::chrono::milliseconds patience) {
@@ -118,6 +125,13 @@ class asio_channel final : public channel, public std::enable_shared_from_this<a
         return connect({});  // while `path` is there
       }
       return connect(asio::error::not_found);
+    }
+    if (!to_.pinned.empty()) {
+      error_code why;
+      for (const auto& one : to_.pinned)
+        if (const auto place = asio::ip::make_address(one, why); !why)
+          line_->places.emplace_back(asio::ip::tcp::endpoint(place, static_cast<std::uint16_t>(std::stoi(to_.port))));
+      return connect(why);
     }
     resolver_.async_resolve(to_.host, to_.port, step([this](const error_code& why, const auto& found) {
                               for (const auto& one : found) line_->places.emplace_back(one.endpoint());
@@ -178,11 +192,18 @@ class asio_channel final : public channel, public std::enable_shared_from_this<a
   void answered() {
     const bool goes_on = line_->reader.keeps_alive();
     auto whole = line_->reader.release();
+    // As 103 Early Hints: the answer itself is still to come.
+    if (whole.status < 200 && whole.status != 101) return asio::post(loop_, step([this] { read(); }));
     if (!goes_on) drop_line();
     end(std::move(whole));
   }
 
   void no_answer(const std::string& why) {
+    if (!how_.needs_body && line_->reader.status() >= 200) {
+      auto head = line_->reader.head();
+      drop_line();
+      return end(std::move(head));
+    }
     fail("no_answer", name_of(to_) + " gives no HTTP answer at " + target_, why);
   }
   void fail(const char* code, const std::string& what, const std::string& why) {

@@ -21,6 +21,8 @@ class channel {
                    std::function<void(result<answer>)> done) = 0;
   /// What is under way ends now, with `cancelled`.
   virtual void cancel() = 0;
+  /// Whether it has a connection, as far as it knows.
+  [[nodiscard]] virtual bool is_open() const = 0;
 };
 
 std::shared_ptr<channel> make_channel(boost::asio::io_context& loop, address to, options how,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <ctime>
 
 #include "protocols/http_client/connection.hpp"
 
@@ -62,6 +63,17 @@ std::optional<std::uint64_t> answer::version() const {
   std::uint64_t found = 0;
   const auto read = std::from_chars(etag.data() + from + 1, etag.data() + etag.size(), found);
   return read.ec == std::errc{} ? std::optional(found) : std::nullopt;
+}
+
+std::optional<std::chrono::seconds> answer::pause_wanted(timestamp now) const {
+  using std::chrono::seconds;
+  const auto* const end = retry_after.data() + retry_after.size();
+  std::uint32_t count = 0;
+  if (const auto read = std::from_chars(retry_after.data(), end, count); read.ec == std::errc{} && read.ptr == end)
+    return seconds{count};
+  std::tm date{};
+  if (::strptime(retry_after.c_str(), "%a, %d %b %Y %H:%M:%S GMT", &date) != end) return std::nullopt;
+  return std::max(seconds{::timegm(&date)} - std::chrono::floor<seconds>(now - timestamp{}), seconds{0});
 }
 
 result<answer> get(const address& from, const std::string& target, const options& how) {

@@ -6,8 +6,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.hpp"
+#include "base/time.hpp"
 
 namespace bv::http_client {
 
@@ -15,7 +17,8 @@ namespace bv::http_client {
 struct address {
   std::string host, port;
   std::string socket = {};
-  bool tls = false;  ///< the server has to prove that it is `host`
+  bool tls = false;                      ///< the server has to prove that it is `host`
+  std::vector<std::string> pinned = {};  ///< the only addresses to connect to; empty: those that `host` has then
 };
 /// "http://HOST:PORT", "HOST:PORT", "http://HOST" (port 80), or with https (443). Error `bad_address`: says what is wrong.
 result<address> parse_address(const std::string& text);
@@ -30,9 +33,12 @@ result<url> parse_trusted_url(const std::string& text);
 struct answer {
   unsigned status = 0;
   std::string etag, body;
+  std::string retry_after = {};  ///< the header field as it came
 
   /// The entity's version, which its tag names; none if there is no such tag.
   [[nodiscard]] std::optional<std::uint64_t> version() const;
+  /// How long the server wants to be left alone from `now` on; none if it does not say so, in seconds or as a date.
+  [[nodiscard]] std::optional<std::chrono::seconds> pause_wanted(timestamp now) const;
 };
 
 struct options {
@@ -40,6 +46,7 @@ struct options {
   std::size_t body_size_bytes_max = 256u << 20;
   std::chrono::milliseconds begins_within = within;  ///< until the answer's header is there
   std::string authority = {};  ///< PEM file of who vouches for servers; empty: the system's authorities
+  bool needs_body = true;      ///< if not, an answer whose body is too large or broken off is one without a body
 };
 
 /// One GET on a connection of its own; blocks. `target` is a path with its query,

@@ -62,6 +62,9 @@ struct checks {
   std::function<void(const noteworthy&)> audit = {};  ///< must not block
   std::shared_ptr<personal_keys> keys = {};
   std::shared_ptr<runtime::gateway> through = {};  ///< is asked in place of the node, and sees what commands do
+  /// Sees each command that is let in, before it is sealed, and may refuse or complete it by what rules can't know: what
+  /// else its sender may. It must not block, and make the same of a retry.
+  std::function<result<void>(const caller&, runtime::command_request&)> vets = {};
 };
 
 }  // namespace bv::edge

@@ -276,6 +276,8 @@ void guard::parts::ask(runtime::command_request request, place_template::place m
 void guard::parts::pass(const caller& who, runtime::command_request request, admission let_in,
                         runtime::receipt_handler answer) {
   if (!take_place(who, let_in.what, request.entity, answer)) return;
+  if (const auto vetted = with.vets ? with.vets(who, request) : result<void>(); !vetted)
+    return answer(failure(vetted.error()));
   request.from.principal = who.signature();
   request.from.source = who.source();
   request.from.is_operator = who.is_operator() && let_in.what.command->sender != schema::sender::anybody;

@@ -70,6 +70,7 @@ struct MakeRefund {
 }
 struct Reverse { refundId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); reason @1 :Text $Bv.maxLength(200); }
 struct Expire {}
+struct ChargeBack { disputeId @0 :Text $Bv.entityId $Bv.maxLength(100); amount @1 :Money; }
 
 const paymentExists :Bv.Rejection = (code = "payment_exists", why = "This id is the payment of another order.");
 const paymentTransition :Bv.Rejection = (code = "payment_transition", why = "The payment's status does not allow it.");
@@ -79,7 +80,7 @@ const paymentTimedOut :Bv.Rejection = (code = "payment_timed_out", why = "The ti
 const paymentYours :Bv.Rejection = (code = "payment_yours", why = "The parcel has left: the merchant decides, not the customer.");
 const refundAboveCaptured :Bv.Rejection = (code = "refund_above_captured", why = "It is more than is left of what was captured.");
 const refundConflict :Bv.Rejection = (code = "refund_conflict", why = "There is another refund of this id.");
-const refundIdReserved :Bv.Rejection = (code = "refund_id_reserved", why = "Refunds of this name are made by orders.");
+const refundIdReserved :Bv.Rejection = (code = "refund_id_reserved", why = "Refunds of this name are made by orders and disputes.");
 const tooManyRefunds :Bv.Rejection = (code = "too_many_refunds", why = "The payment has as many refunds as it may.");
 const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The amounts are of different currencies.");
 
@@ -112,6 +113,9 @@ struct Command {
         $Bv.doc("Undoes the payment however far it came: voids it, or refunds all that is left. Without effect once no money is held.")
         $Bv.rejects([.tooManyRefunds]);
     expire @8 :Expire $Bv.internal $Bv.timer $Bv.doc("Sent by the payment's timer some time after the request; without effect once it is captured or over.");
+    chargeBack @9 :ChargeBack $Bv.internal
+        $Bv.doc("A dispute is lost: the customer's bank has taken money back. It counts as a refund, of at most what is left, that nobody pays out.")
+        $Bv.rejects([.paymentUnknown, .paymentTransition, .amountNotPositive, .tooManyRefunds, .currencyMixed]);
   }
 }
 

@@ -5,6 +5,7 @@ using Cxx = import "/capnp/c++.capnp";
 using Bv = import "/protocols/schema/bv.capnp";
 using Money = import "/protocols/schema/common.capnp".Money;
 using Status = import "/actors/commerce/payment.capnp".Status;
+using Provider = import "/actors/commerce/means.capnp".Provider;
 
 $Cxx.namespace("bv::commerce::payments_by_customer::wire");
 
@@ -17,6 +18,7 @@ struct PaymentRow {
   refundedMinor @5 :Int64 $Bv.doc("Sum of the refunds, in minor units of the amount's currency.");
   requestedAt @6 :Int64 $Bv.instant;
   updatedAt @7 :Int64 $Bv.instant;
+  provider @8 :Provider;
 }
 
 struct MyPayments $Bv.doc("The caller's payments, newest first.")

@@ -121,9 +121,10 @@ void supervisor::ask_service(const branch& one) {
   if (service == engine_->services.end())
     return deliver(failure(error_kind::unavailable, "service_unknown",
                            "this node has no service '" + one.asked.name + "'", one.asked.name));
-  service->second->call({one.asked.body, command_id(one, working_.status), latest_.trace,
-                         services_.now() + definition_->steps[working_.current].answer_within},
-                        std::move(deliver));
+  service->second->call(
+      {one.asked.body, command_id(one, working_.status), latest_.trace,
+       services_.now() + definition_->steps[working_.current].answer_within, std::string(self_.tenant())},
+      std::move(deliver));
 }
 
 void supervisor::ask_saga(const branch& one) {

@@ -10,10 +10,15 @@
 namespace bv::processor {
 namespace {
 
+std::string prefix_of(std::string_view tenant, purpose what_for) {
+  return std::string(tenant).append("/").append(to_string(what_for)).append("/");
+}
+
 /// Everything but authorizing succeeds, as often as it is asked and once in effect.
 result<bytes> settle(remembered_payment& account, const instruction& asked) {
   switch (asked.operation) {
-    case operation::authorize: break;
+    case operation::authorize:
+    case operation::statement: break;
     case operation::capture:
       if (account.taken == 0) account.taken = asked.amount.minor;
       account.held = 0;
@@ -24,9 +29,11 @@ result<bytes> settle(remembered_payment& account, const instruction& asked) {
       account.given_back = account.taken;
       break;
     case operation::refund:
+      // A reversal that has overtaken it has given its money back too.
+      if (account.closed || !account.refunds.emplace(asked.reference, asked.amount.minor).second) break;
+      account.given_back += asked.amount.minor;
       // A mock that was restarted knows the payment no more; it believes whoever asks.
-      account.taken = std::max(account.taken, account.given_back + asked.amount.minor);
-      if (account.refunds.emplace(asked.reference, asked.amount.minor).second) account.given_back += asked.amount.minor;
+      account.taken = std::max(account.taken, account.given_back);
       break;
   }
   return encode(acknowledgement{});
@@ -36,9 +43,12 @@ result<bytes> settle(remembered_payment& account, const instruction& asked) {
 
 mock::mock(mock_options temper, sagas::timer& later) : temper_(temper), later_(later) {}
 
-remembered_payment& mock::ledger::account_of(const std::string& payment_id) {
-  const auto [found, is_new] = accounts.try_emplace(payment_id);
-  if (is_new) by_age.push_back(payment_id);
+remembered_payment& mock::ledger::account_of(std::string_view tenant, const instruction& asked) {
+  const auto [found, is_new] = accounts.try_emplace(prefix_of(tenant, asked.purpose) + asked.payment_id);
+  if (is_new) {
+    found->second.currency = asked.amount.currency;
+    by_age.push_back(found->first);
+  }
   if (by_age.size() > payments_max) {
     accounts.erase(by_age.front());
     by_age.pop_front();
@@ -46,17 +56,35 @@ remembered_payment& mock::ledger::account_of(const std::string& payment_id) {
   return found->second;
 }
 
+/// It knows no time: all that it remembers is told.
+statement mock::ledger::page(std::string_view tenant, const std::string& after) const {
+  const auto prefix = prefix_of(tenant, purpose::order);
+  statement told;
+  for (auto at = accounts.upper_bound(prefix + after); at != accounts.end() && at->first.starts_with(prefix); ++at) {
+    const auto& one = at->second;
+    if (one.held == 0 && one.taken == 0) continue;
+    const auto id = at->first.substr(prefix.size());
+    told.entries.push_back({id, id, one.currency, one.held, one.taken, one.given_back, false});
+    if (told.entries.size() < entries_per_page_max) continue;
+    told.next = id;
+    break;
+  }
+  return told;
+}
+
 void mock::call(const sagas::service_request& request, sagas::service_handler answer) {
   instruction asked;
   if (auto read = decode(request.body, asked); !read) return answer(failure(std::move(read).error()));
   if (auto sound = validate(asked); !sound) return answer(failure(std::move(sound).error()));
-  if (asked.operation == operation::authorize) return authorize(asked, std::move(answer));
-  answer(ledger_.with([&](ledger& all) { return settle(all.account_of(asked.payment_id), asked); }));
+  if (asked.operation == operation::authorize) return authorize(request.tenant, asked, std::move(answer));
+  if (asked.operation == operation::statement)
+    return answer(encode(ledger_.with([&](const ledger& all) { return all.page(request.tenant, asked.cursor); })));
+  answer(ledger_.with([&](ledger& all) { return settle(all.account_of(request.tenant, asked), asked); }));
 }
 
-void mock::authorize(const instruction& asked, sagas::service_handler answer) {
+void mock::authorize(std::string_view tenant, const instruction& asked, sagas::service_handler answer) {
   const auto decided = ledger_.with([&](ledger& all) {
-    auto& account = all.account_of(asked.payment_id);
+    auto& account = all.account_of(tenant, asked);
     // A request may come later than the one that takes it back: it must then hold no money.
     if (account.closed && !mutated("late-authorization-holds"))
       return decision{.behaviour = response::decline, .reason = "payment_reversed"};

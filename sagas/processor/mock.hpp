@@ -20,6 +20,7 @@ struct remembered_payment {
   std::uint32_t attempts = 0;                     ///< of the authorization
   bool closed = false;                            ///< reversed: nothing of it is authorized any more
   std::map<std::string, std::int64_t> refunds{};  ///< by reference
+  std::string currency{};
 };
 
 /// A payment processor that exists only here. Whether it approves, declines, fails, hangs or
@@ -44,11 +45,12 @@ class mock final : public sagas::external_service {
   static constexpr std::size_t payments_max = 200'000;
 
   struct ledger {
-    std::map<std::string, remembered_payment> accounts;
+    std::map<std::string, remembered_payment> accounts;  ///< by tenant, purpose and id
     std::deque<std::string> by_age;
-    remembered_payment& account_of(const std::string& payment_id);
+    remembered_payment& account_of(std::string_view tenant, const instruction& asked);
+    [[nodiscard]] statement page(std::string_view tenant, const std::string& after) const;
   };
-  void authorize(const instruction& asked, sagas::service_handler answer);
+  void authorize(std::string_view tenant, const instruction& asked, sagas::service_handler answer);
 
   const mock_options temper_;
   sagas::timer& later_;

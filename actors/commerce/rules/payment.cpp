@@ -10,6 +10,7 @@
 #include "actors/commerce/rules/order_refunds.hpp"
 #include "actors/commerce/rules/shop_rules.hpp"
 #include "actors/commerce/views/orders_by_customer.hpp"
+#include "actors/common/charge_back.hpp"
 #include "actors/common/money.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "base/assert.hpp"
@@ -133,6 +134,8 @@ decision on(const state& now, const make_refund& wish, const runtime::context& a
   }
   if (!about.principal.empty() && order::is_made_by_saga(wish.refund_id))
     return malformed("refund_id_reserved", "refunds of this name are made by orders", "makeRefund.refundId");
+  if (common::is_charge_back(wish.refund_id))
+    return malformed("refund_id_reserved", "refunds of this name are made by disputes", "makeRefund.refundId");
   BV_TRY(reach(now, status::refunded, {status::captured}));
   BV_TRY(require_merchant(now, about));
   const auto amount = wish.amount.value_or(left(now));
@@ -152,6 +155,18 @@ decision on(const state& now, const reverse& wish, const runtime::context& about
   if (now.refunds.find(wish.refund_id)) return std::vector<event>{};
   BV_TRY(check_refund_count(now));
   return std::vector<event>{refund_of(now, wish.refund_id, left(now), wish.reason, about.now)};
+}
+
+decision on(const state& now, const charge_back& lost, const runtime::context& about) {
+  const auto refund_id = common::charge_back_of(lost.dispute_id);
+  if (now.status == status::refunded || now.refunds.find(refund_id)) return std::vector<event>{};
+  BV_TRY(reach(now, status::refunded, {status::captured}));
+  BV_TRY(require_same_currency(*now.amount, lost.amount));
+  if (lost.amount.minor <= 0)
+    return malformed("amount_not_positive", "a dispute is above 0", "chargeBack.amount.minor");
+  BV_TRY(check_refund_count(now));
+  const money amount{std::min(lost.amount.minor, left(now).minor), lost.amount.currency};
+  return std::vector<event>{refund_of(now, refund_id, amount, "dispute_lost", about.now)};
 }
 
 decision on(const state& now, const expire&, const runtime::context& about) {

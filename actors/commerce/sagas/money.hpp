@@ -18,7 +18,10 @@ struct charge {
 /// `reference`: of a refund.
 inline sagas::call move_money(processor::operation what, const charge& of, const common::money& amount,
                               std::string reference = {}) {
-  return processor::ask(what, of.payment_id, of.order_id, amount, std::move(reference));
+  if (of.means && of.means->provider == commerce::provider::wallet)
+    return processor::ask_wallet(what, {of.payment_id, of.customer, amount, std::move(reference)});
+  return processor::ask(
+      {what, of.payment_id, of.order_id, amount, std::move(reference), of.means ? of.means->token : ""});
 }
 
 }  // namespace bv::commerce_sagas

@@ -72,6 +72,15 @@ TEST_CASE("payment: it is asked for once") {
   story.when(payment::request{"order-1", "alice", usd(26'00)}).rejected("payment_exists");
 }
 
+TEST_CASE("payment: it keeps what it is paid with") {
+  payment_story story;
+  const means wallet{provider::wallet, ""};
+  story.when(payment::request{"order-1", "alice", usd(25'00), wallet})
+      .then({requested{"pay-1", "order-1", "alice", usd(25'00), start, start + 30min, wallet}});
+  story.when(payment::request{"order-1", "alice", usd(25'00), wallet}).without_effect();
+  story.when(wish).rejected("payment_exists");
+}
+
 TEST_CASE("payment: nothing or less can't be paid") {
   payment_story story;
   story.when(payment::request{"order-1", "alice", usd(0)}).rejected("amount_not_positive", error_kind::invalid);

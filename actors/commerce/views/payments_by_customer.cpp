@@ -6,6 +6,7 @@
 #include "actors/commerce/payments_by_customer.hpp"
 #include "actors/commerce/commerce.hpp"
 #include "actors/commerce/payment.hpp"
+#include "actors/commerce/views/payment_rows.hpp"
 #include "actors/commerce/views/queries.hpp"
 #include "actors/common/listing.hpp"
 #include "base/entity_key.hpp"
@@ -23,12 +24,6 @@ using payments_by_customer::my_payments;
 using payments_by_customer::payment_page;
 using payments_by_customer::payment_row;
 
-bytes payment_key(std::string_view tenant, std::string_view id) {
-  bytes key("p/");
-  key.append(tenant).append("/").append(id);
-  return key;
-}
-
 bytes customer_payments(std::string_view tenant, std::string_view customer) {
   bytes key("c/");
   key.append(tenant).append("/").append(customer).append("/");
@@ -41,6 +36,7 @@ void move_to(payment_row& row, payment::status status, timestamp at) {
 }
 void apply_to(payment_row& row, const payment::requested& fact) {
   row = {fact.id, fact.customer, fact.order_id, payment::status::requested, fact.amount, 0, fact.at, fact.at};
+  if (fact.means) row.provider = fact.means->provider;
 }
 void apply_to(payment_row& row, const payment::authorized& fact) { move_to(row, payment::status::authorized, fact.at); }
 void apply_to(payment_row& row, const payment::declined& fact) { move_to(row, payment::status::declined, fact.at); }
@@ -55,7 +51,7 @@ void apply_to(payment_row& row, const payment::timed_out& fact) { move_to(row, p
 
 class payments_projection final : public runtime::projection {
  public:
-  std::string name() const override { return "payments_by_customer"; }
+  std::string name() const override { return std::string(payments_view_name); }
   std::uint32_t revision() const override { return 1; }
   std::vector<runtime::event_interest> interests() const override { return {{"payment"}}; }
 

@@ -63,12 +63,15 @@ result<void> require_receiver(const std::string& to, const money& amount, const 
 }
 
 /// The outside world gives what is wanted of it; how much all others may have of it bounds every sum.
-result<void> require_funds(const state& now, const money& amount) {
+result<void> require_funds(const state& now, const money& amount, const runtime::context& about) {
   const auto least = now.kind == kind::outside ? -money_max : 0;
   const auto there = mutated("held-money-spent") ? now.balance : now.available;
   if (there - amount.minor >= least) return {};
-  return rejected("insufficient_funds",
-                  to_text(in_currency(now, now.available)) + " are available, " + to_text(amount) + " are not");
+  auto why = to_text(in_currency(now, now.available)) + " are available, " + to_text(amount) + " are not";
+  // What the shop's sagas give back is owed, and the money that paid for it may still be on its way: they ask again.
+  if (about.principal.empty() && now.kind == kind::merchant && realm_of(now.id) == realm::shop)
+    return failure(error_kind::unavailable, "insufficient_funds", std::move(why));
+  return rejected("insufficient_funds", std::move(why));
 }
 
 /// An owner is told that he has put too much aside. A saga comes again
@@ -96,7 +99,7 @@ result<void> require_sendable(const state& now, const std::string& to, const mon
   BV_TRY(require_amount(now, amount));
   BV_TRY(require_receiver(to, amount, about));
   BV_TRY(require_within_limits(now, amount, about));
-  return require_funds(now, amount);
+  return require_funds(now, amount, about);
 }
 
 /// Nothing has moved, and nothing is promised: what was mistyped can still be put right.

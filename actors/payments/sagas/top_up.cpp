@@ -13,15 +13,16 @@ constexpr sagas::step_name request{"ask the processor"};
 
 constexpr auto confirmed_within = 1h;
 
-call authorize(const movement& of) {
-  return processor::ask(processor::operation::authorize, of.intent_id, of.intent_id, of.amount);
+call ask(processor::operation what, const movement& of) {
+  return processor::ask({.operation = what,
+                         .payment_id = of.intent_id,
+                         .order_id = of.intent_id,
+                         .amount = of.amount,
+                         .purpose = processor::purpose::top_up});
 }
-call reverse(const movement& of) {
-  return processor::ask(processor::operation::reverse, of.intent_id, of.intent_id, of.amount);
-}
-call capture(const movement& of) {
-  return processor::ask(processor::operation::capture, of.intent_id, of.intent_id, of.amount);
-}
+call authorize(const movement& of) { return ask(processor::operation::authorize, of); }
+call reverse(const movement& of) { return ask(processor::operation::reverse, of); }
+call capture(const movement& of) { return ask(processor::operation::capture, of); }
 
 call tell_collecting(const movement& of, const story& so_far) {
   const auto told = so_far.answer_as<processor::acknowledgement>(request);

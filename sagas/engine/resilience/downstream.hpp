@@ -19,8 +19,9 @@ struct service_request {
   bytes body;
   /// The same for every repetition of a call: the service must act on it once and answer the same each time.
   std::string idempotency_key;
-  std::string trace;   ///< W3C traceparent or empty
-  timestamp deadline;  ///< after it nobody listens
+  std::string trace;        ///< W3C traceparent or empty
+  timestamp deadline;       ///< after it nobody listens
+  std::string tenant = {};  ///< of the saga: ids and keys are unique within it only
 };
 
 using service_handler = std::function<void(result<bytes>)>;

@@ -5,7 +5,7 @@
 namespace bv::processor {
 
 sagas::call ask_for_statement(const std::string& asker, timestamp since, const std::string& cursor) {
-  const common::money none{0, "XXX"};  // ISO 4217: no currency is involved
+  const common::money none{0, "USD"};  // no money moves, but an instruction has a currency
   return ask(
       {.operation = operation::statement, .payment_id = asker, .amount = none, .since = since, .cursor = cursor});
 }

@@ -12,6 +12,6 @@ tools_node = static_library('tools_node',
   'telemetry/background_meter.cpp', 'telemetry/commit_meter.cpp', 'telemetry/flight_report.cpp', 'telemetry/logging.cpp', 'telemetry/metrics.cpp',
   'telemetry/metrics_page.cpp', 'telemetry/process_meter.cpp', 'telemetry/readiness.cpp', 'telemetry/request_log.cpp', embedded_config,
   include_directories: root_inc,
-  dependencies: [processor_dep, edge_dep, admin_dep, rpc_wire_dep, cluster_links_dep, boost_dep, toml_dep, spdlog_dep, fmt_dep, prometheus_dep])
+  dependencies: [processor_dep, stripe_dep, edge_dep, admin_dep, rpc_wire_dep, cluster_links_dep, boost_dep, toml_dep, spdlog_dep, fmt_dep, prometheus_dep])
 tools_node_dep = declare_dependency(link_with: tools_node, include_directories: root_inc,
   dependencies: [processor_dep, edge_dep, admin_dep, rpc_local_dep, spdlog_dep, fmt_dep])

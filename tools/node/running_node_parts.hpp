@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "protocols/edge/door/door.hpp"
+#include "protocols/stripe/provider.hpp"
 #include "sagas/engine/application.hpp"
 #include "sagas/engine/resilience/timer.hpp"
 #include "storage/store.hpp"
@@ -37,6 +38,7 @@ struct running_node::parts {
   storage::store store;
   runtime::scheduler actors;
   std::unique_ptr<sagas::timer> later;
+  std::unique_ptr<stripe::provider> cards;  ///< null: the mock takes them
   sagas::application hosted;
   cluster_seat seat;  ///< empty if the node is alone
   std::unique_ptr<runtime::node> node;

@@ -58,7 +58,9 @@ running_node::parts::parts(const node_config& chosen, program of, logger& to)
       log(to),
       actors(chosen.node.threads),
       later(sagas::make_thread_timer()),
-      hosted(*whole.domains, {processor::make_mock(config.of<processor::mock_options>(), time, *later)},
+      cards(stripe::make_provider(config.others, time, *later)),
+      hosted(*whole.domains,
+             {cards ? cards->service() : processor::make_mock(config.of<processor::mock_options>(), time, *later)},
              notes_to(log, "saga")) {}
 
 /// It may take as long as operators like. Until then health checks are answered all the same.

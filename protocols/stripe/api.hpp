@@ -1,0 +1,79 @@
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <chrono>
+#include <functional>
+#include <mutex>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "protocols/access/config/secrets.hpp"
+#include "protocols/http_client/connection.hpp"
+#include "protocols/stripe/settings.hpp"
+
+namespace bv::stripe {
+
+using object = boost::json::object;
+using fields = std::vector<std::pair<std::string, std::string>>;
+
+/// Stripe's REST API: forms go there, JSON comes back. Threads: any that may wait.
+///
+/// A refusal is an error of kind conflict: `provider_refused`, with Stripe's code as its context. All others may go
+/// better the next time, and leave open whether Stripe has acted: `provider_busy` (409, 429), `provider_failed` (5xx),
+/// `provider_key_refused` (401, 403), `provider_unreachable`, `provider_unreadable`, `secret_unavailable`.
+class api {
+ public:
+  explicit api(const config::values& chosen);
+
+  result<object> get(const std::string& path, const fields& query = {});
+  result<object> post(const std::string& path, const fields& form = {}, const std::string& idempotency_key = {});
+
+  [[nodiscard]] const settings& chosen() const { return chosen_; }
+  result<std::string> webhook_secret() { return secrets_.read(chosen_.webhook_secret); }
+
+ private:
+  struct idle {
+    std::unique_ptr<http_client::connection> line;
+    std::chrono::steady_clock::time_point since;
+  };
+  result<object> ask(http_client::request what);
+  result<std::unique_ptr<http_client::connection>> take_line();
+
+  const settings chosen_;
+  access::secrets secrets_;
+  std::mutex guard_;
+  std::vector<idle> idle_;  ///< oldest first; at most one for each thread that asks
+};
+
+/// Stripe has said no, and has done nothing.
+inline bool is_refusal(const error& why) { return why.kind == error_kind::conflict; }
+
+/// One conversation with Stripe. No request begins once it is late: by then its saga may have taken it all back.
+class session {
+ public:
+  session(api& with, std::function<bool()> is_late) : api_(with), is_late_(std::move(is_late)) {}
+
+  result<object> get(const std::string& path, const fields& query = {});
+  result<object> post(const std::string& path, const fields& form = {}, const std::string& idempotency_key = {});
+
+  /// Shows the elements of a list, newest first, until `visit` says false or `pages_max` are read. Whether it got to
+  /// the list's end.
+  result<bool> walk(const std::string& path, fields query, int pages_max,
+                    const std::function<bool(const object&)>& visit);
+
+ private:
+  [[nodiscard]] result<void> require_time() const;
+
+  api& api_;
+  std::function<bool()> is_late_;
+};
+
+/// "/v1/KIND/ID".
+std::string path_of(std::string_view kind, std::string_view id);
+
+/// The objects in a list's `data`; they live as long as the list.
+std::vector<const object*> elements_of(const object& list);
+std::int64_t integer_in(const object& in, std::string_view name);
+
+}  // namespace bv::stripe

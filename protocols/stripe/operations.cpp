@@ -1,0 +1,151 @@
+// A payment is one PaymentIntent with manual capture:
+//
+//   created ──confirm──▶ requires_capture ──capture──▶ succeeded ──▶ refunds
+//      └───────cancel──────────┴──▶ canceled
+//
+// Stripe takes each of these steps once, whoever asks. So they go without an idempotency key, under which a 500 would be
+// kept for a day as any other answer; who is refused reads what is, and goes on from there. A reversal that comes first
+// makes the PaymentIntent itself and cancels it: the late authorization then finds nothing to confirm. Only what makes
+// something new has a key: the PaymentIntent, and a refund.
+#include "protocols/stripe/operations.hpp"
+
+#include "actors/common/charge_back.hpp"
+#include "base/sha256.hpp"
+#include "protocols/access/crypto/json_members.hpp"
+#include "protocols/stripe/amounts.hpp"
+
+namespace bv::stripe {
+namespace {
+
+using stage = intent::stage;
+
+constexpr std::string_view reference_field = "bv_reference";
+constexpr int refund_pages_max = 10;
+
+tl::unexpected<error> refusal(std::string code, std::string why) {
+  return failure(error_kind::conflict, std::move(code), std::move(why));
+}
+
+/// Somebody else may have taken a step since we looked: the next attempt looks again.
+result<void> take_step(const errand& to, const std::string& id, const std::string& step, const fields& form = {}) {
+  const auto taken = to.stripe.post(path_of("payment_intents", id) + "/" + step, form);
+  if (taken) return {};
+  if (taken.error().context != "payment_intent_unexpected_state") return failure(taken.error());
+  return failure(error_kind::unavailable, "payment_changed", id + " has changed meanwhile");
+}
+
+result<intent> read_payment(const errand& to) {
+  BV_ASSIGN(const auto found, to.intents.find(to.stripe, to.name));
+  if (found.id) return read_intent(to.stripe, *found.id);
+  return failure(found.sure ? error_kind::conflict : error_kind::unavailable, "payment_not_found",
+                 "Stripe shows no payment " + to.name.id + (found.sure ? "" : " yet"));
+}
+
+/// Whether something is left that could go back. It is no error if all has: the customer has what is owed.
+result<bool> is_refundable(const errand& to, const intent& paid) {
+  BV_ASSIGN(const auto disputes, read_disputes(to.stripe, paid));
+  if (paid.refunded + disputes.lost >= paid.taken) return false;
+  if (disputes.open)
+    return refusal("payment_disputed", "Stripe refunds nothing of " + paid.id + " while it is disputed");
+  return true;
+}
+
+result<void> check_refund(const object& made) {
+  const auto status = access::text_in(made, "status");
+  if (status != "failed" && status != "canceled") return {};
+  return refusal("refund_failed", "refund " + access::text_in(made, "id") + " has not reached the customer");
+}
+
+result<void> make_refund(const errand& to, const fields& form, const std::string& key) {
+  const auto made = to.stripe.post("/v1/refunds", form, key);
+  if (made) return check_refund(*made);
+  if (made.error().context == "charge_already_refunded") return {};
+  return failure(made.error());
+}
+
+/// Its key is forgotten after a day; its reference is not.
+result<std::optional<object>> find_refund(const errand& to, const intent& paid) {
+  std::optional<object> found;
+  BV_ASSIGN(const bool read_all,
+            to.stripe.walk("/v1/refunds", {{"payment_intent", paid.id}}, refund_pages_max, [&](const object& one) {
+              const auto* const notes = access::object_in(one, "metadata");
+              if (notes && access::text_in(*notes, reference_field) == to.asked.reference) found = one;
+              return !found;
+            }));
+  if (!found && !read_all)
+    return refusal("refund_failed", paid.id + " has too many refunds to tell whether this is one of them");
+  return found;
+}
+
+/// The PaymentIntent that a reversal has to end; nothing if there is none, and can be none.
+result<std::optional<std::string>> find_or_make(const errand& to) {
+  BV_ASSIGN(const auto found, to.intents.find(to.stripe, to.name));
+  if (found.id) return found.id;
+  const auto made = to.intents.make(to.stripe, to.name, to.asked.amount);
+  if (made) return *made;
+  const auto& why = made.error();
+  // It was made over another amount, and is not to be seen yet.
+  if (why.context == "idempotency_error") return failure(error_kind::unavailable, "payment_not_found", why.message);
+  // What can't be made now could not for the authorization either; Stripe's own failure is kept under the key.
+  if (is_refusal(why) || (found.sure && why.context == "api_error")) return std::nullopt;
+  return failure(why);
+}
+
+}  // namespace
+
+result<std::string> authorize(const errand& to) {
+  const auto declined = [](const std::string& why) {
+    return refusal("payment_declined", "the processor declined: " + why);
+  };
+  if (to.asked.token.empty()) return declined("no card is named");
+  const auto id = to.intents.make(to.stripe, to.name, to.asked.amount);
+  if (!id) return is_refusal(id.error()) ? declined(id.error().message) : failure(id.error());
+
+  // Nobody is there to answer the bank's questions: a card that asks some is declined.
+  const auto confirmed = to.stripe.post(path_of("payment_intents", *id) + "/confirm",
+                                        {{"payment_method", to.asked.token}, {"error_on_requires_action", "true"}});
+  if (!confirmed && !is_refusal(confirmed.error())) return failure(confirmed.error());
+  BV_ASSIGN(const auto now, confirmed ? result<intent>(intent_of(*confirmed)) : read_intent(to.stripe, *id));
+  if (now.at == stage::held || now.at == stage::taken) return *id;
+  // No saga reverses what was declined, and a copy of this request may still be on its way.
+  if (now.at != stage::canceled) BV_TRY(take_step(to, *id, "cancel"));
+  return declined(confirmed ? "the card was not confirmed" : confirmed.error().message);
+}
+
+result<void> capture(const errand& to) {
+  BV_ASSIGN(const auto units, to_stripe(to.asked.amount));
+  BV_ASSIGN(const auto now, read_payment(to));
+  if (now.at == stage::taken) return {};
+  if (now.at != stage::held) return refusal("authorization_gone", now.id + " holds no money");
+  return take_step(to, now.id, "capture", {{"amount_to_capture", std::to_string(units)}});
+}
+
+result<void> reverse(const errand& to) {
+  BV_ASSIGN(const auto id, find_or_make(to));
+  if (!id) return {};
+  BV_ASSIGN(const auto now, read_intent(to.stripe, *id));
+  if (now.at == stage::canceled) return {};
+  if (now.at != stage::taken) return take_step(to, now.id, "cancel");
+  BV_ASSIGN(const bool left, is_refundable(to, now));
+  if (!left) return {};
+  // Without an amount it is all that is left, so it can't be paid twice and needs no key.
+  return make_refund(to, {{"payment_intent", now.id}}, {});
+}
+
+result<void> refund(const errand& to) {
+  if (common::is_charge_back(to.asked.reference)) return {};
+  BV_ASSIGN(const auto units, to_stripe(to.asked.amount));
+  BV_ASSIGN(const auto now, read_payment(to));
+  if (now.at != stage::taken) return refusal("payment_not_captured", "no money was taken by " + now.id);
+  BV_ASSIGN(const auto earlier, find_refund(to, now));
+  if (earlier) return check_refund(*earlier);
+  BV_ASSIGN(const bool left, is_refundable(to, now));
+  if (!left) return {};
+  return make_refund(to,
+                     {{"payment_intent", now.id},
+                      {"amount", std::to_string(units)},
+                      {"metadata[" + std::string(reference_field) + "]", to.asked.reference}},
+                     "refund-" + to_hex(sha256(now.id + "/" + to.asked.reference)));
+}
+
+}  // namespace bv::stripe

@@ -1,0 +1,41 @@
+// Asks Stripe's double as sagas do, and as the checkout never does: a part captured, a reversal before its authorization.
+//
+//   stripe_driver URL      with the key in STRIPE_KEY; reads lines, and answers each with "ok" or "KIND CODE"
+//   OPERATION TENANT PAYMENT MINOR CURRENCY TOKEN_OR_REFERENCE
+//
+// It, and the node beside it in tests/trade/providers,
+// covers: protocols/stripe/api.cpp protocols/stripe/intent.cpp protocols/stripe/intent_finder.cpp
+// covers: protocols/stripe/operations.cpp protocols/stripe/statement.cpp protocols/stripe/webhook.cpp
+
+#include <future>
+#include <iostream>
+
+#include "protocols/stripe/provider.hpp"
+#include "protocols/stripe/settings.hpp"
+#include "sagas/processor/calls.hpp"
+
+int main(int count, char** arguments) {
+  using namespace bv;
+  using processor::operation;
+  if (count != 2) return 2;
+  config::values chosen;
+  chosen.of<stripe::settings>() = {
+      .enabled = true, .url = arguments[1], .key = "env:STRIPE_KEY", .answer_within = std::chrono::seconds{1}};
+  const runtime::system_clock time{};
+  const auto later = sagas::make_thread_timer();
+  stripe::provider cards(chosen, time, *later);
+
+  processor::instruction asked;
+  std::string word, tenant;
+  while (std::cin >> word >> tenant >> asked.payment_id >> asked.amount.minor >> asked.amount.currency >> asked.token) {
+    for (const auto one : {operation::authorize, operation::capture, operation::reverse, operation::refund})
+      if (word == to_string(one)) asked.operation = one;
+    asked.reference = asked.token;
+    const auto answer = std::make_shared<std::promise<result<bytes>>>();
+    const auto service = cards.service();  // with a breaker that has seen no failure
+    service->call({encode(asked), "key", {}, time.now() + std::chrono::seconds{20}, tenant},
+                  [answer](result<bytes> told) { answer->set_value(std::move(told)); });
+    const auto told = answer->get_future().get();
+    std::cout << (told ? "ok" : std::string(to_string(told.error().kind)) + " " + told.error().code) << std::endl;
+  }
+}

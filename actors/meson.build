@@ -10,7 +10,7 @@ domains = [
 ]
 
 if not alone
-  domains = ['identity']  # the platform's own
+  domains = ['identity', 'webhooks']  # the platform's own
 endif
 
 domain_deps = []

@@ -1,5 +1,5 @@
 # The platform as others link it: what is behind include/bitvelocity, and what builds their contracts.
-library_needs = [command_line_dep, identity_dep, sim_checkers_dep]
+library_needs = [command_line_dep, identity_dep, webhooks_dep, sim_checkers_dep]
 public_lib = static_library('public', 'invariant.cpp', 'run.cpp', 'view.cpp', include_directories: [root_inc, public_inc], dependencies: library_needs)
 public_dep = declare_dependency(link_with: public_lib, include_directories: [root_inc, public_inc], dependencies: library_needs)
 

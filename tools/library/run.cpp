@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/identity/identity.hpp"
+#include "actors/webhooks/webhooks.hpp"
 #include "tools/bv/command_line.hpp"
 #include "tools/program/platform.hpp"
 
@@ -10,6 +11,7 @@ namespace bv {
 
 int run(int count, char** words, const program_name& called, std::vector<domain> domains) {
   domains.push_back(identity::domain());
+  domains.push_back(webhooks::domain());
   const tools::command_line shown{
       .name = called.name,
       .about = called.name + ": durable actors and sagas, on BitVelocity.",

@@ -1,0 +1,95 @@
+#include "protocols/webhook/desk.hpp"
+
+#include "base/hash.hpp"
+#include "protocols/edge/door/credentials.hpp"
+
+namespace bv::webhook {
+namespace {
+
+constexpr duration after_failed_look = std::chrono::seconds{1};
+
+/// Of an answer only its status is kept: else the owner could read what the node can reach.
+outcome outcome_of(const result<http_client::answer>& came, timestamp now) {
+  if (!came) return {.problem = came.error().code + ": " + came.error().message};
+  return {static_cast<std::uint16_t>(came->status), came->pause_wanted(now).value_or(std::chrono::seconds{})};
+}
+
+}  // namespace
+
+template <class Then>
+auto desk::answer_to_courier(Then then) {
+  return at_.answers.handler([asker = std::weak_ptr(courier_), then = std::move(then)](const auto& answer) {
+    if (!asker.expired()) then(answer);
+  });
+}
+
+std::optional<timestamp> desk::work(timestamp now, std::size_t under_way_max) {
+  if (is_stale_ && !is_looking_ && now >= looks_at_) look();
+  const auto look_due = is_stale_ && !is_looking_ ? std::optional(looks_at_) : std::nullopt;
+  if (!courier_) return look_due;
+  if (under_way_max > 0)
+    for (const auto& one : courier_->due(now, under_way_max)) send(one);
+  if (const auto trouble = courier_->take_trouble()) warn("events can't be read for an endpoint", describe(*trouble));
+  if (const auto news = courier_->report_due(now, under_way_max == 0)) hand_in(*news);
+  const auto due = courier_->wakes_at(now);
+  return due && look_due ? std::min(due, look_due) : due ? due : look_due;
+}
+
+void desk::look() {
+  is_stale_ = false;
+  is_looking_ = true;
+  at_.entities.view({.entity = endpoint_},
+                    at_.answers.handler([this, alive = weak_from_this()](const result<runtime::entity_view>& seen) {
+                      if (alive.expired()) return;
+                      is_looking_ = false;
+                      const auto taken = seen.and_then([this](const auto& it) { return take_up(it); });
+                      if (taken) return;
+                      if (seen) warn("an endpoint can't be served", describe(taken.error()));
+                      is_stale_ = true;
+                      looks_at_ = edge::machine_time() + after_failed_look;
+                    }));
+}
+
+result<void> desk::take_up(const runtime::entity_view& seen) {
+  endpoint::state now;
+  BV_TRY(endpoint::contract::decode(seen.state, now));
+  if (courier_ && now.status == endpoint::webhook_status::disabled && state_.status != now.status)
+    warn("an endpoint is disabled", now.disabled_for);
+  state_ = std::move(now);
+  signer_ = signer(state_);
+  if (courier_ && !state_.removed && courier_->follow(state_)) return {};
+  courier_.reset();
+  if (state_.removed) return {};
+  BV_ASSIGN(url_, http_client::parse_foreign_url(state_.url));
+  BV_ASSIGN(courier_,
+            courier::make(at_.from, std::string(endpoint_.tenant()), state_, hash64(endpoint_.text()) + seen.version));
+  return {};
+}
+
+void desk::send(const parcel& one) {
+  at_.client.send(url_, signer_.request(one.sent->id, one.sent->body, one.at),
+                  answer_to_courier([this, one](const result<http_client::answer>& came) {
+                    const auto now = edge::machine_time();
+                    ++(came && came->status / 100 == 2 ? at_.counted.delivered : at_.counted.failed);
+                    if (courier_->answered(one, outcome_of(came, now), now)) ++at_.counted.given_up;
+                  }));
+}
+
+void desk::hand_in(const endpoint::report& news) {
+  at_.entities.ask(
+      {.entity = endpoint_, .command = endpoint::contract::encode(news), .from = {.source = runtime::origin::node}},
+      answer_to_courier([this, loss = news.loss](const result<runtime::receipt>& told) {
+        touch();
+        if (!told && told.error().code == "report_stale") return courier_.reset();
+        courier_->reported(told.has_value());
+        if (!told || loss.empty()) return;
+        ++at_.counted.losses;
+        warn("retention has dropped events before an endpoint was sent them", loss);
+      }));
+}
+
+void desk::warn(std::string_view message, const std::string& why) const {
+  at_.warn(message, {{"endpoint", endpoint_.text()}, {"why", why}});
+}
+
+}  // namespace bv::webhook

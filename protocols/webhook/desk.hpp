@@ -1,0 +1,67 @@
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "protocols/edge/environment.hpp"
+#include "protocols/http_client/guarded_client.hpp"
+#include "protocols/webhook/courier/courier.hpp"
+#include "protocols/webhook/inbox.hpp"
+#include "protocols/webhook/signer.hpp"
+
+namespace bv::webhook {
+
+/// What a node's desks have counted since it started.
+struct tally {
+  std::uint64_t delivered = 0, failed = 0, given_up = 0, losses = 0;
+};
+
+/// What all desks of a node work with; it outlives them.
+struct workplace {
+  journal from;
+  runtime::gateway& entities;  ///< opens secrets
+  http_client::guarded_client& client;
+  inbox& answers;
+  decltype(edge::environment::warn) warn;
+  tally counted = {};
+};
+
+/// One endpoint on the node that leads its shard: gives its courier the state, the network and a way to report. What is
+/// answered after it has gone is dropped. On the thread that works the inbox off.
+class desk : public std::enable_shared_from_this<desk> {
+ public:
+  desk(workplace& at, entity_key endpoint) : at_(at), endpoint_(std::move(endpoint)) {}
+
+  /// Its state has to be read again.
+  void touch() { is_stale_ = true; }
+  /// Does what is due, with at most so many requests under way; with 0 it winds up. Says when it is due again.
+  std::optional<timestamp> work(timestamp now, std::size_t under_way_max);
+
+  [[nodiscard]] bool is_removed() const { return state_.removed; }
+  /// As it was last read.
+  [[nodiscard]] const endpoint::state& state() const { return state_; }
+  /// Null until it has the state.
+  [[nodiscard]] const courier* at_work() const { return courier_.get(); }
+
+ private:
+  /// A handler for any thread, which calls `then` if the desk and its present courier are still there.
+  template <class Then>
+  auto answer_to_courier(Then then);
+
+  void look();
+  result<void> take_up(const runtime::entity_view& seen);
+  void send(const parcel& one);
+  void hand_in(const endpoint::report& news);
+  void warn(std::string_view message, const std::string& why) const;
+
+  workplace& at_;
+  const entity_key endpoint_;
+  endpoint::state state_;
+  bool is_stale_ = true, is_looking_ = false;
+  timestamp looks_at_;  ///< after a failure
+  std::shared_ptr<courier> courier_;
+  http_client::url url_;  ///< the courier's: one that is changed has a new one
+  signer signer_;
+};
+
+}  // namespace bv::webhook

@@ -1,0 +1,70 @@
+// Webhooks are a way out (docs/webhooks.md). Of the door they need that commands to endpoints are vetted; they send from
+// behind it.
+#include "protocols/edge/protocol.hpp"
+
+#include <algorithm>
+
+#include "protocols/edge/door/sealed_node.hpp"
+#include "protocols/webhook/office.hpp"
+#include "protocols/webhook/vetting.hpp"
+
+namespace bv::webhook {
+namespace {
+
+class service final : public edge::service {
+ public:
+  explicit service(edge::environment around) : around_(std::move(around)) {}
+
+  result<void> equip(edge::node_behind& node, edge::door_options& how) override {
+    const auto list =
+        std::ranges::find(node.queries, "ListWebhooks", [](const auto& one) { return one->contract().name(); });
+    if (list == node.queries.end()) return {};  // the program does not host the domain
+    auto& checks = how.guarded.with;
+    list_ = *list;
+    log_ = &node.events;
+    keys_ = checks.keys;
+    opened_ = edge::sealing(node.entities, edge::contract_book({&endpoint::contract::reflection()}), keys_,
+                            edge::opened_for::the_node);
+    checks.vets = [this, others = std::move(checks.vets)](const edge::caller& who, runtime::command_request& request) {
+      if (request.entity.type() == endpoint::contract::reflection().name())
+        return vet(*door_, around_.config.of<http_client::outbound_settings>(), who, request);
+      return others ? others(who, request) : result<void>();
+    };
+    return {};
+  }
+
+  result<void> serve(edge::door& in) override {
+    door_ = &in;
+    if (list_) office_.emplace(journal{*log_, in.contracts(), keys_}, *opened_, *list_, around_);
+    return {};
+  }
+
+  void measure(edge::metrics& page) const override {
+    if (office_) office_->measure(page);
+  }
+
+  void drain() override {
+    if (office_) office_->wind_up();
+  }
+
+  void stop() override {
+    if (office_) office_->stop();
+  }
+
+ private:
+  const edge::environment around_;
+  std::shared_ptr<const runtime::query_handler> list_;
+  runtime::event_log* log_ = nullptr;
+  std::shared_ptr<edge::personal_keys> keys_;
+  std::unique_ptr<runtime::gateway> opened_;
+  edge::door* door_ = nullptr;
+  std::optional<office> office_;
+};
+
+}  // namespace
+
+edge::protocol protocol() {
+  return {.name = "webhook", .make = [](const edge::environment& around) { return std::make_unique<service>(around); }};
+}
+
+}  // namespace bv::webhook

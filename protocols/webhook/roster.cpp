@@ -1,0 +1,57 @@
+#include "protocols/webhook/roster.hpp"
+
+#include "actors/runtime/log/interest_in.hpp"
+#include "protocols/schema/webhooks/endpoints.hpp"
+
+namespace bv::webhook {
+
+roster::roster(runtime::gateway& entities, runtime::event_log& log, const runtime::query_handler& list, inbox& answers)
+    : entities_(entities), log_(log), list_(list), answers_(answers) {}
+
+runtime::event_interest roster::interest(bool there_are_some) {
+  using namespace webhooks::endpoint;
+  if (!there_are_some) return runtime::interest_in<contract, created>();
+  return runtime::interest_in<contract, created, aimed, rotated, paused, resumed, replay_asked, removed>();
+}
+
+std::vector<entity_key> roster::touched(timestamp now) {
+  constexpr std::size_t read_size_bytes_max = 64 * 1024;
+  constexpr duration after_failure = std::chrono::seconds{1};
+  if (!at_ && now >= wakes_at_.value_or(now)) ask_for_all();
+  if (at_) {
+    const auto more = runtime::read_on(log_, *at_, read_size_bytes_max, followed_, [&](runtime::event_page& page) {
+      for (auto& one : page.events) found_.push_back(std::move(one.entity));
+      return result<void>();
+    });
+    has_failed_ |= !more;
+    wakes_at_ = more.value_or(false) ? std::optional(now) : std::nullopt;
+  }
+  if (std::exchange(has_failed_, false)) {
+    at_.reset();
+    wakes_at_ = now + after_failure;
+  }
+  return std::exchange(found_, {});
+}
+
+/// The log is followed from before the list is read: so none falls between the two.
+void roster::ask_for_all() {
+  at_ = ends_of(log_);
+  entities_.when_current({}, answers_.handler([this](const result<void>& current) {
+    has_failed_ |= !current.and_then([this] { return list_all(); });
+  }));
+}
+
+result<void> roster::list_all() {
+  webhooks::endpoints::list_webhooks query;
+  do {
+    webhooks::endpoints::webhooks_page page;
+    BV_ASSIGN(const auto answer, list_.answer(encode(query), {{.source = runtime::origin::node}}, {}));
+    BV_TRY(decode(answer, page));
+    for (const auto& row : page.items)
+      found_.push_back(entity_key::trusted(row.tenant, followed_.front().type, row.id));
+    query.cursor = page.next_cursor;
+  } while (query.cursor);
+  return {};
+}
+
+}  // namespace bv::webhook

@@ -1,0 +1,43 @@
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "actors/runtime/log/event_log.hpp"
+#include "actors/runtime/query.hpp"
+#include "protocols/webhook/inbox.hpp"
+
+namespace bv::webhook {
+
+/// Tells which endpoints are to be looked at: at first all that the read model has, then those of which the log says that
+/// somebody has changed them. So a start does not read the log. On the thread that works `answers` off.
+class roster {
+ public:
+  /// `list`: the query ListWebhooks. All outlive it.
+  roster(runtime::gateway& entities, runtime::event_log& log, const runtime::query_handler& list, inbox& answers);
+
+  /// Since it was last asked. May touch the disk.
+  std::vector<entity_key> touched(timestamp now);
+  /// When it wants to be asked although the log has not grown.
+  [[nodiscard]] std::optional<timestamp> wakes_at() const { return wakes_at_; }
+
+  /// The events that it follows; while there is no endpoint, only one can come.
+  static runtime::event_interest interest(bool there_are_some);
+
+ private:
+  void ask_for_all();
+  result<void> list_all();
+
+  runtime::gateway& entities_;
+  runtime::event_log& log_;
+  const runtime::query_handler& list_;
+  inbox& answers_;
+  const std::vector<runtime::event_interest> followed_{interest(true)};
+  std::optional<runtime::log_cursor> at_;  ///< nothing: all are still to be asked for
+  std::optional<timestamp> wakes_at_;
+  std::vector<entity_key> found_;
+  bool has_failed_ = false;
+};
+
+}  // namespace bv::webhook

@@ -1,0 +1,75 @@
+#include "protocols/webhook/vetting.hpp"
+
+#include "base/overloaded.hpp"
+#include "protocols/schema/event_names.hpp"
+#include "protocols/webhook/courier/mailbag.hpp"
+#include "protocols/webhook/signer.hpp"
+
+namespace bv::webhook {
+namespace {
+
+/// Names the field that an error is about.
+auto at(const char* field) {
+  return [field](error why) {
+    why.context = field;
+    return why;
+  };
+}
+
+/// An address is judged at once, to spare its owner the wait; a name whenever it is connected to, for it may change.
+result<void> check_url(const std::string& text, const http_client::outbound_settings& outbound) {
+  BV_ASSIGN(const auto url, http_client::parse_foreign_url(text));
+  if (!edge::network::parse(url.server.host)) return {};
+  const auto itself = [](const std::string& host) { return std::vector{host}; };
+  return http_client::checked_addresses(url.server, itself, outbound.allowed_networks).map([](const auto&) {});
+}
+
+result<void> check_secret(const std::string& secret) {
+  if (key_of(secret)) return {};
+  return failure(error_kind::invalid, "bad_secret",
+                 "a secret is whsec_ and 24 to 64 random bytes in base64: whsec_$(openssl rand -base64 32)", "secret");
+}
+
+result<std::vector<std::string>> types_heard(const edge::door& in, const edge::caller& who,
+                                             const std::vector<std::string>& names) {
+  auto known = in.contracts().all();
+  std::erase_if(known, [](const auto* one) { return !may_be_sent(*one); });
+  BV_ASSIGN(const auto found, schema::find_events(known, names).map_error(at("events")));
+  std::vector<runtime::event_interest> wanted;
+  for (const auto& one : found) wanted.push_back({one.of->name()});
+  BV_TRY(in.clear(who, wanted));
+  std::vector<std::string> types;
+  for (const auto& one : found) {
+    // The door also clears who may hear his own.
+    const auto what = edge::element::events_of(*one.of);
+    if (in.entities().allows(who, what, nullptr) != edge::verdict::granted)
+      return failure(edge::not_yours(who, what.scope, "every " + one.of->name()));
+    types.push_back(one.of->name());
+  }
+  return types;
+}
+
+}  // namespace
+
+result<void> vet(const edge::door& in, const http_client::outbound_settings& outbound, const edge::caller& who,
+                 runtime::command_request& request) {
+  endpoint::command asked;
+  BV_TRY(endpoint::contract::decode(request.command, asked));
+  BV_TRY(endpoint::contract::validate(asked));
+  const auto aim = [&](auto& wish) -> result<void> {
+    BV_TRY(check_url(wish.url, outbound).map_error(at("url")));
+    BV_ASSIGN(wish.hears, types_heard(in, who, wish.events));
+    return {};
+  };
+  BV_TRY(std::visit(
+      overloaded{[&](endpoint::create& wish) { return check_secret(wish.secret).and_then([&] { return aim(wish); }); },
+                 [&](endpoint::change& wish) { return aim(wish); },
+                 [&](endpoint::rotate& wish) { return check_secret(wish.secret); },
+                 [&](endpoint::replay& wish) { return in.cursor(wish.after.value_or(""), "after").map([](auto) {}); },
+                 [](auto&) { return result<void>(); }},
+      asked));
+  request.command = endpoint::contract::encode(asked);
+  return {};
+}
+
+}  // namespace bv::webhook

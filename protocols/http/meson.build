@@ -24,7 +24,7 @@ http_dep = declare_dependency(link_with: http_lib, include_directories: root_inc
 
 subdir('embed')
 pages_dep = declare_dependency(dependencies: http_dep,
-  link_with: static_library('bv_http_pages', 'pages/assets.cpp', 'pages/html.cpp', include_directories: root_inc, dependencies: http_dep))
+  link_with: static_library('bv_http_pages', 'pages/assets.cpp', include_directories: root_inc, dependencies: http_dep))
 
 # For protocols that make types of their own of the contracts.
 typed_dep = declare_dependency(dependencies: [pages_dep, schema_names_dep], link_with: static_library('bv_http_typed',

@@ -129,6 +129,8 @@ class query_endpoint final : public endpoint {
       BV_ASSIGN(auto file, schema::file_in(query_, found));
       response answer;
       answer.add("Content-Type", file.media_type);
+      // It may hold what users wrote: opened as a page, it runs nothing and fetches nothing.
+      answer.add("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'");
       answer.body = std::move(file.content);
       return answer;
     }

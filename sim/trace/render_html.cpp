@@ -6,6 +6,7 @@
 #include <map>
 
 #include "base/assert.hpp"
+#include "base/text/html.hpp"
 #include "sim/trace/fault_bands.hpp"
 #include "sim/trace/page/page_parts.hpp"
 #include "sim/trace/time_text.hpp"
@@ -14,21 +15,7 @@ namespace bv::sim {
 namespace {
 
 /// For text between tags and in attributes.
-std::string escaped(std::string_view text) {
-  std::string safe;
-  safe.reserve(text.size());
-  for (const char c : text) {
-    switch (c) {
-      case '&': safe += "&amp;"; break;
-      case '<': safe += "&lt;"; break;
-      case '>': safe += "&gt;"; break;
-      case '"': safe += "&quot;"; break;
-      case '\'': safe += "&#39;"; break;
-      default: safe += c;
-    }
-  }
-  return safe;
-}
+std::string escaped(std::string_view text) { return html(text).markup(); }
 
 /// A JSON string that may stand in a <script>: neither an end tag nor a comment can come about in it.
 void put_string(std::string& json, std::string_view text) {

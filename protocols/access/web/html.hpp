@@ -4,12 +4,10 @@
 #include <string>
 #include <string_view>
 
+#include "base/text/html.hpp"
 #include "protocols/http/core/message.hpp"
-#include "protocols/http/pages/html.hpp"
 
 namespace bv::access {
-
-using http::html;
 
 html hidden(std::string_view name, std::string_view value);
 /// A field with its label. `type`: email, password, text; `completes`: as the attribute autocomplete.

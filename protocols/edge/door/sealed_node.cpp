@@ -18,7 +18,21 @@ contract_book with_personal(const contract_book& all) {
   return contract_book(std::move(some));
 }
 
+/// Of a union only the member counts that the message has: most commands of a cart name nobody, and are not copied.
+bool holds_personal(const schema::struct_type& type, bytes_view message) {
+  if (!type.is_union()) return has_personal(type);
+  bool holds = true;  // of what can't be read, whoever goes on will say so
+  static_cast<void>(schema::read_message(message, [&](capnp::MessageReader& reader) {
+    const auto which = read_discriminant(reader.getRoot<capnp::AnyStruct>().getDataSection(), type);
+    holds = std::ranges::any_of(type.fields(), [&](const schema::field& one) {
+      return one.ordinal == which && (one.personal || (one.structure && has_personal(*one.structure)));
+    });
+  }));
+  return holds;
+}
+
 result<bytes> open_for(opened_for whom, const schema::struct_type& type, bytes_view message, personal_keys& keys) {
+  if (!holds_personal(type, message)) return bytes(message);
   return schema::change_personal(
       type, message, [&](const schema::field& of, std::string_view text) -> result<std::string> {
         return of.internal && whom == opened_for::clients ? std::string(text) : keys.open(text);
@@ -39,7 +53,8 @@ class sealing_gateway final : public runtime::gateway {
   /// The key is that of whom the entity belongs to; of who sends the command while it is nobody's.
   void ask(runtime::command_request request, runtime::receipt_handler answer) override {
     const auto* const contract = contracts_.find(request.entity.type());
-    if (!contract) return behind_.ask(std::move(request), std::move(answer));
+    if (!contract || !holds_personal(contract->command_root(), request.command))
+      return behind_.ask(std::move(request), std::move(answer));
     const auto send = [=, &behind = behind_, keys = keys_](std::string_view owner) {
       const auto whose = !owner.empty()            ? owner
                          : contract->owned_by_id() ? request.entity.id()
@@ -143,7 +158,7 @@ std::unique_ptr<runtime::event_log> opening(runtime::event_log& behind, const co
 }
 
 result<bytes> opened(const schema::struct_type& type, bytes_view message, personal_keys& keys) {
-  return has_personal(type) ? open_for(opened_for::clients, type, message, keys) : bytes(message);
+  return open_for(opened_for::clients, type, message, keys);
 }
 
 }  // namespace bv::edge

@@ -4,7 +4,7 @@
 #include <mutex>
 #include <utility>
 
-#include "protocols/http/pages/html.hpp"
+#include "base/text/html.hpp"
 #include "protocols/http/static_endpoint.hpp"
 
 namespace bv::http {

@@ -1,8 +1,8 @@
-#include "protocols/http/pages/html.hpp"
+#include "base/text/html.hpp"
 
 #include "base/assert.hpp"
 
-namespace bv::http {
+namespace bv {
 
 html::html(std::string_view text) {
   constexpr std::string_view special = "&<>\"'", entities[] = {"&amp;", "&lt;", "&gt;", "&quot;", "&#39;"};
@@ -22,4 +22,4 @@ html html::fill(std::string_view markup, std::initializer_list<html> values) {
   return made;
 }
 
-}  // namespace bv::http
+}  // namespace bv

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-namespace bv::http {
+namespace bv {
 
 /// A piece of a page. Whatever is put into one as text stays text.
 class html {
@@ -29,4 +29,4 @@ class html {
   std::string markup_;
 };
 
-}  // namespace bv::http
+}  // namespace bv

@@ -2,19 +2,29 @@
 aggregates = [
   'cart',
   'inventory',
+  'invoice_book',
   'order',
+  'order_notes',
   'payment',
   'product',
+  'promotion',
+  'sale',
+  'sale_ticker',
+  'shop',
 ]
 
 # Values that they share, queries, and what sagas begin with.
-foreach name : aggregates + ['checkout', 'line', 'means', 'orders_by_customer', 'payments_by_customer', 'product_search', 'shop_settings', 'stock_view']
+foreach name : aggregates + ['address', 'bill', 'checkout', 'desk', 'line', 'means', 'offers', 'orders_by_customer',
+                              'payments_by_customer', 'product_search', 'shop_settings', 'stock_view']
   contracts += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
 endforeach
 
-rules = files('rules/lines.cpp', 'rules/order_refunds.cpp', 'rules/sample_data.cpp', 'rules/shop_rules.cpp',
-  'views/orders_by_customer.cpp', 'views/payments_by_customer.cpp', 'views/product_search.cpp', 'views/stock_view.cpp')
-sources = files('domain.cpp', 'sagas/checkout.cpp', 'sagas/reactions.cpp', 'sagas/reversal.cpp', 'sim/cart_model.cpp',
+rules = files('rules/address.cpp', 'rules/cart_checkout.cpp', 'rules/lines.cpp', 'rules/order_refunds.cpp', 'rules/sample_data.cpp', 'rules/shop_rules.cpp',
+  'rules/orders/decisions.cpp', 'rules/orders/evolve.cpp', 'rules/orders/parcels.cpp', 'rules/orders/refund_parts.cpp', 'rules/orders/returns.cpp',
+  'rules/pricing/bills.cpp', 'rules/pricing/discounts.cpp', 'rules/pricing/goods.cpp', 'rules/pricing/shares.cpp', 'rules/pricing/taxes.cpp',
+  'views/invoice_sheet.cpp', 'views/invoices.cpp', 'views/offers.cpp', 'views/order_lists.cpp', 'views/orders_by_customer.cpp',
+  'views/payments_by_customer.cpp', 'views/product_search.cpp', 'views/sales.cpp', 'views/stock_view.cpp')
+sources = files('domain.cpp', 'sagas/checkout.cpp', 'sagas/exchange.cpp', 'sagas/invoices.cpp', 'sagas/reactions.cpp', 'sagas/reversal.cpp', 'sim/cart_model.cpp',
   'sim/commerce_fold.cpp', 'sim/contradictions.cpp', 'sim/facts_known.cpp', 'sim/mutants.cpp', 'sim/never_oversold.cpp',
   'sim/order_money.cpp', 'sim/playbook.cpp', 'sim/record/operators.cpp', 'sim/record/outage.cpp', 'sim/record/people.cpp',
   'sim/record/processor.cpp', 'sim/record/record_order.cpp', 'sim/record/session_shelves.cpp', 'sim/record/stock.cpp', 'sim/record/story.cpp', 'sim/shelf.cpp',

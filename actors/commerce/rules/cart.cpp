@@ -6,10 +6,10 @@
 
 #include "actors/commerce/cart.hpp"
 #include "actors/commerce/commerce.hpp"
-#include "actors/commerce/rules/lines.hpp"
+#include "actors/commerce/rules/cart_checkout.hpp"
+#include "actors/commerce/rules/pricing/goods.hpp"
 #include "actors/commerce/rules/shop_rules.hpp"
 #include "actors/commerce/views/orders_by_customer.hpp"
-#include "actors/commerce/views/stock_view.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "base/mutation.hpp"
 
@@ -39,13 +39,6 @@ bool is_ordered(const state& now, const runtime::context& about) {
          made->status == order::status::delivered || made->status == order::status::refunded;
 }
 
-/// The product as it is offered now.
-result<stock_view::stock_row> offered(const std::string& sku, const runtime::context& about) {
-  auto found = find_stock(about, sku);
-  if (!found || !found->on_sale) return unknown("product_unknown", "the catalogue has no product " + sku, sku);
-  return std::move(*found);
-}
-
 /// More at once than any cart takes is wrong whatever this one holds, as if the contract said so.
 result<void> check_asked(std::uint32_t quantity, const shop_rules& rules) {
   const auto most = rules.item_quantity_max;
@@ -56,13 +49,17 @@ result<void> check_asked(std::uint32_t quantity, const shop_rules& rules) {
 
 /// The cart's line for `quantity` units at today's price. A cart takes nothing that a checkout then refuses.
 result<line> line_of(const state& now, const std::string& sku, std::uint32_t quantity, const shop_rules& rules,
+                     const std::optional<std::string>& currency, const std::optional<std::string>& language,
                      const runtime::context& about) {
   const auto most = rules.item_quantity_max;
   if (quantity > most)
     return rejected(
         "item_limit",
         "a cart holds at most " + std::to_string(most) + " of an item, it would be " + std::to_string(quantity), sku);
-  BV_ASSIGN(auto product, offered(sku, about));
+  const auto wanted = currency.value_or(now.total ? now.total->currency : "");
+  BV_ASSIGN(auto product, offered(sku, quantity, wanted, language.value_or(""), about));
+  if (currency && product.unit_price.currency != wanted)
+    return rejected("currency_mixed", sku + " has no price in " + wanted, sku);
   if (product.available < quantity)
     return rejected("product_unavailable",
                     "of " + sku + " there are " + std::to_string(product.available) +
@@ -70,12 +67,12 @@ result<line> line_of(const state& now, const std::string& sku, std::uint32_t qua
                     sku);
   for (const auto& other : now.lines)
     if (other.sku != sku) {
-      BV_TRY(require_same_currency(other.unit_price, product.price));
+      BV_TRY(require_same_currency(other.unit_price, product.unit_price));
       break;  // all the others share its currency
     }
   const auto* held = now.lines.find(sku);
   const auto before = now.total ? now.total->minor : 0;
-  BV_ASSIGN(auto total, times(product.price, quantity));
+  BV_ASSIGN(auto total, times(product.unit_price, quantity));
   total.minor += before - (held ? held->unit_price.minor * held->quantity : 0);
   const auto most_minor = worth_of(about, total.currency).max_minor;
   if (total.minor > most_minor && total.minor > before)
@@ -83,7 +80,7 @@ result<line> line_of(const state& now, const std::string& sku, std::uint32_t qua
                     "an order is worth at most " + to_text(money{most_minor, total.currency}) + ", the cart would be " +
                         to_text(total),
                     sku);
-  return line{sku, std::move(product.name), quantity, std::move(product.price)};
+  return line(std::move(product));
 }
 
 decision on(const state& now, const add_item& wish, const runtime::context& about) {
@@ -93,7 +90,8 @@ decision on(const state& now, const add_item& wish, const runtime::context& abou
   const auto* held = now.lines.find(wish.sku);
   if (const auto most = rules.order_lines_max; !held && now.lines.size() >= most)
     return rejected("cart_full", "a cart holds at most " + std::to_string(most) + " lines");
-  BV_ASSIGN(auto made, line_of(now, wish.sku, (held ? held->quantity : 0) + wish.quantity, rules, about));
+  BV_ASSIGN(auto made, line_of(now, wish.sku, (held ? held->quantity : 0) + wish.quantity, rules, wish.currency,
+                               wish.language, about));
   return std::vector<event>{item_added{std::move(made), wish.quantity, about.now}};
 }
 
@@ -102,7 +100,7 @@ decision on(const state& now, const set_quantity& wish, const runtime::context& 
   BV_TRY(check_asked(wish.quantity, rules));
   BV_TRY(require_open(now));
   if (!now.lines.find(wish.sku)) return unknown("item_not_in_cart", "the cart has no " + wish.sku, wish.sku);
-  BV_ASSIGN(auto made, line_of(now, wish.sku, wish.quantity, rules, about));
+  BV_ASSIGN(auto made, line_of(now, wish.sku, wish.quantity, rules, {}, wish.language, about));
   return std::vector<event>{quantity_set{std::move(made), about.now}};
 }
 
@@ -125,18 +123,15 @@ decision on(const state& now, const checkout& wish, const runtime::context& abou
   if (find_order(about, wish.order_id))
     return rejected("order_exists", "there is an order " + wish.order_id + " already; take another id, or leave it out",
                     "orderId");
-  BV_ASSIGN(auto total, total_of(now.lines));
-  BV_TRY(check_order_limits(now.lines, total, about));
-  for (const auto& ordered : now.lines) {
-    BV_ASSIGN(const auto product, offered(ordered.sku, about));
-    if (product.price != ordered.unit_price)
-      return rejected("price_changed",
-                      ordered.sku + " now costs " + to_text(product.price) + ", the cart says " +
-                          to_text(ordered.unit_price) + "; set its quantity again to accept that",
-                      ordered.sku);
-  }
-  return std::vector<event>{
-      checkout_started{wish.order_id, std::string(about.self.id()), now.lines, std::move(total), about.now}};
+  BV_ASSIGN(auto started, checkout_of(now, wish, about));
+  return std::vector<event>{std::move(started)};
+}
+
+decision on(const state& now, const ask_quote& wish, const runtime::context& about) {
+  BV_TRY(require_open(now));
+  if (now.lines.empty()) return rejected("cart_empty", "there is nothing in the cart to work out a price for");
+  BV_ASSIGN(auto made, quote_for(now, wish, about));
+  return std::vector<event>{std::move(made)};
 }
 
 decision on(const state& now, const complete_checkout& done, const runtime::context& about) {
@@ -164,14 +159,17 @@ decision on(const state& now, const take_over& wish, const runtime::context& abo
   std::vector<event> events;
   auto then = now;
   for (const auto& one : wish.lines)
-    for (auto& added : on(then, add_item{one.sku, one.quantity}, about).value_or(std::vector<event>{})) {
+    for (auto& added :
+         on(then, add_item{one.sku, one.quantity, one.unit_price.currency}, about).value_or(std::vector<event>{})) {
       evolve(then, added);
       events.push_back(std::move(added));
     }
   return events;
 }
 
+/// The lines have changed.
 void refresh_total(state& now) {
+  now.quotes.clear();
   now.total.reset();
   if (now.lines.empty()) return;
   auto total = total_of(now.lines);
@@ -193,18 +191,24 @@ void apply(state& now, const item_removed& fact) {
 }
 void apply(state& now, const cleared&) {
   now.lines.clear();
-  now.total.reset();
+  refresh_total(now);
 }
 void apply(state& now, const checkout_started& fact) { now.checking_out = fact.order_id; }
 void apply(state& now, const checkout_completed&) {
   now.checking_out.clear();
   if (!mutated("cart-not-emptied")) now.lines.clear();
   now.total.reset();
+  now.quotes.clear();
 }
 void apply(state& now, const checkout_reopened&) { now.checking_out.clear(); }
 void apply(state& now, const expired&) {
   now.lines.clear();
-  now.total.reset();
+  refresh_total(now);
+}
+void apply(state& now, const quoted& fact) {
+  now.lines = fact.lines;
+  refresh_total(now);
+  now.quotes = fact.quotes;
 }
 void apply(state& now, const handed_over& fact) { apply(now, cleared{fact.at}); }
 

@@ -2,93 +2,21 @@
 //
 // Money goes back through the order's payment, and through it alone: whoever makes a refund
 // there, the order hears of it (`record_refund`) and draws the consequences in `settle`.
+// Parcels and returns are decided in orders/.
 
 #include <algorithm>
 #include <chrono>
-#include <initializer_list>
 
 #include "actors/commerce/commerce.hpp"
 #include "actors/commerce/order.hpp"
 #include "actors/commerce/rules/lines.hpp"
-#include "actors/commerce/rules/order_refunds.hpp"
+#include "actors/commerce/rules/orders/decisions.hpp"
+#include "actors/commerce/rules/orders/refund_parts.hpp"
 #include "actors/commerce/rules/shop_rules.hpp"
-#include "actors/runtime/refusal.hpp"
-#include "base/mutation.hpp"
 
 namespace bv::commerce::order {
 
-void evolve(state& now, const event& happened);
-
 namespace {
-
-using decision = result<std::vector<event>>;
-
-/// What follows from a command, one after the other; the state keeps up with it.
-struct unfolding {
-  template <class Fact>
-  void happened(Fact fact) {
-    events.emplace_back(std::move(fact));
-    evolve(now, events.back());
-  }
-  state now;
-  std::vector<event> events{};
-};
-
-/// Fresh for each decision of this order, and the same if it is made again.
-std::string fresh_id(std::string_view what, const runtime::context& about) {
-  return std::string(what) + std::to_string(about.version);
-}
-
-/// Clients hear of an order before it is placed.
-result<void> require_placed(const state& now) {
-  if (now.status != status::unplaced) return {};
-  return runtime::for_now(unknown("order_unknown", "there is no such order"));
-}
-
-/// Checks that the order stands at one of `from`. It may come there yet if it is on its way; statuses are in
-/// that order.
-result<void> reach(const state& now, status to, std::initializer_list<status> from) {
-  BV_TRY(require_placed(now));
-  if (std::ranges::find(from, now.status) != from.end()) return {};
-  auto refusal = rejected("order_transition", "an order that is " + std::string(to_string(now.status)) +
-                                                  " can't become " + std::string(to_string(to)));
-  const bool on_its_way = now.status < status::cancelled && now.status < std::ranges::max(from);
-  return on_its_way ? runtime::for_now(std::move(refusal)) : refusal;
-}
-
-/// While a saga works on the customer's request, the order must not move on under it.
-result<void> require_no_request(const state& now) {
-  if (now.request == request::none) return {};
-  return runtime::for_now(rejected("order_request_pending",
-                                   "a " + std::string(to_string(now.request)) + " of this order is being worked on"));
-}
-
-/// The other side of the counter: who bought does not decide about the refund.
-result<void> require_merchant(const state& now, bytes_view principal) {
-  if (principal.empty() || principal != now.customer) return {};
-  return forbidden("order_yours", "a customer can't decide about what comes back of an order of his own");
-}
-
-result<void> require_customer(const state& now, bytes_view principal) {
-  if (principal.empty() || principal == now.customer) return {};  // empty: the system itself
-  return forbidden("order_not_yours", "only its customer may ask for that");
-}
-
-/// Whether the parcel is still in the house.
-bool unsent(const state& now) { return now.status == status::paid; }
-
-/// What a refund leads to: an order whose last cent has gone back is refunded, and what has not left returns
-/// to the shelf. `back`: goods that return anyway. While a saga cancels the order, it sees to all that itself.
-decision settle(unfolding next, unit_list back, const std::string& reason, const runtime::context& about) {
-  const auto& now = next.now;
-  const bool bought = unsent(now) || now.status == status::shipped || now.status == status::delivered;
-  if (bought && is_fully_refunded(now) && now.request != request::cancellation && !mutated("refund-unheard")) {
-    if (unsent(now) || mutated("sent-goods-restocked")) back = rest_of(now, now.restocked);
-    next.happened(refunded{*now.refunded, reason, about.now});
-  }
-  if (!back.empty()) next.happened(goods_returned{fresh_id("return-", about), std::move(back), about.now});
-  return std::move(next.events);
-}
 
 decision on(const state& now, const place& wish, const runtime::context& about) {
   if (now.status != status::unplaced) {
@@ -98,13 +26,14 @@ decision on(const state& now, const place& wish, const runtime::context& about) 
     return rejected("order_exists", "this id is another order already");
   }
   BV_ASSIGN(const auto total, total_of(wish.lines));
-  if (total != wish.total)
+  const auto& due = wish.particulars ? wish.particulars->bill.total : total;
+  if (due != wish.total)
     return malformed("order_total_mismatch",
-                     "the lines add up to " + to_text(total) + ", the total says " + to_text(wish.total),
-                     "place.total");
+                     "the lines add up to " + to_text(due) + ", the total says " + to_text(wish.total), "place.total");
   BV_TRY(check_order_limits(wish.lines, total, about));
   return std::vector<event>{placed{std::string(about.self.id()), wish.customer, wish.lines, wish.total, wish.payment_id,
-                                   about.now, about.now + std::chrono::minutes{rules_of(about).payment_minutes}}};
+                                   about.now, about.now + std::chrono::minutes{rules_of(about).payment_minutes},
+                                   wish.number, wish.particulars}};
 }
 
 decision on(const state& now, const confirm&, const runtime::context& about) {
@@ -123,12 +52,6 @@ decision on(const state& now, const mark_paid&, const runtime::context& about) {
   return settle(std::move(next), {}, "", about);
 }
 
-decision on(const state& now, const ship& wish, const runtime::context& about) {
-  BV_TRY(reach(now, status::shipped, {status::paid}));
-  BV_TRY(require_no_request(now));
-  return std::vector<event>{shipped{wish.tracking_code.value_or(""), about.now}};
-}
-
 decision on(const state& now, const deliver&, const runtime::context& about) {
   BV_TRY(reach(now, status::delivered, {status::shipped}));
   return std::vector<event>{delivered{about.now}};
@@ -145,6 +68,8 @@ decision on(const state& now, const request_cancellation& wish, const runtime::c
   BV_TRY(require_customer(now, about.principal));
   if (now.request == request::cancellation) return std::vector<event>{};
   BV_TRY(require_no_request(now));
+  BV_TRY(require_no_dispute(now));
+  if (!now.parcels.empty()) return rejected("order_transition", "a parcel has left: cancel the lines that have not");
   return std::vector<event>{cancellation_requested{wish.reason.value_or(""), std::string(about.principal), about.now}};
 }
 
@@ -153,10 +78,11 @@ decision on(const state& now, const request_refund& wish, const runtime::context
   BV_TRY(require_customer(now, about.principal));
   if (now.request == request::refund) return std::vector<event>{};
   BV_TRY(require_no_request(now));
+  BV_TRY(require_no_dispute(now));
   const auto reason = wish.reason.value_or("");
   std::vector<event> events{refund_requested{reason, std::string(about.principal), about.now}};
   // Nothing has left: there is nothing to judge.
-  if (unsent(now)) {
+  if (is_unsent(now)) {
     BV_ASSIGN(auto granted, grant_of(now, accept_refund{.everything = true}, fresh_id(refund_prefix, about)));
     events.push_back(refund_accepted{std::move(granted), reason, "", about.now});
   }
@@ -167,9 +93,9 @@ decision on(const state& now, const accept_refund& wish, const runtime::context&
   BV_TRY(reach(now, status::refunded, {status::paid, status::shipped, status::delivered}));
   BV_TRY(require_merchant(now, about.principal));
   if (now.granted || now.request == request::cancellation) BV_TRY(require_no_request(now));
+  BV_TRY(require_no_dispute(now));
   BV_ASSIGN(auto granted, grant_of(now, wish, fresh_id(refund_prefix, about)));
-  return std::vector<event>{
-      refund_accepted{std::move(granted), wish.reason.value_or(""), std::string(about.principal), about.now}};
+  return give({now}, std::move(granted), wish.reason.value_or(""), about);
 }
 
 decision on(const state& now, const decline_refund& wish, const runtime::context& about) {
@@ -180,21 +106,13 @@ decision on(const state& now, const decline_refund& wish, const runtime::context
   return std::vector<event>{request_declined{request::refund, wish.reason, about.now, std::string(about.principal)}};
 }
 
-decision on(const state& now, const take_back& wish, const runtime::context& about) {
-  BV_TRY(reach(now, status::refunded, {status::shipped, status::delivered, status::refunded}));
-  BV_TRY(require_merchant(now, about.principal));
-  BV_TRY(require_units(rest_of(now, now.restocked), wish.lines));
-  return std::vector<event>{goods_returned{fresh_id("return-", about), wish.lines, about.now}};
-}
-
 decision on(const state& now, const record_refund& made, const runtime::context& about) {
   BV_TRY(require_placed(now));
   if (now.refunds.find(made.refund_id)) return std::vector<event>{};
-  unit_list back;
-  if (now.granted && now.granted->refund_id == made.refund_id && (now.granted->restock || unsent(now)))
-    back = within(rest_of(now, now.restocked), now.granted->lines);
+  auto back = now.granted && now.granted->refund_id == made.refund_id ? back_with(now, *now.granted) : unit_list{};
+  auto parts = now.particulars ? refund_parts(now, made.refund_id, made.amount.minor) : std::vector<refund_part>{};
   unfolding next{now};
-  next.happened(refund_recorded{made.refund_id, made.amount, made.reason, about.now, made.left});
+  next.happened(refund_recorded{made.refund_id, made.amount, made.reason, about.now, made.left, std::move(parts)});
   return settle(std::move(next), std::move(back), made.reason, about);
 }
 
@@ -217,6 +135,12 @@ decision on(const state& now, const decline_request& wish, const runtime::contex
   return settle(std::move(next), {}, wish.reason, about);
 }
 
+decision on(const state& now, const note_dispute& told, const runtime::context& about) {
+  BV_TRY(require_placed(now));
+  if ((std::ranges::count(now.disputes, told.dispute_id) > 0) == told.open) return std::vector<event>{};
+  return std::vector<event>{dispute_noted{told.dispute_id, told.open, about.now}};
+}
+
 bool awaits_payment(const state& now) { return now.status == status::pending || now.status == status::confirmed; }
 
 timestamp unpaid_until(const state& now) {
@@ -228,72 +152,12 @@ decision on(const state& now, const expire&, const runtime::context& about) {
   return std::vector<event>{cancelled{"unpaid", about.now}};
 }
 
-void move_to(state& now, status to, timestamp at) {
-  now.status = to;
-  now.updated_at = at;
-}
-
-void close_request(state& now) {
-  now.request = request::none;
-  now.granted.reset();
-}
-
-void finish(state& now, status to, const std::string& reason, timestamp at) {
-  move_to(now, to, at);
-  now.reason = reason;
-  close_request(now);
-}
-
-void apply(state& now, const placed& fact) {
-  now.id = fact.id;
-  now.customer = fact.customer;
-  now.lines = fact.lines;
-  now.total = fact.total;
-  now.payment_id = fact.payment_id;
-  now.placed_at = fact.at;
-  now.expires_at = fact.expires_at;
-  move_to(now, status::pending, fact.at);
-}
-void apply(state& now, const confirmed& fact) { move_to(now, status::confirmed, fact.at); }
-void apply(state& now, const paid& fact) { move_to(now, status::paid, fact.at); }
-void apply(state& now, const shipped& fact) {
-  now.tracking_code = fact.tracking_code;
-  move_to(now, status::shipped, fact.at);
-}
-void apply(state& now, const delivered& fact) { move_to(now, status::delivered, fact.at); }
-void apply(state& now, const cancelled& fact) { finish(now, status::cancelled, fact.reason, fact.at); }
-void apply(state& now, const refunded& fact) {
-  // Before orders heard of refunds, a saga brought everything back with the money.
-  if (now.refunds.empty()) now.restocked = rest_of(now, {});
-  now.refunded = fact.amount;
-  finish(now, status::refunded, fact.reason, fact.at);
-}
-void apply(state& now, const cancellation_requested&) { now.request = request::cancellation; }
-void apply(state& now, const refund_requested&) { now.request = request::refund; }
-void apply(state& now, const request_declined&) { close_request(now); }
-void apply(state& now, const refund_accepted& fact) {
-  now.request = request::refund;
-  now.granted = fact.grant;
-}
-void apply(state& now, const refund_recorded& fact) {
-  now.refunds.put(refund{fact.refund_id, fact.amount, fact.at});
-  // Not the sum: of refunds that were made before orders heard of them it knows only this way.
-  const auto gone = now.total.minor - fact.left.minor;
-  now.refunded = money{std::max(gone, now.refunded ? now.refunded->minor : 0), now.total.currency};
-  if (!now.granted || now.granted->refund_id != fact.refund_id) return;
-  add(now.returned, now.granted->lines);
-  close_request(now);
-}
-void apply(state& now, const goods_returned& fact) { add(now.restocked, fact.lines); }
-
 }  // namespace
 
 result<std::vector<event>> decide(const state& now, const command& asked, const runtime::context& about) {
-  return std::visit([&](const auto& one) { return on(now, one, about); }, asked);
-}
-
-void evolve(state& now, const event& happened) {
-  std::visit([&](const auto& one) { apply(now, one); }, happened);
+  auto decided = std::visit([&](const auto& one) { return on(now, one, about); }, asked);
+  if (decided) add_paperwork(now, *decided, about.now);
+  return decided;
 }
 
 std::optional<runtime::wake_up_at<command>> wake_up(const state& now) {

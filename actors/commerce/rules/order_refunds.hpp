@@ -33,8 +33,21 @@ unit_list rest_of(const state& now, const unit_list& without);
 unit_list within(const unit_list& there, const unit_list& wanted);
 void add(unit_list& to, const unit_list& more);
 
-/// Error: `units_unknown`, if not all of them are there.
-result<void> require_units(const unit_list& there, const unit_list& wanted);
+unit_list less(const unit_list& these, const unit_list& without);
+
+/// Error: `units_unknown`, if not all of them are there; `which` says what those that are there do.
+result<void> require_units(const unit_list& there, const unit_list& wanted, std::string_view which = "can come back");
+
+/// It is paid, and no parcel has left.
+bool is_unsent(const state& now);
+/// What is paid for and still to leave.
+unit_list in_the_house(const state& now);
+
+/// What was paid for units that are not refunded yet, with their share of discounts and taxes. Refunded one by one,
+/// those of a line come to its total.
+std::int64_t paid_for(const state& now, const units& some);
+/// That, as far as money is left; perhaps nothing.
+grant grant_for(const state& now, const unit_list& lines, std::string refund_id);
 
 /// Whether the last cent has gone back.
 bool is_fully_refunded(const state& now);

@@ -3,6 +3,7 @@
 // refused or 30 seconds have passed. From then on the sale stands: what is left is done however long it
 // takes. That the parcel has left and arrived is for the warehouse to say.
 
+#include "actors/commerce/rules/orders/number.hpp"
 #include "actors/commerce/sagas/calls.hpp"
 #include "base/mutation.hpp"
 
@@ -14,14 +15,16 @@ using namespace std::chrono_literals;
 constexpr sagas::step_name authorization{"authorize payment"};
 
 call place_order(const purchase& of) {
-  return to<order::contract>(of.order_id, order::place{of.customer, of.lines, of.total, payment_of(of.order_id)});
+  return to<order::contract>(of.order_id, order::place{of.customer, of.lines, of.total, payment_of(of.order_id),
+                                                       order::number_of(of.order_id), of.particulars});
 }
 call cancel_placed(const purchase& of, const story& so_far) {
   return to<order::contract>(of.order_id, order::cancel{reason_or(so_far.reason(), "checkout_failed")});
 }
 
 call request_payment(const purchase& of) {
-  return to<payment::contract>(payment_of(of.order_id), payment::request{of.order_id, of.customer, of.total});
+  return to<payment::contract>(payment_of(of.order_id),
+                               payment::request{of.order_id, of.customer, of.total, means_in(of.particulars)});
 }
 call drop_payment(const purchase& of, const story& so_far) {
   const auto reason = reason_or(so_far.reason(), "checkout_failed");
@@ -38,27 +41,33 @@ call release(const purchase& of, const commerce::line& line) {
   return to<inventory::contract>(line.sku, inventory::release{forgotten ? "nobody" : of.order_id});
 }
 
+call take_share(const purchase& of, const share& wanted) {
+  return wanted.sale.empty() ? to<promotion::contract>(wanted.promotion, promotion::redeem{of.order_id, of.customer})
+                             : to<sale::contract>(wanted.sale, sale::buy{of.order_id, of.customer, wanted.quantity});
+}
+call return_share(const purchase& of, const share& taken) {
+  return give_back(mutated("share-not-given-back") ? "nobody" : of.order_id, taken);
+}
+
+charge charge_for(const purchase& of) {
+  return {payment_of(of.order_id), of.order_id, of.customer, means_in(of.particulars)};
+}
+
 call reopen_cart(const purchase& of) {
   return to<cart::contract>(of.customer, cart::reopen_after_checkout{of.order_id});
 }
 
-call authorize(const purchase& of) {
-  return processor::ask(processor::operation::authorize, payment_of(of.order_id), of.order_id, of.total);
-}
-call reverse(const purchase& of) {
-  return processor::ask(processor::operation::reverse, payment_of(of.order_id), of.order_id, of.total);
-}
+call authorize(const purchase& of) { return move_money(processor::operation::authorize, charge_for(of), of.total); }
+call reverse(const purchase& of) { return move_money(processor::operation::reverse, charge_for(of), of.total); }
 
 call record_authorization(const purchase& of, const story& so_far) {
   const auto approval = so_far.answer_as<processor::acknowledgement>(authorization);
   return to<payment::contract>(payment_of(of.order_id),
-                               payment::authorize{approval ? approval->authorization_code : ""});
+                               payment::authorize{approval ? approval->authorization_code : "wallet"});
 }
 call confirm_order(const purchase& of) { return to<order::contract>(of.order_id, order::confirm{}); }
 
-call capture(const purchase& of) {
-  return processor::ask(processor::operation::capture, payment_of(of.order_id), of.order_id, of.total);
-}
+call capture(const purchase& of) { return move_money(processor::operation::capture, charge_for(of), of.total); }
 
 call record_capture(const purchase& of) { return to<payment::contract>(payment_of(of.order_id), payment::capture{}); }
 call mark_paid(const purchase& of) { return to<order::contract>(of.order_id, order::mark_paid{}); }
@@ -85,6 +94,7 @@ sagas::definition checkout() {
           .call(place_order).or_else_undo(cancel_placed)
           .call(request_payment).or_else_undo(drop_payment)
           .for_each(&purchase::lines, reserve).or_else_undo(release)
+          .for_each(&purchase::shares, take_share).or_else_undo(return_share)
 
       .step(authorization)
           .call(authorize).or_else_undo(reverse)

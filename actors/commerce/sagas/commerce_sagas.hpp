@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sagas/engine/definition.hpp"
+#include "sagas/engine/delivery.hpp"
 #include "sagas/engine/reaction.hpp"
 
 namespace bv::commerce_sagas {
@@ -21,11 +22,16 @@ sagas::definition refund_order_v1();
 sagas::definition pay_out();
 /// What never left the house, or is back, can be sold again.
 sagas::definition restock_goods();
+/// Goods that have come back are replaced by others.
+sagas::definition exchange_goods();
 
 /// All of the above: what a node gives to its engine.
 std::vector<sagas::definition> definitions();
 
 /// What starts them, and what else follows in the shop from one aggregate to another. For sagas::make_reactions.
 std::vector<sagas::reaction> reactions();
+
+/// Invoices and credit notes on their way to the book that numbers them.
+sagas::delivery invoices_to_number();
 
 }  // namespace bv::commerce_sagas

@@ -1,6 +1,7 @@
 #include "actors/commerce/product.hpp"
 #include "actors/commerce/rules/order_refunds.hpp"
 #include "actors/commerce/sagas/calls.hpp"
+#include "actors/commerce/sale_ticker.hpp"
 #include "base/hash.hpp"
 #include "protocols/schema/identity/person.hpp"
 
@@ -9,11 +10,22 @@ namespace {
 
 using std::vector;
 
+vector<share> shares_in(const std::optional<commerce::particulars>& of, const commerce::lines& ordered) {
+  vector<share> all;
+  if (!of) return all;
+  for (const auto& one : of->bill.discounts)
+    if (one.limited) all.push_back({.promotion = one.promotion});
+  for (const auto& one : of->bill.lines)
+    if (one.claimed) all.push_back({.sale = one.sale, .quantity = ordered.find(one.sku)->quantity});
+  return all;
+}
+
 /// Two customers may have brought the same id at the same moment. It
 /// is the order of whoever comes first; the other has his cart back.
 call start_checkout(const cart::checkout_started& fact) {
   auto start = sagas::to_saga("checkout", fact.order_id,
-                              purchase{fact.order_id, fact.customer, fact.lines, fact.total, fact.at});
+                              purchase{fact.order_id, fact.customer, fact.lines, fact.total, fact.at, fact.particulars,
+                                       shares_in(fact.particulars, fact.lines)});
   start.otherwise =
       std::make_shared<const call>(to<cart::contract>(fact.customer, cart::reopen_after_checkout{fact.order_id}));
   return start;
@@ -29,9 +41,18 @@ call start_cancel(const order::cancellation_requested& fact, const order::state&
     line.quantity = one.quantity;
     in_the_house.put(std::move(line));
   }
-  return sagas::to_saga(
-      "cancel-order", id_of_wish(now, fact.at),
-      reversal{now.id, now.payment_id, std::move(in_the_house), now.total, fact.reason, {}, {}, now.placed_at});
+  return sagas::to_saga("cancel-order", id_of_wish(now, fact.at),
+                        reversal{now.id,
+                                 now.payment_id,
+                                 std::move(in_the_house),
+                                 now.total,
+                                 fact.reason,
+                                 {},
+                                 {},
+                                 now.placed_at,
+                                 now.customer,
+                                 means_in(now.particulars),
+                                 shares_in(now.particulars, now.lines)});
 }
 call start_refund(const order::refund_accepted& fact, const order::state& now) {
   return sagas::to_saga(
@@ -43,10 +64,15 @@ call start_restocking(const order::goods_returned& fact, const order::state& now
   return sagas::to_saga("restock", now.id + "~" + fact.id, homecoming{now.id, fact.lines, now.placed_at});
 }
 
+call start_exchange(const order::exchange_begun& fact) {
+  return sagas::to_saga("exchange", fact.order_id + "~" + fact.changed.id,
+                        exchange{fact.order_id, fact.changed.id, fact.changed.exchange_for});
+}
+
 vector<call> start_pay_out(const payment::refund_made& fact, const payment::state& now) {
   if (order::ends_payment(fact.refund_id)) return {};
   const auto id = to_hex(hash128(now.id + "/" + fact.refund_id));
-  return {sagas::to_saga("pay-out", id, payout{now.id, fact.refund_id, fact.amount})};
+  return {sagas::to_saga("pay-out", id, payout{now.id, fact.refund_id, fact.amount, now.customer, now.means})};
 }
 vector<call> tell_order(const payment::refund_made& fact, const payment::state& now) {
   if (fact.refund_id == order::refund_of_returned) return {};  // who has made it ends the order
@@ -57,6 +83,15 @@ call fetch_guests_cart(const identity::person::guest_joined& fact) {
   return to<cart::contract>(fact.guest, cart::hand_over{fact.person});
 }
 call join_carts(const cart::handed_over& fact) { return to<cart::contract>(fact.to, cart::take_over{fact.lines}); }
+
+call tell_ticker(const sale::announced& fact, const sale::state& now) {
+  namespace ticker = commerce::sale_ticker;
+  const auto& plan = *now.plan;
+  const ticker::standing told{plan.sku,   plan.price, plan.from, plan.until,
+                              plan.quota, fact.phase, fact.left, fact.number};
+  return fact.phase == ticker::phase::over ? to<ticker::contract>(now.id, ticker::close{told})
+                                           : to<ticker::contract>(now.id, told);
+}
 
 call put_on_the_shelf(const commerce::product::created& fact) {
   return to<inventory::contract>(fact.sku, inventory::initialise{fact.id, fact.initial_stock});
@@ -80,13 +115,15 @@ vector<sagas::reaction> reactions() {
       when_with_state<payment::contract, payment::refund_made>("tell-order", tell_order),
       when<identity::person::contract, identity::person::guest_joined>("fetch-guests-cart", fetch_guests_cart),
       when<cart::contract, cart::handed_over>("join-carts", join_carts),
+      when<order::contract, order::exchange_begun>("start-exchange", start_exchange),
+      when_with_state<sale::contract, sale::announced>("tell-ticker", tell_ticker),
       when<product::contract, product::created>("initialise-stock", put_on_the_shelf),
       when<product::contract, product::removed>("retire-stock", take_off_the_shelf),
   };
 }
 
 vector<sagas::definition> definitions() {
-  return {checkout(), cancel_order(), refund_order(), refund_order_v1(), pay_out(), restock_goods()};
+  return {checkout(), cancel_order(), refund_order(), refund_order_v1(), pay_out(), restock_goods(), exchange_goods()};
 }
 
 }  // namespace bv::commerce_sagas

@@ -24,7 +24,7 @@ call decline_request(const reversal& of, const story& so_far) {
 }
 
 call give_money_back(const reversal& of) {
-  return processor::ask(processor::operation::reverse, of.payment_id, of.order_id, of.total);
+  return move_money(processor::operation::reverse, {of.payment_id, of.order_id, of.customer, of.means}, of.total);
 }
 
 call record_cancelled_refund(const reversal& of) {
@@ -43,6 +43,8 @@ std::optional<call> restock(const reversal& of, const commerce::line& line, cons
   return to<inventory::contract>(line.sku, inventory::restock{of.order_id, line.quantity, of.placed_at});
 }
 
+call free_share(const reversal& of, const share& taken) { return give_back(of.order_id, taken); }
+
 call cancel_it(const reversal& of) { return to<order::contract>(of.order_id, order::cancel{why_cancelled(of)}); }
 call complete_refund(const reversal& of) {
   return to<order::contract>(of.order_id, order::complete_refund{of.total, why_returned(of)});
@@ -59,7 +61,7 @@ std::optional<call> put_back(const homecoming& of, const order::units& some, con
 }
 
 call refund_payment(const payout& of) {
-  return processor::ask(processor::operation::refund, of.payment_id, {}, of.amount, of.refund_id);
+  return move_money(processor::operation::refund, {of.payment_id, {}, of.customer, of.means}, of.amount, of.refund_id);
 }
 
 }  // namespace
@@ -82,6 +84,7 @@ sagas::definition cancel_order() {
           .call(record_cancelled_refund)
           .for_each(&reversal::lines, restock)
           .call(cancel_it)
+          .for_each(&reversal::shares, free_share)
           .retry(sagas::default_undo_retry);
 }
 

@@ -61,6 +61,10 @@ class wish {
     ++then.version;
     return then;
   }
+  std::optional<cart_state> operator()(const cart::ask_quote&) const {
+    if (locked() || now_.lines.empty()) return std::nullopt;
+    return cart_state{now_.version + 1, now_.checking_out, now_.lines};
+  }
   /// Whether its time has come is not for the model to say: nobody but the cart's own timer asks.
   std::optional<cart_state> operator()(const cart::expire&) const { return now_; }
   /// No client asks for these either: what they do is seen in the log.
@@ -137,7 +141,7 @@ std::optional<cart_state> step(const cart_state& now, const cart_model::record& 
                 then.lines.clear();
                 then.checking_out.clear();
               },
-              [&](const cart::checkout_reopened&) { then.checking_out.clear(); },
+              [&](const cart::checkout_reopened&) { then.checking_out.clear(); }, [](const cart::quoted&) {},
               [&](const cart::handed_over&) { then.lines.clear(); }, [&](const cart::expired&) { then.lines.clear(); }},
         event);
   return then;

@@ -40,8 +40,12 @@ void fold(commerce::cart::state& now, const commerce::cart::event& happened) {
               now.checking_out.clear();
             },
             [&](const handed_over&) { now.lines.clear(); }, [&](const checkout_reopened&) { now.checking_out.clear(); },
-            [&](const expired&) { now.lines.clear(); }},
+            [&](const expired&) { now.lines.clear(); }, [&](const quoted& fact) { now.lines = fact.lines; }},
       happened);
+  if (const auto* fact = std::get_if<quoted>(&happened))
+    now.quotes = fact->quotes;
+  else if (!std::holds_alternative<checkout_started>(happened) && !std::holds_alternative<checkout_reopened>(happened))
+    now.quotes.clear();
   now.touched_at = std::visit([](const auto& fact) { return fact.at; }, happened);
   now.total = sum_of(now);
 }
@@ -118,6 +122,7 @@ void fold(commerce::order::state& now, const commerce::order::event& happened) {
   const auto end = [&](status to, const std::string& reason, timestamp at) {
     reach(to, at);
     now.reason = reason;
+    now.to_send.clear();
     now.request = request::none;
     now.granted = std::nullopt;
   };
@@ -127,8 +132,16 @@ void fold(commerce::order::state& now, const commerce::order::event& happened) {
       into.put({one.sku, one.quantity + (before ? before->quantity : 0)});
     }
   };
+  const auto done_with = [&](const grant& granted) {
+    gather(now.returned, granted.lines);
+    for (const auto& one : granted.lines)
+      if (auto* const left = now.to_send.find(one.sku); granted.unsent && left && (left->quantity -= one.quantity) == 0)
+        now.to_send.erase(one.sku);
+  };
   std::visit(
       cases{[&](const placed& fact) {
+              now.number = fact.number;
+              now.particulars = fact.particulars;
               now.id = fact.id;
               now.customer = fact.customer;
               now.lines = fact.lines;
@@ -159,15 +172,31 @@ void fold(commerce::order::state& now, const commerce::order::event& happened) {
               now.granted = fact.grant;
             },
             [&](const refund_recorded& fact) {
-              now.refunds.put({fact.refund_id, fact.amount, fact.at});
+              now.refunds.put({fact.refund_id, fact.amount, fact.at, fact.parts});
               const auto before = now.refunded ? now.refunded->minor : 0;
               now.refunded = common::money{std::max(before, now.total.minor - fact.left.minor), now.total.currency};
               if (!now.granted || now.granted->refund_id != fact.refund_id) return;
-              gather(now.returned, now.granted->lines);
+              done_with(*now.granted);
               now.request = request::none;
               now.granted = std::nullopt;
             },
             [&](const goods_returned& fact) { gather(now.restocked, fact.lines); },
+            [&](const parcel_sent& fact) {
+              now.parcels.put(fact.parcel);
+              now.to_send = fact.to_send;
+              if (!fact.parcel.return_id.empty())
+                now.returns.find(fact.parcel.return_id)->status = return_status::exchanged;
+            },
+            [&](const return_asked& fact) { now.returns.put(fact.asked); },
+            [&](const return_changed& fact) { now.returns.put(fact.changed); },
+            [&](const exchange_begun& fact) { now.returns.put(fact.changed); },
+            [&](const settled_without_money& fact) { done_with(fact.grant); },
+            [&](const dispute_noted& fact) {
+              if (fact.open) return now.disputes.push_back(fact.dispute_id);
+              std::erase(now.disputes, fact.dispute_id);
+            },
+            [&](const invoice_due&) { now.invoiced = true; },
+            [](const customer_due&) {},
             [&](const cancellation_requested&) { now.request = request::cancellation; },
             [&](const refund_requested&) { now.request = request::refund; },
             [&](const request_declined&) {

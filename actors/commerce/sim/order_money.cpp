@@ -65,12 +65,19 @@ class order_money_checker final : public judge {
  private:
   static std::string see(const commerce::cart::event& event) {
     const auto* started = std::get_if<commerce::cart::checkout_started>(&event);
-    return started ? check_total(started->lines, started->total) : std::string();
+    return started ? check_total(*started) : std::string();
   }
 
-  template <class Lines>
-  static std::string check_total(const Lines& lines, const money& total) {
-    const auto sum = sum_of(lines, total.currency);
+  /// By the bill's sums, not by its lines, of which the total was made.
+  static std::string check_total(const auto& of) {
+    const auto& total = of.total;
+    auto sum = sum_of(of.lines, total.currency);
+    if (of.particulars) {
+      const auto& bill = of.particulars->bill;
+      if (bill.shipping) sum.minor += bill.shipping->price_minor;
+      for (const auto& one : bill.discounts) sum.minor -= one.minor;
+      for (const auto& one : bill.taxes) sum.minor += bill.tax_included ? 0 : one.tax_minor;
+    }
     if (sum == total) return {};
     return "the lines are worth " + text_of(sum) + ", the total says " + text_of(total);
   }
@@ -78,7 +85,7 @@ class order_money_checker final : public judge {
   static std::string see(order_account& account, const commerce::order::event& event) {
     if (const auto* placed = std::get_if<commerce::order::placed>(&event)) {
       account.total = placed->total;
-      return check_total(placed->lines, placed->total);
+      return check_total(*placed);
     }
     if (std::holds_alternative<commerce::order::paid>(event) && std::exchange(account.paid, true))
       return "the order is paid twice";

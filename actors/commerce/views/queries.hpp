@@ -12,6 +12,14 @@ std::unique_ptr<runtime::query_handler> make_list_stock(view_handle stock_view);
 std::unique_ptr<runtime::query_handler> make_search_products(view_handle product_search);
 std::unique_ptr<runtime::query_handler> make_my_orders(view_handle orders_by_customer);
 std::unique_ptr<runtime::query_handler> make_list_orders(view_handle orders_by_customer);
+std::unique_ptr<runtime::query_handler> make_picking_list(view_handle orders_by_customer);
+std::unique_ptr<runtime::query_handler> make_list_invoices(view_handle orders_by_customer);
+std::unique_ptr<runtime::query_handler> make_print_invoice(view_handle orders_by_customer);
+std::unique_ptr<runtime::query_handler> make_my_invoice(view_handle orders_by_customer);
+std::unique_ptr<runtime::query_handler> make_sales_report(view_handle orders_by_customer);
+std::unique_ptr<runtime::query_handler> make_running_out(view_handle orders_by_customer);
+std::unique_ptr<runtime::query_handler> make_list_promotions(view_handle offers);
+std::unique_ptr<runtime::query_handler> make_list_sales(view_handle offers);
 std::unique_ptr<runtime::query_handler> make_my_payments(view_handle payments_by_customer);
 
 }  // namespace bv::commerce

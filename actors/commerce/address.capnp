@@ -30,7 +30,7 @@ struct Seller {
   address @1 :Text $Bv.minLength(1) $Bv.maxLength(500) $Bv.doc("As it is printed, in lines.") $Bv.example("\"Marktgasse 1\\n04109 Leipzig\"");
   country @2 :Text $Bv.minLength(2) $Bv.maxLength(2) $Bv.pattern("[A-Za-z]{2}") $Bv.example("\"DE\"") $Bv.doc("Its taxes hold for an order without an address.");
   taxId @3 :Text $Bv.maxLength(50) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"DE999999999\"");
-  timeZone @4 :Text = "UTC" $Bv.maxLength(64) $Bv.doc("Of the IANA database. Days of reports and dates of invoices are counted in it.") $Bv.example("\"Europe/Berlin\"");
+  timeZone @4 :Text $Bv.maxLength(64) $Bv.doc("Of the IANA database; empty: UTC. Days of reports and dates of invoices are counted in it.") $Bv.example("\"Europe/Berlin\"");
 }
 
 # Who has sold to whom, as it was when the order was made.

@@ -23,8 +23,9 @@ rules = files('rules/address.cpp', 'rules/cart_checkout.cpp', 'rules/lines.cpp',
   'rules/orders/decisions.cpp', 'rules/orders/evolve.cpp', 'rules/orders/parcels.cpp', 'rules/orders/refund_parts.cpp', 'rules/orders/returns.cpp',
   'rules/pricing/bills.cpp', 'rules/pricing/discounts.cpp', 'rules/pricing/goods.cpp', 'rules/pricing/shares.cpp', 'rules/pricing/taxes.cpp',
   'views/invoice_sheet.cpp', 'views/invoices.cpp', 'views/offers.cpp', 'views/order_lists.cpp', 'views/orders_by_customer.cpp',
-  'views/payments_by_customer.cpp', 'views/product_search.cpp', 'views/sales.cpp', 'views/stock_view.cpp')
-sources = files('domain.cpp', 'sagas/checkout.cpp', 'sagas/exchange.cpp', 'sagas/invoices.cpp', 'sagas/reactions.cpp', 'sagas/reversal.cpp', 'sim/cart_model.cpp',
+  'views/payments_by_customer.cpp', 'views/sales.cpp', 'views/product_search.cpp', 'views/stock_view.cpp')
+sources = files('domain.cpp', 'sagas/checkout.cpp', 'sagas/exchange.cpp', 'sagas/invoices.cpp', 'sagas/reactions.cpp', 'sagas/reversal.cpp',
+  'sim/books_agree.cpp', 'sim/cart_model.cpp', 'sim/limits_hold.cpp',
   'sim/commerce_fold.cpp', 'sim/contradictions.cpp', 'sim/facts_known.cpp', 'sim/mutants.cpp', 'sim/never_oversold.cpp',
   'sim/order_money.cpp', 'sim/playbook.cpp', 'sim/record/operators.cpp', 'sim/record/outage.cpp', 'sim/record/people.cpp',
   'sim/record/processor.cpp', 'sim/record/record_order.cpp', 'sim/record/session_shelves.cpp', 'sim/record/stock.cpp', 'sim/record/story.cpp', 'sim/shelf.cpp',
@@ -41,7 +42,8 @@ scenarios = files('scenarios/cancel_while_paying.toml', 'scenarios/cart_expiry.t
   'scenarios/members_storm.toml', 'scenarios/order_timeout.toml', 'scenarios/payment_declined.toml', 'scenarios/payment_hangs.toml',
   'scenarios/refund_by_hand.toml', 'scenarios/reservation_expiry.toml', 'scenarios/returns.toml', 'scenarios/rolling_restart.toml',
   'scenarios/rush_hour.toml', 'scenarios/sku_made_again.toml', 'scenarios/slow_disk.toml',
-  'scenarios/stock_gone_between_reserve_and_pay.toml', 'scenarios/strangers.toml', 'scenarios/swarm.toml')
+  'scenarios/stock_gone_between_reserve_and_pay.toml', 'scenarios/strangers.toml', 'scenarios/swarm.toml',
+  'scenarios/coupon_rush.toml', 'scenarios/sale_with_quota.toml', 'scenarios/week_of_trade.toml')
 tests = files('tests/lines_test.cpp', 'tests/order_properties_test.cpp', 'tests/orders_by_customer_test.cpp',
   'tests/payments_by_customer_test.cpp', 'tests/product_search_test.cpp', 'tests/sample_data_test.cpp', 'tests/shop_rules_test.cpp',
   'tests/stock_properties_test.cpp', 'tests/stock_view_test.cpp')

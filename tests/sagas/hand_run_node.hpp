@@ -119,8 +119,7 @@ class hand_run_node {
     bool said = false;
     for (const auto& one : application.queries([&](std::string_view name) { return node->projection_of(name); })) {
       if (one->contract().name() != contract_of(query).name()) continue;
-      const auto got = one->answer(encode(query), {.principal = principal, .trace = {}, .correlation = {}},
-                                   entity_key::default_tenant);
+      const auto got = one->answer(encode(query), {{.principal = principal}, time.now()}, entity_key::default_tenant);
       said = got && decode(*got, found);
     }
     REQUIRE(said);

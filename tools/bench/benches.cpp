@@ -1,6 +1,7 @@
 #include "tools/bench/benches.hpp"
 
 #include "tools/bench/growth/growth.hpp"
+#include "tools/bench/trade/trade.hpp"
 
 namespace bv::bench {
 
@@ -35,6 +36,8 @@ const std::vector<bench>& benches() {
       {"checkout", "checkout sagas of two lines, 256 in flight", run_checkout},
       {"checkout-http", "two lines into a cart and the order, whose end is waited for; 64 clients with tokens",
        run_checkout_http},
+      {"checkout-taxed", "checkouts with an address, shipping, taxes, a coupon and an invoice", run_checkout_taxed},
+      {"sale", "50,000 buyers claim 5,000 units of one SKU over HTTP, 1,000 at a time", run_sale},
       {"memory", "a million carts, live and passivated", run_memory},
       {"recovery", "start with a million carts on disk", run_recovery},
       {"recovery-hot", "the first look at a cart that was in use until a kill -9", run_recovery_hot},

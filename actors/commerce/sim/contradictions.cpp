@@ -198,11 +198,23 @@ class inspector {
     for (const auto& one : of.returns)
       if (!find(sagas_, "restock-" + id + "~" + one))
         say("order/" + id + " got goods back by " + one + ", and no saga puts them on the shelf");
+    for (const auto& one : of.now.returns) inspect_exchange(id, one);
     if (is_taken_back(of)) return;
     for (const auto& line : of.now.lines)
       if (const auto back = dealings_of(line.sku, id).restocked; back != said_back(&of, line.sku))
         say("order/" + id + " got " + std::to_string(said_back(&of, line.sku)) + " units of " + line.sku +
             " back, and " + std::to_string(back) + " are on the shelf again");
+  }
+
+  /// The other goods have left the shelf once if they are to be sent, and else not at all.
+  void inspect_exchange(const std::string& id, const order::comeback& of) {
+    if (of.status == order::return_status::exchanging) return;
+    const bool taken = of.status == order::return_status::to_send || of.status == order::return_status::exchanged;
+    for (const auto& line : of.exchange_for)
+      if (const auto sold = dealings_of(line.sku, "exchange~" + to_hex(hash128(id + "/" + of.id))).committed;
+          sold != (taken ? line.quantity : 0))
+        say("return " + of.id + " of order/" + id + " is " + std::string(to_string(of.status)) + ", and inventory/" +
+            line.sku + " gave " + std::to_string(sold) + " units for it");
   }
 
   void inspect_payment(const std::string& id, const payment_facts& of) {

@@ -9,5 +9,7 @@ invariant never_oversold();
 invariant facts_known();
 /// The shop's part of `money_conserved`.
 invariant order_money();
+invariant books_agree();
+invariant limits_hold();
 
 }  // namespace bv::sim

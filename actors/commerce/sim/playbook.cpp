@@ -38,7 +38,8 @@ std::shared_ptr<const sim::playbook> playbook() {
   all.read_players = sim::read_workload;
   all.check = sim::unknown_goods;
   all.id_of = sim::id_of_goods;
-  all.invariants = {sim::never_oversold(), sim::facts_known(), sim::order_money()};
+  all.invariants = {sim::never_oversold(), sim::facts_known(), sim::order_money(), sim::books_agree(),
+                    sim::limits_hold()};
   all.open_book = []() -> std::unique_ptr<sim::domain_book> { return std::make_unique<sim::shop_book>(); };
   all.models = {{"cart", sim::judge_cart}};
   all.sagas_wait_max = sim::goods_held_for;

@@ -17,6 +17,7 @@
 #include "actors/commerce/views/stock_view.hpp"
 #include "actors/common/calendar.hpp"
 #include "actors/common/rejection.hpp"
+#include "base/mutation.hpp"
 
 namespace bv::commerce {
 namespace {
@@ -207,7 +208,7 @@ result<void> count_sales(std::string_view tenant, desk::kept_order& kept, const 
   booking now(tenant, before, made ? made->at : ended ? ended->at : paid->at, rows);
   // A customer may cancel between the taking of his money and the order's hearing of it: then the refund tells of the sale.
   if (!std::exchange(kept.counted, true)) BV_TRY(now.sale());
-  if (made) return now.refund(made->parts);
+  if (made && (made->left.minor == 0 || !mutated("refund-not-reported"))) return now.refund(made->parts);
   // Before orders heard of refunds, they were only told that all had gone back.
   if (ended && before.refunds.empty()) return now.refund(refund_parts(before, "", ended->amount.minor));
   return {};

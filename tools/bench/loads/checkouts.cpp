@@ -40,8 +40,9 @@ struct tally {
 /// Keeps `checkouts_in_flight` of them going: the end of each, which the log tells, begins the next.
 class checkouts {
  public:
-  checkouts(runtime::gateway& entities, std::uint64_t first, std::uint64_t carts, double seconds)
-      : entities_(entities), first_(first), began_at_(carts, 0), until_(wall_seconds() + seconds) {}
+  checkouts(runtime::gateway& entities, const cart::checkout& as, std::uint64_t first, std::uint64_t carts,
+            double seconds)
+      : entities_(entities), as_(as), first_(first), began_at_(carts, 0), until_(wall_seconds() + seconds) {}
 
   void begin() {
     for (std::uint32_t i = 0; i < checkouts_in_flight; ++i) next();
@@ -82,7 +83,9 @@ class checkouts {
       began_at_[seen_.begun++] = now;
       ++under_way_;
     }
-    entities_.ask(request<cart::contract>("cart", buyer(number), cart::checkout{order_id(number)}),
+    auto wish = as_;
+    wish.order_id = order_id(number);
+    entities_.ask(request<cart::contract>("cart", buyer(number), std::move(wish)),
                   [this](const result<runtime::receipt>& answer) {
                     if (answer) return;
                     {
@@ -95,6 +98,7 @@ class checkouts {
   }
 
   runtime::gateway& entities_;
+  const cart::checkout& as_;
   const std::uint64_t first_;
   std::mutex mutex_;
   tally seen_;
@@ -146,7 +150,7 @@ result<bench_result> checkout_load::run(double seconds) {
   }));
   filled_ += unfilled;
 
-  checkouts going(in_.entities(), ordered_, carts, seconds);
+  checkouts going(in_.entities(), as_, ordered_, carts, seconds);
   const auto cpu_before = cpu_seconds();
   const auto began = wall_seconds();
   {

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <string>
 
+#include "actors/commerce/cart.hpp"
 #include "tools/bench/harness/bench_result.hpp"
 #include "tools/bench/loads/shop.hpp"
 
@@ -22,14 +23,17 @@ result<std::uint64_t> audit_orders(shop& in, std::uint64_t orders);
 /// cart. One in ten is declined and undone.
 class checkout_load {
  public:
-  explicit checkout_load(shop& in) : in_(in) {}
+  /// `as`: what each checkout says besides its order's id.
+  explicit checkout_load(shop& in, commerce::cart::checkout as = {}) : in_(in), as_(std::move(as)) {}
 
   /// Fills carts, and then measures; each run has carts and orders of its own. Tells all but a name and a reference.
   /// Error `check_failed`.
   result<bench_result> run(double seconds);
+  [[nodiscard]] std::uint64_t paid() const { return paid_; }
 
  private:
   shop& in_;
+  const commerce::cart::checkout as_;
   std::uint64_t filled_ = 0, ordered_ = 0, paid_ = 0;
 };
 

@@ -1,0 +1,10 @@
+#pragma once
+
+#include "tools/bench/benches.hpp"
+
+namespace bv::bench {
+
+result<bench_result> run_checkout_taxed(const bench_options& options);
+result<bench_result> run_sale(const bench_options& options);
+
+}  // namespace bv::bench

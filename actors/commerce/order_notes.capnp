@@ -19,7 +19,7 @@ struct State $Bv.doc("The notes on an order, oldest first.")
   notes @0 :List(Note) $Bv.key("id") $Bv.maxLength(200);
 }
 
-struct Write { text @0 :Text $Bv.minLength(1) $Bv.maxLength(2000) $Bv.example("\"Rings twice.\""); }
+struct AddNote { text @0 :Text $Bv.minLength(1) $Bv.maxLength(2000) $Bv.example("\"Rings twice.\""); }
 struct Strike { noteId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.example("\"1\""); }
 
 const orderUnknown :Bv.Rejection = (code = "order_unknown", why = "There is no such order.");
@@ -27,7 +27,7 @@ const tooManyNotes :Bv.Rejection = (code = "too_many_notes", why = "The order ha
 
 struct Command {
   union {
-    write @0 :Write $Bv.scope("order:fulfil") $Bv.doc("Adds a note.") $Bv.rejects([.orderUnknown, .tooManyNotes])
+    addNote @0 :AddNote $Bv.scope("order:fulfil") $Bv.doc("Adds a note.") $Bv.rejects([.orderUnknown, .tooManyNotes])
         $Bv.route(method = "POST", path = "/api/orders/{id}/notes", success = 201);
     strike @1 :Strike $Bv.scope("order:fulfil") $Bv.doc("Takes a note off the list; the history keeps it.")
         $Bv.route(method = "DELETE", path = "/api/orders/{id}/notes/{noteId}");

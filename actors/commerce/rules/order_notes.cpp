@@ -11,7 +11,7 @@ using decision = result<std::vector<event>>;
 
 constexpr std::size_t notes_max = 200;
 
-decision on(const state& now, const write& wish, const runtime::context& about) {
+decision on(const state& now, const add_note& wish, const runtime::context& about) {
   if (!find_order(about, about.self.id())) return unknown("order_unknown", "there is no such order");
   if (now.notes.size() >= notes_max)
     return rejected("too_many_notes", "an order has at most " + std::to_string(notes_max) + " notes");

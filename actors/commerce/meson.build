@@ -44,11 +44,12 @@ scenarios = files('scenarios/cancel_while_paying.toml', 'scenarios/cart_expiry.t
   'scenarios/rush_hour.toml', 'scenarios/sku_made_again.toml', 'scenarios/slow_disk.toml',
   'scenarios/stock_gone_between_reserve_and_pay.toml', 'scenarios/strangers.toml', 'scenarios/swarm.toml',
   'scenarios/coupon_rush.toml', 'scenarios/sale_with_quota.toml', 'scenarios/week_of_trade.toml')
-tests = files('tests/lines_test.cpp', 'tests/order_properties_test.cpp', 'tests/orders_by_customer_test.cpp',
+tests = files('tests/address_test.cpp', 'tests/lines_test.cpp', 'tests/order_properties_test.cpp', 'tests/orders_by_customer_test.cpp',
   'tests/payments_by_customer_test.cpp', 'tests/product_search_test.cpp', 'tests/sample_data_test.cpp', 'tests/shop_rules_test.cpp',
   'tests/stock_properties_test.cpp', 'tests/stock_view_test.cpp')
 saga_tests = files('tests/sagas/checkout_test.cpp', 'tests/sagas/commerce_domain_test.cpp', 'tests/sagas/reversal_test.cpp',
-  'tests/sagas/shop_world.cpp')
+  'tests/sagas/shop_world.cpp', 'tests/trade/after_the_order_test.cpp', 'tests/trade/desk_test.cpp', 'tests/trade/money_properties_test.cpp',
+  'tests/trade/prices_test.cpp')
 sim_tests = files('tests/sim/cart_model_test.cpp', 'tests/sim/commerce_fold_test.cpp', 'tests/sim/facts_known_test.cpp',
   'tests/sim/money_conserved_test.cpp', 'tests/sim/never_oversold_test.cpp', 'tests/sim/operators_test.cpp', 'tests/sim/outage_test.cpp',
   'tests/sim/people_test.cpp', 'tests/sim/processor_test.cpp', 'tests/sim/record_test.cpp', 'tests/sim/stock_test.cpp',

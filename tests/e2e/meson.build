@@ -5,7 +5,7 @@ e2e_environment = environment({'BV_BINARY': bv.full_path(), 'BV_EARLIER_BINARY':
   'PYTHONDONTWRITEBYTECODE': '1', 'BV_CUT_MESSAGES': '20000'})  # started by hand, cut_messages_test.py sends all 100,000
 # What some runs leave out: what only measures, what has one thread, what takes minutes to do the same many times, and what looks at answers alone, on ways
 # through the node that others take as well.
-extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], 'contracts_test': ['answers'], 'shop_test': ['answers'], 'week_of_a_shop_test': ['answers'],
+extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], 'contracts_test': ['answers'], 'shop_test': ['answers'], 'trade_test': ['answers'], 'week_of_a_shop_test': ['answers'],
   'bench_test': ['bench'], 'sim_test': ['one-thread'], 'record_test': ['one-thread'],
   'crash_rounds': ['rounds'], 'transfer_rounds': ['rounds'], 'chaos_test': ['rounds'], 'cluster_backup_test': ['rounds'],
   'year_of_a_cluster_test': ['rounds']}
@@ -45,6 +45,7 @@ foreach name, seconds : {
   'sim_test': 600,
   'terminal_test': 120,
   'tls_test': 180,
+  'trade_test': 300,
   'transfer_rounds': 600,
   'upgrade_test': 300,
   'websocket_test': 180,

@@ -1,12 +1,10 @@
 """The shop as its customers and its staff meet it, in three currencies: what is bought, sent back, refunded, found."""
 import re
-import subprocess
 import unittest
 from urllib.parse import quote
 
-from bv_node import ROOT, Node, eventually, temporary_folder
-
-BLOCK = re.compile(r"^```sh\n(.*?)^```\n(?:```text\n(.*?)^```$)?", re.M | re.S)
+from bv_node import Node, eventually, temporary_folder
+from page_blocks import follow_page
 
 
 def nothing_is_behind(node):
@@ -169,17 +167,7 @@ class shop_test(unittest.TestCase):
         self.assertEqual(found(category="kuche x"), ["FIND-2", "FIND-3", "FIND-1", "FIND-4"])
 
     def test_the_page_about_the_shop_does_what_it_says(self):
-        blocks = BLOCK.findall((ROOT / "docs" / "shop.md").read_text())
-        self.assertGreater(len(blocks), 6)
-        with subprocess.Popen(["bash"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as shell:
-            for code, expected in blocks:
-                eventually("everything has come to rest", lambda: nothing_is_behind(self.node))
-                shell.stdin.write(code.replace("127.0.0.1:8080", f"127.0.0.1:{self.node.port}") + "\necho '--- end'\n")
-                shell.stdin.flush()
-                printed = "".join(iter(shell.stdout.readline, "--- end\n"))
-                for part in expected.splitlines():
-                    self.assertIn(part, printed, code)
-            shell.stdin.close()
+        self.assertGreater(follow_page(self.node, "shop.md"), 6)
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "actors/runtime/clock.hpp"
+#include "actors/runtime/random.hpp"
 #include "base/text/split.hpp"
 #include "protocols/cluster/certificates/certificates.hpp"
 #include "protocols/http_client/guarded_client.hpp"

@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 from bv_node import Node, eventually, temporary_folder
-from checked import Checked, bearer, code_of
+from checked import Browser, Checked, bearer, code_of
 from receiver import AT_HOME, TAKEN, Endpoint, Receiver, Request, add_item, answer, new_secret, open_wallet
 
 
@@ -149,6 +149,22 @@ class rights_test(with_receivers):
         self.assertEqual([row["id"] for row in node.request("GET", "/api/webhooks", headers=staff).json["items"]], [endpoint.id])
         self.assertEqual(code_of(node.request("GET", endpoint.path, headers=staff)), "scope_missing")
         self.assertNotIn(endpoint.secret.encode(), node.all_that_it_wrote())
+
+    def test_the_secret_goes_with_who_gave_it_and_a_new_one_goes_on(self) -> None:
+        node, far = self.node(AT_HOME), self.receiver()
+        ada = Browser(node).sign_up("ada@example.com").principal()
+        admin = bearer(node.key("boss", "--role", "admin"))
+        self.assertTrue(node.request("PUT", f"/api/people/{ada}/roles", {"roles": ["admin"]}, headers=admin).ok)
+        endpoint = Endpoint(node, far.url, ["account"], bearer(node.key(ada, "--scope=*:any")))
+        endpoint.tell("/pause")
+        node.told("privacy", "erase", "ada@example.com", "--yes")
+        endpoint.headers = admin
+        endpoint.tell("/resume")
+        endpoint.wait_until(status="disabled", disabledFor="secret_erased")
+        open_wallet(node, "boss", endpoint.headers)
+        endpoint.tell("/secrets", secret=(secret := new_secret()))
+        endpoint.tell("/resume")
+        self.assertEqual(verdicts((far.wait_for(1)[0], secret)), ["taken"])
 
     def test_the_tests_own_receiver_is_refused_unless_its_network_is_allowed(self) -> None:
         node, far = self.node({}), self.receiver()

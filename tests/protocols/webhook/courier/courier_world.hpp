@@ -7,17 +7,23 @@
 #include "actors/webhooks_aggregates.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "protocols/schema/ordinal.hpp"
-#include "protocols/schema/sagas/saga.hpp"
 #include "protocols/webhook/courier/courier.hpp"
 #include "tests/protocols/webhook/courier/paper_log.hpp"
+#include "tests/protocols/webhook/note.hpp"
 
 namespace bv::webhook::test {
 
 using std::chrono_literals::operator""s, std::chrono_literals::operator""ms;
-namespace saga = sagas::run;
+
+/// Opens whatever is sealed as "Ada", until she is erased.
+struct adas_keys final : edge::personal_keys {
+  bool erased = false;
+  result<std::string> seal(std::string_view, std::string_view, std::string_view) override { return "sealed"; }
+  std::string open(std::string_view) override { return erased ? "" : "Ada"; }
+};
 
 /// A courier between the real rules and a receiver, on a clock that jumps to whatever is next. The courier gets a turn only
-/// when a node would give it one. Its events are sagas', for every program has them: it is sent `discarded`.
+/// when a node would give it one. Of notes' events it is sent `written`.
 class courier_world {
  public:
   static constexpr std::size_t under_way_max = 8;
@@ -32,6 +38,7 @@ class courier_world {
 
   runtime::random_source chance;
   paper_log log;
+  const std::shared_ptr<adas_keys> keys = std::make_shared<adas_keys>();
   timestamp now = bv::test::start;
   endpoint::state state;
   std::vector<endpoint::event> facts;
@@ -39,7 +46,7 @@ class courier_world {
   std::function<outcome(const request&)> receiver = [](const request&) { return outcome{204}; };
   unsigned reports_fail_percent = 0;  ///< half of them before they count, half after
 
-  void create() { tell(endpoint::create{"https://partner.invalid", {"saga.discarded"}, "secret", {}, {}, {"saga"}}); }
+  void create() { tell(endpoint::create{"https://partner.invalid", {"note.written"}, "secret", {}, {}, {"note"}}); }
 
   void tell(const endpoint::command& asked) {
     REQUIRE(ask(asked));
@@ -48,13 +55,13 @@ class courier_world {
 
   /// Gives the id that it would be sent with.
   std::string happen(std::size_t entity, bool wanted = true, std::string_view tenant = "default") {
-    const auto key = entity_key::trusted(tenant, "saga", std::to_string(entity));
-    const auto event = wanted ? saga::event{saga::discarded{"why", now}} : saga::event{saga::step_undone{1, now}};
+    const auto key = entity_key::trusted(tenant, "note", std::to_string(entity));
+    const auto event = wanted ? note::event{note::written{"sealed", "hidden"}} : note::event{note::folded{}};
     const auto& logged = log.append({.shard = storage::shard_id{static_cast<std::uint16_t>(entity % log.shard_count())},
                                      .entity = key,
                                      .version = ++versions_[key.text()],
                                      .ordinal = static_cast<std::uint16_t>(event.index()),
-                                     .payload = saga::contract::encode(event),
+                                     .payload = note::contract::encode(event),
                                      .at = now});
     woken_ |= wanted;
     return std::to_string(logged.shard.value) + "-" + std::to_string(logged.offset.value);
@@ -63,7 +70,7 @@ class courier_world {
   /// All that was not reported is forgotten.
   void crash() {
     under_way_.clear();
-    courier_ = courier::make({log, contracts_}, "default", state, chance.next()).value();
+    courier_ = courier::make({log, contracts_, keys}, "default", state, chance.next()).value();
     woken_ = true;
   }
 
@@ -136,7 +143,7 @@ class courier_world {
 
   const std::unique_ptr<runtime::aggregate_type> rules_ = webhooks::make_endpoint();
   const std::unique_ptr<runtime::entity_state> held_ = rules_->create();
-  const edge::contract_book contracts_{{&saga::contract::reflection()}};
+  const edge::contract_book contracts_{{&note::contract::reflection()}};
   std::map<std::string, std::uint64_t> versions_;
   std::unique_ptr<courier> courier_;
   std::multimap<timestamp, std::pair<parcel, outcome>> under_way_;

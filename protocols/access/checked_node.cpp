@@ -29,14 +29,6 @@ result<std::string> key_file_of(runtime::event_log& log) {
   return "";
 }
 
-mail_settings mail_of(const edge::environment& around) {
-  auto chosen = around.config.of<mail_settings>();
-  if (chosen.folder.empty()) chosen.folder = around.data_dir + "/mail";
-  if (chosen.from.empty())
-    chosen.from = parse_email("no-reply@" + around.config.of<settings>().host()).value_or("no-reply@localhost");
-  return chosen;
-}
-
 }  // namespace
 
 /// Holds back commands that would do harm. A node of an earlier version knows no people, and would take "bob by sam" for
@@ -118,7 +110,7 @@ checked_node::checked_node(const edge::environment& around, const edge::node_beh
       signing_(kept_, *keys_, chosen_.key_notice),
       secrets_(around.config.of<vault_settings>(), chosen_.authority,
                [this](const error& why) { warn_(why.message, {}); }),
-      mailer_(make_mailer(mail_of(around), chosen_.authority, secrets_)),
+      mailer_(make_mailer(around.config, around.data_dir, secrets_)),
       around_{chosen_,
               roles,
               kept_,

@@ -3,7 +3,6 @@
 #include <curl/curl.h>
 
 #include <algorithm>
-#include <ctime>
 #include <filesystem>
 #include <fstream>
 
@@ -22,33 +21,28 @@ tl::unexpected<error> mail_failed(std::string why) {
   return failure(error_kind::unavailable, "mail_failed", std::move(why));
 }
 
-/// RFC 5322.
-std::string message_of(const letter& what, const std::string& from) {
-  const std::time_t now = edge::machine_time().ns / 1'000'000'000;
-  std::tm parts{};
-  char date[40];
-  std::strftime(date, sizeof date, "%a, %d %b %Y %H:%M:%S +0000", ::gmtime_r(&now, &parts));
-  std::string message;
-  for (const char c : "From: " + from + "\nTo: " + what.to + "\nSubject: " + what.subject + "\nDate: " + date +
-                          "\nMessage-ID: <" + edge::random_hex(16) + from.substr(from.find('@')) +
-                          ">\nAuto-Submitted: auto-generated\n\n" + what.text)
-    message.append(c == '\n' ? "\r" : "") += c;
-  return message;
+letter stamped(letter what) {
+  if (what.id.empty()) what.id = edge::random_hex(16);
+  if (what.written_at == timestamp{}) what.written_at = edge::machine_time();
+  return what;
 }
 
 class folder_mailer final : public mailer {
  public:
   explicit folder_mailer(mail_settings chosen) : chosen_(std::move(chosen)) {}
 
-  /// Its links let people in: nobody else reads the folder. A file is there whole, or not at all.
-  result<void> send(const letter& what) override {
+  /// Its links let people in: nobody else reads the folder. A file is there whole, or not at all; the same letter is
+  /// the same file.
+  result<void> send(const letter& given) override {
+    const auto what = stamped(given);
     namespace fs = std::filesystem;
-    const fs::path folder = chosen_.folder, draft = folder / ".draft";
+    const fs::path folder = chosen_.folder, draft = folder / (".draft-" + edge::random_hex(8));
     std::error_code fault;
     if (fs::create_directories(folder, fault)) fs::permissions(folder, fs::perms::owner_all, fault);
     if (!fault && !(std::ofstream(draft, std::ios::binary) << message_of(what, chosen_.from) << std::flush))
       fault = std::make_error_code(std::errc::io_error);
-    if (!fault) fs::rename(draft, folder / (std::to_string(edge::machine_time().ns) + ".eml"), fault);
+    if (!fault) fs::rename(draft, folder / (std::to_string(what.written_at.ns) + "-" + what.id + ".eml"), fault);
+    if (std::error_code ignored; fault) fs::remove(draft, ignored);
     return fault ? mail_failed(chosen_.folder + ": " + fault.message()) : result<void>();
   }
 
@@ -67,7 +61,7 @@ class smtp_mailer final : public mailer {
   result<void> send(const letter& what) override {
     BV_ASSIGN(const auto password,
               chosen_.password.empty() ? result<std::string>() : passwords_.read(chosen_.password));
-    const auto message = message_of(what, chosen_.from);
+    const auto message = message_of(stamped(what), chosen_.from);
     std::string_view unsent = message;
     const owned<curl_slist, curl_slist_free_all> to(curl_slist_append(nullptr, what.to.c_str()));
     const owned<CURL, curl_easy_cleanup> line(curl_easy_init());
@@ -86,7 +80,13 @@ class smtp_mailer final : public mailer {
     set(CURLOPT_READFUNCTION, &read_on);
     set(CURLOPT_READDATA, &unsent);
     const auto outcome = curl_easy_perform(line.get());
-    return outcome == CURLE_OK ? result<void>() : mail_failed(chosen_.smtp + ": " + curl_easy_strerror(outcome));
+    if (outcome == CURLE_OK) return {};
+    long reply = 0;
+    curl_easy_getinfo(line.get(), CURLINFO_RESPONSE_CODE, &reply);
+    if (reply < 400) return mail_failed(chosen_.smtp + ": " + curl_easy_strerror(outcome));
+    // RFC 5321, 4.2.3. Other replies of 5xx are about TLS and the login, which an operator can put right.
+    const auto why = chosen_.smtp + " answered " + std::to_string(reply);
+    return reply >= 550 && reply <= 554 ? failure(error_kind::conflict, "mail_refused", why) : mail_failed(why);
   }
 
  private:
@@ -119,9 +119,13 @@ result<std::string> parse_smtp_url(std::string_view text) {
   return config::refused("it must be smtp://HOST:PORT or smtps://HOST:PORT; user and password have keys of their own");
 }
 
-std::unique_ptr<mailer> make_mailer(mail_settings chosen, std::string authority, secrets& passwords) {
+std::unique_ptr<mailer> make_mailer(const config::values& all, const std::string& data_dir, secrets& passwords) {
+  auto chosen = all.of<mail_settings>();
+  if (chosen.folder.empty()) chosen.folder = data_dir + "/mail";
+  if (chosen.from.empty())
+    chosen.from = parse_email("no-reply@" + all.of<settings>().host()).value_or("no-reply@localhost");
   if (chosen.smtp.empty()) return std::make_unique<folder_mailer>(std::move(chosen));
-  return std::make_unique<smtp_mailer>(std::move(chosen), std::move(authority), passwords);
+  return std::make_unique<smtp_mailer>(std::move(chosen), all.of<settings>().authority, passwords);
 }
 
 }  // namespace bv::access

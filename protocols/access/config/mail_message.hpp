@@ -1,0 +1,24 @@
+#pragma once
+
+#include <string>
+
+#include "base/time.hpp"
+
+namespace bv::access {
+
+/// Its texts are UTF-8, with line feeds between lines.
+struct letter {
+  std::string to;  ///< parse_email() has passed it
+  std::string subject, text;
+  std::string html = {};      ///< the same as `text`; empty: there is only that
+  std::string sender = {};    ///< the name beside the address
+  std::string language = {};  ///< as "de"
+  std::string id = {};        ///< letters, digits and dots, for its Message-ID; empty: the mailer draws one
+  timestamp written_at = {};  ///< 0: when the mailer gets it
+};
+
+/// As RFC 5322 and MIME want it, in short lines of ASCII. No text can add a field or a part. The same letter gives the
+/// same bytes.
+std::string message_of(const letter& what, const std::string& from);
+
+}  // namespace bv::access

@@ -11,7 +11,7 @@ namespace {
 void change_texts(const struct_type& type, capnp::AnyStruct::Builder in, const text_change& change);
 
 void change_field(const field& of, capnp::AnyPointer::Builder at, const text_change& change) {
-  if (of.personal) {
+  if (of.personal && !(of.optional && at.isNull())) {
     const auto said = at.asReader().getAs<capnp::Text>();
     const auto changed = change(of, {said.begin(), said.size()});
     if (!changed) throw contract_breach{changed.error()};

@@ -36,8 +36,10 @@ class trade_test(unittest.TestCase):
         self.assertGreater(follow_page(self.started(Node(self.folder, APPROVING)), "trade.md"), 8)
 
     def test_after_the_simulators_week_and_a_kill_books_stock_and_reports_agree(self) -> None:
-        node = self.started(Node(self.folder, {**APPROVING, "BV_NODE_SAMPLE_DATA": "false", "BV_HTTP_LISTEN": f"127.0.0.1:{free_ports(1)[0]}"}))
+        node = Node(self.folder, {"BV_NODE_SAMPLE_DATA": "false", "BV_HTTP_LISTEN": f"127.0.0.1:{free_ports(1)[0]}"})
         player = Player(node, ROOT / "actors" / "commerce" / "scenarios" / "week_of_trade.toml")
+        node.settings |= {f"BV_PAYMENTS_{key.upper()}": value for key, value in player.scenario["processor"].items()}
+        self.started(node)
         with ThreadPoolExecutor(1) as beside:
             week = beside.submit(player.play)
             player.wait_for("order/o-ada", "id", ["o-ada"])

@@ -82,7 +82,7 @@ constexpr invoice_words invoice_languages[] = {
 };
 
 constexpr char sheet_frame[] = R"(<!doctype html>
-<html lang="{}"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1"><title>{}</title>
+<html lang="{}"><meta charset="utf-8"><meta name="viewport" content="width=700"><title>{}</title>
 <style>
 @page { size: A4; margin: 18mm }
 body { font: 10.5pt/1.45 system-ui, sans-serif; color: #1c1c1e; background: #fff; max-width: 175mm; margin: 2rem auto; padding: 0 1rem }

@@ -90,8 +90,7 @@ decision settle(unfolding next, unit_list back, const std::string& reason, const
       bought && is_fully_refunded(now) && now.request != request::cancellation && !mutated("refund-unheard");
   if (ends) {
     if (is_unsent(now) || mutated("sent-goods-restocked")) back = rest_of(now, now.restocked);
-    for (const auto& one : now.to_send)
-      if (!back.find(one.sku) || back.find(one.sku)->quantity < one.quantity) back.put(one);
+    add(back, now.to_send);
     next.happened(refunded{*now.refunded, reason, about.now});
   }
   if (!back.empty()) next.happened(goods_returned{fresh_id("return-", about), std::move(back), about.now});
@@ -101,8 +100,8 @@ decision settle(unfolding next, unit_list back, const std::string& reason, const
 }
 
 unit_list back_with(const state& now, const grant& granted) {
-  const bool on_the_shelf = granted.restock || granted.unsent || is_unsent(now);
-  return on_the_shelf ? within(rest_of(now, now.restocked), granted.lines) : unit_list{};
+  if (granted.unsent || is_unsent(now)) return within(rest_of(now, now.restocked), granted.lines);
+  return granted.restock ? within(less(rest_of(now, now.restocked), now.to_send), granted.lines) : unit_list{};
 }
 
 decision give(unfolding next, grant granted, const std::string& reason, const runtime::context& about) {

@@ -39,8 +39,9 @@ TEST_CASE("application: hosts the aggregates of its domains and the sagas") {
   for (const auto& one : here.node->metrics().projections) followed.insert(one.name);
   CHECK(followed.contains("stock_view"));
   CHECK(followed.contains("saga_list"));
-  REQUIRE(here.node->metrics().subscriptions.size() == 1);
-  CHECK(here.node->metrics().subscriptions.front().name == "commerce");
+  std::set<std::string> cursors;
+  for (const auto& one : here.node->metrics().subscriptions) cursors.insert(one.name);
+  CHECK(cursors == std::set<std::string>{"commerce", "invoices"});
   CHECK_FALSE(here.application.queries([&](std::string_view name) { return here.node->projection_of(name); }).empty());
 }
 

@@ -1,5 +1,7 @@
 // covers: actors/commerce/rules/orders/decisions.cpp actors/commerce/rules/orders/evolve.cpp actors/commerce/rules/orders/parcels.cpp actors/commerce/rules/orders/returns.cpp actors/commerce/rules/orders/number.hpp actors/commerce/sagas/exchange.cpp
+#include "actors/commerce/rules/order_refunds.hpp"
 #include "actors/commerce/tests/trade/open_shop.hpp"
+#include "actors/runtime/random.hpp"
 
 namespace bv::commerce::trade {
 namespace {
@@ -106,6 +108,56 @@ TEST_CASE("returns: an exchange takes other goods from the shelf and no money; i
   CHECK(here.refunded("o") == 29'90);
   CHECK(here.available("SHIRT-M") == 20);
   CHECK(exchange("t", "SHIRT-L") == "units_unknown");
+}
+
+order::command any_wish(runtime::random_source& dice) {
+  const auto one_in = [&](std::uint64_t many) { return dice.next() % many == 0; };
+  const units some{{one_in(2) ? "SHIRT-M" : "MUG", one_in(3) ? 2u : 1u}};
+  const auto id = std::to_string(dice.next() % 3);
+  const std::vector<order::command> all{order::send_parcel{some},
+                                        order::send_parcel{some},
+                                        order::send_parcel{.return_id = id},
+                                        order::cancel_lines{some},
+                                        order::ask_return{id, some},
+                                        order::ask_return{id, {{"SHIRT-M", 1}}, units{{"SHIRT-L", 1}}},
+                                        order::receive_return{.return_id = id, .restock = one_in(2)},
+                                        order::receive_return{id, some, true},
+                                        order::decline_return{id, "no"},
+                                        order::take_back{some},
+                                        order::accept_refund{.lines = some, .restock = one_in(2)},
+                                        order::accept_refund{.amount = usd(7'77)},
+                                        order::accept_refund{.everything = one_in(3), .restock = one_in(2)}};
+  return all[dice.next() % all.size()];
+}
+
+TEST_CASE(
+    "returns: whatever is done in whatever order, no unit is both to be sent and on the shelf, and the report has what "
+    "is kept") {
+  open_shop here;
+  here.offer("TEN", {.percent = 10});
+  for (const auto* sku : {"MUG", "SHIRT-M", "SHIRT-L"}) here.tell<inventory::contract>(sku, inventory::receive{980});
+  std::map<std::string, std::int64_t> gone;
+  std::int64_t kept = 0;
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+    CAPTURE(seed);
+    runtime::random_source dice(seed);
+    const auto id = std::to_string(seed);
+    auto now = here.buy(id, {{"MUG", 3}, {"SHIRT-M", 3}}, with_coupons({"TEN"}));
+    for (int step = 0; step < 25; ++step) {
+      here.on_order(id, any_wish(dice));
+      now = here.order(id);
+      REQUIRE(now.request == order::request::none);
+      REQUIRE(order::less(order::in_the_house(now), order::rest_of(now, now.restocked)).empty());
+    }
+    for (const auto& one : order::rest_of(now, now.restocked)) gone[one.sku] += one.quantity;
+    for (const auto& one : now.returns)
+      gone["SHIRT-L"] += one.status == return_status::to_send || one.status == return_status::exchanged;
+    kept += now.total.minor - here.refunded(id);
+  }
+  CHECK(gone["SHIRT-L"] > 0);
+  for (const auto& [sku, count] : gone) CHECK(here.available(sku) == 1000 - count);
+  CHECK(here.answer<desk::report>(desk::sales_report{desk::grouping::product}).totals.at(0).net_minor == kept);
+  CHECK(here.notes.empty());
 }
 
 TEST_CASE("disputes: while one is open nothing leaves and nothing goes back") {

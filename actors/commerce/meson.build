@@ -50,7 +50,8 @@ tests = files('tests/address_test.cpp', 'tests/lines_test.cpp', 'tests/order_pro
 saga_tests = files('tests/sagas/checkout_test.cpp', 'tests/sagas/commerce_domain_test.cpp', 'tests/sagas/reversal_test.cpp',
   'tests/sagas/shop_world.cpp', 'tests/trade/after_the_order_test.cpp', 'tests/trade/desk_test.cpp', 'tests/trade/money_properties_test.cpp',
   'tests/trade/prices_test.cpp')
-sim_tests = files('tests/sim/cart_model_test.cpp', 'tests/sim/commerce_fold_test.cpp', 'tests/sim/facts_known_test.cpp',
+sim_tests = files('tests/sim/books_agree_test.cpp', 'tests/sim/limits_hold_test.cpp',
+  'tests/sim/cart_model_test.cpp', 'tests/sim/commerce_fold_test.cpp', 'tests/sim/facts_known_test.cpp',
   'tests/sim/money_conserved_test.cpp', 'tests/sim/never_oversold_test.cpp', 'tests/sim/operators_test.cpp', 'tests/sim/outage_test.cpp',
   'tests/sim/people_test.cpp', 'tests/sim/processor_test.cpp', 'tests/sim/record_test.cpp', 'tests/sim/stock_test.cpp',
   'tests/sim/session_shelves_test.cpp', 'tests/sim/story_test.cpp', 'tests/sim/unknown_goods_test.cpp', 'tests/sim/workload_test.cpp')

@@ -1,6 +1,7 @@
 #pragma once
 
-#include "tools/bench/benches.hpp"
+#include "tools/bench/harness/bench_options.hpp"
+#include "tools/bench/harness/bench_result.hpp"
 
 namespace bv::bench {
 

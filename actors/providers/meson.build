@@ -1,2 +1,15 @@
-# Who takes the money.
-sources = files('domain.cpp')
+# Who takes the money: wallets as a provider, disputes, and whether the provider's books agree with ours.
+aggregates = ['debit', 'reconciliation']
+
+foreach name : aggregates + ['differences', 'dispute_list', 'errands']
+  contracts += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
+endforeach
+
+# The contract of disputes is among the sagas': protocols tell of them.
+rules = files('rules/dispute.cpp', 'views/differences.cpp', 'views/disputes.cpp', 'views/statements.cpp')
+sources = files('domain.cpp', 'sagas/disputes.cpp', 'sagas/reconciliation.cpp', 'sagas/wallet.cpp', 'sim/wallet_book.cpp')
+scenarios = files('scenarios/wallets_and_disputes.toml')
+tests = files('tests/differences_test.cpp', 'tests/dispute_test.cpp')
+saga_tests = files('tests/sagas/providers_test.cpp')
+sim_tests = files('tests/sim/wallet_book_test.cpp')
+needs = [commerce_dep, payments_dep]

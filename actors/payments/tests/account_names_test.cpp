@@ -14,4 +14,6 @@ TEST_CASE("account names: no id can be of two kinds of owner") {
     CHECK_MESSAGE(realm_of(id) == realm::people, id);
   CHECK(realm_of(outside_account("EUR")) == realm::platform);
   CHECK(realm_of(fees_account("EUR")) == realm::platform);
+  CHECK(realm_of(shop_account("EUR")) == realm::shop);
+  CHECK(realm_of("shop-keeper") == realm::people);
 }

@@ -1,0 +1,13 @@
+#pragma once
+
+#include <memory>
+
+#include "sim/checkers/domain_book.hpp"
+
+namespace bv::providers {
+
+/// What the simulator knows of payments by wallet: the processor of cards never sees their money, and at rest the ledger
+/// has moved what each of them says, and holds nothing for it.
+std::unique_ptr<sim::domain_book> open_wallet_book();
+
+}  // namespace bv::providers

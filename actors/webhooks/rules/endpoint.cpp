@@ -80,8 +80,8 @@ decision on(const state& now, const resume&, const runtime::context&) {
 decision on(const state&, const replay& wish, const runtime::context&) {
   if (wish.after.value_or("").empty() && wish.since == timestamp{} && !wish.only_missed)
     return malformed("replay_unbounded", "say where it begins: after, since or onlyMissed");
-  if (wish.until != timestamp{} && wish.until <= wish.since)
-    return malformed("window_empty", "until has to be later than since", "until");
+  if (wish.before != timestamp{} && wish.before <= wish.since)
+    return malformed("window_empty", "`before` has to be later than `since`", "before");
   return std::vector<event>{replay_asked{wish}};
 }
 

@@ -108,8 +108,8 @@ TEST_CASE("webhook: the last thousand missed events are kept until they arrive")
 
 TEST_CASE("webhook: a replay says where it begins, and runs until a report has none") {
   endpoint_story story;
-  story.made().when(replay{.until = start}).rejected("replay_unbounded", error_kind::invalid);
-  story.when(replay{.since = start, .until = start}).rejected("window_empty", error_kind::invalid);
+  story.made().when(replay{.before = start}).rejected("replay_unbounded", error_kind::invalid);
+  story.when(replay{.since = start, .before = start}).rejected("window_empty", error_kind::invalid);
   story.when(replay{.only_missed = true}).then({replay_asked{{.only_missed = true}}});
   story.reports({.replayed = progress{}});
   CHECK(story.now_held().replay.has_value());

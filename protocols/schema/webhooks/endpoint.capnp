@@ -19,7 +19,7 @@ struct Retry $Bv.doc("An entity whose events wait behind one that has failed.") 
 
 struct Progress {
   cursor @0 :Text $Bv.doc("All up to here has arrived, was given up, or is among the retries. Empty: it has not begun.");
-  end @1 :Text $Bv.doc("The cursor at which a replay ends.");
+  endCursor @1 :Text $Bv.doc("Where a replay ends.");
   retries @2 :List(Retry);
 }
 
@@ -42,7 +42,7 @@ struct Attempt {
 struct Replay {
   after @0 :Text $Bv.optional $Bv.maxLength(4096) $Bv.doc("A cursor, of the endpoint or of /api/events.");
   since @1 :Int64 $Bv.instant $Bv.doc("No event that is older.");
-  until @2 :Int64 $Bv.instant $Bv.doc("Only events that are older.");
+  before @2 :Int64 $Bv.instant $Bv.doc("Only events that are older.");
   onlyMissed @3 :Bool $Bv.doc("Only those that were given up.");
 }
 
@@ -126,7 +126,7 @@ const unknownEvent :Bv.Rejection = (code = "unknown_event", why = "One of the na
 const badSecret :Bv.Rejection = (code = "bad_secret", why = "The secret is not whsec_ and 24 to 64 bytes in base64.");
 const badCursor :Bv.Rejection = (code = "bad_cursor", why = "The cursor is none of this event log.");
 const replayUnbounded :Bv.Rejection = (code = "replay_unbounded", why = "None of after, since and onlyMissed says where the replay begins.");
-const windowEmpty :Bv.Rejection = (code = "window_empty", why = "until is not later than since.");
+const windowEmpty :Bv.Rejection = (code = "window_empty", why = "The window ends before it begins.");
 const reportStale :Bv.Rejection = (code = "report_stale", why = "Another courier has reported, or the endpoint was told to begin anew.");
 
 struct Command {

@@ -46,9 +46,9 @@ result<endpoint::progress> replay_progress(const mailbag& bag, const endpoint::s
     BV_ASSIGN(const auto since, bag.cursor_at(wish.since, mailbag::dropped::behind));
     combine(begin, since, std::ranges::max);
   }
-  if (wish.until != timestamp{}) {
-    BV_ASSIGN(const auto until, bag.cursor_at(wish.until, mailbag::dropped::behind));
-    combine(end, until, std::ranges::min);
+  if (wish.before != timestamp{}) {
+    BV_ASSIGN(const auto before, bag.cursor_at(wish.before, mailbag::dropped::behind));
+    combine(end, before, std::ranges::min);
   }
   return endpoint::progress{to_text(begin), to_text(end)};
 }

@@ -30,8 +30,8 @@ result<track> track::make(const mailbag& bag, const endpoint::progress& kept, fi
   track made(bag, found, std::move(wanted));
   const auto shards = bag.log().shard_count();
   BV_ASSIGN(made.read_, runtime::parse_cursor(kept.cursor, shards));
-  if (!kept.end.empty()) {
-    BV_ASSIGN(made.end_, runtime::parse_cursor(kept.end, shards));
+  if (!kept.end_cursor.empty()) {
+    BV_ASSIGN(made.end_, runtime::parse_cursor(kept.end_cursor, shards));
   }
   made.open_.resize(shards);
   for (const auto& one : kept.retries) made.held_.emplace(one.entity, held_entity{one});

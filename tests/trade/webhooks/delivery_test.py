@@ -114,9 +114,9 @@ class delivery_test(with_receivers):
 
     def test_what_is_wrong_is_said_at_once(self) -> None:
         sound = {"url": "https://partner.invalid/", "events": ["cart"], "secret": new_secret()}
-        for wrong, code in (({"url": "https://ann@partner.invalid/"}, "bad_url"), ({"events": ["crat"]}, "unknown_event"),
-                            ({"events": ["bv_apikey"]}, "unknown_event"), ({"events": ["webhooks.*"]}, "unknown_event"), ({"secret": "x" * 40}, "bad_secret")):
-            self.assertEqual(code_of(self.node.request("POST", "/api/webhooks", sound | wrong)), code)
+        for field, wrong, code in (("url", "https://ann@partner.invalid/", "bad_url"), ("events", ["crat"], "unknown_event"), ("events", ["bv_apikey"], "unknown_event"),
+                                   ("events", ["webhooks.*"], "unknown_event"), ("secret", "x" * 40, "bad_secret")):
+            self.assertEqual(code_of(self.node.request("POST", "/api/webhooks", {**sound, field: wrong})), code)
         _, endpoint = self.endpoint("payment")
         self.assertEqual(code_of(self.node.request("POST", endpoint.path + "/replays", {"after": "?"})), "bad_cursor")
 

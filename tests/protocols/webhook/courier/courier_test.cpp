@@ -194,7 +194,7 @@ TEST_CASE("courier: a replay sends its window, or all behind its cursor, and not
     all.push_back(world.happen(i % 7));
     world.pass(1min);
   }
-  world.tell(endpoint::replay{.since = times[13], .until = times[41]});
+  world.tell(endpoint::replay{.since = times[13], .before = times[41]});
   world.pass(1min);
   CHECK(world.ids(60) == id_set(all.begin() + 13, all.begin() + 41));
   world.tell(endpoint::replay{.after = cursor});

@@ -3,10 +3,12 @@ tools_client = static_library('tools_client', 'audit_commands.cpp', 'entity_comm
   include_directories: root_inc, dependencies: [runtime_dep, rpc_names_dep, repl_terminal_dep, boost_dep])
 tools_client_dep = declare_dependency(link_with: tools_client, include_directories: root_inc, dependencies: [runtime_dep, repl_terminal_dep])
 
-# `bv ledger`; apart, because it knows a domain.
+# `bv ledger` and `bv catalog`; apart, because they know a domain.
 if alone
   tools_ledger_dep = declare_dependency(dependencies: [tools_client_dep, payments_dep], link_with: static_library('tools_ledger', 'ledger_sample.cpp', 'ledger_verify.cpp',
     include_directories: root_inc, dependencies: [tools_client_dep, payments_dep, rpc_names_dep, boost_dep]))
+  tools_catalog_dep = declare_dependency(dependencies: [tools_client_dep, catalogue_dep], link_with: static_library('tools_catalog', 'catalog_commands.cpp',
+    include_directories: root_inc, dependencies: [tools_client_dep, catalogue_dep, commerce_dep, boost_dep]))
 endif
 
 # How they and `bv repl` find the node; apart, because it knows a node's config.

@@ -10,6 +10,7 @@
 #include "actors/commerce/views/stock_view.hpp"
 #include "actors/common/currency.hpp"
 #include "actors/common/money.hpp"
+#include "actors/common/text.hpp"
 #include "actors/runtime/refusal.hpp"
 
 namespace bv::commerce::product {
@@ -29,8 +30,9 @@ result<void> check_price(const money& price, const runtime::context& about, cons
 
 // --- Details. Those that a product has hold nothing empty, so equal products compare equal. ---
 
-const std::string& key_of(const option& one) { return one.name; }
-const std::string& key_of(const attribute& one) { return one.name; }
+/// "Colour" is "colour": the search takes them for one facet.
+std::string key_of(const option& one) { return common::folded(one.name); }
+std::string key_of(const attribute& one) { return common::folded(one.name); }
 const std::string& key_of(const money& one) { return one.currency; }
 const std::string& key_of(const translation& one) { return one.language; }
 
@@ -59,10 +61,11 @@ result<void> change_by_key(std::optional<std::vector<Element>>& held, const std:
                            const std::string& where) {
   if (!given) return {};
   auto all = held && !given->empty() ? *held : std::vector<Element>{};
-  std::set<std::string_view> seen;
+  std::set<std::string> seen;
   for (const auto& one : *given) {
-    if (!seen.insert(key_of(one)).second) return malformed("details_invalid", key_of(one) + " is given twice", where);
-    const auto there = std::ranges::find_if(all, [&](const Element& other) { return key_of(other) == key_of(one); });
+    const auto key = key_of(one);
+    if (!seen.insert(key).second) return malformed("details_invalid", key + " is given twice", where);
+    const auto there = std::ranges::find_if(all, [&](const Element& other) { return key_of(other) == key; });
     change_element(there == all.end() ? all.emplace_back() : *there, one);
   }
   std::erase_if(all, [](const Element& one) { return says_nothing(one); });

@@ -112,7 +112,7 @@ TEST_CASE("product: details that make no sense are refused") {
     story.when(update{.details = std::move(given)}).rejected(code, error_kind::invalid);
   };
   story.given({mug_created});
-  refused({.options = {{{"size", "M"}, {"size", "L"}}}});
+  refused({.options = {{{"size", "M"}, {"Size", "L"}}}});
   for (const auto* number : {"1,5", "1.", "-", "1e3", "1234567890123456"})
     refused({.attributes = {{{"litres", number, attribute_type::number}}}});
   refused({.attributes = {{{"lid", "perhaps", attribute_type::yes_no}}}});

@@ -18,6 +18,7 @@
 #include "actors/commerce/commerce.hpp"
 #include "actors/commerce/product.hpp"
 #include "actors/commerce/product_search.hpp"
+#include "actors/commerce/views/offers.hpp"
 #include "actors/commerce/views/queries.hpp"
 #include "actors/commerce/views/stock_view.hpp"
 #include "actors/common/listing.hpp"
@@ -256,8 +257,8 @@ result<product_page> walk_in_order(const runtime::projection_view& view, std::st
   return page;
 }
 
-result<product_page> search(const search_products& asked, const runtime::asking& from, std::string_view tenant,
-                            const runtime::projection_view& view) {
+result<product_page> regular_page(const search_products& asked, const runtime::asking& from, std::string_view tenant,
+                                  const runtime::projection_view& view) {
   auto query = asked;
   if (query.category && category_key(*query.category).empty()) query.category.reset();  // a form that was left blank
   wanted want{query, common::words_searched(query.text.value_or("")), from};
@@ -270,6 +271,19 @@ result<product_page> search(const search_products& asked, const runtime::asking&
     if (few) return sort_candidates(view, tenant, want, *few);
   }
   return walk_in_order(view, tenant, want);
+}
+
+/// Filters and order go by the regular price: a sale begins and ends without an event that would move the indexes.
+result<product_page> search(const search_products& asked, const runtime::asking& from, std::string_view tenant,
+                            const runtime::projection_view& view) {
+  BV_ASSIGN(auto page, regular_page(asked, from, tenant, view));
+  for (auto& row : page.items) {
+    const auto sale = from.known ? sale_price_of(*from.known, tenant, row.sku, from.now) : std::nullopt;
+    if (!sale || sale->price.currency != row.price.currency) continue;
+    row.regular_price = std::exchange(row.price, sale->price);
+    row.until = sale->until;
+  }
+  return page;
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "tools/bv/command_line.hpp"
 #include "tools/bv/one_shot.hpp"
 #include "tools/bv/own/bench_command.hpp"
+#include "tools/bv/own/catalog_command.hpp"
 #include "tools/bv/own/chaos_command.hpp"
 #include "tools/bv/own/new_command.hpp"
 #include "tools/bv/own/trace_command.hpp"
@@ -57,6 +58,7 @@ void add_own_commands(CLI::App& app, invocation& call) {
   add_trace_command(app, call);
   add_chaos_commands(app, call);
   add_ledger(app, call);
+  add_catalog_commands(app, call);
 }
 
 }  // namespace

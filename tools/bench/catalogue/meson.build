@@ -1,0 +1,1 @@
+catalogue_sources = files('catalogue_bench.cpp', 'goods.cpp')

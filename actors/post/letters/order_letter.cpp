@@ -88,7 +88,8 @@ class order_writer {
   }
 
   letter::compose signed_off() && {
-    add(block_kind::small_print, order_line() + "\n" + std::string(say_.why_this_mail));
+    add(block_kind::small_print, order_line() + "\n" + date_line());
+    add(block_kind::small_print, say_.why_this_mail);
     if (const auto& seller = parties_.seller) {
       auto lines = split(seller->name + "\n" + seller->address, '\n');
       if (!seller->tax_id.empty()) lines.push_back(fmt::format("{} {}", say_.tax_id, seller->tax_id));
@@ -158,10 +159,11 @@ class order_writer {
     made_.content.blocks.back().personal = std::move(personal);
   }
 
-  std::string order_line() const {
+  std::string order_line() const { return fmt::format(fmt::runtime(say_.order), number_); }
+  std::string date_line() const {
     const auto day =
         common::date_in(say_.language, order_.placed_at, parties_.seller ? parties_.seller->time_zone : "");
-    return fmt::format(fmt::runtime(say_.order_of), number_, day);
+    return fmt::format(fmt::runtime(say_.placed_on), day);
   }
   std::string amount(std::int64_t minor) const {
     return common::money_in(say_.language, {minor, order_.total.currency});

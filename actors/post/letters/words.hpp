@@ -13,7 +13,7 @@ struct opening {
 struct words {
   std::string_view language;
   opening paid, shipped, delivered, cancelled, refunded, return_asked, return_received, return_declined;
-  std::string_view order_of;  ///< {0}: its number; {1}: its date
+  std::string_view order, placed_on;  ///< {}: its number, and its date
   std::string_view view_order, subtotal, shipping, free, total;
   std::string_view tax_on_top, tax_included;  ///< {0}: its name; {1}: its percent
   char decimal_mark;

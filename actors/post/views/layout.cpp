@@ -42,9 +42,7 @@ std::string text_of(const block& one, const content& letter) {
     case block_kind::address:
     case block_kind::small_print: break;
     case block_kind::heading: return "## " + text;
-    case block_kind::item:
-      return "- " + text + (one.detail.empty() ? "" : " (" + one.detail + ")") +
-             (one.aside.empty() ? "" : ": " + one.aside);
+    case block_kind::item: return "- " + text + (one.detail.empty() ? " " : " (" + one.detail + "): ") + one.aside;
     case block_kind::row:
     case block_kind::total: return text + ": " + one.aside;
     case block_kind::button: return leads_to_a_page(letter) ? text + ":\n" + letter.link : "";
@@ -68,7 +66,7 @@ html html_of(const block& one, const content& letter) {
   html text;
   for (const auto& line : lines_of(one)) text += text.markup().empty() ? html(line) : html::of("<br>{}", {line});
   switch (one.kind) {
-    case block_kind::title: return html::of(R"(<h1 style="margin:0;font-size:24px;line-height:1.3">{}</h1>)", {text});
+    case block_kind::title: return html::of(R"(<h1 style="margin:0;font-size:21px;line-height:1.3">{}</h1>)", {text});
     case block_kind::heading:
       return html::of(R"(<h2 style="margin:28px 0 0;font-size:14px;color:#52525b">{}</h2>)", {text});
     case block_kind::item:

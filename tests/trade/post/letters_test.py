@@ -52,10 +52,11 @@ class letters_test(unittest.TestCase):
         assert answer.ok, (path, answer.body)
         return answer.json if "json" in answer.headers["content-type"] else answer.body.decode()
 
-    def buy(self, who: str, language: str = "en", address: dict[str, str] = NEW_YORK) -> str:
+    def buy(self, who: str, language: str = "en", address: dict[str, str] = NEW_YORK, **more: object) -> str:
+        self.ask("clerk", "GET", "/api/outbox?limit=1")  # a query waits for the read models, by which a checkout goes
         for sku, quantity in (("MUG-1", 2), ("CANDLE-1", 1)):
             self.ask(who, "POST", "/api/cart/items", {"sku": sku, "quantity": quantity})
-        return str(self.ask(who, "POST", "/api/orders", {"email": f"{who}@example.com", "language": language, "shipTo": address})["id"])
+        return str(self.ask(who, "POST", "/api/orders", {"email": f"{who}@example.com", "language": language, "shipTo": address, **more})["id"])
 
     def letter(self, order: str, status: str) -> dict[str, Any]:
         """The newest about the order, once it has that status."""
@@ -86,6 +87,14 @@ class letters_test(unittest.TestCase):
             self.assertEqual(self.ask("clerk", "GET", "/api/outbox/preview?letter=" + self.letter(order["id"], "sent")["id"]), page)
         for _, raw in self.mails.got:
             self.assertTrue(raw.isascii() and max(map(len, raw.split(b"\r\n"))) <= 78, raw)
+
+    def test_with_a_coupon_and_included_taxes_it_adds_up_too(self) -> None:
+        self.ask("clerk", "PUT", "/api/promotions/TEN", {"name": "Ten off", "kind": "percent", "percent": 10})
+        self.ask("clerk", "PUT", "/api/shops/main", {**TERMS, "taxIncluded": True})
+        self.addCleanup(self.ask, "clerk", "PUT", "/api/shops/main", TERMS)
+        self.buy("kim", "en", BERLIN, coupons=["TEN"])
+        self.assertIn("Subtotal: $39.00\nShipping · DHL: $4.90\nTen off: -$3.90\nTotal: $40.00\nIncludes MwSt. 19%: $6.38\n",
+                      part_of(self.mails.await_mail("kim@example.com", 1), "plain"))
 
     def test_each_step_of_an_order_is_told_once(self) -> None:
         order = "/api/orders/" + self.buy("bea", "de", BERLIN)

@@ -13,7 +13,7 @@ from bv_node import eventually, temporary_folder
 from checked import Checked, bearer, code_of
 from receivers import MailServer, PushService, part_of
 
-TERMS = {"seller": {"name": "Lindwurm Tee & Töpferei", "address": "Marktgasse 1\n04109 Leipzig", "country": "DE", "taxId": "DE999999999", "timeZone": "Europe/Berlin"},
+TERMS: dict[str, Any] = {"seller": {"name": "Lindwurm Tee & Töpferei", "address": "Marktgasse 1\n04109 Leipzig", "country": "DE", "taxId": "DE999999999", "timeZone": "Europe/Berlin"},
          "taxRates": [{"country": "DE", "name": "MwSt.", "percent": "19"}, {"country": "JP", "name": "消費税", "percent": "10"}, {"country": "US", "name": "Sales tax", "percent": "8.875"}],
          "shipping": [{"id": "parcel", "name": "DHL", "rates": [{"price": {"minor": 490, "currency": "USD"}}]}]}
 BERLIN = {"name": "Jürgen <b>Groß</b>", "line1": "Lindenallee 7", "city": "Berlin", "postalCode": "10115", "country": "DE"}
@@ -56,7 +56,7 @@ class letters_test(unittest.TestCase):
         self.ask("clerk", "GET", "/api/outbox?limit=1")  # a query waits for the read models, by which a checkout goes
         for sku, quantity in (("MUG-1", 2), ("CANDLE-1", 1)):
             self.ask(who, "POST", "/api/cart/items", {"sku": sku, "quantity": quantity})
-        return str(self.ask(who, "POST", "/api/orders", {"email": f"{who}@example.com", "language": language, "shipTo": address, **more})["id"])
+        return str(self.ask(who, "POST", "/api/orders", dict(more, email=f"{who}@example.com", language=language, shipTo=address))["id"])
 
     def letter(self, order: str, status: str) -> dict[str, Any]:
         """The newest about the order, once it has that status."""

@@ -29,7 +29,6 @@ struct Buyer { customer @0 :Text; quantity @1 :UInt32; }
 
 struct State $Bv.doc("The sale as it stands. Shoppers look at its ticker.")
     $Bv.route(method = "GET", path = "/api/sales/{id}") $Bv.scope("sale:read")
-    $Bv.grants(role = "guest", scopes = ["sale:claim"])
     $Bv.grants(role = "customer", scopes = ["sale:claim"])
     $Bv.grants(role = "staff", scopes = ["sale:read", "sale:write"]) {
   plan @0 :Plan $Bv.optional;

@@ -275,4 +275,5 @@ WAYS: dict[str, dict[str, Way]] = {
     "rpc": {"RPC": rpc, "bv": one_by_one(command_line), "REPL": repl},
     "admin": {},
     "access": {},
+    "webhook": {},
 }

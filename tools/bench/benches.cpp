@@ -2,6 +2,7 @@
 
 #include "tools/bench/growth/growth.hpp"
 #include "tools/bench/trade/trade.hpp"
+#include "tools/bench/webhooks/webhooks_bench.hpp"
 
 namespace bv::bench {
 
@@ -20,6 +21,7 @@ const std::vector<bench>& benches() {
       {"websocket-fan-out", "one event to 10,000 WebSockets", run_websocket_fan_out},
       {"websocket-memory", "what 10,000 idle WebSockets take", run_websocket_memory},
       {"websocket-tls-memory", "the same with TLS", run_websocket_tls_memory},
+      {"webhooks", "events of 640 carts to one quick receiver, signed and in order", run_webhooks},
       {"graphql-catalogue", "a page with 20 products and the cart, by GraphQL", run_graphql_catalogue},
       {"graphql-product", "a page with a product, four like it and the cart", run_graphql_product},
       {"graphql-orders", "a page with ten orders, their lines and payments, and the cart", run_graphql_orders},

@@ -125,7 +125,7 @@ TEST_CASE("shop contracts: all that a node hosts, each found by its name") {
   for (const auto* one : contracts) names.insert(one->name());
   CHECK(names == std::set<std::string>{"account", "barcode", "cart", "cluster", "intent", "inventory", "limits",
                                        "order", "payment", "product", "saga", "bv_apikey", "bv_audit", "bv_client",
-                                       "bv_grant", "bv_issuer", "bv_login", "bv_person"});
+                                       "bv_grant", "bv_issuer", "bv_login", "bv_person", "bv_webhook"});
   CHECK(contracts.size() == names.size());
   CHECK(find_contract(contracts, "cart") == &cart::contract::reflection());
   CHECK(find_contract(contracts, "carts") == nullptr);

@@ -14,7 +14,7 @@ NAMES = ["journal", "encryption", "commands", "hot", "http", "access-http", "acc
          "websocket-commands", "websocket-fan-out", "websocket-memory", "websocket-tls-memory", "webhooks",
          "graphql-catalogue", "graphql-product", "graphql-orders", "graphql-validate", "grpc-commands",
          "rpc-throughput", "rpc-latency", "transfers-spread", "transfers-hot", "transfers-batch", "script-throughput", "script-latency", "latency",
-         "checkout", "checkout-http", "checkout-taxed", "sale", "memory", "recovery", "recovery-hot",
+         "checkout", "checkout-http", "checkout-taxed", "sale", "catalogue-import", "catalogue-search", "memory", "recovery", "recovery-hot",
          "growth-entities", "growth-shards", "growth-state", "growth-journal", "growth-history", "growth-rare", "cluster-throughput", "cluster-latency", "cluster-failover", "cluster-idle", "cluster-transfer", "sim"]
 KEYS = {"name", "value", "unit", "reference", "reference_value", "ratio", "p50_ms", "p99_ms", "cpu_us_per_op", "in_flight",
         "durability", "seed", "checks", "curves"}

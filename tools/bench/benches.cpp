@@ -1,5 +1,6 @@
 #include "tools/bench/benches.hpp"
 
+#include "tools/bench/catalogue/catalogue_bench.hpp"
 #include "tools/bench/growth/growth.hpp"
 #include "tools/bench/trade/trade.hpp"
 #include "tools/bench/webhooks/webhooks_bench.hpp"
@@ -40,6 +41,8 @@ const std::vector<bench>& benches() {
        run_checkout_http},
       {"checkout-taxed", "checkouts with an address, shipping, taxes, a coupon and an invoice", run_checkout_taxed},
       {"sale", "50,000 buyers claim 5,000 units of one SKU over HTTP, 1,000 at a time", run_sale},
+      {"catalogue-import", "a CSV of 100,000 products, until all are on the shelves and found", run_catalogue_import},
+      {"catalogue-search", "p99 of searches with facets in 100,000 products, over HTTP", run_catalogue_search},
       {"memory", "a million carts, live and passivated", run_memory},
       {"recovery", "start with a million carts on disk", run_recovery},
       {"recovery-hot", "the first look at a cart that was in use until a kill -9", run_recovery_hot},

@@ -1,6 +1,7 @@
+subdir('catalogue')
 subdir('growth')
 subdir('webhooks')
-bench_lib = static_library('bench', growth_sources, webhooks_bench_sources,
+bench_lib = static_library('bench', catalogue_sources, growth_sources, webhooks_bench_sources,
   'access_bench.cpp', 'benches.cpp', 'checkout_bench.cpp', 'cluster_failover_bench.cpp', 'cluster_idle_bench.cpp', 'cluster_load_bench.cpp',
   'cluster_transfer_bench.cpp', 'commands_bench.cpp', 'graphql_bench.cpp', 'hot_bench.cpp', 'http_bench.cpp', 'journal_bench.cpp', 'latency_bench.cpp',
   'live_bench.cpp', 'memory_bench.cpp', 'recovery_bench.cpp', 'rpc_bench.cpp', 'script_bench.cpp', 'sim_bench.cpp',

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/entities/aggregate.hpp"
+#include "actors/runtime/facts.hpp"
 #include "actors/runtime/gateway.hpp"
 #include "base/bytes.hpp"
 #include "base/result.hpp"

@@ -9,7 +9,7 @@ public_inc = include_directories('..')
 # base/result.hpp comes with the client library.
 inner = {
   'actors/common': ['query_of.hpp'],
-  'actors/runtime': ['clock.hpp', 'gateway.hpp', 'metrics.hpp', 'note.hpp', 'query.hpp', 'refusal.hpp', 'settings.hpp'],
+  'actors/runtime': ['clock.hpp', 'facts.hpp', 'gateway.hpp', 'metrics.hpp', 'note.hpp', 'query.hpp', 'refusal.hpp', 'settings.hpp'],
   'actors/runtime/entities': ['aggregate.hpp'],
   'actors/runtime/log': ['event_kinds.hpp', 'event_log.hpp', 'projection.hpp', 'subscription.hpp'],
   'base': ['assert.hpp', 'bytes.hpp', 'entity_key.hpp', 'hash.hpp', 'keyed_list.hpp', 'overloaded.hpp', 'strong.hpp', 'time.hpp'],

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "base/bytes.hpp"
+
+namespace bv::runtime {
+
+/// Rows of other aggregates' projections that a decision may look at. They trail the truth by the
+/// projection's lag, so a decision uses them for advice (price, availability), never for a promise.
+class facts {
+ public:
+  virtual ~facts() = default;
+  /// The encoded row of a projection, or nothing.
+  virtual std::optional<bytes> find(std::string_view projection, std::string_view key) const = 0;
+};
+
+/// A fact as a generated type.
+template <class Row>
+std::optional<Row> find_row(const facts& known, std::string_view projection, std::string_view key) {
+  const auto found = known.find(projection, key);
+  if (!found) return std::nullopt;
+  Row row;
+  if (!decode(*found, row)) return std::nullopt;  // generated beside Row
+  return row;
+}
+
+}  // namespace bv::runtime

@@ -51,7 +51,7 @@ struct Checkout {
   billTo @2 :Address $Bv.optional $Bv.doc("Absent: the same.");
   shipping @3 :Text $Bv.optional $Bv.maxLength(40) $Bv.doc("The method's id; absent: the cheapest.") $Bv.example("\"parcel\"");
   coupons @4 :List(Text) $Bv.optional $Bv.maxLength(5) $Bv.example("[]");
-  email @5 :Text $Bv.optional $Bv.personal $Bv.maxLength(254) $Bv.pattern("[A-Za-z0-9.!#$%&'*+/=?^_`{|}~-]+@[A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)*") $Bv.example("\"ada@example.com\"");
+  email @5 :Text $Bv.optional $Bv.personal $Bv.maxLength(254) $Bv.pattern("[A-Za-z0-9.!#$%&'*+/=?^_`{|}~-]+@[A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)*") $Bv.example("\"buyer@shop.example\"");
   language @6 :Text $Bv.optional $Bv.maxLength(35) $Bv.pattern("[A-Za-z]{2,3}(-[A-Za-z0-9]{2,8})*") $Bv.example("\"de\"") $Bv.doc("Of the invoice, and of what the customer is told.");
   payWith @7 :Means $Bv.optional $Bv.doc("Absent: a card.");
   channel @8 :Text $Bv.optional $Bv.minLength(1) $Bv.maxLength(20) $Bv.pattern("[a-z0-9-]+") $Bv.doc("Where it was sold, for reports; absent: `web`.") $Bv.example("\"web\"");

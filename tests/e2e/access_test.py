@@ -9,6 +9,7 @@ from bv_node import Node, binary, eventually, temporary_folder
 from web_socket import WebSocket
 from wires import WAYS, Wish, elements_of, names_its_entity, run, socket_of
 
+OF_EVERYBODY = ("ListOrders", "PickingList", "ListInvoices", "PrintInvoice", "SalesReport", "ListKeys", "ListPeople", "ListLetters", "PreviewLetter", "Why")
 OWNER = "ann-of-the-walk"
 AT_THE_DOOR = {"scope_missing", "not_yours"}
 USD = {"minor": 5_00, "currency": "USD"}
@@ -24,8 +25,9 @@ class access_test(unittest.TestCase):
         self.addCleanup(self.node.close)
         self.node.start()
         for path, body in (("/api/wallets", {"currency": "USD"}), ("/api/top-ups", {"amount": USD}), ("/api/barcodes", {"account": OWNER}),
-                           ("/api/cart/items", {"sku": "MUG-1"}), ("/api/orders", {})):
+                           ("/api/cart/items", {"sku": "MUG-1"}), ("/api/orders", {"language": "en"})):
             self.assertTrue(self.node.request("POST", path, body, OWNER).ok, path)
+        eventually("her letter is dealt with", lambda: {"attempted", "told"} <= {one["eventType"].split(".")[2] for one in self.events()})
         self.ids = eventually("her sagas have ended", self.her_entities)
         # An id of hers where the type has owners; of a type that she has nothing of, the one that would be hers.
         self.wishes = [{**one, "id": self.ids.get(one.get("type", ""), OWNER)} for one in elements_of(self.node) if not one.get("internal")]
@@ -74,12 +76,12 @@ class access_test(unittest.TestCase):
         hers = [{**one, "routes": [route for route in one.get("routes", []) if "{id}" in route["path"]]} for one in self.wishes if one.get("owned") and one["type"] != "bv_apikey"]
         for way, wish, code in self.walk(hers, stranger):
             # RPC follows types, not entities: of those that have their owner's id he is sent his own.
-            if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_person")):
+            if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_person", "bv_recipient")):
                 self.assertEqual(code, "not_yours", (way, wish))
         for query in (one for one in self.wishes if one["kind"] == "query" and names_its_entity(one["routes"][0])):
             about_hers = [{**query, "body": {name: value for name in query["body"]}} for value in self.ids.values()]
             for way, wish, code in self.walk(about_hers, stranger):
-                self.assertRegex(code, "not_owner|_unknown$", (way, wish))
+                self.assertRegex(code, "^not_yours$" if query["name"] in OF_EVERYBODY else "not_owner|_unknown$", (way, wish))
         self.assertEqual(self.events(), before)
 
     def test_what_a_stranger_may_list_and_follow_has_nothing_of_hers(self) -> None:
@@ -101,7 +103,7 @@ class access_test(unittest.TestCase):
 
     def test_with_its_scope_she_gets_through_the_door(self) -> None:
         for way, wish, code in self.walk(self.wishes, token(OWNER, *{one["scope"] for one in self.wishes})):
-            of_everybody = wish.get("name") in ("ListOrders", "ListKeys", "ListPeople", "Why") or (way == "RPC" and wish["kind"] == "events" and wish["owned"])
+            of_everybody = wish.get("name") in OF_EVERYBODY or (way == "RPC" and wish["kind"] == "events" and wish["owned"])
             if not of_everybody:
                 self.assertNotIn(code, AT_THE_DOOR, (way, wish))
 

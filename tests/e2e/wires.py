@@ -276,4 +276,6 @@ WAYS: dict[str, dict[str, Way]] = {
     "admin": {},
     "access": {},
     "webhook": {},
+    "post": {},
+    "stripe": {},
 }

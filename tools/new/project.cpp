@@ -24,7 +24,7 @@ constexpr std::string_view taken_names =
     "remove"
     " rename round select signal sleep std sync system tee time unix wait write"
     " all benchmark clean coverage dist install reconfigure test uninstall"
-    " bv capnp card contracts doctest identity kj parts rules subprojects tl webhooks ";
+    " bv capnp card contracts doctest identity kj parts post rules subprojects tl webhooks ";
 
 std::string replaced(std::string text, std::string_view what, std::string_view with) {
   for (auto at = text.find(what); at != text.npos; at = text.find(what, at + with.size()))

@@ -216,6 +216,7 @@ void fold(commerce::payment::state& now, const commerce::payment::event& happene
                      now.amount = fact.amount;
                      now.requested_at = fact.at;
                      now.expires_at = fact.expires_at;
+                     now.means = fact.means;
                      reach(status::requested);
                    },
                    [&](const authorized& fact) {

@@ -7,7 +7,7 @@ using Fault = import "/actors/catalogue/product_import.capnp".Fault;
 
 $Cxx.namespace("bv::catalogue::import_faults::wire");
 
-struct ListImportFaults $Bv.doc("The faulty lines of an import, in the order of the file.") $Bv.rejects([.cursorInvalid])
+struct ListImportFaults $Bv.doc("The faulty lines of an import, in the order of the file.") $Bv.rejects([.cursorInvalid, .importUnknown])
     $Bv.route(method = "GET", path = "/api/catalog/imports/{importId}/faults") $Bv.scope("catalogue:read") $Bv.answers("FaultPage") {
   importId @0 :Text $Bv.entityId $Bv.example("\"spring\"");
   limit @1 :UInt32 = 100 $Bv.min(1) $Bv.max(1000);
@@ -21,3 +21,4 @@ struct FaultPage {
 }
 
 const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor is not one that this list has given.");
+const importUnknown :Bv.Rejection = (code = "import_unknown", why = "There is no such import.");

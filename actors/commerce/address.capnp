@@ -7,7 +7,7 @@ using Bv = import "/protocols/schema/bv.capnp";
 $Cxx.namespace("bv::commerce::wire");
 
 struct Address {
-  name @0 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(100) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"Ada Lovelace\"");
+  name @0 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(100) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"Ann Arndt\"");
   company @1 :Text $Bv.personal $Bv.maxLength(100) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"\"");
   line1 @2 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(150) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"Lindenallee 7\"");
   line2 @3 :Text $Bv.personal $Bv.maxLength(150) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"\"");

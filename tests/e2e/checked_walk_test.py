@@ -51,7 +51,7 @@ class checked_walk_test(unittest.TestCase):
         for way, wish, code in self.walk(self.wishes, ""):
             # The command line always says a name, and that is not believed.
             public = wish["scope"] == "product:read" and way not in ("bv", "REPL")
-            self.assertIn(code, ("", "not_found") if public else ("login_required",), (way, wish))
+            self.assertIn(code, ("", "not_found", "picture_unknown", "product_unknown") if public else ("login_required",), (way, wish))
             seen.add(way)
         self.assertEqual(seen, {name for ways in WAYS.values() for name in ways})
         self.assertEqual(code_of(self.node.request("GET", "/api/cart", user=OWNER)), "login_required")

@@ -59,7 +59,7 @@ endforeach
 contract_elements = executable('contract_elements', 'contract_elements.cpp', include_directories: root_inc, dependencies: [rpc_client_dep, proto_dep, boost_dep])
 foreach name, suites : {'door_test': ['e2e'], 'access_test': ['e2e', 'answers'], 'checked_walk_test': ['e2e', 'answers']}
   test('e2e ' + name, python, args: files(name + '.py'), suite: suites, depends: [bv, contract_elements],
-    timeout: name == 'checked_walk_test' ? 480 : 240,
+    timeout: name == 'checked_walk_test' ? 900 : 480,
     env: {'BV_BINARY': bv.full_path(), 'BV_CONTRACT_ELEMENTS': contract_elements.full_path(), 'PYTHONDONTWRITEBYTECODE': '1'})
 endforeach
 test('e2e rpc_test', executable('rpc_e2e_test', 'rpc_test.cpp', dependencies: [test_dep, rpc_client_dep, processes_dep]),

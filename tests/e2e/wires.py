@@ -45,7 +45,7 @@ def run(*command: object, text: str = "") -> subprocess.CompletedProcess[str]:
 def as_lua(value: Any) -> str:
     """A JSON value as a Lua script says it."""
     if isinstance(value, dict):
-        return "{" + ", ".join(f"{name} = {as_lua(one)}" for name, one in value.items()) + "}"
+        return "{" + ", ".join(f"[{json.dumps(name)}] = {as_lua(one)}" for name, one in value.items()) + "}"
     if isinstance(value, list):
         return "{" + ", ".join(map(as_lua, value)) + "}"
     return json.dumps(value)

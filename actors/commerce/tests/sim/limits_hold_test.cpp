@@ -8,20 +8,20 @@ namespace bv::sim::testing {
 namespace {
 
 namespace promotion = commerce::promotion;
-namespace sale = commerce::sale;
+namespace flash = commerce::sale;
 
-std::vector<violation> judge_sale(std::vector<sale::event> events) {
+std::vector<violation> judge_sale(std::vector<flash::event> events) {
   history h;
-  events.insert(events.begin(), sale::scheduled{"s", {.quota = 3, .per_customer_max = 2}});
-  h.log<sale::contract>("s", std::move(events));
+  events.insert(events.begin(), flash::scheduled{"s", {.quota = 3, .per_customer_max = 2}});
+  h.log<flash::contract>("s", std::move(events));
   return h.judge_by("limits_hold");
 }
 
 TEST_CASE("limits hold: what is held and what is sold of a sale count together") {
-  const sale::event two = sale::claimed{{"ada", 2}}, bought = sale::bought{"MUG", {"O1", "ada", 2}};
-  CHECK(judge_sale({two, bought, sale::claimed{{"bob", 1}}}).empty());
-  CHECK(says(judge_sale({two, bought, sale::claimed{{"bob", 2}}}), "4 are taken of 3"));
-  CHECK(says(judge_sale({two, bought, sale::claimed{{"ada", 1}}}), "ada has 3"));
+  const flash::event two = flash::claimed{{"ada", 2}}, bought = flash::bought{"MUG", {"O1", "ada", 2}};
+  CHECK(judge_sale({two, bought, flash::claimed{{"bob", 1}}}).empty());
+  CHECK(says(judge_sale({two, bought, flash::claimed{{"bob", 2}}}), "4 are taken of 3"));
+  CHECK(says(judge_sale({two, bought, flash::claimed{{"ada", 1}}}), "ada has 3"));
   CHECK(says(judge_sale({bought}), "without a claim"));
 }
 

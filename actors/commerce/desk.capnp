@@ -49,7 +49,7 @@ struct InvoicePage {
 
 struct PrintInvoice $Bv.doc("An invoice or a credit note, as a page to print.") $Bv.rejects([.invoiceUnknown])
     $Bv.route(method = "GET", path = "/api/invoices/{number}") $Bv.scope("invoice:read") $Bv.everybodys $Bv.answers("Sheet") {
-  number @0 :Text $Bv.minLength(1) $Bv.maxLength(30) $Bv.example("\"I-000001\"");
+  number @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.example("\"I-000001\"");
 }
 
 struct MyInvoice $Bv.doc("The invoice of one of the caller's orders, as a page to print.") $Bv.rejects([.invoiceUnknown])

@@ -17,7 +17,7 @@ enum Kind {
 
 struct Offer {
   name @0 :Text $Bv.minLength(1) $Bv.maxLength(100) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"Ten off\"");
-  kind @1 :Kind;
+  kind @1 :Kind $Bv.example("\"percent\"");
   percent @2 :UInt32 $Bv.max(100) $Bv.example("10");
   amount @3 :Money $Bv.optional;
   take @4 :UInt32 $Bv.max(1000);
@@ -26,7 +26,7 @@ struct Offer {
   categories @7 :List(Text) $Bv.maxLength(50) $Bv.example("[]");
   minimum @8 :Money $Bv.optional $Bv.doc("What these goods must be worth.");
   from @9 :Int64 $Bv.instant;
-  until @10 :Int64 $Bv.instant $Bv.doc("Absent: no end.");
+  until @10 :Int64 $Bv.instant $Bv.doc("Absent: no end.") $Bv.example("\"2100-01-01T00:00:00Z\"");
   automatic @11 :Bool $Bv.doc("It holds without its code.");
   combines @12 :Bool $Bv.doc("It holds beside others that combine, and for goods that have a sale's price. Else it stands alone.");
   usesMax @13 :UInt32 $Bv.max(1000000) $Bv.doc("0: no limit.");

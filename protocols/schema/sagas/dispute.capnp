@@ -4,7 +4,7 @@
 #     └────▶ LOST    it has gone back: a refund on the payment
 #
 # Providers tell things twice, late and out of order: the first word of a dispute may be its end, and an end stands.
-@0xb1e7c0a1d5f06103;
+@0xb1e7c0a1d5f0d301;
 
 using Cxx = import "/capnp/c++.capnp";
 using Bv = import "/protocols/schema/bv.capnp";

@@ -105,7 +105,7 @@ TEST_CASE("bv get: prints the state, and fails if there is none") {
   state.checking_out = "o-1";
   with.told->view = runtime::entity_view{.version = 3, .state = commerce::cart::contract::encode(state)};
   REQUIRE(run_get(with.node, {.entity = "cart/alice"}, with.how));
-  CHECK(with.out == "lines        none\ncheckingOut  o-1\n");
+  CHECK(with.out == "lines        none\ncheckingOut  o-1\nquotes       none\n");
 }
 
 TEST_CASE("bv get --watch: prints a state once, and again only when it has changed") {
@@ -161,7 +161,7 @@ TEST_CASE("bv events: types by their full name, their type of entity, their own 
     return events;
   };
   CHECK(count("ecommerce.cart.item_added.v1") == 1);
-  CHECK(count("cart") == 9);
+  CHECK(count("cart") == 10);
   CHECK(count("item_added") == 1);
   CHECK(count("itemAdded") == 1);
   CHECK(count("ecommerce.cart.item_*") == 2);

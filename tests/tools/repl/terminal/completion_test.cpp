@@ -42,25 +42,29 @@ TEST_CASE("completion: a type, then an id that was seen, then a command, then it
   CHECK(offered("cart(\"|") == "alice albert bob");
   CHECK(tabbed("cart(\"ali|") == "cart(\"alice\")");
   CHECK(tabbed("cart(\"alice\"):add|") == "cart(\"alice\"):add_item{");
-  CHECK(offered("cart(\"alice\"):add_item{|") == "sku quantity");
+  CHECK(offered("cart(\"alice\"):add_item{|") == "sku quantity currency language");
   CHECK(tabbed("cart(\"alice\"):add_item{s|") == "cart(\"alice\"):add_item{sku = ");
 }
 
 TEST_CASE("completion: fields that are given are not offered again, wherever they stand") {
-  CHECK(offered("cart(\"alice\"):add_item{sku = \"MUG-1\", |") == "quantity");
-  CHECK(offered("cart(\"alice\"):add_item{|, quantity = 2}") == "sku");
-  CHECK(offered("cart(\"alice\"):add_item{sku = \"MUG-1\", quantity = 2, |").empty());
-  CHECK(offered("cart(\"alice\"):add_item({\n  sku = \"MUG-1\",\n  |") == "quantity");  // lines before count
+  CHECK(offered("cart(\"alice\"):add_item{sku = \"MUG-1\", |") == "quantity currency language");
+  CHECK(offered("cart(\"alice\"):add_item{|, quantity = 2}") == "sku currency language");
+  CHECK(offered("cart(\"alice\"):add_item{sku = \"MUG-1\", quantity = 2, currency = \"USD\", language = \"de\", |")
+            .empty());
+  CHECK(offered("cart(\"alice\"):add_item({\n  sku = \"MUG-1\",\n  |") ==
+        "quantity currency language");  // lines before count
 }
 
 TEST_CASE("completion: commands that timers and sagas send are not offered") {
   const auto commands = offered("order(\"o-1\"):|");
-  CHECK(commands == "ship deliver request_cancellation request_refund accept_refund decline_refund take_back history");
+  CHECK(commands ==
+        "ship deliver request_cancellation request_refund accept_refund decline_refund take_back send_parcel "
+        "cancel_lines ask_return receive_return decline_return history");
 }
 
 TEST_CASE("completion: the parts of a state, however deep") {
   CHECK(offered("order(\"o-1\").|") == "state version exists id");
-  CHECK(offered("order(\"o-1\").state.pa|") == "payment_id");
+  CHECK(offered("order(\"o-1\").state.pa|") == "payment_id particulars parcels");
   CHECK(offered("order(\"o-1\").state.paymentI|") == "payment_id");  // as the contract writes it
   CHECK(offered("print(order(id).state.lines[1].|") == "sku name quantity unit_price");
   CHECK(offered("order(\"o-1\").state.nothing.|").empty());
@@ -119,7 +123,7 @@ TEST_CASE("completion: nothing is offered where no name can stand") {
 
 TEST_CASE("completion: each candidate says what it is") {
   const auto found = complete("cart(\"alice\"):add_item{", 23, shop.words());
-  REQUIRE(found.candidates.size() == 2);
+  REQUIRE(found.candidates.size() == 4);
   CHECK(found.candidates[0].doc == "text · at most 64 long · as \"MUG-1\"");
   CHECK(found.candidates[1].doc == "number · 1 to 1000 · as 2");
   const auto commands = complete("cart(\"alice\"):cl", 16, shop.words());

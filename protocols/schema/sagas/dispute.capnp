@@ -54,7 +54,8 @@ struct Command {
         $Bv.doc("The provider tells of it. Accepted without effect if it is known already.")
         $Bv.rejects([.paymentUnknown, .notDisputable, .amountNotPositive, .currencyMixed, .disputeExists, .idTooLong])
         $Bv.route(method = "PUT", path = "/api/disputes/{id}", success = 201);
-    close @1 :Close $Bv.scope("dispute:write") $Bv.sender(operator)
+    # Not `close`: gRPC clients of Node have a method of that name already.
+    conclude @1 :Close $Bv.scope("dispute:write") $Bv.sender(operator)
         $Bv.doc("The provider tells how it has ended; that opens it too. Accepted without effect if it is closed already.")
         $Bv.rejects([.paymentUnknown, .notDisputable, .amountNotPositive, .currencyMixed, .disputeExists, .idTooLong])
         $Bv.route(method = "PUT", path = "/api/disputes/{id}/outcome");

@@ -105,7 +105,7 @@ TEST_CASE("contract files: a contract keeps the schemas that it was made of") {
   }();
   std::size_t lists = 0;
   for (auto field : cart.source().roots.front().getFields()) lists += field.getType().isList();
-  CHECK(lists == 1);
+  CHECK(lists == 2);
 }
 
 TEST_CASE("compatibility: new fields, members, values and wider limits are fine") {

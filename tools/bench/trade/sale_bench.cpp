@@ -85,12 +85,10 @@ result<bench_result> run_sale(const bench_options& options) {
     return check_failed(std::to_string(claimed.held) + " units are held");
   BV_TRY(buy_what_is_held(*shop, claimed));
 
-  bench_result said{.name = "sale",
-                    .unit = "answers/s",
-                    .reference = "the same server answering /healthz",
-                    .durability = "fsync",
-                    .seed = options.seed};
+  bench_result said{
+      .name = "sale", .reference = "the same server answering /healthz", .durability = "fsync", .seed = options.seed};
   fill_in(said, rush, connections);
+  said.unit = "answers/s";
   said.reference_value = bare.per_second();
   said.ratio = said.value / *said.reference_value;
   said.checks = {"of " + std::to_string(buyers) + " buyers " + std::to_string(quota) +

@@ -8,8 +8,8 @@ using Money = import "/protocols/schema/common.capnp".Money;
 $Cxx.namespace("bv::commerce::wire");
 
 struct Line {
-  sku @0 :Text $Bv.minLength(1) $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._-]+") $Bv.example("\"MUG-1\"");
+  sku @0 :Text $Bv.refers("inventory") $Bv.minLength(1) $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._-]+") $Bv.example("\"MUG-1\"");
   name @1 :Text $Bv.maxLength(200) $Bv.doc("The product's name when it was put in.");
-  quantity @2 :UInt32 $Bv.min(1) $Bv.max(10);
+  quantity @2 :UInt32 $Bv.min(1) $Bv.max(1000);
   unitPrice @3 :Money $Bv.doc("The price that the shopper was shown.");
 }

@@ -1,4 +1,5 @@
-# A product of the catalogue. Its id is generated; its sku names the goods and never changes.
+# A product of the catalogue. Its id is generated; its sku names the goods and never changes. A variant is a product too,
+# with its own SKU, price and stock: `family` says which ones belong together.
 @0xb1e7c0a1d5f05002;
 
 using Cxx = import "/capnp/c++.capnp";
@@ -8,10 +9,60 @@ using Money = import "/protocols/schema/common.capnp".Money;
 $Cxx.namespace("bv::commerce::product::wire");
 $Bv.aggregate(name = "product", domain = "ecommerce");
 
+struct Option {
+  name @0 :Text $Bv.minLength(1) $Bv.maxLength(40) $Bv.pattern("[^\\x00-\\x1f:]+") $Bv.example("\"size\"");
+  value @1 :Text $Bv.maxLength(60) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"M\"") $Bv.doc("Empty takes the option away.");
+}
+
+enum AttributeType {
+  text @0;
+  number @1;
+  yesNo @2;
+}
+
+struct Attribute {
+  name @0 :Text $Bv.minLength(1) $Bv.maxLength(40) $Bv.pattern("[^\\x00-\\x1f:]+") $Bv.example("\"material\"");
+  value @1 :Text $Bv.maxLength(100) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"steel\"")
+      $Bv.doc("A number is written as -12.5, a yesNo as yes or no. Empty takes the attribute away.");
+  type @2 :AttributeType;
+}
+
+struct Translation {
+  language @0 :Text $Bv.minLength(2) $Bv.maxLength(12) $Bv.pattern("[a-z]{2,3}(-[A-Za-z0-9]{2,8})*") $Bv.example("\"de\"");
+  name @1 :Text $Bv.optional $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"Teekanne\"") $Bv.doc("Empty takes it away.");
+  description @2 :Text $Bv.optional $Bv.maxLength(4000) $Bv.doc("Empty takes it away.");
+}
+
+struct Weight {
+  grams @0 :UInt32 $Bv.max(10000000) $Bv.example("800");
+}
+
+struct Publication {
+  draft @0 :Bool $Bv.doc("Neither listed nor sold.");
+  from @1 :Int64 $Bv.instant $Bv.doc("Neither listed nor sold before.");
+}
+
+struct Details $Bv.doc("What a product may have. In a command only what is given changes, in lists too: by name, currency or language. An empty list takes all away.") {
+  family @0 :Text $Bv.optional $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._-]*") $Bv.example("\"TEAPOT\"")
+      $Bv.doc("The same for all variants of one thing. Empty: none.");
+  options @1 :List(Option) $Bv.optional $Bv.maxLength(10) $Bv.doc("What tells it from the other variants.");
+  attributes @2 :List(Attribute) $Bv.optional $Bv.maxLength(100) $Bv.doc("What people filter by.");
+  prices @3 :List(Money) $Bv.optional $Bv.maxLength(20) $Bv.example("[{\"minor\": 1150, \"currency\": \"EUR\"}]")
+      $Bv.doc("In other currencies than that of its price. 0 takes one away.");
+  translations @4 :List(Translation) $Bv.optional $Bv.maxLength(20);
+  pictures @5 :List(Text) $Bv.optional $Bv.maxLength(20) $Bv.example("[\"teapot-front\"]")
+      $Bv.doc("Ids of pictures, the main one first. Replaces the whole list.");
+  taxClass @6 :Text $Bv.optional $Bv.maxLength(40) $Bv.pattern("[A-Za-z0-9._-]*") $Bv.example("\"reduced\"") $Bv.doc("Empty: the standard one.");
+  weight @7 :Weight $Bv.optional;
+  publication @8 :Publication $Bv.optional $Bv.doc("Absent: it is published.");
+}
+
 struct State $Bv.doc("The product as it stands.")
-    $Bv.route(method = "GET", path = "/api/catalog/products/{id}") $Bv.scope("product:read") {
+    $Bv.route(method = "GET", path = "/api/catalog/products/{id}") $Bv.scope("product:read")
+    $Bv.grants(role = "anybody", scopes = ["product:read"])
+    $Bv.grants(role = "staff", scopes = ["product:write"]) {
   id @0 :Text;
-  sku @1 :Text;
+  sku @1 :Text $Bv.refers("inventory");
   name @2 :Text;
   description @3 :Text;
   category @4 :Text;
@@ -19,38 +70,65 @@ struct State $Bv.doc("The product as it stands.")
   createdAt @6 :Int64 $Bv.instant;
   updatedAt @7 :Int64 $Bv.instant;
   removed @8 :Bool $Bv.tombstone $Bv.doc("Taken out of the catalogue for good.");
+  details @9 :Details $Bv.optional;
 }
 
 struct Create {
-  sku @0 :Text $Bv.minLength(1) $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._-]+") $Bv.example("\"MUG-1\"");
-  name @1 :Text $Bv.minLength(1) $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]+") $Bv.example("\"Enamel mug\"");
-  description @2 :Text $Bv.maxLength(4000) $Bv.example("\"Holds 350 ml.\"");
-  category @3 :Text $Bv.minLength(1) $Bv.maxLength(64) $Bv.pattern("[^\\x00-\\x1f]+") $Bv.example("\"kitchen\"");
+  sku @0 :Text $Bv.minLength(1) $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._-]+") $Bv.example("\"TEAPOT-1\"");
+  name @1 :Text $Bv.minLength(1) $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]+") $Bv.example("\"Teapot\"");
+  description @2 :Text $Bv.maxLength(4000) $Bv.example("\"Holds a litre.\"");
+  category @3 :Text $Bv.minLength(1) $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]+") $Bv.example("\"kitchen\"")
+      $Bv.doc("A path, as Kitchen > Mugs.");
   price @4 :Money $Bv.example("{\"minor\": 1250, \"currency\": \"USD\"}");
   initialStock @5 :UInt32 $Bv.max(1000000) $Bv.doc("Units on the shelf to begin with.") $Bv.example("100");
+  details @6 :Details $Bv.optional;
 }
 
 struct Update $Bv.doc("Only what is given changes.") {
   name @0 :Text $Bv.optional $Bv.minLength(1) $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]+");
   description @1 :Text $Bv.optional $Bv.maxLength(4000);
-  category @2 :Text $Bv.optional $Bv.minLength(1) $Bv.maxLength(64) $Bv.pattern("[^\\x00-\\x1f]+");
+  category @2 :Text $Bv.optional $Bv.minLength(1) $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]+");
   price @3 :Money $Bv.optional;
+  details @4 :Details $Bv.optional;
 }
 
 struct Remove {}
 
+struct Entry $Bv.doc("A line of an import or an export. Only what is given changes; a new product needs name, category and price.") {
+  sku @0 :Text $Bv.minLength(1) $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._-]+") $Bv.example("\"TEAPOT-1\"");
+  name @1 :Text $Bv.optional $Bv.minLength(1) $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]+");
+  description @2 :Text $Bv.optional $Bv.maxLength(4000);
+  category @3 :Text $Bv.optional $Bv.minLength(1) $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]+");
+  price @4 :Money $Bv.optional;
+  initialStock @5 :UInt32 $Bv.max(1000000) $Bv.doc("Counts only if the product is new.");
+  details @6 :Details $Bv.optional;
+}
+
+const productExists :Bv.Rejection = (code = "product_exists", why = "There is another product of this id.");
+const productRemoved :Bv.Rejection = (code = "product_removed", why = "This id was a product that has been removed.");
+const skuTaken :Bv.Rejection = (code = "sku_taken", why = "Another product has this SKU.");
+const priceOutOfRange :Bv.Rejection = (code = "price_out_of_range", why = "A price is not above 0, or more than the shop allows.");
+const currencyUnknown :Bv.Rejection = (code = "currency_unknown", why = "There is no such currency.");
+const productUnknown :Bv.Rejection = (code = "product_unknown", why = "The catalogue has no such product.");
+const detailsInvalid :Bv.Rejection = (code = "details_invalid", why = "A detail is given twice, is not of its type, or is one too many.");
+const productIncomplete :Bv.Rejection = (code = "product_incomplete", why = "A new product lacks its name, category or price.");
+
 struct Command {
   union {
     create @0 :Create $Bv.scope("product:write")
-        $Bv.doc("Puts a product into the catalogue and its stock on the shelf. Rejections: product_exists, product_removed, sku_taken, price_out_of_range.")
+        $Bv.doc("Puts a product into the catalogue and its stock on the shelf.")
+        $Bv.rejects([.productExists, .productRemoved, .skuTaken, .priceOutOfRange, .currencyUnknown, .detailsInvalid])
         $Bv.route(method = "POST", path = "/api/catalog/products", entity = generated, success = 201,
                   location = "/api/catalog/products/{id}");
     update @1 :Update $Bv.scope("product:write")
-        $Bv.doc("Changes what is given. Carts keep the price that they showed until they are touched or checked out. Rejections: product_unknown, price_out_of_range.")
+        $Bv.doc("Changes what is given. Carts keep the price that they showed until they are touched or checked out.")
+        $Bv.rejects([.productUnknown, .priceOutOfRange, .currencyUnknown, .detailsInvalid])
         $Bv.route(method = "PATCH", path = "/api/catalog/products/{id}");
     remove @2 :Remove $Bv.scope("product:write")
-        $Bv.doc("Takes the product out of the catalogue for good. Rejections: product_unknown.")
+        $Bv.doc("Takes the product out of the catalogue for good; without effect if it is not there.")
         $Bv.route(method = "DELETE", path = "/api/catalog/products/{id}");
+    enter @3 :Entry $Bv.internal $Bv.doc("Creates the product or changes it. Sent by an import.")
+        $Bv.rejects([.productExists, .productRemoved, .productIncomplete, .skuTaken, .priceOutOfRange, .currencyUnknown, .detailsInvalid]);
   }
 }
 
@@ -63,6 +141,7 @@ struct Created {
   price @5 :Money;
   initialStock @6 :UInt32;
   at @7 :Int64 $Bv.instant;
+  details @8 :Details $Bv.optional;
 }
 
 struct Updated $Bv.doc("The product as it then is, so that followers need not remember.") {
@@ -73,6 +152,7 @@ struct Updated $Bv.doc("The product as it then is, so that followers need not re
   category @4 :Text;
   price @5 :Money;
   at @6 :Int64 $Bv.instant;
+  details @7 :Details $Bv.optional;
 }
 
 struct Removed {

@@ -8,9 +8,14 @@ using Money = import "/protocols/schema/common.capnp".Money;
 
 $Cxx.namespace("bv::commerce::stock_view::wire");
 
+struct TranslatedName {
+  language @0 :Text;
+  name @1 :Text;
+}
+
 struct StockRow {
   sku @0 :Text;
-  productId @1 :Text $Bv.doc("Empty if the stock is there before the product.");
+  productId @1 :Text $Bv.refers("product") $Bv.doc("Empty if the stock is there before the product.");
   name @2 :Text;
   price @3 :Money;
   available @4 :Int64;
@@ -18,6 +23,15 @@ struct StockRow {
   sold @6 :Int64;
   low @7 :Bool $Bv.doc("At or below the reorder point.");
   onSale @8 :Bool $Bv.doc("The catalogue has a product for it.");
+  reorderPoint @9 :Int64 = 10 $Bv.doc("At which the last alert was given.");
+  category @10 :Text;
+  taxClass @11 :Text $Bv.doc("Empty: the standard one.");
+  weightGrams @12 :UInt32;
+  draft @13 :Bool;
+  publishedFrom @14 :Int64 $Bv.instant;
+  variant @15 :Text $Bv.doc("The values of its options: M, blue.");
+  prices @16 :List(Money) $Bv.doc("In other currencies.");
+  names @17 :List(TranslatedName);
 }
 
 struct ListStock $Bv.doc("Stock of all SKUs, in the order of the SKU.")

@@ -8,6 +8,9 @@
 #   available ──hold──▶ held ──post──▶ sent ··▶ received by another
 #       ▲                 │
 #       └─release, expiry─┘
+#
+# Money is made nowhere but at the platform's `outside` accounts, and only the sagas of top-ups and settlements move it there. Whose an account can be, its id
+# says: actors/payments/rules/account_names.hpp.
 @0xb1e7c0a1d5f07001;
 
 using Cxx = import "/capnp/c++.capnp";
@@ -30,6 +33,7 @@ struct Hold {
   to @1 :Text;
   minor @2 :Int64;
   expiresAt @3 :Int64 $Bv.instant;
+  bySaga @4 :Bool $Bv.doc("It belongs to a payment that is under way: nobody else sends or releases it.");
 }
 
 # What has left the account in the present day, month and minute, each counted from 1970 in UTC.
@@ -45,15 +49,18 @@ struct Spent {
 struct Place { shard @0 :UInt16; offset @1 :UInt64; }
 
 struct State $Bv.doc("The account as it stands. Amounts are in minor units of its currency.")
-    $Bv.route(method = "GET", path = "/api/accounts/{id}") $Bv.scope("wallet:read") {
+    $Bv.route(method = "GET", path = "/api/accounts/{id}") $Bv.scope("wallet:read")
+    $Bv.grants(role = "customer", scopes = ["wallet:read", "wallet:manage", "wallet:pay"])
+    $Bv.grants(role = "merchant", scopes = ["wallet:read", "merchant:manage"])
+    $Bv.grants(role = "staff", scopes = ["wallet:read:any"]) {
   id @0 :Text;
-  owner @1 :Text;
+  owner @1 :Text $Bv.owner;
   kind @2 :Kind;
   currency @3 :Text;
   balance @4 :Int64;
   held @5 :Int64 $Bv.doc("Of the balance: promised to others, and not sent yet.");
   available @6 :Int64 $Bv.doc("The balance less what is held.");
-  holds @7 :List(Hold) $Bv.key("id") $Bv.maxLength(100);
+  holds @7 :List(Hold) $Bv.key("id") $Bv.maxLength(1200);
   openedAt @8 :Int64 $Bv.instant;
   updatedAt @9 :Int64 $Bv.instant;
   deliveredUntil @10 :List(Place) $Bv.internal $Bv.doc("For each shard that money came from, the last event that took effect here.");
@@ -75,19 +82,19 @@ struct OpenMerchant {
 struct Settle { settlementId @0 :Text $Bv.generated $Bv.minLength(1) $Bv.maxLength(100); }
 struct Transfer {
   transferId @0 :Text $Bv.generated $Bv.minLength(1) $Bv.maxLength(128);
-  to @1 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.pattern("[A-Za-z0-9._:~-]+") $Bv.example("\"bob\"");
+  to @1 :Text $Bv.entityId $Bv.example("\"bob\"");
   amount @2 :Money $Bv.example("{\"minor\": 1250, \"currency\": \"USD\"}");
   memo @3 :Text $Bv.maxLength(140) $Bv.optional;
 }
 struct PutOnHold {
   holdId @0 :Text $Bv.generated $Bv.minLength(1) $Bv.maxLength(128);
-  to @1 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.pattern("[A-Za-z0-9._:~-]+");
+  to @1 :Text $Bv.entityId;
   amount @2 :Money;
   seconds @3 :UInt32 = 300 $Bv.min(1) $Bv.max(2592000) $Bv.doc("Until it is released by itself.");
 }
 struct Post {
   holdId @0 :Text $Bv.minLength(1) $Bv.maxLength(128);
-  amount @1 :Money $Bv.optional $Bv.doc("All of it if absent; the rest is released.");
+  amount @1 :Money $Bv.optional $Bv.ifAbsent("all of it") $Bv.doc("All of it if absent; the rest is released.");
   memo @2 :Text $Bv.maxLength(140) $Bv.optional;
 }
 struct Release { holdId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); }
@@ -107,24 +114,56 @@ struct Receive {
 }
 struct Expire {}
 
+const accountExists :Bv.Rejection = (code = "account_exists", why = "The account is there already, and is another one.");
+const currencyUnknown :Bv.Rejection = (code = "currency_unknown", why = "There is no such currency.");
+const idReserved :Bv.Rejection = (code = "id_reserved", why = "No account of this kind may have this id.");
+const notOwner :Bv.Rejection = (code = "not_owner", why = "It is somebody else's.");
+const kindUnknown :Bv.Rejection = (code = "kind_unknown", why = "It is no kind of account that can be meant here.");
+const accountUnknown :Bv.Rejection = (code = "account_unknown", why = "There is no such account.");
+const amountNotPositive :Bv.Rejection = (code = "amount_not_positive", why = "The amount is not above 0.");
+const amountTooLarge :Bv.Rejection = (code = "amount_too_large", why = "The amount is more than can be moved or counted.");
+const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The amounts are of different currencies.");
+const sameAccount :Bv.Rejection = (code = "same_account", why = "The money is there already.");
+const recipientUnknown :Bv.Rejection = (code = "recipient_unknown", why = "There is no account of this id that money can be sent to.");
+const insufficientFunds :Bv.Rejection = (code = "insufficient_funds", why = "Less money is available.");
+const approvalNeeded :Bv.Rejection = (code = "approval_needed", why = "So much has to be approved: send it as a payment intent.");
+const aboveLimit :Bv.Rejection = (code = "above_limit", why = "It is more than may be sent at a time, in a day or in a month.");
+const tooManyTransfers :Bv.Rejection = (code = "too_many_transfers", why = "The account has made as many transfers in this minute as it may.");
+const holdConflict :Bv.Rejection = (code = "hold_conflict", why = "There is another hold of this id.");
+const tooManyHolds :Bv.Rejection = (code = "too_many_holds", why = "The account has as many holds as it may.");
+const holdUnknown :Bv.Rejection = (code = "hold_unknown", why = "The hold was released or posted, has expired, or never was.");
+const aboveHold :Bv.Rejection = (code = "above_hold", why = "It is more than is held.");
+const notMerchant :Bv.Rejection = (code = "not_merchant", why = "The account is no merchant's.");
+const nothingToSettle :Bv.Rejection = (code = "nothing_to_settle", why = "There is nothing to pay out.");
+
 struct Command {
   union {
     open @0 :Open $Bv.scope("wallet:manage") $Bv.route(method = "POST", path = "/api/wallets", entity = principal, success = 201, location = "/api/accounts/{id}")
-        $Bv.doc("Opens the caller's wallet. The same currency again is accepted without effect. Rejections: account_exists.");
-    establish @1 :Establish $Bv.scope("ledger:manage")
-        $Bv.doc("Opens an account of any kind. The same again is accepted without effect. Rejections: account_exists, kind_unknown.");
-    transfer @2 :Transfer $Bv.scope("wallet:pay") $Bv.route(method = "POST", path = "/api/transfers", entity = principal, success = 201)
-        $Bv.doc("Sends money to another account. Rejections: account_unknown, not_owner, amount_not_positive, amount_too_large, currency_mixed, same_account, recipient_unknown, insufficient_funds, approval_needed (send it as a payment intent), above_limit, too_many_transfers.");
+        $Bv.doc("Opens the caller's wallet. The same currency again is accepted without effect; another one is, as long as nothing has moved.")
+        $Bv.rejects([.accountExists, .currencyUnknown, .idReserved, .notOwner]);
+    establish @1 :Establish $Bv.scope("ledger:manage") $Bv.sender(operator)
+        $Bv.doc("Opens an account of any kind. The same again is accepted without effect.")
+        $Bv.rejects([.accountExists, .kindUnknown, .currencyUnknown, .idReserved]);
+    transfer @2 :Transfer $Bv.scope("wallet:pay") $Bv.route(method = "POST", path = "/api/transfers", entity = principal, success = 201, location = "/api/accounts/{id}/statement?transfer={transferId}")
+        $Bv.doc("Sends money to another account.")
+        $Bv.rejects([.accountUnknown, .notOwner, .amountNotPositive, .amountTooLarge, .currencyMixed, .sameAccount, .recipientUnknown,
+                     .insufficientFunds, .approvalNeeded, .aboveLimit, .tooManyTransfers]);
     putOnHold @3 :PutOnHold $Bv.scope("wallet:pay")
-        $Bv.doc("Promises money to another account: nobody else gets it until it is posted, released, or its time is over. The same hold again is accepted without effect. Rejections: as of transfer, hold_conflict, too_many_holds.");
-    post @4 :Post $Bv.scope("wallet:pay") $Bv.doc("Sends what is held, or a part of it. Rejections: account_unknown, not_owner, hold_unknown (released, posted or expired), above_hold, amount_not_positive, currency_mixed.");
-    release @5 :Release $Bv.scope("wallet:pay") $Bv.doc("Lets go of what is held. Accepted without effect if it is not held any more. Rejections: account_unknown, not_owner.");
+        $Bv.doc("Promises money to another account: nobody else gets it until it is posted, released, or its time is over. The same hold again is accepted without effect.")
+        $Bv.rejects([.accountUnknown, .notOwner, .amountNotPositive, .amountTooLarge, .currencyMixed, .sameAccount, .recipientUnknown,
+                     .insufficientFunds, .approvalNeeded, .aboveLimit, .tooManyTransfers, .holdConflict, .tooManyHolds]);
+    post @4 :Post $Bv.scope("wallet:pay") $Bv.doc("Sends what is held, or a part of it.")
+        $Bv.rejects([.accountUnknown, .notOwner, .holdUnknown, .aboveHold, .amountNotPositive, .currencyMixed, .amountTooLarge]);
+    release @5 :Release $Bv.scope("wallet:pay") $Bv.doc("Lets go of what is held. Accepted without effect if it is not held any more.")
+        $Bv.rejects([.accountUnknown, .notOwner]);
     receive @6 :Receive $Bv.internal $Bv.doc("Money that others have sent. Never rejected; what came before is passed over.");
-    expire @7 :Expire $Bv.internal $Bv.doc("Sent by the account's timer when a hold's time is over.");
-    openMerchant @8 :OpenMerchant $Bv.scope("merchant:manage") $Bv.route(method = "POST", path = "/api/merchants", entity = generated, success = 201, location = "/api/accounts/{id}")
-        $Bv.doc("Opens a merchant's account, which is the caller's. The same again is accepted without effect. Rejections: account_exists.");
-    settle @9 :Settle $Bv.scope("merchant:manage") $Bv.route(method = "POST", path = "/api/accounts/{id}/settlements", success = 202)
-        $Bv.doc("Pays out what a merchant has, less the fee. Rejections: account_unknown, not_owner, not_merchant, nothing_to_settle, too_many_holds.");
+    expire @7 :Expire $Bv.internal $Bv.timer $Bv.doc("Sent by the account's timer when a hold's time is over.");
+    openMerchant @8 :OpenMerchant $Bv.scope("merchant:manage") $Bv.route(method = "POST", path = "/api/merchants", entity = generated, prefix = "m-", success = 201, location = "/api/accounts/{id}")
+        $Bv.doc("Opens a merchant's account, which is the caller's, under an id that is made for it. The same again is accepted without effect; another currency or name is, as long as nothing has moved.")
+        $Bv.rejects([.accountExists, .currencyUnknown, .idReserved]);
+    settle @9 :Settle $Bv.scope("merchant:manage") $Bv.route(method = "POST", path = "/api/accounts/{id}/settlements", success = 202, location = "/api/accounts/{id}/statement?transfer={settlementId}")
+        $Bv.doc("Pays out what a merchant has, less the fee.")
+        $Bv.rejects([.accountUnknown, .notOwner, .notMerchant, .nothingToSettle, .tooManyHolds]);
   }
 }
 
@@ -168,6 +207,8 @@ struct SettlementBegan {
   fee @1 :Money;
   payout @2 :Money;
   at @3 :Int64 $Bv.instant;
+  feeTo @4 :Text;
+  payoutTo @5 :Text;
 }
 
 struct Event {

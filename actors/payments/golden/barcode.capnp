@@ -1,10 +1,10 @@
 # A barcode that asks for money: a merchant's on the counter, or one that is made for one customer. Its id is a number with a check digit, as on goods (EAN-13 of
-# the range for own use), so it can be printed as one. QR codes and Code 128 say more:
+# the range for own use), so it can be printed as one. QR codes say more:
 #
 #   BV1.2012345678905.1250USD.1797552000.9F86D081884C7D659A2F
 #       number        amount  until      seal
 #
-# The seal is drawn when the code is made. A node knows every code that it gave out, so one of which a letter was changed is refused.
+# A Code 128 says the same number and seal in 24 digits. The seal is drawn when the code is made. A node knows every code that it gave out, so one of which a letter was changed is refused.
 #
 #            claim           complete
 #   LIVE ───────────▶ CLAIMED ────────▶ USED        of a code for one payment; others stay LIVE
@@ -26,22 +26,24 @@ enum Status {
   withdrawn @4;
 }
 
-struct State $Bv.doc("The barcode as it stands.") $Bv.route(method = "GET", path = "/api/barcodes/{id}") $Bv.scope("barcode:read") {
+struct State $Bv.doc("The barcode as it stands.") $Bv.route(method = "GET", path = "/api/barcodes/{id}") $Bv.scope("barcode:read")
+    $Bv.grants(role = "customer", scopes = ["barcode:read", "barcode:manage"])
+    $Bv.grants(role = "merchant", scopes = ["barcode:read", "barcode:manage"]) {
   id @0 :Text;
   account @1 :Text $Bv.doc("Who is paid.");
-  owner @2 :Text;
+  owner @2 :Text $Bv.owner;
   amount @3 :Money $Bv.doc("0: whoever pays says how much.");
   memo @4 :Text;
   once @5 :Bool $Bv.doc("It can be paid once.");
   expiresAt @6 :Int64 $Bv.instant;
   status @7 :Status;
-  code @8 :Text $Bv.doc("What a QR code or a Code 128 says.");
+  code @8 :Text $Bv.doc("What a QR code says.");
   paymentId @9 :Text $Bv.doc("Of a code for one payment: the one that has it.");
   createdAt @10 :Int64 $Bv.instant;
 }
 
 struct Create {
-  seal @0 :Text $Bv.generated $Bv.minLength(20) $Bv.maxLength(128) $Bv.pattern("[0-9a-f]+");
+  seal @0 :Text $Bv.generated $Bv.drawn $Bv.minLength(20) $Bv.maxLength(128) $Bv.pattern("[0-9a-f]+");
   account @1 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.doc("Who is paid: an account of the caller's.") $Bv.example("\"alice\"");
   amount @2 :Money $Bv.optional $Bv.doc("Absent: whoever pays says how much.") $Bv.example("{\"minor\": 1250, \"currency\": \"USD\"}");
   once @3 :Bool $Bv.doc("It can be paid once.");
@@ -53,13 +55,29 @@ struct Claim { paymentId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); }
 struct Release { paymentId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); }
 struct Complete { paymentId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); }
 
+const barcodeExists :Bv.Rejection = (code = "barcode_exists", why = "There is a barcode of this number.");
+const barcodeNumberInvalid :Bv.Rejection = (code = "barcode_number_invalid", why = "The id is no number of a barcode.");
+const accountUnknown :Bv.Rejection = (code = "account_unknown", why = "There is no such account.");
+const notOwner :Bv.Rejection = (code = "not_owner", why = "It is somebody else's.");
+const amountNotPositive :Bv.Rejection = (code = "amount_not_positive", why = "The amount is not above 0.");
+const amountTooLarge :Bv.Rejection = (code = "amount_too_large", why = "The amount is more than can be moved or counted.");
+const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The amounts are of different currencies.");
+const barcodeUnknown :Bv.Rejection = (code = "barcode_unknown", why = "There is no such barcode.");
+const barcodeInUse :Bv.Rejection = (code = "barcode_in_use", why = "A payment is being made with it.");
+const barcodeWithdrawn :Bv.Rejection = (code = "barcode_withdrawn", why = "The barcode was withdrawn.");
+const barcodeExpired :Bv.Rejection = (code = "barcode_expired", why = "The barcode's time is over.");
+const barcodeUsed :Bv.Rejection = (code = "barcode_used", why = "The barcode was for one payment, and somebody has made it.");
+
 struct Command {
   union {
     create @0 :Create $Bv.scope("barcode:manage") $Bv.route(method = "POST", path = "/api/barcodes", entity = ean13, success = 201, location = "/api/barcodes/{id}")
-        $Bv.doc("Makes a barcode. Rejections: barcode_exists, barcode_number_invalid, account_unknown, not_owner, amount_not_positive, amount_too_large, currency_mixed.");
+        $Bv.doc("Makes a barcode.")
+        $Bv.rejects([.barcodeExists, .barcodeNumberInvalid, .accountUnknown, .notOwner, .amountNotPositive, .amountTooLarge, .currencyMixed]);
     withdraw @1 :Withdraw $Bv.scope("barcode:manage") $Bv.route(method = "DELETE", path = "/api/barcodes/{id}")
-        $Bv.doc("Nobody can pay it any more. Accepted without effect if nobody can. Rejections: barcode_unknown, not_owner, barcode_in_use.");
-    claim @2 :Claim $Bv.internal $Bv.doc("A payment begins. Rejections: barcode_unknown, barcode_withdrawn, barcode_expired, barcode_used.");
+        $Bv.doc("Nobody can pay it any more. Accepted without effect if nobody can.")
+        $Bv.rejects([.barcodeUnknown, .notOwner, .barcodeInUse]);
+    claim @2 :Claim $Bv.internal $Bv.doc("A payment begins.")
+        $Bv.rejects([.barcodeUnknown, .barcodeWithdrawn, .barcodeExpired, .barcodeUsed]);
     release @3 :Release $Bv.internal $Bv.doc("It came to nothing. Accepted without effect if the payment does not have the code.");
     complete @4 :Complete $Bv.internal $Bv.doc("It was paid. Accepted without effect if the payment does not have the code.");
   }

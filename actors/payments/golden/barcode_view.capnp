@@ -28,17 +28,23 @@ enum Symbology {
 enum PictureFormat {
   svg @0;
   png @1;
+  text @2;  # what a scanner reads from it: for printers that draw barcodes themselves
 }
 
-struct BarcodePicture $Bv.doc("A barcode as a picture, for whoever owns it. An EAN-13 says the number alone, so only codes that are paid many times can be one. Rejections: barcode_unknown, not_owner, symbology_unfit.")
+struct BarcodePicture $Bv.doc("A barcode as a picture, for whoever owns it. An EAN-13 says the number alone, so only codes that are paid many times can be one. A PNG fits a receipt of 58 mm, dot by dot. The format text is what a scanner reads from it, for printers that draw barcodes themselves.")
+    $Bv.rejects([.barcodeUnknown, .notOwner, .symbologyUnfit])
     $Bv.route(method = "GET", path = "/api/barcodes/{id}/picture") $Bv.scope("barcode:read") $Bv.answers("Picture") {
   id @0 :Text $Bv.minLength(1) $Bv.maxLength(128);
   symbology @1 :Symbology;
   format @2 :PictureFormat;
 }
 
-struct Picture $Bv.file {
+struct Picture $Bv.file $Bv.mediaTypes(["image/svg+xml", "image/png", "text/plain"]) {
   mediaType @0 :Text;
   content @1 :Data;
   lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
 }
+
+const barcodeUnknown :Bv.Rejection = (code = "barcode_unknown", why = "There is no such barcode.");
+const notOwner :Bv.Rejection = (code = "not_owner", why = "It is somebody else's.");
+const symbologyUnfit :Bv.Rejection = (code = "symbology_unfit", why = "The barcode can't be drawn in this symbology.");

@@ -1,5 +1,5 @@
-# What accounts of one kind may send. The id is the kind: wallet, merchant. They are data, not config: all nodes know the same, from the same moment on, and
-# the journal tells who changed them.
+# What accounts of one kind may send, whatever their currency. The id is the kind: wallet, merchant. They are data, not config: all nodes know the same, from the
+# same moment on, and the journal tells who changed them. Until somebody sets or resets a wallet's, each currency has limits of its own, from the node's config.
 @0xb1e7c0a1d5f07301;
 
 using Cxx = import "/capnp/c++.capnp";
@@ -17,17 +17,21 @@ struct Rules $Bv.doc("Amounts are in minor units of the account's currency; 0 is
   feeBasisPoints @5 :UInt32 $Bv.max(10000) $Bv.doc("Of a merchant's settlement: 100 is one percent.");
 }
 
-struct State $Bv.doc("The limits as they are.") $Bv.route(method = "GET", path = "/api/limits/{id}") $Bv.scope("ledger:read") {
+struct State $Bv.doc("The limits as they are.") $Bv.route(method = "GET", path = "/api/limits/{id}") $Bv.scope("ledger:read")
+    $Bv.grants(role = "staff", scopes = ["ledger:read"]) {
   rules @0 :Rules;
   changedBy @1 :Text;
   changedAt @2 :Int64 $Bv.instant;
 }
 
+const kindUnknown :Bv.Rejection = (code = "kind_unknown", why = "It is no kind of account that can be meant here.");
+
 struct Command {
   union {
-    set @0 :Rules $Bv.scope("ledger:manage") $Bv.route(method = "PUT", path = "/api/limits/{id}")
-        $Bv.doc("Sets all of them; what is left out has no limit. Accepted without effect if they are so already. Rejections: kind_unknown.");
-    reset @1 :Reset $Bv.scope("ledger:manage") $Bv.route(method = "DELETE", path = "/api/limits/{id}") $Bv.doc("No limits any more. Accepted without effect if there are none.");
+    set @0 :Rules $Bv.scope("ledger:manage") $Bv.sender(operator) $Bv.route(method = "PUT", path = "/api/limits/{id}")
+        $Bv.doc("Sets all of them; what is left out has no limit. Accepted without effect if they are so already.")
+        $Bv.rejects([.kindUnknown]);
+    reset @1 :Reset $Bv.scope("ledger:manage") $Bv.sender(operator) $Bv.route(method = "DELETE", path = "/api/limits/{id}") $Bv.doc("No limits any more. Accepted without effect if there are none.");
   }
 }
 struct Reset {}

@@ -32,4 +32,6 @@ struct Settlement {
   currency @2 :Text $Bv.minLength(3) $Bv.maxLength(3);
   feeMinor @3 :Int64;
   payoutMinor @4 :Int64;
+  feeTo @5 :Text $Bv.maxLength(128) $Bv.doc("Empty in what the first release began: the platform's accounts as they are usually called.");
+  payoutTo @6 :Text $Bv.maxLength(128);
 }

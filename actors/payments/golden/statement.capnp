@@ -24,7 +24,8 @@ struct Line {
   at @6 :Int64 $Bv.instant;
 }
 
-struct Statement $Bv.doc("Lines of an account's statement, newest first. Rejections: cursor_invalid, not_owner, account_unknown.")
+struct Statement $Bv.doc("Lines of an account's statement, newest first.")
+    $Bv.rejects([.cursorInvalid, .notOwner, .accountUnknown])
     $Bv.route(method = "GET", path = "/api/accounts/{account}/statement") $Bv.scope("wallet:read") $Bv.answers("StatementPage") {
   account @0 :Text $Bv.minLength(1) $Bv.maxLength(128);
   limit @1 :UInt32 = 20 $Bv.min(1) $Bv.max(100);
@@ -33,6 +34,7 @@ struct Statement $Bv.doc("Lines of an account's statement, newest first. Rejecti
   with @4 :Text $Bv.optional $Bv.maxLength(128) $Bv.doc("Only what moved from or to this account.");
   since @5 :Int64 $Bv.instant $Bv.doc("Only what moved then or later.");
   until @6 :Int64 $Bv.instant $Bv.doc("Only what moved before.");
+  transfer @7 :Text $Bv.optional $Bv.maxLength(128) $Bv.doc("Only what moved under this id, or as a part of it: a payment's refunds, a settlement's fee and payout.");
 }
 
 enum Direction {
@@ -58,7 +60,8 @@ struct DayRow {
   balance @5 :Int64 $Bv.doc("When the day ended, or so far.");
 }
 
-struct DailyTotals $Bv.doc("What moved on an account, day by day, newest first; days without a movement are left out. Rejections: cursor_invalid, not_owner, account_unknown.")
+struct DailyTotals $Bv.doc("What moved on an account, day by day, newest first; days without a movement are left out.")
+    $Bv.rejects([.cursorInvalid, .notOwner, .accountUnknown])
     $Bv.route(method = "GET", path = "/api/accounts/{account}/days") $Bv.scope("wallet:read") $Bv.answers("DayPage") {
   account @0 :Text $Bv.minLength(1) $Bv.maxLength(128);
   limit @1 :UInt32 = 31 $Bv.min(1) $Bv.max(366);
@@ -71,3 +74,7 @@ struct DayPage {
   nextCursor @2 :Text $Bv.optional $Bv.doc("Absent on the last page.");
   lag @3 :UInt64 $Bv.doc("Events that the view is behind.");
 }
+
+const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor is not one that this list has given.");
+const notOwner :Bv.Rejection = (code = "not_owner", why = "It is somebody else's.");
+const accountUnknown :Bv.Rejection = (code = "account_unknown", why = "There is no such account.");

@@ -20,12 +20,16 @@ struct Ask {
   expectsVersion @8 :Bool;
   expectedVersion @9 :UInt64;
   voids @10 :Text $Bv.doc("A command id; see command_request.");
+  byOperator @11 :Bool $Bv.doc("Who asks runs the platform, as the node where he asked knows.");
+  waitedMs @12 :UInt32 $Bv.doc("Since that node took it in, without its way over the link. Read where takenInNs is 0.");
+  takenInNs @13 :Int64 $Bv.doc("When that node took it in, or before, by the clock of whom this is sent to. 0 from a version that does not say.");
 }
 
 struct Look {
   number @0 :UInt64;
   entity @1 :Text;
   remainingMs @2 :UInt32;
+  atLeast @3 :UInt64 $Bv.doc("The version that is waited for; see view_request.");
 }
 
 struct Receipt {
@@ -45,6 +49,7 @@ struct Failure {
   message @2 :Text;
   context @3 :Text;
   retryAfterMs @4 :UInt32;
+  repeated @5 :Bool $Bv.doc("It is the first answer to its command id again.");
 }
 
 struct Outcome {
@@ -90,15 +95,39 @@ struct Charter {
   history @4 :UInt64 $Bv.doc("The founder whose logs the cluster goes on with, as after a restore; 0: all began with nothing.");
 }
 
-# A node that belongs to no cluster yet asks one that does.
+# A node that belongs to no cluster yet asks one that does; or a member asks another how it stands.
 struct AskCharter {
   node @0 :UInt64;
+  question @1 :UInt64 $Bv.doc("The sender's own; the answer bears it. 0: how the node stands is not asked.");
 }
 
 struct Welcome {
   charter @0 :Charter;
   admitted @1 :Bool $Bv.doc("Whoever asked is a member. Else it asks again: an operator may let it in.");
-  members @2 :List(Founder) $Bv.doc("Of now: whom to turn to.");
+  members @2 :List(Founder) $Bv.doc("Of now: whom to turn to. Who is reached has the address where it is.");
+  reached @3 :List(UInt64) $Bv.doc("The members that live, as the answering node sees it; itself too.");
+  status @4 :NodeStatus;
+}
+
+# How a node stands, in its own words.
+struct NodeStatus {
+  question @0 :UInt64 $Bv.doc("0: was not asked, or comes from a version that does not know the question.");
+  code @1 :Text $Bv.doc("Why it is not ready, as /readyz has it; empty if it is.");
+  message @2 :Text;
+  leads @3 :List(LedShard);
+}
+
+struct LedShard {
+  shard @0 :UInt16;
+  term @1 :UInt64;
+  committed @2 :UInt64;
+  followers @3 :List(Follower) $Bv.doc("The group's members, the leader too.");
+}
+
+struct Follower {
+  node @0 :UInt64;
+  votes @1 :Bool;
+  entriesBehind @2 :UInt64 $Bv.doc("What is not known to be on its disk.");
 }
 
 struct Said {
@@ -109,6 +138,7 @@ struct Said {
 # What several shards say at one moment to their replicas at one node: heartbeats, and the answers to them.
 struct Beat {
   said @0 :List(Said);
+  clockNs @1 :Int64 $Bv.doc("The sender's, when it leaves. 0 from a version that does not say.");
 }
 
 # How far is the shard committed? Asked by a node that wants to know everything that was committed anywhere before.
@@ -128,6 +158,11 @@ struct LeadNotice {
   able @0 :Bool;
 }
 
+# For every other node, of no shard, and of no harm if it is lost: how much of their rate limits callers have used.
+struct Gossip {
+  said @0 :Data;
+}
+
 struct Content {
   union {
     replication @0 :Replication.Body;
@@ -142,6 +177,7 @@ struct Content {
     askEnd @9 :AskEnd;
     end @10 :End;
     leadNotice @11 :LeadNotice;
+    gossip @12 :Gossip;
   }
 }
 

@@ -1,5 +1,5 @@
 # How two nodes introduce themselves when one has dialed the other: a Hello each way, or a Refusal instead of it. What goes
-# around these messages is described in protocols/cluster/frame.hpp; it and Refusal stay as they are in every later version, so that any
+# around these messages is described in protocols/cluster/channel/frame.hpp; it and Refusal stay as they are in every later version, so that any
 # two versions can tell each other why they don't speak.
 @0xb1e7c0a1d5f04401;
 
@@ -17,6 +17,8 @@ struct Hello {
   featureLevel @5 :UInt32;
   membersVersion @6 :UInt64 $Bv.doc("How many events of the cluster's membership it knows: whoever knows less lets a stranger in.");
   hasLog @7 :Bool $Bv.doc("Its logs are not empty: it may begin a cluster, or belong to one, and can't join one.");
+  meaning @8 :UInt64 $Bv.doc("Of stored events and states to this node: a hash of Meanings. 0: it does not say.");
+  meanings @9 :Data $Bv.doc("The Meanings themselves. Said by the one that was dialed, to a dialer whose hash is another.");
 }
 
 struct Refusal {

@@ -47,7 +47,7 @@ struct Identity {
   featureLevel @3 :UInt32;
 }
 
-struct State $Bv.doc("The cluster's nodes and the places of its shards.") {
+struct State $Bv.doc("The cluster's nodes and the places of its shards.") $Bv.scope("cluster:read") {
   cluster @0 :UInt64;
   replicas @1 :UInt16;
   nodes @2 :List(Node) $Bv.doc("By name.");
@@ -77,20 +77,35 @@ struct Lose { id @0 :UInt64; }
 struct Regain { id @0 :UInt64; featureLevel @1 :UInt32; address @2 :Text $Bv.maxLength(300); }
 struct Settle { shard @0 :UInt16; revision @1 :UInt32; }
 
+const nameTaken :Bv.Rejection = (code = "name_taken", why = "The cluster has a node of this name.");
+const nodeRemoved :Bv.Rejection = (code = "node_removed", why = "The node was removed for ever.");
+const unknownNode :Bv.Rejection = (code = "unknown_node", why = "The cluster has no such node.");
+const nodeLeaving :Bv.Rejection = (code = "node_leaving", why = "The node is being removed.");
+const tooFewNodes :Bv.Rejection = (code = "too_few_nodes", why = "Too few nodes would be left.");
+const unknownShard :Bv.Rejection = (code = "unknown_shard", why = "The cluster has no such shard.");
+const notAVoter :Bv.Rejection = (code = "not_a_voter", why = "The node has no vote on the shard.");
+const nodeNotActive :Bv.Rejection = (code = "node_not_active", why = "The node is to lead nothing now.");
+
 struct Command {
   union {
     found @0 :Found $Bv.internal $Bv.doc("The founders say how the cluster began. Without effect once it has.");
     join @1 :Join $Bv.internal
-        $Bv.doc("A waiting node becomes a member. Rejections: name_taken, node_removed.");
+        $Bv.doc("A waiting node becomes a member.")
+        $Bv.rejects([.nameTaken, .nodeRemoved]);
     replace @2 :Replace $Bv.internal
-        $Bv.doc("A waiting node takes the places of a member, which leaves. Rejections: unknown_node, name_taken, node_leaving.");
+        $Bv.doc("A waiting node takes the places of a member, which leaves.")
+        $Bv.rejects([.unknownNode, .nameTaken, .nodeLeaving, .nodeRemoved]);
     drain @3 :Drain $Bv.internal
-        $Bv.doc("A node leads nothing any more, and hands its votes to others if there are enough. Rejections: unknown_node, node_leaving, too_few_nodes.");
-    resume @4 :Resume $Bv.internal $Bv.doc("The end of a drain. Rejections: unknown_node, node_leaving.");
-    remove @5 :Remove $Bv.internal $Bv.doc("A member leaves for ever. Rejections: unknown_node, too_few_nodes.");
+        $Bv.doc("A node leads nothing any more, and hands its votes to others if there are enough.")
+        $Bv.rejects([.unknownNode, .nodeLeaving, .tooFewNodes]);
+    resume @4 :Resume $Bv.internal $Bv.doc("The end of a drain.")
+        $Bv.rejects([.unknownNode, .nodeLeaving]);
+    remove @5 :Remove $Bv.internal $Bv.doc("A member leaves for ever.")
+        $Bv.rejects([.unknownNode, .tooFewNodes]);
     rebalance @6 :Rebalance $Bv.internal $Bv.doc("Spreads votes and leaderships evenly, a few shards at a time.");
     prefer @7 :Prefer $Bv.internal
-        $Bv.doc("Another voter of a shard is to lead it. Rejections: unknown_shard, unknown_node, not_a_voter, node_not_active.");
+        $Bv.doc("Another voter of a shard is to lead it.")
+        $Bv.rejects([.unknownShard, .unknownNode, .notAVoter, .nodeNotActive, .nodeLeaving]);
     lose @8 :Lose $Bv.internal $Bv.doc("A node has been silent for too long: others vote in its place, if there are enough.");
     regain @9 :Regain $Bv.internal $Bv.doc("A node is heard again, or says something new of itself.");
     settle @10 :Settle $Bv.internal $Bv.doc("A shard's group is as it was wished. Without effect if the wish has changed.");

@@ -16,6 +16,7 @@ struct Rejected {
   code @1 :Text;
   message @2 :Text;
   context @3 :Text;
+  retryAfterMs @4 :UInt32 $Bv.doc("How long it stands, if not for ever; see refusal.hpp.");
 }
 
 # The first answer to a command, kept so that a retry gets it again.

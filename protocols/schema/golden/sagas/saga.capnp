@@ -85,7 +85,8 @@ struct Member {
   fault @3 :Fault $Bv.optional;
 }
 
-struct State $Bv.doc("The saga as it stands.") $Bv.route(method = "GET", path = "/api/sagas/{id}") $Bv.scope("saga:read") {
+struct State $Bv.doc("The saga as it stands.") $Bv.route(method = "GET", path = "/api/sagas/{id}") $Bv.scope("saga:read")
+    $Bv.grants(role = "staff", scopes = ["saga:read"]) {
   definition @0 :Text;
   version @1 :UInt32 $Bv.doc("Of the definition; a saga ends on the version that it began with.");
   status @2 :Status;
@@ -148,26 +149,43 @@ struct Join { follower @0 :Follower; cancel @1 :Bool; reason @2 :Text $Bv.maxLen
 struct MemberEnds { member @0 :Member; }
 struct FollowersTold {}
 
+const sagaDefinitionUnknown :Bv.Rejection = (code = "saga_definition_unknown", why = "The node has no saga of this name.");
+const sagaExists :Bv.Rejection = (code = "saga_exists", why = "This id is another saga.");
+const sagaInputInvalid :Bv.Rejection = (code = "saga_input_invalid", why = "The input is not what this saga takes.");
+const sagaTooManyFollowers :Bv.Rejection = (code = "saga_too_many_followers", why = "As many have joined the saga as may.");
+const sagaUnknown :Bv.Rejection = (code = "saga_unknown", why = "There is no such saga.");
+const sagaOver :Bv.Rejection = (code = "saga_over", why = "The saga has ended.");
+const sagaTooManySignals :Bv.Rejection = (code = "saga_too_many_signals", why = "As many signals wait to be used as may.");
+const sagaParked :Bv.Rejection = (code = "saga_parked", why = "The saga is parked: redrive or discard it.");
+const sagaPastPointOfNoReturn :Bv.Rejection = (code = "saga_past_point_of_no_return", why = "The saga can only go forward.");
+const sagaNotParked :Bv.Rejection = (code = "saga_not_parked", why = "The saga is not parked.");
+
 struct Command {
   union {
     start @0 :Start $Bv.internal
-        $Bv.doc("Begins the saga. The same start again is accepted without effect. Rejections: saga_definition_unknown, saga_exists, saga_input_invalid.");
+        $Bv.doc("Begins the saga. The same start again is accepted without effect.")
+        $Bv.rejects([.sagaDefinitionUnknown, .sagaExists, .sagaInputInvalid, .sagaTooManyFollowers]);
     advance @1 :Advance $Bv.internal $Bv.doc("The supervisor tells what it found out.");
-    receive @2 :Receive $Bv.scope("saga:manage")
-        $Bv.doc("Gives the saga a signal; it is kept until a step awaits it. Rejections: saga_unknown, saga_over, saga_too_many_signals.")
+    receive @2 :Receive $Bv.scope("saga:manage") $Bv.sender(operator)
+        $Bv.doc("Gives the saga a signal; it is kept until a step awaits it.")
+        $Bv.rejects([.sagaUnknown, .sagaOver, .sagaTooManySignals])
         $Bv.route(method = "POST", path = "/api/sagas/{id}/signals/{name}");
-    cancel @3 :Cancel $Bv.scope("saga:manage")
-        $Bv.doc("Undoes what was done so far and ends the saga. Accepted without effect if it is being undone already. Rejections: saga_unknown, saga_over, saga_parked, saga_past_point_of_no_return.")
+    cancel @3 :Cancel $Bv.scope("saga:manage") $Bv.sender(operator)
+        $Bv.doc("Undoes what was done so far and ends the saga. Accepted without effect if it is being undone already.")
+        $Bv.rejects([.sagaUnknown, .sagaOver, .sagaParked, .sagaPastPointOfNoReturn])
         $Bv.route(method = "POST", path = "/api/sagas/{id}/cancel", success = 202);
-    redrive @4 :Redrive $Bv.scope("saga:manage")
-        $Bv.doc("Lets a parked saga go on where it stopped. Rejections: saga_unknown, saga_not_parked.")
+    redrive @4 :Redrive $Bv.scope("saga:manage") $Bv.sender(operator)
+        $Bv.doc("Lets a parked saga go on where it stopped.")
+        $Bv.rejects([.sagaUnknown, .sagaNotParked])
         $Bv.route(method = "POST", path = "/api/sagas/{id}/redrive", success = 202);
-    discard @5 :Discard $Bv.scope("saga:manage")
-        $Bv.doc("Gives a parked saga up: somebody has put things right by hand. Rejections: saga_unknown, saga_not_parked.")
+    discard @5 :Discard $Bv.scope("saga:manage") $Bv.sender(operator)
+        $Bv.doc("Gives a parked saga up: somebody has put things right by hand.")
+        $Bv.rejects([.sagaUnknown, .sagaNotParked])
         $Bv.route(method = "POST", path = "/api/sagas/{id}/discard");
     wake @6 :Wake $Bv.internal $Bv.doc("Sent by its timers; without effect before their time.");
     join @7 :Join $Bv.internal
-        $Bv.doc("Another saga wants to know how this one ends, and to have it cancelled if it still can be. Rejections: saga_unknown.");
+        $Bv.doc("Another saga wants to know how this one ends, and to have it cancelled if it still can be.")
+        $Bv.rejects([.sagaUnknown, .sagaTooManyFollowers]);
     memberEnds @8 :MemberEnds $Bv.internal $Bv.doc("A saga that a step waits for has ended.");
     followersTold @9 :FollowersTold $Bv.internal;
   }

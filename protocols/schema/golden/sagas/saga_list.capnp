@@ -19,7 +19,8 @@ struct SagaRow {
   updatedAt @8 :Int64 $Bv.instant $Bv.doc("When the status last changed.");
 }
 
-struct ListSagas $Bv.doc("Sagas, newest first. Rejections: cursor_invalid.")
+struct ListSagas $Bv.doc("Sagas, newest first.")
+    $Bv.rejects([.cursorInvalid])
     $Bv.route(method = "GET", path = "/api/sagas") $Bv.scope("saga:read") $Bv.answers("SagaPage") {
   status @0 :Saga.Status $Bv.doc("Only these; `unstarted` or absent for all.");
   definition @1 :Text $Bv.optional $Bv.maxLength(64) $Bv.doc("Only runs of this definition.");
@@ -27,7 +28,8 @@ struct ListSagas $Bv.doc("Sagas, newest first. Rejections: cursor_invalid.")
   cursor @3 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before, with the same filters.");
 }
 
-struct ListDeadLetters $Bv.doc("Sagas that are parked: redrive or discard them. Rejections: cursor_invalid.")
+struct ListDeadLetters $Bv.doc("Sagas that are parked: redrive or discard them.")
+    $Bv.rejects([.cursorInvalid])
     $Bv.route(method = "GET", path = "/api/deadletters") $Bv.scope("saga:read") $Bv.answers("SagaPage") {
   definition @0 :Text $Bv.optional $Bv.maxLength(64) $Bv.doc("Only runs of this definition.");
   limit @1 :UInt32 = 20 $Bv.min(1) $Bv.max(100);
@@ -39,3 +41,5 @@ struct SagaPage {
   nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page. A page may be short and yet have one.");
   lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
 }
+
+const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor is not one that this list has given.");

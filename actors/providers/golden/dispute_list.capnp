@@ -1,0 +1,40 @@
+# The disputes that staff have to answer.
+@0xb1e7c0a1d5f0b004;
+
+using Cxx = import "/capnp/c++.capnp";
+using Bv = import "/protocols/schema/bv.capnp";
+using Money = import "/protocols/schema/common.capnp".Money;
+using Status = import "/protocols/schema/sagas/dispute.capnp".Status;
+
+$Cxx.namespace("bv::providers::dispute_list::wire");
+
+struct DisputeRow {
+  id @0 :Text $Bv.refers("dispute");
+  paymentId @1 :Text;
+  amount @2 :Money;
+  reason @3 :Text;
+  status @4 :Status;
+  openedAt @5 :Int64 $Bv.instant;
+}
+
+struct ListDisputes $Bv.doc("Disputes, newest first.")
+    $Bv.rejects([.cursorInvalid])
+    $Bv.route(method = "GET", path = "/api/disputes") $Bv.scope("dispute:read") $Bv.answers("DisputePage") {
+  onlyOpen @0 :Bool;
+  limit @1 :UInt32 = 20 $Bv.min(1) $Bv.max(100);
+  cursor @2 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before.");
+}
+
+struct DisputePage {
+  items @0 :List(DisputeRow);
+  nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page.");
+  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
+}
+
+# Of one payment.
+struct Tally {
+  open @0 :UInt32;
+  changedAt @1 :Int64 $Bv.instant;
+}
+
+const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor is not one that this list has given.");

@@ -1,0 +1,82 @@
+# One login: a browser's session, or what a person has allowed a client, with all refresh tokens that follow from it.
+# It holds no secret: tokens are made of its id and a number, with the node's key.
+@0xc953f250ed63fa5a;
+
+using Cxx = import "/capnp/c++.capnp";
+using Bv = import "/protocols/schema/bv.capnp";
+
+$Cxx.namespace("bv::identity::grant::wire");
+$Bv.aggregate(name = "bv_grant", domain = "identity");
+
+enum Kind { session @0; code @1; device @2; }
+enum Status { absent @0; pending @1; approved @2; active @3; ended @4; }
+
+# Who has agreed to it, and how he had logged in.
+struct Approval {
+  person @0 :Text;
+  epoch @1 :UInt32;
+  session @2 :Text $Bv.doc("With which it ends; empty: it goes on by itself.");
+  methods @3 :List(Text) $Bv.doc("As RFC 8176 names them.");
+  loggedInAt @4 :Int64 $Bv.instant;
+  consentSince @5 :Int64 $Bv.instant $Bv.doc("Of his consent, with which it ends too.");
+  clientSince @6 :Int64 $Bv.instant $Bv.doc("Likewise of the client.");
+}
+
+# What a client has asked for.
+struct Terms {
+  client @0 :Text;
+  scopes @1 :List(Text);
+  redirect @2 :Text;
+  challenge @3 :Text $Bv.internal;  # of PKCE
+  nonce @4 :Text $Bv.internal;
+}
+
+struct Use { generation @0 :UInt32; at @1 :Int64 $Bv.instant; }
+
+struct State $Bv.doc("A session, or what a client was granted.") $Bv.scope("grant:read") {
+  kind @0 :Kind;
+  status @1 :Status;
+  terms @2 :Terms;
+  approval @3 :Approval;
+  expiresAt @4 :Int64 $Bv.instant;
+  generation @5 :UInt32 $Bv.doc("Of the refresh token that is not used yet.");
+  recent @6 :List(Use) $Bv.internal;
+  reason @7 :Text $Bv.doc("Why it has ended.");
+}
+
+struct Start { kind @0 :Kind; terms @1 :Terms; approval @2 :Approval; lifeS @3 :UInt32; }
+struct Approve { approval @0 :Approval; }
+struct Redeem { lifeS @0 :UInt32; }
+struct Refresh { generation @0 :UInt32; lifeS @1 :UInt32; }
+struct Revoke { reason @0 :Text $Bv.minLength(1) $Bv.maxLength(100) $Bv.example("\"laptop lost\""); }
+
+const grantExists :Bv.Rejection = (code = "grant_exists", why = "There is one of this id.");
+const grantOver :Bv.Rejection = (code = "grant_over", why = "There is no such grant, or it has ended or expired.");
+const grantPending :Bv.Rejection = (code = "grant_pending", why = "Nobody has agreed to it yet.");
+
+struct Command {
+  union {
+    start @0 :Start $Bv.internal $Bv.rejects([.grantExists]);
+    approve @1 :Approve $Bv.internal $Bv.rejects([.grantOver]);
+    redeem @2 :Redeem $Bv.internal $Bv.doc("Its code is shown. A second time it ends.") $Bv.rejects([.grantOver, .grantPending]);
+    refresh @3 :Refresh $Bv.internal $Bv.rejects([.grantOver])
+        $Bv.doc("A refresh token is shown. One that was used is accepted without effect for 30 s; later it ends the grant.");
+    revoke @4 :Revoke $Bv.scope("grant:manage") $Bv.sender(operator) $Bv.doc("Ends a session or a grant, with all its tokens.");
+  }
+}
+
+struct Started { kind @0 :Kind; terms @1 :Terms; expiresAt @2 :Int64 $Bv.instant; }
+struct Approved { approval @0 :Approval; client @1 :Text; }
+struct Redeemed { expiresAt @0 :Int64 $Bv.instant; }
+struct Rotated { used @0 :Use; expiresAt @1 :Int64 $Bv.instant; }
+struct Ended { reason @0 :Text; person @1 :Text; }
+
+struct Event {
+  union {
+    started @0 :Started;
+    approved @1 :Approved;
+    redeemed @2 :Redeemed;
+    rotated @3 :Rotated;
+    ended @4 :Ended;
+  }
+}

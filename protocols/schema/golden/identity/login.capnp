@@ -1,0 +1,35 @@
+# Whose an e-mail address is. Its id is a keyed hash of the address: so each is one person's, and the log does not tell it.
+@0x8a5d45da4acd6780;
+
+using Cxx = import "/capnp/c++.capnp";
+using Bv = import "/protocols/schema/bv.capnp";
+
+$Cxx.namespace("bv::identity::login::wire");
+$Bv.aggregate(name = "bv_login", domain = "identity");
+
+struct State $Bv.doc("Who logs in with an e-mail address.") $Bv.scope("login:read") {
+  person @0 :Text;
+}
+
+struct Claim {
+  person @0 :Text $Bv.entityId;
+  replaces @1 :Text;  # who has it now, and is erased; else empty
+}
+
+struct Command {
+  union {
+    claim @0 :Claim $Bv.internal $Bv.doc("Without effect if another has been quicker.");
+    release @1 :Release $Bv.internal;
+  }
+}
+struct Release { person @0 :Text; }
+
+struct Claimed { person @0 :Text; }
+struct Released {}
+
+struct Event {
+  union {
+    claimed @0 :Claimed;
+    released @1 :Released;
+  }
+}

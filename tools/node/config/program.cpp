@@ -8,7 +8,7 @@
 namespace bv::tools {
 
 result<void> check_aggregate_names(std::vector<const schema::aggregate_contract*> all) {
-  std::ranges::sort(all, {}, [](const auto* one) { return std::string_view(one->name()); });
+  std::ranges::stable_sort(all, {}, [](const auto* one) { return std::string_view(one->name()); });
   const auto twice =
       std::ranges::adjacent_find(all, [](const auto* one, const auto* next) { return one->name() == next->name(); });
   if (twice == all.end()) return {};

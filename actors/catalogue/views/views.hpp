@@ -7,8 +7,11 @@
 #include "actors/catalogue/browse.hpp"
 #include "actors/catalogue/listing.hpp"
 #include "actors/common/query_of.hpp"
+#include "actors/common/rows.hpp"
 
 namespace bv::catalogue {
+
+using common::row_at;
 
 inline constexpr std::string_view listings_name = "catalogue", picture_view_name = "pictures";
 
@@ -19,15 +22,6 @@ bytes cards_prefix(std::string_view tenant, std::size_t shard);
 bytes progress_key(std::string_view tenant);
 
 bytes picture_key(std::string_view tenant, std::string_view id);
-
-/// Nothing if the table has no such row.
-template <class Row, class Table>
-result<std::optional<Row>> row_at(const Table& table, bytes_view key) {
-  BV_ASSIGN(const auto stored, table.get(key));
-  std::optional<Row> row;
-  if (stored) BV_TRY(decode(*stored, row.emplace()));
-  return row;
-}
 
 /// To whom a product is shown, and how.
 struct showing {

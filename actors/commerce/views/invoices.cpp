@@ -23,7 +23,8 @@ result<desk::sheet> sheet_of(std::string_view order_id, std::string_view refund_
                              const runtime::asking& from, std::string_view tenant,
                              const runtime::projection_view& view) {
   BV_ASSIGN(const auto sold, whole_order(view, tenant, order_id));
-  BV_ASSIGN(const auto papers, row_at<desk::documents>(view, row_key(order_table::documents, {tenant, order_id})));
+  BV_ASSIGN(const auto papers,
+            row_or_empty<desk::documents>(view, row_key(order_table::documents, {tenant, order_id})));
   const auto paper = std::ranges::find(papers.all, refund_id, &document::refund_id);
   // The book is of another shard than the order: this read model may have heard of it first.
   const bool known = sold.particulars && (refund_id.empty() || sold.refunds.find(refund_id));
@@ -33,7 +34,8 @@ result<desk::sheet> sheet_of(std::string_view order_id, std::string_view refund_
 
 result<desk::sheet> print_invoice(const desk::print_invoice& query, const runtime::asking& from,
                                   std::string_view tenant, const runtime::projection_view& view) {
-  BV_ASSIGN(const auto paper, row_at<document>(view, row_key(order_table::invoice, {tenant, as_code(query.number)})));
+  BV_ASSIGN(const auto paper,
+            row_or_empty<document>(view, row_key(order_table::invoice, {tenant, as_code(query.number)})));
   return sheet_of(paper.order_id, paper.refund_id, "", from, tenant, view);
 }
 

@@ -14,10 +14,14 @@
 #include "actors/commerce/commerce.hpp"
 #include "actors/commerce/rules/address.hpp"
 #include "actors/commerce/views/queries.hpp"
-#include "actors/commerce/views/rows.hpp"
 #include "actors/common/listing.hpp"
+#include "actors/common/rows.hpp"
 
 namespace bv::commerce {
+
+using common::change_row;
+using common::row_key;
+
 namespace {
 
 constexpr std::string_view offers_name = "offers";

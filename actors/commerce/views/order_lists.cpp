@@ -73,10 +73,10 @@ class order_search {
 
   /// The order that the text names outright, by its id or by its invoice; an empty row if none.
   [[nodiscard]] result<row> named() const {
-    BV_ASSIGN(const auto paper,
-              row_at<invoice_book::document>(view_, row_key(order_table::invoice, {tenant_, as_code(*query_.text)})));
-    return row_at<row>(view_,
-                       row_key(order_table::row, {tenant_, paper.order_id.empty() ? *query_.text : paper.order_id}));
+    BV_ASSIGN(const auto paper, row_or_empty<invoice_book::document>(
+                                    view_, row_key(order_table::invoice, {tenant_, as_code(*query_.text)})));
+    return row_or_empty<row>(
+        view_, row_key(order_table::row, {tenant_, paper.order_id.empty() ? *query_.text : paper.order_id}));
   }
 
   /// Whether the text names orders outright; then only those are walked.
@@ -112,7 +112,7 @@ class order_search {
   }
 
   [[nodiscard]] result<std::optional<row>> fetch(std::string_view id) const {
-    BV_ASSIGN(auto one, row_at<row>(view_, row_key(order_table::row, {tenant_, id})));
+    BV_ASSIGN(auto one, row_or_empty<row>(view_, row_key(order_table::row, {tenant_, id})));
     const auto country = query_.country.value_or("");
     if ((query_.status != order::status::unplaced && one.status != query_.status) ||
         (query_.request != order::request::none && one.request != query_.request) ||

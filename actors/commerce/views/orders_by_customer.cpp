@@ -76,7 +76,7 @@ result<void> enter_order(const runtime::logged_event& logged, runtime::projectio
     return {};
   const auto tenant = logged.entity.tenant();
   auto key = row_key(order_table::whole, {tenant, logged.entity.id()});
-  BV_ASSIGN(auto kept, row_at<desk::kept_order>(rows, key));
+  BV_ASSIGN(auto kept, row_or_empty<desk::kept_order>(rows, key));
   auto& whole = kept.order;
   if (whole.id.empty() && !std::holds_alternative<order::placed>(happened))
     return failure(error_kind::internal, "projection_gap", "an event of an order came before it was placed",
@@ -126,7 +126,7 @@ std::optional<order_row> find_order(const runtime::context& about, std::string_v
 }
 
 result<order::state> whole_order(const runtime::projection_view& view, std::string_view tenant, std::string_view id) {
-  BV_ASSIGN(auto kept, row_at<desk::kept_order>(view, row_key(order_table::whole, {tenant, id})));
+  BV_ASSIGN(auto kept, row_or_empty<desk::kept_order>(view, row_key(order_table::whole, {tenant, id})));
   return std::move(kept.order);
 }
 

@@ -6,11 +6,15 @@
 #include "actors/commerce/desk.hpp"
 #include "actors/commerce/order.hpp"
 #include "actors/commerce/orders_by_customer.hpp"
-#include "actors/commerce/views/rows.hpp"
 #include "actors/common/listing.hpp"
+#include "actors/common/rows.hpp"
 #include "actors/runtime/entities/aggregate.hpp"
 
 namespace bv::commerce {
+
+using common::change_row;
+using common::row_key;
+using common::row_or_empty;
 
 /// What the read model of orders tells a decision about one; nothing if it has seen no event of it.
 std::optional<orders_by_customer::order_row> find_order(const runtime::context& about, std::string_view id);
@@ -31,7 +35,7 @@ inline constexpr char number = 'n';     ///< <tenant>/<number>/
 inline constexpr char documents = 'd';  ///< <tenant>/<id>: its invoice and credit notes
 inline constexpr char invoice = 'i';    ///< <tenant>/<number>: one of these
 inline constexpr char issued = 'j';     ///< <tenant>/<newest first><place in its event>: the same
-inline constexpr char figures = 'f';    ///< see sales.hpp
+inline constexpr char figures = 'f';    ///< see sales.cpp
 }  // namespace order_table
 
 }  // namespace bv::commerce

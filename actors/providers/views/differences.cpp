@@ -8,7 +8,7 @@
 #include "actors/common/listing.hpp"
 #include "actors/providers/dispute_list.hpp"
 #include "actors/providers/providers.hpp"
-#include "actors/providers/views/rows.hpp"
+#include "actors/providers/views/keys.hpp"
 
 namespace bv::providers {
 namespace {

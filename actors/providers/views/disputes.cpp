@@ -5,7 +5,7 @@
 #include "actors/common/listing.hpp"
 #include "actors/providers/dispute_list.hpp"
 #include "actors/providers/providers.hpp"
-#include "actors/providers/views/rows.hpp"
+#include "actors/providers/views/keys.hpp"
 
 namespace bv::providers {
 namespace {
@@ -23,11 +23,11 @@ class disputes_projection final : public runtime::projection {
     dispute::event happened;
     BV_TRY(dispute::contract::decode(logged.payload, happened));
     const auto tenant = logged.entity.tenant();
-    const auto key = key_of("d", tenant, logged.entity.id());
+    const auto key = row_key('d', {tenant, logged.entity.id()});
     BV_ASSIGN(auto row, row_or_empty<dispute_row>(rows, key));
     if (const auto* fact = std::get_if<dispute::opened>(&happened)) {
       row = {fact->id, fact->payment_id, fact->amount, fact->reason, dispute::status::open, fact->at};
-      rows.put(key_of("t", tenant, common::newest_first(fact->at) + row.id), row.id);
+      rows.put(row_key('t', {tenant, common::newest_first(fact->at) + row.id}), row.id);
     } else {
       const auto& end = std::get<dispute::closed>(happened);
       row.status = end.outcome == dispute::outcome::lost ? dispute::status::lost : dispute::status::won;
@@ -46,14 +46,15 @@ class disputes_projection final : public runtime::projection {
 result<dispute_list::dispute_page> list_disputes(const dispute_list::list_disputes& query, const runtime::asking&,
                                                  std::string_view tenant, const runtime::projection_view& view) {
   dispute_list::dispute_page page;
-  BV_ASSIGN(page.next_cursor,
-            common::fill_page(view, {key_of("t", tenant, "")}, 'd', query.cursor, query.limit,
-                              [&](const common::index_entry& entry) -> result<bool> {
-                                BV_ASSIGN(auto row, row_or_empty<dispute_row>(view, key_of("d", tenant, entry.value)));
-                                if (query.only_open && row.status != dispute::status::open) return false;
-                                page.items.push_back(std::move(row));
-                                return true;
-                              }));
+  BV_ASSIGN(
+      page.next_cursor,
+      common::fill_page(view, {row_key('t', {tenant, ""})}, 'd', query.cursor, query.limit,
+                        [&](const common::index_entry& entry) -> result<bool> {
+                          BV_ASSIGN(auto row, row_or_empty<dispute_row>(view, row_key('d', {tenant, entry.value})));
+                          if (query.only_open && row.status != dispute::status::open) return false;
+                          page.items.push_back(std::move(row));
+                          return true;
+                        }));
   return page;
 }
 

@@ -9,7 +9,7 @@
 #include "actors/common/listing.hpp"
 #include "actors/providers/differences.hpp"
 #include "actors/providers/providers.hpp"
-#include "actors/providers/views/rows.hpp"
+#include "actors/providers/views/keys.hpp"
 #include "actors/runtime/log/interest_in.hpp"
 
 namespace bv::providers {

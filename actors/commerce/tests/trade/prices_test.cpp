@@ -1,4 +1,4 @@
-// covers: actors/commerce/rules/cart_checkout.cpp actors/commerce/rules/pricing/bills.cpp actors/commerce/rules/pricing/discounts.cpp actors/commerce/rules/pricing/goods.cpp actors/commerce/views/offers.cpp actors/commerce/views/rows.hpp
+// covers: actors/commerce/rules/cart_checkout.cpp actors/commerce/rules/pricing/bills.cpp actors/commerce/rules/pricing/discounts.cpp actors/commerce/rules/pricing/goods.cpp actors/commerce/views/offers.cpp actors/common/rows.hpp
 #include "actors/commerce/offers.hpp"
 #include "actors/commerce/tests/trade/open_shop.hpp"
 

@@ -18,6 +18,7 @@ protocols = [
   'webhook',
   'post',
   'stripe',
+  'web',
 ]
 
 protocol_deps = []

@@ -8,3 +8,5 @@ sdk_dep = declare_dependency(link_with: sdk_lib, include_directories: root_inc, 
 
 sdk_commands_lib = static_library('sdk_commands', 'sdk_commands.cpp', include_directories: root_inc, dependencies: [sdk_dep, proto_dep, tools_connection_dep, cli11_dep])
 sdk_commands_dep = declare_dependency(link_with: sdk_commands_lib, include_directories: root_inc, dependencies: [sdk_dep, proto_dep, tools_connection_dep, cli11_dep])
+
+client_of_tree = executable('client_of_tree', 'client_of_tree.cpp', dependencies: [sdk_dep, schema_compatibility_dep])

@@ -136,4 +136,12 @@ std::string typescript_client(std::vector<const schema::aggregate_contract*> agg
   return made.text(how);
 }
 
+std::string typescript_client(const schema::contract_set& all, const typescript_options& how) {
+  std::vector<const schema::aggregate_contract*> aggregates;
+  std::vector<const schema::query_contract*> queries;
+  for (const auto& [name, one] : all.aggregates) aggregates.push_back(&one);
+  for (const auto& [name, one] : all.queries) queries.push_back(&one);
+  return typescript_client(std::move(aggregates), std::move(queries), how);
+}
+
 }  // namespace bv::tools::sdk

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/schema/contract.hpp"
+#include "protocols/schema/contract_files.hpp"
 
 namespace bv::tools::sdk {
 
@@ -17,6 +17,7 @@ struct typescript_options {
 /// text, in whatever order they come.
 std::string typescript_client(std::vector<const schema::aggregate_contract*> aggregates,
                               std::vector<const schema::query_contract*> queries, const typescript_options& how = {});
+std::string typescript_client(const schema::contract_set& all, const typescript_options& how = {});
 
 /// api.ts and runtime.ts as one text; the build makes it.
 std::string_view typescript_runtime();

@@ -1,6 +1,6 @@
 npm = find_program('npm', required: false)
 if not npm.found()
-  error('npm is missing: /docs and /graphiql are made of npm packages (apt-get install npm)')
+  error('npm is missing: the node\'s pages are made of npm packages (apt-get install npm)')
 endif
 
 # Installs what a package.json and its lock name into the target's folder. No scripts of packages run: they are none of a build's business.

@@ -22,11 +22,7 @@ result<std::string> dump(const std::vector<std::string>& words) {
     BV_ASSIGN(const auto message, schema::to_message(state, words.at(3)));
     return schema::to_json(state, message, schema::instants::milliseconds);
   }
-  std::vector<const schema::aggregate_contract*> aggregates;
-  std::vector<const schema::query_contract*> queries;
-  for (const auto& [name, one] : all.aggregates) aggregates.push_back(&one);
-  for (const auto& [name, one] : all.queries) queries.push_back(&one);
-  return tools::sdk::typescript_client(aggregates, queries, {.bigint = words[0] == "bigint"});
+  return tools::sdk::typescript_client(all, {.bigint = words[0] == "bigint"});
 }
 
 }  // namespace

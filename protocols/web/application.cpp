@@ -1,0 +1,43 @@
+#include "protocols/web/application.hpp"
+
+#include <sstream>
+
+namespace bv::web {
+namespace {
+
+/// The pages are written for this, so no parser of HTML is needed.
+std::string between(std::string_view page, std::string_view opens, char closes) {
+  const auto at = page.find(opens);
+  if (at == page.npos) return {};
+  page.remove_prefix(at + opens.size());
+  return std::string(page.substr(0, page.find(closes)));
+}
+
+std::string meta(std::string_view page, const std::string& name) {
+  return between(page, R"(<meta name=")" + name + R"(" content=")", '"');
+}
+
+}  // namespace
+
+std::string application::page_with(std::string_view json) const {
+  auto page = before + R"(<script type="application/json" id="bv-start">)";
+  for (const char c : json) c == '<' ? page += R"(\u003c)" : page += c;
+  return page + "</script>" + behind;
+}
+
+std::optional<application> application_of(std::string_view name, std::string_view page) {
+  const auto slash = name.find('/');
+  if (slash == name.npos || name.substr(slash) != "/index.html") return std::nullopt;
+  const auto place = std::min(page.rfind("</body>"), page.size());
+  application found{.address = "/" + std::string(name.substr(0, slash)),
+                    .title = between(page, "<title>", '<'),
+                    .needs = {},
+                    .first = meta(page, "bv-first"),
+                    .before = std::string(page.substr(0, place)),
+                    .behind = std::string(page.substr(place))};
+  std::istringstream needs(meta(page, "bv-needs"));
+  for (std::string type; needs >> type;) found.needs.push_back(type);
+  return found;
+}
+
+}  // namespace bv::web

@@ -1,0 +1,17 @@
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "protocols/edge/door/door.hpp"
+#include "protocols/http/endpoint.hpp"
+#include "protocols/web/application.hpp"
+
+namespace bv::web {
+
+/// Answers with the application's page, into which it writes who asks. `with_first`: and the answer to its first
+/// query. The arguments must outlive it. Errors: `unknown_query`, and those of a query's parameters.
+result<std::unique_ptr<http::endpoint>> make_page_endpoint(edge::door& in, const application& shown,
+                                                           const std::vector<application>& all, bool with_first);
+
+}  // namespace bv::web

@@ -1,0 +1,32 @@
+#!/usr/bin/env python3
+"""lint.py BUILT_WEB NODE_MODULES: the type checker and the linter over the applications and their tests."""
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+HARNESS = "tests/protocols/access/clients/node.mjs"
+
+
+def main() -> int:
+    built, modules = (Path(said).resolve() for said in sys.argv[1:])
+    # Both find packages beside the sources only.
+    with tempfile.TemporaryDirectory() as folder:
+        tree = Path(folder)
+        shutil.copytree(built, tree / "web", symlinks=True, ignore=shutil.ignore_patterns("dist"))
+        shutil.copytree(ROOT / "tests/web", tree / "tests/web", ignore=shutil.ignore_patterns("node_modules"))
+        (tree / HARNESS).parent.mkdir(parents=True)
+        shutil.copy(ROOT / HARNESS, tree / HARNESS)
+        (tree / "tests/node_modules").symlink_to(modules)
+        tools = modules / ".bin"
+        commands: list[list[str | Path]] = [
+            [tools / "tsc", "-p", "web"],
+            [tools / "tsc", "-p", "tests/web"],
+            [tools / "oxlint", "--deny-warnings", "-c", "tests/web/.oxlintrc.json", "--ignore-pattern", "client.ts", "--ignore-pattern", "node_modules", "web", "tests/web"],
+        ]
+        return max([subprocess.run(command, cwd=tree).returncode != 0 for command in commands])
+
+
+sys.exit(main())

@@ -1,0 +1,9 @@
+web_test_modules = custom_target('web_test_modules', kwargs: npm_modules, input: ['package.json', 'package-lock.json'])
+web_tools = meson.current_build_dir() / 'node_modules'
+
+test('web lint', python, args: [files('lint.py'), web_files.full_path() + '.p/web', web_tools], depends: [web_files, web_test_modules], suite: 'tidy', timeout: 400)
+
+foreach name : ['console']
+  test('web ' + name, node, args: ['--test-reporter=spec', files('run.mjs'), bv, web_tools, files(name + '_test.ts')],
+    depends: [bv, web_test_modules], suite: ['e2e', 'answers'], timeout: 600)
+endforeach

@@ -1,0 +1,23 @@
+import { signal } from "@preact/signals";
+import type { JSX } from "preact";
+import { reachable } from "../shared/node";
+import { t } from "../shared/words";
+
+const shownMs = 5000, toastsMax = 3;
+const toasts = signal<readonly { text: string }[]>([]);
+
+/** Says for a moment that something is done, to a screen reader too. What went wrong belongs where it happened. */
+export function toast(text: string): void {
+  const one = { text };
+  toasts.value = [...toasts.value, one].slice(-toastsMax);
+  setTimeout(() => (toasts.value = toasts.value.filter((other) => other !== one)), shownMs);
+}
+
+/** Once in an application, at its top: the way past its navigation to `#main`, whether the node answers, and the toasts. */
+export const Announcements = (): JSX.Element => (
+  <>
+    <a class="skip button" href="#main">{t("Skip to the content")}</a>
+    <div role="status">{!reachable.value && <p class="notice warn connection">{t("No connection. What you see may be old.")}</p>}</div>
+    <div class="toasts" role="status">{toasts.value.map((one) => <p key={one}>{one.text}</p>)}</div>
+  </>
+);

@@ -1,0 +1,1 @@
+"""What tools/showroom puts into a node, and how."""

@@ -1,0 +1,70 @@
+import type { JSX } from "preact";
+import { useEffect } from "preact/hooks";
+import { Link } from "wouter-preact";
+import { Icon } from "../design/icon";
+import { Page } from "../design/page";
+import { Loaded, Refusal } from "../design/states";
+import type { Intent } from "../shared/client";
+import { moment, type Money, money } from "../shared/format";
+import { node } from "../shared/node";
+import { useAnswer } from "../shared/use_answer";
+import { useEvents } from "../shared/use_events";
+import { nameOf } from "./ledger/accounts";
+import { attempts, forget, isUnanswered, type Kept, kept, note, send } from "./payments";
+import { hasEnded, type Standing, standingOf, standingOfKept } from "./standing";
+
+/** One element for all that can be known of a payment, so that a screen reader hears each change. */
+function Told({ amount, about, standing: { tone, icon, title, detail } }: { amount: Money; about: string[]; standing: Standing }): JSX.Element {
+  return (
+    <div class={`card outcome ${tone}`}>
+      <span class="disc"><Icon of={icon} /></span>
+      <div class="stack tight">
+        <p class="sum">{money(amount)}</p>
+        <div class="muted">{about.map((line) => line && <p key={line}>{line}</p>)}</div>
+      </div>
+      <div role="status"><b>{title}</b><p>{detail}</p></div>
+    </div>
+  );
+}
+
+function about({ purpose, to, memo, askedAt, refunded, amount }: Intent.State): string[] {
+  const when = askedAt ? moment(askedAt) : "";
+  if (purpose === "topUp") return [when];
+  return [`to ${nameOf(to)}`, memo, when, refunded ? `${money({ ...amount, minor: refunded })} given back` : ""];
+}
+
+function Unanswered({ payment }: { payment: Kept }): JSX.Element | null {
+  const attempt = attempts.value[payment.id];
+  if (attempt === "sending") return null;
+  return (
+    <>
+      {!attempt?.unsure && <Refusal why={attempt} />}
+      <button type="button" class="primary" onClick={() => send(payment, "again")}>Try again</button>
+      <Link class="button" href="/wallet" onClick={() => forget(payment.id)}>Stop trying</Link>
+      <p class="small muted">To stop takes nothing back. If it has happened, your statement shows it.</p>
+    </>
+  );
+}
+
+export function Payment({ id }: { id: string }): JSX.Element {
+  const own = kept.value.find((one) => one.id === id), sending = attempts.value[id] === "sending";
+  const intent = useAnswer((signal) => node.state(`intent/${id}`, { signal }), [id, sending], true);
+  const known = intent.value?.id === id ? intent.value : undefined;
+  useEvents(known && !hasEnded(known) ? { entity: `intent/${id}` } : undefined, intent.again);
+
+  const ended = known ? hasEnded(known) : own?.refusal !== undefined;
+  useEffect(() => (ended ? () => forget(id) : undefined), [id, ended]);
+  useEffect(() => void (known && note(id, { accepted: true })), [id, !known]);
+
+  const told = known ? <Told amount={known.amount} about={about(known)} standing={standingOf(known)} />
+    : own && <Told amount={own.wish.fields.amount} about={own.wish.command === "send" ? [`to ${own.wish.fields.to}`] : []} standing={standingOfKept(own, sending)} />;
+  return (
+    <Page title="Payment">
+      <div class="stack">
+        {told ?? <Loaded from={intent}>{() => null}</Loaded>}
+        {(known || own?.accepted) && <Refusal why={intent.problem} onAgain={intent.again} />}
+        {!known && own && isUnanswered(own) ? <Unanswered payment={own} /> : <Link class={ended ? "button primary" : "button"} href="/wallet">Back to the wallet</Link>}
+      </div>
+    </Page>
+  );
+}

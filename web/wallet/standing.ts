@@ -1,0 +1,53 @@
+// What is known of a payment, in words that claim no more.
+import { cross, tick } from "../design/icon";
+import { reasonOf, type Tone } from "../design/states";
+import type { Intent, Problem } from "../shared/client";
+import { sentence } from "../shared/words";
+import { clock, query } from "./ledger/icons";
+import type { Kept } from "./payments";
+
+export interface Standing {
+  tone: Tone;
+  icon: string;
+  title: string;
+  detail: string;
+}
+
+const reasons = new Map(Object.entries({
+  insufficient_funds: "There is not enough money in the wallet.",
+  recipient_unknown: "There is no wallet of this name.",
+  same_account: "That is your own wallet.",
+  too_many_transfers: "The wallet has paid as often in this minute as it may.",
+  barcode_unknown: "There is no such code.",
+  barcode_forged: "The code is not right, or not whole. Scan or type it again.",
+  barcode_used: "The code was for one payment, and somebody has used it.",
+  barcode_expired: "The code's time is over.",
+  barcode_withdrawn: "The code was withdrawn.",
+  above_limit: "It is more than the wallet may send at a time, in a day or in a month.",
+}));
+
+export const inOurWords = (why: Problem<unknown>): Problem<unknown> => ({ ...why, detail: reasons.get(String(why.code)) ?? why.detail });
+
+/** A saga gives a code as its reason, an approver his own words. */
+const wordsFor = (reason: string): string => reasons.get(reason) ?? sentence(/^[a-z_]+$/.test(reason) ? reason.replaceAll("_", " ") : reason);
+
+const refused = (why: string): Standing => ({ tone: "bad", icon: cross, title: "Refused", detail: `${why} No money has moved.` });
+
+export const hasEnded = ({ status }: Intent.State): boolean => status === "paid" || status === "refused";
+
+export function standingOf({ status, purpose, reason }: Intent.State): Standing {
+  const topUp = purpose === "topUp";
+  if (status === "paid") return { tone: "good", icon: tick, title: topUp ? "Topped up" : purpose === "gift" ? "Sent" : "Paid", detail: "" };
+  if (status === "refused") return refused(wordsFor(reason));
+  if (status === "awaitingApproval")
+    return { tone: "warn", icon: clock, title: "Waiting for approval", detail: "So much is paid only when somebody has approved. The money is put aside meanwhile, for three days at most." };
+  return { tone: "info", icon: clock, title: "Under way", detail: topUp ? "The payment processor has not confirmed it yet." : "It was accepted, and is not paid yet." };
+}
+
+/** Of a payment that could not be read from the node. */
+export function standingOfKept({ accepted, refusal }: Kept, sending: boolean): Standing {
+  if (refusal) return refused(reasonOf(inOurWords(refusal)));
+  if (accepted) return { tone: "info", icon: clock, title: "Accepted", detail: "How it has ended is not known here yet." };
+  if (sending) return { tone: "info", icon: clock, title: "Sending", detail: "No answer so far. The wallet keeps trying, and pays only once." };
+  return { tone: "warn", icon: query, title: "No answer came", detail: "It may have happened all the same. Trying again here is safe: it is paid once at most." };
+}

@@ -1,0 +1,27 @@
+import type { JSX } from "preact";
+import { submitted } from "../design/field";
+import { Page } from "../design/page";
+import { Refusal } from "../design/states";
+import { money } from "../shared/format";
+import { EarlierPayment } from "./confirm";
+import type { LiveAccount } from "./ledger/accounts";
+import { AmountField, amountOf } from "./ledger/fields";
+import { usePaying } from "./use_paying";
+
+export function TopUp({ wallet: { currency, available } }: { wallet: LiveAccount }): JSX.Element {
+  const { busy, problem, pay } = usePaying();
+  const topUp = submitted((field) => {
+    const amount = amountOf(field("amount"), currency);
+    if (amount) pay({ command: "topUp", fields: { amount } });
+  });
+  return (
+    <Page title="Top up" about="The money comes by way of this node's payment processor.">
+      <form class="card stack" onSubmit={topUp}>
+        <AmountField currency={currency} hint={`You have ${money({ minor: available, currency })}.`} />
+        {!busy && <EarlierPayment />}
+        <Refusal why={problem} />
+        <button class="primary" aria-disabled={busy}>Top up</button>
+      </form>
+    </Page>
+  );
+}

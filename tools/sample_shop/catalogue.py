@@ -30,7 +30,7 @@ def lacking(product: Product, history: History, with_pictures: bool) -> Json:
     if history.payloads and "name" not in history.payloads[-1]:  # it was removed
         return {}
     had = {name for payload in history.payloads for name, value in payload.get("details", {}).items() if value}
-    details = product.details | ({"pictures": [product.picture]} if with_pictures and product.picture in PICTURES else {})
+    details = product.details | ({"pictures": [product.picture]} if with_pictures else {})
     return {name: value for name, value in details.items() if name not in had}
 
 

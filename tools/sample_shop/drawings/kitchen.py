@@ -34,12 +34,11 @@ def kettle() -> Parts:
 
 
 def pan() -> Parts:
-    handle = "M184 170l4-70c-14-44-4-68 12-68s26 24 12 68l4 70z"
-    yield moved("translate(2 -6)", [turned(45, [
-        cast(handle + oval(200, 252, 108)), fill(handle, "#353b44", ROUND), fill(oval(200, 58, 6, 11), STRAW),
-        fill(oval(98, 252, 16, 20) + oval(302, 252, 16, 20), "#353b44"), fill(oval(200, 252, 108), "#3d444e", FLAT),
-        fill(oval(200, 252, 99), darker(INK, .25)), fill(oval(200, 252, 84), INK, BALL),
-        fill("M150 236c4-34 44-42 66-32s42 18 38 48-22 50-54 48-54-28-50-64z", WHITE, FLAT), fill(oval(198, 246, 22), "#eeab2c", BALL)])])
+    handle, lips = "M246 180H314c44-16 68-6 68 12s-24 28-68 12H246z", oval(146, 90, 20, 16) + oval(146, 294, 20, 16)
+    yield moved("translate(14 -6)", [turned(-38, [
+        cast(handle + oval(146, 192, 108)), fill(handle, "#353b44", FLAT), fill(oval(358, 192, 11, 6), darker(STRAW, .08)), fill(lips, "#353b44"),
+        fill(oval(146, 192, 108), "#3d444e", FLAT), fill(oval(146, 192, 99), darker(INK, .25)), fill(oval(146, 192, 84), INK, BALL),
+        fill("M96 176c4-34 44-42 66-32s42 18 38 48-22 50-54 48-54-28-50-64z", WHITE, FLAT), fill(oval(144, 186, 22), "#eeab2c", BALL)])])
 
 
 def knife() -> Parts:

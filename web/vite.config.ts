@@ -1,11 +1,26 @@
 // Each folder with an index.html is an application; README.md says how the node serves what comes out.
-import { existsSync, readdirSync } from "node:fs";
-import { defineConfig } from "vite";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { defineConfig, type Plugin } from "vite";
 
 const pages = readdirSync(".").map((folder) => `${folder}/index.html`).filter((page) => existsSync(page));
 const worker = "shared/worker.ts";
 
+/** Minifying drops the notices that the licences of our packages want kept. */
+const licences: Plugin = {
+  name: "licences",
+  generateBundle() {
+    const folders = new Set([...this.getModuleIds()].flatMap((id) => id.match(/^[^\0].*\/node_modules\/(@[^/]+\/)?[^/]+/)?.[0] ?? []));
+    const texts = [...folders].sort().map((folder) => {
+      const { name, license } = JSON.parse(readFileSync(`${folder}/package.json`, "utf8")) as { name: string; license: string };
+      const files = readdirSync(folder).filter((file) => /^(un)?licen[cs]e|^notice/i.test(file));
+      return [`== ${name} (${license})`, ...files.map((file) => readFileSync(`${folder}/${file}`, "utf8"))].join("\n\n");
+    });
+    this.emitFile({ type: "asset", fileName: "licences.txt", source: texts.join("\n\n") });
+  },
+};
+
 export default defineConfig({
+  plugins: [licences],
   logLevel: "warn",
   build: {
     target: "es2022",

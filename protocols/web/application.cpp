@@ -1,5 +1,6 @@
 #include "protocols/web/application.hpp"
 
+#include <algorithm>
 #include <sstream>
 
 namespace bv::web {

@@ -34,19 +34,24 @@ class service final : public edge::service {
         add("/" + name, http::make_static_endpoint(std::move(file)));
       }
     }
-    for (const auto& one : applications_) add_views(in, one);
+    std::erase_if(applications_, [&](const application& one) {
+      const auto tried = make_page_endpoint(in, one, {}, true);
+      if (!tried) leave_out(one.address, tried.error());
+      return !tried;
+    });
+    for (const auto& one : applications_) BV_TRY(add_views(in, one));
     return {};
   }
 
  private:
   /// Every address below an application gives its page, which knows what to show there.
-  void add_views(edge::door& in, const application& one) {
+  result<void> add_views(edge::door& in, const application& one) {
     auto path = one.address;
     for (int depth = 0; depth <= depth_max; path += "/{view" + std::to_string(++depth) + "}") {
-      auto page = make_page_endpoint(in, one, applications_, depth == 0);
-      if (!page) return leave_out(path, page.error());
-      add(path, *std::move(page));
+      BV_ASSIGN(auto page, make_page_endpoint(in, one, applications_, depth == 0));
+      add(path, std::move(page));
     }
+    return {};
   }
 
   /// The routes of a domain were there first, and a node that started before has to start.

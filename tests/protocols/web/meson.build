@@ -1,0 +1,1 @@
+test('web serving', node, args: ['--test-reporter=spec', files('serving_test.mjs'), bv], depends: bv, suite: 'e2e', timeout: 200)

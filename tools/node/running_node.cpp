@@ -41,6 +41,7 @@ result<void> running_node::stop() {
   if (parts_->door) parts_->door->stop();
   parts_->measured.reset();
   parts_->node->stop_and_wait();
+  parts_->between_goes.reset();  // its thread may be in the middle of asking
   const auto closed = parts_->store.close();
   parts_->run.reset();
   return closed;

@@ -50,7 +50,11 @@ node::~node() {
 void node::stop(std::function<void()> stopped) {
   const bool first = parts_->begin_end();
   BV_ASSERT(first, "a node is stopped once");
-  const auto end = parts_->end_actors_with(caf::exit_reason::user_shutdown, std::move(stopped));
+  const auto end =
+      parts_->end_actors_with(caf::exit_reason::user_shutdown, [p = parts_.get(), stopped = std::move(stopped)] {
+        p->ways.close();
+        stopped();
+      });
   auto dry = std::make_shared<gathering>(parts_->mailer.shards.size(), [hosts = parts_->hosts(), end](result<void>) {
     for (const auto& host : hosts) end(host);
   });

@@ -26,6 +26,7 @@ result<void> router::check(const entity_key& who) const {
 }
 
 result<void> router::admit(storage::shard_id shard) const {
+  if (closed_) return failure(error_kind::unavailable, "stopping", "the node has stopped");
   auto& measured = *measured_[shard.value];
   if (measured.in_flight.add(1) <= bounds_.in_flight_per_shard_max) return {};
   if (!mutated("overload-leaks-admission")) measured.in_flight.add(-1);

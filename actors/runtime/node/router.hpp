@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <caf/actor.hpp>
 #include <functional>
 #include <memory>
@@ -30,6 +31,9 @@ class router final : public gateway {
     leaderless_ = std::move(leaderless);
   }
 
+  /// The shards are gone, and the journal may follow: all who come from now on are told `stopping`.
+  void close() { closed_ = true; }
+
   void ask(command_request request, receipt_handler answer) override;
   void view(view_request request, view_handler answer) override;
   void when_current(timestamp deadline, std::function<void(result<void>)> done) override;
@@ -51,6 +55,7 @@ class router final : public gateway {
   caf::actor facts_;
   std::function<bool()> leaderless_;
   const standstill* stood_still_ = nullptr;
+  std::atomic<bool> closed_{false};
 };
 
 }  // namespace bv::runtime

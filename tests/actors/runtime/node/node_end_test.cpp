@@ -50,5 +50,22 @@ TEST_CASE("node: it may be stopped, or die, at every turn of its start, and leav
   }
 }
 
+TEST_CASE("node: who asks after its stop is told so, and the store that is closed by then is left alone") {
+  storage::memory_disk disk;
+  node_world world(disk);
+  world.start({}, {});
+  world.node->stop([] {});
+  world.run();
+  REQUIRE(world.store.close());
+
+  const auto asked = world.add("late", 1);
+  std::optional<result<runtime::entity_view>> seen;
+  world.node->entities().view({.entity = counter_key("late")}, [&](auto answer) { seen = std::move(answer); });
+  world.node.reset();
+  REQUIRE((asked && !*asked && seen && !*seen));
+  CHECK(asked->error().code == "stopping");
+  CHECK(seen->error().code == "stopping");
+}
+
 }  // namespace
 }  // namespace bv::test

@@ -7,6 +7,7 @@ subdir('edge')
 protocols = [
   'tls',
   'http',
+  'web',  # those behind it add their paths first
   'http_client',
   'rest',
   'websocket',
@@ -18,7 +19,6 @@ protocols = [
   'webhook',
   'post',
   'stripe',
-  'web',
 ]
 
 protocol_deps = []

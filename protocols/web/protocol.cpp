@@ -1,4 +1,4 @@
-#include "protocols/web/protocol.hpp"
+#include "protocols/edge/protocol.hpp"
 
 #include <algorithm>
 
@@ -20,12 +20,11 @@ constexpr int depth_max = 4;
 
 class service final : public edge::service {
  public:
-  service(edge::environment around, std::vector<http::packed_asset> built_in)
-      : around_(std::move(around)), built_in_(std::move(built_in)) {}
+  explicit service(edge::environment around) : around_(std::move(around)) {}
 
   result<void> serve(edge::door& in) override {
     const auto& folder = around_.config.of<settings>().folder;
-    BV_ASSIGN(auto all, folder.empty() ? result<files>(unpack(built_in_)) : read_files(folder));
+    BV_ASSIGN(auto all, folder.empty() ? result<files>(unpack(built_in_files())) : read_files(folder));
     for (auto& [name, file] : all) {
       if (auto found = application_of(name, *file.plain)) {
         const auto hosted = [&](const std::string& type) { return in.contracts().find(type) != nullptr; };
@@ -65,20 +64,19 @@ class service final : public edge::service {
   }
 
   const edge::environment around_;
-  const std::vector<http::packed_asset> built_in_;
   std::vector<application> applications_;
 };
 
 }  // namespace
 
-edge::protocol protocol(std::vector<http::packed_asset> built_in) {
+edge::protocol protocol() {
   return {.name = "web",
           .settings = config::table_of<settings>("web")
                           .key("enabled", config::boolean(), &settings::enabled)
                           .key("folder", config::file("a folder"), &settings::folder),
-          .make = [built_in = std::move(built_in)](const edge::environment& around) -> std::unique_ptr<edge::service> {
+          .make = [](const edge::environment& around) -> std::unique_ptr<edge::service> {
             if (!around.http || !around.config.of<settings>().enabled) return nullptr;
-            return std::make_unique<service>(around, built_in);
+            return std::make_unique<service>(around);
           }};
 }
 

@@ -27,7 +27,7 @@ def begun(node: Node, product: Product) -> History | None:
 
 
 def lacking(product: Product, history: History, with_pictures: bool) -> Json:
-    if history.payloads and "name" not in history.payloads[-1]:  # it was removed
+    if history.has("removed"):
         return {}
     had = {name for payload in history.payloads for name, value in payload.get("details", {}).items() if value}
     details = product.details | ({"pictures": [product.picture]} if with_pictures else {})

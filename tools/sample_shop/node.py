@@ -27,9 +27,19 @@ class Failure(Exception):
 
 @dataclass(frozen=True)
 class History:
-    """The payloads of an entity's events, the oldest first. Version 0 has never been there."""
-    payloads: list[Json]
-    version: int
+    """An entity's events, the oldest first. Version 0 has never been there."""
+    events: list[Json]
+
+    @property
+    def version(self) -> int:
+        return len(self.events)
+
+    @property
+    def payloads(self) -> list[Json]:
+        return [event["payload"] for event in self.events]
+
+    def has(self, name: str) -> bool:
+        return any(f".{name}." in event["eventType"] for event in self.events)
 
 
 @dataclass(frozen=True)
@@ -59,12 +69,12 @@ class Node:
 
     def history(self, entity: str) -> History:
         """Tells what is gone from what has never been, which a state does not."""
-        payloads: list[Json] = []
+        events: list[Json] = []
         for _ in range(HISTORY_PAGES_MAX):
-            page = self.get(f"/api/actors/{entity}/events?after={len(payloads)}") or {"items": [], "version": 0}
-            payloads += [event["payload"] for event in page["items"]]
-            if len(payloads) >= page["version"]:
-                return History(payloads, page["version"])
+            page = self.get(f"/api/actors/{entity}/events?after={len(events)}&limit=1000") or {"items": [], "version": 0}
+            events += page["items"]
+            if len(events) >= page["version"]:
+                return History(events)
         raise Failure(f"the history of {entity} has more than {HISTORY_PAGES_MAX} pages")
 
     def _exchange(self, request: Request) -> tuple[int, Json]:

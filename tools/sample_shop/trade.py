@@ -19,6 +19,7 @@ WELCOME = {"name": "Welcome", "kind": "percent", "percent": 10, "usesPerCustomer
 SALE = {"sku": ON_SALE.sku, "price": usd(29_00), "quota": 40, "perCustomerMax": 2}
 SALE_LASTS = timedelta(hours=24)
 SALES_MAX = 1000
+MERCHANTS_DOING = ["product_unknown", "quota_above_stock", "sales_overlap", "plan_unsound"]  # he has changed the product, or has a sale of his own
 
 
 def set_terms(node: Node, with_shipping: bool) -> bool:
@@ -38,11 +39,10 @@ def run_sale(node: Node) -> bool:
     """The sales are flash-1, flash-2 …: each follows one that has run out, and none follows one that was withdrawn."""
     now = datetime.now(timezone.utc)
     for number in range(1, SALES_MAX + 1):
-        payloads = node.history(f"sale/flash-{number}").payloads
-        if not payloads:
+        history = node.history(f"sale/flash-{number}")
+        if not history.version:
             plan = SALE | {"until": (now + SALE_LASTS).isoformat(timespec="seconds")}
-            return bool(node.send("PUT", f"/api/sales/flash-{number}", plan, version=0, unless=["product_unknown", "quota_above_stock", "sales_overlap", "plan_unsound"]))
-        withdrawn = any(payload.keys() == {"sku", "at"} for payload in payloads)
-        if withdrawn or datetime.fromisoformat(payloads[0]["plan"]["until"]) > now:
+            return bool(node.send("PUT", f"/api/sales/flash-{number}", plan, version=0, unless=MERCHANTS_DOING))
+        if history.has("withdrawn") or datetime.fromisoformat(history.payloads[0]["plan"]["until"]) > now:
             break
     return False

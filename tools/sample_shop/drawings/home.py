@@ -5,7 +5,7 @@ from .shapes import (BALL, BLUSH, BRASS, CREAM, FLAT, INK, MOSS, NAVY, OAK, OCHR
 
 def blanket() -> Parts:
     cloth = "M104 80q96-6 192 0 20 2 20 22 4 90 0 182-116 8-232 0-4-92 0-182 0-20 20-22z"
-    fringe = "".join(f"M{x} 284q{x % 5 - 2} 12 {x % 3 * 2 - 2} 24" for x in range(88, 316, 7))
+    fringe = "".join(f"M{x} 284q-1 12 {x % 3 / 2} 22" for x in range(88, 316, 8))
     stripes = [f"M{x} 60v280" for x in (124, 200, 276)] + [f"M60 {y}h280" for y in (118, 184, 250)]
     threads = "".join(f"M{x} 60v280" for x in (162, 238)) + "".join(f"M60 {y}h280" for y in (151, 217))
     check = [*(line(stripe, SLATE, 26, .36) for stripe in stripes), line(threads, WALNUT, 2.5, .6)]

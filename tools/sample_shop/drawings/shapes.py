@@ -78,7 +78,7 @@ def shadow(x: float, radius: float, y: float = 325, depth: float = 15) -> str:
 
 def cast(outline: str) -> str:
     """Behind what lies or hangs."""
-    return moved("translate(4 7)", [fill(outline, "#321", opacity=.1), *(line(outline, "#321", width, .014) for width in range(2, 22, 3))])
+    return "".join(moved(f"translate({reach / 2} {reach})", [line(outline, "#321", 2.2 * reach, .028)]) for reach in range(1, 9))
 
 
 def glow(x: float, y: float, radius: float) -> str:

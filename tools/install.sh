@@ -47,6 +47,17 @@ fetch_helm() {
     echo "helm is missing: what the chart renders by default is tested, its templates are not" >&2
 }
 
+# fetch_node: Node 20 on PATH. Debian 12 has 18, which builds the pages; but the driver of the tests' browser refuses it.
+fetch_node() {
+  if node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)'; then return 0; fi
+  if [ -x build-node/bin/node ] ||
+    { command -v micromamba >/dev/null && timeout 300 micromamba create -y -q -p "$PWD/build-node" -c conda-forge nodejs=20 >/dev/null 2>&1; }; then
+    PATH=$PWD/build-node/bin:$PATH
+  else
+    echo "this is Node $(node --version): the tests with a browser will fail. They need Node 20 on PATH, or micromamba to bring it" >&2
+  fi
+}
+
 # unpack_promtool: the program that checks deploy/alerts.yml, as build-promtool/promtool. Its package is not installed, because a
 # Prometheus server would run on this machine from then on.
 unpack_promtool() {

@@ -4,6 +4,7 @@ import re
 from tidy_tables import LAYERS
 
 SKIPPED_FOLDERS = {"node_modules", "__pycache__", "golden", "third_party", "template"}  # a template is a project of its own
+GENERATED = ("web/dist/", "web/shared/client.ts")  # web/README.md
 CPP = {".cpp", ".hpp", ".h", ".cc"}
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<])([^">]+)[">]')
 DOMAIN = re.compile(r"actors/(\w+?)(?:/|_(?:aggregates|scenarios)\.hpp$)")  # the build makes actors/NAME_aggregates.hpp and the like of a domain
@@ -128,10 +129,10 @@ def read_tree(root):
         parts = path.relative_to(root).parts
         if any(p in SKIPPED_FOLDERS or p.startswith("build") or (p.startswith(".") and p != ".ci") for p in parts):
             continue
-        if not path.is_file() or path.is_symlink():
+        if not path.is_file() or path.is_symlink() or "/".join(parts).startswith(GENERATED):
             continue
         script = path.suffix in ("", ".sh", ".py") and path.read_bytes()[:2] == b"#!"
-        if path.suffix in CPP or path.suffix in (".py", ".mjs", ".capnp") or path.name.startswith("meson") or script:
+        if path.suffix in CPP or path.suffix in (".py", ".mjs", ".capnp", ".ts", ".tsx", ".css") or path.name.startswith("meson") or script:
             kept.append(Source(root, path))
     return kept
 

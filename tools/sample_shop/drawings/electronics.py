@@ -3,7 +3,7 @@ from .shapes import (BALL, BLUSH, CREAM, FLAT, GREY, INK, MIST, MOSS, NAVY, OCHR
                      Parts, Picture, box, cast, darker, fill, line, moved, oval, patterned, shadow, turned, within)
 
 KEY = 24
-ROWS = [[1] * 13, [1.5] + [1] * 10 + [1.5], [1.75] + [1] * 9 + [2.25], [2] + [1] * 11, [1.25, 1.25, 1.25, 5.25, 1, 1, 1, 1]]
+ROWS: list[list[float]] = [[1] * 13, [1.5, *[1] * 10, 1.5], [1.75, *[1] * 9, 2.25], [2, *[1] * 11], [1.25, 1.25, 1.25, 5.25, 1, 1, 1, 1]]
 KEY_COLOURS = {(0, 0): RUST, (2, 10): OCHRE, (4, 3): WHITE}
 
 

@@ -3,7 +3,7 @@ web_tools = meson.current_build_dir() / 'node_modules'
 
 test('web lint', python, args: [files('lint.py'), web_files.full_path() + '.p/web', web_tools], depends: [web_files, web_test_modules], suite: 'tidy', timeout: 400)
 
-foreach name : ['console']
+foreach name : ['console', 'showroom']
   test('web ' + name, node, args: ['--test-reporter=spec', files('run.mjs'), bv, web_tools, files(name + '_test.ts')],
     depends: [bv, web_test_modules], suite: ['e2e', 'answers'], timeout: 600)
 endforeach

@@ -38,5 +38,5 @@ export function orderStanding({ status, request }: Pick<Order.State, "status" | 
 
 export const returnStanding = ({ status }: Pick<Order.Comeback, "status">): Standing => ofReturns()[status];
 
-/** Its number in groups, to be said aloud. Orders of earlier releases have only their id. */
-export const orderNumber = ({ id, number }: Pick<Order.State, "id" | "number">): string => number.replace(/(\d{4})(?=\d)/g, "$1-") || id;
+/** Orders of earlier releases have only their id. */
+export const orderNumber = ({ id, number }: Pick<Order.State, "id" | "number">): string => number || id;

@@ -1,0 +1,63 @@
+import type { JSX } from "preact";
+import { useMemo } from "preact/hooks";
+import { Field } from "../../design/field";
+import type { Address, Shop } from "../../shared/client";
+import { locale, t } from "../../shared/words";
+import { countriesOf, countryName, hasRegions, linesIn, postalLabel, regionLabel } from "./countries";
+
+type Part = keyof Address.Address;
+
+export const noAddress: Address.Address = { name: "", company: "", line1: "", line2: "", city: "", region: "", postalCode: "", country: "", phone: "" };
+
+/** Label, what a browser fills it with, and the most that the node takes. */
+const partsIn = (country: string): Partial<Record<Part, [string, string, number]>> => ({
+  name: [t("Full name"), "name", 100],
+  company: [t("Company (optional)"), "organization", 100],
+  line1: [t("Street and number"), "address-line1", 150],
+  line2: [t("Flat, floor (optional)"), "address-line2", 150],
+  city: [t("City"), "address-level2", 100],
+  region: [regionLabel(country), "address-level1", 60],
+  postalCode: [postalLabel(country), "postal-code", 20],
+});
+
+interface AddressFieldsProps {
+  /** As the checkout calls it. */
+  name: "shipTo" | "billTo";
+  value: Address.Address;
+  /** Whose countries are offered; without any, all. */
+  terms?: Shop.Terms | undefined;
+  /** The field that the node has refused, as "checkout.shipTo.city". */
+  wrong: string | undefined;
+  onChange: (value: Address.Address) => void;
+}
+
+export function AddressFields({ name, value, terms, wrong, onChange }: AddressFieldsProps): JSX.Element {
+  const { country } = value, countries = useMemo(() => countriesOf(terms), [terms, locale.value]), parts = partsIn(country);
+  const section = name === "shipTo" ? "shipping" : "billing";
+  const field = (part: Part) => {
+    const [label, fills, maxLength] = parts[part]!, required = part === "name" || part === "line1" || part === "region";
+    return (
+      <Field key={part} label={label} wrong={wrong?.endsWith(`${name}.${part}`) ? t("Please check this for {country}.", { country: countryName(country) }) : undefined}>
+        <input name={`${name}.${part}`} value={value[part]} required={required} maxLength={maxLength} autocomplete={`${section} ${fills}`}
+          onInput={(event) => onChange({ ...value, [part]: event.currentTarget.value })} />
+      </Field>
+    );
+  };
+  const move = (to: string) => onChange({ ...value, country: to, region: hasRegions(to) ? value.region : "" });
+  return (
+    <div class="address">
+      <Field label={t("Country")}>
+        <select name={`${name}.country`} value={country} autocomplete={`${section} country`} onChange={(event) => move(event.currentTarget.value)}>
+          {countries.map((one) => <option key={one.code} value={one.code}>{one.name}</option>)}
+        </select>
+      </Field>
+      {linesIn(country).map((line) => <div key={line.length > 1 ? "place" : line[0]} class={line.length > 1 ? "place" : undefined}>{line.map(field)}</div>)}
+    </div>
+  );
+}
+
+/** His browser's country if the shop ships there, else the shop's own. */
+export function likelyCountry(terms: Shop.Terms | undefined): string {
+  const offered = countriesOf(terms).map((one) => one.code);
+  return [new Intl.Locale(navigator.language).maximize().region, terms?.seller.country].find((one) => one && offered.includes(one)) ?? offered[0]!;
+}

@@ -1,0 +1,66 @@
+import type { ComponentChildren, JSX } from "preact";
+import { Link } from "wouter-preact";
+import { Account } from "../design/account";
+import { Icon } from "../design/icon";
+import mark from "../design/mark.svg";
+import { Announcements } from "../design/toasts";
+import { useAnswer } from "../shared/use_answer";
+import { useEvents } from "../shared/use_events";
+import { start } from "../shared/who";
+import { t } from "../shared/words";
+import { streamTaken } from "./asking";
+import { readCart, units } from "./cart/cart";
+import { SearchBox } from "./catalogue/search_box";
+import { bag, parcel } from "./icons";
+import { shopper } from "./shopper";
+import { askTerms, KnownTerms } from "./terms";
+import { choose, language } from "./words/language";
+import "./frame.css";
+
+function CartLink(): JSX.Element {
+  useEvents(shopper.value && !streamTaken.value ? { entity: `cart/${shopper.value}` } : undefined, () => void readCart());
+  return (
+    <Link class="button quiet to-cart" href="/shop/cart">
+      <Icon of={bag} /><span>{t("Cart")}</span>{" "}{units.value > 0 && <b>{units.value}</b>}
+    </Link>
+  );
+}
+
+function LanguageSwitch(): JSX.Element {
+  const [other, name] = language.value === "de" ? (["en", "English"] as const) : (["de", "Deutsch"] as const);
+  return <button type="button" class="quiet square language" lang={other} aria-label={`${other.toUpperCase()}: ${name}`} onClick={() => void choose(other)}>{other.toUpperCase()}</button>;
+}
+
+export function Frame({ children }: { children: ComponentChildren }): JSX.Element {
+  const terms = useAnswer(askTerms, []), seller = terms.value?.terms?.seller, name = seller?.name ?? t("Shop");
+  return (
+    <KnownTerms.Provider value={terms}>
+      <Announcements />
+      <header class="masthead no-print">
+        <div class="wide">
+          <Link class="brand" href="/shop">
+            <img src={mark} alt="" width={32} height={32} />
+            <span key={name} class={terms.value || terms.problem ? undefined : "unseen"}>{name}</span>
+          </Link>
+          <SearchBox />
+          <nav aria-label={t("Your things")}>
+            <LanguageSwitch />
+            <Link class="button quiet" href="/shop/orders"><Icon of={parcel} /><span>{t("Orders")}</span></Link>
+            <Account />
+            <CartLink />
+          </nav>
+        </div>
+      </header>
+      <main id="main" class="wide" tabIndex={-1}>{children}</main>
+      <footer class="colophon no-print">
+        <div class="wide">
+          <div><b>{name}</b>{seller && <address>{seller.address}</address>}</div>
+          <nav aria-label={t("Other applications")}>
+            {start.applications.filter((one) => one.address !== "/shop").map((one) => <a key={one.address} href={one.address} lang="en">{one.title}</a>)}
+            <a href="/docs">API</a>
+          </nav>
+        </div>
+      </footer>
+    </KnownTerms.Provider>
+  );
+}

@@ -1,0 +1,9 @@
+export const bag = "M5.5 8h13l1 12.5h-15zM9 11V7a3 3 0 0 1 6 0v4";
+export const parcel = "M12 3l8 4.5v9L12 21l-8-4.5v-9zM4 7.5l8 4.5 8-4.5M12 12v9";
+export const minus = "M5 12h14";
+export const sliders = "M4 7h9M17 7h3M4 17h3M11 17h9M15 5v4M9 15v4";
+export const arrow = "M5 12h14M13 6l6 6-6 6";
+export const van = "M3 6h11v10H3zM14 10h4l3 3v3h-7M7 16a1.75 1.75 0 1 0 .01 0M17 16a1.75 1.75 0 1 0 .01 0";
+export const back = "M9 5L4 10l5 5M4 10h10a5 5 0 0 1 0 10h-3";
+export const sheet = "M6 3h9l4 4v14H6zM9.5 12h6M9.5 16h6";
+export const bolt = "M13 3L5 13.5h6L10 21l9-11h-6z";

@@ -1,0 +1,125 @@
+import type { ComponentChildren, JSX } from "preact";
+import { useState } from "preact/hooks";
+import { Link, useSearch } from "wouter-preact";
+import { Icon, tick } from "../../design/icon";
+import { Page } from "../../design/page";
+import { Badge, Refusal } from "../../design/states";
+import type { Address, Order } from "../../shared/client";
+import { day, moment, money } from "../../shared/format";
+import { orderNumber, orderStanding, returnStanding } from "../../shared/order_status";
+import { useAnswer } from "../../shared/use_answer";
+import { may } from "../../shared/who";
+import { t } from "../../shared/words";
+import { reader, useEntityEvents } from "../asking";
+import { Goods } from "../cart/goods";
+import { countryName, linesIn } from "../checkout/countries";
+import { term } from "../words/language";
+import { failureOf } from "./failures";
+import { GiveBack, nameIn, unitsTo, type Way } from "./give_back";
+import { NoOrdersHere } from "./history";
+import { Paper } from "./papers";
+import { Sums } from "./sums";
+
+type Props = { order: Order.State };
+
+const listed = (order: Order.State, units: readonly Order.Units[]): string => units.map((one) => `${one.quantity} × ${nameIn(order, one.sku)}`).join(", ");
+const Part = ({ name, children }: { name: string; children: ComponentChildren }): JSX.Element => <section class="card stack"><h2>{name}</h2>{children}</section>;
+
+function Progress({ order }: Props): JSX.Element {
+  const { words, tone } = orderStanding(order), reached = ["confirmed", "paid", "shipped", "delivered"].indexOf(order.status === "pending" ? "confirmed" : order.status);
+  return (
+    <section class="card stack">
+      <div class="row apart"><h2>{t("Status")}</h2><span role="status" aria-label={t("Status")}><Badge tone={tone}>{words}</Badge></span></div>
+      {reached >= 0 ? (
+        <ol class="progress plain">
+          {[t("Placed"), t("Paid"), t("Shipped"), t("Delivered")].map((step, place) => (
+            <li key={step} class={place <= reached ? "reached" : undefined} aria-current={place === reached ? "step" : undefined}><span>{place <= reached && <Icon of={tick} />}</span>{step}</li>
+          ))}
+        </ol>
+      ) : <p class="muted">{order.refunded ? t("Your money has gone back the way it came.") : /^[a-z]+(_[a-z]+)+$/.test(order.reason) ? failureOf(order.reason) : t("This order is cancelled.")}</p>}
+      {order.parcels.length === 0 && order.trackingCode && <p>{t("Tracking code")}: <b>{order.trackingCode}</b></p>}
+      {order.parcels.map((one) => (
+        <div key={one.id} class="entry">
+          <div><b>{[one.carrier || t("Parcel"), one.trackingCode].filter(Boolean).join(" · ")}</b><p class="small muted">{listed(order, one.lines)}</p></div>
+          <span class="small muted">{one.sentAt && day(one.sentAt)}</span>
+        </div>
+      ))}
+    </section>
+  );
+}
+
+const Comebacks = ({ order }: Props): JSX.Element => (
+  <Part name={t("Returns and refunds")}>
+    {order.returns.map((one) => (
+      <div key={one.id} class="entry">
+        <div><b>{listed(order, one.lines)}</b><p class="small muted">{one.answer || one.reason}</p></div>
+        <Badge tone={returnStanding(one).tone}>{returnStanding(one).words}</Badge>
+      </div>
+    ))}
+    {order.refunds.map((one) => (
+      <div key={one.id} class="entry">
+        <div><b>{t("{amount} refunded", { amount: money(one.amount) })}</b><p class="small muted">{one.at && day(one.at)}</p></div>
+        {order.invoiced && <Paper order={order} refundId={one.id} />}
+      </div>
+    ))}
+  </Part>
+);
+
+const Postal = ({ name, of }: { name: string; of: Address.Address }): JSX.Element => (
+  <div>
+    <dt>{name}</dt>
+    <dd>{[...linesIn(of.country).map((line) => line.map((part) => of[part]).join(" ").trim()), countryName(of.country)].filter(Boolean).join("\n")}</dd>
+  </div>
+);
+
+function Particulars({ of: { parties, bill, means } }: { of: NonNullable<Order.State["particulars"]> }): JSX.Element {
+  return (
+    <dl class="card columns particulars">
+      {parties.shipTo && <Postal name={t("Delivery address")} of={parties.shipTo} />}
+      {parties.billTo && <Postal name={t("Billing address")} of={parties.billTo} />}
+      {bill.shipping && <div><dt>{t("Shipping")}</dt><dd>{term(bill.shipping.name)}</dd></div>}
+      <div><dt>{t("Payment")}</dt><dd>{means?.provider === "wallet" ? t("Wallet") : t("Card")}</dd></div>
+    </dl>
+  );
+}
+
+function Whole({ order, trouble }: Props & { trouble: ComponentChildren }): JSX.Element {
+  const [way, setWay] = useState<Way>(), thanks = new URLSearchParams(useSearch()).has("thanks") && order.status === "paid" && order.request === "none";
+  const name = t("Order {number}", { number: orderNumber(order) }), placed = order.placedAt ? moment(order.placedAt) : "";
+  const acts = (
+    <>
+      {order.invoiced && <Paper order={order} />}
+      {unitsTo("return", order).length > 0 && <button type="button" onClick={() => setWay("return")}>{t("Return items")}</button>}
+      {unitsTo("cancel", order).length > 0 && <button type="button" onClick={() => setWay("cancel")}>{t("Cancel order")}</button>}
+    </>
+  );
+  return (
+    <Page title={thanks ? t("Thank you for your order") : name} about={thanks ? `${name} · ${placed}` : placed} acts={acts}>
+      {trouble}
+      <div class="beside order">
+        <div class="stack">
+          <Progress order={order} />
+          {order.returns.length + order.refunds.length > 0 && <Comebacks order={order} />}
+          {order.particulars && <Particulars of={order.particulars} />}
+        </div>
+        <Part name={t("Your order")}>
+          <ul class="goods plain">{order.lines.map((line) => <Goods key={line.sku} line={line} />)}</ul>
+          <Sums lines={order.lines} bill={order.particulars?.bill} />
+        </Part>
+      </div>
+      <p class="no-print"><Link href="/shop/orders">{t("All your orders")}</Link></p>
+      {way && <GiveBack way={way} order={order} onClose={() => setWay(undefined)} />}
+    </Page>
+  );
+}
+
+function Followed({ id }: { id: string }): JSX.Element {
+  const order = useAnswer((signal) => reader().state(`order/${id}`, { signal }), [id]), trouble = <Refusal why={order.problem} onAgain={order.again} />;
+  useEntityEvents(order.value && `order/${id}`, order.again);
+  if (order.value) return <Whole order={order.value} trouble={trouble} />;
+  return order.problem ? <Page title={t("Your order")}>{trouble}</Page> : <p class="loading" role="status">{t("Loading…")}</p>;
+}
+
+export const OrderView = ({ id }: { id: string }): JSX.Element => (
+  <div class="narrower">{may("order:read") ? <Followed id={id} /> : <Page title={t("Your order")}><NoOrdersHere /></Page>}</div>
+);

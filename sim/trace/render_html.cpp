@@ -2,13 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <iterator>
 #include <map>
 
 #include "base/assert.hpp"
 #include "base/text/html.hpp"
-#include "sim/trace/fault_bands.hpp"
 #include "sim/trace/page/page_parts.hpp"
+#include "sim/trace/render_json.hpp"
 #include "sim/trace/time_text.hpp"
 
 namespace bv::sim {
@@ -16,60 +15,6 @@ namespace {
 
 /// For text between tags and in attributes.
 std::string escaped(std::string_view text) { return html(text).markup(); }
-
-/// A JSON string that may stand in a <script>: neither an end tag nor a comment can come about in it.
-void put_string(std::string& json, std::string_view text) {
-  json += '"';
-  for (const char c : text) {
-    if (static_cast<unsigned char>(c) < 0x20 || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&' ||
-        c == 0x7f) {
-      fmt::format_to(std::back_inserter(json), "\\u{:04x}", static_cast<unsigned char>(c));
-    } else {
-      json += c;
-    }
-  }
-  json += '"';
-}
-
-/// `"name":[…]` of one value for each of `values`, as `put` writes it.
-template <class Values, class Put>
-void put_list(std::string& json, std::string_view name, const Values& values, const Put& put) {
-  json += json.empty() ? "{\"" : ",\"";
-  json += name;
-  json += "\":[";
-  bool first = true;
-  for (const auto& value : values) {
-    if (!first) json += ',';
-    first = false;
-    put(value);
-  }
-  json += ']';
-}
-
-/// The lines as columns: half as large as one object a line, and read several times as quickly.
-std::string data_of(const run_report& report) {
-  std::map<std::string_view, std::size_t> place_numbers;
-  for (const auto& line : report.lines) place_numbers.emplace(line.where, 0);
-  std::size_t next = 0;
-  for (auto& [name, number] : place_numbers) number = next++;
-
-  std::string json;
-  const auto put_number = [&](auto number) { fmt::format_to(std::back_inserter(json), "{}", number); };
-  std::vector<trace_kind> kinds;
-  for (auto kind = 0; kind <= static_cast<int>(trace_kind::check); ++kind)
-    kinds.push_back(static_cast<trace_kind>(kind));
-  put_list(json, "kinds", kinds, [&](trace_kind kind) { put_string(json, to_string(kind)); });
-  put_list(json, "places", place_numbers, [&](const auto& place) { put_string(json, place.first); });
-  put_list(json, "time", report.lines, [&](const trace_line& line) {
-    put_number(std::chrono::floor<std::chrono::microseconds>(line.at - report.beginning).count());
-  });
-  put_list(json, "kind", report.lines, [&](const trace_line& line) { put_number(static_cast<int>(line.kind)); });
-  put_list(json, "place", report.lines, [&](const trace_line& line) { put_number(place_numbers.at(line.where)); });
-  put_list(json, "what", report.lines, [&](const trace_line& line) { put_string(json, line.what); });
-  put_list(json, "bands", fault_bands(report.lines),
-           [&](const fault_band& band) { fmt::format_to(std::back_inserter(json), "[{},{}]", band.first, band.last); });
-  return json + "}";
-}
 
 std::string violations_of(const run_report& report) {
   if (report.violations.empty()) return "<p>All invariants held.</p>";
@@ -106,7 +51,7 @@ std::string render_html(const run_report& report) {
       {"violations", violations_of(report)},
       {"shrunk", shrunk_of(report)},
       {"dropped", dropped_of(report)},
-      {"data", data_of(report)},
+      {"data", render_json(report)},
       {"script_axis", std::string(page_axis_js)},
       {"script_timeline", std::string(page_timeline_js)},
       {"script_page", std::string(page_js)}};

@@ -71,7 +71,8 @@ void add_sim_commands(CLI::App& app, invocation& call) {
   run->add_option("--jobs", options.jobs, "Seeds that run at the same time; default: one for each core");
   run->add_option("--tier", options.tier, "memory or rocks (real files), instead of the scenario's");
   run->add_option("--plant", options.plant, "Name of a deliberate bug (bv sim mutants), in a build that has them");
-  run->add_option("--trace", options.trace_file, "Write the run as an HTML page: the failing one, or the last");
+  run->add_option("--trace", options.trace_file,
+                  "Write the failing run, or the last: as an HTML page, or as NAME.json for the console");
   run->add_option("--out", options.out_folder,
                   "Folder for the scenario that a failing run is shrunk to; default: here");
   run->add_flag("--json", options.json, "One JSON object a seed");

@@ -14,7 +14,9 @@
 #include "sim/plan/scenario/draw.hpp"
 #include "sim/plan/scenario/write_scenario.hpp"
 #include "sim/trace/render_html.hpp"
+#include "sim/trace/render_json.hpp"
 #include "sim/trace/render_text.hpp"
+#include "tools/sim/watched_run.hpp"
 
 namespace bv::tools {
 namespace {
@@ -25,6 +27,8 @@ constexpr std::uint64_t shrink_trials_max = 1500;
 constexpr auto shrink_time_max = 60s;
 /// The end of a long timeline is what a terminal can hold; the HTML page has all of it.
 constexpr std::size_t lines_told_max = 120;
+/// With all lines beside them, and as texts within JSON, they stay below what the console opens.
+constexpr std::size_t state_bytes_max = std::size_t{24} << 20;
 
 bool coloured() { return ::isatty(STDOUT_FILENO) != 0 && std::getenv("NO_COLOR") == nullptr; }
 
@@ -72,28 +76,34 @@ sim::shrunk make_smaller(const told_run& about, const sim::plan& from) {
 
 /// Runs the plan once more with its trace kept, in a process of its own: it may die. Gives the rendered timeline.
 struct rendered {
-  std::string text, html;
+  std::string text, file;
 };
 rendered render(const told_run& about, const sim::plan& what, const std::string& shrunk_text) {
   // Ours, not the child's: what dies does not tidy up.
   const sim::run_folder folder(about.campaign.folder);
   const auto tell = [&](const std::function<void(std::string_view)>& say) {
-    const auto outcome = sim::run(what, {.tracing = {.keep = true}, .folder = folder.path()});
-    if (!outcome) return;
+    const bool for_console = about.options.trace_file.ends_with(".json");
+    const auto watched = watch_run(what, folder.path(), for_console ? state_bytes_max : 0);
+    if (!watched) return;
+    const auto& outcome = watched->outcome;
     sim::run_report report{.scenario = what.scenario,
                            .seed = what.seed,
-                           .failed = !outcome->ok(),
-                           .verdict = outcome->ok() ? "ok" : "failed",
-                           .hash = outcome->hash,
+                           .failed = !outcome.ok(),
+                           .verdict = outcome.ok() ? "ok" : "failed",
+                           .hash = outcome.hash,
                            .replay = replay_command(about),
-                           .beginning = outcome->began,
+                           .beginning = outcome.began,
                            .violations = {},
-                           .lines = outcome->what_happened.lines(),
-                           .dropped_lines = outcome->what_happened.dropped_lines(),
-                           .shrunk = shrunk_text};
-    for (const auto& one : outcome->violations) report.violations.push_back(one.invariant + ": " + one.what);
-    const auto html = about.options.trace_file.empty() ? std::string() : render_html(report);
-    say(std::to_string(html.size()) + "\n" + html);
+                           .lines = outcome.what_happened.lines(),
+                           .dropped_lines = outcome.what_happened.dropped_lines(),
+                           .shrunk = shrunk_text,
+                           .leads = watched->leads,
+                           .changes = watched->changes,
+                           .dropped_changes = watched->dropped_changes};
+    for (const auto& one : outcome.violations) report.violations.push_back(one.invariant + ": " + one.what);
+    std::string file;
+    if (!about.options.trace_file.empty()) file = for_console ? render_json(report) : render_html(report);
+    say(std::to_string(file.size()) + "\n" + file);
     if (about.options.json) return;
     const bool whole = about.options.timeline || report.lines.size() <= lines_told_max;
     if (!whole) {
@@ -105,15 +115,15 @@ rendered render(const told_run& about, const sim::plan& what, const std::string&
   };
   const auto end = sim::in_child(tell, about.campaign.cpu_seconds_max);
   if (!end || end->said.empty()) return {};
-  const auto html_begin = end->said.find('\n') + 1;
-  const auto html_size = std::stoul(end->said);
-  return {.text = end->said.substr(html_begin + html_size), .html = end->said.substr(html_begin, html_size)};
+  const auto file_begin = end->said.find('\n') + 1;
+  const auto file_size = std::stoul(end->said);
+  return {.text = end->said.substr(file_begin + file_size), .file = end->said.substr(file_begin, file_size)};
 }
 
-void write_page(const told_run& about, const std::string& html) {
+void write_page(const told_run& about, const std::string& file) {
   if (about.options.trace_file.empty()) return;
-  if (html.empty()) return void(std::fprintf(stderr, "the run dies before it can be drawn; there is no page\n"));
-  if (write_file(about.options.trace_file, html) && !about.options.json)
+  if (file.empty()) return void(std::fprintf(stderr, "the run dies before it can be drawn; there is no page\n"));
+  if (write_file(about.options.trace_file, file) && !about.options.json)
     std::printf("page: %s\n", about.options.trace_file.c_str());
 }
 
@@ -147,14 +157,14 @@ void tell_failure(const told_run& about) {
   const auto made = render(about, shown, smaller);
   if (text)
     std::printf("%s%s", about.options.shrink ? "timeline of the shrunk run:\n" : "timeline:\n", made.text.c_str());
-  write_page(about, made.html);
+  write_page(about, made.file);
 }
 
 void tell_run(const told_run& about) {
   if (!about.options.timeline && about.options.trace_file.empty()) return;
   const auto made = render(about, failed_plan(about), {});
   if (about.options.timeline && !about.options.json) std::printf("%s", made.text.c_str());
-  write_page(about, made.html);
+  write_page(about, made.file);
 }
 
 }  // namespace bv::tools

@@ -14,7 +14,7 @@ struct sim_run_options {
   unsigned jobs = 0;             ///< processes at once; 0: one for each core
   std::string plant;             ///< name of a deliberate bug, in a build that has them
   std::string tier;              ///< "memory" or "rocks" instead of the scenario's
-  std::string trace_file;        ///< HTML page of the run (of the failing one, or of the last seed)
+  std::string trace_file;        ///< the failing run, or the last: an HTML page; as *.json for the console
   std::string out_folder = ".";  ///< where a shrunk scenario goes
   bool json = false;             ///< one JSON object a line instead of text
   bool shrink = true;

@@ -4,6 +4,7 @@
 
 #include <boost/json.hpp>
 
+#include "sim/trace/render_json.hpp"
 #include "tests/sim/trace/example_report.hpp"
 
 using namespace bv;
@@ -62,6 +63,19 @@ TEST_CASE("html: all lines are in it, as columns of the same length, with the fa
     CHECK(column("what")[i].as_string() == line.what);
   }
   CHECK(column("bands") == boost::json::parse("[[2,4]]"));
+}
+
+TEST_CASE("html: its data is the console's document, with who leads and what entities become") {
+  const std::vector<lead_change> leads{{1, "n1", {0, 3}}, {2, "n1", {}}};
+  const std::vector<entity_change> changes{{4, "cart/ada", 7, "[]", R"({"note":"</script>\"\\"})"}};
+  auto report = example_report();
+  report.leads = leads;
+  report.changes = changes;
+  const auto data = data_in(render_html(report));
+  CHECK(data == boost::json::parse(render_json(report)));
+  CHECK(data.at("seed") == "42");
+  CHECK(data.at("leads") == boost::json::parse(R"([[1,"n1",[0,3]],[2,"n1",[]]])"));
+  CHECK(data.at("changes").at(0) == boost::json::array{4, "cart/ada", 7, "[]", changes[0].state});
 }
 
 TEST_CASE("html: whatever a text says, it stays text") {

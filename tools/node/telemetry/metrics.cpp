@@ -41,11 +41,12 @@ void add_runtime(metrics_page& page, const runtime::node_metrics& seen) {
   page.histogram("batch_records", "Records in a shard's batch.", seen.batch_records);
   page.histogram("batch_bytes", "Size of a shard's batch.", seen.batch_bytes);
 
-  metrics_page::labelled behind, failed, rebuilding, followed, retries;
+  metrics_page::labelled behind, failed, rebuilding, rebuilt, followed, retries;
   for (const auto& one : seen.projections) {
     behind.emplace_back(one.name, number(one.events_behind));
     failed.emplace_back(one.name, one.failed.empty() ? 0 : 1);
     rebuilding.emplace_back(one.name, one.rebuilding ? 1 : 0);
+    rebuilt.emplace_back(one.name, number(one.events_rebuilt));
   }
   for (const auto& one : seen.subscriptions) {
     followed.emplace_back(one.name, number(one.events_behind));
@@ -54,6 +55,8 @@ void add_runtime(metrics_page& page, const runtime::node_metrics& seen) {
   page.gauges("projection_lag_events", "Events that a read model is behind.", "projection", behind);
   page.gauges("projection_failed", "1 if the read model has stopped at an event.", "projection", failed);
   page.gauges("projection_rebuilding", "1 while it is rebuilt.", "projection", rebuilding);
+  page.gauges("projection_rebuilt_events", "Events of the log that a running rebuild has passed.", "projection",
+              rebuilt);
   page.gauges("subscription_lag_events", "Events that a subscription is behind.", "subscription", followed);
   page.counters("subscription_retries_total", "Events that had to be handled again.", "subscription", retries);
 }

@@ -1,0 +1,112 @@
+// What staff can do to an order, as far as its state allows.
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { AmountField } from "../../design/amount_field";
+import type { AskOptions, Order } from "../../shared/client";
+import { money } from "../../shared/format";
+import { node } from "../../shared/node";
+import { may, me } from "../../shared/who";
+import { CommandButton, mistake } from "../parts/command";
+import { Check, Input, Rows, Select, skuPattern, Whole } from "../parts/fields";
+import type { Typed } from "../parts/typed";
+import { inTheHouse, refundable, returnable, typedUnits, UnitFields } from "./units";
+
+export interface About {
+  order: Order.State;
+  onDone: () => void;
+}
+
+export const entityOf = (order: Order.State) => `order/${order.id}` as const;
+export const noUnits = () => mistake("choose at least one unit");
+export const Reason = ({ required = false }: { required?: boolean }): JSX.Element => <Input label="Reason" name="reason" hint="The customer can read it." maxLength={200} required={required} />;
+
+export const TrackingFields = (): JSX.Element => (
+  <div class="fields"><Input label="Carrier" name="carrier" maxLength={40} /><Input label="Tracking code" name="trackingCode" maxLength={100} /></div>
+);
+export const typedTracking = (typed: Typed) => ({ carrier: typed.maybe("carrier"), trackingCode: typed.maybe("trackingCode") });
+
+function Ship({ order, onDone }: About): JSX.Element {
+  const send = (typed: Typed, how: AskOptions, lines = typedUnits(typed, order)) =>
+    lines.length ? node.ask(entityOf(order), "sendParcel", { lines, ...typedTracking(typed) }, how) : noUnits();
+  return (
+    <CommandButton label="Ship" class="primary" title="Send a parcel" verb="It has left" says="The parcel is noted." send={send} onDone={onDone}>
+      <UnitFields legend="In the parcel" order={order} of={inTheHouse(order)} all />
+      <TrackingFields />
+    </CommandButton>
+  );
+}
+
+function CancelLines({ order, onDone }: About): JSX.Element {
+  const send = (typed: Typed, how: AskOptions, lines = typedUnits(typed, order)) =>
+    lines.length ? node.ask(entityOf(order), "cancelLines", { lines, reason: typed.maybe("reason") }, how) : noUnits();
+  return (
+    <CommandButton label="Cancel items" title="Cancel items" verb="Cancel and refund" danger says="The items are being refunded." send={send} onDone={onDone}>
+      <p class="muted">They are refunded at what was paid for them, and go back on the shelf.</p>
+      <UnitFields legend="Not to be sent" order={order} of={inTheHouse(order)} />
+      <Reason />
+    </CommandButton>
+  );
+}
+
+function RefundFields({ order }: { order: Order.State }): JSX.Element {
+  const goods = refundable(order), left = money({ ...order.total, minor: order.total.minor - (order.refunded?.minor ?? 0) });
+  const ways: Record<string, string> = { ...(goods.length > 0 && { lines: "Items, at what was paid for them" }), amount: "An amount", everything: `All that is left: ${left}` };
+  const [way, choose] = useState(Object.keys(ways)[0]);
+  return (
+    <>
+      <Select label="What goes back" name="way" options={ways} value={way} onChoose={choose} />
+      {way === "lines" && <UnitFields legend="Items" order={order} of={goods} />}
+      {way === "amount" && <AmountField label="Amount" name="amount" currency={order.total.currency} hint={`Up to ${left}.`} required />}
+      {way !== "amount" && order.status !== "paid" && <Check label="The goods are back, and can be sold again" name="restock" />}
+      <Reason />
+    </>
+  );
+}
+
+function Refund({ order, onDone }: About): JSX.Element {
+  const send = (typed: Typed, how: AskOptions) => {
+    const way = typed.text("way"), lines = typedUnits(typed, order);
+    const what = way === "lines" ? { lines } : way === "amount" ? { amount: typed.amount("amount", order.total.currency) } : { everything: true };
+    if (way === "lines" && !lines.length) return noUnits();
+    return node.ask(entityOf(order), "acceptRefund", { ...what, restock: typed.checked("restock"), reason: typed.maybe("reason") }, how);
+  };
+  return <CommandButton label="Refund" title="Give money back" danger says="The refund is being made." send={send} onDone={onDone}><RefundFields order={order} /></CommandButton>;
+}
+
+function NoteReturn({ order, onDone }: About): JSX.Element {
+  const send = (typed: Typed, how: AskOptions, lines = typedUnits(typed, order)) => {
+    const exchangeFor = typed.rows("instead").map((row) => ({ sku: row.text("sku"), quantity: row.number("quantity") }));
+    return lines.length ? node.ask(entityOf(order), "askReturn", { lines, exchangeFor, reason: typed.maybe("reason") }, how) : noUnits();
+  };
+  return (
+    <CommandButton label="Return" title="Note a return" verb="Note it" says="The return is noted." send={send} onDone={onDone}>
+      <UnitFields legend="Coming back" order={order} of={returnable(order)} />
+      <Rows name="instead" noun="item in exchange" rows={[]} max={100}>
+        {(prefix) => <><Input label="SKU" name={`${prefix}sku`} pattern={skuPattern} required /><Whole label="Units" name={`${prefix}quantity`} value={1} min={1} required /></>}
+      </Rows>
+      <Reason />
+    </CommandButton>
+  );
+}
+
+export function Acts(about: About): JSX.Element {
+  const { order, onDone } = about, entity = entityOf(order);
+  const bought = ["paid", "shipped", "delivered"].includes(order.status), calm = !order.disputes.length && !order.granted;
+  const toSend = calm && order.request === "none" && inTheHouse(order).length > 0, decides = bought && calm && order.customer !== me;
+  return (
+    <>
+      {decides && order.request === "refund" && (
+        <CommandButton label="Decline refund" title="Decline the refund" danger says="The refund is declined." onDone={onDone}
+          send={(typed, how) => node.ask(entity, "declineRefund", { reason: typed.text("reason") }, how)}><Reason required /></CommandButton>
+      )}
+      {decides && order.request !== "cancellation" && <Refund {...about} />}
+      {bought && may("order:write:any") && returnable(order).length > 0 && <NoteReturn {...about} />}
+      {toSend && may("order:write:any") && <CancelLines {...about} />}
+      {toSend && <Ship {...about} />}
+      {order.status === "shipped" && (
+        <CommandButton label="Mark as delivered" class="primary" title="Has it arrived?" says="The order is delivered." onDone={onDone}
+          send={(_, how) => node.ask(entity, "deliver", {}, how)}><p class="muted">The time for returns begins now.</p></CommandButton>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,105 @@
+import type { JSX } from "preact";
+import { Link } from "wouter-preact";
+import { Page } from "../../design/page";
+import { Loaded } from "../../design/states";
+import type { Order, Payment } from "../../shared/client";
+import { moment } from "../../shared/format";
+import { node } from "../../shared/node";
+import { orderNumber } from "../../shared/order_status";
+import { useAnswer } from "../../shared/use_answer";
+import { may, me } from "../../shared/who";
+import { useIdInPath } from "../parts/address";
+import { Card } from "../parts/lists";
+import { useLive } from "../parts/live";
+import { Acts } from "./acts";
+import { Bill } from "./bill";
+import { Papers } from "./invoices";
+import { OrderStatus, Postal } from "./labels";
+import { Notes } from "./notes";
+import { Comebacks } from "./returns";
+import { inWords } from "./units";
+
+const paymentWords: Record<Payment.State["status"], string> = {
+  unrequested: "Not asked for", requested: "Asked for", authorized: "Authorized", captured: "Taken", refunded: "Given back", declined: "Declined", voided: "Released", timedOut: "Timed out",
+};
+
+function PaymentFacts({ order }: { order: Order.State }): JSX.Element {
+  const payment = useAnswer((signal) => node.state(`payment/${order.paymentId}`, { signal }), [order.paymentId, order.status], true);
+  if (payment.problem?.status === 404) return <p class="muted">No money was asked for.</p>;
+  return (
+    <Loaded from={payment}>
+      {(known) => (
+        <dl class="facts">
+          <dt>By</dt><dd>{known.means?.provider === "wallet" ? "Wallet" : "Card"}</dd>
+          <dt>Money</dt><dd>{paymentWords[known.status]}</dd>
+          {known.authorizationCode && <><dt>Code</dt><dd>{known.authorizationCode}</dd></>}
+          {known.reason && <><dt>Reason</dt><dd>{known.reason}</dd></>}
+        </dl>
+      )}
+    </Loaded>
+  );
+}
+
+function Customer({ order }: { order: Order.State }): JSX.Element {
+  const who = order.particulars?.parties;
+  return (
+    <Card title="Customer">
+      <div>
+        {who?.email && <p>{who.email}</p>}
+        <Link href={`/desk/orders?${new URLSearchParams({ text: order.customer })}`}>{order.customer}</Link>
+      </div>
+      {who?.shipTo && <div class="stack tight"><h3>Ship to</h3><Postal to={who.shipTo} /></div>}
+      {who?.billTo && <div class="stack tight"><h3>Bill to</h3><Postal to={who.billTo} /></div>}
+    </Card>
+  );
+}
+
+const Parcels = ({ order }: { order: Order.State }): JSX.Element => (
+  <Card title="Parcels">
+    <ul class="plain ruled">
+      {order.parcels.map((one) => (
+        <li key={one.id}>
+          <strong>{inWords(order, one.lines)}</strong>
+          <p class="small muted">{[moment(one.sentAt!), one.carrier, one.trackingCode, one.returnId && "in exchange"].filter(Boolean).join(" · ")}</p>
+        </li>
+      ))}
+      {!order.parcels.length && <li>Sent as a whole: {order.trackingCode}</li>}
+    </ul>
+  </Card>
+);
+
+function whatIsUp(order: Order.State): string | undefined {
+  if (order.disputes.length) return "Its payment is disputed. Meanwhile nothing is sent or refunded.";
+  if (order.granted) return "A refund is being made.";
+  if (order.request === "refund") return "The customer asks for a refund.";
+  if (order.reason) return `Reason: ${order.reason}`;
+  return order.customer === me ? "This order is your own: somebody else decides about its refunds and returns." : undefined;
+}
+
+export function OneOrder(): JSX.Element {
+  const id = useIdInPath(), entity = `order/${id}` as const;
+  const answer = useAnswer((signal) => node.state(entity, { signal }), [entity]), order = answer.value;
+  useLive({ entity }, 1, answer.again);
+  return (
+    <Page title={order ? `Order ${orderNumber(order)}` : "Order"} acts={order && <Acts order={order} onDone={answer.again} />}
+      about={order && <div class="row"><span class="row badges" role="status"><OrderStatus of={order} /></span>{moment(order.placedAt!)}</div>}>
+      <Loaded from={answer}>
+        {(known) => (
+          <div class="with-side">
+            <div class="stack">
+              {whatIsUp(known) && <p class="notice warn">{whatIsUp(known)}</p>}
+              <Bill order={known} />
+              {known.returns.length > 0 && <Card title="Returns"><Comebacks order={known} onDone={answer.again} /></Card>}
+              {(known.parcels.length > 0 || known.trackingCode) && <Parcels order={known} />}
+              <Notes orderId={id} />
+            </div>
+            <div class="stack">
+              <Customer order={known} />
+              {may("payment:read:any") && <Card title="Payment" acts={known.invoiced && may("invoice:read:any") && <Papers order={known} />}><PaymentFacts order={known} /></Card>}
+            </div>
+          </div>
+        )}
+      </Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,39 @@
+// Which units of an order are where, to propose them in forms. The node decides.
+import type { JSX } from "preact";
+import type { Order } from "../../shared/client";
+import type { Typed } from "../parts/typed";
+
+type Units = readonly Order.Units[];
+
+export const quantityOf = (units: Units, sku: string): number => units.find((one) => one.sku === sku)?.quantity ?? 0;
+
+const less = (these: Units, without: Units): Order.Units[] =>
+  these.map(({ sku, quantity }) => ({ sku, quantity: quantity - quantityOf(without, sku) })).filter((one) => one.quantity > 0);
+
+export const inTheHouse = (order: Order.State): Units => (order.status === "paid" && !order.parcels.length ? less(order.lines, order.returned) : order.toSend);
+export const refundable = (order: Order.State): Units => less(less(order.lines, order.returned), order.toSend);
+
+/** What has left, and is neither given up nor on its way back. */
+export const returnable = (order: Order.State): Units =>
+  order.returns.filter((one) => ["asked", "exchanging", "unavailable"].includes(one.status))
+    .reduce((kept, one) => less(kept, one.lines), less(less(order.lines, order.returned), inTheHouse(order)));
+
+const nameOf = (order: Order.State, sku: string): string => order.lines.find((one) => one.sku === sku)?.name || sku;
+export const inWords = (order: Order.State, units: Units): string => units.map((one) => `${one.quantity} × ${nameOf(order, one.sku)}`).join(", ");
+
+/** How many of each; with `all` they are proposed. */
+export const UnitFields = ({ legend, order, of, all = false }: { legend: string; order: Order.State; of: Units; all?: boolean }): JSX.Element => (
+  <fieldset class="stack tight">
+    <legend>{legend}</legend>
+    {of.map(({ sku, quantity }) => (
+      <label key={sku} class="units">
+        <span>{nameOf(order, sku)}</span>
+        <input type="number" name={`units.${sku}`} min={0} max={quantity} defaultValue={String(all ? quantity : 0)} />
+        <span class="muted number">of {quantity}</span>
+      </label>
+    ))}
+  </fieldset>
+);
+
+export const typedUnits = (typed: Typed, order: Order.State): Order.Units[] =>
+  order.lines.map(({ sku }) => ({ sku, quantity: typed.number(`units.${sku}`) })).filter((one) => one.quantity > 0);

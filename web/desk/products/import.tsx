@@ -1,0 +1,123 @@
+// A file is tried first, and entered only after its faults have been seen.
+import type { JSX } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { Link } from "wouter-preact";
+import { Field, submitted } from "../../design/field";
+import { tick } from "../../design/icon";
+import { Page } from "../../design/page";
+import { Loaded, Refusal } from "../../design/states";
+import type { ProductImport } from "../../shared/client";
+import { count } from "../../shared/format";
+import { node } from "../../shared/node";
+import { useAct, useAnswer } from "../../shared/use_answer";
+import { locale } from "../../shared/words";
+import { useQuery } from "../parts/address";
+import { randomId } from "../parts/bytes";
+import { mistake } from "../parts/command";
+import { currencies, Input, Select } from "../parts/fields";
+import { Card, Figure, List, some } from "../parts/lists";
+import { useLive } from "../parts/live";
+import { useShop } from "../parts/shop";
+import { type Typed, typedIn } from "../parts/typed";
+import { sendFile } from "./send_file";
+import { columns, headingsOf, isColumn } from "./sheet";
+
+const locales = { "en-US": "English (US): 1,234.50", "en-GB": "English (UK): 1,234.50", de: "German: 1.234,50", fr: "French: 1 234,50", ja: "Japanese: 1,980" };
+
+type Chosen = { file: File; headings: string[] | undefined };
+
+function Settings({ headings, onLocale }: { headings: string[]; onLocale: (locale: string) => void }): JSX.Element {
+  const { currency, zone } = useShop(), unknown = headings.filter((one) => !isColumn(one));
+  return (
+    <>
+      <div class="fields">
+        <Select label="Written in" name="locale" hint="Says what 1.234 and 1/3/2027 mean." options={{ "": "Not known", ...locales }} onChoose={onLocale} />
+        <Select label="Currency" name="currency" hint="Of prices that name none." options={currencies(currency)} value={currency} />
+        <Input label="Time zone" name="timeZone" hint="Of dates that name none." value={zone} proposals={Intl.supportedValuesOf("timeZone")} />
+        <Input label="Encoding" name="encoding" placeholder="Found out" proposals={["utf-8", "windows-1252", "Shift_JIS"]} />
+      </div>
+      {unknown.length > 0 && (
+        <fieldset class="stack">
+          <legend>What do these headings stand for?</legend>
+          <p class="small muted">A column such as sku, price, name:de or option:size. One that is left empty is passed over.</p>
+          <div class="fields">{unknown.map((one) => <Input key={one} label={one} name={`column.${one}`} placeholder="Passed over" proposals={columns} maxLength={60} />)}</div>
+        </fieldset>
+      )}
+    </>
+  );
+}
+
+const settingsOf = (typed: Typed, { file, headings }: Chosen): ProductImport.Begin_Input => ({
+  sizeBytes: file.size, format: headings ? "csv" : "ndjson",
+  locale: typed.maybe("locale"), currency: typed.maybe("currency"), timeZone: typed.maybe("timeZone"), encoding: typed.maybe("encoding"),
+  headings: headings?.filter((one) => !isColumn(one)).map((heading) => ({ heading, column: typed.text(`column.${heading}`) })),
+});
+
+function Findings({ id, enter }: { id: string; enter: ((good: number) => JSX.Element) | undefined }): JSX.Element {
+  const entity = `product_import/${id}` as const, cursor = useQuery().get("cursor") || undefined;
+  const run = useAnswer((signal) => node.state(entity, { signal }), [entity]), done = run.value?.status === "done";
+  const faults = useAnswer((signal) => node.query("ListImportFaults", { importId: id, cursor }, { signal }), [id, cursor, done], true);
+  useLive(done ? undefined : { entity }, 1, run.again);
+  return (
+    <Loaded from={run}>
+      {({ counts, file: { dryRun } }) => (
+        <section class="stack">
+          <div class="row apart">
+            <div role="status"><h2>{!done ? "Being entered…" : dryRun ? "Checked: nothing has changed yet" : "Imported"}</h2></div>
+            {done && (dryRun ? counts.created + counts.changed > 0 && enter?.(counts.created + counts.changed) : <Link class="button" href="/desk/products">To the products</Link>)}
+          </div>
+          <dl class="columns counts">
+            {Object.entries({ New: counts.created, Changed: counts.changed, Unchanged: counts.unchanged, Faulty: counts.faulty }).map(([name, lines]) => <Figure key={name} name={name} value={count(lines)} />)}
+          </dl>
+          <Loaded from={faults}>
+            {(page) => (
+              <List label="Faulty lines" heads={["Line", "SKU", "Column", "What is wrong"]} of={page} icon={tick} none="No line is faulty.">
+                {(one) => <tr key={one.line}><td>{one.line}</td><td class="clipped">{one.sku}</td><td>{one.column}</td><td class="roomy">{one.message}</td></tr>}
+              </List>
+            )}
+          </Loaded>
+        </section>
+      )}
+    </Loaded>
+  );
+}
+
+export function Import(): JSX.Element {
+  const query = useQuery(), shown = query.get("run"), sending = useAct(), [sent, setSent] = useState(0);
+  const [chosen, choose] = useState<Chosen>(), [tried, setTried] = useState<{ id: string; settings: ProductImport.Begin_Input }>();
+  const here = useRef(true);
+  useEffect(() => () => void (here.current = false), []);
+
+  const look = async (file: File | undefined, language = locale.value): Promise<void> => choose(file && { file, headings: await headingsOf(file, language) });
+  async function send(id: string, settings: ProductImport.Begin_Input): Promise<void> {
+    const onSent = (bytes: number): boolean => (setSent(bytes), here.current);
+    const done = await sending.run(() => (chosen?.file.size ? sendFile(id, chosen.file, settings, onSent) : mistake("the file is empty")));
+    if (done && here.current) query.go({ run: done }, true);
+  }
+  const check = submitted((_, form) => {
+    if (!chosen || sending.busy) return;
+    const next = { id: randomId(), settings: settingsOf(typedIn(form), chosen) };
+    setTried(next);
+    void send(next.id, { ...next.settings, dryRun: true });
+  });
+  // Under one id, so that the button goes on where a failure has left it.
+  const enter = tried?.id === shown
+    ? (good: number) => <button type="button" class="primary" aria-disabled={sending.busy} onClick={() => void send(`${tried.id}-entered`, tried.settings)}>Import {some(good, "product")}</button>
+    : undefined;
+  return (
+    <Page title="Import products" about="A line changes the product that has its SKU, or creates it. Faulty lines are left out, and nothing is removed.">
+      <Card title="The file">
+        <form class="stack" onSubmit={check} onInput={() => setTried(undefined)}>
+          <Field label="CSV or NDJSON" hint="A new product needs sku, name, category and price.">
+            <input type="file" accept=".csv,.tsv,.txt,.ndjson" required onChange={(event) => void look(event.currentTarget.files?.[0])} />
+          </Field>
+          {chosen?.headings && <Settings headings={chosen.headings} onLocale={(language) => void look(chosen.file, language)} />}
+          {sending.busy && <Field label="Sending the file" hint="Leaving this page stops it."><progress max={chosen?.file.size} value={sent} /></Field>}
+          <Refusal why={sending.problem} />
+          <div class="row end"><button class={enter ? undefined : "primary"} aria-disabled={sending.busy}>Check the file</button></div>
+        </form>
+      </Card>
+      {/^[\w-]+$/.test(shown) && <Findings key={shown} id={shown} enter={enter} />}
+    </Page>
+  );
+}

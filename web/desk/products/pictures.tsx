@@ -1,0 +1,65 @@
+import type { JSX } from "preact";
+import { Field } from "../../design/field";
+import { Refusal } from "../../design/states";
+import type { Product } from "../../shared/client";
+import { node } from "../../shared/node";
+import { pictureAddress } from "../../shared/pictures";
+import { type Outcome, useAct } from "../../shared/use_answer";
+import { base64Of, randomId } from "../parts/bytes";
+import { CommandButton, mistake } from "../parts/command";
+import { Input } from "../parts/fields";
+import { Card } from "../parts/lists";
+import type { Typed } from "../parts/typed";
+
+/** What the node takes, and the largest size that it keeps. */
+const bytesMax = 1_000_000, sideMax = 1600, picturesMax = 20;
+const qualities = [0.9, 0.7, 0.4];
+
+/** A camera's file is too large as it is. Undefined if it is no picture. */
+async function fitting(file: File): Promise<Blob | undefined> {
+  const whole = await createImageBitmap(file).catch(() => undefined);
+  if (!whole) return undefined;
+  const scale = Math.min(1, sideMax / Math.max(whole.width, whole.height));
+  if (scale === 1 && file.size <= bytesMax) return file;
+  const canvas = new OffscreenCanvas(Math.ceil(whole.width * scale), Math.ceil(whole.height * scale)), pen = canvas.getContext("2d")!;
+  Object.assign(pen, { fillStyle: "white", imageSmoothingQuality: "high" }).fillRect(0, 0, canvas.width, canvas.height);
+  pen.drawImage(whole, 0, 0, canvas.width, canvas.height);
+  let shrunk: Blob | undefined;
+  for (const quality of qualities) if (!shrunk || shrunk.size > bytesMax) shrunk = await canvas.convertToBlob({ type: "image/jpeg", quality });
+  return shrunk;
+}
+
+export function Pictures({ product, onChange }: { product: Product.State; onChange: (pictures: string[]) => Promise<Outcome<unknown>> }): JSX.Element {
+  const pictures = product.details?.pictures ?? [], moving = useAct(), without = (id: string): string[] => pictures.filter((other) => other !== id);
+  async function upload(typed: Typed): Promise<Outcome<unknown>> {
+    const file = await fitting(typed.file("file")), id = `${product.sku}-${randomId()}`;
+    if (!file) return mistake("this is no JPEG, PNG or WebP that can be read");
+    const told = await node.ask(`picture/${id}`, "upload", { content: base64Of(new Uint8Array(await file.arrayBuffer())), text: typed.text("text") });
+    return told.ok ? onChange([...pictures, id]) : told;
+  }
+  const add = pictures.length < picturesMax && (
+    <CommandButton label="Add picture" class="small" title="Add a picture" verb="Upload" says="The picture is added." send={upload}>
+      <Field label="File" hint="JPEG, PNG or WebP. A large one is made smaller."><input type="file" name="file" accept="image/jpeg,image/png,image/webp" required /></Field>
+      <Input label="What it shows" name="text" hint="For who can’t see it." maxLength={300} required />
+    </CommandButton>
+  );
+  return (
+    <Card title="Pictures" acts={add}>
+      <Refusal why={moving.problem} />
+      {!pictures.length && <p class="muted">It has none yet.</p>}
+      {pictures.length > 0 && (
+        <ul class="plain gallery">
+          {pictures.map((id, at) => (
+            <li key={id}>
+              <img src={pictureAddress(id, 480)} alt={`No. ${at + 1} of ${product.name}`} />
+              <div class="row">
+                {at > 0 && <button type="button" class="small quiet" aria-label={`First: picture ${at + 1}`} onClick={() => void moving.run(() => onChange([id, ...without(id)]))}>First</button>}
+                <CommandButton label="Remove" of={`picture ${at + 1}`} class="small quiet" title="Take this picture off the product?" danger says="The picture is taken off." send={() => onChange(without(id))} />
+              </div>
+            </li>
+          ))}
+        </ul>
+      )}
+    </Card>
+  );
+}

@@ -1,0 +1,36 @@
+// What the browser has to know of a file of products. The node reads it (docs/catalogue.md).
+
+const chunkBytesMax = 65_536, chunkLinesMax = 2000, titleLinesMax = 20;
+
+export const columns = ["sku", "name", "description", "category", "price", "currency", "initialStock", "family", "taxClass", "weightGrams", "draft", "publishedFrom", "pictures"];
+
+export const isColumn = (heading: string): boolean =>
+  columns.some((one) => one.toLowerCase() === heading.toLowerCase()) || /^(price|name|description|option|text|number|yesNo):./i.test(heading);
+
+export async function chunkAt(file: Blob, offset: number): Promise<Uint8Array> {
+  const bytes = new Uint8Array(await file.slice(offset, offset + chunkBytesMax).arrayBuffer());
+  let lineEnds = 0;
+  const end = bytes.findIndex((byte) => (byte === 10 || byte === 13) && ++lineEnds > chunkLinesMax);
+  return end < 0 ? bytes : bytes.subarray(0, end);
+}
+
+function textOf(bytes: Uint8Array, locale: string): string {
+  const marked = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
+  try {
+    return new TextDecoder(marked, { fatal: true }).decode(bytes, { stream: true });
+  } catch {
+    return new TextDecoder(locale.startsWith("ja") ? "shift_jis" : "windows-1252").decode(bytes);
+  }
+}
+
+const cellsOf = (line: string, separator: string): string[] =>
+  [...line.matchAll(new RegExp(`"((?:[^"]|"")*)"|[^${separator}]+`, "g"))].map(([bare, quoted]) => (quoted?.replaceAll('""', '"') ?? bare).trim()).filter(Boolean);
+
+/** A guess at its headings, to ask what they stand for: the first line with a cell `sku`, else the first of the fullest. None for NDJSON. */
+export async function headingsOf(file: Blob, locale: string): Promise<string[] | undefined> {
+  const text = textOf(await chunkAt(file, 0), locale);
+  if (text.trimStart().startsWith("{")) return undefined;
+  const lines = text.split(/\r\n|\r|\n/, titleLinesMax + 1).flatMap((line) => [",", ";", "\t"].map((separator) => cellsOf(line, separator)));
+  const named = lines.filter((cells) => cells.some((cell) => cell.toLowerCase() === "sku"));
+  return [...new Set((named.length ? named : lines).reduce((best, cells) => (cells.length > best.length ? cells : best)))];
+}

@@ -1,0 +1,98 @@
+import type { JSX } from "preact";
+import { useLocation } from "wouter-preact";
+import { Page } from "../../design/page";
+import { Badge, Loaded, Refusal } from "../../design/states";
+import type { Endpoints } from "../../shared/client";
+import { count, moment } from "../../shared/format";
+import { node } from "../../shared/node";
+import { type Outcome, useAct, useAnswer } from "../../shared/use_answer";
+import { plug } from "../icons";
+import { useIdInPath, useQuery } from "../parts/address";
+import { CommandButton, mistake } from "../parts/command";
+import { Check, When } from "../parts/fields";
+import { Figure, List, Tabs, useChoice } from "../parts/lists";
+import { useLive } from "../parts/live";
+import { useSecret } from "./secret";
+import { AimFields, Health, manages, typedAim } from "./webhooks";
+
+const pagesMax = 10;
+const piles = { all: "All attempts", failed: "Failed" };
+
+/** Its state is for admins; the list is what all staff may read. */
+async function askRow(id: string, signal: AbortSignal): Promise<Outcome<Endpoints.WebhookRow>> {
+  for (let pages = 0, cursor: string | undefined; pages === 0 || (cursor && pages < pagesMax); ++pages) {
+    const page = await node.query("ListWebhooks", { limit: 200, cursor }, { signal });
+    if (!page.ok) return page;
+    const value = page.value.items.find((one) => one.id === id);
+    if (value) return { ok: true, value };
+    cursor = page.value.nextCursor;
+  }
+  return mistake("there is no such webhook");
+}
+
+function CurrentAim({ id }: { id: string }): JSX.Element {
+  const state = useAnswer((signal) => node.state(`bv_webhook/${id}`, { signal }), [id]);
+  return <Loaded from={state}>{(known) => <AimFields of={known} />}</Loaded>;
+}
+
+function Acts({ hook, onDone }: { hook: Endpoints.WebhookRow; onDone: () => void }): JSX.Element {
+  const entity = `bv_webhook/${hook.id}` as const, [, navigate] = useLocation(), secret = useSecret(), switching = useAct(), active = hook.status === "active";
+  return (
+    <>
+      <button type="button" aria-disabled={switching.busy} onClick={() => void switching.run(() => node.ask(entity, active ? "pause" : "resume")).then(onDone)}>{active ? "Pause" : "Resume"}</button>
+      <CommandButton label="Replay" title="Send past events again" says="They are being sent." onDone={onDone}
+        send={(typed, how) => typed.text("since") || typed.checked("onlyMissed")
+          ? node.ask(entity, "replay", { since: typed.instant("since"), before: typed.instant("before"), onlyMissed: typed.checked("onlyMissed") }, how)
+          : mistake("say since when, or take those that were given up")}>
+        <div class="fields"><When label="Since" name="since" /><When label="Before" name="before" /></div>
+        <Check label="Only those that were given up" name="onlyMissed" />
+      </CommandButton>
+      <CommandButton label="Change" title="Change the webhook" verb="Save" says="The webhook is saved." onDone={onDone}
+        send={(typed, how) => node.ask(entity, "change", typedAim(typed), how)}><CurrentAim id={hook.id} /></CommandButton>
+      <CommandButton label="New secret" title="Sign with a new secret?" verb="Draw it" says="It has a new secret." onDone={secret.show}
+        send={(_, how) => node.ask(entity, "rotate", { secret: secret.next() }, how)}><p class="muted">For a day, requests have the signatures of both.</p></CommandButton>
+      <CommandButton label="Remove" title="Remove this webhook?" verb="Remove for good" danger says="The webhook is removed." onDone={() => navigate("/desk/webhooks", { replace: true })}
+        send={(_, how) => node.ask(entity, "remove", {}, how)}><p class="muted">What it has not been sent yet, it will not get.</p></CommandButton>
+      <Refusal why={switching.problem} />
+      {secret.dialog}
+    </>
+  );
+}
+
+export function OneWebhook(): JSX.Element {
+  const id = useIdInPath(), cursor = useQuery().get("cursor") || undefined, onlyFailed = useChoice("show", piles) === "failed";
+  const row = useAnswer((signal) => askRow(id, signal), [id]), hook = row.value;
+  const attempts = useAnswer((signal) => node.query("ListWebhookAttempts", { webhook: id, onlyFailed, cursor }, { signal }), [id, onlyFailed, cursor]);
+  const again = (): void => { row.again(); attempts.again(); };
+  useLive(manages ? { entity: `bv_webhook/${id}` } : undefined, 2, again);
+  return (
+    <Page title={hook?.description || "Webhook"} about={hook && <div class="row"><Health of={hook} /><span>{hook.url}</span><span>{hook.events.join(", ")}</span></div>}
+      acts={hook && (manages ? <Acts hook={hook} onDone={again} /> : <button type="button" onClick={again}>Refresh</button>)}>
+      <Loaded from={row}>
+        {(known) => (
+          <div class="stack">
+            <dl class="columns counts">
+              <Figure name="Delivered" value={count(known.delivered)} /><Figure name="Failed attempts" value={count(known.failed)} /><Figure name="Waiting for a retry" value={count(known.retrying)} />
+            </dl>
+            <Tabs label="Which attempts" name="show" options={piles} />
+            <Loaded from={attempts}>
+              {(page) => (
+                <List label="Attempts" heads={["Answer", "Event", "About", "When", "#Took"]} of={page} icon={plug} none={onlyFailed ? "None has failed." : "Nothing has been sent yet."}>
+                  {(one) => (
+                    <tr key={`${one.event} ${one.at}`}>
+                      <td><Badge tone={one.status >= 200 && one.status < 300 ? "good" : "bad"}>{one.status || "None"}</Badge> {one.problem}</td>
+                      <td>{one.type}</td>
+                      <td class="clipped">{one.entity}</td>
+                      <td class="whole">{moment(one.at!)}</td>
+                      <td class="number">{count(one.tookMs)} ms</td>
+                    </tr>
+                  )}
+                </List>
+              )}
+            </Loaded>
+          </div>
+        )}
+      </Loaded>
+    </Page>
+  );
+}

@@ -3,6 +3,7 @@ import { Link } from "wouter-preact";
 import { Refusal } from "../design/states";
 import { type Money, money } from "../shared/format";
 import type { LiveAccount } from "./ledger/accounts";
+import { useFocus } from "./ledger/use_focus";
 import { isUnanswered, kept, type Wish } from "./payments";
 import { usePaying } from "./use_paying";
 
@@ -31,14 +32,16 @@ interface ConfirmProps {
   facts: Readonly<Record<string, string>>;
 }
 
-/** The last look before money leaves. Nothing here takes the focus: a second Enter pays nothing. */
+/** The last look before money leaves. The facts have the focus, not the button: a second Enter pays nothing. */
 export function Confirm({ wallet, wish, verb, facts }: ConfirmProps): JSX.Element {
-  const { busy, problem, pay } = usePaying(), { amount } = wish.fields;
+  const { busy, problem, pay } = usePaying(), summary = useFocus<HTMLDivElement>(), { amount } = wish.fields;
   const obstacle = busy ? undefined : obstacleTo(amount, wallet);
   return (
     <>
-      <p class="sum">{money(amount)}</p>
-      <dl class="facts">{Object.entries(facts).map(([name, text]) => text && <><dt>{name}</dt><dd>{text}</dd></>)}</dl>
+      <div class="stack" ref={summary} tabIndex={-1}>
+        <p class="sum">{money(amount)}</p>
+        <dl class="facts">{Object.entries(facts).map(([name, text]) => text && <><dt>{name}</dt><dd>{text}</dd></>)}</dl>
+      </div>
       {!busy && <EarlierPayment />}
       <Refusal why={problem} />
       {obstacle

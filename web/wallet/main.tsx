@@ -3,6 +3,7 @@ import { Route, Switch, useRoute } from "wouter-preact";
 import { NoSuchPage, Page } from "../design/page";
 import { Empty, Loaded, Refusal } from "../design/states";
 import { reachable } from "../shared/node";
+import { kept, workOffline } from "../shared/offline";
 import { loggedIn, me } from "../shared/who";
 import { Ask, Asked } from "./ask";
 import { Frame } from "./frame";
@@ -29,19 +30,17 @@ const Views = ({ wallet }: { wallet: LiveAccount }): JSX.Element => (
   </Switch>
 );
 
+/** No balance is kept in the browser: an old one would mislead, and the next person at it could read it. */
+const Offline = (): JSX.Element => <Page title="Your money"><Empty icon={purse}>It is shown as soon as there is a connection.</Empty></Page>;
+
 function Wallet(): JSX.Element {
   // A payment's page has a stream of its own, and has to show what it knows also when the wallet can't be read.
   const [, payment] = useRoute("/wallet/payments/:id"), wallet = useAccount(me, !payment);
   if (payment) return <Frame open><Payment key={payment.id} id={payment.id} /></Frame>;
   if (wallet.value) return <Frame open><Refusal why={wallet.problem} onAgain={wallet.again} /><Views wallet={wallet.value} /></Frame>;
   if (wallet.problem?.status === 404) return <Frame><OpenWallet onOpened={wallet.again} /></Frame>;
-  return (
-    <Frame>
-      <Page title="Your money">
-        {reachable.value ? <Loaded from={wallet}>{() => null}</Loaded> : <Empty icon={purse}>Your money is shown as soon as there is a connection.</Empty>}
-      </Page>
-    </Frame>
-  );
+  return <Frame>{reachable.value ? <Page title="Your money"><Loaded from={wallet}>{() => null}</Loaded></Page> : <Offline />}</Frame>;
 }
 
-render(loggedIn ? <Wallet /> : <Frame><LogIn /></Frame>, document.getElementById("app")!);
+workOffline();
+render(loggedIn ? <Wallet /> : <Frame>{kept ? <Offline /> : <LogIn />}</Frame>, document.getElementById("app")!);

@@ -38,7 +38,7 @@ function Review({ wallet, code, demand }: { wallet: LiveAccount; code: Code; dem
   if (amount) return <Confirm wallet={wallet} wish={{ command: "payBarcode", fields: { code: code.text, amount } }} verb="Pay" facts={{ To: to, For: demand.memo ?? "" }} />;
   return (
     <form class="stack" onSubmit={submitted((field) => setAmount(amountOf(field("amount"), currency)))}>
-      <AmountField currency={currency} hint={demand.amount ? "This code leaves the amount to you." : "The amount that is shown beside the code."} autofocus />
+      <AmountField currency={currency} hint={demand.amount ? "This code leaves the amount to you." : "The amount that is shown beside the code."} focused />
       <button class="primary">Go on</button>
     </form>
   );

@@ -3,6 +3,7 @@ import { Field } from "../../design/field";
 import { parseAmount, typeAmount } from "../../shared/amounts";
 import { decimalsOf, type Money } from "../../shared/format";
 import { locale } from "../../shared/words";
+import { useFocus } from "./use_focus";
 
 export const memoSizeMax = 140;
 
@@ -18,18 +19,19 @@ interface AmountFieldProps {
   currency: string;
   hint?: string;
   optional?: boolean;
-  autofocus?: boolean;
+  focused?: boolean;
 }
 
 /** Its form is not submitted before `amountOf(field("amount"), currency)` has a value, or it is optional and empty. */
-export function AmountField({ currency, hint, optional = false, autofocus = false }: AmountFieldProps): JSX.Element {
+export function AmountField({ currency, hint, optional = false, focused = false }: AmountFieldProps): JSX.Element {
+  const own = useFocus<HTMLInputElement>(focused);
   const check = ({ currentTarget: input }: JSX.TargetedInputEvent<HTMLInputElement>): void => {
     const fits = !input.value || amountOf(input.value, currency);
     input.setCustomValidity(fits ? "" : `Type an amount above 0, such as ${amountText({ minor: 1250, currency })}.`);
   };
   return (
     <Field label={`Amount in ${currency}`} hint={hint}>
-      <input name="amount" class="amount" inputMode="decimal" autocomplete="off" required={!optional} autofocus={autofocus}
+      <input ref={own} name="amount" class="amount" inputMode="decimal" autocomplete="off" required={!optional}
         placeholder={amountText({ minor: 0, currency })} onInput={check} />
     </Field>
   );

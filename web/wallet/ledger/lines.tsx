@@ -1,10 +1,16 @@
 import type { JSX } from "preact";
 import { Icon } from "../../design/icon";
 import type { Statement } from "../../shared/client";
-import { moment, money } from "../../shared/format";
+import { money } from "../../shared/format";
+import { locale } from "../../shared/words";
 import { nameOf } from "./accounts";
 import { inward, outward } from "./icons";
 import "./ledger.css";
+
+/** A phone has no room for a year that goes without saying. */
+const when = (at: Date): string => at.toLocaleString(locale.value, {
+  year: at.getFullYear() === new Date().getFullYear() ? undefined : "numeric", month: "short", day: "numeric", hour: "numeric", minute: "2-digit",
+});
 
 /** A page of a statement; with `balances`, each line says what was there after it. */
 export function Lines({ of: { items, currency }, balances = false }: { of: Statement.StatementPage; balances?: boolean }): JSX.Element {
@@ -16,7 +22,7 @@ export function Lines({ of: { items, currency }, balances = false }: { of: State
           <div>
             <b>{nameOf(line.with)}</b>
             <p class="small">{line.returned ? "Could not be received, and came back" : line.memo}</p>
-            {line.at && <time class="small muted" dateTime={line.at}>{moment(line.at)}</time>}
+            {line.at && <time class="small muted" dateTime={line.at}>{when(new Date(line.at))}</time>}
           </div>
           <div class="number">
             <b>{line.minor > 0 ? "+" : "−"}{money({ minor: Math.abs(line.minor), currency })}</b>

@@ -1,6 +1,6 @@
 // One sale after the other: fill the basket, show a code, see it paid.
 import type { JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { useLocation, useSearch } from "wouter-preact";
 import { Icon, plus } from "../../design/icon";
 import { Empty, Refusal } from "../../design/states";
@@ -10,6 +10,7 @@ import { useAct } from "../../shared/use_answer";
 import type { LiveAccount } from "../ledger/accounts";
 import { minus, slip } from "../ledger/icons";
 import { ShownCode } from "../ledger/shown_code";
+import { useFocus } from "../ledger/use_focus";
 import { type Basket, type Item, memoOf, totalOf, withMore } from "./basket";
 import { Shelf } from "./shelf";
 
@@ -36,8 +37,7 @@ function Items({ basket, currency, onAdd }: { basket: Basket; currency: string; 
 
 /** Has the focus, so that Enter is enough. */
 function Onward({ name, onClick }: { name: string; onClick: () => void }): JSX.Element {
-  const button = useRef<HTMLButtonElement>(null);
-  useEffect(() => button.current?.focus(), []);
+  const button = useFocus<HTMLButtonElement>();
   return <button ref={button} type="button" class="primary" onClick={onClick}>{name}</button>;
 }
 

@@ -8,6 +8,7 @@ import { Loaded, reasonOf } from "../../design/states";
 import type { Browse } from "../../shared/client";
 import { money } from "../../shared/format";
 import { node } from "../../shared/node";
+import { sourcesOf } from "../../shared/pictures";
 import { useAnswer } from "../../shared/use_answer";
 import { Camera } from "../ledger/camera";
 import { AmountField, amountOf } from "../ledger/fields";
@@ -32,8 +33,13 @@ function Tiles({ words, currency, onAdd }: { words: string; currency: string; on
     <Loaded from={found}>
       {({ items }) => !items.length ? <p class="muted">{text ? `No product fits “${text}”.` : `The catalogue has no products in ${currency}.`}</p> : (
         <ul class="plain till-tiles" aria-label="Products">
-          {items.map(itemOf).map((one) => (
-            <li key={one.key}><button type="button" onClick={() => onAdd(one)}><span>{one.name}</span> <span class="muted">{money({ minor: one.minor, currency })}</span></button></li>
+          {items.map((one) => (
+            <li key={one.sku}>
+              <button type="button" onClick={() => onAdd(itemOf(one))}>
+                {one.pictures[0] && <img sizes="48px" {...sourcesOf(one.pictures[0])} alt="" />}
+                <span>{itemOf(one).name} <span class="muted">{money(one.price)}</span></span>
+              </button>
+            </li>
           ))}
         </ul>
       )}

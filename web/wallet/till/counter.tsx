@@ -41,6 +41,16 @@ function Onward({ name, onClick }: { name: string; onClick: () => void }): JSX.E
   return <button ref={button} type="button" class="primary" onClick={onClick}>{name}</button>;
 }
 
+/** Takes the focus from the button that has gone, and so comes into sight on a small screen. */
+function Charge({ number, account, onEnd }: { number: string; account: LiveAccount; onEnd: (paid: boolean) => void }): JSX.Element {
+  const whole = useFocus<HTMLDivElement>();
+  return (
+    <div ref={whole} tabIndex={-1}>
+      <ShownCode number={number} account={account}>{(paid) => <Onward name={paid ? "Next sale" : "Back to the sale"} onClick={() => onEnd(paid)} />}</ShownCode>
+    </div>
+  );
+}
+
 export function Counter({ account }: { account: LiveAccount }): JSX.Element {
   const [basket, setBasket] = useState<Basket>([]), [lookups, setLookups] = useState(0), { busy, problem, run } = useAct();
   // The code is in the address: a reload in the middle of a payment loses nothing.
@@ -59,12 +69,7 @@ export function Counter({ account }: { account: LiveAccount }): JSX.Element {
     go(here, { replace: true });
   }
 
-  if (number)
-    return (
-      <ShownCode key={number} number={number} account={account}>
-        {(paid) => <Onward name={paid ? "Next sale" : "Back to the sale"} onClick={() => goOn(paid)} />}
-      </ShownCode>
-    );
+  if (number) return <Charge key={number} number={number} account={account} onEnd={goOn} />;
   return (
     <div class="till-counter">
       <Shelf currency={currency} onAdd={add} onLookup={(step) => setLookups((before) => before + step)} />

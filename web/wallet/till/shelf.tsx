@@ -52,7 +52,9 @@ function useKeysFor(input: { current: HTMLInputElement | null }): void {
   useEffect(() => {
     const steer = ({ key, target, ctrlKey, metaKey, altKey }: KeyboardEvent): void => {
       const typing = (target as Element).closest("dialog, select, textarea, input:not([type=checkbox])");
-      if (/^\S$/.test(key) && !typing && !ctrlKey && !metaKey && !altKey) input.current?.focus();
+      if (!/^\S$/.test(key) || typing || ctrlKey || metaKey || altKey) return;
+      input.current?.focus();
+      input.current?.select(); // what was searched for before is no part of the code
     };
     addEventListener("keydown", steer);
     return () => removeEventListener("keydown", steer);

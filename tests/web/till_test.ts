@@ -3,9 +3,9 @@ import { test } from "node:test";
 import type { Page } from "playwright-core";
 import { api, eventually, judge, startShop, visit, visitAs } from "./harness/browser";
 import { fitCamera } from "./harness/camera";
-import { balanceOf, enter, follow, openWallet, phone, press, told } from "./harness/wallets";
+import { balanceOf, enter, follow, openWallet, phone, press, told, usd } from "./harness/wallets";
 
-const [believing, checking] = await Promise.all([startShop("dev"), startShop("jwt")]);
+const [believing, checking] = await Promise.all([startShop("dev"), startShop("jwt", { BV_RATES_READS_PER_PRINCIPAL: "100" })]);
 
 /** Gives the merchant's account. */
 async function openTill(till: Page, name: string): Promise<string> {
@@ -76,18 +76,23 @@ test("the till shows a code, a wallet pays it through its camera, and the till i
   assert.deepEqual([await balanceOf(believing, "visitor"), await balanceOf(believing, shop, "boss")], [43_60, 36_40]);
   await till.keyboard.press("Enter");
   await told(till, "Total $0.00");
+
+  await till.getByLabel("Sound").uncheck();
+  await Promise.all([told(till, "$1.00 from visitor"), api(believing, "visitor", "POST", "/api/transfers", { to: shop, amount: usd(1_00) })]);
+  assert.equal(await notes(), 2);
 });
 
 test("the browser's own reader scans a product; a withdrawn code leaves the sale as it was; another device finds the account", async (t) => {
   const till = await visit(believing, "/desk/till");
   t.after(() => till.context().close());
   await fitCamera(till);
-  await till.evaluate(() => void Object.assign(window, {
-    BarcodeDetector: class {
-      static getSupportedFormats = async (): Promise<string[]> => ["qr_code", "code_128"];
+  await till.evaluate(() => {
+    class BarcodeDetector {
+      static getSupportedFormats = async () => ["qr_code", "code_128"];
       detect = async () => ("inSight" in window ? [{ rawValue: window.inSight }] : []);
-    },
-  }));
+    }
+    Object.assign(window, { BarcodeDetector });
+  });
   const kiosk = await openTill(till, "Kiosk am Fluß");
   await press(till, "Scan with the camera");
   await told(till, "Hold the code into the frame.");
@@ -101,6 +106,8 @@ test("the browser's own reader scans a product; a withdrawn code leaves the sale
   await press(till, "Back to the sale");
   await told(till, "Total $18.00");
 
+  await press(till, "Other account");
+  assert.notEqual(await openTill(till, "Kiosk"), kiosk);
   await till.evaluate(() => localStorage.clear());
   await till.reload();
   assert.equal(await openTill(till, "Kiosk am Fluß"), kiosk);
@@ -109,11 +116,10 @@ test("the browser's own reader scans a product; a withdrawn code leaves the sale
 test("with logins: a merchant takes a customer's money, and a typed code costs no more than was confirmed", async () => {
   const stranger = await visit(checking, "/wallet/pay", phone);
   await stranger.getByRole("link", { name: "Log in to go on" }).waitFor();
+  await judge(stranger, "wallet-log-in");
   await stranger.context().close();
   const till = await visitAs(checking, "till@example.org", ["merchant"], "/desk/till");
-  const wallet = await visitAs(checking, "payer@example.org", [], "/desk/till", phone);
-  await wallet.getByText("The till is for those who have the role").waitFor();
-  await wallet.goto("/wallet");
+  const wallet = await visitAs(checking, "payer@example.org", [], "/wallet", phone);
   const camera = await fitCamera(wallet);
   await press(wallet, "Open the wallet");
   await follow(wallet, "Top up");

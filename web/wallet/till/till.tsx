@@ -2,8 +2,8 @@
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { Page } from "../../design/page";
-import { Loaded, Refusal } from "../../design/states";
-import { loggedIn, may, me } from "../../shared/who";
+import { Loaded } from "../../design/states";
+import { me } from "../../shared/who";
 import { useAccount } from "../ledger/accounts";
 import { readySpeaker, sounds } from "./chime";
 import { Counter } from "./counter";
@@ -35,13 +35,12 @@ function OpenedTill({ id, onLeave }: { id: string; onLeave: () => void }): JSX.E
   );
 }
 
+/** For those who have `merchant:manage`. */
 export function Till(): JSX.Element {
   const [id, setId] = useState(() => localStorage.getItem(storageKey) ?? "");
   function choose(account: string): void {
     localStorage.setItem(storageKey, account);
     setId(account);
   }
-  if (!loggedIn) return <Page title="Till"><Refusal why={{ ok: false, code: "login_required", status: 401, detail: "" }} /></Page>;
-  if (!may("merchant:manage")) return <Page title="Till"><p class="notice info">The till is for those who have the role “merchant”. An admin gives it.</p></Page>;
   return id ? <OpenedTill id={id} onLeave={() => choose("")} /> : <Page title="Till"><OpenTill onOpened={choose} /></Page>;
 }

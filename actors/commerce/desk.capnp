@@ -110,7 +110,7 @@ struct Shortage {
   hoursLeft @4 :Int64;
 }
 
-struct RunningOut $Bv.doc("What will be sold out soon if it goes on as it has, the soonest first.") $Bv.rejects([.daysInvalid])
+struct RunningOut $Bv.doc("What will be sold out soon if it goes on as it has, the soonest first.")
     $Bv.route(method = "GET", path = "/api/reports/running-out") $Bv.scope("inventory:read") $Bv.answers("Shortages") {
   pastDays @0 :UInt32 = 14 $Bv.min(1) $Bv.max(90);
   withinDays @1 :UInt32 = 14 $Bv.min(1) $Bv.max(365);

@@ -23,7 +23,7 @@ rules = files('rules/address.cpp', 'rules/cart_checkout.cpp', 'rules/lines.cpp',
   'rules/orders/decisions.cpp', 'rules/orders/evolve.cpp', 'rules/orders/parcels.cpp', 'rules/orders/refund_parts.cpp', 'rules/orders/returns.cpp',
   'rules/pricing/bills.cpp', 'rules/pricing/discounts.cpp', 'rules/pricing/goods.cpp', 'rules/pricing/shares.cpp', 'rules/pricing/taxes.cpp',
   'views/invoice_sheet.cpp', 'views/invoices.cpp', 'views/offers.cpp', 'views/order_lists.cpp', 'views/orders_by_customer.cpp',
-  'views/payments_by_customer.cpp', 'views/sales.cpp', 'views/product_search.cpp', 'views/stock_view.cpp')
+  'views/payments_by_customer.cpp', 'views/product_search.cpp', 'views/sales.cpp', 'views/stock_view.cpp')
 sources = files('domain.cpp', 'sagas/checkout.cpp', 'sagas/exchange.cpp', 'sagas/invoices.cpp', 'sagas/reactions.cpp', 'sagas/reversal.cpp',
   'sim/books_agree.cpp', 'sim/cart_model.cpp', 'sim/limits_hold.cpp',
   'sim/commerce_fold.cpp', 'sim/contradictions.cpp', 'sim/facts_known.cpp', 'sim/mutants.cpp', 'sim/never_oversold.cpp',
@@ -48,7 +48,7 @@ tests = files('tests/address_test.cpp', 'tests/lines_test.cpp', 'tests/order_pro
   'tests/payments_by_customer_test.cpp', 'tests/product_search_test.cpp', 'tests/sample_data_test.cpp', 'tests/shop_rules_test.cpp',
   'tests/stock_properties_test.cpp', 'tests/stock_view_test.cpp')
 saga_tests = files('tests/sagas/checkout_test.cpp', 'tests/sagas/commerce_domain_test.cpp', 'tests/sagas/reversal_test.cpp',
-  'tests/sagas/shop_world.cpp', 'tests/trade/after_the_order_test.cpp', 'tests/trade/desk_test.cpp', 'tests/trade/money_properties_test.cpp',
+  'tests/sagas/shop_world.cpp', 'tests/trade/after_the_order_test.cpp', 'tests/trade/conditions_test.cpp', 'tests/trade/desk_test.cpp', 'tests/trade/money_properties_test.cpp',
   'tests/trade/prices_test.cpp')
 sim_tests = files('tests/sim/books_agree_test.cpp', 'tests/sim/limits_hold_test.cpp',
   'tests/sim/cart_model_test.cpp', 'tests/sim/commerce_fold_test.cpp', 'tests/sim/facts_known_test.cpp',

@@ -309,7 +309,7 @@ struct Delivered { at @0 :Int64 $Bv.instant; }
 struct Cancelled { reason @0 :Text $Bv.doc("What the saga or the customer said, or \"unpaid\"."); at @1 :Int64 $Bv.instant; }
 struct CancellationRequested { reason @0 :Text; by @1 :Text $Bv.doc("Who asked."); at @2 :Int64 $Bv.instant; }
 struct RefundRequested { reason @0 :Text; by @1 :Text $Bv.doc("Who asked."); at @2 :Int64 $Bv.instant; }
-struct Refunded { amount @0 :Money; reason @1 :Text; at @2 :Int64 $Bv.instant; }
+struct Refunded { amount @0 :Money; reason @1 :Text; at @2 :Int64 $Bv.instant; unsent @3 :Bool $Bv.doc("Nothing of it had left: what it took of coupons and quotas is free again."); }
 struct RequestDeclined { request @0 :Request; reason @1 :Text; at @2 :Int64 $Bv.instant; by @3 :Text $Bv.doc("Who declined it; empty: it could not be done."); }
 struct RefundAccepted { grant @0 :Grant; reason @1 :Text; by @2 :Text $Bv.doc("Who accepted it."); at @3 :Int64 $Bv.instant; }
 struct RefundRecorded { refundId @0 :Text; amount @1 :Money; reason @2 :Text; at @3 :Int64 $Bv.instant; left @4 :Money $Bv.doc("What of the payment is left after it."); parts @5 :List(RefundPart); }

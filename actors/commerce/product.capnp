@@ -38,8 +38,8 @@ struct Weight {
 }
 
 struct Publication {
-  draft @0 :Bool $Bv.doc("Neither listed nor sold.");
-  from @1 :Int64 $Bv.instant $Bv.doc("Neither listed nor sold before.");
+  draft @0 :Bool $Bv.withheld("catalogue:read") $Bv.doc("Neither shown nor sold.");
+  from @1 :Int64 $Bv.instant $Bv.withheld("catalogue:read") $Bv.doc("Neither shown nor sold before.");
 }
 
 struct Details $Bv.doc("What a product may have. In a command only what is given changes, in lists too: by name, currency or language. An empty list takes all away.") {
@@ -159,6 +159,7 @@ struct Removed {
   id @0 :Text;
   sku @1 :Text;
   at @2 :Int64 $Bv.instant;
+  unpublished @3 :Bool $Bv.withheld("catalogue:read") $Bv.doc("It was a draft, or its date had not come.");
 }
 
 struct Event {

@@ -38,7 +38,7 @@ struct SearchProducts $Bv.doc("Published products of the catalogue, page by page
     $Bv.route(method = "GET", path = "/api/catalog/products") $Bv.scope("product:read") $Bv.answers("ProductPage") {
   text @0 :Text $Bv.optional $Bv.maxLength(200)
       $Bv.doc("Words that the name, description or SKU must have, or begin words of. Case, accents and apostrophes do not matter, nor whether it is one or many.");
-  category @1 :Text $Bv.optional $Bv.maxLength(200) $Bv.doc("With all that are below it. Case and accents do not matter.");
+  category @1 :Text $Bv.optional $Bv.maxLength(200) $Bv.doc("This one, without those below it. Case and accents do not matter.");
   minPrice @2 :Int64 $Bv.min(0) $Bv.doc("In minor units, inclusive.");
   maxPrice @3 :Int64 $Bv.min(0) $Bv.doc("In minor units, inclusive; 0 for no upper end.");
   sort @4 :Sort = name;

@@ -1,6 +1,7 @@
 #include "actors/common/calendar.hpp"
 
 #include <unicode/basictz.h>
+#include <unicode/gregocal.h>
 
 #include <memory>
 
@@ -34,6 +35,17 @@ timestamp beginning_of(day which, std::string_view zone) {
       .getOffsetFromLocal(date_of(which.time_since_epoch()), UCAL_TZ_LOCAL_FORMER, UCAL_TZ_LOCAL_FORMER, standard_ms,
                           summer_ms, failed);
   return timestamp{} + which.time_since_epoch() - milliseconds{standard_ms + summer_ms};
+}
+
+std::optional<timestamp> moment_of(const local_time& at, std::string_view zone) {
+  UErrorCode failed = U_ZERO_ERROR;
+  icu::GregorianCalendar calendar(zone_called(zone).release(), icu::Locale::getRoot(), failed);
+  calendar.setLenient(false);
+  calendar.clear();
+  calendar.set(at.year, at.month - 1, at.day, at.hour, at.minute, at.second);
+  const auto since_1970_ms = calendar.getTime(failed);
+  if (U_FAILURE(failed)) return std::nullopt;
+  return timestamp{} + milliseconds{static_cast<std::int64_t>(since_1970_ms)};
 }
 
 std::string day_text(day which) { return to_rfc3339(timestamp{} + which.time_since_epoch()).substr(0, 10); }

@@ -19,6 +19,13 @@ day day_of(timestamp moment, std::string_view zone);
 /// Its first moment.
 timestamp beginning_of(day which, std::string_view zone);
 
+/// As a calendar and a clock on the wall say it; January is 1.
+struct local_time {
+  int year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0;
+};
+/// Nothing if there is no such day, or if clocks skip that time there.
+std::optional<timestamp> moment_of(const local_time& at, std::string_view zone);
+
 /// "2026-11-21"
 std::string day_text(day which);
 std::optional<day> parse_day(std::string_view text);

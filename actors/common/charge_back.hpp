@@ -5,7 +5,8 @@
 
 namespace bv::common {
 
-inline constexpr std::string_view charge_back_prefix = "charged-back:";
+/// No id that a client brings has a `~`.
+inline constexpr std::string_view charge_back_prefix = "charged-back~";
 
 /// The id of the refund that stands for a lost dispute. Its money has gone back already: no provider pays it out.
 inline std::string charge_back_of(std::string_view dispute_id) {

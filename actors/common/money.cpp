@@ -48,6 +48,13 @@ result<money> minus(const money& left, const money& right) {
   return difference;
 }
 
+std::optional<money> price_in(std::string_view currency, const money& main, std::span<const money> others) {
+  if (currency.empty() || currency == main.currency) return main;
+  for (const auto& one : others)
+    if (one.currency == currency) return one;
+  return std::nullopt;
+}
+
 std::string to_text(const money& amount) {
   const auto decimals = decimals_of(amount.currency);
   // Through unsigned, so that the most negative amount has a magnitude too.

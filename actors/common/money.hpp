@@ -1,6 +1,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -18,6 +20,9 @@ result<money> minus(const money& left, const money& right);
 
 /// Error: `currency_mixed`, naming both.
 result<void> require_same_currency(const money& left, const money& right);
+
+/// Of what has a `main` price and `others`; nothing if none is in that currency. An empty one stands for that of `main`.
+std::optional<money> price_in(std::string_view currency, const money& main, std::span<const money> others);
 
 /// "12.50 USD", "1500 JPY": with as many decimals as the currency has; two if it is unknown.
 std::string to_text(const money& amount);

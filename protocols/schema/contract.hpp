@@ -83,7 +83,7 @@ class aggregate_contract {
     const struct_type *state = nullptr, *command = nullptr, *event = nullptr;
     std::vector<route> state_routes;
     std::string state_scope, events_scope, notices_scope;
-    std::vector<std::string> without_scope;
+    std::vector<std::string> without_scope, withheld_scopes;
     std::vector<role_grant> grants;
     bool owned_by_id = false;
     std::vector<const field*> owner_fields;
@@ -108,6 +108,8 @@ class aggregate_contract {
   [[nodiscard]] const std::string& state_scope() const { return of_.state_scope; }
   [[nodiscard]] const std::string& events_scope() const { return of_.events_scope; }
   [[nodiscard]] const std::string& notices_scope() const { return of_.notices_scope; }
+  /// What it takes, all of them, to see a state or an event that is withheld; none if nothing ever is.
+  [[nodiscard]] const std::vector<std::string>& withheld_scopes() const { return of_.withheld_scopes; }
   /// "State", and the commands, for which the contract names no scope: they have one that is made of its name.
   [[nodiscard]] const std::vector<std::string>& without_scope() const { return of_.without_scope; }
   [[nodiscard]] const std::vector<role_grant>& grants() const { return of_.grants; }

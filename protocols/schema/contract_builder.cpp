@@ -224,6 +224,7 @@ class builder {
     made.drawn = noted(notes, vocabulary::drawn).has_value();
     made.tombstone = noted(notes, vocabulary::tombstone).has_value();
     made.internal = noted(notes, vocabulary::internal).has_value();
+    made.withheld = noted_text(notes, vocabulary::withheld);
     made.personal = noted(notes, vocabulary::personal).has_value();
     made.owner = noted(notes, vocabulary::owner).has_value();
     made.owner_of = noted_text(notes, vocabulary::owner_of);
@@ -290,6 +291,13 @@ void complete_scopes(aggregate_contract::parts& of) {
   of.notices_scope = of.name + ":notify";
 }
 
+void find_withheld(const struct_type& in, std::vector<std::string>& scopes) {
+  for (const auto& one : in.fields()) {
+    if (!one.withheld.empty() && std::ranges::count(scopes, one.withheld) == 0) scopes.push_back(one.withheld);
+    if (one.of == kind::structure) find_withheld(*one.structure, scopes);
+  }
+}
+
 void find_owners(aggregate_contract::parts& of) {
   const auto by_principal = [](const std::vector<route>& routes) {
     return std::ranges::find(routes, entity_source::principal, &route::entity) != routes.end();
@@ -336,6 +344,7 @@ aggregate_contract build_aggregate_contract(const aggregate_declaration& about, 
     made.events.push_back(read_event(about, member, made.event->fields()[member.getIndex()]));
   complete_scopes(made);
   find_owners(made);
+  for (const auto* root : {made.state, made.event}) find_withheld(*root, made.withheld_scopes);
   return aggregate_contract(std::move(made));
 }
 

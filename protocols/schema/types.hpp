@@ -79,7 +79,8 @@ struct field {
   bool owner = false;              ///< of State: the entity belongs to who is named there
   std::string owner_of;  ///< of State: it has the id of an entity of this type, whose owner is an owner here too
   limits bounds;
-  std::string refers = {};  ///< it has the id of an entity of this type
+  std::string refers = {};    ///< it has the id of an entity of this type
+  std::string withheld = {};  ///< while it is true, or until then, seeing the message takes this scope
 };
 
 /// A struct, or a struct that is just one unnamed union: then exactly one of the fields is there.

@@ -39,6 +39,7 @@ inline constexpr std::uint64_t personal = 0xb1e7c0a1d5f0401f;
 inline constexpr std::uint64_t grants = 0xb1e7c0a1d5f04020;
 inline constexpr std::uint64_t refers = 0xb1e7c0a1d5f04021;
 inline constexpr std::uint64_t method = 0xb1e7c0a1d5f04022;
+inline constexpr std::uint64_t withheld = 0xb1e7c0a1d5f04023;
 
 /// Behind a scope: it is granted for everybody's entities, not only the caller's own.
 inline constexpr const char* for_anybodys = ":any";

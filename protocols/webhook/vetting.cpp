@@ -44,6 +44,7 @@ result<std::vector<std::string>> types_heard(const edge::door& in, const edge::c
     const auto what = edge::element::events_of(*one.of);
     if (in.entities().allows(who, what, nullptr) != edge::verdict::granted)
       return failure(edge::not_yours(who, what.scope, "every " + one.of->name()));
+    BV_TRY(edge::authorize_withheld(who, *one.of));  // an endpoint is sent every event of its types
     types.push_back(one.of->name());
   }
   return types;

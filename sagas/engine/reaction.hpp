@@ -39,7 +39,7 @@ reaction when(std::string name, Respond respond) {
 }
 
 /// The same for a function that also wants the aggregate's state. That is the state of now, not of the event:
-/// use of it only what does not change.
+/// use of it only what does not change. Before the fact it may take the event as it is logged.
 template <class Contract, class Fact, class Respond>
 reaction when_with_state(std::string name, Respond respond) {
   using event_type = typename Contract::event_type;
@@ -50,7 +50,11 @@ reaction when_with_state(std::string name, Respond respond) {
             BV_TRY(Contract::decode(event.payload, happened));
             typename Contract::state_type now;
             BV_TRY(Contract::decode(state, now));
-            return std::vector<call>{respond(std::get<Fact>(happened), now)};
+            const auto& fact = std::get<Fact>(happened);
+            if constexpr (requires { respond(event, fact, now); })
+              return std::vector<call>{respond(event, fact, now)};
+            else
+              return std::vector<call>{respond(fact, now)};
           }};
 }
 

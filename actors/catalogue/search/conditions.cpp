@@ -3,7 +3,7 @@
 #include <limits>
 #include <map>
 
-#include "actors/commerce/views/stock_view.hpp"
+#include "actors/common/category.hpp"
 #include "actors/common/text.hpp"
 
 namespace bv::catalogue::search {
@@ -55,7 +55,7 @@ void conditions::ask_for_words(std::string_view text) {
 
 void conditions::ask_for_category(std::string_view category) {
   in_category_.resize(in_->categories.size());
-  const auto key = commerce::category_key(category);
+  const auto key = common::category_key(category);
   if (key.empty()) return;
   asked_ |= by_category;
   const auto top = in_->category_numbers.find(key);

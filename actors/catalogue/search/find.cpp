@@ -4,8 +4,8 @@
 #include <charconv>
 
 #include "actors/catalogue/search/tally.hpp"
-#include "actors/commerce/views/stock_view.hpp"
 #include "actors/common/listing.hpp"
+#include "actors/common/translated.hpp"
 
 namespace bv::catalogue::search {
 namespace {
@@ -24,7 +24,7 @@ class page_of {
   page_of(const index& in, const browse::search_catalogue& query)
       : in_(in), sort_(query.sort), descending_(query.order == browse::search_order::desc), limit_(query.limit) {
     for (const auto& language : in.languages)
-      fit_.push_back(commerce::language_fit(language, query.language.value_or("")));
+      fit_.push_back(common::language_fit(language, query.language.value_or("")));
   }
 
   result<void> begin_after(std::string_view cursor) {

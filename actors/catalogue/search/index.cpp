@@ -3,7 +3,7 @@
 #include <charconv>
 #include <cmath>
 
-#include "actors/commerce/views/stock_view.hpp"
+#include "actors/common/category.hpp"
 #include "actors/common/text.hpp"
 
 namespace bv::catalogue::search {
@@ -26,10 +26,10 @@ run keep(Array& all, const Elements& more) {
 std::uint32_t category_number(index& in, std::string_view category) {
   auto number = none;
   std::string path;
-  for (const auto& step : commerce::category_steps(category)) {
+  for (const auto& step : common::category_steps(category)) {
     const auto parent = number;
     path = parent == none ? step : in.categories[parent].path + " > " + step;
-    number = in.category_numbers.of(commerce::category_key(path));
+    number = in.category_numbers.of(common::category_key(path));
     if (number < in.categories.size()) continue;
     const auto above = parent == none ? bytes() : in.categories[parent].order;
     in.categories.push_back({parent, parent == none ? 0 : in.categories[parent].depth + 1, step, path,

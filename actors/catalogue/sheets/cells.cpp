@@ -3,9 +3,7 @@
 #include <re2/re2.h>
 #include <unicode/dcfmtsym.h>
 #include <unicode/dtptngen.h>
-#include <unicode/gregocal.h>
 #include <unicode/locid.h>
-#include <unicode/timezone.h>
 
 #include <algorithm>
 #include <array>
@@ -20,6 +18,7 @@ namespace bv::catalogue::sheets {
 namespace {
 
 using namespace std::string_view_literals;
+using common::local_time;
 
 /// Languages in which Windows saves "CSV" in code page 1252.
 constexpr std::array western{"ca"sv, "da"sv, "de"sv, "en"sv, "es"sv, "fi"sv, "fr"sv,
@@ -40,10 +39,6 @@ std::string plain_cell(std::string_view cell) {
   return text.erase(0, text.find_first_not_of(" \t"));
 }
 
-std::unique_ptr<icu::TimeZone> zone_named(std::string_view name) {
-  return std::unique_ptr<icu::TimeZone>(icu::TimeZone::createTimeZone(icu::UnicodeString::fromUTF8(std::string(name))));
-}
-
 /// Nothing if the text is no number with this decimal sign.
 std::optional<std::string> number_with(const std::string& text, char decimal) {
   // Groups of two are India's.
@@ -56,10 +51,6 @@ std::optional<std::string> number_with(const std::string& text, char decimal) {
   fraction.erase(fraction.find_last_not_of('0') + 1);
   return sign + whole + (fraction.empty() ? "" : "." + fraction);
 }
-
-struct local_time {
-  int year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0;
-};
 
 /// Takes the date from the beginning of `text`.
 result<local_time> take_date(re2::StringPiece& text, std::string_view cell, const habits& with) {
@@ -172,15 +163,9 @@ result<timestamp> read_moment(std::string_view cell, const habits& with) {
   if (!read_time(rest, at)) return bad_cell("bad_date", cell, "has no time as 09:00 behind its date");
   if (with.time_zone.empty())
     return bad_cell("ambiguous", cell, "is another moment in each place: say the time zone, as Europe/Berlin");
-  UErrorCode failed = U_ZERO_ERROR;
-  icu::GregorianCalendar calendar(zone_named(with.time_zone).release(), icu::Locale::getRoot(), failed);
-  calendar.setLenient(false);
-  calendar.clear();
-  calendar.set(at.year, at.month - 1, at.day, at.hour, at.minute, at.second);
-  const auto since_1970_ms = calendar.getTime(failed);
-  if (U_FAILURE(failed) || at.year < year_min || at.year > year_max)
-    return bad_cell("bad_date", cell, "is no moment in " + with.time_zone + " from 1971 to 2200");
-  return timestamp{} + std::chrono::milliseconds{static_cast<std::int64_t>(since_1970_ms)};
+  const auto moment = at.year < year_min || at.year > year_max ? std::nullopt : common::moment_of(at, with.time_zone);
+  if (!moment) return bad_cell("bad_date", cell, "is no moment in " + with.time_zone + " from 1971 to 2200");
+  return *moment;
 }
 
 std::string number_cell(std::string_view number, char decimal) {

@@ -75,6 +75,17 @@ TEST_CASE("picture: what is none, is cut off, or claims too many pixels, is refu
   story.when(upload{huge}).rejected("picture_too_large", error_kind::invalid);
 }
 
+TEST_CASE("picture: a JPEG of which the decoder would make up a part is refused, with the decoder's warning") {
+  auto file = jpeg(64, 64);
+  REQUIRE(read_image(file, 10'000));
+  const auto scan = file.find("\xff\xda");
+  file.resize(scan + (file.size() - scan) / 2);
+  const auto read = read_image(file + "\xff\xd9", 10'000);  // it ends as a whole one does
+  REQUIRE_FALSE(read);
+  CHECK(read.error().code == "picture_invalid");
+  CHECK(read.error().message.find("premature end of data segment") != std::string::npos);
+}
+
 TEST_CASE("picture: the same again changes its text at most, and a removed one can come back") {
   test::scenario<contract> story(make_picture(), "front");
   story.when(describe{"A flag"}).rejected("picture_unknown", error_kind::not_found);

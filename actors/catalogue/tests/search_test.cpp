@@ -8,6 +8,7 @@
 #include "actors/catalogue/catalogue.hpp"
 #include "actors/catalogue/views/views.hpp"
 #include "actors/commerce/views/stock_view.hpp"
+#include "actors/common/category.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "tests/actors/common/read_model.hpp"
 
@@ -91,7 +92,7 @@ TEST_CASE("search: a family is found once, and counted once in each category and
   CHECK(page.total == 3);
   CHECK_FALSE(page.next_cursor);
   REQUIRE(page.categories.size() == 3);
-  CHECK(commerce::category_key(page.categories[1].path) == "clothes>tops");
+  CHECK(common::category_key(page.categories[1].path) == "clothes>tops");
   CHECK(page.categories[1].count == 1);
   CHECK(page.categories[2] == category_count{"Kitchen", "Kitchen", 0, 2});
   CHECK(values_of(page, "size") == std::vector<facet_value>{{"L", 1}, {"M", 1}});
@@ -179,7 +180,7 @@ TEST_CASE("search: while products change and go, it answers as looking at each o
       std::map<std::string, std::pair<std::int64_t, std::string>> dearest;
       std::map<std::string, std::set<std::string>> families;  // by size and colour
       for (const auto& [sku, other] : all) {
-        if (other.price > most || !commerce::is_in_category(other.category, category) ||
+        if (other.price > most || !common::is_in_category(other.category, category) ||
             (text[0] == 'r' && other.colour != "red"))
           continue;
         families[other.size].insert(other.family);

@@ -4,6 +4,8 @@
 #include "actors/commerce/views/offers.hpp"
 #include "actors/commerce/views/stock_view.hpp"
 #include "actors/common/listing.hpp"
+#include "actors/common/money.hpp"
+#include "actors/common/translated.hpp"
 
 namespace bv::catalogue {
 namespace {
@@ -13,31 +15,6 @@ using commerce::all_of;
 
 constexpr std::size_t variants_max = 250, pictures_of_product_max = 20;
 
-std::optional<commerce::stock_view::stock_row> stock_of(std::string_view sku, const showing& how) {
-  return how.to.find<commerce::stock_view::stock_row>(commerce::stock_view_name, commerce::stock_key(how.tenant, sku));
-}
-
-std::optional<common::money> regular_price(const product::state& of, std::string_view currency) {
-  if (currency.empty() || currency == of.price.currency) return of.price;
-  for (const auto& other : all_of(of.details, &product::details::prices))
-    if (other.currency == currency) return other;
-  return std::nullopt;
-}
-
-/// The translation that serves the language best, else `own`.
-std::string translated(const product::state& of, const std::string& own,
-                       std::optional<std::string> product::translation::*text, std::string_view language) {
-  const auto* chosen = &own;
-  std::size_t best = 0;
-  for (const auto& one : all_of(of.details, &product::details::translations)) {
-    const auto fit = commerce::language_fit(one.language, language);
-    if (!(one.*text) || fit <= best) continue;
-    best = fit;
-    chosen = &*(one.*text);
-  }
-  return *chosen;
-}
-
 result<browse::article_page> get_article(const browse::get_article& query, const runtime::asking& from,
                                          std::string_view tenant, const runtime::projection_view& view) {
   showing how{from, tenant, query.currency.value_or(""), query.language.value_or(""), pictures_of_product_max};
@@ -45,7 +22,7 @@ result<browse::article_page> get_article(const browse::get_article& query, const
     BV_ASSIGN(const auto row, row_at<listing>(view, listing_key(tenant, id)));
     return row ? article_of(row->product, how) : std::nullopt;
   };
-  const auto stock = stock_of(query.sku, how);
+  const auto stock = commerce::find_stock(from, tenant, query.sku);
   BV_ASSIGN(auto asked_for, shown(stock ? stock->product_id : ""));
   if (!asked_for)
     return browse::unknown("product_unknown",
@@ -69,17 +46,18 @@ result<browse::article_page> get_article(const browse::get_article& query, const
 }  // namespace
 
 std::optional<browse::article> article_of(const product::state& one, const showing& how) {
-  const auto price = regular_price(one, how.currency);
+  const auto price = common::price_in(how.currency, one.price, all_of(one.details, &product::details::prices));
   if (!price || !commerce::is_published(one.details, how.to.now)) return std::nullopt;
-  const auto stock = stock_of(one.sku, how);
-  browse::article shown{
-      .id = one.id,
-      .sku = one.sku,
-      .name = translated(one, one.name, &product::translation::name, how.language),
-      .description = translated(one, one.description, &product::translation::description, how.language),
-      .category = one.category,
-      .price = *price,
-      .in_stock = stock && stock->available > 0};
+  const auto stock = commerce::find_stock(how.to, how.tenant, one.sku);
+  const auto translations = all_of(one.details, &product::details::translations);
+  browse::article shown{.id = one.id,
+                        .sku = one.sku,
+                        .name = common::translated(one.name, translations, &product::translation::name, how.language),
+                        .description = common::translated(one.description, translations,
+                                                          &product::translation::description, how.language),
+                        .category = one.category,
+                        .price = *price,
+                        .in_stock = stock && stock->available > 0};
   const auto sale =
       how.to.known ? commerce::sale_price_of(*how.to.known, how.tenant, one.sku, how.to.now) : std::nullopt;
   if (sale && sale->price.currency == price->currency) {

@@ -125,7 +125,7 @@ decision on(const state& now, const complete_refund& done, const runtime::contex
   if (done.amount.minor > now.total.minor)
     return rejected("refund_above_total",
                     "the order was worth " + to_text(now.total) + ", " + to_text(done.amount) + " can't go back");
-  return std::vector<event>{refunded{done.amount, done.reason, about.now}};
+  return std::vector<event>{refunded{done.amount, done.reason, about.now, is_unsent(now)}};
 }
 
 decision on(const state& now, const decline_request& wish, const runtime::context& about) {

@@ -181,7 +181,7 @@ decision on(const state& now, const entry& line, const runtime::context& about) 
 
 decision on(const state& now, const remove&, const runtime::context& about) {
   if (!require_known(now)) return std::vector<event>{};
-  return std::vector<event>{removed{now.id, now.sku, about.now}};
+  return std::vector<event>{removed{now.id, now.sku, about.now, !is_published(now.details, about.now)}};
 }
 
 void apply(state& now, const created& fact) {

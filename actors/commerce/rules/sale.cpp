@@ -35,6 +35,8 @@ std::uint32_t bought_by(const state& now, const std::string& customer) {
 result<void> check_goods(const plan& wish, const runtime::context& about) {
   const auto product = find_stock(about, wish.sku);
   if (!product || !product->on_sale) return unknown("product_unknown", "the catalogue has no product " + wish.sku);
+  // Its plan and its ticker are everybody's.
+  if (product->draft) return unknown("product_unknown", wish.sku + " is a draft: publish it, or give it a date");
   const auto regular = price_in(*product, wish.price.currency);
   if (!regular || wish.price.minor <= 0 || wish.price.minor > regular->minor)
     return rejected("plan_unsound", "a sale's price is above 0 and at most the product's, in a currency that it has",

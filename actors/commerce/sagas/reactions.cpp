@@ -60,6 +60,13 @@ call start_refund(const order::refund_accepted& fact, const order::state& now) {
       reversal{
           now.id, now.payment_id, {}, now.total, fact.reason, fact.grant.refund_id, fact.grant.amount, now.placed_at});
 }
+/// As a cancelled order does in its saga.
+vector<call> free_shares(const order::refunded& fact, const order::state& now) {
+  vector<call> calls;
+  if (fact.unsent)
+    for (const auto& taken : shares_in(now.particulars, now.lines)) calls.push_back(give_back(now.id, taken));
+  return calls;
+}
 call start_restocking(const order::goods_returned& fact, const order::state& now) {
   return sagas::to_saga("restock", now.id + "~" + fact.id, homecoming{now.id, fact.lines, now.placed_at});
 }
@@ -111,6 +118,7 @@ vector<sagas::reaction> reactions() {
       when_with_state<order::contract, order::cancellation_requested>("start-cancel", start_cancel),
       when_with_state<order::contract, order::refund_accepted>("start-repayment", start_refund),
       when_with_state<order::contract, order::goods_returned>("start-restocking", start_restocking),
+      when_with_state<order::contract, order::refunded>("free-shares", free_shares),
       when_with_state<payment::contract, payment::refund_made>("start-pay-out", start_pay_out),
       when_with_state<payment::contract, payment::refund_made>("tell-order", tell_order),
       when<identity::person::contract, identity::person::guest_joined>("fetch-guests-cart", fetch_guests_cart),

@@ -101,13 +101,17 @@ class limits_hold_checker final : public judge {
  private:
   struct taker {
     std::vector<std::string> takes_of;
-    bool paid = false, cancelled = false;
+    bool paid = false, sent = false;
+    bool cancelled = false;  ///< or refunded before anything was sent
   };
 
   void note(const observed_record& record, const commerce::order::event& event) {
     auto& of = orders_[{record.node, std::string(record.entity.id())}];
     of.paid = of.paid || std::holds_alternative<commerce::order::paid>(event);
-    of.cancelled = of.cancelled || std::holds_alternative<commerce::order::cancelled>(event);
+    of.sent = of.sent || std::holds_alternative<commerce::order::shipped>(event) ||
+              std::holds_alternative<commerce::order::parcel_sent>(event);
+    of.cancelled = of.cancelled || std::holds_alternative<commerce::order::cancelled>(event) ||
+                   (!of.sent && std::holds_alternative<commerce::order::refunded>(event));
     const auto* const placed = std::get_if<commerce::order::placed>(&event);
     if (!placed || !placed->particulars) return;
     for (const auto& one : placed->particulars->bill.discounts)

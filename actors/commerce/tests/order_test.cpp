@@ -226,8 +226,8 @@ TEST_CASE("order: whoever wants the money back before the parcel leaves gets it,
   story.when(request_refund{}).without_effect();
   story.by("").when(ship{}).rejected("order_request_pending");
   story.when(record_refund{"order-refund-3", price, "too dear", nothing});
-  story.then({refund_recorded{"order-refund-3", price, "too dear", start, nothing}, refunded{price, "too dear", start},
-              goods_returned{"return-5", both_mugs, start}});
+  story.then({refund_recorded{"order-refund-3", price, "too dear", start, nothing},
+              refunded{price, "too dear", start, true}, goods_returned{"return-5", both_mugs, start}});
   CHECK(story.now_held().status == status::refunded);
   CHECK(story.now_held().request == request::none);
 }
@@ -291,7 +291,7 @@ TEST_CASE("order: fully refunded on its payment it does not ship, whoever made t
   story.when(record_refund{"r-1", {10'00, "USD"}, "late", {15'00, "USD"}}).without_effect();
   CHECK(story.now_held().refunded == money{10'00, "USD"});
   story.when(record_refund{"r-2", {15'00, "USD"}, "lost", nothing});
-  story.then({refund_recorded{"r-2", {15'00, "USD"}, "lost", start, nothing}, refunded{price, "lost", start},
+  story.then({refund_recorded{"r-2", {15'00, "USD"}, "lost", start, nothing}, refunded{price, "lost", start, true},
               goods_returned{"return-4", both_mugs, start}});
   story.when(ship{}).rejected("order_transition");
 }
@@ -299,7 +299,7 @@ TEST_CASE("order: fully refunded on its payment it does not ship, whoever made t
 TEST_CASE("order: it counts what its payment has given back before orders heard of refunds") {
   order_story story;
   story.given(history(status::paid)).when(record_refund{"r-2", {15'00, "USD"}, "lost", nothing});
-  story.then({refund_recorded{"r-2", {15'00, "USD"}, "lost", start, nothing}, refunded{price, "lost", start},
+  story.then({refund_recorded{"r-2", {15'00, "USD"}, "lost", start, nothing}, refunded{price, "lost", start, true},
               goods_returned{"return-3", both_mugs, start}});
   SUBCASE("and that a saga had brought everything back with the money") {
     order_story old;
@@ -332,7 +332,8 @@ TEST_CASE("order: refunded before the sale was written down it is refunded with 
   order_story story;
   story.given(history(status::confirmed)).when(record_refund{"r-1", price, "mistake", nothing});
   story.then({refund_recorded{"r-1", price, "mistake", start, nothing}});
-  story.when(mark_paid{}).then({paid{start}, refunded{price, "", start}, goods_returned{"return-3", both_mugs, start}});
+  story.when(mark_paid{})
+      .then({paid{start}, refunded{price, "", start, true}, goods_returned{"return-3", both_mugs, start}});
 }
 
 TEST_CASE("order: a parcel on its way is not on the shelf, until somebody says that it is back") {
@@ -355,7 +356,7 @@ TEST_CASE("order: while it is being cancelled, a refund by hand ends nothing") {
   SUBCASE("the saga does") { story.when(order::cancel{"late"}).then({cancelled{"late", start}}); }
   SUBCASE("or nobody could cancel it") {
     story.when(decline_request{"too late"});
-    story.then({request_declined{request::cancellation, "too late", start}, refunded{price, "too late", start},
+    story.then({request_declined{request::cancellation, "too late", start}, refunded{price, "too late", start, true},
                 goods_returned{"return-5", both_mugs, start}});
   }
 }

@@ -84,12 +84,12 @@ TEST_CASE("payment: it keeps what it is paid with") {
 TEST_CASE("payment: a lost dispute is a refund of at most what is left, under a name that nobody else takes") {
   payment_story story;
   story.given(history(status::captured)).given({refund_made{"r-1", usd(20'00), usd(5'00), "", start}});
-  story.when(make_refund{"charged-back:dp-1"}).rejected("refund_id_reserved", error_kind::invalid);
+  story.when(make_refund{"charged-back~dp-1"}).rejected("refund_id_reserved", error_kind::invalid);
   story.when(charge_back{"dp-1", usd(2'00)})
-      .then({refund_made{"charged-back:dp-1", usd(2'00), usd(3'00), "dispute_lost", start}});
+      .then({refund_made{"charged-back~dp-1", usd(2'00), usd(3'00), "dispute_lost", start}});
   story.when(charge_back{"dp-1", usd(2'00)}).without_effect();
   story.when(charge_back{"dp-2", usd(25'00)})
-      .then({refund_made{"charged-back:dp-2", usd(3'00), usd(0), "dispute_lost", start}});
+      .then({refund_made{"charged-back~dp-2", usd(3'00), usd(0), "dispute_lost", start}});
   story.when(charge_back{"dp-3", usd(1)}).without_effect();
 }
 

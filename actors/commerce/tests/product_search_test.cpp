@@ -94,12 +94,15 @@ TEST_CASE("product search: by category") {
   CHECK(made.ids(query).size() == 5);
 }
 
-TEST_CASE("product search: a category has all that are below it") {
+TEST_CASE("product search: a category is one text, as in the first release, also if it looks like a path") {
   auto made = shop();
   made.add("6", "Tall mug", "Office > Mugs", 9'00);
-  CHECK(made.ids({.category = "office"}) == names{"3", "6"});
-  CHECK(made.ids({.category = "office>mugs"}) == names{"6"});
-  CHECK(made.ids({.text = "mug", .category = "office"}) == names{"6"});
+  made.add("7", "Arrow", ">", 9'00);
+  CHECK(made.ids({.category = "office"}) == names{"3"});
+  CHECK(made.ids({.category = "office > mugs"}) == names{"6"});
+  CHECK(made.ids({.category = "office>mugs"}).empty());
+  CHECK(made.ids({.text = "mug", .category = "office"}).empty());
+  CHECK(made.ids({.category = ">"}) == names{"7"});
 }
 
 TEST_CASE("product search: drafts, and products before their date, are not found") {

@@ -60,11 +60,6 @@ TEST_CASE("stock view: a row knows what selling a variant takes") {
   for (const auto* other : {"", "fr", "den"}) CHECK(name_in(row, other) == "Mug (M, blue)");
 }
 
-TEST_CASE("stock view: a category is in itself and in those above it") {
-  for (const auto* above : {"", "kuche", "Küche>MUGS "}) CHECK(is_in_category("Küche > Mugs", above));
-  for (const auto* other : {"Kü", "Mugs", "Küche > Mugs > Tall"}) CHECK_FALSE(is_in_category("Küche > Mugs", other));
-}
-
 TEST_CASE("stock view: the catalogue and the stock meet in one row, whichever comes first") {
   stock_model one, other;
   one.product(mug);

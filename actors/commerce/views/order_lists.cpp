@@ -7,6 +7,7 @@
 #include "actors/commerce/rules/order_refunds.hpp"
 #include "actors/commerce/views/orders_by_customer.hpp"
 #include "actors/commerce/views/queries.hpp"
+#include "actors/commerce/views/stock_view.hpp"
 #include "actors/common/rejection.hpp"
 #include "actors/common/text.hpp"
 #include "base/entity_key.hpp"
@@ -176,16 +177,24 @@ desk::packet packet_of(const order::state& whole, const order::unit_list& lines,
   return made;
 }
 
-result<desk::picking> picking_list(const desk::picking_list& query, const runtime::asking&, std::string_view tenant,
-                                   const runtime::projection_view& view) {
+/// The goods of an exchange are no line of their order.
+std::string name_to_pick(const order::state& whole, const std::string& sku, const runtime::asking& from,
+                         std::string_view tenant) {
+  if (const auto* const ordered = whole.lines.find(sku)) return ordered->name;
+  const auto stock = find_stock(from, tenant, sku);
+  return stock ? name_in(*stock, "") : "";
+}
+
+result<desk::picking> picking_list(const desk::picking_list& query, const runtime::asking& from,
+                                   std::string_view tenant, const runtime::projection_view& view) {
   desk::picking list;
   std::map<std::string, desk::pick> by_sku;
   const auto pack = [&](const order::state& whole, desk::packet packet) {
     if (list.packets.size() == query.limit || packet.lines.empty() || !whole.disputes.empty()) return;
     for (const auto& one : packet.lines) {
-      auto& pick = by_sku[one.sku];
-      pick = {one.sku, whole.lines.find(one.sku) ? whole.lines.find(one.sku)->name : pick.name,
-              pick.quantity + one.quantity};
+      const auto [pick, first] = by_sku.try_emplace(one.sku, desk::pick{one.sku});
+      if (first) pick->second.name = name_to_pick(whole, one.sku, from, tenant);
+      pick->second.quantity += one.quantity;
     }
     list.packets.push_back(std::move(packet));
   };

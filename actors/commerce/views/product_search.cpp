@@ -1,5 +1,5 @@
 // The catalogue to browse. Besides a row for each product there are, for each sort order, an index of all
-// products and one for each category with all below it, and an index of words:
+// products and one for each category, and an index of words:
 //
 //   p/<tenant>/<id>                                      the row
 //   i/<tenant>/<order>/*\0<sort key>\0<id>               → id, all products
@@ -36,7 +36,6 @@ using common::query_of;
 using common::read_index;
 using common::to_cursor;
 
-using product_search::order;
 using product_search::product_page;
 using product_search::product_row;
 using product_search::search_products;
@@ -64,7 +63,7 @@ bytes product_key(std::string_view tenant, std::string_view id) {
 bytes index_prefix(std::string_view tenant, sort by, const std::optional<std::string>& category) {
   bytes key("i/");
   key.append(tenant).append("/") += letter(by);
-  key.append(category ? "/=" + category_key(*category) : "/*") += '\0';
+  key.append(category ? "/=" + common::folded(*category) : "/*") += '\0';
   return key;
 }
 
@@ -117,9 +116,7 @@ std::vector<bytes> index_keys(std::string_view tenant, const product_row& row, c
   for (const auto by : {sort::name, sort::price, sort::created_at}) {
     const auto place = place_of(row, by);
     keys.push_back(index_prefix(tenant, by, std::nullopt) + place);
-    std::string path;
-    for (const auto& step : category_steps(row.category))
-      keys.push_back(index_prefix(tenant, by, path.append(">").append(step)) + place);
+    keys.push_back(index_prefix(tenant, by, row.category) + place);
   }
   for (const auto& word : has) keys.push_back(word_prefix(tenant, word) + '\0' + row.id);
   return keys;
@@ -128,7 +125,7 @@ std::vector<bytes> index_keys(std::string_view tenant, const product_row& row, c
 class search_projection final : public runtime::projection {
  public:
   std::string name() const override { return "product_search"; }
-  std::uint32_t revision() const override { return 4 + 100 * common::text_revision(); }
+  std::uint32_t revision() const override { return 5 + 100 * common::text_revision(); }
   std::vector<runtime::event_interest> interests() const override { return {{"product"}}; }
 
   result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {
@@ -170,7 +167,7 @@ struct wanted {
 
   bool fits(const product_row& row) const {
     if (!is_published(row.details, from.now)) return false;
-    if (query.category && !is_in_category(row.category, *query.category)) return false;
+    if (query.category && common::folded(row.category) != common::folded(*query.category)) return false;
     if (row.price.minor < query.min_price) return false;
     return query.max_price == 0 || row.price.minor <= query.max_price;
   }
@@ -209,12 +206,12 @@ result<std::optional<std::set<bytes>>> candidates(const runtime::projection_view
 
 char mark_of(const search_products& query) {
   const auto mark = letter(query.sort);
-  return query.order == order::asc ? mark : static_cast<char>(mark - 'a' + 'A');
+  return query.order == product_search::order::asc ? mark : static_cast<char>(mark - 'a' + 'A');
 }
 
 result<product_page> sort_candidates(const runtime::projection_view& view, std::string_view tenant, const wanted& want,
                                      const std::set<bytes>& ids) {
-  const bool descending = want.query.order == order::desc;
+  const bool descending = want.query.order == product_search::order::desc;
   std::optional<bytes> after;
   if (want.query.cursor && !want.query.cursor->empty()) {
     BV_ASSIGN(after, from_cursor(mark_of(want.query), *want.query.cursor));
@@ -241,7 +238,7 @@ result<product_page> sort_candidates(const runtime::projection_view& view, std::
 result<product_page> walk_in_order(const runtime::projection_view& view, std::string_view tenant, const wanted& want) {
   const auto& query = want.query;
   index_range range{index_prefix(tenant, query.sort, query.category)};
-  range.descending = query.order == order::desc;
+  range.descending = query.order == product_search::order::desc;
   if (query.sort == sort::price) {
     range.first = ascending(static_cast<std::uint64_t>(query.min_price));
     if (query.max_price > 0) range.last = ascending(static_cast<std::uint64_t>(query.max_price) + 1);
@@ -260,7 +257,7 @@ result<product_page> walk_in_order(const runtime::projection_view& view, std::st
 result<product_page> regular_page(const search_products& asked, const runtime::asking& from, std::string_view tenant,
                                   const runtime::projection_view& view) {
   auto query = asked;
-  if (query.category && category_key(*query.category).empty()) query.category.reset();  // a form that was left blank
+  if (query.category && query.category->empty()) query.category.reset();  // a form that was left blank
   wanted want{query, common::words_searched(query.text.value_or("")), from};
   if (want.words.size() > query_words_max) want.words.resize(query_words_max);
   if (!want.words.empty()) {

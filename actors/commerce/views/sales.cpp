@@ -185,7 +185,7 @@ result<desk::shortages> running_out(const desk::running_out& query, const runtim
                       }));
   desk::shortages found;
   for (const auto& [sku, units] : sold) {
-    const auto stock = from.find<stock_view::stock_row>(stock_view_name, stock_key(tenant, sku));
+    const auto stock = find_stock(from, tenant, sku);
     if (units == 0 || !stock || !stock->on_sale) continue;
     const auto hours = stock->available * query.past_days * 24 / units;
     if (hours < query.within_days * 24)

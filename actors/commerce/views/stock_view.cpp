@@ -14,8 +14,8 @@
 #include "actors/commerce/product.hpp"
 #include "actors/commerce/views/queries.hpp"
 #include "actors/common/listing.hpp"
-#include "actors/common/text.hpp"
-#include "base/text/split.hpp"
+#include "actors/common/money.hpp"
+#include "actors/common/translated.hpp"
 
 namespace bv::commerce {
 namespace {
@@ -180,6 +180,11 @@ std::optional<stock_view::stock_row> find_stock(const runtime::context& about, s
   return about.find<stock_view::stock_row>(stock_view_name, stock_key(about.self.tenant(), sku));
 }
 
+std::optional<stock_view::stock_row> find_stock(const runtime::asking& from, std::string_view tenant,
+                                                std::string_view sku) {
+  return from.find<stock_view::stock_row>(stock_view_name, stock_key(tenant, sku));
+}
+
 bool is_published(const stock_view::stock_row& row, timestamp now) { return !row.draft && row.published_from <= now; }
 
 bool is_published(const std::optional<product::details>& details, timestamp now) {
@@ -187,43 +192,13 @@ bool is_published(const std::optional<product::details>& details, timestamp now)
 }
 
 std::optional<common::money> price_in(const stock_view::stock_row& row, std::string_view currency) {
-  if (currency.empty() || currency == row.price.currency) return row.price;
-  for (const auto& one : row.prices)
-    if (one.currency == currency) return one;
-  return std::nullopt;
-}
-
-std::size_t language_fit(std::string_view offered, std::string_view wanted) {
-  const bool whole_parts =
-      wanted.size() == offered.size() || (wanted.size() > offered.size() && wanted[offered.size()] == '-');
-  return whole_parts && common::folded(wanted).starts_with(common::folded(offered)) ? offered.size() : 0;
+  return common::price_in(currency, row.price, row.prices);
 }
 
 std::string name_in(const stock_view::stock_row& row, std::string_view language) {
-  const std::string* name = &row.name;
-  std::size_t best = 0;
-  for (const auto& one : row.names) {
-    const auto fit = language_fit(one.language, language);
-    if (fit <= best) continue;
-    best = fit;
-    name = &one.name;
-  }
-  return row.variant.empty() ? *name : *name + " (" + row.variant + ")";
-}
-
-std::vector<std::string> category_steps(std::string_view category) {
-  std::vector<std::string> steps;
-  for (const auto& step : split(category, '>'))
-    if (const auto first = step.find_first_not_of(' '); first != step.npos)
-      steps.push_back(step.substr(first, step.find_last_not_of(' ') + 1 - first));
-  return steps;
-}
-
-std::string category_key(std::string_view category) { return join(category_steps(common::folded(category)), ">"); }
-
-bool is_in_category(std::string_view category, std::string_view ancestor) {
-  const auto above = category_key(ancestor);
-  return above.empty() || (category_key(category) + '>').starts_with(above + '>');
+  auto name = common::translated(row.name, row.names, &stock_view::translated_name::name, language);
+  if (!row.variant.empty()) name.append(" (").append(row.variant).append(")");
+  return name;
 }
 
 std::unique_ptr<runtime::projection> make_stock_view() { return std::make_unique<stock_projection>(); }

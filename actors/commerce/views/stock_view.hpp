@@ -9,6 +9,7 @@
 #include "actors/commerce/product.hpp"
 #include "actors/commerce/stock_view.hpp"
 #include "actors/runtime/entities/aggregate.hpp"
+#include "actors/runtime/query.hpp"
 
 namespace bv::commerce {
 
@@ -19,6 +20,9 @@ bytes stock_key(std::string_view tenant, std::string_view sku);
 
 /// What the stock view tells a decision about a SKU; nothing if no event of it has been seen.
 std::optional<stock_view::stock_row> find_stock(const runtime::context& about, std::string_view sku);
+/// The same for a query.
+std::optional<stock_view::stock_row> find_stock(const runtime::asking& from, std::string_view tenant,
+                                                std::string_view sku);
 
 /// It is no draft, and its date has come.
 bool is_published(const stock_view::stock_row& row, timestamp now);
@@ -29,18 +33,6 @@ std::optional<common::money> price_in(const stock_view::stock_row& row, std::str
 
 /// With its options, "Shirt (M, blue)". Untranslated if it has no name in that language.
 std::string name_in(const stock_view::stock_row& row, std::string_view language);
-
-/// How well a text in the language `offered` serves who wants `wanted`: "de" serves "de-AT", and "de-AT" better. 0: not.
-std::size_t language_fit(std::string_view offered, std::string_view wanted);
-
-/// The steps of a category's path: of "Kitchen > Mugs", "Kitchen" and "Mugs".
-std::vector<std::string> category_steps(std::string_view category);
-
-/// The same for all ways to write one category: case, accents and the spaces around ">" do not matter.
-std::string category_key(std::string_view category);
-
-/// Whether it is `ancestor` or below it. All are below the empty one.
-bool is_in_category(std::string_view category, std::string_view ancestor);
 
 /// What a list of a product's details has; nothing if it is absent.
 template <class Element>

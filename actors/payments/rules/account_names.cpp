@@ -5,7 +5,7 @@
 namespace bv::payments {
 namespace {
 
-constexpr std::string_view outside = "outside-", fees = "fees-", merchants = "m-", shop = "shop-";
+constexpr std::string_view outside = "outside-", fees = "fees-", merchants = "m-", shop = "shop@";
 constexpr std::size_t currency_size = 3, drawn_size = 32;
 
 /// `USD`, or `USD~` and so on.

@@ -9,7 +9,7 @@ namespace bv::payments {
 /// can open an account in the name of another, or of the platform:
 ///
 ///   outside-USD, fees-USD    the platform's: its sagas open them, and move what is on them
-///   shop-USD                 the shop's, for orders that are paid by wallet: its sagas open it
+///   shop@USD                 the shop's, for orders that are paid by wallet: its sagas open it. The first release had no `@` in ids
 ///   m-<32 hex digits>        merchants'; drawn when the account is opened
 ///   anything else            people's: a wallet is called as its owner is
 enum class realm { people, merchants, platform, shop };

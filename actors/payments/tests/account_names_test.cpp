@@ -15,5 +15,5 @@ TEST_CASE("account names: no id can be of two kinds of owner") {
   CHECK(realm_of(outside_account("EUR")) == realm::platform);
   CHECK(realm_of(fees_account("EUR")) == realm::platform);
   CHECK(realm_of(shop_account("EUR")) == realm::shop);
-  CHECK(realm_of("shop-keeper") == realm::people);
+  for (const auto* id : {"shop-USD", "shop@example.com"}) CHECK_MESSAGE(realm_of(id) == realm::people, id);
 }

@@ -18,20 +18,6 @@ sagas::call letter_for(const runtime::logged_event& cause, letter::compose draft
                                      std::move(draft));
 }
 
-/// A reaction whose function gets the event as it is logged, as a fact, and the aggregate's state.
-template <class Contract, class Fact>
-sagas::reaction letters_when(calls (*write)(const runtime::logged_event&, const Fact&,
-                                            const typename Contract::state_type&)) {
-  return {"write-letter", Contract::reflection().name(), schema::ordinal_of<typename Contract::event_type, Fact>(),
-          true, [write](const runtime::logged_event& logged, bytes_view state) -> result<calls> {
-            typename Contract::event_type happened;
-            BV_TRY(Contract::decode(logged.payload, happened));
-            typename Contract::state_type now;
-            BV_TRY(Contract::decode(state, now));
-            return write(logged, std::get<Fact>(happened), now);
-          }};
-}
-
 calls to_customer(const runtime::logged_event& logged, const order::customer_due& fact, const order::state& now) {
   return {letter_for(logged, order_letter(fact, now))};
 }
@@ -57,10 +43,12 @@ sagas::call forget_device(const letter::device_gone& fact) {
 }  // namespace
 
 std::vector<sagas::reaction> reactions() {
-  return {letters_when<order::contract>(to_customer),
-          letters_when<endpoint::contract>(to_maker<endpoint::disabled>),
-          letters_when<endpoint::contract>(to_maker<endpoint::recovered>),
-          letters_when<endpoint::contract>(to_maker<endpoint::events_lost>),
+  using sagas::when_with_state;
+  const std::string writing = "write-letter";
+  return {when_with_state<order::contract, order::customer_due>(writing, to_customer),
+          when_with_state<endpoint::contract, endpoint::disabled>(writing, to_maker<endpoint::disabled>),
+          when_with_state<endpoint::contract, endpoint::recovered>(writing, to_maker<endpoint::recovered>),
+          when_with_state<endpoint::contract, endpoint::events_lost>(writing, to_maker<endpoint::events_lost>),
           sagas::when<letter::contract, letter::written>("tell-live", tell_live),
           sagas::when<letter::contract, letter::device_gone>("forget-device", forget_device)};
 }

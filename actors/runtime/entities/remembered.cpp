@@ -8,23 +8,24 @@
 namespace bv::runtime {
 
 const remembered_command* remembered_commands::find(hash128_value id) const {
-  if (place_.empty()) {
+  if (!place_) {
     for (const auto& entry : oldest_first())
       if (entry.id == id) return &entry;
     return nullptr;
   }
-  const auto found = place_.find(id);
-  return found == place_.end() ? nullptr : &entries_[found->second - removed_];
+  const auto found = place_->find(id);
+  return found == place_->end() ? nullptr : &entries_[found->second - removed_];
 }
 
 void remembered_commands::remember(remembered_command command, std::size_t count_max, duration age_max) {
   const auto now = command.at;
   if (const auto* before = find(command.id)) forget(*before);
   entries_.push_back(std::move(command));
-  if (!place_.empty()) {
-    place_.emplace(entries_.back().id, removed_ + entries_.size() - 1);
+  if (place_) {
+    place_->emplace(entries_.back().id, removed_ + entries_.size() - 1);
   } else if (oldest_first().size() >= indexed_from) {
-    for (std::size_t i = forgotten_; i < entries_.size(); ++i) place_.emplace(entries_[i].id, removed_ + i);
+    place_ = std::make_unique<decltype(place_)::element_type>();
+    for (std::size_t i = forgotten_; i < entries_.size(); ++i) place_->emplace(entries_[i].id, removed_ + i);
   }
   while (oldest_first().size() > count_max || oldest_first().front().at < now - age_max) forget_oldest();
 }
@@ -41,13 +42,13 @@ void remembered_commands::forget_before(timestamp moment) {
 /// It keeps its place in the order, under an id that nobody has.
 void remembered_commands::forget(const remembered_command& one) {
   auto& entry = entries_[static_cast<std::size_t>(&one - entries_.data())];
-  place_.erase(entry.id);
+  if (place_) place_->erase(entry.id);
   entry = {.id = {}, .body_hash = 0, .at = entry.at, .index = entry.index, .reply = {}};
 }
 
 void remembered_commands::forget_oldest() {
   auto& oldest = entries_[forgotten_++];
-  place_.erase(oldest.id);
+  if (place_) place_->erase(oldest.id);
   oldest.reply = {};
   if (forgotten_ * 2 > entries_.size()) {
     entries_.erase(entries_.begin(), entries_.begin() + static_cast<std::ptrdiff_t>(forgotten_));

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <unordered_map>
 #include <vector>
@@ -58,8 +59,8 @@ class remembered_commands {
   std::size_t forgotten_ = 0;
   std::uint64_t removed_ = 0;  ///< entries removed from the front of `entries_` so far
   timestamp last_told_;
-  /// By id the place in `entries_` plus `removed_`; empty while there are fewer than `indexed_from`.
-  std::unordered_map<hash128_value, std::uint64_t> place_;
+  /// By id the place in `entries_` plus `removed_`; null until there are `indexed_from`, as with most entities there never are.
+  std::unique_ptr<std::unordered_map<hash128_value, std::uint64_t>> place_;
 };
 
 /// What an entry with that reply adds to a snapshot.

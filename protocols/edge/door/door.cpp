@@ -6,6 +6,7 @@
 
 #include "protocols/edge/cluster_json.hpp"
 #include "protocols/edge/door/bulkhead.hpp"
+#include "protocols/edge/door/open_views.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/edge/live/log_merge.hpp"
 #include "protocols/edge/worker_pool.hpp"
@@ -58,6 +59,12 @@ result<events_read> collect(const event_source& from, const event_filter& filter
   return found;
 }
 
+event_filter without_withheld(event_filter wanted, const contract_book& contracts, const caller& who) {
+  for (const auto* contract : contracts.all())
+    if (!authorize_withheld(who, *contract)) wanted.withhold(*contract);
+  return wanted;
+}
+
 /// A filter that names no entity, cut down to what `who` may hear.
 result<event_filter> what_he_may_hear(const guard& entities, const caller& who, const event_filter& wanted) {
   BV_TRY(entities.count(who, false));
@@ -86,7 +93,7 @@ result<event_filter> what_he_may_hear(const guard& entities, const caller& who, 
   if (heard.empty() && !all) return failure(unknown_type(named.empty() ? "" : named.front().type));
   auto cut = all ? wanted : wanted.only(heard, std::move(own));
   if (!who.is().all_tenants) cut.keep_to(who.tenant());
-  return cut;
+  return without_withheld(std::move(cut), entities.contracts(), who);
 }
 
 }  // namespace
@@ -184,7 +191,12 @@ void door::history(const caller& who, const entity_key& entity, std::uint64_t af
   entities().allow(who, element::events_of(*contract), entity, [=, p = parts_](const result<void>& allowed) {
     if (!allowed) return answer(failure(allowed.error()));
     p->read<std::vector<runtime::logged_event>>(
-        who, p->as_level_as(wanted), [=] { return p->source.events.history(entity, after_version, count_max); },
+        who, p->as_level_as(wanted),
+        [=] {
+          return authorize_withheld(who, *contract)
+                     ? p->source.events.history(entity, after_version, count_max)
+                     : open_history(p->source.events, *contract, entity, after_version, count_max);
+        },
         answer);
   });
 }
@@ -200,10 +212,11 @@ void door::clear(const caller& who, event_filter wanted, handler<clearance> answ
     return answer(
         what_he_may_hear(entities(), who, wanted).map([](event_filter cut) { return clearance(std::move(cut)); }));
   const auto& entity = *wanted.entity();
-  entities().allow(who, element::events_of(*contracts().find(entity.type())), entity,
-                   [wanted, answer = std::move(answer)](const result<void>& allowed) {
-                     allowed ? answer(clearance(wanted)) : answer(failure(allowed.error()));
-                   });
+  entities().allow(
+      who, element::events_of(*contracts().find(entity.type())), entity,
+      [cut = without_withheld(wanted, contracts(), who), answer = std::move(answer)](const result<void>& allowed) {
+        allowed ? answer(clearance(cut)) : answer(failure(allowed.error()));
+      });
 }
 
 result<clearance> door::clear(const caller& who, std::span<const runtime::event_interest> wanted) const {

@@ -9,6 +9,7 @@
 
 #include "actors/runtime/shard_of.hpp"
 #include "protocols/edge/door/bulkhead.hpp"
+#include "protocols/edge/door/open_views.hpp"
 #include "protocols/edge/door/owners.hpp"
 #include "protocols/edge/door/places.hpp"
 #include "protocols/edge/door/saga_end.hpp"
@@ -292,6 +293,8 @@ void guard::parts::view(const caller& who, runtime::view_request request, runtim
   const auto said = let_in({who, what, &request.entity});
   if (!said) return answer(failure(said.error()));
   if (!take_place(who, what, request.entity, answer)) return;
+  if (!authorize_withheld(who, *contract))
+    answer = unless_withheld(*contract, request.entity, now ? now() : timestamp{}, std::move(answer));
   if (*said == verdict::granted) return behind.view(std::move(request), std::move(answer));
   view_judged(who, what, {}, std::move(request), std::move(answer));
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/split.hpp"
+#include "protocols/edge/rights/withheld.hpp"
 #include "protocols/schema/event_names.hpp"
 #include "protocols/schema/json/envelope.hpp"
 
@@ -65,7 +66,18 @@ bool event_filter::shows(const entity_key& entity) const {
   return own == own_.end() || *own == entity;
 }
 
+const schema::aggregate_contract* event_filter::withholding(std::string_view type) const {
+  const auto found = std::ranges::find(withholding_, type, &schema::aggregate_contract::name);
+  return found == withholding_.end() ? nullptr : *found;
+}
+
+bool event_filter::shows(const runtime::logged_event& event) const {
+  const auto* const contract = withholding(event.entity.type());
+  return shows(event.entity) && !(contract && is_event_withheld(*contract, event.payload, event.at));
+}
+
 bool event_filter::wants(const shown_event& event) const {
+  if (event.withheld && withholding(event.aggregate)) return false;
   if (event.type.empty() || (entity_ && event.entity != *entity_) || !shows(event.entity)) return false;
   return types_.empty() || std::ranges::binary_search(types_, event.type);
 }
@@ -121,7 +133,8 @@ result<std::shared_ptr<shown_page>> shown_page::read(const event_source& around,
                             type ? std::string_view(type->type) : std::string_view(),
                             event.entity,
                             event.at,
-                            {}});
+                            {},
+                            type && is_event_withheld(*contract, event.payload, event.at)});
   }
   return made;
 }

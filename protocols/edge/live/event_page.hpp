@@ -34,8 +34,11 @@ class event_filter {
   [[nodiscard]] event_filter only(std::span<const schema::aggregate_contract* const> aggregates,
                                   std::vector<entity_key> own) const;
   void keep_to(std::string tenant) { tenant_ = std::move(tenant); }
-  /// False of the entities that only() has left out of a type, and of those of another tenant than it keeps to.
-  [[nodiscard]] bool shows(const entity_key& entity) const;
+  /// Leaves out the events that this contract withholds. only() forgets that.
+  void withhold(const schema::aggregate_contract& of) { withholding_.push_back(&of); }
+  /// False of the entities that only() has left out of a type, of those of another tenant than it keeps to, and of what
+  /// it withholds.
+  [[nodiscard]] bool shows(const runtime::logged_event& event) const;
 
   [[nodiscard]] bool wants(const shown_event& event) const;
   /// What the log has to be read for; empty for all.
@@ -47,6 +50,8 @@ class event_filter {
 
  private:
   void add(const schema::aggregate_contract& of, runtime::event_interest interest);
+  [[nodiscard]] bool shows(const entity_key& entity) const;
+  [[nodiscard]] const schema::aggregate_contract* withholding(std::string_view type) const;
 
   std::vector<std::string_view> types_;  ///< the contracts' own, sorted; empty: all
   std::vector<entity_key> own_;
@@ -54,6 +59,7 @@ class event_filter {
   std::vector<runtime::event_interest> interests_;
   std::optional<entity_key> entity_;
   std::string tenant_;  ///< empty: all
+  std::vector<const schema::aggregate_contract*> withholding_;
 };
 
 /// A committed event as external channels see it.
@@ -64,6 +70,7 @@ struct shown_event {
   entity_key entity;
   timestamp at;
   std::string envelope;  ///< JSON, made when somebody first wants it
+  bool withheld = false;
 };
 
 /// Its entity, its type, and the empty topic, which all events have.

@@ -31,6 +31,11 @@ result<void> check_tenant(const caller& who, const element& what, const entity_k
                  who.principal() + " is of the tenant " + who.tenant() + ", not of " + std::string(whose));
 }
 
+error scope_missing(const caller& who, std::string_view scope) {
+  return {error_kind::forbidden, "scope_missing",
+          "that takes the scope " + std::string(scope) + ", which " + who.principal() + " does not have"};
+}
+
 }  // namespace
 
 std::string element::name() const {
@@ -55,15 +60,19 @@ result<verdict> authorize(const caller& who, const element& what, const entity_k
   BV_TRY(check_tenant(who, what, entity));
   if (what.command) BV_TRY(check_sender(who, *what.of, *what.command));
   const auto whose = who.reach_of(what.scope);
-  if (whose == reach::none)
-    return failure(error_kind::forbidden, "scope_missing",
-                   "that takes the scope " + std::string(what.scope) + ", which " + who.principal() + " does not have");
+  if (whose == reach::none) return failure(scope_missing(who, what.scope));
   if (whose == reach::own && what.everybodys()) return failure(not_yours(who, what.scope, "all that it shows"));
   if (whose == reach::any || !what.of || !what.of->owned()) return verdict::granted;
   if (!entity) return verdict::if_his_own;
   if (what.of->owned_by_id() && entity->id() == who.principal()) return verdict::granted;
   if (what.of->owner_fields().empty()) return failure(not_yours(who, what.scope, entity->type_and_id()));
   return verdict::if_his_own;
+}
+
+result<void> authorize_withheld(const caller& who, const schema::aggregate_contract& of) {
+  for (const auto& scope : of.withheld_scopes())
+    if (who.reach_of(scope) == reach::none) return failure(scope_missing(who, scope));
+  return {};
 }
 
 }  // namespace bv::edge

@@ -54,6 +54,9 @@ enum class verdict : std::uint8_t {
 /// for others; `unknown_command` for what no protocol offers.
 result<verdict> authorize(const caller& who, const element& what, const entity_key* entity);
 
+/// Whether he may see what the contract withholds (`$Bv.withheld`). Error: `scope_missing`.
+result<void> authorize_withheld(const caller& who, const schema::aggregate_contract& of);
+
 /// What he is told who has the scope for his own only.
 error not_yours(const caller& who, std::string_view scope, std::string_view entity);
 

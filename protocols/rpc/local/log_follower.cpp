@@ -74,15 +74,15 @@ bool log_follower::parts::feed(following& one) {
   if (const auto in_time = door.callers().check_time(one.hearer); !in_time) return end(in_time.error());
   if (!std::exchange(one.greeted, true)) tell({});
   bool spoke = false;
-  const auto more = read_on(
-      events, *one.at, page_size_bytes_max, one.wanted.interests(), [&](runtime::event_page& page) -> result<void> {
-        std::erase_if(page.events, [&](const auto& event) { return !one.wanted.shows(event.entity); });
-        one.moved = page.events.empty();
-        if (one.moved) return {};
-        spoke = true;
-        tell(std::move(page.events));
-        return {};
-      });
+  const auto more = read_on(events, *one.at, page_size_bytes_max, one.wanted.interests(),
+                            [&](runtime::event_page& page) -> result<void> {
+                              std::erase_if(page.events, [&](const auto& event) { return !one.wanted.shows(event); });
+                              one.moved = page.events.empty();
+                              if (one.moved) return {};
+                              spoke = true;
+                              tell(std::move(page.events));
+                              return {};
+                            });
   if (!more) return end(more.error());
   if (!spoke && !*more && std::exchange(one.moved, false)) tell({});
   return *more;

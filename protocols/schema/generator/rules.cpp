@@ -99,7 +99,11 @@ class rules {
       refuse(node, name, "$ifAbsent stands beside $optional");
     if (has(notes, words::refers) && !type.isText()) refuse(node, name, "$refers stands on a Text");
     if (has(notes, words::tombstone) && !type.isBool()) refuse(node, name, "$tombstone stands on a Bool");
+    if (has(notes, words::withheld) && !type.isBool() && !has(notes, words::instant))
+      refuse(node, name, "$withheld stands on a Bool or an $instant");
     for (auto one : notes) {
+      if (one.getId() == words::withheld && one.getValue().getText().size() == 0)
+        refuse(node, name, "$withheld names a scope");
       if (one.getId() == words::key) check_key(node, member, one.getValue().getText().cStr());
       if (one.getId() == words::pattern) {
         const re2::RE2 compiled(one.getValue().getText().cStr(), re2::RE2::Quiet);

@@ -75,6 +75,10 @@ annotation personal @0xb1e7c0a1d5f0401f (field) :Void;
 # A Text about a person. The door seals it with the key of whom the entity belongs to, and opens it for who may see it: rules, read models and the journal
 # have it sealed, and once he is erased it is empty. It is marked in the command, and wherever it goes from there.
 
+annotation withheld @0xb1e7c0a1d5f04023 (field) :Text;
+# A scope, on a Bool or an $instant of State or of an event, or of a struct in them that is in no list. While it is true, or until that moment, there is
+# no such entity for who lacks the scope. An event is judged by the moment at which it happened, and is left out for him.
+
 annotation entityId @0xb1e7c0a1d5f04016 (field) :Void;   # a Text that is some entity's id: has the length and the characters of one. $maxLength may say less
 annotation refers @0xb1e7c0a1d5f04021 (field) :Text;   # a Text with the id of an entity of this type, as one with $ownerOf has: GraphQL leads there
 annotation ifAbsent @0xb1e7c0a1d5f04017 (field) :Text;

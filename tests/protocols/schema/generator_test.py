@@ -44,6 +44,8 @@ REFUSED = [
     (PLAIN + "struct A { x @0 :Int32 $Bv.generated; }", "$generated stands on a Text"),
     (PLAIN + "struct A { x @0 :Text $Bv.drawn; }", "$drawn stands beside $generated"),
     (PLAIN + "struct A { x @0 :Int32 $Bv.tombstone; }", "$tombstone stands on a Bool"),
+    (PLAIN + 'struct A { x @0 :Int64 $Bv.withheld("a:read"); }', "$withheld stands on a Bool or an $instant"),
+    (PLAIN + 'struct A { x @0 :Bool $Bv.withheld(""); }', "$withheld names a scope"),
     (PLAIN + 'struct A { x @0 :Int32 $Bv.refers("cart"); }', "$refers stands on a Text"),
     (PLAIN + 'struct A { x @0 :Text $Bv.method("Get"); }', "$method stands on the commands of an aggregate"),
     (PLAIN + 'struct A $Bv.method("get it") { x @0 :Text; }', "a $method is a capital letter"),

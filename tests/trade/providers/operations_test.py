@@ -100,7 +100,7 @@ class operations_test(unittest.TestCase):
         dispute = self.stripe.account.dispute(self.stripe.intents_of("o-1")[0])
         self.assertEqual([self.ask("refund", 500, "r-1"), self.ask("reverse")], ["conflict payment_disputed"] * 2)
         dispute.update(status="lost", amount=1000)
-        self.assertEqual(self.ask("refund", 1000, "charged-back:" + dispute["id"]), "ok")
+        self.assertEqual(self.ask("refund", 1000, "charged-back~" + dispute["id"]), "ok")
         dispute.update(amount=2500)
         self.assertEqual(self.ask("reverse"), "ok")
         self.assertEqual(self.stripe.money_of("o-1"), (0, 2500, 0))

@@ -91,7 +91,7 @@ decision settle(unfolding next, unit_list back, const std::string& reason, const
   if (ends) {
     if (is_unsent(now) || mutated("sent-goods-restocked")) back = rest_of(now, now.restocked);
     add(back, now.to_send);
-    next.happened(refunded{*now.refunded, reason, about.now});
+    next.happened(refunded{*now.refunded, reason, about.now, is_unsent(now)});
   }
   if (!back.empty()) next.happened(goods_returned{fresh_id("return-", about), std::move(back), about.now});
   if (now.status == status::paid && !now.parcels.empty() && now.to_send.empty())

@@ -5,7 +5,7 @@
 
 #include "actors/commerce/rules/pricing/shares.hpp"
 #include "actors/commerce/views/offers.hpp"
-#include "actors/commerce/views/stock_view.hpp"
+#include "actors/common/category.hpp"
 #include "actors/common/rejection.hpp"
 
 namespace bv::commerce {
@@ -17,7 +17,8 @@ using amounts = std::vector<std::int64_t>;
 bool covers(const promotion::offer& offer, const goods& some) {
   if (!some.sale.empty() && !offer.combines) return false;
   return (offer.skus.empty() && offer.categories.empty()) || std::ranges::count(offer.skus, some.sku) > 0 ||
-         std::ranges::any_of(offer.categories, [&](const auto& one) { return is_in_category(some.category, one); });
+         std::ranges::any_of(offer.categories,
+                             [&](const auto& one) { return common::is_in_category(some.category, one); });
 }
 
 /// Why it is not for these goods; empty if it is.

@@ -38,6 +38,7 @@ TEST_CASE("limits hold: a coupon counts the orders that stand, and no others") {
   CHECK(judged(order::paid{}, {used}).empty());
   CHECK(judged(order::cancelled{}, {used, promotion::given_back{"O1", "ada"}}).empty());
   CHECK(says(judged(order::cancelled{}, {used}), "still counts"));
+  CHECK(says(judged(order::refunded{}, {used}), "still counts"));
   CHECK(says(judged(order::paid{}, {}), "does not count"));
   CHECK(says(judged(order::paid{}, {used, promotion::redeemed{"O2", "bob"}}), "2 are taken of 1"));
 }

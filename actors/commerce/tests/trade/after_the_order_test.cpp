@@ -94,7 +94,9 @@ TEST_CASE("returns: an exchange takes other goods from the shelf and no money; i
   CHECK(exchange("r", "SHIRT-L") == "");
   CHECK(here.on_order("o", order::send_parcel{.return_id = "r"}) == "return_conflict");
   CHECK(here.on_order("o", order::receive_return{.return_id = "r", .restock = true}) == "");
-  CHECK(here.answer<desk::picking>(desk::picking_list{}).packets.at(0).return_id == "r");
+  const auto list = here.answer<desk::picking>(desk::picking_list{});
+  CHECK(list.packets.at(0).return_id == "r");
+  CHECK(list.picks == std::vector<desk::pick>{{"SHIRT-L", "SHIRT-L", 1}});
   CHECK(here.on_order("o", order::send_parcel{.return_id = "r"}) == "");
   CHECK(here.order("o").returns.front().status == return_status::exchanged);
   CHECK(here.available("SHIRT-L") == 19);

@@ -126,6 +126,43 @@ TEST_CASE("prices: a coupon's use is counted by the checkout, and is free again 
   CHECK(used() == 0);
 }
 
+TEST_CASE("prices: coupon and quota are free again if all is refunded before anything has left, and only then") {
+  open_shop here;
+  here.offer("FEW", {.percent = 10, .combines = true, .uses_max = 9});
+  here.tell<sale::contract>("few", sale::plan{"MUG", usd(10'00), {}, here.time.now() + 1h, 9});
+  const auto buy = [&](const std::string& id) {
+    here.tell<sale::contract>("few", sale::claim{2}, "ada");
+    here.buy(id, {{"MUG", 2}}, with_coupons({"FEW"}));
+  };
+  const auto taken = [&] {
+    return std::vector{here.look<promotion::contract>("FEW").used, here.look<sale::contract>("few").sold};
+  };
+  buy("by-lines");
+  CHECK(here.on_order("by-lines", order::cancel_lines{{{"MUG", 1}}}, "ada") == "");
+  CHECK(taken() == std::vector{1u, 2u});
+  CHECK(here.on_order("by-lines", order::cancel_lines{{{"MUG", 1}}}, "ada") == "");
+  CHECK(taken() == std::vector{0u, 0u});
+
+  buy("by-refund");
+  CHECK(here.on_order("by-refund", order::request_refund{}, "ada") == "");
+  CHECK(taken() == std::vector{0u, 0u});
+
+  buy("sent");
+  CHECK(here.on_order("sent", order::ship{}) == "");
+  CHECK(here.on_order("sent", order::accept_refund{.everything = true, .restock = true}) == "");
+  CHECK(here.order("sent").status == order::status::refunded);
+  CHECK(taken() == std::vector{1u, 2u});
+}
+
+TEST_CASE("prices: a sale is public, so a draft has none") {
+  open_shop here;
+  const auto noon = here.time.now() + 1h;
+  here.sell("DRAFT", 9'00, "New", {.publication = {{.draft = true}}});
+  here.sell("SOON", 9'00, "New", {.publication = {{.from = noon}}});
+  CHECK(here.refusal<sale::contract>("a", sale::plan{"DRAFT", usd(5'00), noon, noon + 1h}) == "product_unknown");
+  CHECK(here.refusal<sale::contract>("b", sale::plan{"SOON", usd(5'00), noon, noon + 1h}) == "");
+}
+
 TEST_CASE("prices: a sale's price holds from its first moment to its last, and a claim beyond that") {
   open_shop here;
   const auto noon = here.time.now() + 1h;

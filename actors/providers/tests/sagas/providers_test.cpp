@@ -60,7 +60,7 @@ TEST_CASE("wallet: it pays an order, and gets back a refund and then the rest") 
   here.buy("o-1", provider::wallet);
   CHECK(here.look<order::contract>("o-1").status == order::status::paid);
   CHECK(here.balance_of("ada") == 15'00);
-  CHECK(here.balance_of("shop-USD") == 25'00);
+  CHECK(here.balance_of("shop@USD") == 25'00);
   here.tell<payment::contract>("o-1", payment::make_refund{"r-1", common::money{5'00, "USD"}}, "clerk");
   here.rest();
   CHECK(here.balance_of("ada") == 20'00);
@@ -68,7 +68,7 @@ TEST_CASE("wallet: it pays an order, and gets back a refund and then the rest") 
   here.rest();
   CHECK(here.look<order::contract>("o-1").status == order::status::cancelled);
   CHECK(here.balance_of("ada") == 40'00);
-  CHECK(here.balance_of("shop-USD") == 0);
+  CHECK(here.balance_of("shop@USD") == 0);
 }
 
 TEST_CASE("wallet: who has too little, or none, is told so and pays nothing") {
@@ -108,12 +108,12 @@ TEST_CASE("wallet: a refund waits until the shop has the money") {
   shop here;
   here.buy("o-1", provider::wallet);
   here.open_wallet("bob", 0);
-  here.tell<payments::account::contract>("shop-USD", payments::account::transfer{"t-1", "bob", {25'00, "USD"}},
+  here.tell<payments::account::contract>("shop@USD", payments::account::transfer{"t-1", "bob", {25'00, "USD"}},
                                          "client-shop");
   here.tell<payment::contract>("o-1", payment::make_refund{"r-1"}, "clerk");
   here.rest();
   CHECK(here.balance_of("ada") == 15'00);
-  here.tell<payments::account::contract>("bob", payments::account::transfer{"t-2", "shop-USD", {25'00, "USD"}});
+  here.tell<payments::account::contract>("bob", payments::account::transfer{"t-2", "shop@USD", {25'00, "USD"}});
   for (int turn = 0; turn < 3; ++turn) here.rest();
   CHECK(here.balance_of("ada") == 40'00);
 }

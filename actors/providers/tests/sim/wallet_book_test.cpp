@@ -17,9 +17,9 @@ TEST_CASE("wallet book: the ledger has moved what a payment by wallet says, and 
        commerce::payment::captured{price, {}}});
   CHECK(h.judge_by("money_conserved").empty());
   CHECK(says(h.judge_by("sagas_end"), "has kept 2500 of a wallet, the ledger has moved 0"));
-  h.log<account::contract>("ada", {account::sent{"order/O1", "shop-USD", price}});
+  h.log<account::contract>("ada", {account::sent{"order/O1", "shop@USD", price}});
   CHECK_FALSE(says(h.judge_by("sagas_end"), "of a wallet"));
-  h.log<account::contract>("shop-USD", {account::sent{"order/O1/1", "ada", {5'00, "USD"}}});
+  h.log<account::contract>("shop@USD", {account::sent{"order/O1/1", "ada", {5'00, "USD"}}});
   CHECK(says(h.judge_by("sagas_end"), "the ledger has moved 2000"));
 }
 

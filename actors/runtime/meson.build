@@ -5,6 +5,7 @@ log_cursor_lib = static_library('log_cursor', 'log/log_cursor.cpp', include_dire
 runtime_lib = static_library('bv_runtime',
   'clock.cpp', 'flight_recorder.cpp', 'mailed_actor.cpp', 'metrics.cpp', 'random.cpp', 'send_all.cpp',
   'entities/companion.cpp', 'entities/entity.cpp', 'entities/live_entities.cpp', 'entities/remembered.cpp', 'entities/remote_type.cpp',
+  'inspection/inspector.cpp', 'inspection/past.cpp', 'inspection/trace_search.cpp',
   'log/event_kinds.cpp', 'log/event_log.cpp', 'log/event_window.cpp', 'log/log_thread.cpp', 'log/projection_runner.cpp', 'log/projection_track.cpp', 'log/recent_batches.cpp',
   'log/retention.cpp', 'log/served_projection.cpp', 'log/subscription_runner.cpp',
   'cluster/heartbeat.cpp', 'cluster/features.cpp', 'cluster/bootstrap.cpp', 'cluster/level_watch.cpp', 'cluster/members.cpp', 'cluster/placement.cpp',

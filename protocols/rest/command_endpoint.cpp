@@ -35,17 +35,6 @@ struct exchange_of_command {
 };
 using shared_exchange = std::shared_ptr<exchange_of_command>;
 
-result<void> check_body(const request& asked) {
-  if (asked.body.empty()) return {};
-  if (!http::is_json(asked.headers.get("Content-Type")))
-    return failure(error_kind::invalid, "unsupported_media_type", "the body must be application/json", "Content-Type");
-  const auto coding = asked.headers.find("Content-Encoding");
-  if (coding && !http::same_token(*coding, "identity"))
-    return failure(error_kind::invalid, "unsupported_content_encoding", "the body must not be encoded",
-                   "Content-Encoding");
-  return {};
-}
-
 response accepted(const runtime::receipt& receipt, response answer) {
   answer.etag = http::version_tag(receipt.version);
   answer.add("Cache-Control", "no-store");
@@ -253,6 +242,17 @@ class any_command_endpoint final : public endpoint {
 };
 
 }  // namespace
+
+result<void> check_body(const request& asked) {
+  if (asked.body.empty()) return {};
+  if (!http::is_json(asked.headers.get("Content-Type")))
+    return failure(error_kind::invalid, "unsupported_media_type", "the body must be application/json", "Content-Type");
+  const auto coding = asked.headers.find("Content-Encoding");
+  if (coding && !http::same_token(*coding, "identity"))
+    return failure(error_kind::invalid, "unsupported_content_encoding", "the body must not be encoded",
+                   "Content-Encoding");
+  return {};
+}
 
 std::unique_ptr<endpoint> make_command_endpoint(const environment& around, const schema::aggregate_contract& contract,
                                                 const schema::command_type& command, const schema::route& route) {

@@ -18,6 +18,9 @@ struct command_route {
   std::string prefix = {};                   ///< of an id that is made
 };
 
+/// Whether a command's body is of a type and coding that can be read; if not, the status is 415.
+result<void> check_body(const request& asked);
+
 /// A command's route.
 std::unique_ptr<endpoint> make_command_endpoint(const environment& around, const schema::aggregate_contract& contract,
                                                 const schema::command_type& command, const schema::route& route);

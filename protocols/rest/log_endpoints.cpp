@@ -1,31 +1,14 @@
 #include "protocols/rest/log_endpoints.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "protocols/http/core/message.hpp"
 #include "protocols/rest/event_feed.hpp"
+#include "protocols/rest/parameters.hpp"
 #include "protocols/rest/state_endpoint.hpp"
 
 namespace bv::rest {
 namespace {
-
-constexpr std::size_t limit_default = 100, limit_max = 1000;
-
-result<std::uint64_t> number_parameter(const request& asked, std::string_view name, std::uint64_t otherwise,
-                                       std::uint64_t min, std::uint64_t max) {
-  BV_ASSIGN(const auto text, asked.where.one(name));
-  if (!text) return otherwise;
-  std::uint64_t value = 0;
-  const auto read = std::from_chars(text->data(), text->data() + text->size(), value);
-  if (!text->empty() && read.ec == std::errc() && read.ptr == text->data() + text->size() && value >= min &&
-      value <= max)
-    return value;
-  std::string message(name);
-  http::append_number(message += " takes a number from ", min);
-  http::append_number(message += " to ", max);
-  return failure(error_kind::invalid, "bad_parameter", std::move(message), std::string(name));
-}
 
 /// `[a, b]` under the name `items`.
 class item_list {
@@ -42,11 +25,6 @@ class item_list {
   bool first_ = true;
 };
 
-response uncached(response answer) {
-  answer.add("Cache-Control", "no-store");
-  return answer;
-}
-
 class history_endpoint final : public endpoint {
  public:
   explicit history_endpoint(const environment& around) : around_(around) {}
@@ -61,7 +39,7 @@ class history_endpoint final : public endpoint {
     if (!contract) return failure(unknown_type(asked.values[0]));
     BV_ASSIGN(auto entity, entity_key::make(asked.answer.who().tenant(), contract->name(), asked.values[1]));
     BV_ASSIGN(const auto after, number_parameter(asked.asked, "after", 0, 0, UINT64_MAX));
-    BV_ASSIGN(const auto limit, number_parameter(asked.asked, "limit", limit_default, 1, limit_max));
+    BV_ASSIGN(const auto limit, limit_in(asked.asked));
     BV_ASSIGN(const auto wanted, consistency_in(asked.asked.where));
     BV_ASSIGN(const auto times, times_in(asked.asked.where));
     around_.door.history(asked.answer.who(), entity, after, limit, wanted,
@@ -110,7 +88,7 @@ class events_endpoint final : public endpoint {
     BV_ASSIGN(auto filter, filter_of(asked, around_.door.contracts()));
     BV_ASSIGN(const auto after, where.one("after"));
     BV_ASSIGN(auto from, around_.door.cursor(after.value_or(""), "after"));
-    BV_ASSIGN(const auto limit, number_parameter(asked.asked, "limit", limit_default, 1, limit_max));
+    BV_ASSIGN(const auto limit, limit_in(asked.asked));
     around_.door.clear(asked.answer.who(), std::move(filter),
                        [&door = around_.door, limit, from, answer = asked.answer](result<edge::clearance> cleared) {
                          if (!cleared) return answer.fail(cleared.error());

@@ -72,6 +72,11 @@ class node_client {
 
   /// How the node and its cluster stand, as GET /api/cluster says it: JSON.
   virtual void cluster(answer_handler<std::string> answer) = 0;
+
+  /// What would come of a command, which is not stored: JSON, as `Trial` of /openapi.json. Error `not_inspectable`.
+  virtual void try_out(runtime::command_request, answer_handler<std::string> answer) {
+    answer(failure(error_kind::not_found, "not_inspectable", "this node can't try commands"));
+  }
 };
 
 }  // namespace bv::rpc

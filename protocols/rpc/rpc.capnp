@@ -15,7 +15,7 @@ using Schema = import "/capnp/schema.capnp";
 $Cxx.namespace("bv::rpc::wire");
 
 const major :UInt16 = 1;
-const minor :UInt16 = 2;
+const minor :UInt16 = 3;
 
 interface Door {
   hello @0 (major :UInt16, minor :UInt16, principal :Text, program :Text, token :Text) -> (greeting :Greeting);
@@ -51,6 +51,8 @@ interface Node {
   # `after`: a cursor that a Follower was told; empty: from now on. No interests: all events.
   cluster @6 () -> (answer :Answer);
   # JSON, as GET /api/cluster gives it.
+  tryOut @7 (command :Command) -> (answer :Answer);
+  # What would come of it; nothing is stored. JSON, as POST /api/actors/{type}/{id}/{command}/try gives it (since 1.3).
 }
 
 # --- Contracts ---------------------------------------------------------------------------------------------------------------------

@@ -52,7 +52,7 @@ schema_lib = static_library('schema',
   'evolution/stored_meaning.cpp', 'identity/audit_chain.cpp',
   'json/base64.cpp', 'json/envelope.cpp', 'json/json_read.cpp', 'json/json_tape.cpp', 'json/json_values.cpp',
   'json/json_write.cpp', 'json/made_ids.cpp',
-  'openapi/openapi.cpp', 'openapi/openapi_fixed.cpp', 'openapi/openapi_types.cpp', schema_sources, contracts_made,
+  'openapi/openapi.cpp', 'openapi/openapi_fixed.cpp', 'openapi/openapi_inspection.cpp', 'openapi/openapi_types.cpp', schema_sources, contracts_made,
   include_directories: root_inc, link_with: base_lib,
   dependencies: [capnp_dep, fmt_dep, re2_dep, boost_dep])
 schema_dep = declare_dependency(link_with: [schema_lib, base_lib], include_directories: root_inc,

@@ -51,6 +51,8 @@ class description_test(unittest.TestCase):
         self.ask("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": "2"})
         self.ask("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 2}, user=None)
         self.ask("POST", "/api/cart/items", b"sku=MUG-1", headers={"Content-Type": "application/x-www-form-urlencoded"})
+        for sku in ("MUG-1", "NO-SUCH"):
+            self.ask("POST", "/api/actors/cart/ann/addItem/try", {"sku": sku})
         made = self.ask("POST", "/api/catalog/products", {"sku": "LAMP", "name": "Lamp", "category": "Light", "price": {"minor": 4000, "currency": USD}, "initialStock": None})
         self.ask("PATCH", made.headers["location"], {"description": None})
         self.ask("GET", made.headers["location"])
@@ -95,6 +97,10 @@ class description_test(unittest.TestCase):
                 tag = self.ask("GET", path).headers.get("etag")
                 if tag:
                     self.ask("GET", path, headers={"If-None-Match": tag})
+            for path in (f"/api/actors/{kind}?with=state&limit=2", f"/api/actors/{entity}/versions/1"):
+                self.ask("GET", path)
+            for newest in self.ask("GET", f"/api/actors/{entity}/events/newest?limit=1").json["items"]:
+                self.ask("GET", f"/api/traces/{newest['event']['traceId'] or 'none'}")
             for path, operations in described["paths"].items():
                 if re.fullmatch(r"/api/[^{]*/\{id\}", path) and kind in operations.get("get", {}).get("tags", []):
                     self.ask("GET", path.replace("{id}", name) + "?consistency=stale")

@@ -27,6 +27,7 @@ foreach name, seconds : {
   'flight_test': 240,
   'health_test': 300,
   'http_test': 240,
+  'inspection_test': 300,
   'kept_test': 300,
   'listeners_test': 180,
   'lua_domain_test': 400,

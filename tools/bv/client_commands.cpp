@@ -32,6 +32,7 @@ void add_entities(CLI::App& app, invocation& call) {
   ask->add_option("--id", asked->command_id,
                   "Of the command: the same one has its effect once, however often it is sent");
   ask->add_option("--if-version", asked->expected_version, "Only if the entity is at this version");
+  ask->add_flag("--try", asked->only_try, "Print what would come of it, and store nothing");
 
   const auto got = std::make_shared<get_options>();
   auto* get = add_client(app, "get", "Print the state of an entity", call,

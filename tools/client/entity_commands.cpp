@@ -69,6 +69,18 @@ result<std::uint64_t> print_state(rpc::node_client& node, const rpc::named_entit
   return seen.version;
 }
 
+/// A rejection ends the program as that of the command itself would.
+result<void> print_trial(rpc::node_client& node, const runtime::command_request& request, const client_manner& how) {
+  BV_ASSIGN(const auto text,
+            rpc::answer_to<std::string>([&](auto answer) { node.try_out(request, std::move(answer)); }, how.timeout));
+  const auto trial = json::parse(text);
+  if (const auto* const why = trial.as_object().if_contains("rejection"))
+    return failure(error_kind::conflict, std::string(why->at("code").as_string()),
+                   std::string(why->at("detail").as_string()));
+  how.write(repl::to_text(trial, how.on) + "\n");
+  return {};
+}
+
 }  // namespace
 
 result<void> run_ask(rpc::node_client& node, const ask_options& what, const client_manner& how) {
@@ -84,6 +96,7 @@ result<void> run_ask(rpc::node_client& node, const ask_options& what, const clie
                                    .expected_version = what.expected_version};
   const auto names = edge::naming_of_client([&](std::string_view) { return how.fresh_id(); });
   BV_ASSIGN(const auto ids, edge::take_in(draft, *entity.contract, *command, names, request));
+  if (what.only_try) return print_trial(node, request, how);
   BV_ASSIGN(const auto told,
             rpc::answer_to<runtime::receipt>(
                 [&](runtime::receipt_handler answer) { node.entities().ask(std::move(request), std::move(answer)); },

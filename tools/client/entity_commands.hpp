@@ -15,6 +15,7 @@ struct ask_options {
   std::string fields;      ///< a JSON object; empty: none
   std::string command_id;  ///< empty: a fresh one
   std::optional<std::uint64_t> expected_version;
+  bool only_try = false;  ///< print what would come of it, and store nothing
 };
 
 /// `bv ask`: sends a command and prints what came of it. Errors: as

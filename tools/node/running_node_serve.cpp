@@ -26,8 +26,9 @@ std::vector<std::shared_ptr<const runtime::query_handler>> running_node::parts::
 }
 
 result<void> running_node::parts::open_door() {
-  edge::node_behind behind{node->entities(), node->events(), contracts(), queries(), [this] { return node->cluster(); },
-                           config.node.id,   node->others()};
+  edge::node_behind behind{
+      node->entities(), node->events(), contracts(),    queries(), [this] { return node->cluster(); },
+      config.node.id,   node->others(), &node->inside()};
   edge::door_options how{.guarded = {.operators = config.auth.operators,
                                      .in_flight_per_shard_max = config.runtime.in_flight_per_shard_max,
                                      .each = config.door}};

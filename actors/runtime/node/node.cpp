@@ -86,6 +86,7 @@ result<void> node::health() const { return parts_->health(); }
 gateway& node::entities() { return parts_->ways; }
 event_log& node::events() { return parts_->log; }
 flight_recorder& node::flight() { return *parts_->flight; }
+const inspector& node::inside() const { return parts_->inside; }
 
 std::shared_ptr<const projection_view> node::projection_of(std::string_view name) const {
   const auto found = parts_->known.by_name.find(name);

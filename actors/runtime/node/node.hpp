@@ -33,6 +33,8 @@ class actor_system;
 
 namespace bv::runtime {
 
+class inspector;
+
 /// CAF's scheduler as production runs it. The simulator brings an actor_system of its own instead.
 class scheduler {
  public:
@@ -103,6 +105,7 @@ class node {
   gateway& entities();
   event_log& events();
   flight_recorder& flight();
+  [[nodiscard]] const inspector& inside() const;
   /// Null if there is no projection of that name.
   std::shared_ptr<const projection_view> projection_of(std::string_view name) const;
   /// False if there is no projection of that name.

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/runtime/inspection/inspector.hpp"
 #include "actors/runtime/log/served_facts.hpp"
 #include "actors/runtime/log/subscription_runner.hpp"
 #include "actors/runtime/node/cluster_sight.hpp"
@@ -35,6 +36,7 @@ struct node::parts {
   router ways;
   committed_log log;
   served_facts known{options.settings};
+  const inspector inside{{store, log, types, known, time, options.bounds}};
   durable_mailer mailer;
   // These are there in a cluster.
   std::optional<membership> who;

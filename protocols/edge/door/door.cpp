@@ -1,15 +1,15 @@
 #include "protocols/edge/door/door.hpp"
 
 #include <algorithm>
-#include <exception>
+#include <optional>
 #include <utility>
 
 #include "protocols/edge/cluster_json.hpp"
-#include "protocols/edge/door/bulkhead.hpp"
+#include "protocols/edge/door/inspection.hpp"
 #include "protocols/edge/door/open_views.hpp"
+#include "protocols/edge/door/reading_room.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/edge/live/log_merge.hpp"
-#include "protocols/edge/worker_pool.hpp"
 #include "protocols/schema/nearest.hpp"
 #include "protocols/schema/tombstone.hpp"
 
@@ -22,19 +22,6 @@ constexpr std::size_t usual_listeners_max = 1024;
 guard_options for_shards_of(const runtime::event_log& log, guard_options how) {
   how.shard_count = log.shard_count();
   return how;
-}
-
-error too_many_queries() {
-  return {error_kind::overloaded, "too_many_queries", "too many queries wait for an answer", {}, 1000};
-}
-
-template <class T>
-result<T> caught(const std::function<result<T>()>& make) {
-  try {
-    return make();
-  } catch (const std::exception&) {
-    return failure(error_kind::internal, "internal", "the answer could not be made");
-  }
 }
 
 result<events_read> collect(const event_source& from, const event_filter& filter, runtime::log_cursor after,
@@ -98,7 +85,7 @@ result<event_filter> what_he_may_hear(const guard& entities, const caller& who, 
 
 }  // namespace
 
-struct door::parts : std::enable_shared_from_this<parts> {
+struct door::parts {
   parts(node_behind of, const door_options& how)
       : node(std::move(of)),
         entities(node.entities, node.aggregates, for_shards_of(node.events, how.guarded)),
@@ -106,10 +93,10 @@ struct door::parts : std::enable_shared_from_this<parts> {
         now(how.guarded.now),
         opened_log(keys ? opening(node.events, entities.contracts(), keys) : nullptr),
         source{node.entities, opened_log ? *opened_log : node.events, entities.contracts(), node.name, node.cluster},
-        readings(how.readings_waiting_max, how.guarded.each),
-        readers(reading_threads, how.readings_waiting_max),
+        room(std::make_shared<reading_room>(reading_threads, how.readings_waiting_max, how.guarded.each)),
         live(source, usual_listeners_max, how.heartbeat) {
     for (const auto& one : node.queries) queries.push_back(&one->contract());
+    if (node.inside) inspected.emplace(inspection::environment{*node.inside, entities, source, keys, how.guarded.each});
   }
 
   const node_behind node;
@@ -119,31 +106,14 @@ struct door::parts : std::enable_shared_from_this<parts> {
   const time_source now;
   const std::unique_ptr<runtime::event_log> opened_log;
   const event_source source;
-  bulkhead readings;
-  worker_pool readers;
+  const std::shared_ptr<reading_room> room;
   hub live;
+  std::optional<inspection> inspected;
 
-  /// Calls its argument when the node has what is to be read.
-  using preparation = std::function<void(handler<void>)>;
-  [[nodiscard]] preparation as_level_as(runtime::consistency wanted) const {
+  [[nodiscard]] reading_room::preparation as_level_as(runtime::consistency wanted) const {
     return [&behind = node.entities, wanted](handler<void> then) {
       wanted == runtime::consistency::stale ? then({}) : behind.when_current({}, std::move(then));
     };
-  }
-
-  /// Answers with what `make` gives on one of the readers.
-  template <class T>
-  void read(const caller& who, const preparation& first, std::function<result<T>()> make, handler<T> answer) {
-    const auto taken = readings.take(who);
-    if (!taken) return answer(failure(too_many_queries()));
-    const handler<T> done = [self = shared_from_this(), place = *taken, answer = std::move(answer)](result<T> outcome) {
-      self->readings.give_back(place);
-      answer(std::move(outcome));
-    };
-    first([this, done, make = std::move(make)](const result<void>& ready) {
-      if (!ready) return done(failure(ready.error()));
-      if (!readers.run([done, make] { done(caught(make)); })) done(failure(too_many_queries()));
-    });
   }
 };
 
@@ -154,6 +124,11 @@ const std::string& door::node_name() const { return parts_->node.name; }
 const std::vector<const schema::query_contract*>& door::queries() const { return parts_->queries; }
 const guard& door::entities() const { return parts_->entities; }
 const event_source& door::log() const { return parts_->source; }
+
+result<const inspection*> door::inspect() const {
+  if (parts_->inspected) return &*parts_->inspected;
+  return failure(error_kind::not_found, "not_inspectable", "what is behind this door can't be looked into");
+}
 
 result<const schema::query_contract*> door::find_query(std::string_view name) const {
   std::vector<std::string_view> known;
@@ -172,7 +147,7 @@ void door::query(const caller& who, const schema::query_contract& which, bytes p
   if (const auto said = entities().allow(who, element::query(which), parameters); !said)
     return answer(failure(said.error()));
   const auto number = static_cast<std::size_t>(std::ranges::find(queries(), &which) - queries().begin());
-  parts_->read<bytes>(
+  parts_->room->read<bytes>(
       who, parts_->as_level_as(wanted),
       [query = parts_->node.queries.at(number), parameters = std::move(parameters), who, keys = parts_->keys,
        now = parts_->now] {
@@ -190,7 +165,7 @@ void door::history(const caller& who, const entity_key& entity, std::uint64_t af
   if (!contract) return answer(failure(unknown_type(entity.type())));
   entities().allow(who, element::events_of(*contract), entity, [=, p = parts_](const result<void>& allowed) {
     if (!allowed) return answer(failure(allowed.error()));
-    p->read<std::vector<runtime::logged_event>>(
+    p->room->read<std::vector<runtime::logged_event>>(
         who, p->as_level_as(wanted),
         [=] {
           return authorize_withheld(who, *contract)
@@ -227,10 +202,10 @@ result<clearance> door::clear(const caller& who, std::span<const runtime::event_
 void door::read(const caller& who, clearance of, runtime::log_cursor after, std::size_t count_max,
                 handler<events_read> answer) {
   const auto& from = parts_->source;
-  parts_->read<events_read>(
+  parts_->room->read<events_read>(
       who, [&from](const handler<void>& then) { when_causes_are_here(from, [then] { then({}); }); },
-      [&from, of = std::move(of), after = std::move(after), settled = ends_of(from.events), count_max] {
-        return collect(from, of.filter(), after, {settled, ends_of(from.events)}, count_max);
+      [p = parts_, of = std::move(of), after = std::move(after), settled = ends_of(from.events), count_max] {
+        return collect(p->source, of.filter(), after, {settled, ends_of(p->source.events)}, count_max);
       },
       std::move(answer));
 }
@@ -266,7 +241,8 @@ result<runtime::log_cursor> door::cursor(std::string_view text, std::string_view
 
 void door::stop() {
   parts_->live.stop();
-  parts_->readers.stop();
+  parts_->room->stop();
+  if (parts_->inspected) parts_->inspected->stop();
 }
 
 bool exists(const schema::aggregate_contract& contract, const runtime::entity_view& seen) {

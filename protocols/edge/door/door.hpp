@@ -11,7 +11,13 @@
 #include "protocols/edge/door/guard.hpp"
 #include "protocols/edge/live/hub.hpp"
 
+namespace bv::runtime {
+class inspector;
+}
+
 namespace bv::edge {
+
+class inspection;
 
 /// The node behind a door. All of it must outlive the door, and the answers that it owes.
 struct node_behind {
@@ -21,7 +27,8 @@ struct node_behind {
   std::vector<std::shared_ptr<const runtime::query_handler>> queries = {};
   std::function<runtime::cluster_status()> cluster = {};  ///< nothing in it if the node is alone
   std::string name = "node";
-  runtime::gossip* others = nullptr;  ///< null if the node is alone
+  runtime::gossip* others = nullptr;           ///< null if the node is alone
+  const runtime::inspector* inside = nullptr;  ///< null: nobody can look into it
 };
 
 struct door_options {
@@ -69,6 +76,9 @@ class door {
 
   /// Commands and states.
   [[nodiscard]] const guard& entities() const;
+
+  /// Lists of entities, their past, trials and traces. Error `not_inspectable`.
+  [[nodiscard]] result<const inspection*> inspect() const;
 
   /// `which` is one of queries(). Unless `wanted` is stale, the node first gets all that was committed anywhere: so the
   /// answer misses nothing that somebody was told before.

@@ -10,6 +10,7 @@
 #include "actors/runtime/shard_of.hpp"
 #include "protocols/edge/door/bulkhead.hpp"
 #include "protocols/edge/door/open_views.hpp"
+#include "protocols/edge/door/own_ids.hpp"
 #include "protocols/edge/door/owners.hpp"
 #include "protocols/edge/door/places.hpp"
 #include "protocols/edge/door/saga_end.hpp"
@@ -26,22 +27,6 @@ constexpr duration patience = std::chrono::seconds{1};
 
 /// So often a command is judged anew because its entity has changed meanwhile.
 constexpr unsigned judgements_max = 16;
-
-/// A client may call what he makes as any entity. `~` is the platform's, for what belongs to something: a
-/// payment's refund, a settlement's fee.
-result<void> check_own_id(const schema::field& of, std::string_view id) {
-  if (id.empty()) return {};  // whether it may be, the contract says
-  if (id.find('~') == id.npos && entity_key::make(entity_key::default_tenant, "id", id)) return {};
-  return failure(error_kind::invalid, "bad_id", "an id takes 1 to 128 letters, digits and . _ : - @ + | ' & = #",
-                 of.name);
-}
-
-/// Under an own id the runtime remembers the command that has made something.
-result<runtime::receipt> as_told(result<runtime::receipt> told, bool own_id) {
-  if (told || !own_id || told.error().code != "command_id_reused") return told;
-  return failure(error_kind::conflict, "id_taken",
-                 "there is something else of this id already; take another, or leave it out");
-}
 
 explanation explained(const ruling& made) {
   explanation told{made.said.map([](verdict) {})};
@@ -92,6 +77,9 @@ struct guard::parts : std::enable_shared_from_this<parts> {
   /// Counts it and weighs it; a refusal is audited.
   [[nodiscard]] result<verdict> let_in(const policy::question& asked) const;
   [[nodiscard]] result<admission> admit(const caller& who, const runtime::command_request& request) const;
+
+  /// Vets a command that is let in, and says in it whose it is.
+  result<void> sign(const caller& who, const element& what, runtime::command_request& request) const;
 
   /// The last word, once the state is there. What has no events yet is anybody's.
   void judge(const policy::question& asked, const runtime::entity_view& seen, std::function<void(explanation)> answer);
@@ -206,6 +194,14 @@ result<guard::parts::admission> guard::parts::admit(const caller& who, const run
   return admission{what, said, command->made_at.fill(request.entity, texts)};
 }
 
+result<void> guard::parts::sign(const caller& who, const element& what, runtime::command_request& request) const {
+  if (with.vets) BV_TRY(with.vets(who, request));
+  request.from.principal = who.signature();
+  request.from.source = who.source();
+  request.from.is_operator = who.is_operator() && what.command->sender != schema::sender::anybody;
+  return {};
+}
+
 void guard::parts::judge(const policy::question& asked, const runtime::entity_view& seen,
                          std::function<void(explanation)> answer) {
   const auto by = rules();
@@ -277,11 +273,7 @@ void guard::parts::ask(runtime::command_request request, place_template::place m
 void guard::parts::pass(const caller& who, runtime::command_request request, admission let_in,
                         runtime::receipt_handler answer) {
   if (!take_place(who, let_in.what, request.entity, answer)) return;
-  if (const auto vetted = with.vets ? with.vets(who, request) : result<void>(); !vetted)
-    return answer(failure(vetted.error()));
-  request.from.principal = who.signature();
-  request.from.source = who.source();
-  request.from.is_operator = who.is_operator() && let_in.what.command->sender != schema::sender::anybody;
+  if (const auto vetted = sign(who, let_in.what, request); !vetted) return answer(failure(vetted.error()));
   if (let_in.said == verdict::granted) return ask(std::move(request), std::move(let_in.made_at), std::move(answer));
   ask_judged(who, std::move(request), std::move(let_in), 0, std::move(answer));
 }
@@ -375,6 +367,17 @@ void guard::allow(const caller& who, const element& what, const entity_key& enti
                         if (!seen) return answer(failure(seen.error()));
                         seen->version > 0 || !by_owner ? answer({}) : answer(failure(no_such_entity(entity)));
                       });
+}
+
+result<element> guard::prepare(const caller& who, runtime::command_request& request) const {
+  BV_ASSIGN(const auto let_in, parts_->admit(who, request));
+  BV_TRY(parts_->sign(who, let_in.what, request));
+  return let_in.what;
+}
+
+void guard::judge(const caller& who, const element& what, const entity_key& entity, std::optional<bytes_view> input,
+                  const runtime::entity_view& seen, std::function<void(result<void>)> answer) const {
+  parts_->judge({who, what, &entity, input}, seen, [answer](const explanation& told) { answer(told.said); });
 }
 
 void guard::explain(const caller& who, const element& what, std::optional<entity_key> entity,

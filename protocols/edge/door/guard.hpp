@@ -74,6 +74,12 @@ class guard {
   /// How it would end. Nothing is done, counted or audited.
   void explain(const caller& who, const element& what, std::optional<entity_key> entity, std::optional<bytes> input,
                std::function<void(explanation)> answer) const;
+  /// What ask() does before it looks at the entity, for a command that is not to be sent: counts, weighs and vets it, and
+  /// says in `request` whose it is. judge() has the last word.
+  [[nodiscard]] result<element> prepare(const caller& who, runtime::command_request& request) const;
+  /// As explain(), of an entity that is as `seen` says. `input` is needed during the call only.
+  void judge(const caller& who, const element& what, const entity_key& entity, std::optional<bytes_view> input,
+             const runtime::entity_view& seen, std::function<void(result<void>)> answer) const;
   /// Null if there are no limits.
   [[nodiscard]] const throttle* limits() const;
 

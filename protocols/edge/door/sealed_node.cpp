@@ -50,38 +50,13 @@ class sealing_gateway final : public runtime::gateway {
                   opened_for whom)
       : behind_(behind), contracts_(std::move(contracts)), keys_(std::move(keys)), whom_(whom) {}
 
-  /// The key is that of whom the entity belongs to; of who sends the command while it is nobody's.
   void ask(runtime::command_request request, runtime::receipt_handler answer) override {
     const auto* const contract = contracts_.find(request.entity.type());
     if (!contract || !holds_personal(contract->command_root(), request.command))
       return behind_.ask(std::move(request), std::move(answer));
-    const auto send = [=, &behind = behind_, keys = keys_](std::string_view owner) {
-      const auto whose = !owner.empty()            ? owner
-                         : contract->owned_by_id() ? request.entity.id()
-                                                   : signature::of(request.from.principal).principal;
-      auto sealed = schema::change_personal(
-          contract->command_root(), request.command, [&](const schema::field& of, std::string_view text) {
-            return schema::check_text(of, text).and_then([&]() -> result<std::string> {
-              return keys && !text.empty() ? keys->seal(request.entity.tenant(), whose, text) : std::string(text);
-            });
-          });
-      if (!sealed) return answer(failure(sealed.error()));
-      auto changed = request;
-      changed.command = *std::move(sealed);
-      behind.ask(std::move(changed), answer);
-    };
-    const auto* const field = keys_ ? owner_field(*contract) : nullptr;
-    if (!field) return send({});
-    behind_.view({.entity = request.entity, .deadline = request.deadline},
-                 [=](const result<runtime::entity_view>& seen) {
-                   std::string owner;
-                   const auto read = seen.and_then([&](const runtime::entity_view& it) {
-                     return schema::read_message(it.state, [&](capnp::MessageReader& state) {
-                       owner = read_text(state.getRoot<capnp::AnyStruct>(), *field);
-                     });
-                   });
-                   read ? send(owner) : answer(failure(read.error()));
-                 });
+    seal(behind_, *contract, keys_, request, [&behind = behind_, answer](result<runtime::command_request> sealed) {
+      sealed ? behind.ask(*std::move(sealed), answer) : answer(failure(sealed.error()));
+    });
   }
 
   void view(runtime::view_request request, runtime::view_handler answer) override {
@@ -146,6 +121,33 @@ class opening_log final : public runtime::event_log {
 };
 
 }  // namespace
+
+void seal(runtime::gateway& behind, const schema::aggregate_contract& contract, std::shared_ptr<personal_keys> keys,
+          const runtime::command_request& request, std::function<void(result<runtime::command_request>)> then) {
+  if (!holds_personal(contract.command_root(), request.command)) return then(request);
+  const auto seal_for = [=, &contract](std::string_view owner) -> result<runtime::command_request> {
+    const auto whose = !owner.empty()           ? owner
+                       : contract.owned_by_id() ? request.entity.id()
+                                                : signature::of(request.from.principal).principal;
+    const auto seal_text = [&](const schema::field& of, std::string_view text) -> result<std::string> {
+      BV_TRY(schema::check_text(of, text));
+      return keys && !text.empty() ? keys->seal(request.entity.tenant(), whose, text) : std::string(text);
+    };
+    auto changed = request;
+    BV_ASSIGN(changed.command, schema::change_personal(contract.command_root(), request.command, seal_text));
+    return changed;
+  };
+  const auto* const field = keys ? owner_field(contract) : nullptr;
+  if (!field) return then(seal_for({}));
+  behind.view({.entity = request.entity, .deadline = request.deadline}, [=](const result<runtime::entity_view>& seen) {
+    std::string owner;
+    const auto read = seen.and_then([&](const runtime::entity_view& it) {
+      return schema::read_message(
+          it.state, [&](capnp::MessageReader& state) { owner = read_text(state.getRoot<capnp::AnyStruct>(), *field); });
+    });
+    then(read ? seal_for(owner) : failure(read.error()));
+  });
+}
 
 std::unique_ptr<runtime::gateway> sealing(runtime::gateway& behind, const contract_book& contracts,
                                           std::shared_ptr<personal_keys> keys, opened_for whom) {

@@ -18,6 +18,10 @@ std::unique_ptr<runtime::gateway> sealing(runtime::gateway& behind, const contra
                                           std::shared_ptr<personal_keys> keys, opened_for whom);
 std::unique_ptr<runtime::event_log> opening(runtime::event_log& behind, const contract_book& contracts,
                                             std::shared_ptr<personal_keys> keys);
+/// One command, as sealing() would hand it on. The key is that of whom the entity belongs to, which `behind` is asked
+/// for; of who sends the command while it is nobody's.
+void seal(runtime::gateway& behind, const schema::aggregate_contract& contract, std::shared_ptr<personal_keys> keys,
+          const runtime::command_request& request, std::function<void(result<runtime::command_request>)> then);
 /// For clients.
 result<bytes> opened(const schema::struct_type& type, bytes_view message, personal_keys& keys);
 

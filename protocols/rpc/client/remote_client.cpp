@@ -348,4 +348,12 @@ void remote_client::cluster(answer_handler<std::string> answer) {
   });
 }
 
+void remote_client::try_out(runtime::command_request request, answer_handler<std::string> answer) {
+  parts_->call<std::string>(request.deadline, std::move(answer), [request](wire::Node::Client& node) {
+    auto asked = node.tryOutRequest();
+    write(request, wall_clock(), asked.initCommand());
+    return asked.send().then([](auto&& got) { return read(got.getAnswer()); });
+  });
+}
+
 }  // namespace bv::rpc

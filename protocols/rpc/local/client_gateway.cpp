@@ -25,11 +25,8 @@ class client_gateway final : public runtime::gateway {
   client_gateway(const edge::guard& entities, edge::caller who) : entities_(entities), who_(std::move(who)) {}
 
   void ask(runtime::command_request request, runtime::receipt_handler answer) override {
-    const auto& named = request.from.principal;
-    const auto who = named.empty() ? who_ : entities_.callers().speak_for(who_, named);
+    const auto who = sender_of(entities_, who_, request);
     if (!who) return answer(failure(who.error()));
-    request.command_id = own_id(who->principal(), request.command_id);
-    request.voids = own_id(who->principal(), request.voids);
     entities_.ask(*who, std::move(request), std::move(answer));
   }
 
@@ -43,6 +40,15 @@ class client_gateway final : public runtime::gateway {
 };
 
 }  // namespace
+
+result<edge::caller> sender_of(const edge::guard& entities, const edge::caller& client,
+                               runtime::command_request& request) {
+  const auto& named = request.from.principal;
+  BV_ASSIGN(auto who, named.empty() ? client : entities.callers().speak_for(client, named));
+  request.command_id = own_id(who.principal(), request.command_id);
+  request.voids = own_id(who.principal(), request.voids);
+  return who;
+}
 
 std::unique_ptr<runtime::gateway> make_client_gateway(const edge::guard& entities, edge::caller who) {
   return std::make_unique<client_gateway>(entities, std::move(who));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "protocols/edge/door/inspection.hpp"
 #include "protocols/rpc/local/client_gateway.hpp"
 #include "protocols/rpc/local/log_follower.hpp"
 
@@ -60,5 +61,13 @@ std::shared_ptr<void> local_client::follow(follow_request what, std::function<vo
 }
 
 void local_client::cluster(answer_handler<std::string> answer) { answer(parts_->door.cluster(who_)); }
+
+void local_client::try_out(runtime::command_request request, answer_handler<std::string> answer) {
+  const auto inside = parts_->door.inspect();
+  if (!inside) return answer(failure(inside.error()));
+  const auto sender = sender_of(parts_->door.entities(), who_, request);
+  if (!sender) return answer(failure(sender.error()));
+  (*inside)->try_out(*sender, std::move(request), schema::instants::exact, std::move(answer));
+}
 
 }  // namespace bv::rpc

@@ -32,6 +32,7 @@ class local_client final : public node_client {
                answer_handler<std::vector<runtime::logged_event>> answer) override;
   std::shared_ptr<void> follow(follow_request what, std::function<void(result<followed_events>)> seen) override;
   void cluster(answer_handler<std::string> answer) override;
+  void try_out(runtime::command_request request, answer_handler<std::string> answer) override;
 
  private:
   struct parts;

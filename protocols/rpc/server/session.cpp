@@ -63,6 +63,14 @@ class session final : public wire::Node::Server {
         [](AskContext& to, const auto& got) { write(got, to.getResults().initAnswer()); });
   }
 
+  kj::Promise<void> tryOut(TryOutContext context) override {
+    auto request = read(context.getParams().getCommand(), wall_clock()).and_then(with_sound_caller);
+    return answer<std::string>(
+        context, {"tryOut", request ? request->entity.text() : ""}, std::move(request),
+        [this](auto& asked, auto handler) { client_->try_out(std::move(asked), std::move(handler)); },
+        [](TryOutContext& to, const auto& got) { write(got, to.getResults().initAnswer()); });
+  }
+
   kj::Promise<void> view(ViewContext context) override {
     const auto asked = context.getParams();
     auto request = entity_key::parse(text_of(asked.getEntity())).map([&](entity_key entity) {

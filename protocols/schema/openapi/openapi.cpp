@@ -26,6 +26,10 @@ json::object json_content(json::object schema) {
   return {{"application/json", json::object{{"schema", std::move(schema)}}}};
 }
 
+void add_all(json::object& to, json::object more) {
+  for (auto& one : more) to[one.key()] = std::move(one.value());
+}
+
 /// Names in the braces of a path, the entity's {id} left out.
 std::vector<std::string> fields_in_path(const route& on) {
   std::vector<std::string> names;
@@ -54,7 +58,8 @@ class document {
   }
 
   void add(const aggregate_contract& contract) {
-    tags_.push_back(json::object{{"name", contract.name()}, {"description", contract.state().doc()}});
+    tags_.push_back(json::object{
+        {"name", contract.name()}, {"description", contract.state().doc()}, {"x-domain", contract.domain()}});
     for (std::size_t i = 0; i < contract.state_routes().size(); ++i)
       add_state(contract, contract.state_routes()[i], numbered("get_" + contract.name(), i));
     const route of_actor = actor_route("GET", contract, "");
@@ -67,7 +72,7 @@ class document {
       add_command(contract, command, actor_route("POST", contract, "/" + command.name),
                   "actor_" + contract.name() + "_" + command.name);
     }
-    for (const auto& event : contract.events()) add_event(event);
+    for (const auto& event : contract.events()) add_event(contract, event);
   }
 
   void add(const query_contract& query) {
@@ -119,17 +124,13 @@ class document {
         {"pattern", "^" + std::string(vocabulary::entity_id_pattern) + "$"}};
     auto schemas = json::parse(fixed_schemas()).as_object();
     schemas["Event"] = std::move(event);
-    auto types = schemas_.take();
-    for (auto& one : types) schemas[one.key()] = std::move(one.value());
+    add_all(schemas, json::parse(inspection_schemas()).as_object());
+    add_all(schemas, schemas_.take());
     components["schemas"] = std::move(schemas);
     components["securitySchemes"] = json::object{{scheme(), security_scheme()}};
-    auto fixed = json::parse(fixed_paths()).as_object();
-    for (auto& one : fixed) paths_[one.key()] = std::move(one.value());
-    tags_.push_back(
-        json::object{{"name", "queries"}, {"description", "Answered from read models, which trail the entities."}});
-    tags_.push_back(json::object{{"name", "commands"}, {"description", "Commands of any kind."}});
-    tags_.push_back(json::object{{"name", "events"}, {"description", "The event log."}});
-    tags_.push_back(json::object{{"name", "node"}, {"description", "The node itself."}});
+    for (const auto paths : {fixed_paths(), inspection_paths()}) add_all(paths_, json::parse(paths).as_object());
+    const auto fixed = json::parse(fixed_tags()).as_array();
+    tags_.insert(tags_.end(), fixed.begin(), fixed.end());
     return json::serialize(json::object{
         {"openapi", "3.1.0"},
         {"info",
@@ -271,6 +272,7 @@ class document {
                    const std::string& operation_id) {
     auto operation = described(operation_id, contract.name(), command.doc + sent_by(command));
     add_rejections(operation, command.rejections);
+    if (command.sender == sender::sagas) operation["x-sagas-only"] = true;
     auto parameters = path_parameters(on, command.parameters);
     for (const auto* one : {"IdempotencyKey", "IfMatch", "IfNew", "Prefer"})
       parameters.push_back(reference_to("parameters", one));
@@ -345,7 +347,7 @@ class document {
                                                                                {"required", std::move(required)}}}}};
   }
 
-  void add_event(const event_type& event) {
+  void add_event(const aggregate_contract& contract, const event_type& event) {
     auto schema = json::parse(R"({"type": "object", "properties": {
         "eventId": {"type": "string", "description": "Unique; the shard and the offset.", "examples": ["3-1041"]},
         "eventType": {}, "occurredAt": {"type": "string", "format": "date-time"}, "producer": {"type": "string"},
@@ -361,6 +363,7 @@ class document {
     properties["schemaVersion"].as_object()["const"] = event.version;
     properties["payload"] = schemas_.reference(*event.payload);
     if (!event.doc.empty()) schema["description"] = event.doc;
+    schema["x-aggregate"] = contract.name();
     schemas_.add(event.type, std::move(schema));
     event_names_.push_back(event.type);
   }

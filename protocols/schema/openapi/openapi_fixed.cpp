@@ -13,7 +13,18 @@ std::string_view fixed_description() {
 - **Bodies** may be packed with gzip (`Content-Encoding: gzip`).
 - **Ids** of what is made (`orderId`, `transferId` …) may be your own. The same request under the same id is answered as the first time and acts once, as with an
   Idempotency-Key; another one is refused (`id_taken`, 409).
-- **`x-scope`** of an operation is what its caller must have been granted, where the node checks that.)";
+- **`x-scope`** of an operation is what its caller must have been granted, where the node checks that. `x-sagas-only`: no client may send it.
+- **`x-refers`** of a field is the type of the entity whose id it has; `x-aggregate` of an event, the type that it happens to.)";
+}
+
+std::string_view fixed_tags() {
+  return R"json([
+  {"name": "queries", "description": "Answered from read models, which trail the entities."},
+  {"name": "commands", "description": "Commands of any kind."},
+  {"name": "events", "description": "The event log."},
+  {"name": "inspection", "description": "Entities of any type: lists, earlier states, commands that are only tried, traces."},
+  {"name": "node", "description": "The node itself."}
+])json";
 }
 
 std::string_view fixed_components() {
@@ -33,6 +44,8 @@ std::string_view fixed_components() {
       "description": "How times are written: with three decimals of a second, the rest cut off, or as exactly as they are known."},
     "Prefer": {"name": "Prefer", "in": "header", "schema": {"type": "string"},
       "description": "`return=representation` answers with the state instead of the receipt. `wait=5`, of a command that starts a saga, waits so many seconds (20 at most) for its end, and then answers 200 with what has come of it."},
+    "Limit": {"name": "limit", "in": "query", "schema": {"type": "integer", "minimum": 1, "maximum": 1000, "default": 100}},
+    "EntityType": {"name": "type", "in": "path", "required": true, "description": "The name of an aggregate.", "schema": {"type": "string"}},
     "EntityId": {"name": "id", "in": "path", "required": true, "description": "The entity's id.", "schema": {}}
   },
   "headers": {

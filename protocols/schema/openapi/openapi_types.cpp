@@ -191,6 +191,7 @@ json::object component_schemas::member_schema(const field& of, role as) {
   std::string description;
   for (const auto& note : notes) description += (description.empty() ? "" : " ") + note;
   if (!description.empty()) schema["description"] = description;
+  if (!of.refers.empty() || !of.owner_of.empty()) schema["x-refers"] = of.refers.empty() ? of.owner_of : of.refers;
   if (of.generated && as.by == writer::client)
     schema["examples"] = json::array{nullptr};  // pages for trying things out would bring the same id again and again
   else if (!of.example.empty())

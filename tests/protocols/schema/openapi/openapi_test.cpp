@@ -1,5 +1,6 @@
 // What the document says; that it is valid OpenAPI is for the validators under openapi/ to say.
 // Covers: protocols/schema/openapi/openapi_fixed.cpp protocols/schema/openapi/openapi_types.cpp
+// Covers: protocols/schema/openapi/openapi_inspection.cpp
 #include "protocols/schema/openapi/openapi.hpp"
 
 #include <doctest/doctest.h>

@@ -1,0 +1,28 @@
+#pragma once
+
+#include <string_view>
+
+#include "base/entity_key.hpp"
+#include "protocols/schema/types.hpp"
+
+/// Ids that a client brings for what his command makes.
+namespace bv::edge {
+
+/// A client may call what he makes as any entity. `~` is the platform's, for what belongs to something: a
+/// payment's refund, a settlement's fee.
+inline result<void> check_own_id(const schema::field& of, std::string_view id) {
+  if (id.empty()) return {};  // whether it may be, the contract says
+  if (id.find('~') == id.npos && entity_key::make(entity_key::default_tenant, "id", id)) return {};
+  return failure(error_kind::invalid, "bad_id", "an id takes 1 to 128 letters, digits and . _ : - @ + | ' & = #",
+                 of.name);
+}
+
+/// Under an own id the runtime remembers the command that has made something.
+template <class T>
+result<T> as_told(result<T> told, bool own_id) {
+  if (told || !own_id || told.error().code != "command_id_reused") return told;
+  return failure(error_kind::conflict, "id_taken",
+                 "there is something else of this id already; take another, or leave it out");
+}
+
+}  // namespace bv::edge

@@ -1,0 +1,59 @@
+#pragma once
+
+#include <exception>
+#include <functional>
+#include <memory>
+#include <utility>
+
+#include "protocols/edge/door/bulkhead.hpp"
+#include "protocols/edge/worker_pool.hpp"
+
+namespace bv::edge {
+
+/// Threads on which answers are read from the disk, and the places of those who wait for them. Threads: any.
+class reading_room : public std::enable_shared_from_this<reading_room> {
+ public:
+  /// Calls its argument when the node has what is to be read.
+  using preparation = std::function<void(std::function<void(result<void>)>)>;
+
+  reading_room(unsigned threads, std::size_t waiting_max, const shares& each)
+      : places_(waiting_max, each), readers_(threads, waiting_max) {}
+
+  /// Answers with what `make` gives on one of the threads. Errors also: `too_many_queries`.
+  template <class T>
+  void read(const caller& who, const preparation& first, std::function<result<T>()> make,
+            std::function<void(result<T>)> answer) {
+    const auto taken = places_.take(who);
+    if (!taken) return answer(failure(too_many_queries()));
+    const auto done = [self = shared_from_this(), place = *taken, answer = std::move(answer)](result<T> outcome) {
+      self->places_.give_back(place);
+      answer(std::move(outcome));
+    };
+    first([this, done, make = std::move(make)](const result<void>& ready) {
+      if (!ready) return done(failure(ready.error()));
+      if (!readers_.run([done, make] { done(caught(make)); })) done(failure(too_many_queries()));
+    });
+  }
+
+  /// Answers what waits, and ends the threads. Idempotent; not from a handler.
+  void stop() { readers_.stop(); }
+
+ private:
+  static error too_many_queries() {
+    return {error_kind::overloaded, "too_many_queries", "too many queries wait for an answer", {}, 1000};
+  }
+
+  template <class T>
+  static result<T> caught(const std::function<result<T>()>& make) {
+    try {
+      return make();
+    } catch (const std::exception&) {
+      return failure(error_kind::internal, "internal", "the answer could not be made");
+    }
+  }
+
+  bulkhead places_;
+  worker_pool readers_;
+};
+
+}  // namespace bv::edge

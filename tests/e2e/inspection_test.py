@@ -1,11 +1,12 @@
 """Looking into a node: lists of entities, their past, commands that are only tried, and traces; and who may not."""
 # covers: actors/runtime/inspection/inspector.cpp, actors/runtime/inspection/past.cpp, actors/runtime/inspection/trace_search.cpp
-# covers: protocols/edge/door/inspection.cpp, protocols/edge/door/trial_json.cpp, protocols/rest/inspection_endpoints.cpp, protocols/rest/parameters.cpp
+# covers: protocols/edge/door/inspection.cpp, protocols/edge/trial_json.cpp, protocols/rest/inspection_endpoints.cpp, protocols/rest/parameters.cpp
 import json
 import sys
 import unittest
 from pathlib import Path
 from typing import Any
+from urllib.parse import quote
 
 from bv_node import ROOT, Answer, Node, eventually, temporary_folder
 from checked import Checked, bearer, code_of
@@ -42,7 +43,7 @@ class with_a_node(unittest.TestCase):
         return self.node.request("GET", path, user="ada").json
 
     def add(self, name: str, amount: int, times: int = 1, then: str = "", note: str = "", **how: Any) -> Answer:
-        return self.node.request("POST", f"/api/actors/tally/{name}/add{then}", {"amount": amount, "times": times, "note": note}, "ada", **how)
+        return self.node.request("POST", f"/api/actors/tally/{quote(name)}/add{then}", {"amount": amount, "times": times, "note": note}, "ada", **how)
 
 
 class entities_test(with_a_node):
@@ -57,7 +58,7 @@ class entities_test(with_a_node):
         for prefix in ("", "b", "b1", "b~", "d"):
             found, after = [], ""
             while after is not None:
-                page = self.get(f"/api/actors/tally?prefix={prefix}&limit=7&after={after.replace('#', '%23')}")
+                page = self.get(f"/api/actors/tally?prefix={prefix}&limit=7&after={quote(after)}")
                 self.assertLessEqual(len(page["items"]), 7)
                 found += [one["id"] for one in page["items"]]
                 after = page.get("nextAfter")
@@ -110,12 +111,16 @@ class entities_test(with_a_node):
         found = self.get(f"/api/traces/{TRACE}")
         self.assertEqual(([one["event"]["partitionKey"] for one in found["items"]], found["complete"]), ([f"tally/{name}" for name in names], True))
         self.assertEqual(self.get(f"/api/traces/{TRACE}?near={found['items'][5]['event']['occurredAt']}"), found)
-        for number in range(80):  # more than one search reads
+        for number in range(120):  # more than one search reads
             self.assertTrue(self.add(f"filler{number}", 1, 10, note="x" * 50_000).ok)
         recent = self.get(f"/api/traces/{TRACE}")
         self.assertEqual((recent["items"], recent["complete"], "searchedUntil" in recent), ([], False, False))
-        earlier = self.get(f"/api/traces/{TRACE}?near={recent['searchedFrom']}")
-        self.assertEqual((earlier["items"], "searchedFrom" in earlier), (found["items"], False))
+        further, seen = recent, set()
+        for _ in range(20):
+            if "searchedFrom" in further:
+                further = self.get(f"/api/traces/{TRACE}?near={further['searchedFrom']}")
+                seen |= {one["event"]["eventId"] for one in further["items"]}
+        self.assertEqual((seen, "searchedFrom" in further), ({one["event"]["eventId"] for one in found["items"]}, False))
         self.assertEqual([self.get(path)["path"] for path in ("/api/traces/4bf9", f"/api/traces/{TRACE}?near=noon")], ["id", "near"])
 
 
@@ -214,7 +219,7 @@ class rights_test(unittest.TestCase):
         for path in ("/api/actors/order/bobs/versions/1", "/api/actors/order/bobs/events/newest", "/api/actors/order?with=state", f"/api/traces/{TRACE[::-1]}"):
             self.assertIn(order["email"], self.ask("sam", path).body.decode(), path)
             self.assertNotIn(order["email"], self.ask("ann", path).body.decode(), path)
-        self.assertEqual([code_of(self.ask(who, "/api/actors/order/bobs/cancel/try", {})) for who in ("bob", "ann")], ["", "not_yours"])
+        self.assertEqual([code_of(self.ask(who, "/api/actors/order/bobs/requestCancellation/try", {})) for who in ("bob", "ann")], ["", "not_yours"])
 
     def test_a_trace_has_what_its_reader_may_hear(self) -> None:
         heard = {who: len(self.ask(who, f"/api/traces/{TRACE}").json["items"]) for who in ("ann", "bob", "sam", "eve", "far")}

@@ -33,7 +33,8 @@ struct search_front {
   bool backwards = false;
   std::uint64_t first = 0, end = 0;  ///< the batches that are left
   timestamp reached;
-  std::uint64_t stride = 16;  ///< batches of the next step backwards: the journal only reads forwards
+  bool moved = false;
+  std::uint64_t stride = 16;  ///< batches of the next step backwards
 };
 
 class trace_search {
@@ -45,10 +46,13 @@ class trace_search {
     for (std::uint16_t i = 0; i < log_.shard_count(); ++i) BV_TRY(open_fronts(storage::shard_id{i}));
     while (true) {
       std::erase_if(fronts_, [](const search_front& one) { return one.first >= one.end; });
-      if (fronts_.empty() || spent_bytes_ >= asked_.read_bytes_max || found_.events.size() >= asked_.events_max) break;
-      BV_TRY(step(*std::ranges::min_element(fronts_, {}, [this](const search_front& one) {
-        return one.backwards ? asked_.near - one.reached : one.reached - asked_.near;
-      })));
+      const auto nearest = std::ranges::min_element(fronts_, {}, [this](const search_front& one) {
+        return std::pair(one.moved, one.backwards ? asked_.near - one.reached : one.reached - asked_.near);
+      });
+      // Each front moves once in any case: else who asks on from where this ends might get no further.
+      const bool enough = spent_bytes_ >= asked_.read_bytes_max || found_.events.size() >= asked_.events_max;
+      if (nearest == fronts_.end() || (enough && nearest->moved)) break;
+      BV_TRY(step(*nearest));
     }
     for (const auto& one : fronts_)
       if (one.backwards)
@@ -87,40 +91,32 @@ class trace_search {
     return timestamp{};
   }
 
+  /// The journal only reads forwards. So a step backwards guesses where to begin, and is taken anew if it falls short.
   result<void> step(search_front& front) {
-    if (!front.backwards) {
-      BV_ASSIGN(front.first, look_at(front, front.first));
-      return {};
-    }
-    const auto from = front.end - std::min(front.stride, front.end - front.first);
-    const auto spent_before = spent_bytes_;
-    auto next = from;
-    while (next < front.end) {
-      BV_ASSIGN(next, look_at(front, next));
-    }
-    const auto each_bytes = std::max(batch_toll_bytes, (spent_bytes_ - spent_before) / (front.end - from));
-    front.stride =
-        std::max<std::uint64_t>(1, step_size_bytes / std::max<std::size_t>(each_bytes - batch_toll_bytes, 256));
-    front.end = from;
+    const auto from = front.backwards ? front.end - std::min(front.stride, front.end - front.first) : front.first;
+    BV_ASSIGN(const auto entries, journal_.read(front.shard, storage::log_index{from}, step_size_bytes));
+    for (const auto& entry : entries) spent_bytes_ += entry.data.size() + batch_toll_bytes;
+    // If there is nothing, it was not committed, and has been taken back.
+    const auto behind = entries.empty() ? front.end : from + entries.size();
+    front.stride = std::max<std::uint64_t>(1, entries.size() - entries.size() / 4);
+    if (front.backwards && behind < front.end) return {};
+    for (const auto& entry : entries)
+      if (entry.index.value < front.end) BV_TRY(look_at(front, entry.data));
+    if (front.backwards)
+      front.end = from;
+    else
+      front.first = behind;
+    front.moved = true;
     return {};
   }
 
-  /// Reads some of the front's batches from `next` on; gives the one behind them.
-  result<std::uint64_t> look_at(search_front& front, std::uint64_t next) {
-    BV_ASSIGN(const auto entries, journal_.read(front.shard, storage::log_index{next}, step_size_bytes));
-    if (entries.empty()) return front.end;  // it was not committed, and has been taken back
-    for (const auto& entry : entries) {
-      if (entry.index.value >= front.end) break;
-      next = entry.index.value + 1;
-      spent_bytes_ += entry.data.size() + batch_toll_bytes;
-      BV_ASSIGN(const auto batch, storage::batch_reader::open(entry.data));
-      if (batch.is_control()) continue;
-      front.reached =
-          front.backwards ? std::min(front.reached, batch.written_at()) : std::max(front.reached, batch.written_at());
-      if (batch.event_count() > 0 && memmem(entry.data.data(), entry.data.size(), asked_.id.data(), asked_.id.size()))
-        BV_TRY(take(front.shard, batch));
-    }
-    return next;
+  result<void> look_at(search_front& front, bytes_view data) {
+    BV_ASSIGN(const auto batch, storage::batch_reader::open(data));
+    if (batch.is_control()) return {};
+    const auto written = batch.written_at();
+    front.reached = front.backwards ? std::min(front.reached, written) : std::max(front.reached, written);
+    if (batch.event_count() == 0 || !memmem(data.data(), data.size(), asked_.id.data(), asked_.id.size())) return {};
+    return take(front.shard, batch);
   }
 
   /// From the event log, which knows what is committed.

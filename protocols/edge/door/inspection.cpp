@@ -6,7 +6,7 @@
 #include "protocols/edge/door/own_ids.hpp"
 #include "protocols/edge/door/reading_room.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
-#include "protocols/edge/door/trial_json.hpp"
+#include "protocols/edge/trial_json.hpp"
 #include "protocols/schema/tombstone.hpp"
 #include "protocols/schema/vocabulary.hpp"
 

@@ -85,6 +85,8 @@ std::string_view inspection_paths() {
       {"$ref": "#/components/parameters/Limit"}, {"$ref": "#/components/parameters/Times"}],
     "responses": {
       "200": {"description": "A page.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/EntityList"}}}},
+      "400": {"$ref": "#/components/responses/Invalid"}, "401": {"$ref": "#/components/responses/Unauthenticated"}, "403": {"$ref": "#/components/responses/Forbidden"},
+      "404": {"$ref": "#/components/responses/NotFound"}, "429": {"$ref": "#/components/responses/Overloaded"}, "503": {"$ref": "#/components/responses/Unavailable"},
       "default": {"$ref": "#/components/responses/Failed"}}}},
   "/api/actors/{type}/{id}/events/newest": {"get": {
     "operationId": "listNewestEvents", "tags": ["inspection"], "summary": "The events of an entity, newest first.",
@@ -93,6 +95,8 @@ std::string_view inspection_paths() {
       {"$ref": "#/components/parameters/Limit"}, {"$ref": "#/components/parameters/Times"}],
     "responses": {
       "200": {"description": "A page.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/NewestEvents"}}}},
+      "400": {"$ref": "#/components/responses/Invalid"}, "401": {"$ref": "#/components/responses/Unauthenticated"}, "403": {"$ref": "#/components/responses/Forbidden"},
+      "404": {"$ref": "#/components/responses/NotFound"}, "429": {"$ref": "#/components/responses/Overloaded"}, "503": {"$ref": "#/components/responses/Unavailable"},
       "default": {"$ref": "#/components/responses/Failed"}}}},
   "/api/actors/{type}/{id}/versions/{version}": {"get": {
     "operationId": "getStateAtVersion", "tags": ["inspection"], "summary": "The state of an entity after so many events.",
@@ -101,6 +105,9 @@ std::string_view inspection_paths() {
       {"name": "version", "in": "path", "required": true, "schema": {"type": "integer", "minimum": 0}}, {"$ref": "#/components/parameters/Times"}],
     "responses": {
       "200": {"description": "As today's rules make it of the events.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/StateAtVersion"}}}},
+      "400": {"$ref": "#/components/responses/Invalid"}, "401": {"$ref": "#/components/responses/Unauthenticated"}, "403": {"$ref": "#/components/responses/Forbidden"},
+      "404": {"$ref": "#/components/responses/NotFound"}, "429": {"$ref": "#/components/responses/Overloaded"}, "503": {"$ref": "#/components/responses/Unavailable"},
+      "413": {"$ref": "#/components/responses/TooLarge"},
       "default": {"$ref": "#/components/responses/Failed"}}}},
   "/api/actors/{type}/{id}/{command}/try": {"post": {
     "operationId": "tryCommand", "tags": ["inspection"], "summary": "What would come of a command now; nothing is stored.",
@@ -110,6 +117,9 @@ std::string_view inspection_paths() {
     "requestBody": {"content": {"application/json": {"schema": {"type": "object", "description": "As the command itself takes it."}}}},
     "responses": {
       "200": {"description": "The rules have decided, for it or against it.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Trial"}}}},
+      "400": {"$ref": "#/components/responses/Invalid"}, "401": {"$ref": "#/components/responses/Unauthenticated"}, "403": {"$ref": "#/components/responses/Forbidden"},
+      "404": {"$ref": "#/components/responses/NotFound"}, "429": {"$ref": "#/components/responses/Overloaded"}, "503": {"$ref": "#/components/responses/Unavailable"},
+      "413": {"$ref": "#/components/responses/TooLarge"}, "415": {"$ref": "#/components/responses/UnsupportedMediaType"},
       "default": {"$ref": "#/components/responses/Failed"}}}},
   "/api/traces/{traceId}": {"get": {
     "operationId": "getTrace", "tags": ["inspection"], "summary": "The events of one trace that the caller may hear, over all entities, oldest first.",
@@ -119,6 +129,8 @@ std::string_view inspection_paths() {
       {"$ref": "#/components/parameters/Times"}],
     "responses": {
       "200": {"description": "What was found.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Trace"}}}},
+      "400": {"$ref": "#/components/responses/Invalid"}, "401": {"$ref": "#/components/responses/Unauthenticated"}, "403": {"$ref": "#/components/responses/Forbidden"},
+      "404": {"$ref": "#/components/responses/NotFound"}, "429": {"$ref": "#/components/responses/Overloaded"}, "503": {"$ref": "#/components/responses/Unavailable"},
       "default": {"$ref": "#/components/responses/Failed"}}}}
 })json";
 }

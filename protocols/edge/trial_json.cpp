@@ -1,4 +1,4 @@
-#include "protocols/edge/door/trial_json.hpp"
+#include "protocols/edge/trial_json.hpp"
 
 #include "protocols/edge/json_text.hpp"
 

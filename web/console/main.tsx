@@ -1,31 +1,49 @@
 import { render } from "preact";
 import { Route, Switch } from "wouter-preact";
-import { tick } from "../design/icon";
-import { NoSuchPage, Page } from "../design/page";
-import { Loaded, Table } from "../design/states";
-import { Workplace } from "../design/workplace";
-import { node } from "../shared/node";
-import { useAnswer } from "../shared/use_answer";
-import { useEvents } from "../shared/use_events";
+import { late } from "../design/late";
+import { NoSuchPage } from "../design/page";
+import { type Place, Workplace } from "../design/workplace";
+import { workOffline } from "../shared/offline";
+import "./console.css";
+import { SearchButton, SearchDialog } from "./search_button";
 
-function Sagas() {
-  const sagas = useAnswer((signal) => node.query("ListSagas", {}, { signal }), []);
-  useEvents({ types: ["saga"] }, sagas.again);
-  return (
-    <Page title="Sagas">
-      <Loaded from={sagas}>
-        {({ items }) => <Table label="Sagas"><tbody>{items.map((one) => <tr key={one.id}><td>{one.id}</td><td>{one.status}</td></tr>)}</tbody></Table>}
-      </Loaded>
-    </Page>
-  );
-}
+const places: Place[] = [
+  { name: "Now", href: "/console", icon: "M3 12h4l3-7 4 14 3-7h4" },
+  { name: "Cluster", href: "/console/cluster", icon: "M4 4.5h16v6H4zM4 13.5h16v6H4zM7.5 7.5h.5M7.5 16.5h.5" },
+  { name: "Entities", href: "/console/entities", icon: "M12 3l8 4.5v9L12 21l-8-4.5v-9zM4 7.5l8 4.5 8-4.5M12 12v9" },
+  { name: "Sagas", href: "/console/sagas", icon: "M4 6h7M8.5 12h8M14 18h6" },
+  { name: "Dead letters", href: "/console/dead-letters", icon: "M3.5 6h17v12h-17zM3.5 7l8.5 6.5L20.5 7" },
+  { name: "Live events", href: "/console/events", icon: "M13 3L5 13.5h6L10 21l9-11h-6z" },
+  { name: "Read models", href: "/console/read-models", icon: "M4 5h16v14H4zM4 10h16M10 10v9" },
+  { name: "Access", href: "/console/access", icon: "M12 3l7.5 3v5.5c0 4.5-3 8-7.5 9.5-4.5-1.5-7.5-5-7.5-9.5V6zM9 12l2.2 2.2L15.2 10" },
+  { name: "Simulator", href: "/console/simulator", icon: "M4 12a8 8 0 1 0 2.5-5.8L4 8.5M4 4v4.5h4.5M12 8v4.5l3 1.5" },
+];
+
+const entities = late(() => import("./entities/routes").then(({ entityRoutes }) => () => <Switch>{entityRoutes}</Switch>));
+
+const views = {
+  "": late(() => import("./health/now_page").then((it) => it.NowPage)),
+  "/cluster": late(() => import("./health/cluster_page").then((it) => it.ClusterPage)),
+  "/entities/:type?/:id?": entities,
+  "/traces/:trace": entities,
+  "/sagas": late(() => import("./sagas/sagas_page").then((it) => it.SagasPage)),
+  "/sagas/:id": late(() => import("./sagas/saga_page").then((it) => it.SagaPage)),
+  "/dead-letters": late(() => import("./sagas/dead_letters_page").then((it) => it.DeadLettersPage)),
+  "/events": late(() => import("./live/events_page").then((it) => it.EventsPage)),
+  "/read-models": late(() => import("./health/read_models_page").then((it) => it.ReadModelsPage)),
+  "/access": late(() => import("./access/access_page").then((it) => it.AccessPage)),
+  "/simulator": late(() => import("./simulator/simulator_page").then((it) => it.SimulatorPage)),
+  "/search": late(() => import("./search_page").then((it) => it.SearchPage)),
+};
 
 render(
-  <Workplace name="Console" places={[{ name: "Sagas", href: "/console", icon: tick }]}>
+  <Workplace name="Console" places={places} tools={<SearchButton />}>
     <Switch>
-      <Route path="/console" component={Sagas} />
+      {Object.entries(views).map(([path, view]) => <Route key={path} path={`/console${path}`} component={view} />)}
       <Route><NoSuchPage home="/console" /></Route>
     </Switch>
+    <SearchDialog />
   </Workplace>,
   document.getElementById("app")!,
 );
+workOffline();

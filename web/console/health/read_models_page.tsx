@@ -1,0 +1,70 @@
+import type { JSX } from "preact";
+import { Page } from "../../design/page";
+import { Badge, Loaded, Table } from "../../design/states";
+import { count } from "../../shared/format";
+import type { Outcome } from "../../shared/use_answer";
+import { call } from "../contracts/calls";
+import { Shown } from "../contracts/shown";
+import { usePolled } from "../pace";
+import { type Overview, overviewRequest } from "./cluster";
+import { type Metrics, readMetrics } from "./metrics";
+
+interface Seen {
+  metrics: Metrics;
+  /** Of the whole log, while something is rebuilt and the visitor may know. */
+  events?: number;
+}
+
+async function read(signal: AbortSignal): Promise<Outcome<Seen>> {
+  const metrics = await readMetrics(signal);
+  if (!metrics.ok) return metrics;
+  const log = metrics.value.of("bv_projection_rebuilding") > 0 ? await call<Overview>(overviewRequest, { signal }) : undefined;
+  return { ok: true, value: { metrics: metrics.value, ...(log?.ok && { events: log.value.shards.reduce((sum, one) => sum + one.lastOffset, 0) }) } };
+}
+
+function State({ name, metrics, events }: Seen & { name: string }): JSX.Element {
+  if (metrics.of("bv_projection_failed", name)) return <div class="row"><Badge tone="bad">stopped</Badge>It can't get past an event. The node's log has the reason.</div>;
+  if (!metrics.of("bv_projection_rebuilding", name)) return metrics.of("bv_projection_lag_events", name) ? <Badge tone="info">catching up</Badge> : <Badge tone="good">level</Badge>;
+  const passed = metrics.of("bv_projection_rebuilt_events", name);
+  return (
+    <div class="row">
+      <Badge tone="warn">rebuilding</Badge>
+      {events !== undefined && <progress aria-label={`Rebuild of ${name}`} value={passed} max={events} />}
+      {count(passed)}{events !== undefined && ` of ${count(events)}`} events. If it has a table from before, that serves meanwhile.
+    </div>
+  );
+}
+
+function Tables(seen: Seen): JSX.Element {
+  const { metrics } = seen, urgency = (name: string) => 2 * metrics.of("bv_projection_failed", name) + metrics.of("bv_projection_rebuilding", name);
+  return (
+    <>
+      <Table label="Read models and their lag">
+        <thead><tr><th>Read model</th><th>State</th><th class="number">Events behind</th></tr></thead>
+        <tbody>
+          {metrics.each("bv_projection_lag_events").sort(([a], [b]) => urgency(b) - urgency(a)).map(([name, lag]) => (
+            <tr key={name}><th scope="row">{name}</th><td><State name={name} {...seen} /></td><td class="number">{count(lag)}</td></tr>
+          ))}
+        </tbody>
+      </Table>
+      <section class="stack">
+        <h2>Other followers of the log</h2>
+        <Table label="Subscriptions">
+          <thead><tr><th>Subscription</th><th class="number">Handled again</th><th class="number">Events behind</th></tr></thead>
+          <tbody>
+            {metrics.each("bv_subscription_lag_events").map(([name, lag]) => (
+              <tr key={name}><th scope="row">{name}</th><td class="number">{count(metrics.of("bv_subscription_retries_total", name))}</td><td class="number">{count(lag)}</td></tr>
+            ))}
+          </tbody>
+        </Table>
+      </section>
+      <Shown request={{ path: "/metrics" }} />
+    </>
+  );
+}
+
+export const ReadModelsPage = (): JSX.Element => (
+  <Page title="Read models" about="This node's own copies. One is rebuilt from the first event when its rules have changed.">
+    <Loaded from={usePolled(read)}>{(seen) => <Tables {...seen} />}</Loaded>
+  </Page>
+);

@@ -1,0 +1,1 @@
+export const sagaAddress = (id: string): string => `/console/sagas/${encodeURIComponent(id)}`;

@@ -1,0 +1,100 @@
+// Reads the saga's state and none of its events, so it opens as quickly after 20,000 of them.
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { Link, useParams } from "wouter-preact";
+import { Page } from "../../design/page";
+import { Loaded } from "../../design/states";
+import type { Saga } from "../../shared/client";
+import { node } from "../../shared/node";
+import { type Outcome, useAnswer } from "../../shared/use_answer";
+import { useEvents } from "../../shared/use_events";
+import { sentence } from "../../shared/words";
+import { entityAddress, entityPath } from "../contracts/addresses";
+import { asMe, Shown } from "../contracts/shown";
+import { exactly } from "../contracts/value";
+import { counted, lasting, now, When } from "../measures";
+import { usePaced } from "../pace";
+import { ActDialog, commandsFor, these, verbOf, type Wish } from "./acts";
+import { stateOf } from "./matching";
+import { isOpen, retryOf } from "./retries";
+import "./sagas.css";
+import { StateBadge } from "./state_badge";
+
+type Seen = Saga.State & { events: number };
+
+const causes = { none: "", failure: "a step has failed", deadline: "its deadline has passed", cancel: "somebody has cancelled it" };
+
+async function read(id: string, signal: AbortSignal): Promise<Outcome<Seen>> {
+  const told = await node.state(`saga/${id}`, { signal });
+  return told.ok ? { ok: true, value: { ...told.value, events: told.version } } : told;
+}
+
+/** A state has one time for each step: when it was done, or undone. A bar reaches from whatever ended before it to there. */
+function Steps({ saga }: { saga: Seen }): JSX.Element {
+  const start = Date.parse(saga.startedAt ?? ""), stands = isOpen(saga) || saga.status === "parked";
+  const ends = saga.steps.map((step) => (step.finishedAt ? Date.parse(step.finishedAt) - start : undefined)), known = ends.filter((end) => end !== undefined);
+  const whole = Math.max(1, ...known, (stands ? now.value : Date.parse(saga.endedAt ?? "")) - start || 0), share = (ms: number) => `${(100 * ms) / whole}%`;
+  return (
+    <ol class="plain steps">
+      {saga.steps.map((step, at) => {
+        const current = stands && at === saga.current, end = current ? whole : ends[at];
+        const begin = Math.max(0, ...known.filter((other) => other < (end ?? 0) || (other === end && (current || ends.indexOf(other) < at))));
+        const state = current ? stateOf({ ...saga, retry: retryOf(saga) }) : step.status;
+        return (
+          <li key={at} class={state}>
+            <strong>{step.name}</strong>
+            <span class="track" aria-hidden="true">{end !== undefined && <i style={{ left: share(begin), width: share(end - begin) }} />}</span>
+            <span class="muted">{state}{!current && end !== undefined && ` at ${lasting(end)}`}</span>
+            {step.fault && <p class="muted">{step.failedAttempts > 0 && `${counted(step.failedAttempts, "failed attempt")}, the last: `}{step.fault.message}</p>}
+          </li>
+        );
+      })}
+    </ol>
+  );
+}
+
+function Facts({ id, saga }: { id: string; saga: Seen }): JSX.Element {
+  return (
+    <dl class="facts small">
+      <dt>Definition</dt><dd>{saga.definition}, version {saga.version}</dd>
+      {saga.startedAt && <><dt>Started</dt><dd>{exactly(saga.startedAt)}</dd></>}
+      {saga.endedAt && <><dt>Ended</dt><dd>{exactly(saga.endedAt)}</dd></>}
+      {saga.status === "running" && saga.deadlineAt && !saga.pointOfNoReturnPassed && <><dt>Deadline</dt><dd><When at={saga.deadlineAt} /></dd></>}
+      {saga.pointOfNoReturnPassed && <><dt>Point of no return</dt><dd>passed</dd></>}
+      {saga.cause !== "none" && <><dt>Undone because</dt><dd>{causes[saga.cause]}</dd></>}
+      {saga.awaitedSignal && <><dt>Awaits</dt><dd>the signal <code>{saga.awaitedSignal}</code></dd></>}
+      {saga.signals.length > 0 && <><dt>Unused signals</dt><dd>{saga.signals.map((one) => one.name).join(", ")}</dd></>}
+      <dt>History</dt><dd><Link href={entityAddress(`saga/${id}`)}>{counted(saga.events, "event")}</Link></dd>
+    </dl>
+  );
+}
+
+export function SagaPage(): JSX.Element {
+  // The router leaves the escapes of such characters as # and : in.
+  const id = useParams<{ id: string }>().id.replace(/%[2-7][0-9a-f]/gi, decodeURIComponent), entity = `saga/${id}`;
+  const answer = useAnswer((signal) => read(id, signal), [id]), saga = answer.value, [wish, setWish] = useState<Wish>();
+  useEvents(saga && { entity }, usePaced(answer.again));
+  const standing = saga && { status: saga.status, retry: retryOf(saga) }, fault = standing?.retry?.fault ?? saga?.fault;
+  const acts = commandsFor(saga?.status === "running" || saga?.status === "parked" ? saga.status : undefined)
+    .filter((command) => command !== "cancel" || !saga?.pointOfNoReturnPassed)
+    .map((command) => (
+      <button key={command} type="button" onClick={() => setWish({ command, choose: these([id]), fields: command === "receive" ? { name: saga!.awaitedSignal } : {} })}>
+        {verbOf(command)}
+      </button>
+    ));
+  return (
+    <Page title={id} about={standing && <StateBadge saga={standing} />} acts={acts}>
+      <Loaded from={answer}>
+        {(seen) => (
+          <>
+            {fault && <p class={`notice anywhere ${seen.status === "parked" ? "bad" : isOpen(seen) ? "warn" : "neutral"}`}><code>{fault.code}</code> {sentence(fault.message)}</p>}
+            <section class="card stack"><h2>Steps</h2><Steps saga={seen} /></section>
+            <section class="card stack"><h2>About it</h2><Facts id={id} saga={seen} /></section>
+          </>
+        )}
+      </Loaded>
+      <Shown request={{ path: entityPath(entity) }} line={asMe("get", entity)} />
+      {wish && <ActDialog wish={wish} onClose={() => setWish(undefined)} />}
+    </Page>
+  );
+}

@@ -13,7 +13,8 @@ export function Heading({ title, class: names }: { title: string; class?: string
     if (shownAt === location.pathname) return;
     shownAt = location.pathname;
     scrollTo(0, 0);
-    heading.current?.focus({ preventScroll: true });
+    // Who is typing into a search that has led here goes on typing.
+    if (!document.activeElement?.hasAttribute("data-keeps-focus")) heading.current?.focus({ preventScroll: true });
   });
   return <h1 ref={heading} tabIndex={-1} class={names}>{title}</h1>;
 }

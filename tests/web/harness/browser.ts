@@ -10,7 +10,7 @@ export { eventually, password };
 export type RunningNode = Awaited<ReturnType<typeof startNode>>;
 type Settings = Record<string, string | undefined>;
 
-const patienceMs = 60_000;
+const patienceMs = 15_000;
 const widths = [320, 768, 1440];
 /** Where the pictures of all screens go; without it none are taken. */
 const pictures = process.env["BV_PICTURES"];

@@ -107,12 +107,27 @@ test("a German spreadsheet is tried, tells each line's fault, and is entered; it
   await page.getByText("No line is faulty.").waitFor();
 });
 
-test("a count is corrected", async () => {
+test("a count is corrected once, though the answer is lost and the form is sent again", async () => {
   await goTo(page, "Stock");
-  await command(button(page, "Correct BOARD-1"), { Difference: "-68", Reason: "stocktaking" }, "correct-stock");
-  await row(page, "BOARD-1").getByText("Low").waitFor();
+  await row(page, "BOARD-1").waitFor();
   await look(page, "stock");
-  assert.equal((await get<StockView.StockRow>("/api/inventory/BOARD-1")).available, 2);
+  await page.route("**/adjust", async (route) => { await route.fetch(); await route.fulfill({ status: 500 }); }, { times: 1 });
+  await button(page, "Correct BOARD-1").click();
+  await fill(dialog, { Difference: "-30", Reason: "stocktaking" });
+  await button(dialog, "Correct").click();
+  await dialog.getByRole("alert").waitFor();
+  await look(page, "correct-stock");
+  await submit(dialog);
+  assert.equal((await get<StockView.StockRow>("/api/inventory/BOARD-1")).available, 70 - 30);
+});
+
+test("without a network it says so and keeps what it shows; then it catches up", async () => {
+  await page.context().setOffline(true);
+  await page.getByText("No connection.").waitFor();
+  await api(node, "max", "POST", "/api/inventory/BOARD-1/adjustments", { delta: -38, reason: "warped" });
+  await row(page, "BOARD-1").waitFor();
+  await page.context().setOffline(false);
+  await row(page, "BOARD-1").getByText("Low").waitFor();
 });
 
 test("a coupon is made, changed and ended, and none is replaced by mistake", async () => {

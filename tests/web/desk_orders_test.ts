@@ -113,6 +113,8 @@ test("an order is found by an address that can be shared, and worked through", a
   assert.deepEqual((await orderOf("a:1")).toSend, [{ sku: "PEN-1", quantity: 2 }]);
   await command(button(page, "Ship"));
   await command(button(page, "Mark as delivered"));
+  // Its button is gone, and has handed the focus on.
+  await page.locator("main:focus").waitFor();
 
   await button(page, "Refund").click();
   await fill(dialog, { "What goes back": "amount", "Amount (USD)": "2,500,0" });
@@ -139,7 +141,7 @@ test("an order is found by an address that can be shared, and worked through", a
 test("returns are received, exchanged and declined", async () => {
   await button(page, "Return").click();
   await button(dialog, "Add item in exchange").click();
-  await fill(dialog, { "Fountain pen ": "1", SKU: "PEN-1", Reason: markup });
+  await fill(dialog, { "Fountain pen ": "1", "SKU in exchange": "PEN-1", Reason: markup });
   await look(page, "note-return");
   await submit(dialog);
   for (const quantity of [1, 2]) await api(node, "ann", "POST", "/api/orders/a:1/return-requests", { lines: [{ sku: "MUG-1", quantity }], reason: "chipped" });
@@ -183,6 +185,7 @@ test("a refund that is asked for is declined; invoices open, and the report adds
   assert.equal((await orderOf("c")).request, "none");
 
   await button(page, "Invoice").click();
+  await look(page, "papers");
   const [sheet] = await Promise.all([page.context().waitForEvent("page"), dialog.getByRole("link").click()]);
   await sheet.getByText("cem Arndt").waitFor();
   await sheet.close();

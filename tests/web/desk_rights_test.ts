@@ -56,10 +56,11 @@ test("an admin makes him a merchant, then staff; he is offered what he may", asy
 });
 
 test("staff ship an order with a sealed address, and a busy shop does not use up their reads", async () => {
-  let refused = 0;
-  clerk.on("response", (answer) => (refused += Number(answer.status() === 429)));
   await goTo(clerk, "Today");
-  const orders = 15, shipTo = { name: "Ann Arndt", line1: "Lindenallee 7", city: "Berlin", postalCode: "10115", country: "DE" };
+  await clerk.getByText("Orders to ship").waitFor();
+  let reads = 0;
+  clerk.on("response", (answer) => (reads += Number(answer.ok() && answer.url().includes("/api/"))));
+  const began = performance.now(), orders = 25, shipTo = { name: "Ann Arndt", line1: "Lindenallee 7", city: "Berlin", postalCode: "10115", country: "DE" };
   for (let at = 0; at < orders; ++at) {
     await api(node, key, "POST", "/api/cart/items", { sku: "MUG-1" });
     await api(node, key, "POST", "/api/orders", { orderId: `o${at}`, shipTo });
@@ -67,11 +68,12 @@ test("staff ship an order with a sealed address, and a busy shop does not use up
     await eventually("the cart is free", () => api(node, key, "GET", "/api/cart").then((cart) => !(cart["lines"] as unknown[]).length, () => true));
   }
   await clerk.getByRole("listitem").filter({ hasText: `Orders to ship${orders}` }).waitFor();
+  const seconds = (performance.now() - began) / 1000;
+  assert.ok(reads <= 50 + seconds, `${reads} reads in ${seconds} s`);
   await clerk.goto("/desk/orders/o0");
   await clerk.getByText("Lindenallee 7").waitFor();
   await command(button(clerk, "Ship"));
   assert.equal((await api(node, key, "GET", "/api/orders/o0"))["status"], "shipped");
-  assert.equal(refused, 0);
 });
 
 test("a webhook's secret is shown once and signs; its attempts are listed, and it is replayed", async () => {

@@ -41,7 +41,8 @@ function OfferFields({ of }: { of?: Offer }): JSX.Element {
         {kind === "takeAndPay" && <Whole label="Take" name="take" value={of?.take || 3} min={2} max={1000} required />}
         {kind === "takeAndPay" && <Whole label="Pay for" name="pay" value={of?.pay || 2} min={1} max={1000} required />}
       </div>
-      <details>
+      {/* The browser can point at a wrong field only while that is shown. */}
+      <details onInvalidCapture={(event) => (event.currentTarget.open = true)}>
         <summary>Limits</summary>
         <div class="fields">
           <When label="From" name="from" value={of?.from} />

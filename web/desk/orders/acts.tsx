@@ -82,7 +82,7 @@ function NoteReturn({ order, onDone }: About): JSX.Element {
     <CommandButton label="Return" title="Note a return" verb="Note it" says="The return is noted." send={send} onDone={onDone}>
       <UnitFields legend="Coming back" order={order} of={returnable(order)} />
       <Rows name="instead" noun="item in exchange" rows={[]} max={100}>
-        {(prefix) => <><Input label="SKU" name={`${prefix}sku`} pattern={skuPattern} required /><Whole label="Units" name={`${prefix}quantity`} value={1} min={1} required /></>}
+        {(prefix) => <><Input label="SKU in exchange" name={`${prefix}sku`} pattern={skuPattern} required /><Whole label="Units" name={`${prefix}quantity`} value={1} min={1} required /></>}
       </Rows>
       <Reason />
     </CommandButton>

@@ -54,7 +54,7 @@ export function Orders(): JSX.Element {
         </div>
         <Loaded from={orders}>
           {(page) => (
-            <List label="Orders" heads={[all, "Order", "Status", "#Total", "Placed", "Customer", "To"]} of={page} icon={tray} none="There are no such orders.">
+            <List label="Orders" heads={[all, "Order", "Status", "Placed", "Customer", "To", "#Total"]} of={page} icon={tray} none="There are no such orders.">
               {(one) => (
                 <tr key={one.id}>
                   <td class="tick">
@@ -63,10 +63,10 @@ export function Orders(): JSX.Element {
                   </td>
                   <td><OrderLink of={one} /></td>
                   <td><div class="row badges"><OrderStatus of={one} />{one.returnsOpen > 0 && <Badge tone="warn">Return open</Badge>}</div></td>
-                  <td class="number">{money(one.total)}</td>
-                  <td class="whole">{moment(one.placedAt!)}</td>
+                  <td class="whole muted">{moment(one.placedAt!)}</td>
                   <td class="clipped">{one.customer}</td>
-                  <td class="whole">{countryName(one.country)}</td>
+                  <td>{countryName(one.country)}</td>
+                  <td class="number last">{money(one.total)}</td>
                 </tr>
               )}
             </List>

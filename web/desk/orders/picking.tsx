@@ -7,7 +7,7 @@ import { list } from "../icons";
 import { List, some, Tabs, useChoice } from "../parts/lists";
 import { OrderLink, Postal } from "./labels";
 
-const rounds = { "20": "20 parcels", "50": "50", "500": "500" };
+const rounds = { "20": "20 parcels", "50": "50 parcels", "500": "500 parcels" };
 
 /** It does not follow events: a list must not change in the hand of who picks by it. */
 export function Picking(): JSX.Element {
@@ -26,7 +26,7 @@ export function Picking(): JSX.Element {
                   <td class="tick"><input type="checkbox" aria-label={`Picked ${one.sku}`} /></td>
                   <td class="number tick"><strong>{one.quantity}</strong></td>
                   <td class="whole">{one.sku}</td>
-                  <td>{one.name}</td>
+                  <td class="roomy">{one.name}</td>
                 </tr>
               )}
             </List>

@@ -6,6 +6,7 @@ import { Icon, lens } from "../../design/icon";
 import { Empty, Table } from "../../design/states";
 import { count } from "../../shared/format";
 import { useQuery } from "./address";
+import "./list.css";
 
 const typingPauseMs = 300;
 
@@ -71,8 +72,12 @@ interface ListProps<Item> {
 const Head = ({ text }: { text: string }): JSX.Element =>
   text[0] === "_" ? <th><span class="unseen">{text.slice(1)}</span></th> : text[0] === "#" ? <th class="number">{text.slice(1)}</th> : <th>{text}</th>;
 
+/** On a phone a row has no heads above it, and list.css puts these before its numbers. */
+const captionsOf = (heads: ListProps<unknown>["heads"]): Record<string, string> =>
+  Object.fromEntries(heads.flatMap((one, at) => (typeof one === "string" && one[0] === "#" ? [[`--caption-${at + 1}`, `"${one.slice(1)} "`]] : [])));
+
 export const List = <Item,>({ label, heads, of, icon, none, children }: ListProps<Item>): JSX.Element => (
-  <div class="stack">
+  <div class="list stack" style={captionsOf(heads)}>
     {of.items.length ? (
       <Table label={label}>
         <thead><tr>{heads.map((one, at) => (typeof one === "string" ? <Head key={at} text={one} /> : one))}</tr></thead>

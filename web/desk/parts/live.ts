@@ -4,7 +4,7 @@ import { useEvents, type Wanted } from "../../shared/use_events";
 /** Half of what a node grants a person as delivered; the rest is for what he clicks. */
 const msPerRead = 60_000 / 50, readsAtOnceMax = 30;
 /** The events of one checkout come within so long. */
-const gatherMs = 100;
+const gatherMs = 40;
 
 /** When the reads that were made so far are paid off. */
 let paidAt = 0;

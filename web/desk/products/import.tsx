@@ -10,7 +10,6 @@ import type { ProductImport } from "../../shared/client";
 import { count } from "../../shared/format";
 import { node } from "../../shared/node";
 import { useAct, useAnswer } from "../../shared/use_answer";
-import { locale } from "../../shared/words";
 import { useQuery } from "../parts/address";
 import { randomId } from "../parts/bytes";
 import { mistake } from "../parts/command";
@@ -88,7 +87,10 @@ export function Import(): JSX.Element {
   const here = useRef(true);
   useEffect(() => () => void (here.current = false), []);
 
-  const look = async (file: File | undefined, language = locale.value): Promise<void> => choose(file && { file, headings: await headingsOf(file, language) });
+  async function look(file: File | undefined, locale = ""): Promise<void> {
+    if (file !== chosen?.file) choose(undefined);
+    if (file) choose({ file, headings: await headingsOf(file, locale) });
+  }
   async function send(id: string, settings: ProductImport.Begin_Input): Promise<void> {
     const onSent = (bytes: number): boolean => (setSent(bytes), here.current);
     const done = await sending.run(() => (chosen?.file.size ? sendFile(id, chosen.file, settings, onSent) : mistake("the file is empty")));
@@ -111,10 +113,10 @@ export function Import(): JSX.Element {
           <Field label="CSV or NDJSON" hint="A new product needs sku, name, category and price.">
             <input type="file" accept=".csv,.tsv,.txt,.ndjson" required onChange={(event) => void look(event.currentTarget.files?.[0])} />
           </Field>
-          {chosen?.headings && <Settings headings={chosen.headings} onLocale={(language) => void look(chosen.file, language)} />}
+          {chosen?.headings && <Settings headings={chosen.headings} onLocale={(locale) => void look(chosen.file, locale)} />}
           {sending.busy && <Field label="Sending the file" hint="Leaving this page stops it."><progress max={chosen?.file.size} value={sent} /></Field>}
           <Refusal why={sending.problem} />
-          <div class="row end"><button class={enter ? undefined : "primary"} aria-disabled={sending.busy}>Check the file</button></div>
+          {chosen && <div class="row end"><button class={enter ? undefined : "primary"} aria-disabled={sending.busy}>Check the file</button></div>}
         </form>
       </Card>
       {/^[\w-]+$/.test(shown) && <Findings key={shown} id={shown} enter={enter} />}

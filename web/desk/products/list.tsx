@@ -42,7 +42,7 @@ function Line({ id, sku, name, category, price, regularPrice, details }: Row): J
       </td>
       <td>{category}</td>
       <td>{regularPrice ? <Badge tone="info">On sale</Badge> : <Publication of={details?.publication} />}</td>
-      <td class="number">{regularPrice && <s class="muted">{money(regularPrice)}</s>} {price && money(price)}</td>
+      <td class="number last">{regularPrice && <s class="muted">{money(regularPrice)}</s>} {price && money(price)}</td>
     </tr>
   );
 }

@@ -21,7 +21,7 @@ const shortDay = (day: string): string => new Date(day).toLocaleDateString(local
 
 const Row = ({ name, of }: { name: string; of: Desk.Figures }): JSX.Element => (
   <tr>
-    <th scope="row">{name}</th>
+    <th scope="row" class="whole">{name}</th>
     <td class="number">{count(of.units)}</td>
     {(Object.keys(amounts) as (keyof typeof amounts)[]).map((key) => <td key={key} class="number">{money({ minor: of[key], currency: of.currency })}</td>)}
   </tr>

@@ -13,7 +13,7 @@ interface Sum {
   minor: number;
 }
 /** Each order of the whole day; of a busier day, the sums until the moment that was asked about. */
-export type Takings = { each: (Sum & { at: number })[] } | { sums: Sum[] };
+export type Takings = { reads: number } & ({ each: (Sum & { at: number })[] } | { sums: Sum[] });
 
 const sumsOf = (page: OrdersByCustomer.OrderPage, sign: number): Sum[] =>
   (page.totals ?? []).map(({ orders, total }) => ({ currency: total.currency, orders: sign * orders, minor: sign * total.minor }));
@@ -22,7 +22,7 @@ async function askSums(from: Date, until: Date, signal: AbortSignal): Promise<Ou
   const ask = (status?: "cancelled") => node.query("ListOrders", { from, until, status, limit: 1, withTotals: true }, { signal });
   const [all, cancelled] = await Promise.all([ask(), ask("cancelled")]);
   if (!all.ok) return all;
-  return cancelled.ok ? { ok: true, value: { sums: [...sumsOf(all.value, 1), ...sumsOf(cancelled.value, -1)] } } : cancelled;
+  return cancelled.ok ? { ok: true, value: { reads: 3, sums: [...sumsOf(all.value, 1), ...sumsOf(cancelled.value, -1)] } } : cancelled;
 }
 
 /** Of the day that `at` is in. With `whole` the sums are not cut off at that moment: the browser's clock may be behind. */
@@ -35,7 +35,7 @@ export async function askTakings(at: number, whole: boolean, zone: string, signa
     if (sumsOf(page.value, 1).reduce((orders, one) => orders + one.orders, 0) > ordersChartedMax) break;
     rows.push(...page.value.items.filter((one) => one.status !== "cancelled"));
     cursor = page.value.nextCursor;
-    if (!cursor) return { ok: true, value: { each: rows.map((one) => ({ ...one.total, orders: 1, at: Date.parse(one.placedAt!) })) } };
+    if (!cursor) return { ok: true, value: { reads: pages + 1, each: rows.map((one) => ({ ...one.total, orders: 1, at: Date.parse(one.placedAt!) })) } };
   }
   return askSums(from, whole ? until : new Date(at), signal);
 }

@@ -18,7 +18,7 @@ import { useShop } from "../parts/shop";
 import { dayOf, hourOf, weekBefore } from "./calendar";
 import { askTakings, currenciesOf, curveOf, ordersChartedMax, sumOf, type Takings } from "./takings";
 
-const clockStepMs = 60_000, countedMax = 100, newestShown = 6;
+const clockStepMs = 60_000, countedMax = 100, newestShown = 6, readsOfWork = 5;
 const hours = Array.from({ length: 25 }, (_, hour) => `${hour}:00`);
 
 function useNow(): number {
@@ -108,7 +108,7 @@ export function Today(): JSX.Element {
   const work = useAnswer(askWork, []);
   // Sums are cut off at the time of day, and so grow old with it.
   useEffect(() => void (before.value && "sums" in before.value && before.again()), [Math.floor(now / clockStepMs)]);
-  useLive({ types: ["order"] }, 8, () => { today.again(); work.again(); });
+  useLive({ types: ["order"] }, readsOfWork + (today.value?.reads ?? 1), () => { today.again(); work.again(); });
   const date = new Date(now).toLocaleDateString(locale.value, { weekday: "long", day: "numeric", month: "long", timeZone: zone });
   return (
     <Page title="Today" about={`${date} (${zone}), beside the same hours of last week`}>

@@ -90,6 +90,14 @@ export async function cartOf(node: Node, name: string): Promise<Record<string, n
   return Object.fromEntries(lines.map((one) => [one.sku, one.quantity]));
 }
 
+export async function paidOrder(node: Node, name: string, items: Record<string, number>): Promise<string> {
+  const id = `${name}-${(await ordersOf(node, name)).length}`;
+  for (const [sku, quantity] of Object.entries(items)) await api(node, name, "POST", "/api/cart/items", { sku, quantity });
+  await api(node, name, "POST", "/api/orders", { orderId: id, shipTo: { name: "Ann Arndt", line1: "Lindenallee 7", city: "Berlin", postalCode: "10115", country: "DE" } });
+  await eventually("it is paid", async () => (await ordersOf(node, name))[0]?.status === "paid" && Object.keys(await cartOf(node, name)).length === 0);
+  return id;
+}
+
 /** Until the worker has the application, and sees this page's requests. */
 export const workerIsThere = (page: Page): Promise<unknown> =>
   eventually("the worker is there", () => page.evaluate(() => navigator.serviceWorker.controller?.state === "activated"));

@@ -5,7 +5,7 @@ import { test, type TestContext } from "node:test";
 import type { BrowserContextOptions, Page } from "playwright-core";
 import { api, eventually, judge, startShop, visit } from "./harness/browser";
 import { stock } from "./harness/showroom";
-import { addToCart, button, buyByKeyboard, cartOf, fillAddress, heading, holds, link, named, type Order, ordersOf, status } from "./shop_steps";
+import { addToCart, button, buyByKeyboard, cartOf, fillAddress, heading, holds, link, named, type Order, ordersOf, paidOrder, status } from "./shop_steps";
 
 const node = await startShop("dev");
 await stock(node, "--shipping");
@@ -19,14 +19,6 @@ async function open(t: TestContext, name: string, path: string, how: BrowserCont
 const usd = (minor: number) => ({ minor, currency: "USD" });
 const shown = (page: Page): Promise<string[]> => page.locator(".tile .name").allTextContents();
 const lists = (page: Page, names: string[]) => eventually(`the list is ${names}`, async () => String(await shown(page)) === String(names));
-
-async function paidOrder(name: string, items: Record<string, number>): Promise<string> {
-  const id = `${name}-${(await ordersOf(node, name)).length}`;
-  for (const [sku, quantity] of Object.entries(items)) await api(node, name, "POST", "/api/cart/items", { sku, quantity });
-  await api(node, name, "POST", "/api/orders", { orderId: id, shipTo: { name: "Ann Arndt", line1: "Lindenallee 7", city: "Berlin", postalCode: "10115", country: "DE" } });
-  await eventually("it is paid", async () => (await ordersOf(node, name))[0]?.status === "paid" && Object.keys(await cartOf(node, name)).length === 0);
-  return id;
-}
 
 test("a first-time visitor buys with the keyboard alone", async (t) => {
   await buyByKeyboard(await open(t, "first", "/shop"));
@@ -172,7 +164,7 @@ test("a wallet pays; when it has been emptied meanwhile, the form stays and a ca
 });
 
 test("an order's status is live; it has an invoice, and goods can be returned", async (t) => {
-  const id = await paidOrder("ola", { "MUG-2": 2, "NOTE-A5": 1 }), page = await open(t, "ola", "/shop/orders");
+  const id = await paidOrder(node, "ola", { "MUG-2": 2, "NOTE-A5": 1 }), page = await open(t, "ola", "/shop/orders");
   await link(page, /^Order .* Paid/).waitFor();
   await api(node, "mia", "POST", `/api/orders/${id}/parcels`, { carrier: "Post", trackingCode: "0034 0434 1610" });
   await link(page, /^Order .* Shipped/).waitFor();
@@ -181,13 +173,8 @@ test("an order's status is live; it has an invoice, and goods can be returned", 
   const following = page.waitForResponse((one) => one.url().includes("/events/stream") && one.url().includes(id));
   await link(page, /^Order /).click();
   await Promise.all([following, status(page, "Shipped")]);
-  const seen = await page.getByRole("status", { name: "Status" }).evaluateHandle((badge) => ({
-    at: new Promise<number>((painted) => new MutationObserver(() => requestAnimationFrame(() => painted(Date.now()))).observe(badge, { subtree: true, characterData: true })),
-  }));
-  const sent = Date.now();
   await api(node, "mia", "POST", `/api/orders/${id}/deliver`, {});
   await status(page, "Delivered");
-  t.diagnostic(`from the command to the screen: ${(await seen.evaluate((it) => it.at)) - sent} ms (aim: 200 from its commit)`);
 
   const [file] = await Promise.all([page.waitForEvent("download"), button(page, "Invoice").click()]);
   assert.match(readFileSync(await file.path(), "utf8"), /Invoice I-\d{6}/);
@@ -205,7 +192,7 @@ test("an order's status is live; it has an invoice, and goods can be returned", 
 });
 
 test("what has not left is cancelled, in part or whole", async (t) => {
-  const page = await open(t, "cem", `/shop/orders/${await paidOrder("cem", { "MUG-1": 3 })}`);
+  const page = await open(t, "cem", `/shop/orders/${await paidOrder(node, "cem", { "MUG-1": 3 })}`);
   await button(page, "Cancel order").click();
   await button(page, "One less").dblclick();
   await judge(page, "shop-cancel");

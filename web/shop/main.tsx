@@ -1,11 +1,11 @@
 import { render } from "preact";
 import { Route, Switch } from "wouter-preact";
+import { late } from "../design/late";
 import { NoSuchPage } from "../design/page";
 import { workOffline } from "../shared/offline";
 import { keepCart } from "./cart/cart";
 import { Catalogue } from "./catalogue/catalogue";
 import { Frame } from "./frame";
-import { late } from "./late";
 import { watchShopper, withRights } from "./shopper";
 import { speakAsChosen } from "./words/language";
 

@@ -137,6 +137,7 @@ void inspection::list(const caller& who, list_question asked, door::handler<enti
     said = failure(error_kind::forbidden, "scope_missing",
                    "a list of every " + asked.of.name() + " takes the scope " + std::string(what.scope) +
                        schema::vocabulary::for_anybodys + ", which " + who.principal() + " does not have");
+  if (const auto all = authorize_withheld(who, asked.of); said && !all) said = failure(all.error());
   entities.audit(who, what, nullptr, said ? nullptr : &said.error());
   if (!said) return answer(failure(said.error()));
   parts_->read<entities_listed>(
@@ -148,6 +149,7 @@ void inspection::newest(const caller& who, const entity_key& entity, std::option
                         std::size_t count_max, door::handler<newest_events> answer) const {
   const auto* const contract = parts_->source.contracts.find(entity.type());
   if (!contract) return answer(failure(unknown_type(entity.type())));
+  if (const auto all = authorize_withheld(who, *contract); !all) return answer(failure(all.error()));
   const auto make = [=, p = parts_]() -> result<newest_events> {
     BV_ASSIGN(const auto version, p->inside.version_of(entity));
     if (version == 0) return failure(no_such_entity(entity));
@@ -165,6 +167,7 @@ void inspection::state_at(const caller& who, const entity_key& entity, std::uint
                           door::handler<runtime::state_change> answer) const {
   const auto* const contract = parts_->source.contracts.find(entity.type());
   if (!contract) return answer(failure(unknown_type(entity.type())));
+  if (const auto all = authorize_withheld(who, *contract); !all) return answer(failure(all.error()));
   const auto make = [=, p = parts_]() -> result<runtime::state_change> {
     BV_ASSIGN(auto found, p->inside.state_at(entity, version));
     if (found.before) BV_TRY(p->open(contract->state(), *found.before));
@@ -186,6 +189,7 @@ void inspection::try_out(const caller& who, runtime::command_request request, sc
                          door::handler<std::string> answer) const {
   const auto what = parts_->entities.prepare(who, request);
   if (!what) return answer(failure(what.error()));
+  if (const auto all = authorize_withheld(who, *what->of); !all) return answer(failure(all.error()));
   const auto tell = [=](const result<trial_shown>& shown) {
     answer(shown ? trial_json(*what->of, *shown, times) : failure(shown.error()));
   };
@@ -205,7 +209,8 @@ void inspection::trace(const caller& who, clearance of, std::string trace_id, ti
   const auto shown = [p = parts_, of = std::move(of)](const runtime::logged_event& event) {
     const auto* const contract = p->source.contracts.find(event.entity.type());
     const auto* const type = contract ? contract->find_event(event.ordinal) : nullptr;
-    return type && of.filter().wants({event.offset, contract->name(), type->type, event.entity, event.at, {}});
+    return type && of.filter().shows(event) &&
+           of.filter().wants({event.offset, contract->name(), type->type, event.entity, event.at, {}});
   };
   const auto make = [=, p = parts_]() -> result<runtime::trace_found> {
     BV_ASSIGN(auto found, p->inside.find_trace({.id = trace_id, .near = near, .shown = shown}));

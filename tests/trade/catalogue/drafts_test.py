@@ -77,6 +77,17 @@ class drafts_test(unittest.TestCase):
         self.publish("draft")
         self.assertEqual([line.next()["event"]["payload"]["name"] for line in lines], ["published", "published", "secret"])
 
+    def test_the_consoles_requests_are_no_way_round(self) -> None:
+        scopes = ("product:read:any", "product:write")
+        stranger, staff, draft = token(*scopes), token(*scopes, "catalogue:read"), "/api/actors/product/draft"
+        for path, body in (("/api/actors/product", None), (f"{draft}/events/newest", None), (f"{draft}/versions/1", None), (f"{draft}/update/try", {"name": "x"})):
+            told = [self.node.request("POST" if body else "GET", path, body, headers=shown(who)) for who in (stranger, staff)]
+            self.assertEqual([one.status for one in told], [403, 200], path)
+            self.assertIn("catalogue:read", told[0].json["detail"])
+        trace = self.node.request("GET", f"{draft}/events", headers=shown(staff)).json["items"][0]["traceId"]
+        found = [self.node.request("GET", f"/api/traces/{trace}", headers=shown(who)).json["items"] for who in (stranger, staff)]
+        self.assertEqual([bool(events) for events in found], [False, True])
+
     def test_a_webhook_is_no_way_round(self) -> None:
         wish = {"url": f"http://127.0.0.1:{self.node.port}/healthz", "events": ["product"], "secret": "whsec_" + "A" * 32}
         refused = self.node.request("POST", "/api/webhooks", wish, headers=shown(token("webhook:manage:any", "product:read"))).json

@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { Link } from "wouter-preact";
 import { Page } from "../../design/page";
 import { useAnswer } from "../../shared/use_answer";
@@ -7,28 +7,11 @@ import { useEvents } from "../../shared/use_events";
 import { entityAddress, entityPath } from "../contracts/addresses";
 import { call, queryOf } from "../contracts/calls";
 import type { Contracts, EntityType } from "../contracts/contracts";
+import { usePaced } from "../pace";
 import { useAddressPart } from "./address_part";
 import { Commands } from "./commands";
 import { eventsShown, History, type Newest } from "./history";
 import { presentOf, StateCard } from "./state_card";
-
-/** Each look is two reads, and a node that checks its callers allows a hundred a minute. */
-const betweenLooksMs = 2000;
-
-/** Calls `look` at once, or when it is time again. */
-function usePaced(look: () => void): () => void {
-  const pace = useRef<{ timer?: ReturnType<typeof setTimeout> | undefined; wanted?: boolean }>({}).current;
-  useEffect(() => () => clearTimeout(pace.timer), []);
-  return function paced() {
-    pace.wanted = pace.timer !== undefined;
-    if (pace.wanted) return;
-    look();
-    pace.timer = setTimeout(() => {
-      pace.timer = undefined;
-      if (pace.wanted) paced();
-    }, betweenLooksMs);
-  };
-}
 
 export function EntityPage({ type, id, contracts }: { type: EntityType; id: string; contracts: Contracts }): JSX.Element {
   const entity = `${type.name}/${id}`, named = useAddressPart("version"), version = /^\d{1,15}$/.test(named) ? Number(named) : undefined;

@@ -1,15 +1,13 @@
 import { Route } from "wouter-preact";
 import { NoSuchPage } from "../../design/page";
 import { Loaded } from "../../design/states";
+import { idOf } from "../../shared/path_ids";
 import { type Contracts, useContracts } from "../contracts/contracts";
 import "./entities.css";
 import { EntityPage } from "./entity_page";
 import { TracePage } from "./trace_page";
 import { TypePage } from "./type_page";
 import { TypesPage } from "./types_page";
-
-/** The router leaves escapes of such characters as # and & in; no id has a % of its own. */
-const plain = (segment: string): string => segment.replace(/%([2-7][0-9a-f])/gi, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
 
 type Parts = Partial<Record<"type" | "id" | "trace", string>>;
 
@@ -18,7 +16,7 @@ function pageOf(contracts: Contracts, { type, id, trace }: Parts) {
   if (!type) return <TypesPage contracts={contracts} />;
   const of = contracts.types.get(type);
   if (!of) return <NoSuchPage home="/console/entities" />;
-  return id ? <EntityPage key={`${type}/${id}`} type={of} id={plain(id)} contracts={contracts} /> : <TypePage key={type} type={of} />;
+  return id ? <EntityPage key={`${type}/${id}`} type={of} id={idOf(id)} contracts={contracts} /> : <TypePage key={type} type={of} />;
 }
 
 const FromContracts = ({ params }: { params: Parts }) => <Loaded from={useContracts()}>{(contracts) => pageOf(contracts, params)}</Loaded>;

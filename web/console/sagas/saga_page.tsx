@@ -1,11 +1,12 @@
 // Reads the saga's state and none of its events, so it opens as quickly after 20,000 of them.
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { Link, useParams } from "wouter-preact";
+import { Link } from "wouter-preact";
 import { Page } from "../../design/page";
 import { Loaded } from "../../design/states";
 import type { Saga } from "../../shared/client";
 import { node } from "../../shared/node";
+import { useIdInPath } from "../../shared/path_ids";
 import { type Outcome, useAnswer } from "../../shared/use_answer";
 import { useEvents } from "../../shared/use_events";
 import { sentence } from "../../shared/words";
@@ -70,8 +71,7 @@ function Facts({ id, saga }: { id: string; saga: Seen }): JSX.Element {
 }
 
 export function SagaPage(): JSX.Element {
-  // The router leaves the escapes of such characters as # and : in.
-  const id = useParams<{ id: string }>().id.replace(/%[2-7][0-9a-f]/gi, decodeURIComponent), entity = `saga/${id}`;
+  const id = useIdInPath(), entity = `saga/${id}`;
   const answer = useAnswer((signal) => read(id, signal), [id]), saga = answer.value, [wish, setWish] = useState<Wish>();
   useEvents(saga && { entity }, usePaced(answer.again));
   const standing = saga && { status: saga.status, retry: retryOf(saga) }, fault = standing?.retry?.fault ?? saga?.fault;

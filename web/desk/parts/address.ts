@@ -1,5 +1,5 @@
 // What a view shows stands in its address.
-import { useLocation, useParams, useSearch } from "wouter-preact";
+import { useLocation, useSearch } from "wouter-preact";
 
 export type Changes = Record<string, string | undefined>;
 
@@ -19,8 +19,5 @@ export function useQuery(): Query {
   };
   return { get: (name) => now.get(name) ?? "", href, go: (changes, replace = false) => navigate(href(changes), { replace }) };
 }
-
-/** The `:id` of the route. The router leaves signs such as : and @ encoded. */
-export const useIdInPath = (): string => (useParams<{ id: string }>().id ?? "").replace(/%[2-7][0-9a-f]/gi, decodeURIComponent);
 
 export const addressOf = (place: "orders" | "products" | "webhooks", id: string): string => `/desk/${place}/${encodeURIComponent(id)}`;

@@ -23,11 +23,11 @@ export async function eventually(what, look) {
   assert.fail(`${what}: not within 60 s`);
 }
 
-export async function startBrowser() {
+export async function startBrowser(...options) {
   const { chromium } = (await library("playwright-core")).default;
   const browser = await chromium.launch({
     executablePath: process.env.PATH.split(delimiter).map((folder) => join(folder, "chromium")).find(existsSync),
-    args: ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
+    args: ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", ...options],
   });
   after(() => browser.close());
   return browser;

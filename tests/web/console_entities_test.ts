@@ -2,16 +2,15 @@
 // contract with what Lua has no words for.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { after, test } from "node:test";
+import { test } from "node:test";
 import type { Page } from "playwright-core";
+import { press, temporaryFolder } from "./console_domain";
 import { api, judge, startShop, visit, visitAs } from "./harness/browser";
 
 const program = process.argv[2]!;
-const folder = mkdtempSync(join(tmpdir(), "bv-console-"));
-after(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 const manual = readFileSync(join(process.env["BV_ROOT"]!, "docs/lua.md"), "utf8");
 writeFileSync(join(folder, "cinema.lua"), [...manual.matchAll(/^```lua file=cinema\.lua\n(.*?)^```$/gms)].map(([, block]) => block).join(""));
 writeFileSync(join(folder, "parcel.capnp"), `@0xd3c1a5e07b6f4a21;
@@ -32,7 +31,6 @@ struct Event { union { routed @0 :Route; lost @1 :Door; } }
 const node = await startShop("dev", { BV_LUA_FILES: join(folder, "cinema.lua"), BV_REMOTE_AGGREGATES: `${join(folder, "parcel.capnp")} unix:${join(folder, "nobody.sock")}` });
 
 const card = (page: Page, title: string) => page.locator("section", { has: page.getByRole("heading", { name: title, exact: true }) });
-const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
 const type = (page: Page, label: string, text: string) => page.getByLabel(label, { exact: true }).fill(text);
 const marks = async (within: ReturnType<typeof card>) => (await within.locator("del, ins").allTextContents()).map((one) => one.trim());
 
@@ -49,7 +47,8 @@ test("a domain from outside has docs, forms, history and a past", async () => {
   await type(page, "Id, or how it begins", "late#1");
   await page.keyboard.press("Enter");
   await page.getByText("It does not exist yet.").waitFor();
-  assert.deepEqual(await page.getByLabel("Name").locator("option").allTextContents(), ["schedule", "hold", "release", "book"]);
+  assert.deepEqual(await page.getByLabel("Name").locator("option").allTextContents(), ["book", "hold", "release", "schedule"]);
+  await page.getByLabel("Name").selectOption("schedule");
   await type(page, "film", "<b>Metropolis</b>");
   await type(page, "seats 1", "A1");
   await press(page, "Add to seats");
@@ -79,7 +78,7 @@ test("a domain from outside has docs, forms, history and a past", async () => {
   assert.deepEqual((await card(page, "History").locator(".happened > summary").allTextContents()).map((one) => one.split(" ")[0]), ["held", "scheduled"]);
   await press(page, "State at version 2");
   await page.getByText("After event 2").waitFor();
-  assert.deepEqual((await marks(card(page, "State"))).slice(0, 2), ["was free", "now held"]);
+  assert.deepEqual((await marks(card(page, "State"))).map((one) => one.replace(/^now bookingIdb1.*A2$/, "the hold")), ["the hold", "was free", "now held"]);
   await page.getByLabel("Name").selectOption("hold");
   await card(page, "History").getByText("held").click();
   await judge(page, "entities-version");
@@ -107,7 +106,7 @@ test("a form has unions, instants, choices and long numbers, and its lines run i
   assert.equal(await page.getByLabel("number").getAttribute("aria-invalid"), "true");
   await judge(page, "entities-union");
 
-  await page.goto("/console/entities/screening/o'clock");
+  await page.goto("/console/entities/screening/o'clock?command=schedule");
   await press(page, "As JSON");
   await type(page, "Fields as JSON", JSON.stringify({ film: "It's $HOME", seats: ["A1"], price: { minor: 1, currency: "USD" }, account: "odeon" }));
   const lines = await card(page, "Command").locator("pre").allTextContents();
@@ -147,7 +146,7 @@ test("lists and histories come in pages, and a trace shows all entities of a che
   await page.getByRole("heading", { name: "Time line" }).waitFor();
   const lanes = await card(page, "Time line").getByRole("link").allTextContents();
   assert.deepEqual(lanes.slice(0, 2), ["cart/shopper39", "saga/checkout-first"]);
-  assert.ok(lanes.includes("order/first") && lanes.includes("stock/MUG-1"), lanes.join());
+  assert.ok(lanes.includes("order/first") && lanes.includes("inventory/MUG-1"), lanes.join());
   await judge(page, "entities-trace");
   await card(page, "Events").getByRole("link", { name: "order/first" }).first().click();
   await page.getByText("After event 1,").waitFor();

@@ -1,4 +1,4 @@
-// The desk where people log in, with the rate limits as they are delivered.
+// The desk where people log in, with the rate limits as they are delivered for all but admins: the test asks as one.
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -11,7 +11,7 @@ import { serve } from "../protocols/access/clients/node.mjs";
 import { button, command, goTo, look, markup, row } from "./desk_steps";
 import { api, eventually, startShop, visit, visitAs } from "./harness/browser";
 
-const node = await startShop("jwt", { BV_OUTBOUND_ALLOWED_NETWORKS: "127.0.0.1/32", BV_RATES_READS_PER_PRINCIPAL: undefined });
+const node = await startShop("jwt", { BV_OUTBOUND_ALLOWED_NETWORKS: "127.0.0.1/32", BV_RATES_READS_PER_PRINCIPAL: undefined, BV_RATES_ROLES: "admin 100000" });
 const key = `Bearer ${(await node.bvMeanwhile("access", "key", "checker", "--role", "admin")).stdout.trim()}`;
 const admin = await visitAs(node, "boss@example.com", ["admin"], "/desk/staff");
 const clerk = await visitAs(node, "clerk@example.com", [], "/desk/orders");
@@ -64,7 +64,7 @@ test("staff ship an order with a sealed address, and a busy shop does not use up
   for (let at = 0; at < orders; ++at) {
     await api(node, key, "POST", "/api/cart/items", { sku: "MUG-1" });
     await api(node, key, "POST", "/api/orders", { orderId: `o${at}`, shipTo });
-    await eventually("it is paid", () => api(node, key, "GET", "/api/orders?status=paid").then((page) => (page["items"] as unknown[]).length > at));
+    await eventually("it is paid", () => api(node, key, "GET", "/api/orders?status=paid&limit=100").then((page) => (page["items"] as unknown[]).length > at));
     await eventually("the cart is free", () => api(node, key, "GET", "/api/cart").then((cart) => !(cart["lines"] as unknown[]).length, () => true));
   }
   await clerk.getByRole("listitem").filter({ hasText: `Orders to ship${orders}` }).waitFor();

@@ -14,6 +14,8 @@ export interface Place {
   /** The first place is the application's own address; the others are below it. */
   href: string;
   icon: string;
+  /** Below which more of its views are. */
+  alsoAt?: string;
 }
 
 interface WorkplaceProps {
@@ -27,7 +29,7 @@ interface WorkplaceProps {
 export function Workplace({ name, places, tools, children }: WorkplaceProps): JSX.Element {
   const [at] = useLocation(), [open, setOpen] = useState(false);
   useEffect(() => setOpen(false), [at]);
-  const here = places.findLast((one) => `${at}/`.startsWith(`${one.href}/`));
+  const here = places.findLast((one) => [one.href, one.alsoAt].some((base) => base && `${at}/`.startsWith(`${base}/`)));
   return (
     <>
       <Announcements />

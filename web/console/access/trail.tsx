@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { Link } from "wouter-preact";
 import { Field } from "../../design/field";
+import "../../design/list.css";
 import { Badge, Empty, Loaded, Table } from "../../design/states";
 import type { Audit, Envelope } from "../../shared/client";
 import { count } from "../../shared/format";
@@ -41,25 +42,27 @@ function questionOf({ who, action, about, outcome }: Audit.Entry) {
 }
 
 const Entries = ({ entries, filter }: { entries: Audit.Noted[]; filter: Record<string, string | undefined> }): JSX.Element => (
-  <Table label="Entries, newest first">
-    <thead><tr><th>When</th><th>Who</th><th>What</th><th>Outcome</th><th>From</th></tr></thead>
-    <tbody>
-      {entries.map(({ number, entry }) => {
-        const why = questionOf(entry);
-        return (
-          <tr key={number}>
-            <td class="unbroken muted">{entry.at && exactly(entry.at)}</td>
-            <td class="principal one-line" title={entry.who}>{entry.who || "the system"}</td>
-            <td class="prose">{entry.action} <span class="muted">{entry.about}</span>{entry.detail && <p class="muted">{entry.detail}</p>}</td>
-            <td class="unbroken">
-              <Badge tone={entry.outcome === "ok" ? "neutral" : "bad"}>{entry.outcome}</Badge> {why && <Link href={`/console/access${queryOf({ ...why, ...filter })}`} onClick={() => scrollTo(0, 0)}>Why?</Link>}
-            </td>
-            <td class="unbroken muted">{entry.wire} {entry.network}</td>
-          </tr>
-        );
-      })}
-    </tbody>
-  </Table>
+  <div class="list">
+    <Table label="Entries, newest first">
+      <thead><tr><th>When</th><th>Who</th><th>What</th><th>Outcome</th><th>From</th></tr></thead>
+      <tbody>
+        {entries.map(({ number, entry }) => {
+          const why = questionOf(entry);
+          return (
+            <tr key={number}>
+              <td class="unbroken muted">{entry.at && exactly(entry.at)}</td>
+              <td class="principal one-line" title={entry.who}>{entry.who || "the system"}</td>
+              <td class="prose">{entry.action} <span class="muted">{entry.about}</span>{entry.detail && <p class="muted">{entry.detail}</p>}</td>
+              <td class="unbroken">
+                <Badge tone={entry.outcome === "ok" ? "neutral" : "bad"}>{entry.outcome}</Badge> {why && <Link href={`/console/access${queryOf({ ...why, ...filter })}`} onClick={() => scrollTo(0, 0)}>Why?</Link>}
+              </td>
+              <td class="unbroken muted">{entry.wire} {entry.network}</td>
+            </tr>
+          );
+        })}
+      </tbody>
+    </Table>
+  </div>
 );
 
 export function Trail(): JSX.Element {

@@ -1,4 +1,5 @@
 import type { JSX } from "preact";
+import "../../design/list.css";
 import { Page } from "../../design/page";
 import { Badge, Loaded, Table } from "../../design/states";
 import { count } from "../../shared/format";
@@ -39,24 +40,28 @@ function Tables(seen: Seen): JSX.Element {
   const { metrics } = seen, urgency = (name: string) => 2 * metrics.of("bv_projection_failed", name) + metrics.of("bv_projection_rebuilding", name);
   return (
     <>
-      <Table label="Read models and their lag">
-        <thead><tr><th>Read model</th><th>State</th><th class="number">Events behind</th></tr></thead>
-        <tbody>
-          {metrics.each("bv_projection_lag_events").sort(([a], [b]) => urgency(b) - urgency(a)).map(([name, lag]) => (
-            <tr key={name}><th scope="row">{name}</th><td><State name={name} {...seen} /></td><td class="number">{count(lag)}</td></tr>
-          ))}
-        </tbody>
-      </Table>
-      <section class="stack">
-        <h2>Other followers of the log</h2>
-        <Table label="Subscriptions">
-          <thead><tr><th>Subscription</th><th class="number">Handled again</th><th class="number">Events behind</th></tr></thead>
+      <div class="list" style={{ "--caption-3": '"Behind "' }}>
+        <Table label="Read models and their lag">
+          <thead><tr><th>Read model</th><th>State</th><th class="number">Events behind</th></tr></thead>
           <tbody>
-            {metrics.each("bv_subscription_lag_events").map(([name, lag]) => (
-              <tr key={name}><th scope="row">{name}</th><td class="number">{count(metrics.of("bv_subscription_retries_total", name))}</td><td class="number">{count(lag)}</td></tr>
+            {metrics.each("bv_projection_lag_events").sort(([a], [b]) => urgency(b) - urgency(a)).map(([name, lag]) => (
+              <tr key={name}><th scope="row">{name}</th><td><State name={name} {...seen} /></td><td class="number">{count(lag)}</td></tr>
             ))}
           </tbody>
         </Table>
+      </div>
+      <section class="stack">
+        <h2>Other followers of the log</h2>
+        <div class="list" style={{ "--caption-2": '"Again "', "--caption-3": '"Behind "' }}>
+          <Table label="Subscriptions">
+            <thead><tr><th>Subscription</th><th class="number">Handled again</th><th class="number">Events behind</th></tr></thead>
+            <tbody>
+              {metrics.each("bv_subscription_lag_events").map(([name, lag]) => (
+                <tr key={name}><th scope="row">{name}</th><td class="number">{count(metrics.of("bv_subscription_retries_total", name))}</td><td class="number">{count(lag)}</td></tr>
+              ))}
+            </tbody>
+          </Table>
+        </div>
       </section>
       <Shown request={{ path: "/metrics" }} />
     </>

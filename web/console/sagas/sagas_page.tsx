@@ -2,6 +2,7 @@ import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Link } from "wouter-preact";
 import { Field } from "../../design/field";
+import "../../design/list.css";
 import { Page } from "../../design/page";
 import { Empty, Loaded, Refusal, Table } from "../../design/states";
 import { count } from "../../shared/format";
@@ -53,22 +54,24 @@ function Errors({ rows, filter }: { rows: Row[]; filter: Filter }): JSX.Element 
 }
 
 const Rows = ({ rows }: { rows: Row[] }): JSX.Element => (
-  <Table label="Sagas, newest first">
-    <thead><tr><th>Saga</th><th>State</th><th>Latest error</th><th class="number">Started</th></tr></thead>
-    <tbody>
-      {rows.map((one) => {
-        const { step, code, message } = one.retry?.fault ?? one;
-        return (
-          <tr key={one.id}>
-            <td class="unbroken"><Link href={sagaAddress(one.id)}>{one.id}</Link></td>
-            <td class="unbroken"><StateBadge saga={one} /></td>
-            <td class="prose">{code && <>{step && <span class="muted">{step}: </span>}{message}</>}</td>
-            <td class="number muted"><When at={one.startedAt} /></td>
-          </tr>
-        );
-      })}
-    </tbody>
-  </Table>
+  <div class="list">
+    <Table label="Sagas, newest first">
+      <thead><tr><th>Saga</th><th>State</th><th>Latest error</th><th class="number">Started</th></tr></thead>
+      <tbody>
+        {rows.map((one) => {
+          const { step, code, message } = one.retry?.fault ?? one;
+          return (
+            <tr key={one.id}>
+              <td class="unbroken"><Link href={sagaAddress(one.id)}>{one.id}</Link></td>
+              <td class="unbroken"><StateBadge saga={one} /></td>
+              <td class="prose">{code && <>{step && <span class="muted">{step}: </span>}{message}</>}</td>
+              <td class="number muted"><When at={one.startedAt} /></td>
+            </tr>
+          );
+        })}
+      </tbody>
+    </Table>
+  </div>
 );
 
 /** The list, kept current, and what is known of its retries. */

@@ -3,10 +3,10 @@ import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { Link } from "wouter-preact";
 import { Icon, lens } from "../../design/icon";
+import "../../design/list.css";
 import { Empty, Table } from "../../design/states";
 import { count } from "../../shared/format";
 import { useQuery } from "./address";
-import "./list.css";
 
 const typingPauseMs = 300;
 

@@ -9,7 +9,7 @@ intake_dep = declare_dependency(link_with: intake_lib, include_directories: root
 
 edge_lib = static_library('bv_edge', 'addresses.cpp', 'cluster_json.cpp', 'descriptors.cpp', 'listening_socket.cpp', 'trial_json.cpp',
   'rights/authorize.cpp', 'door/bulkhead.cpp', 'rights/caller.cpp', 'door/credentials.cpp', 'door/door.cpp', 'door/guard.cpp', 'door/inspection.cpp', 'door/owners.cpp', 'door/places.cpp',
-  'door/open_views.cpp', 'door/saga_end.cpp', 'door/sealed_node.cpp', 'door/throttle.cpp', 'door/weigh.cpp', 'rights/withheld.cpp',
+  'rights/open_views.cpp', 'door/saga_end.cpp', 'door/sealed_node.cpp', 'door/throttle.cpp', 'door/weigh.cpp', 'rights/withheld.cpp',
   'policy/compile.cpp', 'policy/decide.cpp', 'policy/names.cpp', 'policy/syntax.cpp', 'policy/tokens.cpp',
   'live/audience.cpp', 'live/event_page.cpp', 'live/hub.cpp', 'live/log_merge.cpp',
   include_directories: root_inc, dependencies: [intake_dep, local_dep, runtime_dep, threads_dep])

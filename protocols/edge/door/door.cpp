@@ -6,10 +6,10 @@
 
 #include "protocols/edge/cluster_json.hpp"
 #include "protocols/edge/door/inspection.hpp"
-#include "protocols/edge/door/open_views.hpp"
 #include "protocols/edge/door/reading_room.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/edge/live/log_merge.hpp"
+#include "protocols/edge/rights/open_views.hpp"
 #include "protocols/schema/nearest.hpp"
 #include "protocols/schema/tombstone.hpp"
 

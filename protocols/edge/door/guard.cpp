@@ -9,13 +9,13 @@
 
 #include "actors/runtime/shard_of.hpp"
 #include "protocols/edge/door/bulkhead.hpp"
-#include "protocols/edge/door/open_views.hpp"
 #include "protocols/edge/door/own_ids.hpp"
 #include "protocols/edge/door/owners.hpp"
 #include "protocols/edge/door/places.hpp"
 #include "protocols/edge/door/saga_end.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/edge/door/weigh.hpp"
+#include "protocols/edge/rights/open_views.hpp"
 #include "protocols/schema/message.hpp"
 #include "protocols/schema/wire_layout.hpp"
 

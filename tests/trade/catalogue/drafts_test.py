@@ -1,5 +1,5 @@
 """What is not published is for who has `catalogue:read`, on every wire."""
-# covers: protocols/edge/rights/withheld.cpp protocols/edge/door/open_views.cpp
+# covers: protocols/edge/rights/withheld.cpp protocols/edge/rights/open_views.cpp
 import json
 import unittest
 from pathlib import Path

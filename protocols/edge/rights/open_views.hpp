@@ -2,7 +2,9 @@
 
 #include <vector>
 
-#include "protocols/edge/live/event_source.hpp"
+#include "actors/runtime/gateway.hpp"
+#include "actors/runtime/log/event_log.hpp"
+#include "protocols/schema/contract.hpp"
 
 /// What somebody is shown who may not see what a contract withholds (`$Bv.withheld`). Streams have it in their filter.
 namespace bv::edge {

@@ -1,4 +1,4 @@
-#include "protocols/edge/door/open_views.hpp"
+#include "protocols/edge/rights/open_views.hpp"
 
 #include <utility>
 

@@ -1,6 +1,6 @@
 // The storefront when the network or the node is away, in a shop that has nothing but the sample data.
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { test, type TestContext } from "node:test";
 import { api, eventually, judge, startShop, visit } from "./harness/browser";
 import { addToCart, button, cartOf, fillAddress, heading, holds, link, named, ordersOf, status, workerIsThere } from "./shop_steps";
 
@@ -73,9 +73,9 @@ test("two tabs, one of them offline, agree afterwards, and nothing is added twic
   assert.deepEqual(await cartOf(node, "tom"), { "MUG-1": 2, "MUG-2": 2 });
 });
 
-test("a node is killed during checkout: the buyer sees a delay, and there is one order", async (t) => {
-  await api(node, "kim", "POST", "/api/cart/items", { sku: "KETTLE-1" });
-  const page = await visit(node, "/shop/checkout", { ...named(node, "kim"), serviceWorkers: "block" });
+async function killDuringCheckout(t: TestContext, buyer: string, orderArrives: boolean): Promise<void> {
+  await api(node, buyer, "POST", "/api/cart/items", { sku: "KETTLE-1" });
+  const page = await visit(node, "/shop/checkout", { ...named(node, buyer), serviceWorkers: "block" });
   t.after(() => page.context().close());
   await fillAddress(page);
   const alerts = await page.evaluateHandle(() => {
@@ -84,10 +84,9 @@ test("a node is killed during checkout: the buyer sees a delay, and there is one
     return seen;
   });
 
-  // The worst moment: the node has taken the order, and the browser never hears that.
   let downMs = 0;
   await page.route("**/api/orders", async (asked) => {
-    assert.equal((await asked.fetch()).status(), 202);
+    if (orderArrives) assert.equal((await asked.fetch()).status(), 202);
     const killed = Date.now();
     await node.restart("SIGKILL", () => asked.abort());
     downMs = Date.now() - killed;
@@ -101,5 +100,8 @@ test("a node is killed during checkout: the buyer sees a delay, and there is one
 
   await status(page, "Paid");
   assert.deepEqual(await alerts.evaluate((seen) => [...seen]), []);
-  assert.deepEqual((await ordersOf(node, "kim")).map((one) => one.status), ["paid"]);
-});
+  assert.deepEqual((await ordersOf(node, buyer)).map((one) => one.status), ["paid"]);
+}
+
+test("a node is killed before the order reaches it: the buyer sees a delay, and there is one order", (t) => killDuringCheckout(t, "kai", false));
+test("a node is killed when it has taken the order and not yet answered: likewise", (t) => killDuringCheckout(t, "kim", true));

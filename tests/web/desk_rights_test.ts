@@ -14,6 +14,7 @@ import { api, eventually, startShop, visit, visitAs } from "./harness/browser";
 const node = await startShop("jwt", { BV_OUTBOUND_ALLOWED_NETWORKS: "127.0.0.1/32", BV_RATES_READS_PER_PRINCIPAL: undefined, BV_RATES_ROLES: "admin 100000" });
 const key = `Bearer ${(await node.bvMeanwhile("access", "key", "checker", "--role", "admin")).stdout.trim()}`;
 const admin = await visitAs(node, "boss@example.com", ["admin"], "/desk/staff");
+await admin.getByText("(you)").waitFor(); // the clerk comes after the list
 const clerk = await visitAs(node, "clerk@example.com", [], "/desk/orders");
 
 const placesOf = (page: Page): Promise<string[]> => page.getByRole("navigation", { name: "Desk" }).getByRole("link").allInnerTexts();

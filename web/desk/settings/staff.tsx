@@ -48,7 +48,8 @@ function Acts({ of, onDone }: { of: Directory.PersonRow; onDone: () => void }): 
 
 function Roster(): JSX.Element {
   const query = useQuery(), cursor = query.get("cursor") || undefined, text = query.get("text").toLowerCase();
-  const people = useAnswer((signal) => askPeople(cursor, signal), [cursor]), decides = may("person:manage:any");
+  // Each search asks anew: the colleague may have signed up since the page was opened.
+  const people = useAnswer((signal) => askPeople(cursor, signal), [cursor, text], true), decides = may("person:manage:any");
   const shown = (all: People["items"]) => all.filter((one) => (text ? one.email.toLowerCase().includes(text) : one.roles.length || one.suspended)).sort((one, other) => one.email.localeCompare(other.email));
   return (
     <Page title="Staff" about={decides ? "A new colleague signs up as a customer does. Search for the address, and give the roles." : "Who has a role. An admin gives and takes them."}>

@@ -8,5 +8,3 @@ foreach name : ['console', 'console_cluster', 'console_entities', 'console_sagas
   test('web ' + name, node, args: ['--test-reporter=spec', files('run.mjs'), bv, web_tools, files(name + '_test.ts')],
     depends: [bv, web_test_modules], suite: ['e2e', 'answers'], timeout: 600)
 endforeach
-
-run_target('web-figures', command: [node, '--test-reporter=spec', files('run.mjs'), bv, web_tools, files('figures.ts')], depends: web_test_modules)

@@ -17,8 +17,10 @@ let doubt: ReturnType<typeof setTimeout> | undefined;
 export async function request(url: string, how: RequestInit = {}): Promise<Response> {
   const headers = new Headers(how.headers);
   if (start.believesNames) headers.set("X-User-Id", me);
+  // A stream never ends: at the usual priority, tools that wait for a page to have loaded would wait for it.
+  const priority = url.includes("/api/events/stream") ? "low" : "auto";
   try {
-    const answer = await fetch(url, { ...how, headers });
+    const answer = await fetch(url, { ...how, headers, priority });
     clearTimeout(doubt);
     doubt = undefined;
     reachable.value = navigator.onLine;

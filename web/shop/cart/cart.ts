@@ -39,9 +39,10 @@ let version = 0;
 /** Afterwards `told` is at least as new as this call, or `unread` says why not. */
 export async function readCart(): Promise<void> {
   if (!shopper.value) return;
-  const answer = await reader().state(`cart/${shopper.value}`), never = !answer.ok && answer.status === 404;
-  unread.value = answer.ok || never ? undefined : answer;
-  if (never) told.value ??= empty;
+  // One's own cart is empty before its first event; by its name it is not found, which a browser logs as an error.
+  const answer = await reader().state(version ? `cart/${shopper.value}` : "cart"), gone = !answer.ok && answer.status === 404;
+  unread.value = answer.ok || gone ? undefined : answer;
+  if (gone) told.value = empty;
   if (!answer.ok || answer.version < version) return;
   version = answer.version;
   told.value = answer.value;

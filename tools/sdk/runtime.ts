@@ -29,11 +29,14 @@ const toJson = (fields: Fields): string =>
   ).replace(/\{"\$":"(-?\d+)"\}/g, "$1");
 
 /** As JSON.parse, but whole numbers that a number can't hold become bigints. No field of a contract is called `$`. */
-export const parseExactly = (text: string): unknown =>
-  JSON.parse(
+export function parseExactly(text: string): unknown {
+  // Most texts have no such number, and the way for those is many times as long.
+  if (!/(?:^|[:,[])\s*-?\d{16}/.test(text)) return JSON.parse(text);
+  return JSON.parse(
     text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (word) => (/^-?\d+$/.test(word) && !Number.isSafeInteger(+word) ? `{"$":"${word}"}` : word)),
     (_, value: { $?: string } | null) => (value?.$ ? BigInt(value.$) : value),
   );
+}
 
 const toText = (value: unknown): string => (value instanceof Date ? value.toISOString() : String(value));
 

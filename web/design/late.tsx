@@ -1,6 +1,6 @@
 import { signal } from "@preact/signals";
 import type { FunctionComponent } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { Page } from "./page";
 import { t } from "../shared/words";
 
@@ -9,7 +9,7 @@ export function late<Props extends object>(load: () => Promise<FunctionComponent
   const loaded = signal<FunctionComponent<Props>>();
   return (props) => {
     const View = loaded.value, [failed, setFailed] = useState(false);
-    useEffect(() => void load().then((view) => (loaded.value = view), () => setFailed(true)), []);
+    useLayoutEffect(() => void load().then((view) => (loaded.value = view), () => setFailed(true)), []);
     if (View) return <View {...props} />;
     if (!failed) return <p class="loading" role="status">{t("Loading…")}</p>;
     // A browser remembers that a module has failed, and after a new release the file is gone: only a new page helps.

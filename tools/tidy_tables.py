@@ -11,7 +11,7 @@ FORBIDDEN_EDGES = [
 ]
 # (folder, folder): what includes from one that the build comes to later, and why it may.
 UPWARDS = {("protocols/schema/generator", "protocols/schema"): "the words of contracts' annotations are made before the generator"}
-# Who may name a domain (`actors/commerce/…`, `commerce::…`) beside the domains themselves. All others know it by its contracts alone.
+# Who may name a domain (`actors/domains/commerce/…`, `commerce::…`) beside the domains themselves. All others know it by its contracts alone.
 DOMAIN_KNOWN_IN = {
     "tests": "they try everything with the shop",
     "tools/bench": "it measures what the shop and the ledger do",
@@ -38,8 +38,8 @@ LIBRARIES = [
     (re.compile(r"^(doctest|rapidcheck)"), "test libraries", ["tests", "include/bitvelocity"]),
 ]
 # Rules and views are pure functions: nothing in them may reach the machine, nor know who calls them. A story reaches no machine either.
-PURE = ["actors/common/*", "actors/*/rules/*", "actors/*/views/*"]
-NO_MACHINE = [*PURE, "actors/*/sagas/*", "sagas/processor/*"]
+PURE = ["actors/common/*", "actors/domains/*/rules/*", "actors/domains/*/views/*"]
+NO_MACHINE = [*PURE, "actors/domains/*/sagas/*", "sagas/processor/*"]
 IMPURE = re.compile(r"^(thread|mutex|atomic|condition_variable|future|fstream|iostream|filesystem|random|ctime|"
                     r"unistd\.h|sys/.*|spdlog/.*|boost/.*|rocksdb/.*)$")
 CALLERS = re.compile(r"^(sagas|sim|protocols/(?!schema/)\w+|actors/\w+/(sagas|sim))/")

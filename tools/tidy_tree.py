@@ -40,13 +40,13 @@ class Source:
 
 
 def domain_of(name):
-    """`commerce` for all that lies in actors/commerce, None for what is no domain's."""
+    """`commerce` for all that lies in actors/domains/commerce, None for what is no domain's."""
     found = DOMAIN.match(name)
     return found.group(1) if found and "actors/" + found.group(1) not in LAYERS else None
 
 
 def layer_of(name):
-    """`actors/commerce/rules/cart.cpp` is of layer `actors/commerce`, but its tests are tests, as a protocol's; `tools/node/config/config.cpp` is of `tools/node`."""
+    """`actors/domains/commerce/rules/cart.cpp` is of layer `actors/domains/commerce`, but its tests are tests, as a protocol's; `tools/node/config/config.cpp` is of `tools/node`."""
     if domain := domain_of(name):
         return "tests/actors" if name.startswith(f"actors/{domain}/tests/") else f"actors/{domain}"
     parts = name.split("/")[:-1]
@@ -95,8 +95,8 @@ def unit_of(name):
 
 
 def mirrored(name):
-    """Where a source file and its test meet: storage/log for storage/log.cpp and tests/storage/log_test.cpp, actors/commerce/cart for
-    actors/commerce/rules/cart.cpp and actors/commerce/tests/cart_test.cpp."""
+    """Where a source file and its test meet: storage/log for storage/log.cpp and tests/storage/log_test.cpp, actors/domains/commerce/cart for
+    actors/domains/commerce/rules/cart.cpp and actors/domains/commerce/tests/cart_test.cpp."""
     stem = re.sub(r"(_test)?\.cpp$", "", name.removeprefix("tests/")).replace("/tests/", "/")
     domain = domain_of(name)
     return f"actors/{domain}/{stem.rpartition('/')[2]}" if domain else stem

@@ -58,10 +58,10 @@ class tutorial_test(unittest.TestCase):
         (tree / "define.lua").write_text(define)
         self.run_in(tree, "build/bv", "repl", "--embedded", "--data-dir", "tried", "define.lua")
         self.run_in(tree, "build/bv", "repl", "export", "voucher", "--data-dir", "tried")
-        (tree / "voucher.capnp").rename(tree / "actors/commerce/voucher.capnp")
-        (tree / "voucher.cpp").rename(tree / "actors/commerce/rules/voucher.cpp")
-        (tree / "actors/commerce/tests/voucher_test.cpp").write_text('#include "actors/commerce/voucher.hpp"\n')
-        listed = tree / "actors/commerce/meson.build"
+        (tree / "voucher.capnp").rename(tree / "actors/domains/commerce/voucher.capnp")
+        (tree / "voucher.cpp").rename(tree / "actors/domains/commerce/rules/voucher.cpp")
+        (tree / "actors/domains/commerce/tests/voucher_test.cpp").write_text('#include "actors/domains/commerce/voucher.hpp"\n')
+        listed = tree / "actors/domains/commerce/meson.build"
         listed.write_text(listed.read_text().replace("  'cart',\n", "  'cart',\n  'voucher',\n"))
         self.run_in(tree, "ninja", "-C", "build", "bv")
 
@@ -105,8 +105,8 @@ class tutorial_test(unittest.TestCase):
         self.assertEqual([(kind, Path(name).suffix) for kind, name in apply_blocks(tree, "tutorial-aggregate.md")],
                          [("file", ".capnp"), ("file", ".cpp"), ("file", ".cpp"), ("insert", ".build")],
                          "one contract, one source file, one test, one line")
-        outside = [block for block in apply_blocks(tree, "domain.md") if not block[1].startswith("actors/cinema/")]
-        self.assertEqual(outside, [("insert", "actors/meson.build")], "one folder, one word")
+        outside = [block for block in apply_blocks(tree, "domain.md") if not block[1].startswith("actors/domains/cinema/")]
+        self.assertEqual(outside, [("insert", "actors/domains/meson.build")], "one folder, one word")
         outside = [block for block in apply_blocks(tree, "protocol.md") if not block[1].startswith("protocols/redis/")]
         self.assertEqual(outside, [("insert", "protocols/meson.build")], "one folder, one word")
         self.run_in(tree, tree / "tools" / "tidy", "--root", tree)

@@ -196,7 +196,8 @@ int export_for_the_shop(const export_options& asked) {
   });
   if (!done) return complain(done.error(), exit_failed);
   std::fprintf(stderr,
-               "They belong into actors/commerce and actors/commerce/rules of the source tree; the source file says "
+               "They belong into actors/domains/commerce and actors/domains/commerce/rules of the source tree; the "
+               "source file says "
                "what else it needs.\n");
   return exit_done;
 }

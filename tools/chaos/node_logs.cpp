@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "actors/domains.hpp"
+#include "actors/domains/domains.hpp"
 #include "base/hash.hpp"
 #include "protocols/schema/cluster/members.hpp"
 #include "sim/checkers/read_events.hpp"

@@ -5,10 +5,10 @@
 #include <fstream>
 #include <thread>
 
-#include "actors/catalogue/browse.hpp"
-#include "actors/catalogue/images/image.hpp"
-#include "actors/catalogue/import_faults.hpp"
-#include "actors/catalogue/sheets/reader.hpp"
+#include "actors/domains/catalogue/browse.hpp"
+#include "actors/domains/catalogue/images/image.hpp"
+#include "actors/domains/catalogue/import_faults.hpp"
+#include "actors/domains/catalogue/sheets/reader.hpp"
 #include "base/hash.hpp"
 #include "base/text/byte_order_mark.hpp"
 #include "protocols/rpc/waiting.hpp"

@@ -6,10 +6,10 @@
 #include <string>
 #include <thread>
 
-#include "actors/payments/account.hpp"
-#include "actors/payments/barcode.hpp"
-#include "actors/payments/intent.hpp"
-#include "actors/payments/payments.hpp"
+#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/barcode.hpp"
+#include "actors/domains/payments/intent.hpp"
+#include "actors/domains/payments/payments.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "base/ean13.hpp"
 #include "base/hash.hpp"

@@ -2,7 +2,7 @@
 #include <chrono>
 #include <string>
 
-#include "actors/payments/views/audit.hpp"
+#include "actors/domains/payments/views/audit.hpp"
 #include "tools/client/ledger_commands.hpp"
 #include "tools/client/log_reading.hpp"
 

@@ -2,8 +2,8 @@
 #include <memory>
 #include <utility>
 
-#include "actors/identity/identity.hpp"
-#include "actors/webhooks/webhooks.hpp"
+#include "actors/domains/identity/identity.hpp"
+#include "actors/domains/webhooks/webhooks.hpp"
 #include "tools/bv/command_line.hpp"
 #include "tools/program/platform.hpp"
 

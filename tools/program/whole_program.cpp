@@ -1,6 +1,6 @@
 #include "tools/program/whole_program.hpp"
 
-#include "actors/domains.hpp"
+#include "actors/domains/domains.hpp"
 #include "tools/program/platform.hpp"
 
 namespace bv::tools {

@@ -4,7 +4,7 @@
 # break is meant; the diff shows what it gives up.
 set -eu
 cd "$(dirname "$0")/../../.."
-for home in protocols/schema actors/*/; do
+for home in protocols/schema actors/domains/*/; do
   home=${home%/}
   [ -n "$(find "$home" -name '*.capnp' -print -quit)" ] || continue
   mkdir -p "$home/golden"

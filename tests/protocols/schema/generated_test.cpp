@@ -7,7 +7,7 @@
 
 #include <cstring>
 
-#include "actors/commerce/cart.hpp"
+#include "actors/domains/commerce/cart.hpp"
 #include "protocols/schema/contract.hpp"
 #include "protocols/schema/message.hpp"
 #include "protocols/schema/validation.hpp"

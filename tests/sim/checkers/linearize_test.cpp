@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "actors/commerce/sim/cart_model.hpp"
+#include "actors/domains/commerce/sim/cart_model.hpp"
 #include "actors/runtime/random.hpp"
 #include "sim/checkers/linearize.hpp"
 

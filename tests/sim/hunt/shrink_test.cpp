@@ -5,7 +5,7 @@
 
 #include <algorithm>
 #include <map>
-#include "actors/commerce/sim/shelf.hpp"
+#include "actors/domains/commerce/sim/shelf.hpp"
 #include "tests/sim/shop.hpp"
 
 using namespace bv;

@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "actors/commerce/sim/shelf.hpp"
+#include "actors/domains/commerce/sim/shelf.hpp"
 #include "sim/hunt/shrink.hpp"
 #include "tests/sim/shop.hpp"
 

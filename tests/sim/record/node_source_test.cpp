@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "actors/commerce/tests/sim/told.hpp"
+#include "actors/domains/commerce/tests/sim/told.hpp"
 #include "protocols/schema/json/envelope.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "tests/sim/shop.hpp"

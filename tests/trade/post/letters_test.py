@@ -1,5 +1,5 @@
 """What a shop in auth mode jwt tells its customers, as a mail parser and a browser read it. KEEP_LETTERS names a folder for their HTML."""
-# covers: protocols/post/pusher.cpp, protocols/access/config/mail_message.cpp, actors/post/letters/order_letter.cpp, actors/post/letters/webhook_letter.cpp, actors/post/letters/words.cpp
+# covers: protocols/post/pusher.cpp, protocols/access/config/mail_message.cpp, actors/domains/post/letters/order_letter.cpp, actors/domains/post/letters/webhook_letter.cpp, actors/domains/post/letters/words.cpp
 import json
 import os
 import re

@@ -1,5 +1,5 @@
 """What a partner gets of a real node, judged by the standard's own library."""
-# covers: protocols/webhook/signer.cpp, protocols/webhook/vetting.cpp, actors/webhooks/views/endpoints.cpp, actors/webhooks/domain.cpp
+# covers: protocols/webhook/signer.cpp, protocols/webhook/vetting.cpp, actors/domains/webhooks/views/endpoints.cpp, actors/domains/webhooks/domain.cpp
 import json
 import os
 import subprocess

@@ -1,10 +1,10 @@
 // A large catalogue: how long its import takes, and a search with facets in it.
 #include "tools/bench/catalogue/catalogue_bench.hpp"
 
-#include "actors/catalogue/catalogue.hpp"
-#include "actors/catalogue/sheets/reader.hpp"
-#include "actors/catalogue/views/views.hpp"
-#include "actors/commerce/inventory.hpp"
+#include "actors/domains/catalogue/catalogue.hpp"
+#include "actors/domains/catalogue/sheets/reader.hpp"
+#include "actors/domains/catalogue/views/views.hpp"
+#include "actors/domains/commerce/inventory.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/rpc/waiting.hpp"

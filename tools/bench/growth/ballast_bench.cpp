@@ -3,7 +3,7 @@
 #include <cstring>
 #include <random>
 
-#include "actors/domains.hpp"
+#include "actors/domains/domains.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "tools/bench/growth/ballast.hpp"
 #include "tools/bench/growth/growth.hpp"

@@ -11,7 +11,7 @@
 #include <thread>
 #include <utility>
 
-#include "actors/commerce/rules/sample_data.hpp"
+#include "actors/domains/commerce/rules/sample_data.hpp"
 #include "protocols/http_client/client.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/harness/http_load.hpp"

@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 #include <utility>
 
-#include "actors/domains.hpp"
+#include "actors/domains/domains.hpp"
 #include "base/assert.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/schema/json/json.hpp"

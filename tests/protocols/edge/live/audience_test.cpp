@@ -4,7 +4,7 @@
 
 #include <random>
 
-#include "actors/commerce/cart.hpp"
+#include "actors/domains/commerce/cart.hpp"
 
 namespace bv::edge::test {
 namespace {

@@ -55,8 +55,9 @@ struct Things { names @0 :List(Text); }
 /// Of the platform and of every domain: as they are, or as they were released.
 schema::schema_texts all_texts(const std::string& of = {}) {
   std::vector<std::string> homes{"protocols/schema"};
-  for (const auto& one : std::filesystem::directory_iterator(root + "/actors"))
-    if (std::filesystem::exists(one.path() / "golden")) homes.push_back("actors/" + one.path().filename().string());
+  for (const auto& one : std::filesystem::directory_iterator(root + "/actors/domains"))
+    if (std::filesystem::exists(one.path() / "golden"))
+      homes.push_back("actors/domains/" + one.path().filename().string());
   schema::schema_texts all;
   for (const auto& home : homes) {
     auto some = schema::read_schema_texts(root + "/" + home + of, home);

@@ -9,7 +9,7 @@
 
 #include <algorithm>
 
-#include "actors/commerce/product.hpp"
+#include "actors/domains/commerce/product.hpp"
 #include "tests/protocols/schema/fixtures/sample.hpp"
 
 using namespace bv;

@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "actors/webhooks_aggregates.hpp"
+#include "actors/domains/webhooks_aggregates.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "protocols/schema/ordinal.hpp"
 #include "protocols/webhook/courier/courier.hpp"

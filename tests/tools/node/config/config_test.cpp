@@ -9,8 +9,8 @@
 #include <set>
 #include <sstream>
 
-#include "actors/commerce/rules/shop_rules.hpp"
-#include "actors/payments/rules/wallet_limits.hpp"
+#include "actors/domains/commerce/rules/shop_rules.hpp"
+#include "actors/domains/payments/rules/wallet_limits.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/rpc/server/settings.hpp"
 #include "tools/node/config/settings.hpp"

@@ -1,4 +1,4 @@
-// covers: actors/domains.cpp
+// covers: actors/domains/domains.cpp
 // Covers: protocols/schema/evolution/stored_meaning.cpp
 #include "tools/node/data_folder/stored_contracts.hpp"
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "actors/commerce/commerce.hpp"
-#include "actors/commerce/orders_by_customer.hpp"
-#include "actors/commerce/views/stock_view.hpp"
+#include "actors/domains/commerce/commerce.hpp"
+#include "actors/domains/commerce/orders_by_customer.hpp"
+#include "actors/domains/commerce/views/stock_view.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "protocols/schema/sagas/saga_list.hpp"
 

@@ -1,0 +1,124 @@
+#include <png.h>
+#include <turbojpeg.h>
+#include <webp/decode.h>
+
+#include <cstring>
+#include <memory>
+#include <string>
+
+#include "actors/domains/catalogue/images/image.hpp"
+
+namespace bv::catalogue {
+namespace {
+
+using namespace std::string_view_literals;
+
+constexpr std::size_t pixel_bytes = 4;
+
+const std::uint8_t* octets(bytes_view file) { return reinterpret_cast<const std::uint8_t*>(file.data()); }
+
+auto unreadable(std::string_view format, std::string_view why) {
+  return picture::malformed("picture_invalid", "this " + std::string(format) + " can't be read: " + std::string(why),
+                            "upload.content");
+}
+
+result<image> blank(std::uint32_t width, std::uint32_t height, std::uint64_t pixels_max) {
+  const auto pixels = std::uint64_t{width} * height;
+  if (pixels == 0) return unreadable("picture", "it has no pixels");
+  if (pixels > pixels_max)
+    return picture::malformed("picture_too_large",
+                              "it has " + std::to_string(width) + " by " + std::to_string(height) + " pixels; " +
+                                  std::to_string(pixels_max / 1'000'000) + " million are the most",
+                              "upload.content");
+  return image{width, height, std::vector<std::uint8_t>(pixels * pixel_bytes)};
+}
+
+/// 0 beyond the end.
+std::uint32_t integer_at(bytes_view data, std::size_t at, std::size_t size, bool big_endian = true) {
+  std::uint32_t number = 0;
+  for (std::size_t i = 0; i < size && at + size <= data.size(); ++i)
+    number = number << 8 | octets(data)[at + (big_endian ? i : size - 1 - i)];
+  return number;
+}
+
+/// The tag Orientation of a JPEG's Exif segment, which is a TIFF file (CIPA DC-008, 4.6.4); 1, upright, without one.
+std::uint32_t orientation_of(bytes_view jpeg) {
+  constexpr std::uint32_t app1 = 0xffe1, start_of_scan = 0xffda, orientation_tag = 0x0112, tag_bytes = 12;
+  for (std::size_t at = 2; at + 4 <= jpeg.size() && integer_at(jpeg, at, 2) != start_of_scan;
+       at += 2 + integer_at(jpeg, at + 2, 2)) {
+    if (integer_at(jpeg, at, 2) != app1 || !jpeg.substr(at + 4).starts_with("Exif\0\0"sv)) continue;
+    const auto tiff = jpeg.substr(at + 10);
+    const auto read = [&](std::size_t offset, std::size_t size) {
+      return integer_at(tiff, offset, size, tiff.starts_with("MM"));
+    };
+    const std::size_t directory = read(4, 4);
+    for (std::size_t tag = 0; tag < read(directory, 2); ++tag)
+      if (const auto entry = directory + 2 + tag * tag_bytes; read(entry, 2) == orientation_tag)
+        return read(entry + 8, 2);
+    break;
+  }
+  return 1;
+}
+
+image upright(image stored, std::uint32_t orientation) {
+  if (orientation < 2 || orientation > 8) return stored;
+  const bool transposed = orientation >= 5;
+  const bool from_right = orientation == 2 || orientation == 3 || orientation >= 7;
+  const bool from_bottom = orientation == 3 || orientation == 4 || orientation == 6 || orientation == 7;
+  image shown{transposed ? stored.height : stored.width, transposed ? stored.width : stored.height,
+              std::vector<std::uint8_t>(stored.rgba.size())};
+  auto* to = shown.rgba.data();
+  for (std::size_t y = 0; y < shown.height; ++y)
+    for (std::size_t x = 0; x < shown.width; ++x, to += pixel_bytes) {
+      const auto column = transposed ? y : x, row = transposed ? x : y;
+      const auto from = (from_bottom ? stored.height - 1 - row : row) * stored.width +
+                        (from_right ? stored.width - 1 - column : column);
+      std::memcpy(to, &stored.rgba[from * pixel_bytes], pixel_bytes);
+    }
+  return shown;
+}
+
+result<image> read_jpeg(bytes_view file, std::uint64_t pixels_max) {
+  const std::unique_ptr<void, decltype(&tjDestroy)> decoder(tjInitDecompress(), tjDestroy);
+  int width = 0, height = 0, subsampling = 0, colours = 0;
+  if (tjDecompressHeader3(decoder.get(), octets(file), file.size(), &width, &height, &subsampling, &colours) != 0)
+    return unreadable("JPEG", tjGetErrorStr2(decoder.get()));
+  BV_ASSIGN(auto read, blank(static_cast<std::uint32_t>(width), static_cast<std::uint32_t>(height), pixels_max));
+  if (tjDecompress2(decoder.get(), octets(file), file.size(), read.rgba.data(), width, 0, height, TJPF_RGBA,
+                    TJFLAG_LIMITSCANS | TJFLAG_STOPONWARNING) != 0)
+    return unreadable("JPEG", tjGetErrorStr2(decoder.get()));
+  return upright(std::move(read), orientation_of(file));
+}
+
+result<image> read_png(bytes_view file, std::uint64_t pixels_max) {
+  png_image png{};
+  png.version = PNG_IMAGE_VERSION;
+  const std::unique_ptr<png_image, decltype(&png_image_free)> freed(&png, png_image_free);
+  if (!png_image_begin_read_from_memory(&png, file.data(), file.size())) return unreadable("PNG", png.message);
+  BV_ASSIGN(auto read, blank(png.width, png.height, pixels_max));
+  png.format = PNG_FORMAT_RGBA;
+  png.flags |= PNG_IMAGE_FLAG_16BIT_sRGB;  // as browsers take it
+  if (!png_image_finish_read(&png, nullptr, read.rgba.data(), 0, nullptr)) return unreadable("PNG", png.message);
+  return read;
+}
+
+result<image> read_webp(bytes_view file, std::uint64_t pixels_max) {
+  int width = 0, height = 0;
+  if (!WebPGetInfo(octets(file), file.size(), &width, &height)) return unreadable("WebP", "its header is damaged");
+  BV_ASSIGN(auto read, blank(static_cast<std::uint32_t>(width), static_cast<std::uint32_t>(height), pixels_max));
+  if (!WebPDecodeRGBAInto(octets(file), file.size(), read.rgba.data(), read.rgba.size(),
+                          width * static_cast<int>(pixel_bytes)))
+    return unreadable("WebP", "it is damaged, or animated");
+  return read;
+}
+
+}  // namespace
+
+result<image> read_image(bytes_view file, std::uint64_t pixels_max) {
+  if (file.starts_with("\xff\xd8\xff")) return read_jpeg(file, pixels_max);
+  if (file.starts_with("\x89PNG")) return read_png(file, pixels_max);
+  if (file.starts_with("RIFF")) return read_webp(file, pixels_max);
+  return unreadable("file", "save it as JPEG, PNG or WebP");
+}
+
+}  // namespace bv::catalogue

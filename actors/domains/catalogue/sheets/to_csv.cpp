@@ -1,0 +1,87 @@
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "actors/common/money.hpp"
+#include "actors/domains/catalogue/sheets/columns.hpp"
+#include "actors/domains/commerce/views/stock_view.hpp"
+#include "base/text/csv.hpp"
+#include "base/text/split.hpp"
+
+namespace bv::catalogue::sheets {
+namespace {
+
+/// Calls `put` with each column in which the entry has something, and its cell.
+template <class Put>
+void each_cell(const entry& one, char decimal, Put put) {
+  using commerce::all_of;
+  using commerce::product::attribute_type;
+  using commerce::product::details;
+  const auto text = [&](const column& under, const std::optional<std::string>& value) {
+    if (value) put(under, as_no_formula(*value));
+  };
+  const auto amount = [&](const column& under, const common::money& value) {
+    const auto written = common::to_text(value);
+    put(under, number_cell(written.substr(0, written.find(' ')), decimal));
+  };
+  text({field::sku}, one.sku);
+  text({field::name}, one.name);
+  text({field::description}, one.description);
+  text({field::category}, one.category);
+  if (one.price) amount({field::price}, *one.price);
+  if (one.price) text({field::currency}, one.price->currency);
+  put({field::initial_stock}, std::to_string(one.initial_stock));
+  if (!one.details) return;
+
+  const auto& more = *one.details;
+  text({field::family}, more.family);
+  text({field::tax_class}, more.tax_class);
+  if (more.weight) put({field::weight_grams}, std::to_string(more.weight->grams));
+  if (more.publication && more.publication->draft) put({field::draft}, "yes");
+  if (more.publication && more.publication->from != timestamp{})
+    put({field::published_from}, to_rfc3339(more.publication->from));
+  if (more.pictures) text({field::pictures}, join(*more.pictures, " "));
+  for (const auto& price : all_of(one.details, &details::prices)) amount({field::price_in, price.currency}, price);
+  for (const auto& other : all_of(one.details, &details::translations)) {
+    text({field::name_in, other.language}, other.name);
+    text({field::description_in, other.language}, other.description);
+  }
+  for (const auto& option : all_of(one.details, &details::options)) text({field::option, option.name}, option.value);
+  for (const auto& attribute : all_of(one.details, &details::attributes)) {
+    if (attribute.type == attribute_type::number)
+      put({field::number, attribute.name}, number_cell(attribute.value, decimal));
+    else
+      text({attribute.type == attribute_type::text ? field::text : field::yes_no, attribute.name}, attribute.value);
+  }
+}
+
+}  // namespace
+
+std::string to_csv(const std::vector<entry>& entries, char decimal) {
+  std::vector<column> columns;
+  for (int plain = 0; plain < static_cast<int>(field::price_in); ++plain)
+    columns.push_back({static_cast<field>(plain)});
+  std::set<column> seen(columns.begin(), columns.end());
+  for (const auto& one : entries)
+    each_cell(one, decimal, [&](const column& under, const std::string&) {
+      if (seen.insert(under).second) columns.push_back(under);
+    });
+  std::ranges::stable_sort(columns, {}, &column::field);  // options keep the order that they have in products
+
+  const auto separator = decimal == ',' ? ';' : ',';
+  std::map<column, std::size_t> places;
+  std::vector<std::string> cells;
+  for (const auto& one : columns) {
+    places[one] = cells.size();
+    cells.push_back(heading_of(one));
+  }
+  auto table = "\xef\xbb\xbf" + csv_line(cells, separator);
+  for (const auto& one : entries) {
+    cells.assign(columns.size(), {});
+    each_cell(one, decimal, [&](const column& under, std::string cell) { cells[places[under]] = std::move(cell); });
+    table += csv_line(cells, separator);
+  }
+  return table;
+}
+
+}  // namespace bv::catalogue::sheets

@@ -1,0 +1,73 @@
+// The faulty lines of imports: more than a state should hold.
+//
+//   i/<tenant>/<import>          that there is one
+//   f/<tenant>/<import>/<line>   the fault
+
+#include "actors/domains/catalogue/import_faults.hpp"
+
+#include "actors/common/listing.hpp"
+#include "actors/domains/catalogue/views/views.hpp"
+#include "protocols/schema/ordinal.hpp"
+
+namespace bv::catalogue {
+namespace {
+
+bytes faults_prefix(std::string_view tenant, std::string_view import_id) {
+  return bytes("f/").append(tenant).append("/").append(import_id).append("/");
+}
+
+bytes import_key(std::string_view tenant, std::string_view import_id) {
+  return bytes("i/").append(tenant).append("/").append(import_id);
+}
+
+class faults_projection final : public runtime::projection {
+ public:
+  std::string name() const override { return "import_faults"; }
+  std::uint32_t revision() const override { return 1; }
+  std::vector<runtime::event_interest> interests() const override {
+    using product_import::event;
+    return {
+        {"product_import",
+         {schema::ordinal_of<event, product_import::begun>(), schema::ordinal_of<event, product_import::chunk_read>(),
+          schema::ordinal_of<event, product_import::batch_settled>()}}};
+  }
+
+  result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {
+    product_import::event happened;
+    BV_TRY(product_import::contract::decode(logged.payload, happened));
+    if (std::holds_alternative<product_import::begun>(happened))
+      rows.put(import_key(logged.entity.tenant(), logged.entity.id()), "begun");
+    const auto note = [&](const product_import::fault& one) {
+      rows.put(faults_prefix(logged.entity.tenant(), logged.entity.id()) + common::ascending(one.line), encode(one));
+    };
+    if (const auto* fact = std::get_if<product_import::chunk_read>(&happened))
+      for (const auto& one : fact->faults) note(one);
+    if (const auto* fact = std::get_if<product_import::batch_settled>(&happened); fact && fact->fault)
+      note(*fact->fault);
+    return {};
+  }
+};
+
+result<import_faults::fault_page> list_faults(const import_faults::list_import_faults& query, const runtime::caller&,
+                                              std::string_view tenant, const runtime::projection_view& view) {
+  BV_ASSIGN(const auto begun, view.get(import_key(tenant, query.import_id)));
+  if (!begun) return import_faults::unknown("import_unknown", "there is no import " + query.import_id);
+  import_faults::fault_page page;
+  BV_ASSIGN(page.next_cursor, common::fill_page(view, {faults_prefix(tenant, query.import_id)}, 'f', query.cursor,
+                                                query.limit, [&](const common::index_entry& entry) -> result<bool> {
+                                                  BV_TRY(decode(entry.value, page.items.emplace_back()));
+                                                  return true;
+                                                }));
+  return page;
+}
+
+}  // namespace
+
+std::unique_ptr<runtime::projection> make_import_faults() { return std::make_unique<faults_projection>(); }
+
+std::unique_ptr<runtime::query_handler> make_list_import_faults(common::view_handle view) {
+  return std::make_unique<common::query_of<import_faults::list_import_faults, import_faults::fault_page>>(
+      std::move(view), list_faults);
+}
+
+}  // namespace bv::catalogue

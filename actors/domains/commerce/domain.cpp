@@ -1,0 +1,27 @@
+#include "actors/domains/commerce/commerce.hpp"
+#include "actors/domains/commerce/rules/sample_data.hpp"
+#include "actors/domains/commerce/rules/shop_rules.hpp"
+#include "actors/domains/commerce/sagas/commerce_sagas.hpp"
+#include "actors/domains/commerce/sim/playbook.hpp"
+#include "actors/domains/commerce/views/queries.hpp"
+
+namespace bv::commerce {
+
+bv::domain domain() {
+  return bv::domain("commerce")
+      .aggregate(aggregates())
+      .view(make_stock_view(), {make_list_stock})
+      .view(make_product_search(), {make_search_products})
+      .view(make_orders_by_customer(), {make_my_orders, make_list_orders, make_picking_list, make_list_invoices,
+                                        make_print_invoice, make_my_invoice, make_sales_report, make_running_out})
+      .view(make_offers(), {make_list_promotions, make_list_sales})
+      .view(make_payments_by_customer(), {make_my_payments})
+      .saga(commerce_sagas::definitions())
+      .reaction(commerce_sagas::reactions())
+      .delivery(commerce_sagas::invoices_to_number())
+      .sample(sample_catalogue())
+      .configured({shop_table(), [](const config::values& all) { return settings_of(all.of<shop_choices>()); }})
+      .simulated(playbook());
+}
+
+}  // namespace bv::commerce

@@ -1,0 +1,149 @@
+#include "actors/domains/commerce/rules/address.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "actors/common/local_text.hpp"
+#include "actors/common/rejection.hpp"
+#include "actors/common/text.hpp"
+#include "base/text/split.hpp"
+
+namespace bv::commerce {
+namespace {
+
+enum class layout : std::uint8_t {
+  code_first,   ///< "10115 Berlin"
+  code_last,    ///< "Boston MA 02108"
+  own_lines,    ///< the town, and the code below it
+  large_first,  ///< from the code down to the name
+};
+
+/// Only what is sure: a country that is not listed takes any postal code, or none.
+struct postal_form {
+  std::string_view country;
+  std::string_view shapes;  ///< of the bare code, between commas: 9 is a digit, A a letter, X either
+  layout lines = layout::code_first;
+  bool needs_region = false;
+};
+
+constexpr std::array<postal_form, 31> postal_forms{{
+    {"AT", "9999"},
+    {"AU", "9999", layout::code_last, true},
+    {"BE", "9999"},
+    {"BR", "99999999", layout::code_last, true},
+    {"CA", "A9A9A9", layout::code_last, true},
+    {"CH", "9999"},
+    {"CN", "999999", layout::large_first, true},
+    {"CZ", "99999"},
+    {"DE", "99999"},
+    {"DK", "9999"},
+    {"ES", "99999"},
+    {"FI", "99999"},
+    {"FR", "99999"},
+    {"GB", "A99AA,AXX9AA,AA9X9AA", layout::own_lines},
+    {"HK", "", layout::own_lines},
+    {"IE", "", layout::own_lines},
+    {"IN", "999999", layout::code_last, true},
+    {"IT", "99999"},
+    {"JP", "9999999", layout::large_first, true},
+    {"KR", "99999", layout::large_first},
+    {"MX", "99999", layout::code_first, true},
+    {"NL", "9999AA"},
+    {"NO", "9999"},
+    {"NZ", "9999", layout::code_last},
+    {"PL", "99999"},
+    {"PT", "9999999"},
+    {"SE", "99999"},
+    {"SG", "999999", layout::code_last},
+    {"TW", "", layout::large_first},
+    {"US", "99999,999999999", layout::code_last, true},
+    {"ZA", "9999", layout::own_lines},
+}};
+
+postal_form form_of(std::string_view country) {
+  const auto* const found = std::ranges::find(postal_forms, country, &postal_form::country);
+  return found == postal_forms.end() ? postal_form{} : *found;
+}
+
+bool has_shape(std::string_view code, std::string_view shape) {
+  return std::ranges::equal(code, shape, [](char c, char kind) {
+    return (c >= '0' && c <= '9' && kind != 'A') || (c >= 'A' && c <= 'Z' && kind != '9');
+  });
+}
+
+std::string trimmed(std::string_view text) {
+  text.remove_prefix(std::min(text.size(), text.find_first_not_of(' ')));
+  return std::string(text.substr(0, text.find_last_not_of(' ') + 1));
+}
+
+std::string in_one_line(std::initializer_list<std::string_view> parts) {
+  std::string line;
+  for (const auto part : parts)
+    if (!part.empty()) line.append(line.empty() ? "" : " ").append(part);
+  return line;
+}
+
+}  // namespace
+
+std::string as_code(std::string_view typed) {
+  auto code = trimmed(common::folded(typed));
+  for (auto& c : code)
+    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
+  return code;
+}
+
+std::string bare_postal_code(std::string_view typed) {
+  auto code = as_code(typed);
+  std::erase_if(code, [](char c) { return !has_shape({&c, 1}, "X"); });
+  return code;
+}
+
+result<destination> checked(destination typed, const std::string& where) {
+  typed = {as_code(typed.country), as_code(typed.region), bare_postal_code(typed.postal_code)};
+  if (!common::is_country(typed.country))
+    return common::malformed("address_invalid",
+                             "there is no country " + typed.country + (typed.country == "UK" ? "; write GB" : ""),
+                             where + ".country");
+  return typed;
+}
+
+result<address> checked(address typed, const std::string& where) {
+  BV_ASSIGN(const auto place, checked(destination_of(typed), where));
+  const auto form = form_of(place.country);
+  const auto fault = [&](const std::string& needs, const char* field) {
+    return common::malformed("address_invalid", "an address in " + place.country + " needs " + needs, where + field);
+  };
+  if (form.needs_region && place.region.empty()) return fault("its state, province or prefecture", ".region");
+  const auto shapes = split(form.shapes, ',');
+  if (!form.shapes.empty() && std::ranges::none_of(shapes, [&](auto one) { return has_shape(place.postal_code, one); }))
+    return fault("a postal code of the form " + std::string(form.shapes) + " (9 a digit, A a letter, X either)",
+                 ".postalCode");
+  if (!form.shapes.empty() && place.country != "SG" && typed.city.empty()) return fault("a city", ".city");
+  typed.country = place.country;
+  typed.postal_code = as_code(typed.postal_code);
+  return typed;
+}
+
+destination destination_of(const address& whole) {
+  return {as_code(whole.country), as_code(whole.region), bare_postal_code(whole.postal_code)};
+}
+
+std::vector<std::string> address_lines(const address& of, std::string_view language,
+                                       const std::function<std::string(std::string_view)>& plain) {
+  const auto name = plain(of.name), company = plain(of.company), city = plain(of.city);
+  const auto first = plain(of.line1), second = plain(of.line2);
+  std::vector<std::string> all{name, company, first, second};
+  switch (form_of(of.country).lines) {
+    case layout::code_first: all.push_back(in_one_line({of.postal_code, city, of.region})); break;
+    case layout::code_last: all.push_back(in_one_line({city, of.region, of.postal_code})); break;
+    case layout::own_lines: all.insert(all.end(), {city, of.region, of.postal_code}); break;
+    case layout::large_first:
+      all = {of.postal_code, in_one_line({of.region, city}), first, second, company, name};
+      break;
+  }
+  all.push_back(common::country_in(language, of.country));
+  std::erase(all, "");
+  return all;
+}
+
+}  // namespace bv::commerce

@@ -1,0 +1,128 @@
+// From a cart to a bill: what it is promised, and what its order comes to.
+
+#include "actors/domains/commerce/rules/cart_checkout.hpp"
+
+#include <algorithm>
+
+#include "actors/common/text.hpp"
+#include "actors/domains/commerce/rules/address.hpp"
+#include "actors/domains/commerce/rules/pricing/bills.hpp"
+#include "actors/domains/commerce/rules/shop_rules.hpp"
+#include "actors/domains/commerce/views/offers.hpp"
+
+namespace bv::commerce::cart {
+namespace {
+
+/// Each once, in one order, however they were typed.
+std::vector<std::string> codes_of(const std::vector<std::string>& typed) {
+  constexpr std::size_t code_characters_max = 128;
+  std::vector<std::string> codes;
+  for (const auto& one : typed) codes.push_back(as_code(common::beginning_of(one, code_characters_max)));
+  std::erase(codes, "");
+  std::ranges::sort(codes);
+  codes.erase(std::unique(codes.begin(), codes.end()), codes.end());
+  return codes;
+}
+
+result<std::vector<goods>> at_todays_prices(const lines& held, const runtime::context& about) {
+  std::vector<goods> all;
+  for (const auto& one : held) {
+    BV_ASSIGN(auto now, offered(one.sku, one.quantity, one.unit_price.currency, {}, about));
+    now.name = one.name;
+    all.push_back(std::move(now));
+  }
+  return all;
+}
+
+result<parties> parties_of(const checkout& wish, const std::optional<shop::terms>& terms) {
+  parties all{.email = wish.email.value_or(""), .language = wish.language.value_or("")};
+  if (terms) all.seller = terms->seller;
+  if (wish.ship_to) {
+    BV_ASSIGN(all.ship_to, checked(*wish.ship_to, "checkout.shipTo"));
+  } else if (terms && !terms->shipping.empty()) {
+    return malformed("address_missing", "say where the order is to go", "checkout.shipTo");
+  }
+  if (wish.bill_to) {
+    BV_ASSIGN(all.bill_to, checked(*wish.bill_to, "checkout.billTo"));
+  }
+  return all;
+}
+
+bool ships_as_wished(const bill& one, const checkout& wish) {
+  return !wish.shipping || !one.shipping || one.shipping->method == *wish.shipping;
+}
+
+result<void> require_same_total(const money& seen, const bill& now) {
+  if (seen == now.total) return {};
+  return rejected("price_changed",
+                  "the order now comes to " + to_text(now.total) + ", not to " + to_text(seen) +
+                      "; ask for a quote again to see why",
+                  "total");
+}
+
+/// What was promised holds. Else the order is priced now, and made only if that is what its customer has seen.
+result<bill> bill_for(const state& now, const checkout& wish, const std::optional<shop::terms>& terms,
+                      const std::optional<destination>& to, const runtime::context& about) {
+  const auto coupons = wish.coupons         ? codes_of(*wish.coupons)
+                       : now.quotes.empty() ? std::vector<std::string>{}
+                                            : now.quotes.front().coupons;
+  const auto seen = std::ranges::find_if(now.quotes, [&](const quote& one) {
+    return one.to == to && one.coupons == coupons && ships_as_wished(one.bill, wish);
+  });
+  if (seen != now.quotes.end() && about.now < seen->promised_until) {
+    for (const auto& one : now.lines) BV_TRY(require_offered(one.sku, about));
+    return seen->bill;
+  }
+  BV_ASSIGN(const auto bought, at_todays_prices(now.lines, about));
+  for (const auto& one : bought)
+    if (const auto& shown = now.lines.find(one.sku)->unit_price; one.unit_price != shown)
+      return rejected("price_changed",
+                      one.sku + " now costs " + to_text(one.unit_price) + ", the cart says " + to_text(shown) +
+                          "; set its quantity again to accept that",
+                      one.sku);
+  BV_ASSIGN(auto ways, bills_for(bought, terms, to, coupons, about));
+  const auto chosen = std::ranges::find_if(ways, [&](const bill& one) { return ships_as_wished(one, wish); });
+  if (chosen == ways.end())
+    return rejected("not_shipped_there", "this order can't be shipped there by " + *wish.shipping, "checkout.shipping");
+  if (seen != now.quotes.end()) BV_TRY(require_same_total(seen->bill.total, *chosen));
+  return std::move(*chosen);
+}
+
+bool says_nothing(const particulars& of) {
+  return of.parties == parties{} && !of.means && of.channel.empty() && of.bill.discounts.empty() &&
+         std::ranges::all_of(of.bill.lines, [](const bill_line& one) { return one.sale.empty(); });
+}
+
+}  // namespace
+
+result<quoted> quote_for(const state& now, const ask_quote& wish, const runtime::context& about) {
+  BV_ASSIGN(const auto bought, at_todays_prices(now.lines, about));
+  quoted made{{}, {}, about.now};
+  for (const line& one : bought) made.lines.insert(one);
+  BV_TRY(total_of(made.lines));
+  std::optional<destination> to;
+  if (wish.to) {
+    BV_ASSIGN(to, checked(*wish.to, "askQuote.to"));
+  }
+  const auto coupons = codes_of(wish.coupons.value_or(std::vector<std::string>{}));
+  BV_ASSIGN(auto ways, bills_for(bought, find_terms(about.known, about.self.tenant()), to, coupons, about));
+  const auto until = about.now + std::chrono::minutes{rules_of(about).reservation_minutes};
+  for (auto& one : ways) made.quotes.push_back({std::move(one), to, coupons, until});
+  return made;
+}
+
+result<checkout_started> checkout_of(const state& now, const checkout& wish, const runtime::context& about) {
+  BV_ASSIGN(const auto worth, total_of(now.lines));
+  BV_TRY(check_order_limits(now.lines, worth, about));
+  const auto terms = find_terms(about.known, about.self.tenant());
+  particulars all{.means = wish.pay_with, .channel = wish.channel.value_or("")};
+  BV_ASSIGN(all.parties, parties_of(wish, terms));
+  const auto& place = all.parties.ship_to ? all.parties.ship_to : all.parties.bill_to;
+  BV_ASSIGN(all.bill, bill_for(now, wish, terms, place ? std::optional(destination_of(*place)) : std::nullopt, about));
+  if (wish.expected_total) BV_TRY(require_same_total(*wish.expected_total, all.bill));
+  checkout_started made{wish.order_id, std::string(about.self.id()), now.lines, all.bill.total, about.now, {}};
+  if (!says_nothing(all)) made.particulars = std::move(all);
+  return made;
+}
+
+}  // namespace bv::commerce::cart

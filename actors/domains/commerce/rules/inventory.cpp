@@ -1,0 +1,266 @@
+// The stock of one SKU. A hot SKU has hundreds of thousands of open reservations, so every command looks at
+// one of them at most, found by its id; and the oldest expires first: the front of the list is the whole
+// timer queue. A clock that steps back, or a shorter time that is configured, must not break that order, so a
+// reservation never expires before the one made before it.
+//
+// When a SKU passes to another product, what is held for buyers of the former one still is theirs. If they
+// don't take it, or send it back, it is written off.
+
+#include <algorithm>
+
+#include "actors/domains/commerce/commerce.hpp"
+#include "actors/domains/commerce/inventory.hpp"
+#include "actors/domains/commerce/rules/inventory_limits.hpp"
+#include "actors/domains/commerce/rules/shop_rules.hpp"
+#include "actors/runtime/refusal.hpp"
+#include "base/assert.hpp"
+#include "base/mutation.hpp"
+
+namespace bv::commerce::inventory {
+namespace {
+
+using decision = result<std::vector<event>>;
+
+result<void> require_known(const state& now) {
+  if (!now.sku.empty()) return {};
+  return runtime::for_now(unknown("sku_unknown", "no product has brought stock of this SKU"));
+}
+
+result<void> check_room(const state& now, std::int64_t more) {
+  if (now.available + now.reserved + more <= stock_max) return {};
+  return runtime::for_now(
+      rejected("stock_above_maximum", "the stock of a SKU is at most " + std::to_string(stock_max) + " units"));
+}
+
+/// Adds the alert if `available` is where the units left first fall to the reorder point.
+std::vector<event> with_alert(std::vector<event> events, const state& now, const std::string& sku,
+                              std::int64_t available, const shop_rules& rules, timestamp at) {
+  if (!now.low && available <= rules.reorder_point)
+    events.push_back(reorder_needed{sku, available, at, rules.reorder_point});
+  return events;
+}
+
+/// The product's own units come to the shelf, and no others stay there.
+std::vector<event> hand_over(const state& now, const successor& to, const runtime::context& about) {
+  const std::string sku(about.self.id());
+  std::vector<event> events;
+  const auto left = mutated("former-stock-kept") ? 0 : now.available;
+  if (left > 0) events.push_back(adjusted{-left, "left of a product that was removed", about.now});
+  events.push_back(initialised{sku, to.product_id, to.quantity, about.now});
+  return with_alert(std::move(events), now, sku, now.available - left + to.quantity, rules_of(about), about.now);
+}
+
+decision on(const state& now, const initialise& wish, const runtime::context& about) {
+  if (now.product_id == wish.product_id) return std::vector<event>{};
+  const successor next{wish.product_id, wish.quantity};
+  if (!now.product_id.empty()) {
+    // Who removes a product and makes another of it may be heard here in the other order.
+    if (now.successor && now.successor->product_id == wish.product_id) return std::vector<event>{};
+    if (now.successor)
+      return rejected(
+          "sku_taken",
+          "product " + now.product_id + " has this SKU, and product " + now.successor->product_id + " gets it next",
+          "initialise.productId");
+    return std::vector<event>{succeeding{next, about.now}};
+  }
+  BV_TRY(check_room({}, now.reserved + wish.quantity));
+  return hand_over(now, next, about);
+}
+
+decision on(const state& now, const receive& wish, const runtime::context& about) {
+  BV_TRY(require_known(now));
+  BV_TRY(check_room(now, wish.quantity));
+  return std::vector<event>{received{wish.quantity, wish.reference, about.now}};
+}
+
+decision on(const state& now, const adjust& wish, const runtime::context& about) {
+  BV_TRY(require_known(now));
+  if (wish.delta == 0) return std::vector<event>{};
+  const auto available = now.available + wish.delta;
+  if (available < 0)
+    return runtime::for_now(rejected(
+        "stock_below_zero", "there are only " + std::to_string(now.available) + " available units to take from"));
+  BV_TRY(check_room(now, wish.delta));
+  return with_alert({adjusted{wish.delta, wish.reason, about.now}}, now, now.sku, available, rules_of(about),
+                    about.now);
+}
+
+/// Whether what was ordered then was the product that had the SKU before.
+bool is_of_former(const state& now, timestamp ordered_at) {
+  return ordered_at != timestamp{} && ordered_at < now.owned_since;
+}
+
+/// Whether the units that are held come from the product that had the SKU before.
+bool is_former(const state& now, const reservation& held) { return held.expires_at <= now.former_until; }
+
+decision on(const state& now, const reserve& wish, const runtime::context& about) {
+  // A checkout asks only for goods that the catalogue has: their stock is on its way here.
+  if (now.sku.empty() && about.principal.empty())
+    return failure(error_kind::unavailable, "sku_unknown", "no product has brought stock of this SKU yet");
+  BV_TRY(require_known(now));
+  const auto* open = now.reservations.find(wish.reservation_id);
+  // A checkout's reservation has its order's id. Whoever has taken that before must not get in its way.
+  const bool takes_over = open && about.principal.empty() && !open->by.empty();
+  if (open && !takes_over) {
+    const bool same = open->quantity == wish.quantity && (open->by.empty() || open->by == about.principal);
+    if (same) return std::vector<event>{};
+    return rejected("reservation_conflict",
+                    "reservation " + open->id + " is there already, for " + std::to_string(open->quantity) + " units");
+  }
+  std::vector<event> events;
+  auto available = now.available;
+  if (takes_over) {
+    events.push_back(released{open->id, open->quantity, about.now, is_former(now, *open)});
+    if (!is_former(now, *open)) available += open->quantity;
+  }
+  if (now.product_id.empty() || is_of_former(now, wish.ordered_at))
+    return runtime::for_now(rejected("sku_retired", "the product is no longer sold"));
+  if (available < wish.quantity && !mutated("check-then-reserve"))
+    return runtime::for_now(rejected("out_of_stock", std::to_string(available) + " units are available, " +
+                                                         std::to_string(wish.quantity) + " are wanted"));
+  if (now.reservations.size() >= reservations_max)
+    return runtime::for_now(rejected("too_many_reservations",
+                                     "a SKU has at most " + std::to_string(reservations_max) + " open reservations"));
+  const auto rules = rules_of(about);
+  auto expires_at = about.now + std::chrono::minutes{rules.reservation_minutes};
+  if (!now.reservations.empty() && !mutated("clock-step-breaks-expiry"))
+    expires_at = std::max(expires_at, now.reservations.back().expires_at);
+  events.push_back(reserved{wish.reservation_id, wish.quantity, expires_at, std::string(about.principal)});
+  return with_alert(std::move(events), now, now.sku, available - wish.quantity, rules, about.now);
+}
+
+decision on(const state& now, const release& wish, const runtime::context& about) {
+  const auto* open = now.reservations.find(wish.reservation_id);
+  if (!open) return std::vector<event>{};
+  if (!about.acts_for(open->by))
+    return forbidden("forbidden",
+                     "reservation " + open->id + " is freed by who has made it, by its checkout or by an operator");
+  return std::vector<event>{released{open->id, open->quantity, about.now, is_former(now, *open)}};
+}
+
+decision on(const state& now, const commit& wish, const runtime::context& about) {
+  BV_TRY(require_known(now));
+  const auto* open = now.reservations.find(wish.reservation_id);
+  // Its time counts, not when the timer gets round to it.
+  const bool in_time = open && (about.now < open->expires_at || mutated("expired-reservation-sold"));
+  if (!in_time)
+    return rejected("reservation_expired", "reservation " + wish.reservation_id + " is not open (any more)");
+  return std::vector<event>{committed{open->id, open->quantity, about.now}};
+}
+
+decision on(const state& now, const restock& wish, const runtime::context& about) {
+  BV_TRY(require_known(now));
+  if (now.sold < wish.quantity)
+    return rejected("more_than_sold", "only " + std::to_string(now.sold) + " units are sold");
+  const bool former = is_of_former(now, wish.ordered_at);
+  if (!former) BV_TRY(check_room(now, wish.quantity));
+  return std::vector<event>{restocked{wish.return_id, wish.quantity, about.now, former}};
+}
+
+decision on(const state& now, const retire& wish, const runtime::context& about) {
+  if (now.successor && now.successor->product_id == wish.product_id)
+    return std::vector<event>{retired{wish.product_id, about.now}};
+  if (now.product_id != wish.product_id) return std::vector<event>{};
+  std::vector<event> events{retired{wish.product_id, about.now}};
+  if (now.successor)
+    for (auto& one : hand_over(now, *now.successor, about)) events.push_back(std::move(one));
+  return events;
+}
+
+decision on(const state& now, const expire&, const runtime::context& about) {
+  std::vector<event> events;
+  for (const auto& oldest : now.reservations) {
+    if (about.now < oldest.expires_at || events.size() == expiries_per_wake_up_max) break;
+    events.push_back(reservation_expired{oldest.id, oldest.quantity, about.now, is_former(now, oldest)});
+  }
+  return events;
+}
+
+/// Units come to the shelf, or leave it if negative; a full shelf arms the alert again.
+void shelve(state& now, std::int64_t units) {
+  now.available += units;
+  if (now.available > now.reorder_point) now.low = false;
+  BV_ASSERT(now.available >= 0, "decide never gives away more than there is");
+}
+
+void close_reservation(state& now, const std::string& id, std::int64_t quantity) {
+  now.reservations.erase(id);
+  now.reserved -= quantity;
+  BV_ASSERT(now.reserved >= 0, "only open reservations are closed");
+}
+
+void apply(state& now, const initialised& fact) {
+  if (!now.sku.empty()) now.owned_since = fact.at;
+  now.sku = fact.sku;
+  now.product_id = fact.product_id;
+  now.received += fact.quantity;
+  now.successor.reset();
+  if (!now.reservations.empty()) now.former_until = now.reservations.back().expires_at;
+  shelve(now, fact.quantity);
+}
+void apply(state& now, const received& fact) {
+  now.received += fact.quantity;
+  shelve(now, fact.quantity);
+}
+void apply(state& now, const adjusted& fact) {
+  now.received += fact.delta;
+  shelve(now, fact.delta);
+}
+void apply(state& now, const reserved& fact) {
+  shelve(now, -std::int64_t{fact.quantity});
+  now.reserved += fact.quantity;
+  now.reservations.put(reservation{fact.reservation_id, fact.quantity, fact.expires_at, fact.by});
+}
+/// Units that nobody has bought, or not for good.
+void free(state& now, std::int64_t units, bool written_off) {
+  if (written_off)
+    now.received -= units;
+  else
+    shelve(now, units);
+}
+void apply(state& now, const released& fact) {
+  close_reservation(now, fact.reservation_id, fact.quantity);
+  free(now, fact.quantity, fact.written_off);
+}
+void apply(state& now, const committed& fact) {
+  close_reservation(now, fact.reservation_id, fact.quantity);
+  now.sold += fact.quantity;
+}
+void apply(state& now, const reservation_expired& fact) {
+  close_reservation(now, fact.reservation_id, fact.quantity);
+  free(now, fact.quantity, fact.written_off);
+}
+void apply(state& now, const restocked& fact) {
+  now.sold -= fact.quantity;
+  free(now, fact.quantity, fact.written_off);
+}
+void apply(state& now, const retired& fact) {
+  if (now.successor && now.successor->product_id == fact.product_id) return now.successor.reset();
+  now.product_id.clear();
+}
+void apply(state& now, const reorder_needed& fact) {
+  now.low = true;
+  now.reorder_point = fact.reorder_point;
+}
+void apply(state& now, const succeeding& fact) { now.successor = fact.successor; }
+
+}  // namespace
+
+result<std::vector<event>> decide(const state& now, const command& asked, const runtime::context& about) {
+  return std::visit([&](const auto& one) { return on(now, one, about); }, asked);
+}
+
+void evolve(state& now, const event& happened) {
+  std::visit([&](const auto& one) { apply(now, one); }, happened);
+}
+
+std::optional<runtime::wake_up_at<command>> wake_up(const state& now) {
+  if (now.reservations.empty()) return std::nullopt;
+  return runtime::wake_up_at<command>{now.reservations.front().expires_at, expire{}};
+}
+
+}  // namespace bv::commerce::inventory
+
+std::unique_ptr<bv::runtime::aggregate_type> bv::commerce::make_inventory() {
+  return std::make_unique<runtime::typed_aggregate<inventory::contract>>();
+}

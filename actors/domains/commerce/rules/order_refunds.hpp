@@ -1,0 +1,59 @@
+#pragma once
+
+#include <string>
+
+#include "actors/domains/commerce/order.hpp"
+#include "actors/domains/commerce/rules/lines.hpp"
+#include "base/keyed_list.hpp"
+
+/// What of an order can go back, in goods and in money.
+namespace bv::commerce::order {
+
+using unit_list = keyed_list<units, &units::sku>;
+
+/// Refunds that end a payment; the saga that makes them pays them out itself. The second one is of sagas that
+/// were begun before merchants decided, and that end the order, too.
+inline constexpr std::string_view refund_of_cancelled = "order-cancelled";
+inline constexpr std::string_view refund_of_returned = "order-returned";
+inline bool ends_payment(std::string_view refund_id) {
+  return refund_id == refund_of_cancelled || refund_id == refund_of_returned;
+}
+
+/// What begins the ids of refunds that a merchant has accepted.
+inline constexpr std::string_view refund_prefix = "order-refund-";
+
+/// People can't call a refund so.
+inline bool is_made_by_saga(std::string_view refund_id) {
+  return ends_payment(refund_id) || refund_id.starts_with(refund_prefix);
+}
+
+/// The order's units but for these.
+unit_list rest_of(const state& now, const unit_list& without);
+/// Of the wanted units those that are there.
+unit_list within(const unit_list& there, const unit_list& wanted);
+void add(unit_list& to, const unit_list& more);
+
+unit_list less(const unit_list& these, const unit_list& without);
+
+/// Error: `units_unknown`, if not all of them are there; `which` says what those that are there do.
+result<void> require_units(const unit_list& there, const unit_list& wanted, std::string_view which = "can come back");
+
+/// It is paid, and no parcel has left.
+bool is_unsent(const state& now);
+/// What is paid for and still to leave.
+unit_list in_the_house(const state& now);
+
+/// What was paid for units that are not refunded yet, with their share of discounts and taxes. Refunded one by one,
+/// those of a line come to its total.
+std::int64_t paid_for(const state& now, const units& some);
+/// That, as far as money is left; perhaps nothing.
+grant grant_for(const state& now, const unit_list& lines, std::string refund_id);
+
+/// Whether the last cent has gone back.
+bool is_fully_refunded(const state& now);
+
+/// What the merchant's words come to. Errors: `refund_unclear`, `units_unknown`, `amount_not_positive`,
+/// `refund_above_total`, `currency_mixed`.
+result<grant> grant_of(const state& now, const accept_refund& wish, std::string refund_id);
+
+}  // namespace bv::commerce::order

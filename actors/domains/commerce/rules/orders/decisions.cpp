@@ -1,0 +1,135 @@
+#include "actors/domains/commerce/rules/orders/decisions.hpp"
+
+#include <algorithm>
+
+#include "actors/runtime/refusal.hpp"
+#include "base/mutation.hpp"
+#include "base/overloaded.hpp"
+
+namespace bv::commerce::order {
+namespace {
+
+using news = std::optional<std::pair<topic, std::string>>;
+
+news news_in(const event& happened, const state& before) {
+  return std::visit(overloaded{[](const paid&) -> news {
+                                 return {{topic::paid, ""}};
+                               },
+                               [](const parcel_sent& fact) -> news {
+                                 return {{topic::shipped, fact.parcel.id}};
+                               },
+                               [](const delivered&) -> news {
+                                 return {{topic::delivered, ""}};
+                               },
+                               [](const cancelled&) -> news {
+                                 return {{topic::cancelled, ""}};
+                               },
+                               [](const refund_recorded& fact) -> news {
+                                 return {{topic::refunded, fact.refund_id}};
+                               },
+                               [](const return_asked& fact) -> news {
+                                 return {{topic::return_asked, fact.asked.id}};
+                               },
+                               [](const exchange_begun& fact) -> news {
+                                 return {{topic::return_received, fact.changed.id}};
+                               },
+                               [&](const return_changed& fact) -> news {
+                                 if (before.returns.find(fact.changed.id)->status != return_status::asked) return {};
+                                 const bool declined = fact.changed.status == return_status::declined;
+                                 return {{declined ? topic::return_declined : topic::return_received, fact.changed.id}};
+                               },
+                               [](const auto&) { return news{}; }},
+                    happened);
+}
+
+}  // namespace
+
+std::string fresh_id(std::string_view what, const runtime::context& about) {
+  return std::string(what) + std::to_string(about.version);
+}
+
+result<void> require_placed(const state& now) {
+  if (now.status != status::unplaced) return {};
+  return runtime::for_now(unknown("order_unknown", "there is no such order"));
+}
+
+result<void> reach(const state& now, status to, std::initializer_list<status> from) {
+  BV_TRY(require_placed(now));
+  if (std::ranges::find(from, now.status) != from.end()) return {};
+  auto refusal = rejected("order_transition", "an order that is " + std::string(to_string(now.status)) +
+                                                  " can't become " + std::string(to_string(to)));
+  const bool on_its_way = now.status < status::cancelled && now.status < std::ranges::max(from);
+  return on_its_way ? runtime::for_now(std::move(refusal)) : refusal;
+}
+
+result<void> require_no_request(const state& now) {
+  if (now.request == request::none) return {};
+  return runtime::for_now(rejected("order_request_pending",
+                                   "a " + std::string(to_string(now.request)) + " of this order is being worked on"));
+}
+
+result<void> require_merchant(const state& now, bytes_view principal) {
+  if (principal.empty() || principal != now.customer) return {};
+  return forbidden("order_yours", "a customer can't decide about what comes back of an order of his own");
+}
+
+result<void> require_customer(const state& now, bytes_view principal) {
+  if (principal.empty() || principal == now.customer) return {};  // empty: the system itself
+  return forbidden("order_not_yours", "only its customer may ask for that");
+}
+
+result<void> require_no_dispute(const state& now) {
+  if (now.disputes.empty()) return {};
+  return runtime::for_now(rejected("order_disputed", "its payment is disputed: " + now.disputes.front()));
+}
+
+decision settle(unfolding next, unit_list back, const std::string& reason, const runtime::context& about) {
+  const auto& now = next.now;
+  const bool bought = now.status == status::paid || now.status == status::shipped || now.status == status::delivered;
+  const bool ends =
+      bought && is_fully_refunded(now) && now.request != request::cancellation && !mutated("refund-unheard");
+  if (ends) {
+    if (is_unsent(now) || mutated("sent-goods-restocked")) back = rest_of(now, now.restocked);
+    add(back, now.to_send);
+    next.happened(refunded{*now.refunded, reason, about.now, is_unsent(now)});
+  }
+  if (!back.empty()) next.happened(goods_returned{fresh_id("return-", about), std::move(back), about.now});
+  if (now.status == status::paid && !now.parcels.empty() && now.to_send.empty())
+    next.happened(shipped{now.parcels.back().tracking_code, about.now});
+  return std::move(next.events);
+}
+
+unit_list back_with(const state& now, const grant& granted) {
+  if (granted.unsent || is_unsent(now)) return within(rest_of(now, now.restocked), granted.lines);
+  return granted.restock ? within(less(rest_of(now, now.restocked), now.to_send), granted.lines) : unit_list{};
+}
+
+decision give(unfolding next, grant granted, const std::string& reason, const runtime::context& about) {
+  if (!granted.amount || granted.amount->minor > 0) {
+    next.happened(refund_accepted{std::move(granted), reason, std::string(about.principal), about.now});
+    return std::move(next.events);
+  }
+  auto back = back_with(next.now, granted);
+  next.happened(settled_without_money{std::move(granted), about.now});
+  return settle(std::move(next), std::move(back), reason, about);
+}
+
+void add_paperwork(const state& before, std::vector<event>& events, timestamp now) {
+  if (!before.particulars) return;
+  const auto& who = before.particulars->parties;
+  std::vector<event> papers;
+  bool in_parcels = !before.parcels.empty();
+  for (const auto& one : events) {
+    if (who.seller && std::holds_alternative<paid>(one)) papers.push_back(invoice_due{"", now});
+    if (const auto* made = std::get_if<refund_recorded>(&one); made && before.invoiced)
+      papers.push_back(invoice_due{made->refund_id, now});
+    in_parcels = in_parcels || std::holds_alternative<parcel_sent>(one);
+    const auto told =
+        std::holds_alternative<shipped>(one) && !in_parcels ? news{{topic::shipped, ""}} : news_in(one, before);
+    if (told && !(who.email.empty() && who.language.empty()))
+      papers.push_back(customer_due{told->first, told->second, now});
+  }
+  events.insert(events.end(), papers.begin(), papers.end());
+}
+
+}  // namespace bv::commerce::order

@@ -1,0 +1,18 @@
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "actors/domains/commerce/order.hpp"
+
+namespace bv::commerce::order {
+
+/// Its own, or the one of an order that has none.
+bill bill_of(const state& now);
+
+/// On what a refund falls that the order does not have yet: first on the units that it was granted for, the rest on all
+/// that is left, in its ratio. No line gives back more money or tax than it has brought, and with its last cent all its tax.
+std::vector<refund_part> refund_parts(const state& now, std::string_view refund_id, std::int64_t minor);
+
+}  // namespace bv::commerce::order

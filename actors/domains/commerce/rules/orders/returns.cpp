@@ -1,0 +1,139 @@
+// Goods that come back.
+//
+//   asked ──▶ received (refunded)      asked ──▶ exchanging ──▶ toSend ──parcel──▶ exchanged
+//     └─────▶ declined                               └────────▶ unavailable ──▶ received, or declined
+
+#include <algorithm>
+
+#include "actors/domains/commerce/rules/orders/decisions.hpp"
+#include "actors/domains/commerce/views/offers.hpp"
+#include "actors/domains/commerce/views/stock_view.hpp"
+
+namespace bv::commerce::order {
+namespace {
+
+constexpr std::size_t returns_max = 50;
+
+/// What has left, and is neither given up nor on its way back.
+unit_list returnable(const state& now) {
+  auto kept = less(rest_of(now, now.returned), in_the_house(now));
+  for (const auto& one : now.returns)
+    if (one.status == return_status::asked || one.status == return_status::exchanging ||
+        one.status == return_status::unavailable)
+      kept = less(kept, one.lines);
+  return kept;
+}
+
+result<void> require_something_left_the_house(const state& now, std::initializer_list<status> otherwise) {
+  return now.status == status::paid && !is_unsent(now) ? result<void>() : reach(now, status::refunded, otherwise);
+}
+
+result<void> require_in_time(const state& now, const runtime::context& about) {
+  const auto terms = find_terms(about.known, about.self.tenant());
+  if (!terms || terms->return_days == 0 || now.status != status::delivered) return {};
+  const auto until = now.updated_at + std::chrono::days{terms->return_days};
+  return about.now < until ? result<void>()
+                           : rejected("return_too_late", "goods could be returned until " + to_rfc3339(until));
+}
+
+/// By the catalogue, not by what was paid: a discount goes with the goods to those that replace them.
+result<void> require_equal(const state& now, const ask_return& wish, const runtime::context& about) {
+  std::int64_t difference = 0;
+  for (const auto& one : *wish.exchange_for) {
+    const auto row = find_stock(about, one.sku);
+    const auto price =
+        row && row->on_sale && is_published(*row, about.now) ? price_in(*row, now.total.currency) : std::nullopt;
+    if (!price) return rejected("exchange_unequal", one.sku + " is not sold in " + now.total.currency, one.sku);
+    difference += price->minor * one.quantity;
+  }
+  for (const auto& one : wish.lines) {
+    const auto row = find_stock(about, one.sku);
+    const auto price = row && row->on_sale ? price_in(*row, now.total.currency) : std::nullopt;
+    difference -= price.value_or(now.lines.find(one.sku)->unit_price).minor * one.quantity;
+  }
+  if (difference == 0) return {};
+  return rejected("exchange_unequal", "the prices differ by " +
+                                          to_text(money{std::abs(difference), now.total.currency}) +
+                                          ": return for the money, and order anew");
+}
+
+result<comeback> waiting_return(const state& now, const std::string& id, const runtime::context& about) {
+  BV_TRY(require_placed(now));
+  BV_TRY(require_merchant(now, about.principal));
+  const auto* const found = now.returns.find(id);
+  if (!found) return unknown("return_unknown", "the order has no return " + id);
+  if (found->status == return_status::asked || found->status == return_status::unavailable) return *found;
+  return rejected("return_conflict", "return " + id + " is " + std::string(to_string(found->status)) + " already");
+}
+
+}  // namespace
+
+decision on(const state& now, const take_back& wish, const runtime::context& about) {
+  BV_TRY(require_something_left_the_house(now, {status::shipped, status::delivered, status::refunded}));
+  BV_TRY(require_merchant(now, about.principal));
+  BV_TRY(require_units(less(rest_of(now, now.restocked), now.to_send), wish.lines));
+  return std::vector<event>{goods_returned{fresh_id("return-", about), wish.lines, about.now}};
+}
+
+decision on(const state& now, const ask_return& wish, const runtime::context& about) {
+  comeback asked{wish.return_id,
+                 return_status::asked,
+                 wish.lines,
+                 wish.exchange_for.value_or(unit_list{}),
+                 wish.reason.value_or(""),
+                 "",
+                 about.now};
+  if (const auto* const there = now.returns.find(asked.id)) {
+    if (there->lines == asked.lines && there->exchange_for == asked.exchange_for) return std::vector<event>{};
+    return rejected("return_conflict", "there is another return " + asked.id);
+  }
+  BV_TRY(require_something_left_the_house(now, {status::shipped, status::delivered}));
+  BV_TRY(require_units(returnable(now), wish.lines));
+  if (now.returns.size() >= returns_max)
+    return rejected("too_many_parts", "an order has at most " + std::to_string(returns_max) + " returns");
+  BV_TRY(require_in_time(now, about));
+  if (!asked.exchange_for.empty()) BV_TRY(require_equal(now, wish, about));
+  return std::vector<event>{return_asked{std::move(asked)}};
+}
+
+decision on(const state& now, const receive_return& wish, const runtime::context& about) {
+  BV_ASSIGN(auto back, waiting_return(now, wish.return_id, about));
+  BV_TRY(require_no_dispute(now));
+  if (now.granted) BV_TRY(require_no_request(now));
+  const bool arrives_now = back.status == return_status::asked;
+  const auto come = wish.lines.value_or(back.lines);
+  BV_TRY(require_units(back.lines, come));
+  BV_TRY(require_units(rest_of(now, now.returned), come));
+  unfolding next{now};
+  if (arrives_now && !back.exchange_for.empty() && less(back.lines, come).empty()) {
+    back.status = return_status::exchanging;
+    next.happened(exchange_begun{now.id, back, about.now});
+    return settle(std::move(next), back_with(now, {.lines = come, .restock = wish.restock}), "", about);
+  }
+  back.status = return_status::received;
+  back.lines = come;
+  next.happened(return_changed{back, about.now});
+  auto granted = grant_for(now, come, fresh_id(refund_prefix, about));
+  granted.restock = wish.restock && arrives_now;
+  return give(std::move(next), std::move(granted), back.reason, about);
+}
+
+decision on(const state& now, const decline_return& wish, const runtime::context& about) {
+  BV_ASSIGN(auto back, waiting_return(now, wish.return_id, about));
+  back.status = return_status::declined;
+  back.answer = wish.reason;
+  return std::vector<event>{return_changed{std::move(back), about.now}};
+}
+
+decision on(const state& now, const settle_exchange& told, const runtime::context& about) {
+  const auto* const found = now.returns.find(told.return_id);
+  if (!found || found->status != return_status::exchanging) return std::vector<event>{};
+  auto back = *found;
+  back.status = told.available ? return_status::to_send : return_status::unavailable;
+  std::vector<event> events{return_changed{back, about.now}};
+  if (told.available)
+    events.push_back(settled_without_money{{.lines = within(rest_of(now, now.returned), back.lines)}, about.now});
+  return events;
+}
+
+}  // namespace bv::commerce::order

@@ -1,0 +1,24 @@
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "actors/domains/commerce/bill.hpp"
+#include "actors/domains/commerce/offers.hpp"
+#include "actors/domains/commerce/rules/pricing/goods.hpp"
+
+namespace bv::commerce {
+
+using promotions = std::vector<offers::promotion_row>;
+
+/// The sets of promotions of which an order gets the best: coupons are in each, since their customer has asked for them.
+/// There is at least one. Errors: `coupon_unknown`, `coupon_unfit`, `coupon_used_up`, `coupons_clash`.
+result<std::vector<promotions>> choices_of(std::span<const std::string> coupons, std::span<const goods> bought,
+                                           const runtime::context& about);
+
+/// Takes them off a bill without taxes whose lines are those of `bought`: free units first, then percent, then amounts,
+/// each of what is left.
+void add_discounts(bill& to_pay, std::span<const goods> bought, promotions all);
+
+}  // namespace bv::commerce

@@ -1,0 +1,86 @@
+// The shop's terms. Their codes are stored as they are compared, so that no order has to tidy them.
+
+#include <set>
+#include <tuple>
+
+#include "actors/common/calendar.hpp"
+#include "actors/common/currency.hpp"
+#include "actors/common/local_text.hpp"
+#include "actors/domains/commerce/commerce.hpp"
+#include "actors/domains/commerce/rules/address.hpp"
+#include "actors/domains/commerce/rules/shop_rules.hpp"
+#include "actors/domains/commerce/shop.hpp"
+#include "actors/domains/commerce/views/offers.hpp"
+
+namespace bv::commerce::shop {
+namespace {
+
+using decision = result<std::vector<event>>;
+
+result<void> require(bool sound, const std::string& otherwise, const std::string& where) {
+  return sound ? result<void>() : malformed("terms_unsound", otherwise, "setUp." + where);
+}
+
+result<void> tidy_country(std::string& code, const std::string& where) {
+  code = as_code(code.substr(0, 8));
+  return require(common::is_country(code), "there is no country '" + code + "'", where);
+}
+
+result<void> tidy(std::vector<tax_rate>& rates) {
+  std::set<std::tuple<std::string, std::string, std::string, std::string>> cases;
+  for (auto& one : rates) {
+    const auto where = "taxRates[" + std::to_string(cases.size()) + "]";
+    BV_TRY(tidy_country(one.country, where + ".country"));
+    one.region = as_code(one.region);
+    one.postal_prefix = bare_postal_code(one.postal_prefix);
+    BV_TRY(require(cases.emplace(one.country, one.region, one.postal_prefix, one.tax_class).second,
+                   "there is a rate for this place and class already", where));
+  }
+  return {};
+}
+
+result<void> tidy(shipping_rate& rate, const std::string& where, const runtime::context& about) {
+  for (auto& one : rate.countries) BV_TRY(tidy_country(one, where + ".countries"));
+  for (auto& one : rate.postal_prefixes) one = bare_postal_code(one);
+  const auto& [minor, currency] = rate.price;
+  BV_TRY(require(common::find_currency(currency).has_value(), "there is no currency " + currency, where + ".price"));
+  return require(minor >= 0 && minor <= price_max_minor(about, currency),
+                 "a price is from 0 to what a product may cost", where + ".price");
+}
+
+decision on(const state& now, terms wish, const runtime::context& about) {
+  if (about.self.id() != the_shop) return unknown("shop_unknown", "the shop's id is " + std::string(the_shop));
+  BV_TRY(tidy_country(wish.seller.country, "seller.country"));
+  if (wish.seller.time_zone.empty()) wish.seller.time_zone = "UTC";
+  BV_TRY(require(common::is_time_zone(wish.seller.time_zone),
+                 "there is no time zone '" + wish.seller.time_zone + "'; they are called as Europe/Berlin",
+                 "seller.timeZone"));
+  BV_TRY(tidy(wish.tax_rates));
+  for (auto& method : wish.shipping)
+    for (auto& rate : method.rates) BV_TRY(tidy(rate, "shipping[" + method.id + "].rates", about));
+  if (now.terms == wish) return std::vector<event>{};
+  return std::vector<event>{terms_set{std::move(wish), about.now}};
+}
+
+decision on(const state& now, const drop_terms&, const runtime::context& about) {
+  return now.terms ? std::vector<event>{terms_dropped{about.now}} : std::vector<event>{};
+}
+
+void apply(state& now, const terms_set& fact) { now.terms = fact.terms; }
+void apply(state& now, const terms_dropped&) { now.terms.reset(); }
+
+}  // namespace
+
+result<std::vector<event>> decide(const state& now, const command& asked, const runtime::context& about) {
+  return std::visit([&](const auto& one) { return on(now, one, about); }, asked);
+}
+
+void evolve(state& now, const event& happened) {
+  std::visit([&](const auto& one) { apply(now, one); }, happened);
+}
+
+}  // namespace bv::commerce::shop
+
+std::unique_ptr<bv::runtime::aggregate_type> bv::commerce::make_shop() {
+  return std::make_unique<runtime::typed_aggregate<shop::contract>>();
+}

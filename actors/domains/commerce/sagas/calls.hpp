@@ -1,0 +1,49 @@
+// What the shop's sagas have in common.
+#pragma once
+
+#include <string>
+
+#include "actors/common/text.hpp"
+#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/checkout.hpp"
+#include "actors/domains/commerce/inventory.hpp"
+#include "actors/domains/commerce/order.hpp"
+#include "actors/domains/commerce/payment.hpp"
+#include "actors/domains/commerce/promotion.hpp"
+#include "actors/domains/commerce/sagas/commerce_sagas.hpp"
+#include "actors/domains/commerce/sagas/money.hpp"
+#include "actors/domains/commerce/sale.hpp"
+#include "sagas/engine/dsl.hpp"
+
+namespace bv::commerce_sagas {
+
+namespace cart = commerce::cart;
+namespace inventory = commerce::inventory;
+namespace order = commerce::order;
+namespace payment = commerce::payment;
+namespace promotion = commerce::promotion;
+namespace sale = commerce::sale;
+
+using sagas::call;
+using sagas::story;
+using sagas::to;
+
+/// An order is paid by one payment, which has its id.
+inline std::string payment_of(const std::string& order_id) { return order_id; }
+
+inline std::optional<commerce::means> means_in(const std::optional<commerce::particulars>& of) {
+  return of ? of->means : std::nullopt;
+}
+
+/// Makes what an order has taken of a coupon or a quota free for others.
+inline call give_back(const std::string& order_id, const share& taken) {
+  return taken.sale.empty() ? to<promotion::contract>(taken.promotion, promotion::give_back{order_id})
+                            : to<sale::contract>(taken.sale, sale::give_back{order_id});
+}
+
+/// Contracts bound reasons to 200 characters and want one.
+inline std::string reason_or(std::string_view reason, std::string_view otherwise) {
+  return std::string(common::beginning_of(reason.empty() ? otherwise : reason, 200));
+}
+
+}  // namespace bv::commerce_sagas

@@ -1,0 +1,35 @@
+#include "actors/domains/commerce/invoice_book.hpp"
+#include "actors/domains/commerce/sagas/calls.hpp"
+#include "actors/domains/commerce/views/offers.hpp"
+#include "protocols/schema/ordinal.hpp"
+
+namespace bv::commerce_sagas {
+namespace {
+
+namespace invoice_book = commerce::invoice_book;
+
+result<std::optional<entity_key>> the_book(const runtime::logged_event& event) {
+  return entity_key::trusted(event.entity.tenant(), "invoice_book", commerce::the_shop);
+}
+
+result<bytes> issue_all(std::span<const runtime::logged_event> events) {
+  invoice_book::issue all{events.front().shard.value, {}};
+  for (const auto& event : events) {
+    order::event happened;
+    BV_TRY(order::contract::decode(event.payload, happened));
+    all.entries.push_back(
+        {event.offset.value, std::string(event.entity.id()), std::get<order::invoice_due>(happened).refund_id});
+  }
+  return invoice_book::contract::encode(invoice_book::command(std::move(all)));
+}
+
+}  // namespace
+
+sagas::delivery invoices_to_number() {
+  return {.name = "invoices",
+          .of = {{"order", {schema::ordinal_of<order::event, order::invoice_due>()}}},
+          .receiver = the_book,
+          .command = issue_all};
+}
+
+}  // namespace bv::commerce_sagas

@@ -1,0 +1,41 @@
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "actors/common/listing.hpp"
+#include "actors/common/rows.hpp"
+#include "actors/domains/commerce/desk.hpp"
+#include "actors/domains/commerce/order.hpp"
+#include "actors/domains/commerce/orders_by_customer.hpp"
+#include "actors/runtime/entities/aggregate.hpp"
+
+namespace bv::commerce {
+
+using common::change_row;
+using common::row_key;
+using common::row_or_empty;
+
+/// What the read model of orders tells a decision about one; nothing if it has seen no event of it.
+std::optional<orders_by_customer::order_row> find_order(const runtime::context& about, std::string_view id);
+
+/// Without an id if there is none.
+result<order::state> whole_order(const runtime::projection_view& view, std::string_view tenant, std::string_view id);
+
+/// Its tables. Those that find orders have `<newest first><id>` at the end of their keys, and the id as their value.
+namespace order_table {
+inline constexpr char row = 'o';        ///< <tenant>/<id>: what lists show
+inline constexpr char whole = 'w';      ///< <tenant>/<id>: its state, with the parts of every refund
+inline constexpr char all = 'a';        ///< <tenant>/
+inline constexpr char customer = 'c';   ///< <tenant>/<customer>/
+inline constexpr char status = 's';     ///< <tenant>/<status>/
+inline constexpr char request = 'r';    ///< <tenant>/<request>/
+inline constexpr char returns = 'x';    ///< <tenant>/: with a return that staff have to act on
+inline constexpr char number = 'n';     ///< <tenant>/<number>/
+inline constexpr char documents = 'd';  ///< <tenant>/<id>: its invoice and credit notes
+inline constexpr char invoice = 'i';    ///< <tenant>/<number>: one of these
+inline constexpr char issued = 'j';     ///< <tenant>/<newest first><place in its event>: the same
+inline constexpr char figures = 'f';    ///< see sales.cpp
+}  // namespace order_table
+
+}  // namespace bv::commerce

@@ -1,0 +1,10 @@
+#pragma once
+
+#include "sagas/engine/domain.hpp"
+
+namespace bv {
+
+/// The domains that actors/domains/meson.build lists, in that order.
+domain_list all_domains();
+
+}  // namespace bv

@@ -1,0 +1,44 @@
+#include "actors/domains/payments/payments.hpp"
+#include "actors/domains/payments/rules/wallet_limits.hpp"
+#include "actors/domains/payments/sagas/deliveries.hpp"
+#include "actors/domains/payments/sagas/payments_sagas.hpp"
+#include "actors/domains/payments/sim/playbook.hpp"
+#include "actors/domains/payments/views/audit.hpp"
+#include "actors/runtime/log/retention.hpp"
+
+namespace bv::payments {
+namespace {
+
+/// Other events may be dropped once they are old.
+config::problems check_books_are_kept(const config::values& all) {
+  config::problems found;
+  for (const auto& rule : all.of<runtime::retention_options>().rules)
+    if (runtime::wanted(audited_events(), rule.type))
+      found.push_back({error_kind::invalid, "config_value",
+                       "events of \"" + rule.type + "\" must be kept for ever: the books are proven from them",
+                       "[retention] keep"});
+  return found;
+}
+
+configuration wallets() {
+  auto table = limits_table();
+  table.check = check_books_are_kept;
+  return {std::move(table), [](const config::values& all) { return settings_of(all.of<wallet_limits>()); }};
+}
+
+}  // namespace
+
+bv::domain domain() {
+  return bv::domain("payments")
+      .aggregate(aggregates())
+      .view(make_accounts())
+      .view(make_barcodes(), {make_barcode_picture})
+      .view(make_statements(), {make_statement, make_daily_totals})
+      .saga(payments_sagas::definitions())
+      .reaction(payments_sagas::reactions())
+      .delivery(payments_sagas::money_on_its_way())
+      .configured(wallets())
+      .simulated(playbook());
+}
+
+}  // namespace bv::payments

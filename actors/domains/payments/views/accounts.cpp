@@ -1,0 +1,102 @@
+// What accounts know of each other and of the rules for all of them:
+//   a/<tenant>/<id>      the account's row
+//   l/<tenant>/<kind>    the limits of accounts of that kind
+
+#include "actors/domains/payments/views/accounts.hpp"
+
+#include "actors/common/money.hpp"
+#include "actors/common/rejection.hpp"
+#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/payments.hpp"
+#include "actors/domains/payments/rules/wallet_limits.hpp"
+#include "actors/runtime/log/interest_in.hpp"
+#include "actors/runtime/settings.hpp"
+
+namespace bv::payments {
+namespace {
+
+bytes limits_key(std::string_view tenant, std::string_view kind) {
+  bytes key("l/");
+  key.append(tenant).append("/").append(kind);
+  return key;
+}
+
+class accounts_projection final : public runtime::projection {
+ public:
+  std::string name() const override { return std::string(accounts_name); }
+  std::uint32_t revision() const override { return 2; }
+  std::vector<runtime::event_interest> interests() const override {
+    return {runtime::interest_in<account::contract, account::opened>(), {"limits"}};
+  }
+
+  result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {
+    if (logged.entity.type() == "limits") return apply_limits(logged, rows);
+    account::event happened;
+    BV_TRY(account::contract::decode(logged.payload, happened));
+    const auto& fact = std::get<account::opened>(happened);
+    rows.put(account_key(logged.entity.tenant(), fact.id),
+             encode(statement::account_row{fact.id, fact.owner, fact.kind, fact.currency}));
+    return {};
+  }
+
+ private:
+  static result<void> apply_limits(const runtime::logged_event& logged, runtime::projection_rows& rows) {
+    limits::event happened;
+    BV_TRY(limits::contract::decode(logged.payload, happened));
+    // Withdrawn ones are no limits, not the node's.
+    const auto* fact = std::get_if<limits::changed>(&happened);
+    rows.put(limits_key(logged.entity.tenant(), logged.entity.id()), encode(fact ? fact->rules : limits::rules{}));
+    return {};
+  }
+};
+
+}  // namespace
+
+bytes account_key(std::string_view tenant, std::string_view id) {
+  bytes key("a/");
+  key.append(tenant).append("/").append(id);
+  return key;
+}
+
+std::string owner_of(const statement::account_row& account) {
+  return is_platforms(account.kind) ? std::string() : account.owner;
+}
+
+std::optional<statement::account_row> find_account(const runtime::context& about, std::string_view id) {
+  auto found = about.find<statement::account_row>(accounts_name, account_key(about.self.tenant(), id));
+  if (found) found->owner = owner_of(*found);
+  return found;
+}
+
+result<statement::account_row> find_recipient(const runtime::context& about, const std::string& id,
+                                              const common::money& amount) {
+  auto found = find_account(about, id);
+  if (!found) return common::unknown("recipient_unknown", "there is no account " + id, "to");
+  if (is_platforms(found->kind))
+    return common::unknown("recipient_unknown", "account " + id + " is the platform's: nobody sends money there", "to");
+  BV_TRY(common::require_same_currency(common::money{0, found->currency}, amount));
+  return *std::move(found);
+}
+
+std::string platform_account(const runtime::context& about, account::kind of, const std::string& currency) {
+  constexpr int taken_max = 16;  // by people, before such names were kept for the platform
+  auto name = of == account::kind::fees ? fees_account(currency) : outside_account(currency);
+  for (int i = 0; i < taken_max; ++i, name += '~') {
+    const auto there = find_account(about, name);
+    if (!there || (there->kind == of && there->currency == currency)) break;
+  }
+  return name;
+}
+
+limits::rules limits_of(const runtime::context& about, account::kind of, const std::string& currency) {
+  if (const auto set = about.find<limits::rules>(accounts_name, limits_key(about.self.tenant(), to_string(of))))
+    return *set;
+  if (of != account::kind::wallet) return {};
+  if (const auto configured = about.find<limits::rules>(runtime::settings_name, wallet_limits_setting(currency)))
+    return *configured;
+  return default_wallet_limits(currency);
+}
+
+std::unique_ptr<runtime::projection> make_accounts() { return std::make_unique<accounts_projection>(); }
+
+}  // namespace bv::payments

@@ -1,0 +1,21 @@
+#include "actors/domains/post/post.hpp"
+#include "actors/domains/post/rules/letter_settings.hpp"
+#include "actors/domains/post/views/outbox.hpp"
+#include "actors/domains/post_aggregates.hpp"
+#include "actors/domains/post_scenarios.hpp"
+#include "sim/plan/playbook.hpp"
+
+namespace bv::post {
+
+bv::domain domain() {
+  sim::playbook stories;
+  stories.scenarios = scenarios();
+  return bv::domain("post")
+      .aggregate(aggregates())
+      .view(make_outbox(), {make_list_letters, make_preview_letter})
+      .reaction(reactions())
+      .configured({letters_table(), letters_rows})
+      .simulated(std::make_shared<const sim::playbook>(std::move(stories)));
+}
+
+}  // namespace bv::post

@@ -1,0 +1,30 @@
+#include "sagas/engine/domain.hpp"
+
+#include "actors/domains/providers/providers.hpp"
+#include "actors/domains/providers/sagas/sagas.hpp"
+#include "actors/domains/providers/sim/wallet_book.hpp"
+#include "actors/domains/providers_aggregates.hpp"
+#include "actors/domains/providers_scenarios.hpp"
+#include "sim/plan/playbook.hpp"
+
+namespace bv::providers {
+
+bv::domain domain() {
+  sim::playbook told;
+  told.open_book = open_wallet_book;
+  told.scenarios = scenarios();
+  return bv::domain("providers")
+      .aggregate(aggregates())
+      .aggregate(make_dispute())
+      .view(make_disputes(), {make_list_disputes})
+      .view(make_provider_statements(), {make_list_differences})
+      .saga(wallet_sagas())
+      .saga(dispute_sagas())
+      .saga(read_statement())
+      .reaction(start_repayment())
+      .reaction(dispute_reactions())
+      .reaction(start_reading())
+      .simulated(std::make_shared<const sim::playbook>(std::move(told)));
+}
+
+}  // namespace bv::providers

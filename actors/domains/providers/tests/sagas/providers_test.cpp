@@ -1,0 +1,147 @@
+// covers: actors/domains/providers/domain.cpp actors/domains/providers/sagas/wallet.cpp actors/domains/providers/sagas/disputes.cpp
+// covers: actors/domains/providers/sagas/reconciliation.cpp sagas/processor/calls.cpp
+#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/commerce.hpp"
+#include "actors/domains/commerce/order.hpp"
+#include "actors/domains/commerce/payment.hpp"
+#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/payments/tests/sagas/hand_run_market.hpp"
+#include "actors/domains/providers/differences.hpp"
+#include "protocols/schema/sagas/dispute.hpp"
+#include "sagas/processor/calls.hpp"
+
+namespace bv::providers {
+bv::domain domain();
+
+namespace {
+
+using namespace std::chrono_literals;
+using namespace commerce;
+using processor::operation;
+namespace dispute = processor::dispute;
+namespace run = sagas::run;
+
+struct shop : test::hand_run_market {
+  shop() : hand_run_market({.approve_percent = 100}, {commerce::domain(), providers::domain()}) {
+    tell<product::contract>(
+        "p1", product::create{
+                  .sku = "MUG", .name = "Mug", .category = "kitchen", .price = {25'00, "USD"}, .initial_stock = 500});
+    open_wallet("ada", 40'00);
+  }
+  void rest() {
+    for (int turn = 0; turn < 20; ++turn) advance(100ms);
+  }
+  void buy(const std::string& order_id, provider by, const std::string& who = "ada") {
+    tell<cart::contract>(who, cart::add_item{.sku = "MUG", .quantity = 1});
+    tell<cart::contract>(who, cart::checkout{.order_id = order_id, .pay_with = means{by}});
+    rest();
+  }
+  /// As a saga of the shop does; tells how that has ended.
+  run::status move(operation what, std::int64_t minor) {
+    const auto asked = processor::ask_wallet(what, {"o-1", "ada", {minor, "USD"}});
+    node->entities().ask(sagas::to_request(asked, entity_key::default_tenant, {}, {.source = runtime::origin::saga}),
+                         [](const auto&) {});
+    rest();
+    return look<run::contract>(sagas::saga_id(asked.name, asked.id)).status;
+  }
+  differences::difference_page reconcile() {
+    tell<reconciliation::contract>("r-1", reconciliation::begin{.settled_seconds = 0});
+    rest();
+    auto page = answer<differences::difference_page>(differences::list_differences{"r-1"});
+    CHECK(page.status == reconciliation::status::done);
+    return page;
+  }
+};
+
+}  // namespace
+
+TEST_CASE("wallet: it pays an order, and gets back a refund and then the rest") {
+  shop here;
+  here.buy("o-1", provider::wallet);
+  CHECK(here.look<order::contract>("o-1").status == order::status::paid);
+  CHECK(here.balance_of("ada") == 15'00);
+  CHECK(here.balance_of("shop@USD") == 25'00);
+  here.tell<payment::contract>("o-1", payment::make_refund{"r-1", common::money{5'00, "USD"}}, "clerk");
+  here.rest();
+  CHECK(here.balance_of("ada") == 20'00);
+  here.tell<order::contract>("o-1", order::request_cancellation{}, "ada");
+  here.rest();
+  CHECK(here.look<order::contract>("o-1").status == order::status::cancelled);
+  CHECK(here.balance_of("ada") == 40'00);
+  CHECK(here.balance_of("shop@USD") == 0);
+}
+
+TEST_CASE("wallet: who has too little, or none, is told so and pays nothing") {
+  shop here;
+  here.buy("o-1", provider::wallet);
+  here.buy("o-2", provider::wallet);
+  here.buy("o-3", provider::wallet, "bob");
+  CHECK(here.look<payment::contract>("o-2").reason == "insufficient_funds");
+  CHECK(here.look<payment::contract>("o-3").reason == "wallet_unknown");
+  CHECK(here.balance_of("ada") == 15'00);
+  CHECK(here.held_of("ada") == 0);
+}
+
+TEST_CASE("wallet: a reversal leaves nothing held, before or after the authorization") {
+  shop here;
+  SUBCASE("after") {
+    CHECK(here.move(operation::authorize, 25'00) == run::status::completed);
+    CHECK(here.held_of("ada") == 25'00);
+    CHECK(here.move(operation::reverse, 25'00) == run::status::completed);
+  }
+  SUBCASE("before") {
+    CHECK(here.move(operation::reverse, 25'00) == run::status::completed);
+    CHECK(here.move(operation::authorize, 25'00) != run::status::completed);
+  }
+  CHECK(here.held_of("ada") == 0);
+}
+
+TEST_CASE("wallet: a part is captured, and the rest is free again") {
+  shop here;
+  here.move(operation::authorize, 25'00);
+  here.move(operation::capture, 10'00);
+  CHECK(here.balance_of("ada") == 30'00);
+  CHECK(here.held_of("ada") == 0);
+}
+
+TEST_CASE("wallet: a refund waits until the shop has the money") {
+  shop here;
+  here.buy("o-1", provider::wallet);
+  here.open_wallet("bob", 0);
+  here.tell<payments::account::contract>("shop@USD", payments::account::transfer{"t-1", "bob", {25'00, "USD"}},
+                                         "client-shop");
+  here.tell<payment::contract>("o-1", payment::make_refund{"r-1"}, "clerk");
+  here.rest();
+  CHECK(here.balance_of("ada") == 15'00);
+  here.tell<payments::account::contract>("bob", payments::account::transfer{"t-2", "shop@USD", {25'00, "USD"}});
+  for (int turn = 0; turn < 3; ++turn) here.rest();
+  CHECK(here.balance_of("ada") == 40'00);
+}
+
+TEST_CASE("dispute: its order stands still, and what is lost is refunded in both books") {
+  shop here;
+  here.buy("o-1", provider::card);
+  here.tell<dispute::contract>("dp-1", dispute::open{"o-1", {10'00, "USD"}});
+  here.rest();
+  CHECK(here.look<order::contract>("o-1").disputes.size() == 1);
+  here.tell<dispute::contract>("dp-1", dispute::close{"o-1", {10'00, "USD"}, {}, dispute::outcome::lost});
+  here.rest();
+  CHECK(here.look<order::contract>("o-1").disputes.empty());
+  CHECK(here.look<payment::contract>("o-1").refunded == common::money{10'00, "USD"});
+  CHECK(here.reconcile().items.empty());
+}
+
+TEST_CASE("reconciliation: it reads all pages of the mock, and finds the payment that it has never seen") {
+  shop here;
+  for (int number = 0; number < 101; ++number) here.buy("o-" + std::to_string(number), provider::card);
+  here.tell<payment::contract>("lost", payment::request{"lost", "ada", {1'00, "USD"}}, shop::as_saga);
+  here.tell<payment::contract>("lost", payment::authorize{"A-1"}, shop::as_saga);
+  here.tell<payment::contract>("lost", payment::capture{}, shop::as_saga);
+  const auto page = here.reconcile();
+  CHECK(here.look<reconciliation::contract>("r-1").pages == 2);
+  REQUIRE(page.items.size() == 1);
+  CHECK(page.items.front().payment_id == "lost");
+  CHECK(page.items.front().kind == differences::kind::missing_there);
+}
+
+}  // namespace bv::providers

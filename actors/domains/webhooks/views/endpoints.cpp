@@ -1,0 +1,119 @@
+// The endpoints that are not removed, and what was last tried for each. No secret gets here.
+//
+//   e/<tenant>/<id>            a row
+//   a/<tenant>/<id>/<number>   an attempt
+
+#include "actors/domains/webhooks/views/endpoints.hpp"
+
+#include "actors/common/listing.hpp"
+#include "base/overloaded.hpp"
+#include "protocols/schema/webhooks/attempt.hpp"
+#include "protocols/schema/webhooks/endpoints.hpp"
+
+namespace bv::webhooks {
+namespace {
+
+using endpoint::webhook_status;
+using endpoints::webhook_row;
+
+constexpr std::uint64_t attempts_kept_max = 1000;
+
+bytes row_key(std::string_view tenant, std::string_view id) {
+  return bytes("e/").append(tenant).append("/").append(id);
+}
+bytes attempts_of(std::string_view tenant, std::string_view id) {
+  return bytes("a/").append(tenant).append("/").append(id).append("/");
+}
+bytes attempt_key(const webhook_row& of, std::uint64_t number) {
+  return attempts_of(of.tenant, of.id) + common::ascending(number);
+}
+
+void note(webhook_row& row, const endpoint::report& news, runtime::projection_rows& rows) {
+  row.delivered += news.delivered;
+  row.failed += news.failed;
+  row.retrying = static_cast<std::uint32_t>(news.live.retries.size());
+  for (const auto& tried : news.attempts) {
+    if (row.attempts_noted >= attempts_kept_max) rows.remove(attempt_key(row, row.attempts_noted - attempts_kept_max));
+    rows.put(attempt_key(row, row.attempts_noted++), encode(tried));
+  }
+}
+
+void forget(const webhook_row& row, runtime::projection_rows& rows) {
+  for (std::uint64_t back = 1; back <= std::min(row.attempts_noted, attempts_kept_max); ++back)
+    rows.remove(attempt_key(row, row.attempts_noted - back));
+  rows.remove(row_key(row.tenant, row.id));
+}
+
+class endpoints_projection final : public runtime::projection {
+ public:
+  std::string name() const override { return "webhooks"; }
+  std::uint32_t revision() const override { return 1; }
+  std::vector<runtime::event_interest> interests() const override { return {{"bv_webhook"}}; }
+
+  result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {
+    endpoint::event happened;
+    BV_TRY(endpoint::contract::decode(logged.payload, happened));
+    webhook_row row{.id = std::string(logged.entity.id()), .tenant = std::string(logged.entity.tenant())};
+    const auto key = row_key(row.tenant, row.id);
+    BV_ASSIGN(const auto stored, rows.get(key));
+    if (stored) BV_TRY(decode(*stored, row));
+    std::visit(overloaded{[&](const endpoint::aimed& fact) {
+                            row.url = fact.url;
+                            row.events = fact.events;
+                            row.description = fact.description;
+                            row.maker = fact.maker;
+                          },
+                          [&](const endpoint::paused&) { row.status = webhook_status::paused; },
+                          [&](const endpoint::resumed&) { row.status = webhook_status::active; },
+                          [&](const endpoint::disabled&) { row.status = webhook_status::disabled; },
+                          [&](const endpoint::progressed& fact) { note(row, fact.report, rows); }, [](const auto&) {}},
+               happened);
+    std::holds_alternative<endpoint::removed>(happened) ? forget(row, rows) : rows.put(key, encode(row));
+    return {};
+  }
+};
+
+result<endpoints::webhooks_page> list_webhooks(const endpoints::list_webhooks& query, const runtime::caller&,
+                                               std::string_view tenant, const runtime::projection_view& view) {
+  endpoints::webhooks_page page;
+  const common::index_range all{tenant.empty() ? "e/" : row_key(tenant, "")};
+  BV_ASSIGN(page.next_cursor,
+            common::fill_page(view, all, 'e', query.cursor, query.limit, [&](const common::index_entry& entry) {
+              return decode(entry.value, page.items.emplace_back()).map([] { return true; });
+            }));
+  return page;
+}
+
+result<endpoints::webhook_attempts_page> list_attempts(const endpoints::list_webhook_attempts& query,
+                                                       const runtime::caller&, std::string_view tenant,
+                                                       const runtime::projection_view& view) {
+  BV_ASSIGN(const auto row, view.get(row_key(tenant, query.webhook)));
+  if (!row) return endpoints::unknown("webhook_unknown", "there is no webhook endpoint " + query.webhook);
+  endpoints::webhook_attempts_page page;
+  const common::index_range all{.prefix = attempts_of(tenant, query.webhook), .descending = true};
+  BV_ASSIGN(page.next_cursor, common::fill_page(view, all, 'a', query.cursor, query.limit,
+                                                [&](const common::index_entry& entry) -> result<bool> {
+                                                  endpoint::attempt tried;
+                                                  BV_TRY(decode(entry.value, tried));
+                                                  if (query.only_failed && succeeded(tried)) return false;
+                                                  page.items.push_back(std::move(tried));
+                                                  return true;
+                                                }));
+  return page;
+}
+
+}  // namespace
+
+std::unique_ptr<runtime::projection> make_endpoints() { return std::make_unique<endpoints_projection>(); }
+
+std::unique_ptr<runtime::query_handler> make_list_webhooks(common::view_handle view) {
+  return std::make_unique<common::query_of<endpoints::list_webhooks, endpoints::webhooks_page>>(std::move(view),
+                                                                                                list_webhooks);
+}
+
+std::unique_ptr<runtime::query_handler> make_list_attempts(common::view_handle view) {
+  return std::make_unique<common::query_of<endpoints::list_webhook_attempts, endpoints::webhook_attempts_page>>(
+      std::move(view), list_attempts);
+}
+
+}  // namespace bv::webhooks

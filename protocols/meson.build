@@ -17,7 +17,7 @@ protocols = [
   'admin',
   'access',
   'webhook',
-  'post',
+  'notifications',
   'stripe',
 ]
 

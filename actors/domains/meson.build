@@ -3,7 +3,7 @@ domains = [
   'commerce',
   'payments',
   'identity',
-  'post',
+  'notifications',
   'webhooks',
   'catalogue',
   'providers',

@@ -33,7 +33,7 @@ subdir('runtime')
 subdir('sagas')
 subdir('identity')
 subdir('webhooks')
-subdir('post')
+subdir('notifications')
 
 # Whoever compiles needs all contracts made before, and is compiled again only for those that it includes, which the compiler tells. So sources depend on one file
 # that never changes, not on the headers.

@@ -1,5 +1,5 @@
 # A shop as its merchant meets it: real nodes, and other people's programs on the other side.
 subdir('catalogue')
-subdir('post')
+subdir('notifications')
 subdir('providers')
 subdir('webhooks')

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "actors/domains/commerce/order.hpp"
+#include "protocols/schema/notifications/letter.hpp"
+
+namespace bv::notifications {
+
+/// What the customer of an order is told, in the language of his checkout. The order may be further on than the event:
+/// only what does not change in it is used.
+letter::compose order_letter(const commerce::order::customer_due& cause, const commerce::order::state& order);
+
+}  // namespace bv::notifications

@@ -1,0 +1,87 @@
+#include "protocols/notifications/courier.hpp"
+
+#include "base/hash.hpp"
+#include "protocols/access/crypto/json_members.hpp"
+
+namespace bv::notifications {
+namespace {
+
+using letter::delivery;
+using letter::outcome;
+
+constexpr const char* by_mail = "mail";
+constexpr std::size_t why_size_max = 300;
+
+/// What an earlier attempt has ended with for good; null if the channel is still to be tried.
+const delivery* settled(const letter::state& it, std::string_view channel) {
+  const auto* const before = it.deliveries.find(channel);
+  return before && before->outcome != outcome::deferred ? before : nullptr;
+}
+
+recipient::choice choice_of(const recipient::state& he, topic about) {
+  const auto found = std::ranges::find(he.choices, about, &recipient::choice::topic);
+  return found == he.choices.end() ? recipient::choice{about, true, true} : *found;
+}
+
+/// The same at each attempt, so that who gets it twice can tell; another when staff sends it again, so that he can't.
+std::string edition_of(const entity_key& which, const letter::state& it) {
+  return to_hex(
+      hash128(which.text() + "/" + std::to_string(it.written_at.ns) + "/" + std::to_string(it.earlier_attempts)));
+}
+
+std::string notification_of(const letter::state& it, const std::string& tag) {
+  return boost::json::serialize(boost::json::object{{"title", it.content.subject},
+                                                    {"body", it.content.summary},
+                                                    {"lang", it.content.language},
+                                                    {"tag", tag},
+                                                    {"data", {{"url", it.content.link}, {"about", it.about}}}});
+}
+
+delivery mailed(access::letter mail, bool wanted, access::mailer& by) {
+  if (!wanted) return {by_mail, outcome::skipped, "the recipient wants no mail about this topic"};
+  if (mail.to.empty()) return {by_mail, outcome::skipped, "there is no e-mail address"};
+  const auto address = access::parse_email(mail.to);
+  if (!address) return {by_mail, outcome::refused, address.error().message};
+  mail.to = *address;
+  const auto sent = by.send(mail);
+  if (sent) return {by_mail, outcome::accepted, {}};
+  // It may name a file, in any encoding.
+  auto why = sent.error().message.substr(0, why_size_max);
+  std::ranges::replace_if(
+      why, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
+  return {by_mail, sent.error().code == "mail_refused" ? outcome::refused : outcome::deferred, std::move(why)};
+}
+
+}  // namespace
+
+result<std::optional<letter::record_attempt>> courier::attempt(const entity_key& which) const {
+  BV_ASSIGN(const auto it, opened.look<letter::contract>(which.tenant(), which.id()));
+  if (it.status != letter::status::due) return std::nullopt;
+  BV_ASSIGN(const auto he, opened.look<recipient::contract>(which.tenant(), it.recipient));
+  const auto wanted = choice_of(he, it.topic);
+  access::letter mail{.to = it.email,
+                      .subject = it.content.subject,
+                      .text = {},
+                      .sender = it.content.sender,
+                      .language = it.content.language,
+                      .id = edition_of(which, it),
+                      .written_at = it.written_at};
+  BV_ASSIGN(mail.text, letters.written_out(which, outbox::letter_format::text));
+  BV_ASSIGN(mail.html, letters.written_out(which, outbox::letter_format::html));
+
+  letter::record_attempt made{it.attempts + 1, {}};
+  std::vector<std::future<delivery>> pushed;
+  for (const auto& device : he.devices) {
+    if (const auto* const before = settled(it, device.id))
+      made.deliveries.put(*before);
+    else if (pushes && wanted.push && !device.endpoint.empty())
+      pushed.push_back(pushes->push(device, notification_of(it, mail.id), mail.id));
+  }
+  for (auto& one : pushed) made.deliveries.put(one.get());
+  // Last, so that little time passes until it is recorded: a browser shows a push that comes twice as one.
+  const auto* const before = settled(it, by_mail);
+  made.deliveries.put(before ? *before : mailed(std::move(mail), wanted.mail, mails));
+  return made;
+}
+
+}  // namespace bv::notifications

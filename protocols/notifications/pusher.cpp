@@ -1,0 +1,132 @@
+#include "protocols/notifications/pusher.hpp"
+
+#include <openssl/err.h>
+#include <openssl/pem.h>
+
+#include "base/base64url.hpp"
+#include "protocols/access/crypto/jwt.hpp"
+#include "protocols/access/crypto/raw.hpp"
+#include "protocols/edge/door/credentials.hpp"
+#include "protocols/edge/ids.hpp"
+#include "protocols/notifications/push_cipher.hpp"
+#include "protocols/schema/validation.hpp"
+
+namespace bv::notifications {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::chrono::seconds push_within = 5s, push_kept_for = 72h, push_token_life = 12h;
+constexpr std::size_t salt_size = 16;
+
+result<std::string> parse_contact(std::string_view text) {
+  if (schema::pattern("(mailto:[!-~]+@|https://)[!-~]+").matches(text)) return std::string(text);
+  return config::refused("it must be where a push service can reach you, as mailto:ops@shop.example");
+}
+
+config::problems check_push(const push_settings& chosen) {
+  if (chosen.key.empty() == chosen.contact.empty()) return {};
+  return {config::refused("web push needs both key and contact").value()};
+}
+
+config::problems check_push_key(const push_settings& chosen) {
+  if (chosen.key.empty()) return {};
+  const auto key = pusher::read_key(chosen.key);
+  return key ? config::problems{} : config::problems{key.error()};
+}
+
+/// Some browsers pad it.
+bytes decoded(std::string_view text) {
+  bytes data;
+  return from_base64url(text.substr(0, text.find('=')), data) ? data : bytes();
+}
+
+std::string public_point_of(const access::signature_key& key) {
+  const auto parts = key.jwk();
+  return to_base64url('\4' + decoded(access::text_in(parts, "x")) + decoded(access::text_in(parts, "y")));
+}
+
+/// The reason is kept in the log for ever, and so names no endpoint: that is personal.
+letter::delivery judged(const std::string& device, const result<http_client::answer>& told) {
+  using letter::outcome;
+  if (!told) {
+    const auto& code = told.error().code;
+    const bool lasting = code == "bad_url" || code == "address_refused" || code == "insecure_address" ||
+                         code == "bad_push_key" || code == "push_too_large";
+    return {device, lasting ? outcome::refused : outcome::deferred, "push: " + code};
+  }
+  const auto status = told->status;
+  if (status / 100 == 2) return {device, outcome::accepted, {}};
+  const auto why = "the push service answered " + std::to_string(status);
+  if (status == 404 || status == 410) return {device, outcome::gone, why};
+  return {device, status == 408 || status == 429 || status >= 500 ? outcome::deferred : outcome::refused, why};
+}
+
+}  // namespace
+
+config::table push_table() {
+  return config::table_of<push_settings>("push")
+      .key("key", config::file(), &push_settings::key)
+      .key("contact", config::text("mailto:ADDRESS or https://HOST", parse_contact), &push_settings::contact)
+      .check(check_push)
+      .files(check_push_key);
+}
+
+result<access::signature_key> pusher::read_key(const std::string& file) {
+  const access::owned<BIO, BIO_free> text(BIO_new_file(file.c_str(), "r"));
+  char no_password[] = "";  // else OpenSSL asks the terminal
+  const access::owned<EVP_PKEY, EVP_PKEY_free> read(
+      text ? PEM_read_bio_PrivateKey(text.get(), nullptr, nullptr, no_password) : nullptr);
+  bytes der(read ? static_cast<std::size_t>(std::max(0, i2d_PrivateKey(read.get(), nullptr))) : 0, '\0');
+  if (auto* at = access::writable(der); !der.empty()) i2d_PrivateKey(read.get(), &at);
+  ERR_clear_error();
+  if (auto key = access::signature_key::from_private_der(der); key && key->algorithm() == "ES256") return key;
+  return failure(error_kind::invalid, "config_value",
+                 file + " has no private key of P-256; `openssl ecparam -name prime256v1 -genkey -noout` makes one",
+                 "key");
+}
+
+pusher::pusher(access::signature_key key, std::string contact, http_client::outbound_settings outbound)
+    : key_(std::move(key)),
+      public_key_(public_point_of(key_)),
+      contact_(std::move(contact)),
+      client_(std::move(outbound), push_within) {}
+
+std::string pusher::authorization_for(const http_client::address& service) const {
+  const auto host = service.host.find(':') == service.host.npos ? service.host : "[" + service.host + "]";
+  const bool usual_port = service.port == (service.tls ? "443" : "80");
+  const auto origin = (service.tls ? "https://" : "http://") + host + (usual_port ? "" : ":" + service.port);
+  const auto token = access::sign_jwt(
+      key_, "JWT",
+      {{"aud", origin}, {"exp", access::seconds_of(edge::machine_time() + push_token_life)}, {"sub", contact_}});
+  return "vapid t=" + token + ", k=" + public_key_;
+}
+
+std::future<letter::delivery> pusher::push(const recipient::device& to, const std::string& message,
+                                           const std::string& tag) {
+  const auto promised = std::make_shared<std::promise<letter::delivery>>();
+  auto outcome = promised->get_future();
+  const auto done = [promised, device = to.id](const result<http_client::answer>& told) {
+    promised->set_value(judged(device, told));
+  };
+  const auto sent = [&]() -> result<void> {
+    BV_ASSIGN(const auto where, http_client::parse_foreign_url(to.endpoint));
+    const push_chance drawn{access::signature_key::generate("ES256").private_der(), edge::random_bytes(salt_size)};
+    BV_ASSIGN(auto body, encrypt_push(message, {decoded(to.public_key), decoded(to.secret)}, drawn));
+    client_.send(where,
+                 {.method = "POST",
+                  .target = where.target,
+                  .headers = {{"Authorization", authorization_for(where.server)},
+                              {"Content-Encoding", "aes128gcm"},
+                              {"TTL", std::to_string(push_kept_for.count())},
+                              {"Topic", tag}},
+                  .json = std::move(body),
+                  .media_type = "application/octet-stream"},
+                 done);
+    return {};
+  }();
+  if (!sent) done(failure(sent.error()));
+  return outcome;
+}
+
+}  // namespace bv::notifications

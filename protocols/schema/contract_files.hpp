@@ -8,7 +8,7 @@
 
 namespace bv::schema {
 
-/// The text of .capnp files by their path from the root: actors/domains/commerce/cart.capnp.
+/// The text of .capnp files by their path from the root: actors/domains/commerce/contracts/cart.capnp.
 using schema_texts = std::map<std::string, std::string>;
 
 /// A struct that is neither an aggregate's nor a query's: rows, the runtime's own records, shared values.

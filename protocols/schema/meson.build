@@ -31,9 +31,9 @@ subdir('replication')
 subdir('cluster')
 subdir('runtime')
 subdir('sagas')
-subdir('identity')
-subdir('webhooks')
-subdir('notifications')
+subdir('../../actors/domains/identity/contracts')
+subdir('../../actors/domains/webhooks/contracts')
+subdir('../../actors/domains/notifications/contracts')
 
 # Whoever compiles needs all contracts made before, and is compiled again only for those that it includes, which the compiler tells. So sources depend on one file
 # that never changes, not on the headers.
@@ -49,7 +49,7 @@ contracts_made = custom_target('contracts-made', input: schema_headers, output: 
 schema_lib = static_library('schema',
   'contract.cpp', 'contract_builder.cpp', 'event_names.cpp', 'file_answer.cpp', 'message.cpp', 'nearest.cpp', 'personal.cpp', 'tombstone.cpp',
   'types.cpp', 'validation.cpp',
-  'evolution/stored_meaning.cpp', 'identity/audit_chain.cpp',
+  'evolution/stored_meaning.cpp', '../../actors/domains/identity/contracts/audit_chain.cpp',
   'json/base64.cpp', 'json/envelope.cpp', 'json/json_read.cpp', 'json/json_tape.cpp', 'json/json_values.cpp',
   'json/json_write.cpp', 'json/made_ids.cpp',
   'openapi/openapi.cpp', 'openapi/openapi_fixed.cpp', 'openapi/openapi_inspection.cpp', 'openapi/openapi_types.cpp', schema_sources, contracts_made,

@@ -95,7 +95,7 @@ class struct_type {
       : name_(std::move(name)), home_(std::move(home)), doc_(std::move(doc)), is_union_(is_union), wire_(wire) {}
 
   [[nodiscard]] const std::string& name() const { return name_; }
-  /// The file that declares it: actors/domains/commerce/cart.capnp.
+  /// The file that declares it: actors/domains/commerce/contracts/cart.capnp.
   [[nodiscard]] const std::string& home() const { return home_; }
   [[nodiscard]] const std::string& doc() const { return doc_; }
   [[nodiscard]] bool is_union() const { return is_union_; }

@@ -1,7 +1,7 @@
 #include "protocols/webhook/roster.hpp"
 
+#include "actors/domains/webhooks/contracts/endpoints.hpp"
 #include "actors/runtime/log/interest_in.hpp"
-#include "protocols/schema/webhooks/endpoints.hpp"
 
 namespace bv::webhook {
 

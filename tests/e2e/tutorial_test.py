@@ -58,9 +58,9 @@ class tutorial_test(unittest.TestCase):
         (tree / "define.lua").write_text(define)
         self.run_in(tree, "build/bv", "repl", "--embedded", "--data-dir", "tried", "define.lua")
         self.run_in(tree, "build/bv", "repl", "export", "voucher", "--data-dir", "tried")
-        (tree / "voucher.capnp").rename(tree / "actors/domains/commerce/voucher.capnp")
+        (tree / "voucher.capnp").rename(tree / "actors/domains/commerce/contracts/voucher.capnp")
         (tree / "voucher.cpp").rename(tree / "actors/domains/commerce/rules/voucher.cpp")
-        (tree / "actors/domains/commerce/tests/voucher_test.cpp").write_text('#include "actors/domains/commerce/voucher.hpp"\n')
+        (tree / "actors/domains/commerce/tests/voucher_test.cpp").write_text('#include "actors/domains/commerce/contracts/voucher.hpp"\n')
         listed = tree / "actors/domains/commerce/meson.build"
         listed.write_text(listed.read_text().replace("  'cart',\n", "  'cart',\n  'voucher',\n"))
         self.run_in(tree, "ninja", "-C", "build", "bv")

@@ -4,6 +4,7 @@
 #include <cstring>
 #include <map>
 
+#include "actors/domains/identity/contracts/person.hpp"
 #include "base/assert.hpp"
 #include "base/text/csv.hpp"
 #include "protocols/access/crypto/jwt.hpp"
@@ -20,7 +21,6 @@
 #include "protocols/http/core/http1/request_reader.hpp"
 #include "protocols/http_client/answer_reader.hpp"
 #include "protocols/schema/cluster/frames.hpp"
-#include "protocols/schema/identity/person.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "protocols/schema/json/json_tape.hpp"
 #include "protocols/schema/personal.hpp"

@@ -2,7 +2,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/closed_loop.hpp"

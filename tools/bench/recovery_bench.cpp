@@ -2,7 +2,7 @@
 // long an entity that was much in use then takes to come back.
 #include <functional>
 
-#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"

@@ -1,6 +1,6 @@
 // What a developer's script costs (`bv repl`): a loop of awaited commands beside the same loop of the client
 // library, and many at a time beside HTTP. Scripts, clients and node are in this process; between them is a socket.
-#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/rpc/client/remote_client.hpp"

@@ -2,8 +2,8 @@
 
 #include <future>
 
-#include "actors/domains/commerce/cart.hpp"
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 #include "actors/runtime/log/interest_in.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "protocols/schema/sagas/saga.hpp"

@@ -1,6 +1,6 @@
 // Money between 10,000 wallets, and from all of them to one merchant. What
 // counts is a transfer that has arrived: the clock stops when the last one has.
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "protocols/http/settings.hpp"
 #include "tools/bench/benches.hpp"

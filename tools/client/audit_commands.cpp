@@ -1,9 +1,9 @@
 #include "tools/client/audit_commands.hpp"
 
+#include "actors/domains/identity/contracts/audit_chain.hpp"
 #include "base/text/byte_order_mark.hpp"
 #include "protocols/access/crypto/json_members.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "protocols/schema/identity/audit_chain.hpp"
 #include "protocols/schema/json/json.hpp"
 
 namespace bv::tools {

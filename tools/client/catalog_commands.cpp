@@ -5,9 +5,9 @@
 #include <fstream>
 #include <thread>
 
-#include "actors/domains/catalogue/browse.hpp"
+#include "actors/domains/catalogue/contracts/browse.hpp"
+#include "actors/domains/catalogue/contracts/import_faults.hpp"
 #include "actors/domains/catalogue/images/image.hpp"
-#include "actors/domains/catalogue/import_faults.hpp"
 #include "actors/domains/catalogue/sheets/reader.hpp"
 #include "base/hash.hpp"
 #include "base/text/byte_order_mark.hpp"

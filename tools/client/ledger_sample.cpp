@@ -6,9 +6,9 @@
 #include <string>
 #include <thread>
 
-#include "actors/domains/payments/account.hpp"
-#include "actors/domains/payments/barcode.hpp"
-#include "actors/domains/payments/intent.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
+#include "actors/domains/payments/contracts/barcode.hpp"
+#include "actors/domains/payments/contracts/intent.hpp"
 #include "actors/domains/payments/payments.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "base/ean13.hpp"

@@ -4,11 +4,11 @@
 #include <boost/json.hpp>
 #include <map>
 
+#include "actors/domains/identity/contracts/why.hpp"
 #include "base/text/csv.hpp"
 #include "base/text/split.hpp"
 #include "base/text/text_file.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "protocols/schema/identity/why.hpp"
 #include "protocols/schema/json/json.hpp"
 
 namespace bv::tools {

@@ -1,9 +1,6 @@
 # What is around the shop's products: search, pictures, import and export.
 aggregates = ['picture', 'product_import']
-
-foreach name : aggregates + ['browse', 'import_faults', 'listing', 'picture_view']
-  contracts += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
-endforeach
+subdir('contracts')
 
 rules = files('images/read_image.cpp', 'images/sizes.cpp',
   'sheets/cells.cpp', 'sheets/columns.cpp', 'sheets/decoding.cpp', 'sheets/reader.cpp', 'sheets/to_csv.cpp',

@@ -12,12 +12,7 @@ aggregates = [
   'sale_ticker',
   'shop',
 ]
-
-# Values that they share, queries, and what sagas begin with.
-foreach name : aggregates + ['address', 'bill', 'checkout', 'desk', 'line', 'means', 'offers', 'orders_by_customer',
-                              'payments_by_customer', 'product_search', 'shop_settings', 'stock_view']
-  contracts += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
-endforeach
+subdir('contracts')
 
 rules = files('rules/address.cpp', 'rules/cart_checkout.cpp', 'rules/lines.cpp', 'rules/order_refunds.cpp', 'rules/sample_data.cpp', 'rules/shop_rules.cpp',
   'rules/orders/decisions.cpp', 'rules/orders/evolve.cpp', 'rules/orders/parcels.cpp', 'rules/orders/refund_parts.cpp', 'rules/orders/returns.cpp',

@@ -1,4 +1,4 @@
-# People, their logins and keys, and the audit trail. The contracts are in protocols/schema/identity, since the provider speaks them too.
+# People, their logins and keys, and the audit trail. The contracts are in actors/domains/identity/contracts, since the provider speaks them too.
 # Their types begin with bv_: person and client are words that others want for aggregates of their own.
 aggregates = ['apikey', 'audit', 'client', 'grant', 'issuer', 'login', 'person']
 

@@ -1,4 +1,4 @@
-# What people are told. The contracts are in protocols/schema/notifications, since protocols/notifications sends the letters.
+# What people are told. The contracts are in actors/domains/notifications/contracts, since protocols/notifications sends the letters.
 aggregates = ['letter', 'recipient']
 
 rules = files('letters/order_letter.cpp', 'letters/webhook_letter.cpp', 'letters/words.cpp', 'rules/letter_settings.cpp', 'views/layout.cpp', 'views/outbox.cpp')

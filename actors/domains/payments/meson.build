@@ -1,9 +1,6 @@
 # The ledger: wallets, merchants, barcodes, payments.
 aggregates = ['account', 'barcode', 'intent', 'limits']
-
-foreach name : aggregates + ['barcode_view', 'movement', 'statement']
-  contracts += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
-endforeach
+subdir('contracts')
 
 rules = files('rules/account_names.cpp', 'rules/spending.cpp', 'rules/wallet_limits.cpp',
   'views/accounts.cpp', 'views/audit.cpp', 'views/barcode_drawing.cpp', 'views/barcodes.cpp', 'views/books.cpp', 'views/statements.cpp')

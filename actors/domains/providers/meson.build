@@ -1,9 +1,6 @@
 # Who takes the money: wallets as a provider, disputes, and whether the provider's books agree with ours.
 aggregates = ['debit', 'reconciliation']
-
-foreach name : aggregates + ['differences', 'dispute_list', 'errands']
-  contracts += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
-endforeach
+subdir('contracts')
 
 # The contract of disputes is among the sagas': protocols tell of them.
 rules = files('rules/dispute.cpp', 'views/differences.cpp', 'views/disputes.cpp', 'views/statements.cpp')

@@ -1,4 +1,4 @@
-# Events to partners. The contracts are in protocols/schema/webhooks, since protocols/webhook, which sends, speaks them too.
+# Events to partners. The contracts are in actors/domains/webhooks/contracts, since protocols/webhook, which sends, speaks them too.
 aggregates = ['endpoint']
 
 rules = files('views/endpoints.cpp')

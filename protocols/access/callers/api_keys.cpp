@@ -1,10 +1,10 @@
 #include "protocols/access/callers/api_keys.hpp"
 
+#include "actors/domains/identity/contracts/apikey.hpp"
 #include "base/sha256.hpp"
 #include "base/signature.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
 #include "protocols/edge/ids.hpp"
-#include "protocols/schema/identity/apikey.hpp"
 
 namespace bv::access {
 

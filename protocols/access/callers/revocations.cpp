@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/domains/identity/contracts/apikey.hpp"
+#include "actors/domains/identity/contracts/client.hpp"
+#include "actors/domains/identity/contracts/grant.hpp"
+#include "actors/domains/identity/contracts/issuer.hpp"
+#include "actors/domains/identity/contracts/person.hpp"
 #include "actors/runtime/log/interest_in.hpp"
-#include "protocols/schema/identity/apikey.hpp"
-#include "protocols/schema/identity/client.hpp"
-#include "protocols/schema/identity/grant.hpp"
-#include "protocols/schema/identity/issuer.hpp"
-#include "protocols/schema/identity/person.hpp"
 
 namespace bv::access {
 namespace {

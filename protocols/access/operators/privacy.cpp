@@ -1,12 +1,12 @@
 // A person's rights to see what is kept of him, and to have it erased.
 #include <set>
 
+#include "actors/domains/identity/contracts/login.hpp"
 #include "protocols/access/callers/people.hpp"
 #include "protocols/access/operators/operations.hpp"
 #include "protocols/edge/door/owners.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/edge/live/event_page.hpp"
-#include "protocols/schema/identity/login.hpp"
 
 namespace bv::access {
 namespace {

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "actors/domains/identity/contracts/why.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "protocols/access/callers/people.hpp"
 #include "protocols/edge/policy/names.hpp"
 #include "protocols/edge/principal.hpp"
-#include "protocols/schema/identity/why.hpp"
 #include "protocols/schema/json/json.hpp"
 
 namespace bv::access {

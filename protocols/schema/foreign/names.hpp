@@ -14,7 +14,7 @@ std::string pascal_case(std::string_view name);
 std::string camel_case(std::string_view name);
 /// darkGreen and dark_green give DARK_GREEN.
 std::string capital_case(std::string_view name);
-/// actors/domains/commerce/product_search.capnp gives product_search. It is a name in any language.
+/// actors/domains/commerce/contracts/product_search.capnp gives product_search. It is a name in any language.
 std::string file_stem(std::string_view home);
 
 /// Names that must differ. No contract keeps a node from starting because of a word that it has chosen.

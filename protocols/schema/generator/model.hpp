@@ -58,7 +58,7 @@ struct enumeration {
 };
 
 struct file {
-  std::string path;                  ///< actors/domains/commerce/cart.capnp
+  std::string path;                  ///< actors/domains/commerce/contracts/cart.capnp
   std::string cpp_space;             ///< bv::commerce::cart
   std::vector<std::string> imports;  ///< paths of imported contracts that have value types
   std::vector<enumeration> enums;

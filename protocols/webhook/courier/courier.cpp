@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "protocols/schema/webhooks/attempt.hpp"
+#include "actors/domains/webhooks/contracts/attempt.hpp"
 #include "protocols/webhook/courier/beginnings.hpp"
 #include "protocols/webhook/courier/schedule.hpp"
 

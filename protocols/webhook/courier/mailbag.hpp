@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
+#include "actors/domains/webhooks/contracts/endpoint.hpp"
 #include "actors/runtime/log/event_log.hpp"
 #include "protocols/edge/contract_book.hpp"
 #include "protocols/edge/door/checks.hpp"
-#include "protocols/schema/webhooks/endpoint.hpp"
 
 namespace bv::webhook {
 

@@ -2,7 +2,7 @@
 // "misspelt" if a rule has a `has` that is true for none of its actions, which Cedar takes and we don't.
 #include <iostream>
 
-#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
 #include "protocols/access/crypto/json_members.hpp"
 #include "protocols/edge/door/credentials.hpp"
 #include "protocols/edge/policy/policies.hpp"

@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
 #include "base/entity_key.hpp"
 #include "protocols/schema/contract_builder.hpp"
 #include "protocols/schema/nearest.hpp"

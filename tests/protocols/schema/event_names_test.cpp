@@ -2,8 +2,8 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/cart.hpp"
-#include "actors/domains/commerce/order.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
 
 using namespace bv;
 

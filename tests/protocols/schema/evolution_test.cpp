@@ -1,7 +1,7 @@
 // What an older version wrote must be read by every later one.
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "tests/protocols/schema/fixtures/sample.hpp"
 #include "tests/protocols/schema/fixtures/sample_v0.hpp"

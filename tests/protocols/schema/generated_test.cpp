@@ -7,7 +7,7 @@
 
 #include <cstring>
 
-#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
 #include "protocols/schema/contract.hpp"
 #include "protocols/schema/message.hpp"
 #include "protocols/schema/validation.hpp"

@@ -6,12 +6,12 @@
 #include <utility>
 #include <vector>
 
-#include "actors/domains/commerce/cart.hpp"
-#include "actors/domains/commerce/checkout.hpp"
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/payment.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/checkout.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "protocols/schema/contract.hpp"
 #include "protocols/schema/sagas/saga.hpp"
 #include "sim/checkers/checker.hpp"

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
 
 using namespace bv::sim;
 namespace cart = bv::commerce::cart;

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/domains/commerce/inventory.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
 #include "sim/world/world.hpp"
 #include "tests/sim/shop.hpp"
 #include "tests/storage/worlds.hpp"

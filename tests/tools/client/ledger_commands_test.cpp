@@ -9,8 +9,8 @@
 #include <boost/json.hpp>
 #include <set>
 
-#include "actors/domains/payments/account.hpp"
-#include "actors/domains/payments/intent.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
+#include "actors/domains/payments/contracts/intent.hpp"
 #include "tests/tools/repl/terminal/fake_node.hpp"
 
 namespace bv::tools {

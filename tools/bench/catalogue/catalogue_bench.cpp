@@ -4,7 +4,7 @@
 #include "actors/domains/catalogue/catalogue.hpp"
 #include "actors/domains/catalogue/sheets/reader.hpp"
 #include "actors/domains/catalogue/views/views.hpp"
-#include "actors/domains/commerce/inventory.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/rpc/waiting.hpp"

@@ -1,5 +1,5 @@
 // What a question about the log costs when the log is long.
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "protocols/http/settings.hpp"
 #include "tools/bench/growth/growth.hpp"

@@ -1,6 +1,6 @@
 #include "tools/bench/loads/carts.hpp"
 
-#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "tools/bench/harness/shopper.hpp"
 

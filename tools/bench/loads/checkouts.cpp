@@ -6,10 +6,10 @@
 #include <mutex>
 #include <vector>
 
-#include "actors/domains/commerce/cart.hpp"
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/payment.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
 #include "actors/runtime/log/interest_in.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "protocols/schema/ordinal.hpp"

@@ -5,8 +5,8 @@
 #include <string>
 #include <thread>
 
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/rpc/server/settings.hpp"

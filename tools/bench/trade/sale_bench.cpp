@@ -1,9 +1,9 @@
 // A flash sale: every buyer claims one unit over HTTP, as quickly as the node answers. Then those who have one buy it.
 #include <algorithm>
 
-#include "actors/domains/commerce/cart.hpp"
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/sale.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/sale.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "sagas/processor/authorization.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"

@@ -1,7 +1,7 @@
 // Checkouts with all that a real shop has, beside those of a shop without.
-#include "actors/domains/commerce/invoice_book.hpp"
-#include "actors/domains/commerce/promotion.hpp"
-#include "actors/domains/commerce/shop.hpp"
+#include "actors/domains/commerce/contracts/invoice_book.hpp"
+#include "actors/domains/commerce/contracts/promotion.hpp"
+#include "actors/domains/commerce/contracts/shop.hpp"
 #include "actors/runtime/send_all.hpp"
 #include "sagas/processor/authorization.hpp"
 #include "tools/bench/loads/checkouts.hpp"

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "actors/domains/catalogue/picture.hpp"
+#include "actors/domains/catalogue/contracts/picture.hpp"
 #include "base/bytes.hpp"
 #include "base/result.hpp"
 

@@ -1,6 +1,6 @@
 // A picture. Its sizes are made once, when staff uploads it, so that nobody who looks at it can make the node work.
 
-#include "actors/domains/catalogue/picture.hpp"
+#include "actors/domains/catalogue/contracts/picture.hpp"
 
 #include "actors/domains/catalogue/images/image.hpp"
 #include "actors/domains/catalogue_aggregates.hpp"

@@ -3,7 +3,7 @@
 //
 //   none ──begin──▶ receiving ──last chunk──▶ entering ──last batch settled──▶ done
 
-#include "actors/domains/catalogue/product_import.hpp"
+#include "actors/domains/catalogue/contracts/product_import.hpp"
 
 #include <algorithm>
 #include <set>

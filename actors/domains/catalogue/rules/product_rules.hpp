@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "actors/runtime/entities/aggregate.hpp"
 
 /// The shop's own rules (actors/domains/commerce/rules/product.cpp). A listing is evolved by them and a line of an import is

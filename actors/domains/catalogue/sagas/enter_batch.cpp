@@ -2,7 +2,7 @@
 // faulty line is mended and imported again.
 
 #include "actors/domains/catalogue/catalogue.hpp"
-#include "actors/domains/catalogue/product_import.hpp"
+#include "actors/domains/catalogue/contracts/product_import.hpp"
 #include "sagas/engine/dsl.hpp"
 
 namespace bv::catalogue {

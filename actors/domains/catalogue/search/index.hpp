@@ -8,8 +8,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/domains/catalogue/browse.hpp"
-#include "actors/domains/catalogue/listing.hpp"
+#include "actors/domains/catalogue/contracts/browse.hpp"
+#include "actors/domains/catalogue/contracts/listing.hpp"
 
 /// The search with facets. Counting them takes a look at every product that might be found, so all that this needs
 /// lies in a few arrays of numbers, and a search is one pass over them (ADR 0022).

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "actors/domains/catalogue/sheets/cells.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 
 /// Products as rows of a table, both ways.
 namespace bv::catalogue::sheets {

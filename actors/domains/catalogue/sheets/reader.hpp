@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "actors/domains/catalogue/product_import.hpp"
+#include "actors/domains/catalogue/contracts/product_import.hpp"
 #include "actors/domains/catalogue/sheets/columns.hpp"
 
 /// Reads a file of products that comes in chunks. All that it remembers between two of them is a `place`, so it makes

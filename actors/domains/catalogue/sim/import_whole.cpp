@@ -3,7 +3,7 @@
 #include <map>
 
 #include "actors/domains/catalogue/catalogue.hpp"
-#include "actors/domains/catalogue/product_import.hpp"
+#include "actors/domains/catalogue/contracts/product_import.hpp"
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/read_events.hpp"
 

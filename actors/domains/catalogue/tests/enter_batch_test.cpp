@@ -2,9 +2,9 @@
 #include <doctest/doctest.h>
 
 #include "actors/domains/catalogue/catalogue.hpp"
-#include "actors/domains/catalogue/import_faults.hpp"
+#include "actors/domains/catalogue/contracts/import_faults.hpp"
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/inventory.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
 #include "base/hash.hpp"
 #include "tests/sagas/hand_run_node.hpp"
 

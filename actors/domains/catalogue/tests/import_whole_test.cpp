@@ -1,6 +1,6 @@
 #include <doctest/doctest.h>
 
-#include "actors/domains/catalogue/product_import.hpp"
+#include "actors/domains/catalogue/contracts/product_import.hpp"
 #include "tests/sim/checkers/history.hpp"
 
 namespace bv::catalogue::product_import {

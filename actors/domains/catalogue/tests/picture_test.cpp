@@ -1,5 +1,5 @@
 // covers: actors/domains/catalogue/images/read_image.cpp actors/domains/catalogue/images/sizes.cpp actors/domains/catalogue/views/picture_view.cpp
-#include "actors/domains/catalogue/picture.hpp"
+#include "actors/domains/catalogue/contracts/picture.hpp"
 
 #include <turbojpeg.h>
 

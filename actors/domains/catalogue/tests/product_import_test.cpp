@@ -1,4 +1,4 @@
-#include "actors/domains/catalogue/product_import.hpp"
+#include "actors/domains/catalogue/contracts/product_import.hpp"
 
 #include "actors/domains/catalogue/views/views.hpp"
 #include "actors/domains/catalogue_aggregates.hpp"

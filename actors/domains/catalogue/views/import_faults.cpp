@@ -3,7 +3,7 @@
 //   i/<tenant>/<import>          that there is one
 //   f/<tenant>/<import>/<line>   the fault
 
-#include "actors/domains/catalogue/import_faults.hpp"
+#include "actors/domains/catalogue/contracts/import_faults.hpp"
 
 #include "actors/common/listing.hpp"
 #include "actors/domains/catalogue/views/views.hpp"

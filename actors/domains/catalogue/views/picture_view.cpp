@@ -3,11 +3,11 @@
 //   p/<tenant>/<id>           what a page says of it
 //   s/<tenant>/<id>/<width>   one size, as WebP
 
-#include "actors/domains/catalogue/picture_view.hpp"
+#include "actors/domains/catalogue/contracts/picture_view.hpp"
 
 #include <algorithm>
 
-#include "actors/domains/catalogue/picture.hpp"
+#include "actors/domains/catalogue/contracts/picture.hpp"
 #include "actors/domains/catalogue/views/views.hpp"
 
 namespace bv::catalogue {

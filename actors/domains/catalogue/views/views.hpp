@@ -6,8 +6,8 @@
 
 #include "actors/common/query_of.hpp"
 #include "actors/common/rows.hpp"
-#include "actors/domains/catalogue/browse.hpp"
-#include "actors/domains/catalogue/listing.hpp"
+#include "actors/domains/catalogue/contracts/browse.hpp"
+#include "actors/domains/catalogue/contracts/listing.hpp"
 
 namespace bv::catalogue {
 

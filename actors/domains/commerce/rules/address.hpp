@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/domains/commerce/address.hpp"
+#include "actors/domains/commerce/contracts/address.hpp"
 #include "base/result.hpp"
 
 namespace bv::commerce {

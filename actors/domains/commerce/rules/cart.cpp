@@ -4,8 +4,8 @@
 
 #include <chrono>
 
-#include "actors/domains/commerce/cart.hpp"
 #include "actors/domains/commerce/commerce.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
 #include "actors/domains/commerce/rules/cart_checkout.hpp"
 #include "actors/domains/commerce/rules/pricing/goods.hpp"
 #include "actors/domains/commerce/rules/shop_rules.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
 #include "actors/runtime/entities/aggregate.hpp"
 
 namespace bv::commerce::cart {

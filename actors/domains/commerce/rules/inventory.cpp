@@ -9,7 +9,7 @@
 #include <algorithm>
 
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/inventory.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
 #include "actors/domains/commerce/rules/inventory_limits.hpp"
 #include "actors/domains/commerce/rules/shop_rules.hpp"
 #include "actors/runtime/refusal.hpp"

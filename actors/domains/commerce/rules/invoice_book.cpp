@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/invoice_book.hpp"
+#include "actors/domains/commerce/contracts/invoice_book.hpp"
 #include "actors/domains/commerce/views/offers.hpp"
 
 namespace bv::commerce::invoice_book {

@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "actors/common/money.hpp"
-#include "actors/domains/commerce/line.hpp"
+#include "actors/domains/commerce/contracts/line.hpp"
 #include "actors/runtime/entities/aggregate.hpp"
 #include "base/keyed_list.hpp"
 

@@ -8,7 +8,7 @@
 #include <chrono>
 
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/order.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
 #include "actors/domains/commerce/rules/lines.hpp"
 #include "actors/domains/commerce/rules/orders/decisions.hpp"
 #include "actors/domains/commerce/rules/orders/refund_parts.hpp"

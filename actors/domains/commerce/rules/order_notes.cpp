@@ -1,6 +1,6 @@
 // What staff write down about an order.
 
-#include "actors/domains/commerce/order_notes.hpp"
+#include "actors/domains/commerce/contracts/order_notes.hpp"
 #include "actors/domains/commerce/commerce.hpp"
 #include "actors/domains/commerce/views/orders_by_customer.hpp"
 

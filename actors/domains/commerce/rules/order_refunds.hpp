@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "actors/domains/commerce/order.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
 #include "actors/domains/commerce/rules/lines.hpp"
 #include "base/keyed_list.hpp"
 

@@ -8,7 +8,7 @@
 #include "actors/common/charge_back.hpp"
 #include "actors/common/money.hpp"
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/payment.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
 #include "actors/domains/commerce/rules/order_refunds.hpp"
 #include "actors/domains/commerce/rules/shop_rules.hpp"
 #include "actors/domains/commerce/views/orders_by_customer.hpp"

@@ -1,6 +1,6 @@
 // A product of the catalogue. Removing it leaves a tombstone, so that its id can never mean something else.
 
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 
 #include <algorithm>
 #include <set>

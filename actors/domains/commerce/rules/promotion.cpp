@@ -4,7 +4,7 @@
 
 #include "actors/common/currency.hpp"
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/promotion.hpp"
+#include "actors/domains/commerce/contracts/promotion.hpp"
 #include "actors/domains/commerce/rules/address.hpp"
 #include "actors/domains/commerce/views/offers.hpp"
 #include "base/mutation.hpp"

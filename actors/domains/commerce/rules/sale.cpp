@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "actors/domains/commerce/commerce.hpp"
+#include "actors/domains/commerce/contracts/sale.hpp"
 #include "actors/domains/commerce/rules/inventory_limits.hpp"
 #include "actors/domains/commerce/rules/shop_rules.hpp"
-#include "actors/domains/commerce/sale.hpp"
 #include "actors/domains/commerce/views/offers.hpp"
 #include "actors/domains/commerce/views/stock_view.hpp"
 #include "actors/runtime/refusal.hpp"

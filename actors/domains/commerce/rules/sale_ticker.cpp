@@ -1,6 +1,6 @@
 // A sale's ticker. What it is told may come out of order.
 
-#include "actors/domains/commerce/sale_ticker.hpp"
+#include "actors/domains/commerce/contracts/sale_ticker.hpp"
 #include "actors/domains/commerce/commerce.hpp"
 
 namespace bv::commerce::sale_ticker {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 
 namespace bv::commerce {
 namespace {

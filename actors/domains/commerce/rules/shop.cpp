@@ -7,9 +7,9 @@
 #include "actors/common/currency.hpp"
 #include "actors/common/local_text.hpp"
 #include "actors/domains/commerce/commerce.hpp"
+#include "actors/domains/commerce/contracts/shop.hpp"
 #include "actors/domains/commerce/rules/address.hpp"
 #include "actors/domains/commerce/rules/shop_rules.hpp"
-#include "actors/domains/commerce/shop.hpp"
 #include "actors/domains/commerce/views/offers.hpp"
 
 namespace bv::commerce::shop {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/domains/commerce/shop_settings.hpp"
+#include "actors/domains/commerce/contracts/shop_settings.hpp"
 #include "actors/runtime/entities/aggregate.hpp"
 #include "actors/runtime/settings.hpp"
 #include "base/config/table.hpp"

@@ -4,15 +4,15 @@
 #include <string>
 
 #include "actors/common/text.hpp"
-#include "actors/domains/commerce/cart.hpp"
-#include "actors/domains/commerce/checkout.hpp"
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/payment.hpp"
-#include "actors/domains/commerce/promotion.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/checkout.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
+#include "actors/domains/commerce/contracts/promotion.hpp"
+#include "actors/domains/commerce/contracts/sale.hpp"
 #include "actors/domains/commerce/sagas/commerce_sagas.hpp"
 #include "actors/domains/commerce/sagas/money.hpp"
-#include "actors/domains/commerce/sale.hpp"
 #include "sagas/engine/dsl.hpp"
 
 namespace bv::commerce_sagas {

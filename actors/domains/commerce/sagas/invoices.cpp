@@ -1,4 +1,4 @@
-#include "actors/domains/commerce/invoice_book.hpp"
+#include "actors/domains/commerce/contracts/invoice_book.hpp"
 #include "actors/domains/commerce/sagas/calls.hpp"
 #include "actors/domains/commerce/views/offers.hpp"
 #include "protocols/schema/ordinal.hpp"

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/domains/commerce/means.hpp"
+#include "actors/domains/commerce/contracts/means.hpp"
 #include "sagas/processor/calls.hpp"
 
 namespace bv::commerce_sagas {

@@ -1,9 +1,9 @@
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
+#include "actors/domains/commerce/contracts/sale_ticker.hpp"
 #include "actors/domains/commerce/rules/order_refunds.hpp"
 #include "actors/domains/commerce/sagas/calls.hpp"
-#include "actors/domains/commerce/sale_ticker.hpp"
+#include "actors/domains/identity/contracts/person.hpp"
 #include "base/hash.hpp"
-#include "protocols/schema/identity/person.hpp"
 
 namespace bv::commerce_sagas {
 namespace {

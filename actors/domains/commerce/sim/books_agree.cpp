@@ -4,9 +4,9 @@
 #include <map>
 #include <set>
 
-#include "actors/domains/commerce/desk.hpp"
-#include "actors/domains/commerce/invoice_book.hpp"
-#include "actors/domains/commerce/order.hpp"
+#include "actors/domains/commerce/contracts/desk.hpp"
+#include "actors/domains/commerce/contracts/invoice_book.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
 #include "actors/domains/commerce/sim/invariants.hpp"
 #include "sim/checkers/read_events.hpp"
 

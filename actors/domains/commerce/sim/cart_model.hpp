@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
 #include "sim/checkers/entity_history.hpp"
 
 namespace bv::sim {

@@ -3,10 +3,10 @@
 #include <chrono>
 #include <string_view>
 
-#include "actors/domains/commerce/cart.hpp"
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/payment.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
 #include "base/time.hpp"
 
 /// What the shop's events say, by the contracts' own words. Written a second time on purpose: the

@@ -1,6 +1,6 @@
 #include "actors/domains/commerce/sim/contradictions.hpp"
 
-#include "actors/domains/commerce/checkout.hpp"
+#include "actors/domains/commerce/contracts/checkout.hpp"
 #include "base/hash.hpp"
 
 namespace bv::sim {

@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "actors/domains/commerce/cart.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "actors/domains/commerce/sim/invariants.hpp"
 #include "sim/checkers/read_events.hpp"
 

@@ -3,9 +3,9 @@
 #include <map>
 #include <set>
 
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/promotion.hpp"
-#include "actors/domains/commerce/sale.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/promotion.hpp"
+#include "actors/domains/commerce/contracts/sale.hpp"
 #include "actors/domains/commerce/sim/invariants.hpp"
 #include "sim/checkers/read_events.hpp"
 

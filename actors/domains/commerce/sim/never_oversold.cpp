@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "actors/domains/commerce/inventory.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
 #include "actors/domains/commerce/sim/invariants.hpp"
 #include "sim/checkers/read_events.hpp"
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <utility>
 
-#include "actors/domains/commerce/cart.hpp"
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/payment.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
 #include "actors/domains/commerce/sim/invariants.hpp"
 #include "sim/checkers/read_events.hpp"
 

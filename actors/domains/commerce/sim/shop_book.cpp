@@ -4,8 +4,8 @@
 #include <optional>
 #include <type_traits>
 
-#include "actors/domains/commerce/checkout.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/checkout.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "actors/domains/commerce/sim/contradictions.hpp"
 #include "sim/checkers/read_events.hpp"
 

@@ -1,7 +1,7 @@
-#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
 
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/orders_by_customer.hpp"
+#include "actors/domains/commerce/contracts/orders_by_customer.hpp"
 #include "actors/domains/commerce/rules/lines.hpp"
 #include "actors/domains/commerce/views/stock_view.hpp"
 #include "include/bitvelocity/testing.hpp"

@@ -1,4 +1,4 @@
-#include "actors/domains/commerce/inventory.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
 
 #include <array>
 

@@ -1,4 +1,4 @@
-#include "actors/domains/commerce/invoice_book.hpp"
+#include "actors/domains/commerce/contracts/invoice_book.hpp"
 
 #include "actors/domains/commerce/commerce.hpp"
 #include "include/bitvelocity/testing.hpp"

@@ -1,7 +1,7 @@
-#include "actors/domains/commerce/order_notes.hpp"
+#include "actors/domains/commerce/contracts/order_notes.hpp"
 
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/orders_by_customer.hpp"
+#include "actors/domains/commerce/contracts/orders_by_customer.hpp"
 #include "include/bitvelocity/testing.hpp"
 
 namespace bv::commerce::order_notes {

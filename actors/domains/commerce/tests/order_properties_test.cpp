@@ -2,8 +2,8 @@
 #include <set>
 
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/payment.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
 #include "actors/domains/commerce/rules/lines.hpp"
 #include "actors/domains/commerce/rules/order_refunds.hpp"
 #include "actors/domains/commerce/tests/any_commands.hpp"

@@ -1,4 +1,4 @@
-#include "actors/domains/commerce/order.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
 
 #include "actors/domains/commerce/commerce.hpp"
 #include "actors/domains/commerce/rules/lines.hpp"

@@ -1,7 +1,7 @@
-#include "actors/domains/commerce/orders_by_customer.hpp"
+#include "actors/domains/commerce/contracts/orders_by_customer.hpp"
 
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/order.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
 #include "actors/domains/commerce/views/queries.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "tests/actors/common/read_model.hpp"

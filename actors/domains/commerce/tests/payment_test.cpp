@@ -1,8 +1,8 @@
-#include "actors/domains/commerce/payment.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
 
 #include "actors/common/money.hpp"
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/orders_by_customer.hpp"
+#include "actors/domains/commerce/contracts/orders_by_customer.hpp"
 #include "include/bitvelocity/testing.hpp"
 
 namespace bv::commerce::payment {

@@ -1,7 +1,7 @@
-#include "actors/domains/commerce/payments_by_customer.hpp"
+#include "actors/domains/commerce/contracts/payments_by_customer.hpp"
 
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/payment.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
 #include "actors/domains/commerce/views/queries.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "tests/actors/common/read_model.hpp"

@@ -1,4 +1,4 @@
-#include "actors/domains/commerce/product_search.hpp"
+#include "actors/domains/commerce/contracts/product_search.hpp"
 
 #include <rapidcheck.h>
 
@@ -8,7 +8,7 @@
 #include "actors/common/listing.hpp"
 #include "actors/common/text.hpp"
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "actors/domains/commerce/views/queries.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "tests/actors/common/read_model.hpp"

@@ -1,4 +1,4 @@
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 
 #include "actors/common/money.hpp"
 #include "actors/domains/commerce/commerce.hpp"

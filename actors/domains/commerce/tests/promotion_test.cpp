@@ -1,4 +1,4 @@
-#include "actors/domains/commerce/promotion.hpp"
+#include "actors/domains/commerce/contracts/promotion.hpp"
 
 #include "actors/domains/commerce/commerce.hpp"
 #include "include/bitvelocity/testing.hpp"

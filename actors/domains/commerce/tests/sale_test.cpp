@@ -1,4 +1,4 @@
-#include "actors/domains/commerce/sale.hpp"
+#include "actors/domains/commerce/contracts/sale.hpp"
 
 #include "actors/domains/commerce/commerce.hpp"
 #include "include/bitvelocity/testing.hpp"

@@ -1,4 +1,4 @@
-#include "actors/domains/commerce/sale_ticker.hpp"
+#include "actors/domains/commerce/contracts/sale_ticker.hpp"
 
 #include "actors/domains/commerce/commerce.hpp"
 #include "include/bitvelocity/testing.hpp"

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "protocols/schema/contract.hpp"
 #include "tests/actors/common/read_model.hpp"

@@ -1,4 +1,4 @@
-#include "actors/domains/commerce/shop.hpp"
+#include "actors/domains/commerce/contracts/shop.hpp"
 
 #include "actors/domains/commerce/commerce.hpp"
 #include "include/bitvelocity/testing.hpp"

@@ -1,8 +1,8 @@
 // What holds of stock and carts after any commands in any order.
-#include "actors/domains/commerce/cart.hpp"
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "actors/domains/commerce/rules/inventory_limits.hpp"
 #include "actors/domains/commerce/rules/lines.hpp"
 #include "actors/domains/commerce/tests/any_commands.hpp"

@@ -1,8 +1,8 @@
 #include "actors/domains/commerce/views/stock_view.hpp"
 
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "actors/domains/commerce/views/queries.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "tests/actors/common/read_model.hpp"

@@ -2,8 +2,8 @@
 
 #include <string>
 
-#include "actors/domains/commerce/invoice_book.hpp"
-#include "actors/domains/commerce/order.hpp"
+#include "actors/domains/commerce/contracts/invoice_book.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
 #include "actors/runtime/query.hpp"
 
 namespace bv::commerce {

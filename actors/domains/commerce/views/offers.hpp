@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/domains/commerce/offers.hpp"
-#include "actors/domains/commerce/shop.hpp"
+#include "actors/domains/commerce/contracts/offers.hpp"
+#include "actors/domains/commerce/contracts/shop.hpp"
 #include "actors/runtime/entities/aggregate.hpp"
 
 namespace bv::commerce {

@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/invoice_book.hpp"
+#include "actors/domains/commerce/contracts/invoice_book.hpp"
 #include "actors/domains/commerce/rules/orders/decisions.hpp"
 #include "actors/domains/commerce/rules/orders/refund_parts.hpp"
 #include "actors/domains/commerce/views/sales.hpp"

@@ -5,9 +5,9 @@
 
 #include "actors/common/listing.hpp"
 #include "actors/common/rows.hpp"
-#include "actors/domains/commerce/desk.hpp"
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/orders_by_customer.hpp"
+#include "actors/domains/commerce/contracts/desk.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/orders_by_customer.hpp"
 #include "actors/runtime/entities/aggregate.hpp"
 
 namespace bv::commerce {

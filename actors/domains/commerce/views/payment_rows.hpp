@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "actors/domains/commerce/payments_by_customer.hpp"
+#include "actors/domains/commerce/contracts/payments_by_customer.hpp"
 
 namespace bv::commerce {
 

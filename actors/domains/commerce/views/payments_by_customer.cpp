@@ -3,10 +3,10 @@
 //   p/<tenant>/<id>                            the row
 //   c/<tenant>/<customer>/<newest first><id>   → id
 
-#include "actors/domains/commerce/payments_by_customer.hpp"
+#include "actors/domains/commerce/contracts/payments_by_customer.hpp"
 #include "actors/common/listing.hpp"
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/payment.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
 #include "actors/domains/commerce/views/payment_rows.hpp"
 #include "actors/domains/commerce/views/queries.hpp"
 #include "base/entity_key.hpp"

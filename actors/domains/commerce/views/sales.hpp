@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "actors/domains/commerce/desk.hpp"
+#include "actors/domains/commerce/contracts/desk.hpp"
 #include "actors/runtime/log/projection.hpp"
 
 namespace bv::commerce {

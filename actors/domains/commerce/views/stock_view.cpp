@@ -13,8 +13,8 @@
 #include "actors/common/money.hpp"
 #include "actors/common/translated.hpp"
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "actors/domains/commerce/views/queries.hpp"
 
 namespace bv::commerce {

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/domains/commerce/product.hpp"
-#include "actors/domains/commerce/stock_view.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
+#include "actors/domains/commerce/contracts/stock_view.hpp"
 #include "actors/runtime/entities/aggregate.hpp"
 #include "actors/runtime/query.hpp"
 

@@ -1,6 +1,6 @@
 // An API key is made once, and revoked for ever.
 
-#include "protocols/schema/identity/apikey.hpp"
+#include "actors/domains/identity/contracts/apikey.hpp"
 
 #include <chrono>
 

@@ -1,9 +1,9 @@
 // The audit trail numbers what it is told, and chains it.
 
-#include "protocols/schema/identity/audit.hpp"
+#include "actors/domains/identity/contracts/audit.hpp"
 
+#include "actors/domains/identity/contracts/audit_chain.hpp"
 #include "actors/domains/identity_aggregates.hpp"
-#include "protocols/schema/identity/audit_chain.hpp"
 
 namespace bv::identity::audit {
 namespace {

@@ -1,6 +1,6 @@
 // A client is what it was last registered as.
 
-#include "protocols/schema/identity/client.hpp"
+#include "actors/domains/identity/contracts/client.hpp"
 
 #include "actors/domains/identity_aggregates.hpp"
 

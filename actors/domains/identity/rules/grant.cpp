@@ -5,7 +5,7 @@
 // A device's begins as pending, a code's as approved, a session as active. Each refresh token is good once (RFC 9700
 // section 4.14.2), but tabs and retries show the same one at the same time: so for a while it is no theft.
 
-#include "protocols/schema/identity/grant.hpp"
+#include "actors/domains/identity/contracts/grant.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,6 +1,6 @@
 // The keys that sign tokens: each is published before it signs, and for as long as its tokens last.
 
-#include "protocols/schema/identity/issuer.hpp"
+#include "actors/domains/identity/contracts/issuer.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,6 +1,6 @@
 // An e-mail address belongs to who has claimed it first.
 
-#include "protocols/schema/identity/login.hpp"
+#include "actors/domains/identity/contracts/login.hpp"
 
 #include "actors/domains/identity_aggregates.hpp"
 

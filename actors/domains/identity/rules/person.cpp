@@ -1,7 +1,7 @@
 // A person's account. Whether a password, a code or a signature is right, the provider has found out before it asks:
 // here they are sealed. What one actor adds is that each counts once.
 
-#include "protocols/schema/identity/person.hpp"
+#include "actors/domains/identity/contracts/person.hpp"
 
 #include <algorithm>
 

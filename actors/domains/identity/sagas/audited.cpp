@@ -1,12 +1,12 @@
 // Which events go into the audit trail, and what it tells of each.
+#include "actors/domains/identity/contracts/apikey.hpp"
+#include "actors/domains/identity/contracts/audit_chain.hpp"
+#include "actors/domains/identity/contracts/client.hpp"
+#include "actors/domains/identity/contracts/grant.hpp"
+#include "actors/domains/identity/contracts/issuer.hpp"
+#include "actors/domains/identity/contracts/person.hpp"
 #include "actors/domains/identity/identity.hpp"
 #include "base/text/split.hpp"
-#include "protocols/schema/identity/apikey.hpp"
-#include "protocols/schema/identity/audit_chain.hpp"
-#include "protocols/schema/identity/client.hpp"
-#include "protocols/schema/identity/grant.hpp"
-#include "protocols/schema/identity/issuer.hpp"
-#include "protocols/schema/identity/person.hpp"
 
 namespace bv::identity {
 namespace {

@@ -3,10 +3,10 @@
 
 #include <map>
 
+#include "actors/domains/identity/contracts/grant.hpp"
 #include "actors/domains/identity/identity.hpp"
 #include "actors/domains/identity/sim/mutants.hpp"
 #include "actors/domains/identity_scenarios.hpp"
-#include "protocols/schema/identity/grant.hpp"
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/read_events.hpp"
 

@@ -1,4 +1,4 @@
-#include "protocols/schema/identity/apikey.hpp"
+#include "actors/domains/identity/contracts/apikey.hpp"
 
 #include "actors/domains/identity_aggregates.hpp"
 #include "include/bitvelocity/testing.hpp"

@@ -1,9 +1,9 @@
-#include "protocols/schema/identity/audit.hpp"
+#include "actors/domains/identity/contracts/audit.hpp"
 
+#include "actors/domains/identity/contracts/audit_chain.hpp"
 #include "actors/domains/identity_aggregates.hpp"
 #include "base/sha256.hpp"
 #include "include/bitvelocity/testing.hpp"
-#include "protocols/schema/identity/audit_chain.hpp"
 
 namespace bv::identity::audit {
 namespace {

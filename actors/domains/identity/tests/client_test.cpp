@@ -1,4 +1,4 @@
-#include "protocols/schema/identity/client.hpp"
+#include "actors/domains/identity/contracts/client.hpp"
 
 #include "actors/domains/identity_aggregates.hpp"
 #include "include/bitvelocity/testing.hpp"

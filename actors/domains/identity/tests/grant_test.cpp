@@ -1,4 +1,4 @@
-#include "protocols/schema/identity/grant.hpp"
+#include "actors/domains/identity/contracts/grant.hpp"
 
 #include "actors/domains/identity_aggregates.hpp"
 #include "include/bitvelocity/testing.hpp"

@@ -1,4 +1,4 @@
-#include "protocols/schema/identity/issuer.hpp"
+#include "actors/domains/identity/contracts/issuer.hpp"
 
 #include "actors/domains/identity_aggregates.hpp"
 #include "include/bitvelocity/testing.hpp"

@@ -1,4 +1,4 @@
-#include "protocols/schema/identity/login.hpp"
+#include "actors/domains/identity/contracts/login.hpp"
 
 #include "actors/domains/identity_aggregates.hpp"
 #include "include/bitvelocity/testing.hpp"

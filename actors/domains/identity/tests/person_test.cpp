@@ -1,4 +1,4 @@
-#include "protocols/schema/identity/person.hpp"
+#include "actors/domains/identity/contracts/person.hpp"
 
 #include "actors/domains/identity_aggregates.hpp"
 #include "include/bitvelocity/testing.hpp"

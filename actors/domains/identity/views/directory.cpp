@@ -7,11 +7,11 @@
 #include "actors/domains/identity/views/directory.hpp"
 
 #include "actors/common/listing.hpp"
+#include "actors/domains/identity/contracts/apikey.hpp"
+#include "actors/domains/identity/contracts/directory.hpp"
+#include "actors/domains/identity/contracts/person.hpp"
 #include "actors/runtime/log/interest_in.hpp"
 #include "base/overloaded.hpp"
-#include "protocols/schema/identity/apikey.hpp"
-#include "protocols/schema/identity/directory.hpp"
-#include "protocols/schema/identity/person.hpp"
 
 namespace bv::identity {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/domains/commerce/order.hpp"
-#include "protocols/schema/notifications/letter.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/notifications/contracts/letter.hpp"
 
 namespace bv::notifications {
 

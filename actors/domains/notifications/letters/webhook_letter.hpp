@@ -1,7 +1,7 @@
 #pragma once
 
-#include "protocols/schema/notifications/letter.hpp"
-#include "protocols/schema/webhooks/endpoint.hpp"
+#include "actors/domains/notifications/contracts/letter.hpp"
+#include "actors/domains/webhooks/contracts/endpoint.hpp"
 
 namespace bv::notifications {
 

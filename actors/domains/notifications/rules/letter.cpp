@@ -1,6 +1,6 @@
 // A letter knows where it has arrived, and when it is tried again. Sending it is for protocols/notifications.
 
-#include "protocols/schema/notifications/letter.hpp"
+#include "actors/domains/notifications/contracts/letter.hpp"
 
 #include <algorithm>
 #include <array>

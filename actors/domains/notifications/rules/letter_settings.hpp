@@ -1,9 +1,9 @@
 #pragma once
 
+#include "actors/domains/notifications/contracts/letter_parts.hpp"
 #include "actors/runtime/entities/aggregate.hpp"
 #include "actors/runtime/settings.hpp"
 #include "base/config/table.hpp"
-#include "protocols/schema/notifications/letter_parts.hpp"
 
 namespace bv::notifications {
 

@@ -1,6 +1,6 @@
 // What somebody wants to be told, and his devices. A device is known by its endpoint, so a page may subscribe at each visit.
 
-#include "protocols/schema/notifications/recipient.hpp"
+#include "actors/domains/notifications/contracts/recipient.hpp"
 
 #include <algorithm>
 

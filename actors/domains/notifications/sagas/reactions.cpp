@@ -1,9 +1,9 @@
 // What is worth a letter, and what follows from one.
+#include "actors/domains/notifications/contracts/recipient.hpp"
 #include "actors/domains/notifications/letters/order_letter.hpp"
 #include "actors/domains/notifications/letters/webhook_letter.hpp"
 #include "actors/domains/notifications/notifications.hpp"
 #include "base/signature.hpp"
-#include "protocols/schema/notifications/recipient.hpp"
 
 namespace bv::notifications {
 namespace {

@@ -1,4 +1,4 @@
-#include "protocols/schema/notifications/letter.hpp"
+#include "actors/domains/notifications/contracts/letter.hpp"
 
 #include "actors/domains/notifications/rules/letter_settings.hpp"
 #include "actors/domains/notifications_aggregates.hpp"

@@ -1,4 +1,4 @@
-#include "protocols/schema/notifications/recipient.hpp"
+#include "actors/domains/notifications/contracts/recipient.hpp"
 
 #include "actors/domains/notifications_aggregates.hpp"
 #include "include/bitvelocity/testing.hpp"

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "protocols/schema/notifications/letter_parts.hpp"
+#include "actors/domains/notifications/contracts/letter_parts.hpp"
 
 /// The two forms of a letter whose personal texts are opened. Whatever its texts hold stays text.
 namespace bv::notifications {

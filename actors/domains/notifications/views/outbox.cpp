@@ -8,10 +8,10 @@
 #include "actors/domains/notifications/views/outbox.hpp"
 
 #include "actors/common/listing.hpp"
+#include "actors/domains/notifications/contracts/letter.hpp"
+#include "actors/domains/notifications/contracts/outbox.hpp"
 #include "actors/domains/notifications/views/layout.hpp"
 #include "actors/runtime/log/interest_in.hpp"
-#include "protocols/schema/notifications/letter.hpp"
-#include "protocols/schema/notifications/outbox.hpp"
 
 namespace bv::notifications {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "actors/common/currency.hpp"
 #include "actors/common/money.hpp"
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 #include "actors/domains/payments/payments.hpp"
 #include "actors/domains/payments/rules/spending.hpp"
 #include "actors/domains/payments/views/accounts.hpp"

@@ -1,6 +1,6 @@
 // Who pays a barcode is settled by whoever claims it first; what it costs was settled when it was made.
 
-#include "actors/domains/payments/barcode.hpp"
+#include "actors/domains/payments/contracts/barcode.hpp"
 
 #include <bit>
 #include <chrono>

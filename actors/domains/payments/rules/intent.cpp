@@ -1,7 +1,7 @@
 // What can be known to be wrong is refused here, at once. What only the
 // accounts know (is there enough?) a saga finds out, and tells by `refuse`.
 
-#include "actors/domains/payments/intent.hpp"
+#include "actors/domains/payments/contracts/intent.hpp"
 
 #include <algorithm>
 #include <array>

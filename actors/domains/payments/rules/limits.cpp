@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/domains/payments/account.hpp"
-#include "actors/domains/payments/limits.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
+#include "actors/domains/payments/contracts/limits.hpp"
 #include "actors/domains/payments/payments.hpp"
 
 namespace bv::payments::limits {

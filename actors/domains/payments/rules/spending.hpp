@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 #include "actors/runtime/entities/aggregate.hpp"
 
 namespace bv::payments {

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/domains/payments/limits.hpp"
+#include "actors/domains/payments/contracts/limits.hpp"
 #include "actors/runtime/settings.hpp"
 #include "base/config/table.hpp"
 

@@ -5,10 +5,10 @@
 #include <string>
 #include <string_view>
 
-#include "actors/domains/payments/account.hpp"
-#include "actors/domains/payments/barcode.hpp"
-#include "actors/domains/payments/intent.hpp"
-#include "actors/domains/payments/movement.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
+#include "actors/domains/payments/contracts/barcode.hpp"
+#include "actors/domains/payments/contracts/intent.hpp"
+#include "actors/domains/payments/contracts/movement.hpp"
 #include "actors/domains/payments/payments.hpp"
 #include "actors/domains/payments/sagas/payments_sagas.hpp"
 #include "sagas/engine/dsl.hpp"

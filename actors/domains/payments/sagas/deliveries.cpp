@@ -1,6 +1,6 @@
 #include "actors/domains/payments/sagas/deliveries.hpp"
 
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 
 namespace bv::payments_sagas {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <tuple>
 
-#include "actors/domains/payments/account.hpp"
-#include "actors/domains/payments/intent.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
+#include "actors/domains/payments/contracts/intent.hpp"
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/read_events.hpp"
 

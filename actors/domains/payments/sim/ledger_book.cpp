@@ -1,7 +1,7 @@
 #include "actors/domains/payments/sim/ledger_book.hpp"
 
-#include "actors/domains/payments/intent.hpp"
-#include "actors/domains/payments/movement.hpp"
+#include "actors/domains/payments/contracts/intent.hpp"
+#include "actors/domains/payments/contracts/movement.hpp"
 #include "sim/checkers/saga_fold.hpp"
 
 namespace bv::sim {

@@ -1,5 +1,5 @@
 // covers: actors/domains/payments/views/accounts.cpp
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 
 #include <doctest/doctest.h>
 

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/payments/intent.hpp"
+#include "actors/domains/payments/contracts/intent.hpp"
 #include "include/bitvelocity/testing.hpp"
 
 namespace bv::payments {

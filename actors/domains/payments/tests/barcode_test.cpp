@@ -1,4 +1,4 @@
-#include "actors/domains/payments/barcode.hpp"
+#include "actors/domains/payments/contracts/barcode.hpp"
 
 #include <doctest/doctest.h>
 

@@ -5,7 +5,7 @@
 
 #include <cctype>
 
-#include "actors/domains/payments/barcode.hpp"
+#include "actors/domains/payments/contracts/barcode.hpp"
 #include "actors/domains/payments/tests/known_market.hpp"
 #include "base/ean13.hpp"
 

@@ -1,10 +1,10 @@
-#include "actors/domains/payments/intent.hpp"
+#include "actors/domains/payments/contracts/intent.hpp"
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/payments/account.hpp"
-#include "actors/domains/payments/barcode.hpp"
-#include "actors/domains/payments/limits.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
+#include "actors/domains/payments/contracts/barcode.hpp"
+#include "actors/domains/payments/contracts/limits.hpp"
 #include "actors/domains/payments/tests/known_market.hpp"
 #include "actors/domains/payments/views/barcodes.hpp"
 #include "base/ean13.hpp"

@@ -1,9 +1,9 @@
 // covers: actors/domains/payments/rules/spending.cpp
-#include "actors/domains/payments/limits.hpp"
+#include "actors/domains/payments/contracts/limits.hpp"
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 #include "actors/domains/payments/tests/known_market.hpp"
 
 using namespace bv;

@@ -1,6 +1,6 @@
 #include <doctest/doctest.h>
 
-#include "actors/domains/payments/limits.hpp"
+#include "actors/domains/payments/contracts/limits.hpp"
 #include "actors/domains/payments/tests/known_market.hpp"
 
 using namespace bv;

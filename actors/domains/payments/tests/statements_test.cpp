@@ -1,8 +1,8 @@
-#include "actors/domains/payments/statement.hpp"
+#include "actors/domains/payments/contracts/statement.hpp"
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 #include "actors/domains/payments/payments.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "tests/actors/common/read_model.hpp"

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 #include "actors/domains/payments/tests/known_market.hpp"
 
 using namespace bv;

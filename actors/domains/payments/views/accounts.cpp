@@ -6,7 +6,7 @@
 
 #include "actors/common/money.hpp"
 #include "actors/common/rejection.hpp"
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 #include "actors/domains/payments/payments.hpp"
 #include "actors/domains/payments/rules/wallet_limits.hpp"
 #include "actors/runtime/log/interest_in.hpp"

@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-#include "actors/domains/payments/account.hpp"
-#include "actors/domains/payments/limits.hpp"
-#include "actors/domains/payments/statement.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
+#include "actors/domains/payments/contracts/limits.hpp"
+#include "actors/domains/payments/contracts/statement.hpp"
 #include "actors/runtime/entities/aggregate.hpp"
 
 namespace bv::payments {

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "actors/domains/payments/intent.hpp"
+#include "actors/domains/payments/contracts/intent.hpp"
 #include "protocols/schema/contract.hpp"
 
 namespace bv::payments {

@@ -6,7 +6,7 @@
 
 #include "actors/common/query_of.hpp"
 #include "actors/common/rejection.hpp"
-#include "actors/domains/payments/barcode.hpp"
+#include "actors/domains/payments/contracts/barcode.hpp"
 #include "actors/domains/payments/payments.hpp"
 #include "base/ean13.hpp"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/domains/payments/barcode_view.hpp"
+#include "actors/domains/payments/contracts/barcode_view.hpp"
 #include "actors/runtime/entities/aggregate.hpp"
 
 namespace bv::payments {

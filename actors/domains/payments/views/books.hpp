@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 
 namespace bv::payments {
 

@@ -8,7 +8,7 @@
 #include "actors/common/listing.hpp"
 #include "actors/common/query_of.hpp"
 #include "actors/common/rejection.hpp"
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 #include "actors/domains/payments/payments.hpp"
 #include "actors/domains/payments/views/accounts.hpp"
 #include "actors/runtime/log/interest_in.hpp"

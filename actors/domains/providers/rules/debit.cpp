@@ -1,4 +1,4 @@
-#include "actors/domains/providers/debit.hpp"
+#include "actors/domains/providers/contracts/debit.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "actors/domains/providers/reconciliation.hpp"
+#include "actors/domains/providers/contracts/reconciliation.hpp"
 
 #include <chrono>
 

@@ -1,8 +1,8 @@
 // While a dispute is open its order stands still; one that is lost becomes a refund on the payment.
 
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/payment.hpp"
-#include "actors/domains/providers/errands.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
+#include "actors/domains/providers/contracts/errands.hpp"
 #include "actors/domains/providers/sagas/sagas.hpp"
 #include "protocols/schema/sagas/dispute.hpp"
 #include "sagas/engine/dsl.hpp"

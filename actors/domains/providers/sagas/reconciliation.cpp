@@ -1,8 +1,8 @@
 // One saga for each page of the provider's statement: recording a page asks for the next.
 
-#include "actors/domains/providers/reconciliation.hpp"
+#include "actors/domains/providers/contracts/reconciliation.hpp"
 
-#include "actors/domains/providers/errands.hpp"
+#include "actors/domains/providers/contracts/errands.hpp"
 #include "actors/domains/providers/sagas/sagas.hpp"
 #include "sagas/engine/dsl.hpp"
 #include "sagas/processor/calls.hpp"

@@ -2,8 +2,8 @@
 // for the shop's account, and a capture sends it. What goes back is decided by the debit, and sent by one more saga.
 
 #include "actors/domains/payments/sagas/calls.hpp"
-#include "actors/domains/providers/debit.hpp"
-#include "actors/domains/providers/errands.hpp"
+#include "actors/domains/providers/contracts/debit.hpp"
+#include "actors/domains/providers/contracts/errands.hpp"
 #include "actors/domains/providers/sagas/sagas.hpp"
 #include "sagas/processor/calls.hpp"
 

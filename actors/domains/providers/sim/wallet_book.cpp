@@ -2,8 +2,8 @@
 
 #include <map>
 
-#include "actors/domains/commerce/payment.hpp"
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 #include "sim/checkers/read_events.hpp"
 
 namespace bv::providers {

@@ -1,6 +1,6 @@
-#include "actors/domains/providers/debit.hpp"
+#include "actors/domains/providers/contracts/debit.hpp"
 
-#include "actors/domains/payments/limits.hpp"
+#include "actors/domains/payments/contracts/limits.hpp"
 #include "actors/domains/payments/tests/known_market.hpp"
 #include "actors/domains/providers_aggregates.hpp"
 

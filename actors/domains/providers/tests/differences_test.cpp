@@ -1,9 +1,9 @@
 // covers: actors/domains/providers/views/statements.cpp actors/domains/providers/views/disputes.cpp
-#include "actors/domains/providers/differences.hpp"
+#include "actors/domains/providers/contracts/differences.hpp"
 
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/payment.hpp"
-#include "actors/domains/providers/dispute_list.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
+#include "actors/domains/providers/contracts/dispute_list.hpp"
 #include "actors/domains/providers/providers.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "tests/actors/common/read_model.hpp"

@@ -2,11 +2,11 @@
 // payment with whether it has an entry. The statement was not read in one moment, so a payment counts only if it has been
 // at rest since before the reading began.
 
-#include "actors/domains/providers/differences.hpp"
+#include "actors/domains/providers/contracts/differences.hpp"
 
 #include "actors/common/listing.hpp"
 #include "actors/domains/commerce/views/payment_rows.hpp"
-#include "actors/domains/providers/dispute_list.hpp"
+#include "actors/domains/providers/contracts/dispute_list.hpp"
 #include "actors/domains/providers/providers.hpp"
 #include "actors/domains/providers/views/keys.hpp"
 

@@ -3,7 +3,7 @@
 //   p/<tenant>/<payment>            how many of its disputes are open
 
 #include "actors/common/listing.hpp"
-#include "actors/domains/providers/dispute_list.hpp"
+#include "actors/domains/providers/contracts/dispute_list.hpp"
 #include "actors/domains/providers/providers.hpp"
 #include "actors/domains/providers/views/keys.hpp"
 

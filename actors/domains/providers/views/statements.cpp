@@ -6,8 +6,8 @@
 //   c/<tenant>/<time><payment>              → payment
 
 #include "actors/common/listing.hpp"
-#include "actors/domains/commerce/payment.hpp"
-#include "actors/domains/providers/differences.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
+#include "actors/domains/providers/contracts/differences.hpp"
 #include "actors/domains/providers/providers.hpp"
 #include "actors/domains/providers/views/keys.hpp"
 #include "actors/runtime/log/interest_in.hpp"

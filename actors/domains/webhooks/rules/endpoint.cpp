@@ -6,12 +6,12 @@
 // Each report begins a new round, and so does whatever makes a courier's plans void. A report counts only in the round that
 // its courier knows: of two nodes that both believe that they lead, one is told to read the state again.
 
-#include "protocols/schema/webhooks/endpoint.hpp"
+#include "actors/domains/webhooks/contracts/endpoint.hpp"
 
 #include <chrono>
 
+#include "actors/domains/webhooks/contracts/attempt.hpp"
 #include "actors/domains/webhooks_aggregates.hpp"
-#include "protocols/schema/webhooks/attempt.hpp"
 
 namespace bv::webhooks::endpoint {
 namespace {

@@ -1,4 +1,4 @@
-#include "protocols/schema/webhooks/endpoint.hpp"
+#include "actors/domains/webhooks/contracts/endpoint.hpp"
 
 #include "actors/domains/webhooks_aggregates.hpp"
 #include "include/bitvelocity/testing.hpp"

@@ -6,9 +6,9 @@
 #include "actors/domains/webhooks/views/endpoints.hpp"
 
 #include "actors/common/listing.hpp"
+#include "actors/domains/webhooks/contracts/attempt.hpp"
+#include "actors/domains/webhooks/contracts/endpoints.hpp"
 #include "base/overloaded.hpp"
-#include "protocols/schema/webhooks/attempt.hpp"
-#include "protocols/schema/webhooks/endpoints.hpp"
 
 namespace bv::webhooks {
 namespace {

@@ -10,11 +10,11 @@
 #include <optional>
 #include <vector>
 
-#include "actors/domains/commerce/cart.hpp"
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/payments/account.hpp"
-#include "actors/domains/payments/intent.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
+#include "actors/domains/payments/contracts/intent.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/schema/sagas/saga.hpp"
 #include "tests/protocols/schema/fixtures/sample.hpp"

@@ -3,8 +3,8 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/schema/identity/apikey.hpp"
-#include "protocols/schema/identity/person.hpp"
+#include "actors/domains/identity/contracts/apikey.hpp"
+#include "actors/domains/identity/contracts/person.hpp"
 
 namespace bv::edge {
 namespace {

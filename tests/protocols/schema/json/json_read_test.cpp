@@ -3,8 +3,8 @@
 
 #include <map>
 
-#include "actors/domains/commerce/cart.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "protocols/schema/json/made_ids.hpp"
 #include "tests/protocols/schema/fixtures/sample.hpp"

@@ -9,7 +9,7 @@
 
 #include <algorithm>
 
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "tests/protocols/schema/fixtures/sample.hpp"
 
 using namespace bv;

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/cart.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
 #include "protocols/schema/ordinal.hpp"
 
 using namespace bv;

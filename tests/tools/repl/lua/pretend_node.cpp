@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/orders_by_customer.hpp"
+#include "actors/domains/commerce/contracts/orders_by_customer.hpp"
 #include "actors/domains/commerce/views/stock_view.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "protocols/schema/sagas/saga_list.hpp"

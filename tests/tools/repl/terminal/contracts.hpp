@@ -2,9 +2,9 @@
 
 #include <vector>
 
-#include "actors/domains/commerce/cart.hpp"
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/product_search.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/product_search.hpp"
 #include "protocols/schema/sagas/saga.hpp"
 #include "protocols/schema/sagas/saga_list.hpp"
 #include "tools/repl/terminal/vocabulary.hpp"

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/domains/commerce/order.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
 
 namespace bv::commerce::order {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/domains/commerce/bill.hpp"
+#include "actors/domains/commerce/contracts/bill.hpp"
+#include "actors/domains/commerce/contracts/shop.hpp"
 #include "actors/domains/commerce/rules/pricing/goods.hpp"
-#include "actors/domains/commerce/shop.hpp"
 
 namespace bv::commerce {
 

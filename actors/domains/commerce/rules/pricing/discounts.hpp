@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/domains/commerce/bill.hpp"
-#include "actors/domains/commerce/offers.hpp"
+#include "actors/domains/commerce/contracts/bill.hpp"
+#include "actors/domains/commerce/contracts/offers.hpp"
 #include "actors/domains/commerce/rules/pricing/goods.hpp"
 
 namespace bv::commerce {

@@ -4,9 +4,9 @@
 #include <span>
 #include <string_view>
 
-#include "actors/domains/commerce/bill.hpp"
+#include "actors/domains/commerce/contracts/bill.hpp"
+#include "actors/domains/commerce/contracts/shop.hpp"
 #include "actors/domains/commerce/rules/pricing/goods.hpp"
-#include "actors/domains/commerce/shop.hpp"
 
 namespace bv::commerce {
 

@@ -15,7 +15,7 @@
 #include <optional>
 #include <utility>
 
-#include "actors/domains/commerce/checkout.hpp"
+#include "actors/domains/commerce/contracts/checkout.hpp"
 #include "actors/domains/commerce/sim/record/story.hpp"
 #include "sim/checkers/read_events.hpp"
 

@@ -5,8 +5,8 @@
 #include <set>
 #include <string>
 
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "actors/domains/commerce/sim/record/stock.hpp"
 #include "actors/domains/commerce/sim/shelf.hpp"
 

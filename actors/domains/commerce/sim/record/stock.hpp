@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/domains/commerce/inventory.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
 #include "actors/domains/commerce/sim/shelf.hpp"
 
 namespace bv::sim {

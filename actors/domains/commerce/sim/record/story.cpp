@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "actors/domains/commerce/checkout.hpp"
+#include "actors/domains/commerce/contracts/checkout.hpp"
 #include "actors/domains/commerce/sim/commerce_fold.hpp"
 #include "actors/domains/commerce/sim/record/stock.hpp"
 #include "base/hash.hpp"

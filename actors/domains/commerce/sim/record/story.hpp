@@ -6,10 +6,10 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/domains/commerce/cart.hpp"
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/payment.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
 #include "protocols/schema/sagas/saga.hpp"
 #include "sim/checkers/saga_fold.hpp"
 #include "sim/record/source.hpp"

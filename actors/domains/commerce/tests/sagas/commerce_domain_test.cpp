@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/domains/commerce/cart.hpp"
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "sagas/processor/mock.hpp"
 #include "tests/sagas/hand_run_node.hpp"
 

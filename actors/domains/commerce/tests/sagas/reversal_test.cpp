@@ -2,8 +2,8 @@
 // covers: sagas/engine/reaction.cpp
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/checkout.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/checkout.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "actors/domains/commerce/rules/order_refunds.hpp"
 #include "actors/domains/commerce/tests/sagas/shop_world.hpp"
 

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "actors/domains/commerce/cart.hpp"
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/payment.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
 #include "actors/domains/commerce/sagas/commerce_sagas.hpp"
 #include "sagas/processor/mock.hpp"
 #include "tests/sagas/engine/saga_world.hpp"

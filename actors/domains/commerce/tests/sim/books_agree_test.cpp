@@ -1,7 +1,7 @@
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/desk.hpp"
-#include "actors/domains/commerce/invoice_book.hpp"
+#include "actors/domains/commerce/contracts/desk.hpp"
+#include "actors/domains/commerce/contracts/invoice_book.hpp"
 #include "tests/sim/checkers/history.hpp"
 
 namespace bv::sim::testing {

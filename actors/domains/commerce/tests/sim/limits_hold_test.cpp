@@ -1,7 +1,7 @@
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/promotion.hpp"
-#include "actors/domains/commerce/sale.hpp"
+#include "actors/domains/commerce/contracts/promotion.hpp"
+#include "actors/domains/commerce/contracts/sale.hpp"
 #include "tests/sim/checkers/history.hpp"
 
 namespace bv::sim::testing {

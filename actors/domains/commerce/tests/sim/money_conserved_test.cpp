@@ -1,7 +1,7 @@
 // covers: actors/domains/commerce/sim/order_money.cpp, sim/checkers/money_conserved.cpp
 #include <doctest/doctest.h>
 
-#include "actors/domains/payments/intent.hpp"
+#include "actors/domains/payments/contracts/intent.hpp"
 #include "tests/sim/checkers/history.hpp"
 
 namespace bv::sim::testing {

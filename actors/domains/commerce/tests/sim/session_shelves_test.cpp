@@ -4,8 +4,8 @@
 
 #include <map>
 
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "actors/domains/commerce/sim/shelf.hpp"
 
 using namespace bv;

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/domains/commerce/checkout.hpp"
+#include "actors/domains/commerce/contracts/checkout.hpp"
 #include "actors/domains/commerce/sim/record/story.hpp"
 #include "protocols/schema/contract.hpp"
 #include "sim/record/source.hpp"

@@ -1,6 +1,6 @@
 // covers: actors/domains/commerce/views/invoice_sheet.cpp actors/domains/commerce/views/invoices.cpp actors/domains/commerce/views/order_lists.cpp actors/domains/commerce/views/sales.cpp actors/domains/commerce/sagas/invoices.cpp
 #include "actors/common/calendar.hpp"
-#include "actors/domains/commerce/orders_by_customer.hpp"
+#include "actors/domains/commerce/contracts/orders_by_customer.hpp"
 #include "actors/domains/commerce/tests/trade/open_shop.hpp"
 
 namespace bv::commerce::trade {

@@ -4,15 +4,15 @@
 #include <string>
 #include <vector>
 
-#include "actors/domains/commerce/cart.hpp"
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/desk.hpp"
-#include "actors/domains/commerce/inventory.hpp"
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/product.hpp"
-#include "actors/domains/commerce/promotion.hpp"
-#include "actors/domains/commerce/sale.hpp"
-#include "actors/domains/commerce/shop.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/desk.hpp"
+#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
+#include "actors/domains/commerce/contracts/promotion.hpp"
+#include "actors/domains/commerce/contracts/sale.hpp"
+#include "actors/domains/commerce/contracts/shop.hpp"
 #include "tests/sagas/hand_run_node.hpp"
 
 namespace bv::commerce::trade {

@@ -1,5 +1,5 @@
 // covers: actors/domains/commerce/rules/cart_checkout.cpp actors/domains/commerce/rules/pricing/bills.cpp actors/domains/commerce/rules/pricing/discounts.cpp actors/domains/commerce/rules/pricing/goods.cpp actors/domains/commerce/views/offers.cpp actors/common/rows.hpp
-#include "actors/domains/commerce/offers.hpp"
+#include "actors/domains/commerce/contracts/offers.hpp"
 #include "actors/domains/commerce/tests/trade/open_shop.hpp"
 
 namespace bv::commerce::trade {

@@ -1,8 +1,8 @@
 // covers: actors/domains/identity/domain.cpp actors/domains/identity/views/directory.cpp actors/domains/identity/sim/playbook.cpp
-#include "protocols/schema/identity/apikey.hpp"
-#include "protocols/schema/identity/audit.hpp"
-#include "protocols/schema/identity/directory.hpp"
-#include "protocols/schema/identity/person.hpp"
+#include "actors/domains/identity/contracts/apikey.hpp"
+#include "actors/domains/identity/contracts/audit.hpp"
+#include "actors/domains/identity/contracts/directory.hpp"
+#include "actors/domains/identity/contracts/person.hpp"
 #include "tests/sagas/hand_run_node.hpp"
 
 namespace bv::identity {

@@ -1,8 +1,8 @@
 // covers: actors/domains/notifications/domain.cpp actors/domains/notifications/views/outbox.cpp
+#include "actors/domains/notifications/contracts/letter.hpp"
+#include "actors/domains/notifications/contracts/outbox.hpp"
+#include "actors/domains/notifications/contracts/recipient.hpp"
 #include "actors/domains/notifications/notifications.hpp"
-#include "protocols/schema/notifications/letter.hpp"
-#include "protocols/schema/notifications/outbox.hpp"
-#include "protocols/schema/notifications/recipient.hpp"
 #include "tests/sagas/hand_run_node.hpp"
 
 namespace bv::notifications {

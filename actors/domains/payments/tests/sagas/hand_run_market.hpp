@@ -2,10 +2,10 @@
 
 #include <string>
 
-#include "actors/domains/payments/account.hpp"
-#include "actors/domains/payments/barcode.hpp"
-#include "actors/domains/payments/intent.hpp"
-#include "actors/domains/payments/limits.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
+#include "actors/domains/payments/contracts/barcode.hpp"
+#include "actors/domains/payments/contracts/intent.hpp"
+#include "actors/domains/payments/contracts/limits.hpp"
 #include "actors/domains/payments/payments.hpp"
 #include "sagas/processor/mock.hpp"
 #include "tests/sagas/hand_run_node.hpp"

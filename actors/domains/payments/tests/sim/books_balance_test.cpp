@@ -1,8 +1,8 @@
 // covers: actors/domains/payments/sim/*.cpp
 #include <doctest/doctest.h>
 
-#include "actors/domains/payments/account.hpp"
-#include "actors/domains/payments/intent.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
+#include "actors/domains/payments/contracts/intent.hpp"
 #include "tests/sim/checkers/history.hpp"
 
 namespace bv::sim::testing {

@@ -1,12 +1,12 @@
 // covers: actors/domains/providers/domain.cpp actors/domains/providers/sagas/wallet.cpp actors/domains/providers/sagas/disputes.cpp
 // covers: actors/domains/providers/sagas/reconciliation.cpp sagas/processor/calls.cpp
-#include "actors/domains/commerce/cart.hpp"
 #include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/order.hpp"
-#include "actors/domains/commerce/payment.hpp"
-#include "actors/domains/commerce/product.hpp"
+#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/contracts/payment.hpp"
+#include "actors/domains/commerce/contracts/product.hpp"
 #include "actors/domains/payments/tests/sagas/hand_run_market.hpp"
-#include "actors/domains/providers/differences.hpp"
+#include "actors/domains/providers/contracts/differences.hpp"
 #include "protocols/schema/sagas/dispute.hpp"
 #include "sagas/processor/calls.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/payments/account.hpp"
+#include "actors/domains/payments/contracts/account.hpp"
 #include "tests/sim/checkers/history.hpp"
 
 namespace bv::sim::testing {

@@ -1,0 +1,3 @@
+foreach name : aggregates + ['differences', 'dispute_list', 'errands']
+  contracts += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
+endforeach

@@ -1,0 +1,10 @@
+#pragma once
+
+#include "actors/domains/webhooks/contracts/endpoint.hpp"
+
+namespace bv::webhooks::endpoint {
+
+/// Only a 2xx is: a redirect is not followed.
+inline bool succeeded(const attempt& tried) { return tried.status / 100 == 2; }
+
+}  // namespace bv::webhooks::endpoint

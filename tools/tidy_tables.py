@@ -15,8 +15,8 @@ UPWARDS = {("protocols/schema/generator", "protocols/schema"): "the words of con
 DOMAIN_KNOWN_IN = {
     "tests": "they try everything with the shop",
     "tools/bench": "it measures what the shop and the ledger do",
-    "tools/client": "the ledger's own commands",
-    "tools/library": "people and their logins are in every program",
+    "tools/cli/client": "the ledger's own commands",
+    "tools/cli/library": "people and their logins are in every program",
 }
 
 # Sources that no build file names, and who builds them.
@@ -31,10 +31,10 @@ LIBRARIES = [
     (re.compile(r"^boost/(asio|beast)"), "Beast/Asio", ["protocols/*", "tools/bench"]),
     (re.compile(r"^nghttp2/"), "nghttp2", ["protocols/http"]),
     (re.compile(r"^(kj/async|kj/compat|capnp/(rpc|ez-rpc|capability|serialize-async))"), "KJ's event loop and RPC", ["protocols/rpc"]),
-    (re.compile(r"^(CLI/|toml)"), "the command line's and the config's libraries", ["tools/bv", "tools/sdk", "tools/node", "sim/plan"]),
+    (re.compile(r"^(CLI/|toml)"), "the command line's and the config's libraries", ["tools/cli/bv", "tools/cli/sdk", "tools/server/node", "sim/plan"]),
     (re.compile(r"^(lua|lauxlib|lualib)\.h"), "Lua", ["tools/repl"]),
     (re.compile(r"^histedit\.h"), "libedit", ["tools/repl/terminal"]),
-    (re.compile(r"^prometheus/"), "prometheus-cpp", ["protocols/*", "tools/node"]),
+    (re.compile(r"^prometheus/"), "prometheus-cpp", ["protocols/*", "tools/server/node"]),
     (re.compile(r"^(doctest|rapidcheck)"), "test libraries", ["tests", "include/bitvelocity"]),
 ]
 # Rules and views are pure functions: nothing in them may reach the machine, nor know who calls them. A story reaches no machine either.

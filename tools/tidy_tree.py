@@ -46,7 +46,7 @@ def domain_of(name):
 
 
 def layer_of(name):
-    """`actors/domains/commerce/rules/cart.cpp` is of layer `actors/domains/commerce`, but its tests are tests, as a protocol's; `tools/node/config/config.cpp` is of `tools/node`."""
+    """`actors/domains/commerce/rules/cart.cpp` is of layer `actors/domains/commerce`, but its tests are tests, as a protocol's; `tools/server/node/config/config.cpp` is of `tools/server/node`."""
     if domain := domain_of(name):
         return "tests/actors" if name.startswith(f"actors/{domain}/tests/") else f"actors/{domain}"
     parts = name.split("/")[:-1]

@@ -1,5 +1,5 @@
 """The cinema of docs/lua.md, as the page has it: on a node, on three, in the REPL and in the simulator."""
-# covers: tools/repl/embedded/lua_source.cpp
+# covers: tools/server/lua/defined/lua_source.cpp
 import re
 import shutil
 import subprocess

@@ -7,7 +7,7 @@ _kept: list[socket.socket] = []  # until the process ends
 def free_ports(count: int) -> list[int]:
     """So many ports of 127.0.0.1 that nobody else is given, as long as this process lives.
 
-    Each is held by a socket that is bound and does not listen (tools/processes/reserved_port.hpp): a node can listen there, again and again.
+    Each is held by a socket that is bound and does not listen (tools/server/processes/reserved_port.hpp): a node can listen there, again and again.
     """
     taken = [socket.socket() for _ in range(count)]
     for one in taken:

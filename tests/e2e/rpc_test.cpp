@@ -13,8 +13,8 @@
 #include "tests/protocols/rpc/answers.hpp"
 #include "tests/protocols/rpc/follower_notes.hpp"
 #include "tests/protocols/rpc/raw_peer.hpp"
-#include "tools/processes/child_process.hpp"
-#include "tools/processes/reserved_port.hpp"
+#include "tools/server/processes/child_process.hpp"
+#include "tools/server/processes/reserved_port.hpp"
 
 using namespace bv;
 using namespace bv::rpc;

@@ -34,7 +34,7 @@ class measure(AuthorTest):
         build = binary().resolve().parent
         line = subprocess.run(["ninja", "-C", build, "-t", "commands", "bv"], capture_output=True, text=True, check=True).stdout.splitlines()[-1]
         own = self.folder / "shop/fast"
-        line = re.sub(r"-o bv (\S+\.o )+", f"-o {own}/inside {own}/shop.p/main.cpp.o {own}/libparts.a {own}/contracts/libcontracts.a tools/library/libpublic.a ", line)
+        line = re.sub(r"-o bv (\S+\.o )+", f"-o {own}/inside {own}/shop.p/main.cpp.o {own}/libparts.a {own}/contracts/libcontracts.a tools/cli/library/libpublic.a ", line)
         self.typed(f"cd {build} && {line}")
 
     def microseconds_a_command(self, program: str, turn: int) -> float:

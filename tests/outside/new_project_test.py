@@ -1,5 +1,5 @@
 """`bv new`, and what its project says of an author's mistakes."""
-# covers: tools/library/*.cpp tools/new/project.cpp
+# covers: tools/cli/library/*.cpp tools/cli/new/project.cpp
 import json
 import unittest
 from collections.abc import Iterator
@@ -34,7 +34,7 @@ class new_project_test(AuthorTest):
     def test_a_new_project_passes_its_tests_and_a_hundred_worlds(self) -> None:
         self.assertRegex(self.tested, r"test cases:\s+2 \|\s+2 passed")
         self.assertIn("100 seeds, 100 runs, 0 unexpected", self.tested)
-        self.typed(f"clang-format --dry-run -Werror $(find {ROOT}/tools/new/template -name '*pp')")
+        self.typed(f"clang-format --dry-run -Werror $(find {ROOT}/tools/cli/new/template -name '*pp')")
 
     def test_its_node_has_its_own_domain_on_every_wire_and_no_shop(self) -> None:
         program = self.folder / "corner-shop/served"

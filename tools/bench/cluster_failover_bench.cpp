@@ -6,11 +6,11 @@
 #include <cstdio>
 #include <map>
 
-#include "tools/admin/flight_command.hpp"
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/harness/failover_writers.hpp"
+#include "tools/cli/admin/flight_command.hpp"
 
 namespace bv::bench {
 namespace {

@@ -10,7 +10,7 @@
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/loads/shop.hpp"
-#include "tools/program/whole_program.hpp"
+#include "tools/server/program/whole_program.hpp"
 
 namespace bv::bench {
 namespace {

@@ -8,7 +8,7 @@
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/loads/shop.hpp"
-#include "tools/repl/session.hpp"
+#include "tools/server/lua/session.hpp"
 
 namespace bv::bench {
 namespace {

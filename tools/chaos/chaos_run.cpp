@@ -13,11 +13,11 @@
 #include <fstream>
 #include <utility>
 
-#include "tools/admin/flight_command.hpp"
 #include "tools/chaos/fault_injector.hpp"
 #include "tools/chaos/judgement.hpp"
 #include "tools/chaos/schedule.hpp"
 #include "tools/chaos/traffic/traffic.hpp"
+#include "tools/cli/admin/flight_command.hpp"
 
 namespace bv::chaos {
 namespace {

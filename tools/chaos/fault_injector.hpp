@@ -5,7 +5,7 @@
 #include "tools/chaos/fault.hpp"
 #include "tools/chaos/lab/network_lab.hpp"
 #include "tools/chaos/lab/small_disk.hpp"
-#include "tools/processes/process_cluster.hpp"
+#include "tools/server/processes/process_cluster.hpp"
 
 namespace bv::chaos {
 

@@ -8,7 +8,7 @@
 #include "tools/bench/growth/ballast.hpp"
 #include "tools/bench/growth/growth.hpp"
 #include "tools/bench/loads/shop.hpp"
-#include "tools/program/platform.hpp"
+#include "tools/server/program/platform.hpp"
 
 namespace bv::bench::ballast {
 

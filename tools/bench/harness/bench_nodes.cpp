@@ -16,7 +16,7 @@
 #include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/harness/shopper.hpp"
-#include "tools/node/open_files.hpp"
+#include "tools/server/node/open_files.hpp"
 
 namespace bv::bench {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "tools/processes/process_cluster.hpp"
+#include "tools/server/processes/process_cluster.hpp"
 
 namespace bv::bench {
 

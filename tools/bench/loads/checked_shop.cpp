@@ -6,7 +6,7 @@
 #include "protocols/access/crypto/jwt.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/http_client/connection.hpp"
-#include "tools/admin/admin_client.hpp"
+#include "tools/cli/admin/admin_client.hpp"
 
 namespace bv::bench {
 

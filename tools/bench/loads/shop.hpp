@@ -8,8 +8,8 @@
 
 #include "actors/runtime/node/node.hpp"
 #include "base/result.hpp"
-#include "tools/node/running_node.hpp"
-#include "tools/program/whole_program.hpp"
+#include "tools/server/node/running_node.hpp"
+#include "tools/server/program/whole_program.hpp"
 
 namespace bv::bench {
 

@@ -7,7 +7,7 @@
 
 #include "base/result.hpp"
 #include "tools/chaos/lab/delayed_wire.hpp"
-#include "tools/processes/process_cluster.hpp"
+#include "tools/server/processes/process_cluster.hpp"
 
 namespace bv::chaos {
 

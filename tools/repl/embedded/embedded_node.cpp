@@ -17,9 +17,9 @@
 #include "protocols/rpc/server/settings.hpp"
 #include "sagas/engine/resilience/timer.hpp"
 #include "sagas/processor/authorization.hpp"
-#include "tools/node/data_folder/sample_data.hpp"
-#include "tools/node/running_node.hpp"
-#include "tools/repl/defined/lua_files.hpp"
+#include "tools/server/lua/defined/lua_files.hpp"
+#include "tools/server/node/data_folder/sample_data.hpp"
+#include "tools/server/node/running_node.hpp"
 
 namespace bv::repl {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "base/result.hpp"
 #include "protocols/rpc/node_client.hpp"
-#include "tools/node/config/program.hpp"
-#include "tools/repl/session.hpp"
+#include "tools/server/lua/session.hpp"
+#include "tools/server/node/config/program.hpp"
 
 namespace bv::repl {
 

@@ -6,8 +6,8 @@
 
 #include "sim/plan/plan.hpp"
 #include "sim/run/runner.hpp"
-#include "tools/repl/session.hpp"
 #include "tools/repl/simulated/simulated_client.hpp"
+#include "tools/server/lua/session.hpp"
 
 namespace bv::repl {
 

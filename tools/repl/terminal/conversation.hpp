@@ -9,11 +9,11 @@
 #include <string_view>
 
 #include "protocols/rpc/node_client.hpp"
-#include "tools/repl/session.hpp"
 #include "tools/repl/terminal/line_source.hpp"
 #include "tools/repl/terminal/recording.hpp"
 #include "tools/repl/terminal/text/render.hpp"
 #include "tools/repl/terminal/vocabulary.hpp"
+#include "tools/server/lua/session.hpp"
 
 namespace bv::repl {
 

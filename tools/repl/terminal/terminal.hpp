@@ -2,8 +2,8 @@
 
 #include <string>
 
-#include "tools/repl/session.hpp"
 #include "tools/repl/terminal/conversation.hpp"
+#include "tools/server/lua/session.hpp"
 
 namespace bv::repl {
 

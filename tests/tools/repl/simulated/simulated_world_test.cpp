@@ -1,5 +1,5 @@
 // covers: tools/repl/simulated/simulated_client.cpp
-// covers: tools/repl/lua/extension.cpp
+// covers: tools/server/lua/interpreter/extension.cpp
 #include "tools/repl/simulated/simulated_world.hpp"
 
 #include <doctest/doctest.h>

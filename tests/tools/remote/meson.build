@@ -1,9 +1,0 @@
-remote_test = executable('remote_test', 'batch_test.cpp', 'contract_file_test.cpp',
-  cpp_args: '-DBV_SHOW_CONTRACT="@0@"'.format(meson.current_source_dir() / '../../../docs/examples/remote/show.capnp'),
-  dependencies: [test_dep, remote_dep])
-test('remote', remote_test, suite: 'tools')
-
-# With real processes. The example in TypeScript needs its compiler.
-remote_modules = custom_target('remote_modules', kwargs: npm_modules, input: ['../../../web/package.json', '../../../web/package-lock.json'])
-test('e2e remote_test', python, args: files('../../e2e/remote_test.py'), suite: 'e2e', depends: [bv, remote_modules], timeout: 300,
-  env: {'BV_BINARY': bv.full_path(), 'BV_NPM_MODULES': meson.current_build_dir() / 'node_modules', 'PYTHONDONTWRITEBYTECODE': '1'})

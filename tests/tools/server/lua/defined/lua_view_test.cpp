@@ -1,0 +1,98 @@
+#include "tools/server/lua/defined/lua_view.hpp"
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+#include "tests/tools/server/lua/defined/scripted_node.hpp"
+
+using namespace bv;
+using namespace bv::test;
+
+namespace {
+
+/// Numbers by tally. `on` is in line 3 of the file, the query in line 4.
+std::string numbers(const std::string& query,
+                    const std::string& on =
+                        "if e.n == 0 then rows:remove({about.id, 5}) else rows:put({about.id, "
+                        "e.n}, {n = e.n}) end") {
+  return tally + "view('numbers', {row = {n = 'integer'},\non = {['tally.added'] = function(e, rows, about) " + on +
+         " end},\nqueries = {find = {" + query + "}}})";
+}
+
+std::string asking(const std::string& body) {
+  return "parameters = {id = 'text'}, ask = function(q, rows) " + body + " end";
+}
+
+}  // namespace
+
+TEST_CASE("lua views: pages have the rows of a prefix in the order of their keys, of one tenant") {
+  scripted_node on(numbers(asking("return rows:page(q.id)")));
+  for (const int n : {10, -3, 5, 2, 0}) on.add("a", n);
+  on.add("ab", 7);
+  on.add("a", 8, "acme");
+  CHECK(on.query("Find", R"({"id": "a"})") == R"({"items":[{"n":-3},{"n":2},{"n":10}],"lag":0})");
+  CHECK(on.query("Find", R"({"id": "a"})", "acme") == R"({"items":[{"n":8}],"lag":0})");
+  const auto first = boost::json::parse(on.query("Find", R"({"id": "a", "limit": 2})"));
+  CHECK(first.at("items").as_array().size() == 2);
+  CHECK(on.query("Find", R"({"id": "a", "cursor": )" + serialize(first.at("nextCursor")) + "}") ==
+        R"({"items":[{"n":10}],"lag":0})");
+  CHECK_HAS(on.query("Find", R"({"id": "a", "cursor": "x"})"), "cursor_invalid");
+}
+
+TEST_CASE("lua views: a query makes an answer of its own from a list") {
+  scripted_node on(numbers("answer = {first = 'integer', count = 'integer'}, " +
+                           asking("local all = rows:list(q.id, {descending = true, where = function(row) return "
+                                  "row.n < 9 end}) return all[1] and {first = all[1].n, count = #all}")));
+  for (const int n : {1, 9, 4}) on.add("a", n);
+  CHECK(on.query("Find", R"({"id": "a"})") == R"({"count":2,"first":4,"lag":0})");
+  CHECK_HAS(on.query("Find", R"({"id": "b"})"), "not_found");
+}
+
+TEST_CASE("lua views: a query that fails tells why") {
+  for (const auto& [body, told] : {std::pair{"error('oh')", "rules.lua:4: oh"},
+                                   {"while true do end", "script_limit"},
+                                   {"rows:put('k', {})", "a query changes no rows"},
+                                   {"return rows.get('k')", "with a colon"},
+                                   {"return rows:page({true})", "a key is a text"},
+                                   {"return rows:page(('k'):rep(2000))", "a key takes at most"},
+                                   {"return rows:page('k', {limit = 1})", "not `limit`"},
+                                   {"return 7", "what `ask` returns is a table"}})
+    CHECK_HAS(scripted_node(numbers(asking(body))).query("Find", "{}"), told);
+}
+
+TEST_CASE("lua views: an event that fails stops its read model, and nothing else") {
+  for (const auto& [body, told] : {std::pair{"rows:put('k', {m = 1})", "rules.lua:3: is not a field of NumbersRow"},
+                                   {"rows:list('k')", "only queries list rows"},
+                                   {"for i = 1, 1e9 do rows:put(i, {}) end", "script_limit"}}) {
+    scripted_node on(numbers(asking("return rows:page({})"), body));
+    on.add("a", 1);
+    CHECK_HAS(on.query("Find", "{}"), "view_stopped");
+    CHECK_HAS(on.query("Find", "{}"), told);
+    on.add("a", 2);
+  }
+}
+
+TEST_CASE("lua views: the revision changes with the functions, not with the lines that they stand in") {
+  const auto revision = [](const std::string& text) {
+    return scripted_node::checked(domains_of_script(text)).front().views.front().rules->revision();
+  };
+  const auto text = numbers(asking(""), "rows:put(step, {})");
+  CHECK(revision("local step = 1 " + text) == revision("-- a word\n\nlocal step = 1\n" + text));
+  CHECK(revision("local step = 1 " + text) != revision("local step = 2 " + text));
+}
+
+TEST_CASE("lua views: a wrong declaration is told with its place") {
+  const auto edited = [](const std::string& old, const std::string& fresh) {
+    auto text = numbers(asking(""));
+    return fault_of_script(text.replace(text.rfind(old), old.size(), fresh));
+  };
+  CHECK_HAS(edited("tally.added", "tally.addded"), "view numbers: tally has no event 'addded'; did you mean 'added'?");
+  CHECK_HAS(edited("tally.added", "taly.added"), "did you mean 'tally'?");
+  CHECK_HAS(edited("queries", "querys"), "did you mean `queries`?");
+  CHECK_HAS(edited("parameters", "route = '/api/n/{who}', parameters"), "{who}, which is none of the query's");
+  CHECK_HAS(edited("parameters", "route = '/readyz', parameters"), "begins with /api/");
+  CHECK_HAS(edited("id = 'text'", "id = 'money'"), "stands in a URL");
+  CHECK_HAS(edited("id = 'text'", "limit = 'text'"), "are there by themselves");
+  CHECK_HAS(edited("find", "list_sagas"), "the program has a query 'ListSagas'");
+  CHECK_HAS(edited("numbers", "saga_list"), "the program has a read model 'saga_list'");
+}

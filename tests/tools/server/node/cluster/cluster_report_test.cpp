@@ -1,0 +1,105 @@
+// covers: tools/server/node/cluster/cluster_progress.cpp
+#include "tools/server/node/cluster/cluster_report.hpp"
+
+#include <doctest/doctest.h>
+
+#include <boost/json.hpp>
+#include <string>
+
+#include "tools/server/node/cluster/cluster_progress.hpp"
+
+using namespace bv;
+using namespace bv::tools;
+using namespace std::chrono_literals;
+
+namespace {
+
+/// Nodes a, b and c, that are well, and two shards, that a leads.
+runtime::cluster_status three_nodes() {
+  runtime::membership::view view{.version = 5, .state = {.cluster = 7, .replicas = 3}};
+  runtime::cluster_status seen;
+  for (std::uint64_t id = 1; id <= 3; ++id) {
+    const std::string name(1, static_cast<char>('a' + id - 1));
+    view.state.nodes.push_back({.id = id, .name = name, .address = name + ":1"});
+    seen.nodes.push_back({.node = runtime::node_id{id},
+                          .name = name,
+                          .address = name + ":1",
+                          .self = id == 1,
+                          .reached = true,
+                          .lives = true,
+                          .answers = true,
+                          .tells = true});
+  }
+  for (int i = 0; i < 2; ++i) {
+    view.state.shards.push_back({.voters = {1, 2, 3}, .revision = 0, .settled = true});
+    seen.shards.push_back(
+        {.leader = runtime::node_id{1}, .followers = {{runtime::node_id{2}, true, 0}, {runtime::node_id{3}, true, 9}}});
+  }
+  seen.members = std::make_shared<const runtime::membership::view>(std::move(view));
+  return seen;
+}
+
+std::string problems_of(const runtime::cluster_status& seen) {
+  std::string all;
+  const auto told = cluster_report(seen);
+  for (const auto& one : told.at("problems").as_array()) (all += one.as_string()) += "; ";
+  return all;
+}
+
+}  // namespace
+
+TEST_CASE("cluster report: of a cluster that is well nothing is wrong, though a follower is a little behind") {
+  const auto told = cluster_report(three_nodes());
+  CHECK(told.at("problems").as_array().empty());
+  CHECK(told.at("led").to_number<int>() == 2);
+  const auto& c = told.at("nodes").at(2);
+  CHECK(c.at("health") == "ok");
+  CHECK(c.at("entries_behind").to_number<int>() == 9);
+}
+
+TEST_CASE("cluster report: a node that is not ready says why, whatever its links are like") {
+  auto seen = three_nodes();
+  seen.nodes[2].unready_code = "disk_full";
+  seen.nodes[2].unready = "no space is left";
+  CHECK(cluster_report(seen).at("nodes").at(2).at("health") == "disk_full");
+  CHECK(problems_of(seen) == "node c is not ready: no space is left; ");
+}
+
+TEST_CASE("cluster report: who is gone, who hangs, and that nobody leads") {
+  auto seen = three_nodes();
+  for (auto& one : seen.shards) one = {};
+  seen.nodes[1].reached = seen.nodes[1].lives = seen.nodes[1].answers = seen.nodes[1].tells = false;
+  seen.nodes[2].answers = seen.nodes[2].tells = false;
+  CHECK_FALSE(cluster_report(seen).at("nodes").at(1).as_object().contains("entries_behind"));  // nobody knows
+  CHECK(problems_of(seen) == "0 of 2 shards have a leader; node b can't be reached; node c does not answer; ");
+}
+
+TEST_CASE("cluster report: a node that leaves may be gone already, and one of an earlier version says nothing") {
+  auto seen = three_nodes();
+  seen.nodes[1].standing = runtime::members::standing::leaving;
+  seen.nodes[1].reached = seen.nodes[1].lives = seen.nodes[1].answers = seen.nodes[1].tells = false;
+  seen.nodes[2].tells = false;
+  CHECK(problems_of(seen).empty());
+  CHECK(cluster_report(seen).at("nodes").at(1).at("health") == "unreachable");
+  CHECK(cluster_report(seen).at("nodes").at(2).at("health") == "unknown");
+}
+
+TEST_CASE("cluster progress: a follower that gets on counts, one that falls further behind does not") {
+  cluster_progress moves;
+  cluster_progress::instant now{1h};
+  auto seen = three_nodes();
+  CHECK_FALSE(moves.stuck(seen, now));
+  for (int i = 0; i < 10; ++i) {
+    --seen.shards[0].followers[1].entries_behind;
+    CHECK_FALSE(moves.stuck(seen, now += 50s));
+    if (seen.shards[0].followers[1].entries_behind == 0) break;
+  }
+  seen.shards[0].followers[1].entries_behind = 100;
+  CHECK_FALSE(moves.stuck(seen, now += 50s));
+  seen.shards[0].followers[1].entries_behind = 90;  // it was nearer before
+  CHECK(moves.stuck(seen, now += 10s));
+  auto changed = *seen.members;
+  ++changed.version;
+  seen.members = std::make_shared<const runtime::membership::view>(std::move(changed));
+  CHECK_FALSE(moves.stuck(seen, now));
+}

@@ -1,0 +1,55 @@
+#include "tools/server/node/data_folder/exposure.hpp"
+
+#include <doctest/doctest.h>
+
+#include <filesystem>
+
+#include "tests/tools/server/node/kept_log.hpp"
+#include "tools/server/program/whole_program.hpp"
+
+namespace bv::tools {
+namespace {
+
+struct exposed_folder {
+  exposed_folder() { REQUIRE(::mkdtemp(path.data()) != nullptr); }
+  ~exposed_folder() { std::filesystem::remove_all(path); }
+
+  [[nodiscard]] node_config with(const std::string& text) const {
+    return read_config(text, "node.toml", {{"BV_NODE_DATA_DIR", path}}, whole_program()).value();
+  }
+  [[nodiscard]] std::string refusal_of(const std::string& text) const {
+    return to_text(check_exposure(with(text), whole_program()));
+  }
+
+  std::string path = std::filesystem::temp_directory_path() / "bv-exposure-XXXXXX";
+};
+
+const std::string open_http = "[http]\nlisten = \"0.0.0.0:8080\"\n";
+
+}  // namespace
+
+TEST_CASE("exposure: a port that others reach has to be meant") {
+  const exposed_folder folder;
+  for (const std::string here : {"127.0.0.1", "127.8.8.8", "localhost", "[::1]"})
+    CHECK(folder.refusal_of("[http]\nlisten = \"" + here + ":8080\"").empty());
+  CHECK(folder.refusal_of(open_http).find("trust_network = true") != std::string::npos);
+  CHECK(folder.refusal_of("[rpc]\nlisten = \"[::]:9200\"").find("[rpc] listen") != std::string::npos);
+  CHECK(folder.refusal_of(open_http + "[auth]\ntrust_network = true").empty());
+  CHECK(folder.refusal_of(open_http + "enabled = false").empty());
+  CHECK(folder.refusal_of("[rpc]\nlisten = \"[::]:9200\"\ninsecure = true").empty());
+}
+
+TEST_CASE("exposure: a node of an earlier release starts as it did, with a warning, until it has once needed none") {
+  const exposed_folder folder;
+  kept_log log;
+  std::filesystem::create_directory(folder.path + "/log");
+  for (int start = 0; start < 2; ++start) {
+    CHECK(folder.refusal_of(open_http).empty());
+    note_exposure(folder.with(open_http), whole_program(), log.log());
+  }
+  CHECK(log.text().find("open_to_network") != std::string::npos);
+  note_exposure(folder.with(""), whole_program(), log.log());
+  CHECK_FALSE(folder.refusal_of(open_http).empty());
+}
+
+}  // namespace bv::tools

@@ -1,0 +1,41 @@
+#include "tools/cli/admin/reload_command.hpp"
+
+#include <boost/json.hpp>
+#include <cstdio>
+
+#include "tools/cli/admin/answers.hpp"
+#include "tools/cli/exit_codes.hpp"
+
+namespace bv::tools {
+namespace {
+
+namespace json = boost::json;
+
+void print_settings(const char* about, const json::array& names) {
+  if (names.empty()) return;
+  std::string all;
+  for (const auto& name : names) (all += all.empty() ? "" : ", ") += name.as_string();
+  std::printf("%s: %s\n", about, all.c_str());
+}
+
+}  // namespace
+
+int run_reload_command(const question_options& options) {
+  const auto data_dir = data_dir_of(options.node);
+  if (!data_dir) return give_up("reload", data_dir.error());
+  const auto said = ask_node(
+      *data_dir, "reload", {}, [](const json::object&) {}, std::chrono::seconds{30});
+  if (!said) return give_up("reload", said.error());
+  if (options.json) {
+    print_json(*said);
+    return exit_done;
+  }
+  const auto& taken_up = said->at("taken_up").as_array();
+  const auto& after_restart = said->at("after_restart").as_array();
+  if (taken_up.empty() && after_restart.empty()) std::printf("the node runs on this config already\n");
+  print_settings("taken up", taken_up);
+  print_settings("after a restart", after_restart);
+  return exit_done;
+}
+
+}  // namespace bv::tools

@@ -1,0 +1,15 @@
+#pragma once
+
+#include "tools/cli/bv/invocation.hpp"
+
+namespace CLI {
+class App;
+}
+
+namespace bv::tools {
+
+/// Adds `bv ask`, `get`, `events`, `sagas` and `deadletters`. What
+/// was asked for is put into `call`, which returns the exit code.
+void add_client_commands(CLI::App& app, invocation& call);
+
+}  // namespace bv::tools

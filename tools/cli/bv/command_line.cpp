@@ -1,0 +1,70 @@
+#include "tools/cli/bv/command_line.hpp"
+
+#include <CLI/CLI.hpp>
+#include <cstdio>
+#include <memory>
+#include <utility>
+
+#include "storage/data_format.hpp"
+#include "tools/cli/bv/access_commands.hpp"
+#include "tools/cli/bv/admin_command.hpp"
+#include "tools/cli/bv/client_commands.hpp"
+#include "tools/cli/bv/contracts_command.hpp"
+#include "tools/cli/bv/manual/wrong_command.hpp"
+#include "tools/cli/bv/manual_commands.hpp"
+#include "tools/cli/bv/node_command.hpp"
+#include "tools/cli/bv/one_shot.hpp"
+#include "tools/cli/bv/repl_command.hpp"
+#include "tools/cli/bv/sim_commands.hpp"
+#include "tools/cli/bv/token_command.hpp"
+#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/sdk/sdk_commands.hpp"
+
+namespace bv::tools {
+namespace {
+
+void add_node(CLI::App& app, invocation& call) {
+  const auto asked = std::make_shared<node_command_options>();
+  asked->runs = call.of;
+  auto* node = app.add_subcommand("node", "Run a node until SIGTERM or SIGINT");
+  node->add_option("--config", asked->config_file, "Config file (TOML); without it the embedded default");
+  node->add_flag("--check", asked->check_only, "Read the config, tell every problem, and end");
+  node->callback([asked, &call] { call.run = [asked] { return run_node_command(*asked); }; });
+}
+
+}  // namespace
+
+int run_command_line(int count, char** words, const command_line& shown, program of) {
+  if (const auto apart = check_names(*of.domains); !apart) {
+    std::fprintf(stderr, "%s: %s\n", shown.name.c_str(), describe(apart.error()).c_str());
+    return exit_failed;
+  }
+  invocation call{std::move(of)};
+  CLI::App app{shown.about, shown.name};
+  app.set_version_flag("--version", shown.version + " (data format " + std::to_string(storage::data_format) + ")");
+  app.require_subcommand(1);
+  add_node(app, call);
+  add_sim_commands(app, call);
+  add_access_commands(app, call);
+  add_admin_commands(app, call);
+  add_client_commands(app, call);
+  add_contracts_commands(app, call);
+  add_repl_command(app, call);
+  add_sdk_commands(app, call.of, add_connection_options, call.run);
+  add_token_command(app, call);
+  if (shown.more) shown.more(app, call);
+  add_manual_commands(app, call);
+  try {
+    app.parse(count, words);
+  } catch (const CLI::RequiredError& problem) {
+    const auto wrong = wrong_command(app);
+    if (wrong.empty()) return app.exit(problem), exit_usage;
+    std::fprintf(stderr, "%s\nRun with --help for more information.\n", wrong.c_str());
+    return exit_usage;
+  } catch (const CLI::ParseError& problem) {
+    return app.exit(problem) == 0 ? exit_done : exit_usage;
+  }
+  return call.run();
+}
+
+}  // namespace bv::tools

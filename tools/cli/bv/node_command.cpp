@@ -1,0 +1,208 @@
+#include "tools/cli/bv/node_command.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <csignal>
+#include <cstdio>
+#include <string_view>
+
+#include "base/version.hpp"
+#include "protocols/http/settings.hpp"
+#include "sagas/engine/engine.hpp"
+#include "tools/cli/bv/service/service_report.hpp"
+#include "tools/cli/exit_codes.hpp"
+#include "tools/server/node/caretaker.hpp"
+#include "tools/server/node/config/config.hpp"
+#include "tools/server/node/config/own_environment.hpp"
+#include "tools/server/node/data_folder/exposure.hpp"
+#include "tools/server/node/open_files.hpp"
+#include "tools/server/node/running_node.hpp"
+#include "tools/server/node/telemetry/logging.hpp"
+
+namespace bv::tools {
+namespace {
+
+/// Why a node does not go on: a signal, or what it needs.
+struct ending {
+  std::string_view signal;
+  remedy needs = remedy::none;
+};
+
+/// A stale read of a saga that there is not: each node has sagas, and it goes through a shard's actor to the store
+/// without a word to another node. The ids fall on all shards in turn.
+service_report::probe probe_of(running_node& node) {
+  return [&node](std::uint64_t number, std::function<void()> answered) {
+    const auto id = "watchdog-" + std::to_string(number);
+    node.actors().entities().view({.entity = entity_key::trusted(entity_key::default_tenant, sagas::saga_type_name, id),
+                                   .wanted = runtime::consistency::stale},
+                                  [answered = std::move(answered)](const auto&) { answered(); });
+  };
+}
+
+/// The signals that mean something to a node. They are blocked before any thread starts, so
+/// that the main thread alone takes them, with sigwait: no code runs in a signal handler.
+class taken_signals {
+ public:
+  taken_signals() {
+    // Sent by a mistake, by a timer or for want of a reader, they would end the process as a crash does.
+    for (const int number : {SIGPIPE, SIGUSR1, SIGUSR2, SIGALRM, SIGVTALRM, SIGPROF, SIGIO, SIGXFSZ}) ignore(number);
+    sigemptyset(&wanted_);
+    for (const int number : {SIGTERM, SIGINT, SIGHUP}) sigaddset(&wanted_, number);
+    pthread_sigmask(SIG_BLOCK, &wanted_, nullptr);
+  }
+
+  /// Lets `node` reload whenever it is told to. Returns once a signal stops it, or `care` has a remedy.
+  ending serve_until_stopped(running_node& node, caretaker& care, service_report& report) const {
+    constexpr timespec between_looks{.tv_sec = 0, .tv_nsec = 250'000'000};
+    while (true) {
+      const int number = sigtimedwait(&wanted_, nullptr, &between_looks);
+      if (number > 0 && stops(number)) return {name_of(number)};
+      if (number > 0) node.reload();
+      const auto ready = node.ready();
+      const auto now = std::chrono::steady_clock::now();
+      report.look(ready, probe_of(node), now);
+      if (const auto what = care.look(ready, now); what != remedy::none) return {{}, what};
+    }
+  }
+
+  /// As that, while there is no node yet.
+  ending wait_until_stopped() const {
+    int number = 0;
+    do sigwait(&wanted_, &number);
+    while (!stops(number));
+    return {name_of(number)};
+  }
+
+  [[nodiscard]] bool stop_pending() const {
+    sigset_t waiting;
+    sigpending(&waiting);
+    return std::ranges::any_of(std::array{SIGTERM, SIGINT, SIGHUP},
+                               [&](int number) { return sigismember(&waiting, number) == 1 && stops(number); });
+  }
+
+  /// From here on the next one that stops ends the process at once. If nobody has asked for an end yet, the first who
+  /// does changes nothing: it is under way.
+  static void release(bool asked) {
+    struct sigaction once {};
+    once.sa_handler = [](int) {};
+    once.sa_flags = static_cast<int>(SA_RESETHAND | SA_RESTART);
+    sigset_t stopping;
+    sigemptyset(&stopping);
+    for (const int number : {SIGTERM, SIGINT}) {
+      sigaddset(&stopping, number);
+      if (!asked) sigaction(number, &once, nullptr);
+    }
+    pthread_sigmask(SIG_UNBLOCK, &stopping, nullptr);
+  }
+
+ private:
+  static std::string_view name_of(int number) {
+    return number == SIGTERM ? "SIGTERM" : number == SIGINT ? "SIGINT" : "SIGHUP";
+  }
+
+  /// A profiler's handler stays.
+  static void ignore(int number) {
+    struct sigaction now {};
+    if (sigaction(number, nullptr, &now) == 0 && now.sa_handler == SIG_DFL) std::signal(number, SIG_IGN);
+  }
+
+  /// A terminal that is closed says SIGHUP as well; whoever sat at it is done with the node.
+  [[nodiscard]] bool stops(int number) const {
+    return number != SIGHUP || (on_terminal_ && ::isatty(STDERR_FILENO) == 0);
+  }
+
+  sigset_t wanted_;
+  const bool on_terminal_ = ::isatty(STDERR_FILENO) == 1;
+};
+
+int fail(logger& log, service_report& report, const error& why) {
+  report.on_failed(why);
+  log.write(log_level::error, "node", why.message, {{"code", why.code}, {"context", why.context}});
+  // Policies and persisted documents are parts of the config that only a node with its contracts can judge.
+  return why.code == "policy_invalid" || why.code == "persisted_invalid" ? exit_usage : exit_failed;
+}
+
+/// One node after the other on the same folder and ports, until one is stopped.
+int run(node_config config, const program& runs, const taken_signals& signals, logger& log, service_report& report) {
+  caretaker care([&config] { return has_room_for_a_node(config.node.data_dir); },
+                 [&log](const result<void>& ready) {
+                   if (ready) return log.write(log_level::info, "node", "ready");
+                   const auto& why = ready.error();
+                   log.write(why.code == "recovering" ? log_level::info : log_level::warning, "node",
+                             "not ready: " + why.message, {{"code", why.code}});
+                 });
+  while (true) {
+    report.on_opening();
+    auto node = running_node::start(config, runs, log, [&] {
+      report.look_while_waiting(std::chrono::steady_clock::now());  // it is asked only while there is no cluster
+      return signals.stop_pending();
+    });
+    if (!node && node.error().code != "cancelled") return fail(log, report, node.error());
+    const auto end = node ? signals.serve_until_stopped(**node, care, report) : signals.wait_until_stopped();
+    if (end.needs == remedy::start_again) {
+      log.write(log_level::info, "node", "the disk was full and has room: starts again");
+      for (const auto& one : *runs.protocols)
+        if (auto* const at = one.listens ? one.listens(config.others) : nullptr) at->port = (*node)->port(one.name);
+      static_cast<void>((*node)->stop());  // what its journal could not write is known already
+      continue;
+    }
+    report.on_stopping();
+    taken_signals::release(!end.signal.empty());
+    if (end.needs == remedy::fail) {
+      const auto why = (*node)->ready();
+      static_cast<void>((*node)->stop());
+      return fail(log, report, why.error());
+    }
+    if (end.needs == remedy::end)
+      log.write(log_level::error, "node",
+                "the cluster has removed this node, for ever: it ends; to have it back, empty its data folder and join "
+                "it anew");
+    else
+      log.write(log_level::info, "node", "stopping", {{"signal", std::string(end.signal)}});
+    if (node)
+      if (const auto stopped = (*node)->stop(); !stopped) return fail(log, report, stopped.error());
+    log.write(log_level::info, "node", "stopped");
+    return end.needs == remedy::end ? exit_removed : exit_done;
+  }
+}
+
+}  // namespace
+
+int run_node_command(const node_command_options& options) {
+  const auto config = load_config(options.config_file, own_environment(), options.runs);
+  if (!config) {
+    std::fputs(to_text(config.error()).c_str(), stderr);
+    return exit_usage;
+  }
+  if (const auto problems = check_exposure(*config, options.runs); !problems.empty()) {
+    std::fputs(to_text(problems).c_str(), stderr);
+    return exit_usage;
+  }
+  if (options.check_only) {
+    if (const auto problems = check_files(*config, options.runs); !problems.empty()) {
+      std::fputs(to_text(problems).c_str(), stderr);
+      return exit_usage;
+    }
+    if (const auto whole = with_loaded_domains(options.runs, *config, [](const runtime::note&) {}); !whole) {
+      std::fputs(to_text(config_problems{whole.error()}).c_str(), stderr);
+      return exit_usage;
+    }
+    std::printf("the config is valid: node %s, http %s, data in %s\n", config->node.id.c_str(),
+                to_text(config->of<http::settings>().listen).c_str(), config->node.data_dir.c_str());
+    return exit_done;
+  }
+
+  taken_signals signals;
+  service_report report(own_service_manager());
+  raise_limit_of_open_files();
+  logger log(config->log.level, config->log.format, stderr);
+  log.write(log_level::info, "node", "starting",
+            {{"id", config->node.id}, {"version", BV_VERSION}, {"data_dir", config->node.data_dir}});
+  warn_if_files_are_few(*config, options.runs, log);
+  return run(*config, options.runs, signals, log, report);
+}
+
+}  // namespace bv::tools

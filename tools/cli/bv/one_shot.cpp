@@ -1,0 +1,107 @@
+#include "tools/cli/bv/one_shot.hpp"
+
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <boost/json.hpp>
+#include <cstdio>
+#include <cstdlib>
+#include <memory>
+#include <random>
+
+#include "tools/cli/bv/above_zero.hpp"
+#include "tools/cli/client/connection.hpp"
+#include "tools/cli/exit_codes.hpp"
+
+namespace bv::tools {
+namespace {
+
+/// What every one of these commands takes.
+struct client_place {
+  connection_options where;
+  std::string tenant;
+  double timeout_s = 10;
+  bool json = false;
+};
+
+std::string fresh_id() {
+  std::random_device random;
+  std::string id;
+  for (int i = 0; i < 4; ++i) {
+    char part[9];
+    std::snprintf(part, sizeof part, "%08x", static_cast<unsigned>(random()));
+    id += part;
+  }
+  return id;
+}
+
+}  // namespace
+
+client_manner usual_manner(bool as_json) {
+  client_manner how{
+      .on = repl::display_of(STDOUT_FILENO, std::getenv("NO_COLOR")),
+      .write =
+          [](std::string_view text) {
+            std::fwrite(text.data(), 1, text.size(), stdout);
+            std::fflush(stdout);
+          },
+      .remark =
+          [](std::string_view text) { std::fprintf(stderr, "%.*s\n", static_cast<int>(text.size()), text.data()); },
+      .fresh_id = fresh_id,
+      .now =
+          [] {
+            return timestamp{std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count()};
+          }};
+  how.on.json = as_json;
+  return how;
+}
+
+int tell_failure(const std::string& command, const error& why, bool as_json) {
+  const auto text = as_json ? boost::json::serialize(boost::json::object{
+                                  {"error", {{"code", why.code}, {"message", why.message}, {"context", why.context}}}})
+                            : "bv " + command + ": " + describe(why);
+  std::fprintf(stderr, "%s\n", repl::to_text(boost::json::value(text), {}).c_str());
+  return why.kind == error_kind::invalid ? exit_usage : exit_failed;
+}
+
+namespace {
+
+int run_client(const std::string& command, const client_place& asked, const client_action& act) {
+  auto how = usual_manner(asked.json);
+  how.tenant = asked.tenant.empty() ? usual_tenant(asked.where) : asked.tenant;
+  how.timeout = std::chrono::milliseconds(static_cast<std::int64_t>(asked.timeout_s * 1000));
+  const auto node = connect_to(asked.where, how.remark);
+  if (!node) return tell_failure(command, node.error(), asked.json);
+  const auto done = act(**node, how);
+  return done ? exit_done : tell_failure(command, done.error(), asked.json);
+}
+
+}  // namespace
+
+CLI::App* add_client(CLI::App& to, const std::string& name, const char* about, invocation& call, client_action act) {
+  auto* made = to.add_subcommand(name, about);
+  const auto asked = std::make_shared<client_place>();
+  asked->where.of = call.of;
+  add_connection_options(*made, asked->where);
+  made->add_option("--tenant", asked->tenant, "Whose entities; default: that of the login, else default");
+  made->add_option("--timeout", asked->timeout_s, "Seconds to wait for an answer")
+      ->check(above_zero("a number of seconds, as 5"))
+      ->capture_default_str();
+  made->add_flag("--json", asked->json, "One JSON object a line");
+  const auto called = to.get_parent() ? to.get_name() + " " + name : name;
+  made->callback([=, &call] { call.run = [=] { return run_client(called, *asked, act); }; });
+  return made;
+}
+
+void add_connection_options(CLI::App& to, connection_options& where) {
+  to.add_option("--connect", where.address,
+                "The node: HOST:PORT, or the path of its socket; default: the one on this machine");
+  auto* const user = to.add_option("--user", where.principal, "Who asks")->capture_default_str();
+  to.add_option("--token", where.token, "Who asks and what he may: a token, as bv token makes it")->excludes(user);
+  to.add_flag("--tls", where.tls, "Speak TLS");
+  to.add_option("--ca", where.authority, "PEM file of the authority that the node's certificate is from; speaks TLS");
+  to.add_option("--tls-name", where.tls_name,
+                "The name in the node's certificate, if the address has another one or is a number; speaks TLS");
+}
+
+}  // namespace bv::tools

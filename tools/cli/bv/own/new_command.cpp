@@ -1,0 +1,52 @@
+#include "tools/cli/bv/own/new_command.hpp"
+
+#include <CLI/CLI.hpp>
+#include <cstdio>
+#include <filesystem>
+#include <memory>
+#include <random>
+
+#include "tools/cli/bv/one_shot.hpp"
+#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/new/project.hpp"
+
+namespace bv::tools {
+namespace {
+
+int run_new(const std::string& folder, project_wish wish) {
+  std::error_code ignored;
+  const auto place = (std::filesystem::absolute(folder, ignored) / "").lexically_normal().parent_path();
+  wish.name = place.filename().string();
+  std::random_device device;
+  wish.contract_id = (std::uint64_t{device()} << 32) | device();
+  // Meson would look for it from another folder.
+  if (std::filesystem::is_directory(wish.git_url, ignored))
+    wish.git_url = std::filesystem::canonical(wish.git_url, ignored);
+  const auto done =
+      make_project(wish).and_then([&](const project_files& files) { return write_project(files, place); });
+  if (!done) return tell_failure("new", done.error(), false);
+  std::printf(
+      "%s is there. In its folder:\n\n  meson setup build && meson test -C build\n  build/%s node --config "
+      "node.toml\n\n"
+      "Its README.md says what is where.\n",
+      place.c_str(), wish.name.c_str());
+  return exit_done;
+}
+
+}  // namespace
+
+void add_new_command(CLI::App& app, invocation& call) {
+  const auto folder = std::make_shared<std::string>();
+  const auto wish = std::make_shared<project_wish>();
+  auto* made = app.add_subcommand(
+      "new", "Begin a project of your own: a contract, rules, a saga, a read model, tests. docs/tutorial.md");
+  made->add_option("folder", *folder, "New or empty; its name is the program's")->required();
+  auto* git =
+      made->add_option("--git", wish->git_url, "Build the platform from this repository, where it is not installed");
+  made->add_option("--revision", wish->git_revision, "A commit, tag or branch of it")
+      ->capture_default_str()
+      ->needs(git);
+  made->callback([=, &call] { call.run = [=] { return run_new(*folder, *wish); }; });
+}
+
+}  // namespace bv::tools

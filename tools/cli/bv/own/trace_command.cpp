@@ -1,0 +1,54 @@
+#include "tools/cli/bv/own/trace_command.hpp"
+
+#include <CLI/CLI.hpp>
+#include <boost/json.hpp>
+#include <cstdio>
+#include <memory>
+
+#include "tools/bench/traces.hpp"
+#include "tools/cli/admin/answers.hpp"
+#include "tools/cli/admin/time_line.hpp"
+#include "tools/cli/bv/own/scratch_folder.hpp"
+#include "tools/cli/exit_codes.hpp"
+#include "tools/server/node/telemetry/flight_report.hpp"
+
+namespace bv::tools {
+namespace {
+
+struct trace_options {
+  std::string name, folder;
+  bool json = false;
+};
+
+int run_trace_command(const trace_options& options) {
+  const scratch_folder folder(options.folder);
+  auto traced =
+      options.name == "checkout" ? bench::trace_checkout(folder.path()) : bench::trace_transfer(folder.path());
+  if (!traced) {
+    std::fprintf(stderr, "trace %s: %s\n", options.name.c_str(), describe(traced.error()).c_str());
+    return exit_failed;
+  }
+  const auto report = flight_report(*std::move(traced), {});
+  if (options.json)
+    print_json(report);
+  else
+    std::fputs(draw_time_line(report).c_str(), stdout);
+  return exit_done;
+}
+
+}  // namespace
+
+void add_trace_command(CLI::App& app, invocation& call) {
+  const auto asked = std::make_shared<trace_options>();
+  auto* trace =
+      app.add_subcommand("trace", "Draw one checkout or transfer as a time line: each hand-over, decision and fsync");
+  trace->add_option("name", asked->name, "It runs in a node of its own, which has nothing else to do")
+      ->required()
+      ->check(CLI::IsMember({"checkout", "transfer"}));
+  trace->add_flag("--json", asked->json, "One JSON object");
+  trace->add_option("--folder", asked->folder, "Where the node's data goes for a while; default: here")
+      ->check(CLI::ExistingDirectory);
+  trace->callback([asked, &call] { call.run = [asked] { return run_trace_command(*asked); }; });
+}
+
+}  // namespace bv::tools

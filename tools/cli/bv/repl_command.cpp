@@ -1,0 +1,316 @@
+#include "tools/cli/bv/repl_command.hpp"
+
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <iostream>
+#include <iterator>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/text/byte_order_mark.hpp"
+#include "base/text/line_ends.hpp"
+#include "base/text/text_file.hpp"
+#include "sim/plan/scenario/draw.hpp"
+#include "tools/cli/bv/one_shot.hpp"
+#include "tools/cli/client/connection.hpp"
+#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/sim/find_scenario.hpp"
+#include "tools/repl/embedded/embedded_node.hpp"
+#include "tools/repl/simulated/simulated_world.hpp"
+#include "tools/repl/terminal/conversation.hpp"
+#include "tools/repl/terminal/terminal.hpp"
+#include "tools/repl/terminal/terminal_signals.hpp"
+#include "tools/server/lua/defined/exported.hpp"
+#include "tools/server/lua/defined/lua_files.hpp"
+#include "tools/server/lua/session.hpp"
+
+namespace bv::tools {
+namespace {
+
+struct repl_command_options {
+  std::string script;  ///< a file; `-`: standard input; empty: a terminal
+  std::vector<std::string> arguments;
+  bool embedded = false;
+  repl::embedded_options node;
+  std::string scenario;  ///< of a simulated world; empty: none
+  std::optional<std::uint64_t> seed;
+  connection_options where;
+  bool unsafe = false;
+  bool json = false;
+};
+
+int complain(const error& why, int code) {
+  std::fprintf(stderr, "bv repl: %s\n", describe(why).c_str());
+  return code;
+}
+
+result<std::string> read_script(const std::string& name) {
+  std::ifstream file;
+  if (name != "-") {
+    file.open(name);
+    if (!file) return failure(error_kind::not_found, "script_unreadable", "can't read it", name);
+  }
+  std::istream& from = name == "-" ? std::cin : file;
+  const std::string whole{std::istreambuf_iterator<char>(from), {}};
+  if (is_utf16(whole))
+    return failure(error_kind::invalid, "script_not_utf8", "its text is UTF-16: save it as UTF-8", name);
+  auto text = with_line_feeds(without_mark(whole));
+  // A script may be a program: `#!/usr/bin/env -S bv repl`. Its lines keep their numbers.
+  if (text.starts_with("#!")) text.erase(0, std::min(text.find('\n'), text.size()));
+  return text;
+}
+
+/// What the session talks to if that is in this process; neither: a node behind a socket.
+struct own_place {
+  std::unique_ptr<repl::embedded_node> node;
+  std::unique_ptr<repl::simulated_world> world;
+
+  static constexpr std::string_view node_name = "embedded", world_name = "simulated";
+  [[nodiscard]] std::string_view name() const { return node ? node_name : world ? world_name : ""; }
+};
+
+result<std::unique_ptr<repl::simulated_world>> begin_world(const repl_command_options& asked) {
+  BV_ASSIGN(const auto hosted, repl::with_lua_files(asked.where.of.domains, asked.node.lua_files));
+  BV_ASSIGN(const auto scenario, find_scenario(hosted, asked.scenario));
+  return repl::simulated_world::begin(sim::draw(scenario, asked.seed.value_or(scenario.seeds.first)));
+}
+
+result<own_place> open_place(const repl_command_options& asked) {
+  own_place made;
+  if (asked.embedded) {
+    BV_ASSIGN(made.node, repl::embedded_node::start(asked.node));
+  }
+  if (!asked.scenario.empty()) {
+    BV_ASSIGN(made.world, begin_world(asked));
+  }
+  return made;
+}
+
+repl::session_options session_of(const repl_command_options& asked, const own_place& in) {
+  repl::session_options how;
+  how.principal = asked.where.principal;
+  how.tenant = usual_tenant(asked.where);
+  how.unsafe = asked.unsafe;
+  how.hosted = asked.where.of.domains;
+  how.arguments = asked.arguments;
+  if (in.node) how.define = [node = in.node.get()](const repl::actor_definition& what) { return node->define(what); };
+  if (in.world) {
+    how.time = in.world.get();
+    how.extension = in.world->extension();
+  }
+  return how;
+}
+
+/// `tell` hears of the connection.
+repl::node_connector connector_of(const repl_command_options& asked, const own_place& in) {
+  return [&asked, &in](const std::string& address,
+                       std::function<void(std::string_view)> tell) -> result<std::unique_ptr<rpc::node_client>> {
+    if (in.node && address == own_place::node_name) return in.node->connect(asked.where.principal);
+    if (in.world && address == own_place::world_name) return in.world->connect(asked.where.principal);
+    auto where = asked.where;
+    where.address = address;
+    return connect_to(where, std::move(tell));
+  };
+}
+
+std::string address_of(const repl_command_options& asked, const own_place& in) {
+  if (!in.name().empty()) return std::string(in.name());
+  return asked.where.address.empty() ? usual_address(asked.where.of) : asked.where.address;
+}
+
+int run_script(const repl_command_options& asked) {
+  const auto text = read_script(asked.script);
+  if (!text) return complain(text.error(), exit_usage);
+  const auto place = open_place(asked);
+  if (!place) return complain(place.error(), exit_failed);
+  const auto client = connector_of(asked, *place)(address_of(asked, *place), [](std::string_view text) {
+    std::fprintf(stderr, "%s\n", std::string(text).c_str());
+  });
+  if (!client) return complain(client.error(), exit_failed);
+
+  auto how = session_of(asked, *place);
+  auto on = repl::display_of(STDOUT_FILENO, std::getenv("NO_COLOR"));
+  on.json = asked.json;
+  how.print = [on](const std::vector<boost::json::value>& said) {
+    const auto lines = repl::printed(said, on);
+    std::fwrite(lines.data(), 1, lines.size(), stdout);
+    std::fflush(stdout);
+  };
+  repl::session session(**client, std::move(how));
+  repl::terminal_signals signals;
+  const auto interruptible = signals.on_interrupt([&session] { session.interrupt(); });
+  const auto done = session.evaluate(*text, asked.script == "-" ? "=stdin" : "@" + asked.script);
+  return done ? exit_done : complain(done.error(), exit_failed);
+}
+
+int run_at_terminal(const repl_command_options& asked) {
+  const auto place = open_place(asked);
+  if (!place) return complain(place.error(), exit_failed);
+  const auto done = repl::run_terminal({.address = address_of(asked, *place),
+                                        .connect = connector_of(asked, *place),
+                                        .session = session_of(asked, *place)});
+  return done ? exit_done : complain(done.error(), exit_failed);
+}
+
+struct export_options {
+  std::string name, data_dir, out = ".", project;
+  std::vector<std::string> lua_files;
+};
+
+result<void> write_file(const std::filesystem::path& path, const std::string& text) {
+  std::ofstream file(path, std::ios::binary);
+  file << text;
+  if (!file.flush()) return failure(error_kind::unavailable, "file_unwritable", "can't write it", path.string());
+  std::printf("%s\n", path.c_str());
+  return {};
+}
+
+/// `project`: empty for this repository.
+result<repl::exported_aggregate> exported(const export_options& asked, const std::string& project) {
+  repl::definitions all;
+  if (asked.lua_files.empty()) {
+    BV_ASSIGN(all, repl::definitions::open(asked.data_dir));
+  }
+  BV_ASSIGN(auto written, repl::read_lua_files(asked.lua_files));
+  std::erase_if(written, [](const auto& one) { return one.what.kind != repl::definition_kind::aggregate; });
+  BV_TRY(repl::take_all(all, written, {}));
+  const auto* found = all.find(asked.name);
+  if (!found)
+    return failure(error_kind::not_found, "unknown_type", "no aggregate of that name was defined in Lua there",
+                   asked.name);
+  return repl::export_aggregate(*found, project);
+}
+
+int export_for_the_shop(const export_options& asked) {
+  const auto done = exported(asked, {}).and_then([&](const repl::exported_aggregate& made) -> result<void> {
+    BV_TRY(write_file(asked.out + "/" + asked.name + ".capnp", made.contract));
+    return write_file(asked.out + "/" + asked.name + ".cpp", made.source);
+  });
+  if (!done) return complain(done.error(), exit_failed);
+  std::fprintf(stderr,
+               "They belong into actors/domains/commerce and actors/domains/commerce/rules of the source tree; the "
+               "source file says "
+               "what else it needs.\n");
+  return exit_done;
+}
+
+/// What `project('cinema', …)` of its build file says, unless it is given.
+result<std::string> project_of(const export_options& asked) {
+  constexpr std::size_t build_file_bytes_max = 1 << 20;
+  auto name = asked.project;
+  if (name.empty()) {
+    const auto text = read_text_file(asked.out + "/meson.build", build_file_bytes_max).value_or("");
+    const auto call = ("\n" + text).find("\nproject("), from = text.find('\'', call);
+    if (from == text.npos)
+      return failure(error_kind::invalid, "no_project",
+                     "there is no project: go into one that `bv new` has made, or give --out or --project", asked.out);
+    name = text.substr(from + 1, text.find('\'', from + 1) - from - 1);
+  }
+  std::ranges::replace(name, '-', '_');
+  if (!repl::is_name(name))
+    return failure(error_kind::invalid, "no_project", "a project's name takes letters, digits and _", name);
+  return name;
+}
+
+result<void> export_into(const export_options& asked, const std::string& project) {
+  namespace fs = std::filesystem;
+  BV_ASSIGN(const auto made, exported(asked, project));
+  const auto contract = (fs::path(asked.out) / "contracts" / (asked.name + ".capnp")).lexically_normal(),
+             source = (fs::path(asked.out) / "rules" / (asked.name + ".cpp")).lexically_normal();
+  std::error_code ignored;  // writing tells
+  for (const auto& path : {contract, source})
+    if (fs::exists(path, ignored))
+      return failure(error_kind::conflict, "file_exists", "it is there already, and nothing was written",
+                     path.string());
+  for (const auto& path : {contract, source}) fs::create_directories(path.parent_path(), ignored);
+  BV_TRY(write_file(contract, made.contract));
+  return write_file(source, made.source);
+}
+
+int export_for_a_project(const export_options& asked) {
+  const auto project = project_of(asked);
+  const auto done = project.and_then([&](const std::string& name) { return export_into(asked, name); });
+  if (!done) {
+    std::fprintf(stderr, "bv export: %s\n", describe(done.error()).c_str());
+    return project ? exit_failed : exit_usage;
+  }
+  const auto& name = asked.name;
+  std::cerr
+      << "The contract is whole: what the Lua has stored opens under it.\n"
+      << "The bodies of the rules are not translated: write them after the Lua, which stands behind them. Then add\n"
+      << "  to contracts/meson.build   '" << name << "',\n"
+      << "  to meson.build             'rules/" << name << ".cpp',\n"
+      << "  to parts.hpp               bv::aggregate " << name << "_rules();\n"
+      << "  to main.cpp                .aggregate(" << name << "_rules())\n"
+      << "and take the aggregate out of the Lua file. Read models and sagas there go on working with it.\n";
+  return exit_done;
+}
+
+void add_exports(CLI::App& app, CLI::App& repl, invocation& call) {
+  const auto tried = std::make_shared<export_options>();
+  tried->data_dir = ".bv";
+  auto* inner = repl.add_subcommand(
+      "export", "Write an aggregate that was defined in Lua as a contract and a source file to fill in");
+  inner->add_option("name", tried->name, "Its type: coupon")->required();
+  inner->add_option("--data-dir", tried->data_dir, "Of the node that has it")->capture_default_str();
+  inner->add_option("--out", tried->out, "Folder to write to")->capture_default_str();
+  inner->callback([tried, &call] { call.run = [tried] { return export_for_the_shop(*tried); }; });
+
+  const auto asked = std::make_shared<export_options>();
+  auto* made = app.add_subcommand("export",
+                                  "Write an aggregate of Lua into a project: its contract, and C++ to fill in. Exit "
+                                  "code: 0 done, 1 failed, 2 usage. docs/lua.md");
+  made->add_option("name", asked->name, "Its type: screening")->required();
+  auto* from = made->add_option_group("from", "Where it is defined");
+  from->add_option("--lua", asked->lua_files, "The file, as `[lua] files` of a node names it")->expected(1);
+  from->add_option("--data-dir", asked->data_dir, "The folder of an embedded node that has it");
+  from->require_option(1);
+  made->add_option("--out", asked->out, "The project's folder")->capture_default_str();
+  made->add_option("--project", asked->project, "Its name; default: what its meson.build says");
+  made->callback([asked, &call] { call.run = [asked] { return export_for_a_project(*asked); }; });
+}
+
+}  // namespace
+
+void add_repl_command(CLI::App& app, invocation& call) {
+  auto* repl = app.add_subcommand("repl",
+                                  "Talk to actors in Lua: at a terminal, or by a script. Exit code: 0 done, 1 a check "
+                                  "or a command failed, 2 usage. docs/repl.md");
+  const auto asked = std::make_shared<repl_command_options>();
+  asked->where.of = asked->node.of = call.of;
+  repl->add_option("script", asked->script, "A file of Lua, or - for standard input; without it: a terminal");
+  repl->add_option("arguments", asked->arguments, "Of the script: its `arg`");
+  repl->add_flag("--embedded", asked->embedded, "On a throw-away node in this process, with sample data");
+  repl->add_option("--data-dir", asked->node.data_dir, "Of the embedded node: keep its data here")->needs("--embedded");
+  repl->add_option("--http", asked->node.http_port, "Of the embedded node: serve HTTP on this port of 127.0.0.1")
+      ->needs("--embedded");
+  repl->add_option("--sim", asked->scenario,
+                   "In the simulated world of a scenario, a file or a shipped one: time passes while a script waits. "
+                   "docs/simulator.md")
+      ->excludes("--embedded");
+  repl->add_option("--seed", asked->seed, "Of the simulated world; default: the scenario's first")->needs("--sim");
+  repl->add_option("--lua", asked->node.lua_files,
+                   "A file whose definitions the embedded node or the simulated world hosts; docs/lua.md")
+      ->allow_extra_args(false);
+  add_connection_options(*repl, asked->where);
+  repl->add_flag("--unsafe", asked->unsafe, "The script may open files and run programs, and take as long as it likes");
+  repl->add_flag("--json", asked->json, "Values as JSON, one a line");
+  repl->positionals_at_end();
+  add_exports(app, *repl, call);
+  repl->callback([asked, repl, &call] {
+    if (!repl->get_subcommands().empty()) return;  // that has said what to run
+    if (!asked->node.lua_files.empty() && !asked->embedded && asked->scenario.empty())
+      throw CLI::RequiresError("--lua", "--embedded or --sim");
+    call.run = [asked] { return asked->script.empty() ? run_at_terminal(*asked) : run_script(*asked); };
+  });
+}
+
+}  // namespace bv::tools

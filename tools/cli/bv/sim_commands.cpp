@@ -1,0 +1,108 @@
+#include "tools/cli/bv/sim_commands.hpp"
+
+#include <CLI/CLI.hpp>
+#include <cstdio>
+#include <memory>
+
+#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/sim/mutants_command.hpp"
+#include "tools/cli/sim/record_command.hpp"
+#include "tools/cli/sim/run_command.hpp"
+#include "tools/server/lua/defined/lua_files.hpp"
+
+namespace bv::tools {
+namespace {
+
+struct sim_request {
+  sim_run_options run;
+  sim_mutants_options mutants;
+  bool list_json = false;
+  std::string checked;  ///< a scenario
+  std::vector<std::string> lua_files;
+};
+
+int run_with_lua(sim_request asked) {
+  if (asked.lua_files.empty()) return run_sim_run_command(asked.run);
+  const auto hosted = repl::with_lua_files(asked.run.hosted, asked.lua_files);
+  if (!hosted) {
+    std::fprintf(stderr, "bv sim run: %s\n", describe(hosted.error()).c_str());
+    return exit_usage;
+  }
+  asked.run.hosted = *hosted;
+  const int code = run_sim_run_command(asked.run);
+  if (code == exit_failed) std::fputs("To see it again, give the same --lua.\n", stderr);
+  return code;
+}
+
+void add_record(CLI::App& sim, invocation& call) {
+  const auto asked = std::make_shared<sim_record_options>();
+  auto& options = *asked;
+  options.hosted = call.of.domains;
+  auto* record = sim.add_subcommand("record", "Write a scenario that replays a saga of production");
+  record->add_option("--saga", options.saga, "Its id, as checkout-ORDER")->required();
+  auto* from = record->add_option_group("from", "Where its events are");
+  from->add_option("--data-dir", options.data_dir, "Data directory of a node that is not running");
+  from->add_option("--connect", options.address, "A running node: http://HOST:PORT, or with https");
+  from->require_option(1);
+  record->add_option("--ca", options.authority,
+                     "With https: PEM file of the authority that the node's certificate is from");
+  record->add_option("--shards", options.shards, "With --data-dir: as many as the node has")
+      ->check(CLI::Range(1, 1024));
+  record->add_option("--encryption-key-file", options.encryption_key_file,
+                     "With --data-dir: as [storage] encryption_key_file");
+  record->add_option("--out", options.out_file, "The file to write; default: standard output");
+  record->add_flag("--json", options.json, "One JSON object");
+  record->callback([asked, &call] { call.run = [asked] { return run_sim_record_command(*asked); }; });
+}
+
+}  // namespace
+
+void add_sim_commands(CLI::App& app, invocation& call) {
+  auto* sim = app.add_subcommand("sim", "The node on virtual time: replay scenarios, look for what breaks");
+  sim->require_subcommand(1);
+
+  const auto asked = std::make_shared<sim_request>();
+  asked->run.hosted = asked->mutants.hosted = call.of.domains;
+
+  auto& options = asked->run;
+  auto* run = sim->add_subcommand("run", "Replay a scenario; a verdict for each seed");
+  run->add_option("scenario", options.scenario, "A file, or the name of a shipped one (bv sim list)")->required();
+  run->add_option("--seed,--seeds", options.seeds, "N or A..B; default: the scenario's own");
+  run->add_option("--jobs", options.jobs, "Seeds that run at the same time; default: one for each core");
+  run->add_option("--tier", options.tier, "memory or rocks (real files), instead of the scenario's");
+  run->add_option("--plant", options.plant, "Name of a deliberate bug (bv sim mutants), in a build that has them");
+  run->add_option("--trace", options.trace_file,
+                  "Write the failing run, or the last: as an HTML page, or as NAME.json for the console");
+  run->add_option("--out", options.out_folder,
+                  "Folder for the scenario that a failing run is shrunk to; default: here");
+  run->add_flag("--json", options.json, "One JSON object a seed");
+  run->add_flag("!--no-shrink", options.shrink, "Don't make a failing run smaller");
+  run->add_flag("--timeline", options.timeline, "Print what happened, also in a run that went well");
+  run->add_option("--lua", asked->lua_files, "A file of Lua whose definitions the nodes host as well; docs/lua.md")
+      ->allow_extra_args(false);
+  run->callback([asked, &call] { call.run = [asked] { return run_with_lua(*asked); }; });
+
+  add_record(*sim, call);
+
+  auto* list = sim->add_subcommand("list", "The shipped scenarios");
+  list->add_flag("--json", asked->list_json, "As JSON");
+  list->callback(
+      [asked, &call] { call.run = [asked] { return run_sim_list_command(asked->run.hosted, asked->list_json); }; });
+
+  auto& hunt = asked->mutants;
+  auto* mutants = sim->add_subcommand("mutants", "Look for deliberate bugs, in a build that has them");
+  mutants->add_option("--only", hunt.only, "Names of mutants, separated by commas; default: all");
+  mutants->add_option("--cpu-seconds", hunt.cpu_seconds_max, "Budget of a mutant");
+  mutants->add_option("--shrink-trials", hunt.shrink_trials_max, "Runs to make a find smaller; 0: leave it");
+  mutants->add_option("--out", hunt.out_folder, "Folder for the shrunk scenarios");
+  mutants->add_option("--jobs", hunt.jobs, "Mutants at the same time; default: one for each core");
+  mutants->add_flag("--json", hunt.json, "One JSON object a mutant");
+  mutants->callback([asked, &call] { call.run = [asked] { return run_sim_mutants_command(asked->mutants); }; });
+
+  auto* check = sim->add_subcommand("check", "Read a scenario and tell every problem");
+  check->add_option("scenario", asked->checked, "A file, or the name of a shipped one")->required();
+  check->callback(
+      [asked, &call] { call.run = [asked] { return run_sim_check_command(asked->run.hosted, asked->checked); }; });
+}
+
+}  // namespace bv::tools

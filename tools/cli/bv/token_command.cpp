@@ -1,0 +1,44 @@
+#include "tools/cli/bv/token_command.hpp"
+
+#include <CLI/CLI.hpp>
+#include <cstdio>
+#include <memory>
+
+#include "protocols/edge/door/credentials.hpp"
+#include "protocols/edge/principal.hpp"
+#include "tools/cli/exit_codes.hpp"
+
+namespace bv::tools {
+namespace {
+
+struct token_wish {
+  std::string user;
+  std::vector<std::string> scopes;
+  std::uint32_t seconds = 0;
+};
+
+int print_token(const token_wish& wish) {
+  if (const auto fit = edge::believed_principal(wish.user, "the user"); !fit) {
+    std::fprintf(stderr, "%s\n", fit.error().message.c_str());
+    return exit_usage;
+  }
+  // A token counts in whole seconds: it lasts at least as long as was asked for.
+  const auto until = wish.seconds == 0 ? timestamp{} : edge::machine_time() + std::chrono::seconds{wish.seconds + 1};
+  std::puts(edge::dev_token(wish.user, wish.scopes, until).c_str());
+  return exit_done;
+}
+
+}  // namespace
+
+void add_token_command(CLI::App& app, invocation& call) {
+  const auto wish = std::make_shared<token_wish>();
+  auto* token = app.add_subcommand("token", "Print a token of auth mode dev, to try a program with fewer scopes");
+  token->add_option("user", wish->user, "Whose it is")->required();
+  token->add_option("scopes", wish->scopes,
+                    "As cart:read for his own, cart:read:any for everybody's; * is every scope");
+  token->add_option("--seconds", wish->seconds, "How long it lasts; default: for ever")
+      ->check(CLI::Range(1, 31'536'000));
+  token->callback([wish, &call] { call.run = [wish] { return print_token(*wish); }; });
+}
+
+}  // namespace bv::tools

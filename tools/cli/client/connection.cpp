@@ -1,0 +1,76 @@
+#include "tools/cli/client/connection.hpp"
+
+#include <filesystem>
+
+#include "protocols/rpc/client/remote_client.hpp"
+#include "protocols/rpc/server/settings.hpp"
+#include "tools/cli/client/login.hpp"
+#include "tools/server/node/config/config.hpp"
+#include "tools/server/node/config/own_environment.hpp"
+
+namespace bv::tools {
+
+std::string usual_address(const program& of) {
+  const auto config = load_config({}, own_environment(), of);
+  if (!config) return "127.0.0.1:9200";
+  std::error_code absent;
+  const auto socket = std::filesystem::absolute(rpc::socket_of(config->node.data_dir), absent);
+  return std::filesystem::is_socket(socket, absent) ? socket.string() : to_text(config->of<rpc::settings>().listen);
+}
+
+namespace {
+
+/// As the RPC client wants it: a socket's path has a slash, HOST:PORT has none.
+result<std::string> rpc_address(const std::string& address) {
+  const bool is_path = address.find('/') != address.npos && address.find("://") == address.npos;
+  if (is_path && config::parse_address(address.substr(0, address.find('/'))))
+    return failure(error_kind::invalid, "bad_address", "--connect: leave out what is behind the port: " + address);
+  if (is_path) return "unix:" + address;
+  if (auto host = config::parse_address(address); !host)
+    return failure(error_kind::invalid, "bad_address",
+                   "--connect: " + host.error().message + ", or the path of a node's socket");
+  return address;
+}
+
+/// Where the node of this machine is, the environment may say: if that can't be read, another node would be asked.
+result<void> check_environment(const program& of) {
+  const auto config = load_config({}, own_environment(), of);
+  if (config) return {};
+  for (const auto& problem : config.error())
+    if (problem.context == "BV_NODE_DATA_DIR" || problem.context == "BV_RPC_LISTEN") return failure(problem);
+  return {};
+}
+
+result<std::optional<kept_login>> login_of(const connection_options& where) {
+  if (!where.token.empty() || where.principal != connection_options().principal) return std::nullopt;
+  return login_for(where.address);
+}
+
+}  // namespace
+
+std::string usual_tenant(const connection_options& where) {
+  const auto login = login_of(where).value_or(std::nullopt);
+  return login ? login->tenant : std::string(entity_key::default_tenant);
+}
+
+result<std::unique_ptr<rpc::node_client>> connect_to(const connection_options& where,
+                                                     std::function<void(std::string_view)> tell) {
+  if (where.address.empty()) BV_TRY(check_environment(where.of));
+  const auto address = where.address.empty() ? usual_address(where.of) : where.address;
+  BV_ASSIGN(const auto place, rpc_address(address));
+  BV_ASSIGN(const auto login, login_of(where));
+  const auto token = login ? login->token : where.token;
+  rpc::remote_options how{.principal = token.empty() ? where.principal : "", .token = token};
+  if (where.tls || !where.authority.empty() || !where.tls_name.empty())
+    how.tls = {.authority = where.authority, .name = where.tls_name};
+  // Told once for each loss, however often the client tries.
+  how.on_news = [tell = std::move(tell), address, connected = true](const rpc::connection_news& news) mutable {
+    if (std::exchange(connected, news.connected) == news.connected) return;
+    tell(news.connected ? "connected again to " + address
+                        : "no connection to " + address + ": " + news.why.message + "; trying again");
+  };
+  BV_ASSIGN(auto client, rpc::remote_client::connect(place, std::move(how)));
+  return client;
+}
+
+}  // namespace bv::tools

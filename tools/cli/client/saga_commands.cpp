@@ -1,0 +1,82 @@
+#include "tools/cli/client/saga_commands.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <optional>
+
+#include "protocols/rpc/named.hpp"
+#include "protocols/rpc/waiting.hpp"
+#include "protocols/schema/json/json.hpp"
+#include "tools/cli/client/entity_commands.hpp"
+
+namespace bv::tools {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::size_t page_rows_max = 100;  ///< the contract's
+
+/// A page, after `cursor`.
+result<json::object> ask_page(rpc::node_client& node, const schema::query_contract& query, json::object parameters,
+                              const client_manner& how) {
+  BV_ASSIGN(auto message, schema::to_message(query.parameters(), json::serialize(parameters)));
+  BV_ASSIGN(const auto told, rpc::answer_to<bytes>(
+                                 [&](rpc::answer_handler<bytes> answer) {
+                                   node.ask_query(query.name(), std::move(message), std::move(answer));
+                                 },
+                                 how.timeout));
+  BV_ASSIGN(const auto text, schema::to_json(query.answer(), told));
+  return json::parse(text).as_object();
+}
+
+/// The command for each of the sagas.
+result<void> ask_each(rpc::node_client& node, const dead_letter_options& what, const char* command,
+                      const std::string& fields, const client_manner& how) {
+  std::optional<error> first;
+  for (const auto& id : what.ids) {
+    auto told = run_ask(
+        node, {.entity = "saga/" + id, .command = command, .fields = fields, .command_id = {}, .expected_version = {}},
+        how);
+    if (told) continue;
+    if (told.error().context.empty()) told.error().context = id;
+    if (first)
+      how.remark(describe(told.error()));
+    else
+      first = std::move(told.error());
+  }
+  return first ? result<void>(failure(*first)) : result<void>();
+}
+
+}  // namespace
+
+result<void> run_sagas(rpc::node_client& node, const sagas_options& what, const client_manner& how) {
+  BV_ASSIGN(const auto* query, rpc::find_query(node, what.parked_only ? "ListDeadLetters" : "ListSagas"));
+  json::object parameters;
+  if (!what.status.empty()) parameters["status"] = what.status;
+  if (!what.definition.empty()) parameters["definition"] = what.definition;
+  json::array rows;
+  while (rows.size() < what.count_max) {
+    parameters["limit"] = std::min(what.count_max - rows.size(), page_rows_max);
+    BV_ASSIGN(auto page, ask_page(node, *query, parameters, how));
+    for (auto& row : page["items"].as_array()) rows.push_back(std::move(row));
+    const auto* next = page.if_contains("nextCursor");
+    if (!next) break;
+    parameters["cursor"] = *next;
+  }
+  if (!how.on.json) {
+    how.write((rows.empty() ? std::string("none") : repl::to_text(rows, how.on)) + "\n");
+    return {};
+  }
+  for (const auto& row : rows) how.write(repl::to_text(row, how.on) + "\n");
+  return {};
+}
+
+result<void> run_redrive(rpc::node_client& node, const dead_letter_options& what, const client_manner& how) {
+  return ask_each(node, what, "redrive", {}, how);
+}
+
+result<void> run_discard(rpc::node_client& node, const dead_letter_options& what, const client_manner& how) {
+  return ask_each(node, what, "discard", json::serialize(json::object{{"reason", what.reason}}), how);
+}
+
+}  // namespace bv::tools

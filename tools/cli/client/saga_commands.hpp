@@ -1,0 +1,33 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "protocols/rpc/node_client.hpp"
+#include "tools/cli/client/manner.hpp"
+
+namespace bv::tools {
+
+struct sagas_options {
+  std::string status;      ///< empty: all
+  std::string definition;  ///< checkout; empty: all
+  std::size_t count_max = 20;
+  bool parked_only = false;  ///< dead letters
+};
+
+/// `bv sagas` and `bv deadletters list`: newest first. Errors:
+/// `unknown_value` for a status that there is not, and the node's.
+result<void> run_sagas(rpc::node_client& node, const sagas_options& what, const client_manner& how);
+
+struct dead_letter_options {
+  std::vector<std::string> ids;
+  std::string reason;  ///< of a discard
+};
+
+/// `bv deadletters redrive` and `discard`: each id in turn, also after
+/// one was refused. Error: the first refusal; the others are remarked.
+result<void> run_redrive(rpc::node_client& node, const dead_letter_options& what, const client_manner& how);
+result<void> run_discard(rpc::node_client& node, const dead_letter_options& what, const client_manner& how);
+
+}  // namespace bv::tools

@@ -1,0 +1,23 @@
+#include <bitvelocity/program.hpp>
+#include <memory>
+#include <utility>
+
+#include "actors/domains/identity/identity.hpp"
+#include "actors/domains/webhooks/webhooks.hpp"
+#include "tools/cli/bv/command_line.hpp"
+#include "tools/server/program/platform.hpp"
+
+namespace bv {
+
+int run(int count, char** words, const program_name& called, std::vector<domain> domains) {
+  domains.push_back(identity::domain());
+  domains.push_back(webhooks::domain());
+  const tools::command_line shown{
+      .name = called.name,
+      .about = called.name + ": durable actors and sagas, on BitVelocity.",
+      .version = called.name + " " + called.version + " on BitVelocity " BITVELOCITY_VERSION};
+  return tools::run_command_line(count, words, shown,
+                                 tools::platform_with(std::make_shared<const std::vector<domain>>(std::move(domains))));
+}
+
+}  // namespace bv

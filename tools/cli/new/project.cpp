@@ -1,0 +1,89 @@
+#include "tools/cli/new/project.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <fstream>
+
+namespace bv::tools {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t name_bytes_max = 40;
+
+/// What can't be a namespace beside the standard headers, a target of Meson, a file in the build folder or a domain.
+constexpr std::string_view taken_names =
+    " alignas alignof and asm auto bool break case catch char class concept const continue default delete do double "
+    "else"
+    " enum explicit export extern false float for friend goto if inline int long mutable namespace new not operator or"
+    " private protected public register requires return short signed sizeof static struct switch template this throw "
+    "true"
+    " try typedef typename union unsigned using virtual void volatile while xor"
+    " abort abs access alarm clock close div exit free index link linux log main pause pipe raise rand random read "
+    "remove"
+    " rename round select signal sleep std sync system tee time unix wait write"
+    " all benchmark clean coverage dist install reconfigure test uninstall"
+    " bv capnp card contracts doctest identity kj parts post rules subprojects tl webhooks ";
+
+std::string replaced(std::string text, std::string_view what, std::string_view with) {
+  for (auto at = text.find(what); at != text.npos; at = text.find(what, at + with.size()))
+    text.replace(at, what.size(), with);
+  return text;
+}
+
+result<void> check_name(const std::string& name) {
+  const auto letter = [](char c) { return c >= 'a' && c <= 'z'; };
+  const auto allowed = [&](char c) { return letter(c) || (c >= '0' && c <= '9') || c == '_' || c == '-'; };
+  if (name.empty() || name.size() > name_bytes_max || !letter(name.front()) || !std::ranges::all_of(name, allowed))
+    return failure(
+        error_kind::invalid, "bad_name",
+        fmt::format("a project's name is up to {} of a-z, 0-9, - and _, and begins with a letter", name_bytes_max),
+        name);
+  if (taken_names.find(" " + name + " ") != taken_names.npos || name.starts_with("meson-"))
+    return failure(error_kind::invalid, "bad_name",
+                   "C++, Meson or the platform have that name: take another, as my-" + name, name);
+  return {};
+}
+
+}  // namespace
+
+result<project_files> make_project(const project_wish& wish) {
+  BV_TRY(check_name(wish.name));
+  if ((wish.git_url + wish.git_revision).find_first_of("\r\n") != std::string::npos)
+    return failure(error_kind::invalid, "bad_git", "an address and a revision are one line each");
+  const auto in_code = replaced(wish.name, "-", "_");
+  const auto id = fmt::format("@0x{:016x};", wish.contract_id | (std::uint64_t{1} << 63));  // as `capnp id` makes them
+  project_files made;
+  for (auto& [path, text] : template_files()) {
+    const bool is_code = path.ends_with("pp") || path.ends_with(".capnp");
+    auto own =
+        replaced(replaced(std::move(text), "@0xe7a1c0de00000001;", id), "{\"my_project\"", "{\"" + wish.name + "\"");
+    made[path == "gitignore" ? ".gitignore" : path] =
+        replaced(std::move(own), "my_project", is_code ? in_code : wish.name);
+  }
+  if (!wish.git_url.empty())
+    made["subprojects/bitvelocity.wrap"] =
+        replaced(replaced(std::string(wrap_text), "revision = main", "revision = " + wish.git_revision),
+                 "URL-OF-THE-REPOSITORY", wish.git_url);
+  return made;
+}
+
+result<void> write_project(const project_files& files, const fs::path& folder) {
+  std::error_code problem;
+  for (const auto& there : fs::directory_iterator(folder, problem))
+    if (const auto name = there.path().filename().string(); !name.starts_with('.') || files.contains(name))
+      return failure(error_kind::conflict, "folder_not_empty",
+                     "it has " + name + " already: name a new or empty folder", folder.string());
+  for (const auto& [name, text] : files) {
+    const auto path = folder / name;
+    fs::create_directories(path.parent_path(), problem);
+    std::ofstream file(path, std::ios::binary);
+    if (!(file << text).flush())
+      return failure(error_kind::unavailable, "file_unwritable", problem ? problem.message() : "can't write it",
+                     path.string());
+  }
+  return {};
+}
+
+}  // namespace bv::tools

@@ -1,0 +1,47 @@
+#include "tools/server/lua/defined/declaration.hpp"
+
+#include <algorithm>
+#include <boost/json/value.hpp>
+
+namespace bv::repl {
+namespace {
+
+std::string path_of(const std::string& name) { return "protocols/schema/dev/" + name + ".capnp"; }
+
+}  // namespace
+
+result<std::string> contract_text(const std::string& name, const boost::json::object& declaration,
+                                  const schema::aggregate_contract* before, numbering how) {
+  constexpr std::size_t name_size_max = 128;  // a part of an entity's key
+  constexpr std::string_view what = "an aggregate";
+  if (!is_name(name) || name.size() > name_size_max)
+    return bad_declaration("name", "a type's name takes letters, digits and _, and begins with a small letter");
+  BV_TRY(
+      only_known(declaration, {"doc", "domain", "state", "commands", "events", "decide", "evolve", "wake_up"}, what));
+  BV_ASSIGN(const auto state, table_in(declaration, "state", what));
+  BV_ASSIGN(const auto commands, table_in(declaration, "commands", what));
+  BV_ASSIGN(const auto events, table_in(declaration, "events", what));
+  const auto doc = text_in(declaration, "doc");
+  contract_writer writer(how);
+  BV_TRY(writer.structure("State", state, before ? &before->state() : nullptr, true, "state",
+                          {doc.empty() ? "" : " $Bv.doc(" + capnp_text(doc) + ")", {}}));
+  BV_TRY(writer.choice("Command", commands, before ? &before->command_root() : nullptr, false, "commands"));
+  BV_TRY(writer.choice("Event", events, before ? &before->event_root() : nullptr, true, "events"));
+
+  auto heading = doc.empty() ? "The aggregate " + name + ", first tried in Lua." : doc;
+  std::ranges::replace(heading, '\n', ' ');
+  auto text =
+      "# " + heading + "\n" +
+      writer.file(path_of(name), "$Cxx.namespace(\"bv::dev::" + name + "::wire\");\n$Bv.aggregate(name = \"" + name +
+                                     "\", domain = " + capnp_text(text_in(declaration, "domain", "dev")) + ");\n\n");
+  if (before && how == numbering::by_text && contract_text(name, declaration, nullptr, how) != text)
+    return failure(error_kind::conflict, "schema_incompatible",
+                   "a command or an event has another `since` than it had: each keeps its own for ever", name);
+  return text;
+}
+
+result<schema::contract_set> read_contract(const std::string& name, const std::string& text) {
+  return read_contract_file(path_of(name), text);
+}
+
+}  // namespace bv::repl

@@ -1,0 +1,255 @@
+#include "tools/server/lua/defined/definitions.hpp"
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include <fstream>
+#include <iterator>
+#include <set>
+
+#include "protocols/schema/contract_builder.hpp"
+#include "protocols/schema/evolution/compatibility.hpp"
+#include "sagas/engine/saga_list.hpp"
+#include "tools/server/lua/defined/declaration.hpp"
+#include "tools/server/lua/defined/lua_aggregate.hpp"
+#include "tools/server/lua/defined/lua_saga.hpp"
+#include "tools/server/lua/defined/lua_view.hpp"
+
+namespace bv::repl {
+namespace {
+
+namespace fs = std::filesystem;
+namespace json = boost::json;
+
+result<std::string> read_text(const fs::path& path) {
+  std::ifstream file(path, std::ios::binary);
+  std::string text{std::istreambuf_iterator<char>(file), {}};
+  if (!file) return failure(error_kind::internal, "definition_unreadable", "can't be read", path.string());
+  return text;
+}
+
+/// Under its name only when it is whole.
+result<void> write_text(const fs::path& path, const std::string& text) {
+  const auto draft = path.string() + ".new";
+  std::error_code wrong;
+  fs::create_directories(path.parent_path(), wrong);
+  if (!wrong) {
+    std::ofstream file(draft, std::ios::binary | std::ios::trunc);
+    file << text;
+    if (!file.flush()) wrong = std::make_error_code(std::errc::io_error);
+  }
+  if (!wrong) fs::rename(draft, path, wrong);
+  if (wrong) return failure(error_kind::unavailable, "definition_unwritable", wrong.message(), path.string());
+  return {};
+}
+
+result<std::shared_ptr<const schema::aggregate_contract>> read_one(const std::string& name, schema::contract_set from) {
+  const auto found = from.aggregates.find(name);
+  if (found == from.aggregates.end())
+    return failure(error_kind::invalid, "schema_invalid", "the contract is not that of " + name);
+  return std::make_shared<const schema::aggregate_contract>(std::move(found->second));
+}
+
+/// None if there is no such folder.
+std::vector<fs::path> files_in(const fs::path& folder, std::string_view extension) {
+  std::vector<fs::path> found;
+  std::error_code none;
+  for (fs::directory_iterator at(folder, none), end; !none && at != end; at.increment(none))
+    if (at->path().extension() == extension) found.push_back(at->path());
+  return found;
+}
+
+std::string as_kept(const actor_definition& what) {
+  return json::serialize(json::object{{"name", what.name},
+                                      {"declaration", what.declaration},
+                                      {"rules", what.rules.text},
+                                      {"file", what.rules.file},
+                                      {"lines", json::array(what.rules.lines.begin(), what.rules.lines.end())}});
+}
+
+result<actor_definition> read_kept(const fs::path& path, definition_kind kind) {
+  BV_ASSIGN(const auto text, read_text(path));
+  try {
+    // A script's texts are any bytes.
+    const auto kept = json::parse(text, {}, {.max_depth = 64, .allow_invalid_utf8 = true}).as_object();
+    actor_definition made{text_in(kept, "name"),
+                          kept.at("declaration").as_object(),
+                          {text_in(kept, "rules"), text_in(kept, "file")},
+                          kind};
+    for (const auto& line : kept.at("lines").as_array()) made.rules.lines.push_back(line.to_number<int>());
+    return made;
+  } catch (const std::exception& fault) {
+    return failure(error_kind::internal, "definition_unreadable", fault.what(), path.string());
+  }
+}
+
+/// For making a query only to ask it for its name.
+class no_table final : public runtime::projection_view {
+ public:
+  result<std::optional<bytes>> get(bytes_view) const override { return std::nullopt; }
+  result<void> scan(bytes_view, bytes_view, bool, const std::function<bool(bytes_view, bytes_view)>&) const override {
+    return {};
+  }
+  runtime::projection_status status() const override { return {}; }
+};
+
+/// The names are the same already, and `now` is no deeper than its declaration.
+result<void> keeps_kinds(const schema::struct_type& before, const schema::struct_type& now, const std::string& where) {
+  for (const auto& old : before.fields()) {
+    const auto* same = now.find(old.name);
+    if (!same) continue;
+    const auto name = schema::snake_case(old.name);
+    if (same->of != old.of || same->element != old.element || same->instant != old.instant)
+      return failure(error_kind::conflict, "schema_incompatible",
+                     "`" + name + "` was of another kind. It keeps that; what is new comes beside it",
+                     where + "." + name);
+    if (old.structure) BV_TRY(keeps_kinds(*old.structure, *same->structure, where + "." + name));
+  }
+  return {};
+}
+
+tl::unexpected<error> programs_own(std::string_view what, const std::string& name) {
+  return failure(error_kind::conflict, "bad_declaration",
+                 "the program has " + std::string(what) + " '" + name + "' of its own: take another name", "name");
+}
+
+}  // namespace
+
+result<definitions> definitions::open(const std::string& data_dir) {
+  definitions made;
+  made.folder_ = data_dir;
+  made.numbers_ = numbering::by_history;
+  for (const auto& path : files_in(made.folder_ / "aggregates", ".capnp")) {
+    BV_ASSIGN(auto contract, read_text(path));
+    BV_ASSIGN(auto rules, read_text(fs::path(path).replace_extension(".lua")));
+    const auto name = path.stem().string();
+    BV_ASSIGN(auto set, read_contract(name, contract));
+    BV_ASSIGN(auto read, read_one(name, std::move(set)));
+    made.aggregates_.emplace(name, definition{std::move(contract), {std::move(rules)}, std::move(read)});
+  }
+  for (const auto& path : files_in(made.folder_ / "views", ".json")) {
+    BV_ASSIGN(const auto view, read_kept(path, definition_kind::view));
+    made.views_.emplace(view.name, view);
+  }
+  for (const auto& path : files_in(made.folder_ / "sagas", ".json")) {
+    BV_ASSIGN(const auto saga, read_kept(path, definition_kind::saga));
+    BV_ASSIGN(const auto version, saga_version(saga.declaration));
+    made.sagas_[saga.name].emplace(version, saga);
+  }
+  return made;
+}
+
+result<void> definitions::take(const actor_definition& what, const std::vector<domain>& compiled,
+                               const schema::aggregate_contract* stored) {
+  if (what.kind == definition_kind::aggregate) return take_aggregate(what, compiled, stored);
+  return what.kind == definition_kind::view ? take_view(what, compiled) : take_saga(what, compiled);
+}
+
+result<void> definitions::take_aggregate(const actor_definition& what, const std::vector<domain>& compiled,
+                                         const schema::aggregate_contract* stored) {
+  for (const auto* one : contracts_of(compiled))
+    if (one->name() == what.name) return programs_own("an aggregate", what.name);
+  const auto* known = find(what.name);
+  schema::contract_set before;
+  if (known) {
+    BV_ASSIGN(before, read_contract(what.name, known->contract_text));
+  }
+  definition made{{}, what.rules, nullptr};
+  BV_ASSIGN(made.contract_text,
+            contract_text(what.name, what.declaration, known ? known->contract.get() : stored, numbers_));
+  BV_ASSIGN(auto now, read_contract(what.name, made.contract_text));
+  if (const auto broken = schema::breaches(before, now); !broken.empty())
+    return failure(error_kind::conflict, "schema_incompatible",
+                   "what is stored could not be read any more: " + schema::describe(broken), what.name);
+  BV_ASSIGN(made.contract, read_one(what.name, std::move(now)));
+  if (stored) {
+    BV_TRY(keeps_kinds(stored->state(), made.contract->state(), "state"));
+    BV_TRY(keeps_kinds(stored->command_root(), made.contract->command_root(), "commands"));
+    BV_TRY(keeps_kinds(stored->event_root(), made.contract->event_root(), "events"));
+  }
+  BV_TRY(make_lua_aggregate(made.contract, made.rules));
+  aggregates_.insert_or_assign(what.name, std::move(made));
+  return {};
+}
+
+result<void> definitions::take_view(const actor_definition& what, const std::vector<domain>& compiled) {
+  const auto table = std::make_shared<const no_table>();
+  BV_ASSIGN(const auto made, make_lua_view(what, contracts(compiled)));
+  std::set<std::string> asked;
+  for (const auto& make : made.queries) asked.insert(make(table)->contract().name());
+  std::vector<domain_view> others{sagas::saga_view()};
+  for (const auto& one : compiled) others.insert(others.end(), one.views.begin(), one.views.end());
+  for (const auto& other : others) {
+    if (other.rules->name() == what.name) return programs_own("a read model", what.name);
+    for (const auto& make : other.queries)
+      if (const auto query = make(table); asked.contains(query->contract().name()))
+        return programs_own("a query", query->contract().name());
+  }
+  for (const auto& [name, other] : views_) {
+    BV_ASSIGN(const auto queries, table_in(other.declaration, "queries", "a view"));
+    for (const auto& [key, query] : queries)
+      if (name != what.name && asked.contains(type_name(key)))
+        return bad_declaration("queries." + std::string(key), "the view " + name + " has a query of that name");
+  }
+  views_.insert_or_assign(what.name, what);
+  return {};
+}
+
+result<void> definitions::take_saga(const actor_definition& what, const std::vector<domain>& compiled) {
+  for (const auto& one : compiled)
+    for (const auto& other : one.definitions)
+      if (other.name == what.name) return programs_own("a saga", what.name);
+  BV_ASSIGN(const auto made, make_lua_saga(what, contracts(compiled)));
+  sagas_[what.name].insert_or_assign(made.steps.version, what);
+  return {};
+}
+
+result<void> definitions::keep(const actor_definition& what) const {
+  if (what.kind == definition_kind::view) return write_text(folder_ / "views" / (what.name + ".json"), as_kept(what));
+  if (what.kind == definition_kind::saga) {
+    BV_ASSIGN(const auto version, saga_version(what.declaration));
+    return write_text(folder_ / "sagas" / (what.name + "." + std::to_string(version) + ".json"), as_kept(what));
+  }
+  const auto& taken = aggregates_.at(what.name);
+  BV_TRY(write_text(folder_ / "aggregates" / (what.name + ".lua"), taken.rules.text));
+  return write_text(folder_ / "aggregates" / (what.name + ".capnp"), taken.contract_text);
+}
+
+const definitions::definition* definitions::find(std::string_view name) const {
+  const auto found = aggregates_.find(name);
+  return found == aggregates_.end() ? nullptr : &found->second;
+}
+
+contracts_by_name definitions::contracts(const std::vector<domain>& compiled) const {
+  contracts_by_name all;
+  for (const auto* one : contracts_of(compiled)) all.emplace(one->name(), one);
+  for (const auto& [name, one] : aggregates_) all.emplace(name, one.contract.get());
+  return all;
+}
+
+result<std::vector<domain>> definitions::domains(const std::vector<domain>& compiled) const {
+  std::vector<domain> all;
+  if (aggregates_.empty() && views_.empty() && sagas_.empty()) return all;
+  const auto known = contracts(compiled);
+  domain shared("lua");
+  for (const auto& [name, of] : aggregates_) {
+    BV_ASSIGN(auto one, make_lua_aggregate(of.contract, of.rules));
+    shared.aggregates.push_back(std::move(one));
+  }
+  for (const auto& [name, what] : views_) {
+    BV_ASSIGN(auto one, make_lua_view(what, known));
+    shared.views.push_back(std::move(one));
+  }
+  if (!sagas_.empty()) shared.services.push_back(script_faults());
+  all.push_back(std::move(shared));
+  for (const auto& [name, versions] : sagas_) {
+    auto& own = all.emplace_back(std::string(saga_domain_prefix) + name);
+    for (const auto& [version, what] : versions) {
+      BV_ASSIGN(auto one, make_lua_saga(what, known));
+      own.definitions.push_back(std::move(one.steps));
+      own.reactions = std::move(one.starts);  // new runs are of the newest
+    }
+  }
+  return all;
+}
+
+}  // namespace bv::repl

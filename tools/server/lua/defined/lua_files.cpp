@@ -1,0 +1,128 @@
+#include "tools/server/lua/defined/lua_files.hpp"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <lua.hpp>
+#include <utility>
+
+#include "base/text/text_file.hpp"
+#include "tools/server/lua/defined/lua_saga.hpp"
+#include "tools/server/lua/defined/pure_functions.hpp"
+#include "tools/server/lua/interpreter/convert.hpp"
+#include "tools/server/lua/interpreter/definition.hpp"
+#include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
+
+namespace bv::repl {
+namespace {
+
+constexpr std::size_t file_bytes_max = std::size_t{4} << 20;
+constexpr std::size_t definitions_max = 1000;
+
+struct file_in_reading {
+  const std::string& name;
+  const std::string& text;
+  std::vector<written_definition>& found;
+};
+
+std::string title_of(const actor_definition& what) {
+  const auto version = what.kind == definition_kind::saga ? saga_version(what.declaration).value_or(1) : 1;
+  return std::string(word_for(what.kind)) + " " + what.name +
+         (version > 1 ? " at version " + std::to_string(version) : "");
+}
+
+/// `event[1] == "hold_expired"` is never true, and nothing else would ever say so. Neither is it of a local that was
+/// given `event[1]`.
+result<void> check_comparisons(const actor_definition& what) {
+  static const re2::RE2 compared(R"((\[1\]|\w+)\s*[=~]=\s*["']([a-z]\w*_\w+)["'])");
+  re2::StringPiece rest(what.rules.text);
+  for (std::string left, name; re2::RE2::FindAndConsume(&rest, compared, &left, &name);) {
+    const auto declares = [&](const char* part) {
+      return table_in(what.declaration, part, "").value_or(boost::json::object()).contains(name);
+    };
+    if ((declares("commands") || declares("events")) &&
+        (left == "[1]" || re2::RE2::PartialMatch(what.rules.text, "local " + left + R"(\s*=\s*\w+\[1\])")))
+      return bad_declaration(name, "rules are given names as JSON has them: compare with \"" + camel_case(name) +
+                                       "\", not with \"" + name + "\"");
+  }
+  return {};
+}
+
+/// aggregate(name, definition), and its like: the file and the kind are upvalues.
+int note_definition(lua_State* in) {
+  auto& file = *static_cast<file_in_reading*>(lua_touserdata(in, lua_upvalueindex(1)));
+  const auto kind = static_cast<definition_kind>(lua_tointeger(in, lua_upvalueindex(2)));
+  lua_Debug caller{};
+  if (lua_getstack(in, 1, &caller) != 0) lua_getinfo(in, "l", &caller);
+  written_definition made{definition_in(in, kind, file.text), file.name + ":" + std::to_string(caller.currentline)};
+  for (const auto& other : file.found)
+    if (title_of(other.what) == title_of(made.what))
+      raise_invalid(in, "bad_declaration", "the " + title_of(made.what) + " is defined already, at " + other.place);
+  if (file.found.size() == definitions_max)
+    raise_invalid(in, "bad_declaration", "a node takes " + std::to_string(definitions_max) + " definitions");
+  file.found.push_back(std::move(made));
+  return 0;
+}
+
+result<void> read_lua_file(const std::string& name, std::vector<written_definition>& found) {
+  BV_ASSIGN(auto text, read_text_file(name, file_bytes_max));
+  if (text.starts_with("#!")) text.erase(0, text.find('\n'));
+  file_in_reading file{name, text, found};
+  auto done = machine({}, false).run([&](lua_State* in) {
+    open_pure_lua(in);
+    for (const auto kind : {definition_kind::aggregate, definition_kind::view, definition_kind::saga}) {
+      lua_pushlightuserdata(in, &file);
+      lua_pushinteger(in, static_cast<lua_Integer>(kind));
+      lua_pushcclosure(in, note_definition, 2);
+      lua_setglobal(in, std::string(word_for(kind)).c_str());
+    }
+    if (load_text(in, text, "@" + name) != LUA_OK) lua_error(in);
+    lua_call(in, 0, 0);
+  });
+  if (done) return {};
+  auto& why = done.error();
+  if (why.code == "script_limit") why.context = name;
+  if (why.message.find("a nil value (global '") != why.message.npos)
+    why.message += "; such a file only defines: with aggregate, view and saga";
+  return done;
+}
+
+}  // namespace
+
+result<std::vector<written_definition>> read_lua_files(const std::vector<std::string>& files) {
+  std::vector<written_definition> all;
+  for (const auto& name : files) BV_TRY(read_lua_file(name, all));
+  std::ranges::stable_sort(all, {}, [](const written_definition& one) { return one.what.kind; });
+  return all;
+}
+
+result<void> take_all(definitions& into, const std::vector<written_definition>& all,
+                      const std::vector<domain>& compiled,
+                      const std::vector<const schema::aggregate_contract*>& stored) {
+  for (const auto& one : all) {
+    const auto before = std::ranges::find_if(stored, [&](const auto* old) { return old->name() == one.what.name; });
+    auto taken = check_comparisons(one.what);
+    if (taken) taken = into.take(one.what, compiled, before == stored.end() ? nullptr : *before);
+    if (taken) continue;
+    taken.error().message.insert(0, one.place + ": " + title_of(one.what) + ": ");
+    return taken;
+  }
+  return {};
+}
+
+result<std::vector<domain>> domains_of_files(const std::vector<std::string>& files, const std::vector<domain>& compiled,
+                                             const std::vector<const schema::aggregate_contract*>& stored) {
+  BV_ASSIGN(const auto written, read_lua_files(files));
+  definitions all;
+  BV_TRY(take_all(all, written, compiled, stored));
+  return all.domains(compiled);
+}
+
+result<domain_list> with_lua_files(const domain_list& compiled, const std::vector<std::string>& files) {
+  BV_ASSIGN(const auto more, domains_of_files(files, *compiled));
+  auto all = *compiled;
+  all.insert(all.end(), more.begin(), more.end());
+  return std::make_shared<const std::vector<domain>>(std::move(all));
+}
+
+}  // namespace bv::repl

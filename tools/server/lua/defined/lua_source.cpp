@@ -1,0 +1,56 @@
+#include "tools/server/lua/defined/lua_source.hpp"
+
+#include <utility>
+
+#include "protocols/rpc/contract_nodes.hpp"
+#include "protocols/schema/cluster/meanings.hpp"
+#include "protocols/schema/message.hpp"
+#include "tools/server/lua/defined/lua_files.hpp"
+#include "tools/server/node/config/config.hpp"
+#include "tools/server/node/data_folder/stored_contracts.hpp"
+
+namespace bv::repl {
+namespace {
+
+struct lua_settings {
+  std::vector<std::string> files;
+};
+
+result<std::vector<std::string>> parse_lua_files(const std::vector<std::string>& names) {
+  for (const auto& one : names) BV_TRY(config::check_path(one));
+  return names;
+}
+
+/// Null if the folder has none, or none that can be read: then the node says so itself.
+std::unique_ptr<rpc::received_contracts> contracts_in(const std::string& data_dir) {
+  if (const auto sound = tools::stored_meanings(data_dir); !sound || !*sound) return nullptr;
+  const auto text = tools::contracts_text(data_dir);
+  std::unique_ptr<rpc::received_contracts> found;
+  static_cast<void>(schema::read_message(text, [&](capnp::MessageReader& from) {
+    found = std::make_unique<rpc::received_contracts>(from.getRoot<rpc::wire::Contracts>());
+  }));
+  return found;
+}
+
+result<std::vector<domain>> load_lua(const tools::node_config& config, const std::vector<domain>& compiled,
+                                     const runtime::note_handler&) {
+  const auto& files = config.of<lua_settings>().files;
+  if (files.empty()) return std::vector<domain>();
+  // The node would refuse what it misreads by itself, but in the words of numbers that nobody has written.
+  const auto stored = contracts_in(config.node.data_dir);
+  return stored ? domains_of_files(files, compiled, stored->aggregates()) : domains_of_files(files, compiled);
+}
+
+}  // namespace
+
+tools::domain_source lua_source(domain_list compiled) {
+  config::table settings = config::table_of<lua_settings>("lua").key(
+      "files", config::list("a list of files", parse_lua_files), &lua_settings::files);
+  settings.files = [compiled = std::move(compiled)](const config::values& chosen) {
+    const auto made = domains_of_files(chosen.of<lua_settings>().files, *compiled);
+    return made ? config::problems{} : config::problems{made.error()};
+  };
+  return {std::move(settings), load_lua};
+}
+
+}  // namespace bv::repl

@@ -1,0 +1,49 @@
+#pragma once
+
+#include <functional>
+#include <initializer_list>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "tools/server/lua/interpreter/sandbox/machine.hpp"
+
+namespace bv::repl {
+
+/// The functions of one definition. Many threads call them: each takes a machine of its own from a pool. For each
+/// call they are made anew, with their locals and globals, so that it does not matter which machine is taken.
+class pure_functions {
+ public:
+  /// What a call may use up: some 50 ms.
+  static constexpr script_bounds bounds{std::size_t{64} << 20, 10'000'000};
+  using work = std::function<void(lua_State*)>;
+
+  /// `open` gives each machine what these functions find besides what all do. Errors: `script_failed`, `script_limit`.
+  static result<std::unique_ptr<pure_functions>> load(std::string name, rules_text rules, work open = {});
+
+  /// Runs `what` on a machine. The error is what was raised: short, UTF-8, and with the lines of the author's file.
+  result<void> run(const work& what) const;
+
+  /// Within run(): pushes what the rules have at that place, as {"steps", 1, "undo"}; false if that is no function.
+  static bool push(lua_State* in, std::initializer_list<std::variant<std::string_view, int>> path);
+
+ private:
+  pure_functions(std::string name, rules_text rules, work open)
+      : chunk_name_(std::move(name) + ".lua"), rules_(std::move(rules)), open_(std::move(open)) {}
+  result<std::unique_ptr<machine>> take() const;
+  [[nodiscard]] error for_the_author(error raised) const;
+
+  const std::string chunk_name_;
+  const rules_text rules_;
+  const work open_;
+  mutable std::mutex mutex_;
+  mutable std::vector<std::unique_ptr<machine>> idle_;  ///< one for each thread that called at the same time
+};
+
+/// Lua as rules have it: without clock, chance and anything outside.
+void open_pure_lua(lua_State* in);
+
+}  // namespace bv::repl

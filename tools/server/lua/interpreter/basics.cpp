@@ -1,0 +1,56 @@
+// What prelude.lua needs besides actors: errors, printing, a clock.
+#include <boost/json/serialize.hpp>
+#include <chrono>
+#include <lua.hpp>
+
+#include "tools/server/lua/interpreter/convert.hpp"
+#include "tools/server/lua/interpreter/library.hpp"
+#include "tools/server/lua/interpreter/sandbox/errors.hpp"
+#include "tools/server/lua/interpreter/sandbox/functions.hpp"
+
+namespace bv::repl {
+namespace {
+
+/// fail(code, message, context)
+int fail(lua_State* in) {
+  raise_invalid(in, luaL_checkstring(in, 1), luaL_checkstring(in, 2), luaL_optstring(in, 3, ""));
+}
+
+/// raw(table, name): as rawget, whatever the script has made of that.
+int raw(lua_State* in) {
+  lua_settop(in, 2);
+  lua_rawget(in, 1);
+  return 1;
+}
+
+/// Seconds that pass evenly.
+int clock(lua_State* in) {
+  lua_pushnumber(in, std::chrono::duration<double>(environment::of(in).work.now().time_since_epoch()).count());
+  return 1;
+}
+
+/// A value in one line.
+int text(lua_State* in) {
+  constexpr std::size_t shown_max = 1000;
+  auto shown = boost::json::serialize(json_at(in, 1));
+  if (shown.size() > shown_max) shown = shown.substr(0, shown_max) + "…";
+  push_text(in, shown);
+  return 1;
+}
+
+int print(lua_State* in) {
+  std::vector<boost::json::value> said;
+  for (int i = 1; i <= lua_gettop(in); ++i) said.push_back(json_at(in, i));
+  const auto& to = environment::of(in).options.print;
+  if (to) to(said);
+  return 0;
+}
+
+}  // namespace
+
+void open_basics(lua_State* in) {
+  lua_register(in, "print", print);
+  set_functions(in, {{"fail", fail}, {"raw", raw}, {"clock", clock}, {"text", text}});
+}
+
+}  // namespace bv::repl

@@ -1,0 +1,147 @@
+#include "tools/server/node/cluster/cluster_start.hpp"
+
+#include <chrono>
+#include <random>
+#include <thread>
+#include <utility>
+
+#include "actors/runtime/cluster/features.hpp"
+#include "protocols/schema/evolution/stored_meaning.hpp"
+#include "tools/server/node/data_folder/identity.hpp"
+
+namespace bv::tools {
+namespace {
+
+using namespace std::chrono_literals;
+
+cluster::link_options link_options_of(const node_config& config, const folder_history& history) {
+  cluster::link_options options;
+  options.listen = to_text(config.cluster.listen);
+  options.name = config.node.id;
+  options.insecure = config.cluster.insecure;
+  options.meanings = history.meanings;
+  if (!config.cluster.insecure)
+    options.certificates =
+        cluster::certificate_files{config.cluster.certificate, config.cluster.key, config.cluster.authority};
+  return options;
+}
+
+runtime::node_hello hello_of(const node_config& config, const node_identity& identity) {
+  return {.node = identity.node,
+          .cluster = identity.cluster ? identity.cluster->founded.cluster : 0,
+          .name = config.node.id,
+          .address = to_text(config.cluster.listen),
+          .feature_level = runtime::own_feature_level()};
+}
+
+/// The id stays the same over starts, also before there is a cluster: others may have put it into the charter already.
+result<node_identity> own_identity(const std::string& data_dir) {
+  BV_ASSIGN(auto known, read_identity(data_dir));
+  if (known) return *std::move(known);
+  const node_identity fresh{.node = runtime::node_id{fresh_number()}, .cluster = {}};
+  BV_TRY(write_identity(data_dir, fresh));
+  return fresh;
+}
+
+bool is_seed(const node_config& config) {
+  const auto own = to_text(config.cluster.listen);
+  return std::find(config.cluster.seeds.begin(), config.cluster.seeds.end(), own) != config.cluster.seeds.end();
+}
+
+/// What a node without a cluster waits for. One that joins needs any of the seeds, a founder all.
+error waits_for(const runtime::bootstrap& begins, const node_config& config) {
+  auto text = begins.waits_for();
+  if (begins.waits_to_be_let_in()) return {error_kind::unavailable, "waits_to_be_let_in", std::move(text), {}, 1000};
+  std::string missing;
+  for (const auto& one : begins.missing(config.cluster.seeds))
+    missing += (missing.empty() ? "; missing: " : ", ") + one;
+  return {error_kind::unavailable, "waits_for_seeds", text + missing, {}, 1000};
+}
+
+result<runtime::found_cluster> find_cluster(const node_config& config, const folder_history& history,
+                                            const runtime::node_hello& self, logger& log,
+                                            const runtime::note_handler& notes, const while_waiting& meanwhile) {
+  constexpr auto between_looks = 50ms;
+  constexpr auto between_words = 5s;
+  BV_ASSIGN(const auto links, cluster::links::open(link_options_of(config, history), notes));
+  runtime::bootstrap begins(self, *links,
+                            {.shards = config.cluster.shards,
+                             .replicas = config.cluster.replicas,
+                             .seeds = is_seed(config) ? config.cluster.seeds.size() : 0,
+                             .cluster = fresh_number()},
+                            notes);
+  BV_TRY(links->start(self, begins));
+  links->connect(config.cluster.seeds);
+  auto outcome = begins.outcome();
+  for (auto told = std::chrono::steady_clock::now(); !outcome; outcome = begins.outcome()) {
+    meanwhile.waits(waits_for(begins, config));
+    if (meanwhile.cancelled())
+      return failure(error_kind::unavailable, "cancelled", "stopped before the cluster was there");
+    // tidy-allow: sleep: between two looks at the condition, as long as it takes
+    std::this_thread::sleep_for(between_looks);
+    begins.tick();
+    if (std::chrono::steady_clock::now() - told < between_words) continue;
+    told = std::chrono::steady_clock::now();
+    log.write(log_level::info, "cluster", waits_for(begins, config).message);
+  }
+  return *std::move(outcome);
+}
+
+}  // namespace
+
+folder_history history_of(const storage::store& store, std::uint16_t shards,
+                          const std::vector<const schema::aggregate_contract*>& contracts) {
+  folder_history of{.has_log = false, .meanings = schema::encoded_meanings(contracts)};
+  for (std::uint16_t i = 0; i < shards; ++i)
+    of.has_log = of.has_log || store.log->bounds(storage::shard_id{i}).last.value > 0;
+  return of;
+}
+
+std::uint64_t fresh_number() {
+  std::random_device device;
+  // Half of the range: it fits a signed number everywhere, and 0 means none.
+  return ((std::uint64_t{device()} << 31) ^ device()) | 1;
+}
+
+result<cluster_seat> take_seat(const node_config& config, const folder_history& history, logger& log,
+                               const runtime::note_handler& notes, const while_waiting& meanwhile) {
+  BV_ASSIGN(auto identity, own_identity(config.node.data_dir));
+  if (!identity.copy.empty())
+    return failure(error_kind::conflict, "data_folder_copied",
+                   "this data folder is a copy of a living node's (" + identity.copy +
+                       "): empty it to start another node; only if that one is gone for good, take \"copy\" "
+                       "out of the folder's cluster.json",
+                   "[node] data_dir");
+  if (!identity.cluster) {
+    auto self = hello_of(config, identity);
+    self.has_log = history.has_log;
+    BV_ASSIGN(auto found, find_cluster(config, history, self, log, notes, meanwhile));
+    identity.cluster = std::move(found);
+    BV_TRY(write_identity(config.node.data_dir, identity));
+    log.write(log_level::info, "cluster", "belongs to a cluster",
+              {{"cluster", std::to_string(identity.cluster->founded.cluster)},
+               {"node", std::to_string(identity.node.value)},
+               {"history", std::to_string(identity.cluster->founded.history)}});
+  }
+  cluster_seat seat;
+  BV_ASSIGN(seat.links, cluster::links::open(link_options_of(config, history), notes));
+  seat.options = {.self = hello_of(config, identity),
+                  .net = seat.links.get(),
+                  .addresses = config.cluster.seeds,
+                  .founded = identity.cluster->founded,
+                  .members = identity.cluster->members,
+                  .lost_after = std::chrono::seconds{config.cluster.dead_node_timeout_s},
+                  .group = {}};
+  return seat;
+}
+
+void keep_from_starting(const std::string& data_dir, const error& why, logger& log) {
+  log.write(log_level::error, "cluster", "this node must not go on: " + why.message, {{"code", why.code}});
+  if (why.code != "data_folder_copied") return;
+  auto identity = own_identity(data_dir);
+  if (identity) identity->copy = why.message;
+  const auto kept = identity ? write_identity(data_dir, *identity) : failure(identity.error());
+  if (!kept) log.write(log_level::error, "cluster", kept.error().message, {{"code", kept.error().code}});
+}
+
+}  // namespace bv::tools

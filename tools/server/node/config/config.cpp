@@ -1,0 +1,341 @@
+#include "tools/server/node/config/config.hpp"
+
+#include <toml++/toml.h>
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <fstream>
+#include <limits>
+#include <map>
+#include <optional>
+#include <sstream>
+
+#include "base/text/byte_order_mark.hpp"
+#include "base/text/line_ends.hpp"
+#include "tools/server/node/config/settings.hpp"
+
+namespace bv::tools {
+namespace {
+
+/// Edits that a misspelt key may be away from what it was meant to be.
+constexpr std::size_t misspelling_max = 3;
+
+std::size_t edits_between(std::string_view a, std::string_view b) {
+  std::vector<std::size_t> row(b.size() + 1);
+  for (std::size_t j = 0; j <= b.size(); ++j) row[j] = j;
+  for (std::size_t i = 1; i <= a.size(); ++i) {
+    std::size_t diagonal = row[0];
+    row[0] = i;
+    for (std::size_t j = 1; j <= b.size(); ++j) {
+      const std::size_t above = row[j];
+      row[j] = std::min({above + 1, row[j - 1] + 1, diagonal + (a[i - 1] != b[j - 1])});
+      diagonal = above;
+    }
+  }
+  return row[b.size()];
+}
+
+std::string nearest(std::string_view word, const std::vector<std::string>& known) {
+  std::string best;
+  std::size_t distance = std::min(misspelling_max, word.size() - (word.empty() ? 0 : 1)) + 1;
+  for (const auto& candidate : known)
+    if (const auto edits = edits_between(word, candidate); edits < distance) {
+      distance = edits;
+      best = candidate;
+    }
+  return best;
+}
+
+std::string joined(const std::vector<std::string>& words) {
+  std::string text;
+  for (const auto& word : words) text += (text.empty() ? "" : ", ") + word;
+  return text;
+}
+
+error problem(std::string code, std::string message, std::string where) {
+  return {error_kind::invalid, std::move(code), std::move(message), std::move(where)};
+}
+
+std::optional<config::value> from_toml(const toml::node& node) {
+  if (const auto* text = node.as_string()) return config::value{text->get()};
+  if (const auto* number = node.as_integer()) return config::value{number->get()};
+  if (const auto* flag = node.as_boolean()) return config::value{flag->get()};
+  if (const auto* list = node.as_array()) {
+    std::vector<std::string> texts;
+    for (const auto& each : *list) {
+      if (!each.is_string()) return std::nullopt;
+      texts.push_back(each.as_string()->get());
+    }
+    return config::value{std::move(texts)};
+  }
+  return std::nullopt;
+}
+
+/// The environment has texts only, so the setting's kind says how to read one. A list's members stand between commas.
+std::optional<config::value> from_text(config::kind kind, const std::string& text) {
+  switch (kind) {
+    case config::kind::text: return config::value{text};
+    case config::kind::boolean:
+      if (text != "true" && text != "false") return std::nullopt;
+      return config::value{text == "true"};
+    case config::kind::integer: {
+      std::int64_t number = 0;
+      const char* end = text.data() + text.size();
+      const auto [stopped, fault] = std::from_chars(text.data(), end, number);
+      if (fault != std::errc{} || stopped != end) return std::nullopt;
+      return config::value{number};
+    }
+    case config::kind::list: {
+      std::vector<std::string> members;
+      std::istringstream rest(text);
+      for (std::string member; std::getline(rest, member, ',');) members.push_back(member);
+      return config::value{std::move(members)};
+    }
+  }
+  return std::nullopt;
+}
+
+/// What holds for every setting's texts. Spaces around the members of a list are how people write lists.
+result<void> tidy_texts(config::value& value) {
+  if (auto* const list = std::get_if<std::vector<std::string>>(&value))
+    for (auto& member : *list) {
+      const auto begin = std::min(member.find_first_not_of(' '), member.size());
+      member = member.substr(begin, member.find_last_not_of(' ') + 1 - begin);
+      BV_TRY(config::check_text(member));
+    }
+  if (const auto* const text = std::get_if<std::string>(&value)) return config::check_text(*text);
+  return {};
+}
+
+std::string_view kind_name(config::kind written) {
+  switch (written) {
+    case config::kind::text: return "a text in quotes";
+    case config::kind::integer: return "a whole number";
+    case config::kind::boolean: return "true or false";
+    case config::kind::list: return "a list of texts";
+  }
+  return "";
+}
+
+/// A config while it is read, with what may be in it.
+class reader {
+ public:
+  reader(std::vector<config::table> tables, std::string name) : tables_(std::move(tables)), name_(std::move(name)) {}
+
+  void read_tables(const toml::table& root);
+  void read_environment(const environment& variables);
+  /// What no key alone can tell.
+  void check(const program& of);
+
+  config::values values;
+  config_problems problems;
+
+ private:
+  [[nodiscard]] const config::table* find(std::string_view name) const {
+    const auto found = std::ranges::find(tables_, name, &config::table::name);
+    return found == tables_.end() ? nullptr : &*found;
+  }
+  [[nodiscard]] error unknown_table(std::string_view name, std::string where) const;
+  [[nodiscard]] error unknown_key(const config::table& in, std::string_view key, std::string where) const;
+  void store(const config::table& in, const config::key& what, std::optional<config::value> said, std::string where);
+  void check_ports(const program& of);
+
+  const std::vector<config::table> tables_;
+  const std::string name_;
+  std::map<std::string, std::string> places_;  ///< where a key was given, by its full name
+};
+
+std::string full_name(const config::table& table, std::string_view key) {
+  return "[" + table.name + "] " + std::string(key);
+}
+
+std::vector<std::string> names_of(const config::table& table) {
+  std::vector<std::string> names;
+  for (const auto& key : table.keys) names.push_back(key.name);
+  return names;
+}
+
+const config::key* find_key(const config::table& table, std::string_view name) {
+  const auto found = std::ranges::find(table.keys, name, &config::key::name);
+  return found == table.keys.end() ? nullptr : &*found;
+}
+
+error reader::unknown_key(const config::table& in, std::string_view key, std::string where) const {
+  std::string message = "[" + in.name + "] has no key \"" + std::string(key) + "\"; ";
+  const auto known = names_of(in);
+  std::string elsewhere;
+  for (const auto& table : tables_)
+    if (find_key(table, key)) elsewhere = table.name;
+  if (const auto close = nearest(key, known); !close.empty())
+    message += "did you mean \"" + close + "\"?";
+  else if (!elsewhere.empty())
+    message += "it belongs to [" + elsewhere + "]";
+  else
+    message += "it knows " + joined(known);
+  return problem("config_unknown_key", std::move(message), std::move(where));
+}
+
+error reader::unknown_table(std::string_view name, std::string where) const {
+  std::vector<std::string> known;
+  for (const auto& table : tables_) known.push_back(table.name);
+  const auto close = nearest(name, known);
+  return problem("config_unknown_section",
+                 "there is no section [" + std::string(name) + "]; " +
+                     (close.empty() ? "there are " + joined(known) : "did you mean [" + close + "]?"),
+                 std::move(where));
+}
+
+void reader::store(const config::table& in, const config::key& what, std::optional<config::value> said,
+                   std::string where) {
+  const auto name = full_name(in, what.name);
+  places_[name] = where;
+  if (!said || said->index() != static_cast<std::size_t>(what.written)) {
+    problems.push_back(
+        problem("config_type", name + " must be " + std::string(kind_name(what.written)) + ": " + what.accepts, where));
+    return;
+  }
+  auto stored = tidy_texts(*said);
+  if (stored) stored = what.store(values, *said);
+  if (!stored) problems.push_back(problem(stored.error().code, name + ": " + stored.error().message, where));
+}
+
+void reader::read_tables(const toml::table& root) {
+  const auto place = [&](const toml::source_region& region) { return name_ + ":" + std::to_string(region.begin.line); };
+  for (const auto& [name, node] : root) {
+    const auto* const known = find(name.str());
+    if (!known) {
+      problems.push_back(unknown_table(name.str(), place(name.source())));
+      continue;
+    }
+    const auto* const table = node.as_table();
+    if (!table) {
+      problems.push_back(
+          problem("config_type", "[" + known->name + "] is a section, not a value", place(name.source())));
+      continue;
+    }
+    for (const auto& [key, value] : *table) {
+      if (const auto* const what = find_key(*known, key.str()))
+        store(*known, *what, from_toml(value), place(key.source()));
+      else
+        problems.push_back(unknown_key(*known, key.str(), place(key.source())));
+    }
+  }
+}
+
+std::string lower(std::string_view text) {
+  std::string out(text);
+  for (char& c : out)
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  return out;
+}
+
+void reader::read_environment(const environment& variables) {
+  for (const auto& [name, value] : variables) {
+    if (!name.starts_with("BV_")) continue;
+    bool known = false;
+    for (const auto& table : tables_)
+      for (const auto& key : table.keys) {
+        if (environment_name(table.name, key.name) != name) continue;
+        known = true;
+        // Before it is read as a number: "3\r" looks like one.
+        if (const auto fine = config::check_text(value); !fine && key.written != config::kind::list)
+          problems.push_back(problem(fine.error().code, fine.error().message, name));
+        else
+          store(table, key, from_text(key.written, value), name);
+      }
+    if (known) continue;
+    // Other programs may have BV_ variables of their own; with one of our sections in the name it is a mistake.
+    const std::string rest = lower(std::string_view(name).substr(3));
+    for (const auto& table : tables_)
+      if (rest.starts_with(table.name + "_"))
+        problems.push_back(unknown_key(table, std::string_view(rest).substr(table.name.size() + 1), name));
+  }
+}
+
+/// Line of a problem of the file `name`, or the greatest number: the environment comes after the file.
+unsigned long line_of(const error& what, const std::string& name) {
+  unsigned long line = std::numeric_limits<unsigned long>::max();
+  if (what.context.starts_with(name + ":")) {
+    const char* begin = what.context.data() + name.size() + 1;
+    std::from_chars(begin, what.context.data() + what.context.size(), line);
+  }
+  return line;
+}
+
+void reader::check(const program& of) {
+  for (const auto& table : tables_) {
+    for (auto& one : table.check ? table.check(values) : config::problems{}) {
+      const auto about =
+          one.context.empty() || one.context.starts_with('[') ? one.context : full_name(table, one.context);
+      const auto given = places_.find(about);
+      problems.push_back(problem(one.code, (about.empty() ? "[" + table.name + "]" : about) + ": " + one.message,
+                                 given == places_.end() ? name_ : given->second));
+    }
+  }
+  check_ports(of);
+}
+
+void reader::check_ports(const program& of) {
+  std::vector<std::pair<std::string, listen_address>> places;
+  for (const auto& one : *of.protocols)
+    if (const auto* const at = one.listens ? one.listens(values) : nullptr) places.emplace_back(one.name, *at);
+  if (const auto& cluster = values.of<cluster_settings>(); cluster.wanted())
+    places.emplace_back("cluster", cluster.listen);
+  for (auto one = places.begin(); one != places.end(); ++one)
+    for (auto other = std::next(one); other != places.end(); ++other)
+      if (collide(one->second, other->second))
+        problems.push_back(problem("config_value",
+                                   "[" + one->first + "] and [" + other->first + "] listen on the same port, " +
+                                       to_text(one->second) + " and " + to_text(other->second) + ": each needs its own",
+                                   name_));
+}
+
+}  // namespace
+
+tl::expected<node_config, config_problems> read_config(std::string_view text, const std::string& name,
+                                                       const environment& variables, const program& of) {
+  if (is_utf16(text))
+    return tl::unexpected<config_problems>(
+        {problem("config_syntax", "the text is UTF-16: save it as UTF-8", name + ":1")});
+  reader read(tables_of(of), name);
+  auto& problems = read.problems;
+  try {
+    read.read_tables(toml::parse(with_line_feeds(text), name));
+  } catch (const toml::parse_error& fault) {
+    problems.push_back(problem("config_syntax", std::string(fault.description()),
+                               name + ":" + std::to_string(fault.source().begin.line)));
+  }
+  std::stable_sort(problems.begin(), problems.end(),
+                   [&](const error& a, const error& b) { return line_of(a, name) < line_of(b, name); });
+  read.read_environment(variables);
+  if (problems.empty()) read.check(of);
+  node_config made;
+  set_values(made, std::move(read.values));
+  if (problems.empty())
+    if (const auto rules = domain_settings(made, of); !rules)
+      problems.push_back(problem(rules.error().code, rules.error().message, name));
+  if (!problems.empty()) return tl::unexpected<config_problems>(std::move(problems));
+  return made;
+}
+
+std::string to_text(const config_problems& problems) {
+  std::string lines;
+  for (const auto& each : problems) lines += each.context + ": " + each.message + " (" + each.code + ")\n";
+  return lines;
+}
+
+tl::expected<node_config, config_problems> load_config(const std::string& path, const environment& variables,
+                                                       const program& of) {
+  if (path.empty()) return read_config(embedded_config, "embedded default", variables, of);
+  std::ifstream file(path);
+  std::ostringstream text;
+  if (file.peek(); file.good()) text << file.rdbuf();  // which calls it a failure if there is nothing
+  if (file.fail() || text.fail())
+    return tl::unexpected<config_problems>(
+        {problem("config_unreadable", "the config file can't be read (is it there, and readable?)", path)});
+  auto read = read_config(text.str(), path, variables, of);
+  if (read) read->file = path;
+  return read;
+}
+
+}  // namespace bv::tools

@@ -1,0 +1,32 @@
+#include "protocols/cluster/channel/credentials.hpp"
+#include "storage/file_cipher.hpp"
+#include "tools/server/node/config/config.hpp"
+#include "tools/server/node/config/program.hpp"
+
+namespace bv::tools {
+
+config_problems check_files(const node_config& config, const program& of) {
+  config_problems problems;
+  const auto take = [&](const std::string& section, const error& why) {
+    const bool named = why.context.empty() || why.message.find(why.context) != std::string::npos;
+    problems.push_back({why.kind, why.code, "[" + section + "]: " + (named ? "" : why.context + ": ") + why.message,
+                        config.file.empty() ? "embedded default" : config.file});
+  };
+  for (const auto& one : *of.protocols)
+    for (const auto& why : one.settings.files ? one.settings.files(config.others) : config::problems{})
+      take(one.name, why);
+  for (const auto& one : of.sources)
+    for (const auto& why : one.settings.files ? one.settings.files(config.others) : config::problems{})
+      take(one.settings.name, why);
+  if (const auto& cluster = config.cluster; cluster.wanted() && !cluster.insecure) {
+    auto own = cluster::credentials::load({cluster.certificate, cluster.key, cluster.authority});
+    const auto named = own ? own->require_name(config.node.id) : result<void>{};
+    if (!own) take("cluster", own.error());
+    if (!named) take("cluster", named.error());
+  }
+  if (const auto keys = storage::file_cipher::read_keys(config.storage.encryption_key_file); !keys)
+    take("storage", keys.error());
+  return problems;
+}
+
+}  // namespace bv::tools

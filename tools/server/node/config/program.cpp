@@ -1,0 +1,49 @@
+#include "tools/server/node/config/program.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <utility>
+
+namespace bv::tools {
+
+result<void> check_aggregate_names(std::vector<const schema::aggregate_contract*> all) {
+  std::ranges::stable_sort(all, {}, [](const auto* one) { return std::string_view(one->name()); });
+  const auto twice =
+      std::ranges::adjacent_find(all, [](const auto* one, const auto* next) { return one->name() == next->name(); });
+  if (twice == all.end()) return {};
+  return failure(error_kind::conflict, "aggregate_name_taken",
+                 "two contracts have an aggregate '" + (*twice)->name() + "': " + (*twice)->state().home() + " and " +
+                     (*std::next(twice))->state().home() + ". Give one of them another name");
+}
+
+result<void> check_names(const std::vector<domain>& all) {
+  BV_TRY(check_aggregate_names(contracts_of(all)));
+  std::map<std::pair<std::string_view, std::string>, std::string> places;
+  const auto take = [&](std::string_view kind, std::string name, const std::string& place) -> result<void> {
+    const auto [first, fresh] = places.try_emplace({kind, name}, place);
+    if (fresh) return {};
+    return failure(error_kind::invalid, "name_taken",
+                   "two " + std::string(kind) + " have the name " + name + ": " + first->second + " and " + place);
+  };
+  for (const auto& one : all) {
+    const auto of_domain = "one of the domain " + one.name;
+    for (const auto& view : one.views) BV_TRY(take("read models", view.rules->name(), of_domain));
+    for (const auto& saga : one.definitions)
+      BV_TRY(take("sagas", saga.name + " at version " + std::to_string(saga.version), of_domain));
+  }
+  return {};
+}
+
+result<program> with_loaded_domains(program of, const node_config& config, const runtime::note_handler& notes) {
+  auto all = *of.domains;
+  for (const auto& source : of.sources) {
+    BV_ASSIGN(auto loaded, source.load(config, all, notes));
+    all.insert(all.end(), std::make_move_iterator(loaded.begin()), std::make_move_iterator(loaded.end()));
+  }
+  BV_TRY(check_names(all));
+  of.domains = std::make_shared<const std::vector<domain>>(std::move(all));
+  return of;
+}
+
+}  // namespace bv::tools

@@ -1,0 +1,246 @@
+#include "tools/server/node/config/settings.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "sagas/processor/mock.hpp"
+
+namespace bv::tools {
+namespace {
+
+using config::integer;
+using config::refused;
+using config::span;
+using config::table_of;
+using std::chrono::milliseconds;
+
+result<std::string> parse_id(std::string_view id) {
+  const auto allowed = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' ||
+           c == '-';
+  };
+  if (!id.empty() && id.size() <= 64 && std::ranges::all_of(id, allowed)) return std::string(id);
+  return refused("\"" + std::string(id) + "\" is no node id; it must be 1 to 64 of letters, digits, '.', '_' and '-'");
+}
+
+result<std::string> parse_data_dir(std::string_view folder) {
+  if (folder.empty()) return refused("it must name a folder");
+  BV_TRY(config::check_path(folder));
+  return std::string(folder);
+}
+
+config::table node_table() {
+  return table_of<node_settings>("node")
+      .key("id", config::text("1 to 64 of letters, digits, '.', '_' and '-'", parse_id), &node_settings::id)
+      .key("data_dir", config::text("a folder; it is made if it is missing", parse_data_dir), &node_settings::data_dir)
+      .key("sample_data", config::boolean(), &node_settings::sample_data)
+      .key("threads", integer(0, 256, "0 (one for each core) to 256"), &node_settings::threads)
+      .key("stop_delay_ms", span<milliseconds>(0, 600'000), &node_settings::stop_delay);
+}
+
+result<std::vector<std::string>> parse_seeds(const std::vector<std::string>& seeds) {
+  for (const auto& seed : seeds) BV_TRY(config::parse_address(seed));
+  for (auto one = seeds.begin(); one != seeds.end(); ++one)
+    if (std::find(seeds.begin(), one, *one) != one) return refused("\"" + *one + "\" is named twice");
+  return seeds;
+}
+
+/// What one key alone can't tell.
+config::problems check_cluster(const cluster_settings& cluster) {
+  config::problems found;
+  const auto wrong = [&](std::string why, std::string key = {}) {
+    found.push_back({error_kind::invalid, "config_value", std::move(why), std::move(key)});
+  };
+  const bool all_files = !cluster.certificate.empty() && !cluster.key.empty() && !cluster.authority.empty();
+  const bool any_file = !cluster.certificate.empty() || !cluster.key.empty() || !cluster.authority.empty();
+  if (cluster.wanted() && !cluster.insecure && !all_files)
+    wrong(
+        "the links between nodes need certificate, key and authority (`bv admin ca` makes them), or insecure = true on "
+        "a network that nobody else reaches");
+  if (cluster.insecure && any_file) wrong("insecure = true and certificates contradict each other");
+  if (!cluster.wanted() && cluster.replicas > 1) wrong("a node without seeds is alone; it must be 1", "replicas");
+  if (cluster.wanted() && cluster.replicas > cluster.seeds.size())
+    wrong(std::to_string(cluster.seeds.size()) + " seeds can't hold " + std::to_string(cluster.replicas) + " replicas",
+          "replicas");
+  return found;
+}
+
+config::table cluster_table() {
+  return table_of<cluster_settings>("cluster")
+      .key("listen", config::address(), &cluster_settings::listen)
+      .key(
+          "seeds",
+          config::list("a list of HOST:PORT, the nodes that begin the cluster; empty: this node is alone", parse_seeds),
+          &cluster_settings::seeds)
+      .key("shards", integer(1, 1024), &cluster_settings::shards)
+      .key("replicas", integer(1, 7), &cluster_settings::replicas)
+      .key("dead_node_timeout_s", integer(0, 604'800), &cluster_settings::dead_node_timeout_s)
+      .key("insecure", config::boolean(), &cluster_settings::insecure)
+      .key("certificate", config::file(), &cluster_settings::certificate)
+      .key("key", config::file(), &cluster_settings::key)
+      .key("authority", config::file(), &cluster_settings::authority)
+      .check(check_cluster);
+}
+
+config::table storage_table() {
+  using storage::durability;
+  return table_of<storage_settings>("storage")
+      .key("durability",
+           config::choice<durability>("\"fsync\" or \"os\"", {{"fsync", durability::fsync}, {"os", durability::os}}),
+           &storage_settings::durability)
+      .key("encryption_key_file", config::file(), &storage_settings::encryption_key_file);
+}
+
+/// "cart 90d": an aggregate type, and how long its events are kept.
+result<runtime::retention_rule> parse_retention(std::string_view text) {
+  const auto space = text.find(' ');
+  if (space == text.npos || space == 0)
+    return refused(config::quoted(text) +
+                   " must name an aggregate type and how long its events are kept, as \"cart 90d\"");
+  BV_ASSIGN(const auto keep, config::parse_age(text.substr(space + 1)));
+  return runtime::retention_rule{std::string(text.substr(0, space)), keep};
+}
+
+result<std::vector<runtime::retention_rule>> parse_rules(const std::vector<std::string>& texts) {
+  std::vector<runtime::retention_rule> rules;
+  for (const auto& text : texts) {
+    BV_ASSIGN(auto rule, parse_retention(text));
+    if (std::ranges::find(rules, rule.type, &runtime::retention_rule::type) != rules.end())
+      return refused("\"" + rule.type + "\" is named twice");
+    rules.push_back(std::move(rule));
+  }
+  return rules;
+}
+
+config::table retention_table() {
+  using runtime::retention_options;
+  return table_of<retention_options>("retention")
+      .key("keep", config::list("a list of aggregate types and ages, as [\"cart 90d\"]", parse_rules),
+           &retention_options::rules)
+      .key("way_back", config::text("an age, as \"24h\"", config::parse_age), &retention_options::way_back);
+}
+
+config::table runtime_table() {
+  using runtime::limits;
+  return table_of<limits>("runtime")
+      .key("in_flight_per_shard_max", integer(1, 1'000'000), &limits::in_flight_per_shard_max)
+      .key("live_entities_per_shard_max", integer(1, 100'000'000), &limits::live_entities_per_shard_max)
+      .key("idle_before_passivation_s", span<std::chrono::seconds>(1, 86'400), &limits::idle_before_passivation)
+      .key("remember_for_hours", span<std::chrono::hours>(24, 8760), &limits::remember_for)
+      .key("default_deadline_ms", span<milliseconds>(10, 600'000), &limits::default_deadline);
+}
+
+result<std::vector<std::string>> parse_operators(const std::vector<std::string>& operators) {
+  for (const auto& one : operators)
+    if (!edge::believed_principal(one, "a user id")) return refused("\"" + one + "\" is no user id");
+  return operators;
+}
+
+config::table auth_table() {
+  return table_of<auth_settings>("auth")
+      .key("mode", config::choice<std::string>("\"dev\" or \"jwt\"", {{"dev", "dev"}, {"jwt", "jwt"}}),
+           &auth_settings::mode)
+      .key("operators", config::list("a list of user ids; [] for nobody", parse_operators), &auth_settings::operators)
+      .key("trust_network", config::boolean(), &auth_settings::trust_network);
+}
+
+config::table door_table() {
+  using edge::shares;
+  return table_of<shares>("door")
+      .key("caller_percent", integer(1, 100), &shares::caller_percent)
+      .key("wire_percent", integer(1, 100), &shares::wire_percent)
+      .key("all_percent", integer(1, 100), &shares::all_percent);
+}
+
+config::table log_table() {
+  return table_of<log_settings>("log")
+      .key("level",
+           config::choice<log_level>("\"trace\", \"debug\", \"info\", \"warning\" or \"error\"",
+                                     {{"trace", log_level::trace},
+                                      {"debug", log_level::debug},
+                                      {"info", log_level::info},
+                                      {"warning", log_level::warning},
+                                      {"error", log_level::error}}),
+           &log_settings::level)
+      .live()
+      .key("format",
+           config::choice<log_format>("\"text\" or \"json\"", {{"text", log_format::text}, {"json", log_format::json}}),
+           &log_settings::format)
+      .live();
+}
+
+/// The node's own tables, each with the part of the config that it is about.
+template <class Config, class Do>
+void each_own(Config& of, Do what) {
+  what(of.node);
+  what(of.cluster);
+  what(of.storage);
+  what(of.retention);
+  what(of.runtime);
+  what(of.auth);
+  what(of.door);
+  what(of.log);
+}
+
+}  // namespace
+
+std::vector<config::table> tables_of(const program& of) {
+  std::vector<config::table> all{node_table()};
+  for (const auto& one : *of.protocols) {
+    if (!one.settings.name.empty()) all.push_back(one.settings);
+    all.insert(all.end(), one.more_settings.begin(), one.more_settings.end());
+  }
+  for (auto make : {cluster_table, storage_table, retention_table, runtime_table, processor::mock_table})
+    all.push_back(make());
+  for (const auto& one : *of.domains)
+    for (const auto& chosen : one.configurations) all.push_back(chosen.table);
+  for (const auto& source : of.sources) all.push_back(source.settings);
+  all.push_back(auth_table());
+  all.push_back(door_table());
+  all.push_back(log_table());
+  return all;
+}
+
+config::values values_of(const node_config& config) {
+  auto all = config.others;
+  each_own(config, [&]<class Part>(const Part& part) { all.of<Part>() = part; });
+  return all;
+}
+
+void set_values(node_config& config, config::values all) {
+  each_own(config, [&]<class Part>(Part& part) { part = std::as_const(all).template of<Part>(); });
+  config.others = std::move(all);
+}
+
+void take_up(node_config& running, const node_config& read_again, const program& of) {
+  auto now = values_of(running);
+  const auto next = values_of(read_again);
+  for (const auto& table : tables_of(of))
+    for (const auto& key : table.keys)
+      if (key.live) key.copy(now, next);
+  // Others read the rest meanwhile; of the node's own only the log's keys are live.
+  running.log = std::as_const(now).of<log_settings>();
+  running.others = std::move(now);
+}
+
+result<runtime::settings> domain_settings(const node_config& config, const program& of) {
+  runtime::settings all;
+  for (const auto& one : *of.domains)
+    for (const auto& chosen : one.configurations) {
+      auto rows = chosen.rows(config.others);
+      if (!rows)
+        return failure(error_kind::invalid, "config_value", "[" + chosen.table.name + "]: " + rows.error().message);
+      all.merge(*rows);
+    }
+  return all;
+}
+
+std::string environment_name(std::string_view table, std::string_view key) {
+  auto name = std::string("BV_").append(table).append("_").append(key);
+  std::ranges::transform(name, name.begin(),
+                         [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; });
+  return name;
+}
+
+}  // namespace bv::tools

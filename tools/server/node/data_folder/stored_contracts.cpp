@@ -1,0 +1,108 @@
+#include "tools/server/node/data_folder/stored_contracts.hpp"
+
+#include <capnp/serialize.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <memory>
+
+#include "actors/runtime/cluster/members.hpp"
+#include "protocols/cluster/certificates/whole_file.hpp"
+#include "protocols/rpc/contract_nodes.hpp"
+#include "protocols/schema/cluster/meanings.hpp"
+#include "sagas/engine/domain.hpp"
+#include "tools/server/node/config/program.hpp"
+
+namespace bv::tools {
+namespace {
+
+constexpr std::uint64_t words_max = 1 << 24;  // far above all contracts of a program; for a file that is none
+
+std::string path_in(const std::string& folder) { return (std::filesystem::path(folder) / contracts_file).string(); }
+
+std::string packed(const std::vector<const schema::aggregate_contract*>& contracts) {
+  capnp::MallocMessageBuilder message;
+  rpc::write(contracts, {}, message.initRoot<rpc::wire::Contracts>());
+  const auto words = capnp::messageToFlatArray(message);
+  const auto bytes = words.asBytes();
+  return {reinterpret_cast<const char*>(bytes.begin()), bytes.size()};
+}
+
+/// Null for an empty text: the folder is new, or older than this file.
+result<std::unique_ptr<rpc::received_contracts>> unpacked(const std::string& text, const std::string& path) {
+  if (text.empty()) return nullptr;
+  const auto corrupt = [&](std::string_view why) {
+    return failure(error_kind::internal, "contracts_corrupt",
+                   "the file that says what the stored data means can't be read (" + std::string(why) +
+                       "); if the program that starts now is the one that wrote the folder, remove this file",
+                   path);
+  };
+  if (text.size() % sizeof(capnp::word) != 0) return corrupt("it is cut off");
+  auto words = kj::heapArray<capnp::word>(text.size() / sizeof(capnp::word));
+  std::ranges::copy(text, reinterpret_cast<char*>(words.begin()));
+  try {
+    capnp::FlatArrayMessageReader message(words, {.traversalLimitInWords = words_max});
+    return std::make_unique<rpc::received_contracts>(message.getRoot<rpc::wire::Contracts>());
+  } catch (const kj::Exception& fault) {
+    return corrupt(fault.getDescription().cStr());
+  }
+}
+
+result<void> refuse_if_misread(const schema::told::meanings& before, const schema::told::meanings& now,
+                               const std::string& folder) {
+  const auto change = schema::compare(before, now);
+  if (change.keeps_all()) return {};
+  auto lost = change.misread;
+  lost.insert(lost.end(), change.gone.begin(), change.gone.end());
+  return failure(error_kind::conflict, "contract_changed",
+                 "this program would misread what is stored: " + schema::in_a_line(lost) +
+                     ". Members of a contract keep their places and types, and new ones come at the end; "
+                     "or take the program that wrote the folder",
+                 folder);
+}
+
+}  // namespace
+
+std::string contracts_text(const std::string& folder) {
+  std::ifstream file(path_in(folder), std::ios::binary);
+  return {std::istreambuf_iterator<char>(file), {}};
+}
+
+std::vector<const schema::aggregate_contract*> own_contracts(const std::vector<domain>& hosted) {
+  auto all = contracts_of(hosted);
+  all.push_back(&runtime::members::contract::reflection());
+  return all;
+}
+
+result<std::optional<schema::told::meanings>> stored_meanings(const std::string& folder) {
+  BV_ASSIGN(const auto before, unpacked(contracts_text(folder), path_in(folder)));
+  if (!before) return std::nullopt;
+  return schema::meanings_of(before->aggregates());
+}
+
+result<void> check_contracts(const std::string& folder, const std::vector<const schema::aggregate_contract*>& now) {
+  BV_ASSIGN(const auto before, stored_meanings(folder));
+  return before ? refuse_if_misread(*before, schema::meanings_of(now), folder) : result<void>{};
+}
+
+result<void> keep_contracts(const std::string& data_dir, const std::vector<const schema::aggregate_contract*>& now,
+                            bool has_log) {
+  BV_TRY(check_aggregate_names(now));
+  const auto kept = contracts_text(data_dir);
+  BV_ASSIGN(const auto before, unpacked(has_log ? kept : std::string(), path_in(data_dir)));
+  auto all = now;
+  if (before) {
+    BV_TRY(refuse_if_misread(schema::meanings_of(before->aggregates()), schema::meanings_of(now), data_dir));
+    for (const auto* old : before->aggregates())
+      if (std::ranges::find(now, old->name(), [](const auto* one) { return std::string_view(one->name()); }) ==
+          now.end())
+        all.push_back(old);
+  }
+  const auto text = packed(all);
+  return text == kept ? result<void>{}
+                      : cluster::write_whole_file(path_in(data_dir), text, 0644, cluster::existing::replace);
+}
+
+}  // namespace bv::tools

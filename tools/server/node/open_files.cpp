@@ -1,0 +1,42 @@
+#include "tools/server/node/open_files.hpp"
+
+#include <sys/resource.h>
+
+#include <string>
+
+#include "tools/server/node/config/program.hpp"
+
+namespace bv::tools {
+namespace {
+
+/// The store keeps its files open. They are tens in a small folder and hundreds in one of a hundred gigabytes.
+constexpr std::size_t store_files = 512;
+/// Links to the other nodes, what listens, what the threads need.
+constexpr std::size_t own_files = 128;
+
+}  // namespace
+
+void raise_limit_of_open_files() {
+  rlimit allowed{};
+  if (::getrlimit(RLIMIT_NOFILE, &allowed) != 0 || allowed.rlim_cur == allowed.rlim_max) return;
+  allowed.rlim_cur = allowed.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &allowed);  // if it fails, the warning tells
+}
+
+std::size_t open_files_wanted(const node_config& config, const program& of) {
+  std::size_t all = store_files + own_files;
+  for (const auto& one : *of.protocols) all += one.files ? one.files(config.others) : 0;
+  return all;
+}
+
+void warn_if_files_are_few(const node_config& config, const program& of, logger& log) {
+  rlimit allowed{};
+  const auto wanted = open_files_wanted(config, of);
+  if (::getrlimit(RLIMIT_NOFILE, &allowed) != 0 || allowed.rlim_cur >= wanted) return;
+  log.write(log_level::warning, "node",
+            "may open fewer files than its connections and its store can need: raise the limit (LimitNOFILE, "
+            "ulimit -Hn), or lower [http] connections_max",
+            {{"allowed", std::to_string(allowed.rlim_cur)}, {"wanted", std::to_string(wanted)}});
+}
+
+}  // namespace bv::tools

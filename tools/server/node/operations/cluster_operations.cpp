@@ -1,0 +1,268 @@
+#include "tools/server/node/operations/cluster_operations.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <chrono>
+#include <future>
+#include <utility>
+
+#include "tools/server/node/cluster/cluster_progress.hpp"
+#include "tools/server/node/cluster/cluster_report.hpp"
+#include "tools/server/node/cluster/cluster_start.hpp"
+#include "tools/server/node/operations/bad_arguments.hpp"
+
+namespace bv::tools {
+namespace {
+
+namespace json = boost::json;
+namespace members = runtime::members;
+
+using namespace std::chrono_literals;
+using runtime::cluster_status;
+using state = members::state;
+
+/// Nodes that answer do so in milliseconds.
+constexpr auto answers_within = 2s;
+
+// --- What is asked of it -----------------------------------------------------------------------------------------
+
+struct arguments {
+  std::string name, with;
+  std::uint16_t shard = 0;
+  bool has_shard = false, fewer_replicas = false, alive = false, wait = true;
+};
+
+result<arguments> read_arguments(const json::object& from, std::string_view takes) {
+  arguments read;
+  for (const auto& [key, value] : from) {
+    if (key != "wait" && takes.find(std::string(key)) == takes.npos)
+      return bad_arguments("it takes " + std::string(takes.empty() ? "nothing" : takes), std::string(key));
+    if (key == "name" && value.is_string())
+      read.name = value.as_string();
+    else if (key == "with" && value.is_string())
+      read.with = value.as_string();
+    else if (key == "shard" && value.is_int64() && value.as_int64() >= 0 && value.as_int64() <= UINT16_MAX)
+      read.has_shard = true, read.shard = static_cast<std::uint16_t>(value.as_int64());
+    else if (key == "fewer_replicas" && value.is_bool())
+      read.fewer_replicas = value.as_bool();
+    else if (key == "alive" && value.is_bool())
+      read.alive = value.as_bool();
+    else if (key == "wait" && value.is_bool())
+      read.wait = value.as_bool();
+    else
+      return bad_arguments("the value is of another kind", std::string(key));
+  }
+  if (takes.find("name") != takes.npos && read.name.empty()) return bad_arguments("say which node", "name");
+  if (takes.find("shard") != takes.npos && !read.has_shard) return bad_arguments("say which shard", "shard");
+  return read;
+}
+
+result<members::identity> waiting_node(const cluster_status& seen, const std::string& name) {
+  const auto found = std::ranges::find(seen.waiting, name, &runtime::node_hello::name);
+  if (found != seen.waiting.end())
+    return members::identity{found->node.value, found->name, found->address, found->feature_level};
+  std::string others;
+  for (const auto& one : seen.waiting) others += (others.empty() ? "" : ", ") + one.name;
+  return failure(error_kind::not_found, "not_waiting",
+                 "no node " + name + " waits to be let in (" + (others.empty() ? "none does" : others + " does") +
+                     "): start it with an empty data folder and this cluster's nodes as its seeds",
+                 "name");
+}
+
+/// Somebody may have copied the config of a node that is well. Who names both of them means it.
+result<void> check_gone(const arguments& asked, const cluster_status& seen) {
+  const auto* const old = members::find(seen.members->state, asked.name);
+  const auto peer = std::ranges::find(seen.nodes, runtime::node_id{old ? old->id : 0}, &runtime::peer_status::node);
+  if (asked.alive || !asked.with.empty() || peer == seen.nodes.end() || !peer->lives) return {};
+  return failure(error_kind::conflict, "node_alive",
+                 "node " + asked.name + " is alive at " + peer->address +
+                     ": give the one that waits another [node] id and let it join; or, if it is to take that one's "
+                     "place, say that the node is alive (--alive)",
+                 "name");
+}
+
+bool settled(const state& now) { return !now.shards.empty() && members::unsettled(now) == 0 && !now.balancing; }
+
+bool leads_nothing(const cluster_status& seen, const std::string& name) {
+  const auto* const who = members::find(seen.members->state, name);
+  return !who || std::ranges::none_of(seen.shards, [&](const auto& one) { return one.leader.value == who->id; });
+}
+
+/// One thing that can be asked, and when it is done.
+struct change {
+  std::string_view name, takes;
+  result<members::command> (*command)(const arguments& asked, const cluster_status& seen);
+  bool (*done)(const arguments& asked, const cluster_status& seen);
+};
+
+constexpr change changes[] = {
+    {"join", "name",
+     [](const arguments& asked, const cluster_status& seen) -> result<members::command> {
+       BV_ASSIGN(auto who, waiting_node(seen, asked.name));
+       return members::join{std::move(who)};
+     },
+     [](const arguments&, const cluster_status& seen) { return settled(seen.members->state); }},
+    {"replace", "name, with, alive",
+     [](const arguments& asked, const cluster_status& seen) -> result<members::command> {
+       BV_ASSIGN(auto who, waiting_node(seen, asked.with.empty() ? asked.name : asked.with));
+       BV_TRY(check_gone(asked, seen));
+       return members::replace{asked.name, std::move(who)};
+     },
+     [](const arguments&, const cluster_status& seen) {
+       return settled(seen.members->state) && std::ranges::none_of(seen.members->state.nodes, [](const auto& one) {
+                return one.standing >= members::standing::leaving;
+              });
+     }},
+    {"drain", "name",
+     [](const arguments& asked, const cluster_status&) -> result<members::command> {
+       return members::drain{asked.name};
+     },
+     [](const arguments& asked, const cluster_status& seen) {
+       return settled(seen.members->state) && leads_nothing(seen, asked.name);
+     }},
+    {"resume", "name",
+     [](const arguments& asked, const cluster_status&) -> result<members::command> {
+       return members::resume{asked.name};
+     },
+     [](const arguments&, const cluster_status& seen) { return settled(seen.members->state); }},
+    {"remove", "name, fewer_replicas",
+     [](const arguments& asked, const cluster_status&) -> result<members::command> {
+       return members::remove{asked.name, asked.fewer_replicas};
+     },
+     [](const arguments& asked, const cluster_status& seen) {
+       return settled(seen.members->state) && !members::find(seen.members->state, asked.name);
+     }},
+    {"rebalance", "",
+     [](const arguments&, const cluster_status&) -> result<members::command> { return members::rebalance{}; },
+     [](const arguments&, const cluster_status& seen) { return settled(seen.members->state); }},
+    {"transfer", "shard, name",
+     [](const arguments& asked, const cluster_status&) -> result<members::command> {
+       return members::prefer{asked.shard, asked.name};
+     },
+     [](const arguments& asked, const cluster_status& seen) {
+       const auto* const who = members::find(seen.members->state, asked.name);
+       return who && asked.shard < seen.shards.size() && seen.shards[asked.shard].leader.value == who->id;
+     }},
+};
+
+class change_operation final : public admin::operation {
+ public:
+  change_operation(runtime::node& of, const change& what) : of_(of), what_(what) {}
+
+  std::string_view name() const override { return what_.name; }
+  bool alone() const override { return false; }
+
+  result<json::object> run(const json::object& given, const admin::running& now) override {
+    BV_ASSIGN(const auto asked, read_arguments(given, what_.takes));
+    BV_ASSIGN(const auto command, what_.command(asked, of_.survey(answers_within)));
+    BV_ASSIGN(const auto version, ask(command, now));
+    if (asked.wait) BV_TRY(wait_until_done(asked, version, now));
+    return cluster_report(of_.survey(answers_within));
+  }
+
+ private:
+  /// How often an operator hears how far it is.
+  static constexpr auto between_words = 500ms;
+  /// Operators change a cluster when something is wrong with it: its leader may just have gone.
+  static constexpr auto patience = 30s;
+
+  /// How often it is looked whether anything moves.
+  static constexpr auto between_surveys = 5s;
+
+  /// What is done is what the log says, once it has come here.
+  result<void> wait_until_done(const arguments& asked, std::uint64_t version, const admin::running& now) {
+    cluster_progress moves;
+    auto next_survey = std::chrono::steady_clock::now();
+    while (true) {
+      const auto seen = of_.cluster();
+      if (seen.members->version >= version && what_.done(asked, seen)) return {};
+      if (const auto at = std::chrono::steady_clock::now(); at >= next_survey) {
+        const auto surveyed = of_.survey(answers_within);
+        if (moves.stuck(surveyed, at)) return failure(stuck(surveyed));
+        next_survey = at + between_surveys;
+      }
+      BV_TRY(wait(seen, now));
+    }
+  }
+
+  static error stuck(const cluster_status& seen) {
+    const auto& now = seen.members->state;
+    std::string why;
+    const auto report = cluster_report(seen);
+    for (const auto& one : report.at("problems").as_array()) why += "; " + std::string(one.as_string());
+    return {error_kind::timeout, "no_progress",
+            "nothing has moved for " + std::to_string(cluster_progress::patience.count()) + " s, and " +
+                std::to_string(now.shards.size() - members::unsettled(now)) + " of " +
+                std::to_string(now.shards.size()) + " shards are settled" + why +
+                ". What was begun goes on by itself: `bv admin nodes` tells how far it is"};
+  }
+
+  /// Until the members change, or the next word is due.
+  result<void> wait(const cluster_status& seen, const admin::running& now) {
+    if (now.stop.stop_requested())
+      return failure(error_kind::unavailable, "cancelled",
+                     "nobody waits for it any more; what was begun goes on all the same");
+    now.progress({{"settled", seen.members->state.shards.size() - members::unsettled(seen.members->state)},
+                  {"shards", seen.members->state.shards.size()}});
+    const auto known = seen.members->version;
+    static_cast<void>(
+        of_.members()->wait([known](const auto& view) { return view.version > known; }, now.stop, between_words));
+    return {};
+  }
+
+  /// Again, under the same id, as long as nobody can be reached who would say no.
+  result<std::uint64_t> ask(const members::command& what, const admin::running& now) {
+    const auto id = "operator/" + std::to_string(fresh_number());
+    for (const auto until = std::chrono::steady_clock::now() + patience;;) {
+      const auto said = ask_once(what, id);
+      if (said) return said->version;
+      const auto why = said.error().kind;
+      const bool later = why == error_kind::unavailable || why == error_kind::timeout || why == error_kind::overloaded;
+      if (!later || std::chrono::steady_clock::now() > until) return failure(said.error());
+      BV_TRY(wait(of_.cluster(), now));
+    }
+  }
+
+  result<runtime::receipt> ask_once(const members::command& what, const std::string& id) {
+    const auto answered = std::make_shared<std::promise<result<runtime::receipt>>>();
+    of_.entities().ask({.entity = members::key(),
+                        .command = members::contract::encode(what),
+                        .command_id = id,
+                        .from = {.principal = "operator", .source = runtime::origin::operators_socket},
+                        .deadline = {},
+                        .expected_version = {}},
+                       [answered](result<runtime::receipt> said) { answered->set_value(std::move(said)); });
+    auto said = answered->get_future();
+    if (said.wait_for(patience) == std::future_status::ready) return said.get();
+    return failure(error_kind::timeout, "answer_timeout",
+                   "nobody has answered in time; it may have happened: `bv admin nodes` tells");
+  }
+
+  runtime::node& of_;
+  const change& what_;
+};
+
+class cluster_operation final : public admin::operation {
+ public:
+  explicit cluster_operation(const runtime::node& of) : of_(of) {}
+  std::string_view name() const override { return "cluster"; }
+  bool alone() const override { return false; }
+  result<json::object> run(const json::object& given, const admin::running&) override {
+    if (!given.empty()) return bad_arguments("it takes nothing", std::string(given.begin()->key()));
+    return cluster_report(of_.survey(answers_within));
+  }
+
+ private:
+  const runtime::node& of_;
+};
+
+}  // namespace
+
+std::vector<std::unique_ptr<admin::operation>> make_cluster_operations(runtime::node& of) {
+  std::vector<std::unique_ptr<admin::operation>> all;
+  all.push_back(std::make_unique<cluster_operation>(of));
+  for (const auto& what : changes) all.push_back(std::make_unique<change_operation>(of, what));
+  return all;
+}
+
+}  // namespace bv::tools

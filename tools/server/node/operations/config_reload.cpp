@@ -1,0 +1,47 @@
+#include "tools/server/node/operations/config_reload.hpp"
+
+#include <algorithm>
+#include <span>
+
+#include "tools/server/node/config/own_environment.hpp"
+#include "tools/server/node/config/settings.hpp"
+
+namespace bv::tools {
+namespace {
+
+constexpr std::size_t logged_problems_max = 20;
+
+std::string list_of(const std::vector<std::string>& words) {
+  std::string text;
+  for (const auto& word : words) text += (text.empty() ? "" : ", ") + word;
+  return text;
+}
+
+}  // namespace
+
+result<config_reload::outcome> config_reload::run() {
+  const std::lock_guard lock(one_at_a_time_);
+  const auto next = load_config(running_.file, own_environment(), of_);
+  if (!next) {
+    const auto& problems = next.error();
+    for (const auto& each : std::span(problems).first(std::min(problems.size(), logged_problems_max)))
+      log_.write(log_level::error, "config", each.message, {{"place", each.context}, {"code", each.code}});
+    log_.write(log_level::error, "config", "the node goes on as it was",
+               {{"problems", std::to_string(problems.size())}});
+    return failure(error_kind::invalid, "bad_config", "the node goes on as it was:\n" + to_text(problems));
+  }
+  outcome seen{.file = running_.file, .taken_up = {}, .after_restart = {}};
+  const auto now = values_of(running_), then = values_of(*next);
+  for (const auto& table : tables_of(of_))
+    for (const auto& key : table.keys)
+      if (!key.same(now, then))
+        (key.live ? seen.taken_up : seen.after_restart).push_back("[" + table.name + "] " + key.name);
+  take_up_(*next);
+  log_.write(log_level::info, "config", "read again",
+             {{"file", seen.file.empty() ? "embedded default" : seen.file},
+              {"taken_up", list_of(seen.taken_up)},
+              {"after_restart", list_of(seen.after_restart)}});
+  return seen;
+}
+
+}  // namespace bv::tools

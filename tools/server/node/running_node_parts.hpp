@@ -1,0 +1,70 @@
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "protocols/edge/door/door.hpp"
+#include "protocols/stripe/provider.hpp"
+#include "sagas/engine/application.hpp"
+#include "sagas/engine/resilience/timer.hpp"
+#include "storage/store.hpp"
+#include "tools/server/node/cluster/cluster_start.hpp"
+#include "tools/server/node/data_folder/run_marker.hpp"
+#include "tools/server/node/data_folder/stored_contracts.hpp"
+#include "tools/server/node/operations/config_reload.hpp"
+#include "tools/server/node/running_node.hpp"
+#include "tools/server/node/spoken.hpp"
+#include "tools/server/node/telemetry/background_meter.hpp"
+#include "tools/server/node/telemetry/commit_meter.hpp"
+#include "tools/server/node/telemetry/readiness.hpp"
+
+namespace bv::tools {
+
+/// What the files of `running_node` share, in the order in which each needs those before it; destroyed from the end.
+struct running_node::parts {
+  parts(const node_config& chosen, program of, logger& to);
+
+  const program whole;
+  node_config config;  ///< its live settings change while it runs
+  logger& log;
+  config_reload reload{whole, config, log, [this](const node_config& read_again) { take_up(read_again); }};
+  std::optional<run_marker> run;  ///< goes after the store
+  runtime::system_clock time;
+  const std::shared_ptr<runtime::flight_recorder> flight = std::make_shared<runtime::flight_recorder>(time);
+  commit_meter commits{*flight};
+  storage::store store;
+  runtime::scheduler actors;
+  std::unique_ptr<sagas::timer> later;
+  std::unique_ptr<stripe::provider> cards;  ///< null: the mock takes them
+  sagas::application hosted;
+  cluster_seat seat;  ///< empty if the node is alone
+  std::unique_ptr<runtime::node> node;
+  std::optional<background_meter> measured;
+  std::optional<edge::door> door;              ///< what all protocols ask in place of the node
+  std::unique_ptr<sagas::timer> between_goes;  ///< at the sample data; goes before the node
+  std::mutex waits_mutex;
+  error waits_for{
+      error_kind::unavailable, "recovering", "the node is starting", {}, 1000};  ///< before there is a server
+  std::optional<readiness> ready;
+  std::optional<spoken_protocols> protocols;  ///< last: they use all of it
+  bool stopped = false;
+
+  result<void> make_node();
+  [[nodiscard]] std::vector<const schema::aggregate_contract*> contracts() const;
+  std::vector<std::shared_ptr<const runtime::query_handler>> queries();
+  result<void> open_door();
+  result<void> find_seat(const folder_history& history, const std::function<bool()>& cancelled);
+  [[nodiscard]] edge::environment surroundings();
+  std::vector<std::unique_ptr<admin::operation>> operations();
+  void take_up(const node_config& read_again);
+  void recovered(result<void> outcome);
+  void become_level();
+  void expel(const error& why);
+  void make_readiness();
+  std::string metrics();
+};
+
+}  // namespace bv::tools

@@ -1,0 +1,91 @@
+// What the protocols of a node are given.
+#include <utility>
+
+#include "base/version.hpp"
+#include "tools/server/node/config/settings.hpp"
+#include "tools/server/node/operations/backup_operation.hpp"
+#include "tools/server/node/operations/cluster_operations.hpp"
+#include "tools/server/node/operations/flight_operation.hpp"
+#include "tools/server/node/operations/reload_operation.hpp"
+#include "tools/server/node/running_node_parts.hpp"
+#include "tools/server/node/telemetry/metrics.hpp"
+
+namespace bv::tools {
+
+std::vector<const schema::aggregate_contract*> running_node::parts::contracts() const {
+  auto all = hosted.contracts();
+  if (config.cluster.wanted()) all.push_back(&runtime::members::contract::reflection());
+  return all;
+}
+
+std::vector<std::shared_ptr<const runtime::query_handler>> running_node::parts::queries() {
+  std::vector<std::shared_ptr<const runtime::query_handler>> all;
+  for (auto& query : hosted.queries([this](std::string_view name) { return node->projection_of(name); }))
+    all.push_back(std::move(query));
+  return all;
+}
+
+result<void> running_node::parts::open_door() {
+  edge::node_behind behind{
+      node->entities(), node->events(), contracts(),    queries(), [this] { return node->cluster(); },
+      config.node.id,   node->others(), &node->inside()};
+  edge::door_options how{.guarded = {.operators = config.auth.operators,
+                                     .in_flight_per_shard_max = config.runtime.in_flight_per_shard_max,
+                                     .each = config.door}};
+  BV_TRY(protocols->equip(behind, how));
+  door.emplace(std::move(behind), std::move(how));
+  std::string forgotten;
+  const auto add = [&](const std::string& element) { forgotten.append(forgotten.empty() ? "" : ", ").append(element); };
+  for (const auto* contract : door->contracts().all())
+    for (const auto& element : contract->without_scope()) add(contract->name() + "." + element);
+  for (const auto* query : door->queries())
+    if (query->without_scope()) add(query->name());
+  if (!forgotten.empty())
+    log.write(log_level::info, "door", "without a $Bv.scope; they have one that is made of their name",
+              {{"elements", forgotten}});
+  return {};
+}
+
+edge::environment running_node::parts::surroundings() {
+  edge::environment around;
+  around.config = values_of(config);
+  around.data_dir = config.node.data_dir;
+  around.version = BV_VERSION;
+  around.ready = [this] { return ready->check(); };
+  around.metrics = [this] { return metrics(); };
+  around.operations = [this] { return operations(); };
+  return around;
+}
+
+std::vector<std::unique_ptr<admin::operation>> running_node::parts::operations() {
+  std::vector<std::unique_ptr<admin::operation>> all;
+  std::optional<replicated_log> replicated;
+  if (seat.links)
+    replicated = {.shards = config.cluster.shards,
+                  .level = [this](duration at_most, auto done) { node->level(at_most, std::move(done)); }};
+  all.push_back(make_reload_operation(reload));
+  all.push_back(make_flight_operation(*flight));
+  all.push_back(make_backup_operation(store, config.node.data_dir, std::move(replicated), time));
+  if (seat.links)
+    for (auto& one : make_cluster_operations(*node)) all.push_back(std::move(one));
+  protocols->offer(all);
+  return all;
+}
+
+std::string running_node::parts::metrics() {
+  const auto seen = node->metrics();
+  const auto cluster = node->cluster();
+  const auto serves = ready->check();
+  return render_metrics({.runtime = seen,
+                         .cluster = cluster,
+                         .events = node->events(),
+                         .commits = commits,
+                         .sagas = hosted.engine(),
+                         .protocols = [this](edge::metrics& page) { protocols->measure(page); },
+                         .not_ready_because = serves ? std::string() : serves.error().code,
+                         .dropped_log_lines = log.dropped_lines(),
+                         .process = read_process(),
+                         .background = measured->read()});
+}
+
+}  // namespace bv::tools

@@ -1,0 +1,171 @@
+// How a node comes up: its folder, its seat in the cluster, its actors, the ways in; and what follows once it serves.
+#include <utility>
+
+#include "sagas/processor/mock.hpp"
+#include "tools/server/node/config/settings.hpp"
+#include "tools/server/node/data_folder/exposure.hpp"
+#include "tools/server/node/data_folder/sample_data.hpp"
+#include "tools/server/node/operations/backup_operation.hpp"
+#include "tools/server/node/running_node_parts.hpp"
+
+namespace bv::tools {
+namespace {
+
+log_level level_of(runtime::note_level level) {
+  switch (level) {
+    case runtime::note_level::info: return log_level::info;
+    case runtime::note_level::warning: return log_level::warning;
+    case runtime::note_level::error: return log_level::error;
+  }
+  return log_level::error;
+}
+
+runtime::note_handler notes_to(logger& log, std::string component) {
+  return [&log, component = std::move(component)](const runtime::note& note) {
+    const log_context context{note.trace, note.correlation};
+    if (note.entity.empty())
+      log.write(level_of(note.level), component, note.message, {}, context);
+    else
+      log.write(level_of(note.level), component, note.message, {{"entity", std::string(note.entity)}}, context);
+  };
+}
+
+std::vector<runtime::command_request> sample_data_of(const std::vector<domain>& all) {
+  std::vector<runtime::command_request> commands;
+  for (const auto& one : all) commands.insert(commands.end(), one.sample_data.begin(), one.sample_data.end());
+  return commands;
+}
+
+result<storage::store_options> store_options_of(const node_config& config, commit_meter& commits, logger& log) {
+  storage::store_options options;
+  options.folder = config.node.data_dir;
+  options.shards = config.cluster.shards;
+  options.durable = config.storage.durability;
+  BV_ASSIGN(options.cipher, storage::file_cipher::read_keys(config.storage.encryption_key_file));
+  options.opens_corrupt = config.cluster.wanted();
+  options.catches_up = !config.cluster.wanted();
+  options.on_commit = [&commits](const storage::commit_stats& seen) { commits.observe(seen); };
+  options.on_background = [&commits](const storage::background_work& done) { commits.observe(done); };
+  options.on_note = [&log](const std::string& line) { log.write(log_level::warning, "storage", line); };
+  return options;
+}
+
+}  // namespace
+
+running_node::parts::parts(const node_config& chosen, program of, logger& to)
+    : whole(std::move(of)),
+      config(chosen),
+      log(to),
+      actors(chosen.node.threads),
+      later(sagas::make_thread_timer()),
+      cards(stripe::make_provider(config.others, time, *later)),
+      hosted(*whole.domains,
+             {cards ? cards->service() : processor::make_mock(config.of<processor::mock_options>(), time, *later)},
+             notes_to(log, "saga")) {}
+
+/// It may take as long as operators like. Until then health checks are answered all the same.
+result<void> running_node::parts::find_seat(const folder_history& history, const std::function<bool()>& cancelled) {
+  BV_TRY(protocols->wait([this] {
+    const std::lock_guard lock(waits_mutex);
+    return waits_for;
+  }));
+  BV_ASSIGN(seat, take_seat(config, history, log, notes_to(log, "cluster"), {cancelled, [this](const error& what) {
+                                                                               const std::lock_guard lock(waits_mutex);
+                                                                               waits_for = what;
+                                                                             }}));
+  return {};
+}
+
+result<void> running_node::parts::make_node() {
+  // Nothing that a restart must repeat depends on the seed: ids of retried commands come from the state.
+  runtime::node_options options{.shards = config.cluster.shards,
+                                .seed = fresh_number(),
+                                .bounds = config.runtime,
+                                .aggregates = {},
+                                .projections = {},
+                                .handlers = {},
+                                .notes = notes_to(log, "runtime"),
+                                .settings = {},
+                                .retention = config.retention,
+                                .cluster = {},
+                                .flight = flight};
+  BV_ASSIGN(options.settings, domain_settings(config, whole));
+  if (seat.links) {
+    seat.options.readiness = [this] { return ready->check(); };
+    seat.options.on_expelled = [this](const error& why) { expel(why); };
+    options.cluster = seat.options;
+  }
+  hosted.register_with(options);
+  BV_TRY(check_retention(options.retention.rules, options.aggregates, options.projections));
+  node = std::make_unique<runtime::node>(actors.system(), store, time, std::move(options));
+  measured.emplace(config.node.data_dir, certificates_of(config, whole), oldest_event(*store.log, node->events()));
+  return open_door();
+}
+
+void running_node::parts::make_readiness() {
+  readiness::views views;
+  for (const auto& projection : node->metrics().projections) views.push_back(node->projection_of(projection.name));
+  ready.emplace(
+      node->events(), std::move(views), [this] { return node->health(); }, seat.links != nullptr);
+}
+
+/// Called on an actor's thread.
+void running_node::parts::recovered(result<void> outcome) {
+  if (!outcome) {
+    log.write(log_level::error, "node", "recovery failed", {{"reason", describe(outcome.error())}});
+    ready->recovery_failed(std::move(outcome).error());
+    return;
+  }
+  log.write(log_level::info, "node", "shards serve");
+  if (seat.links) become_level();
+  if (!config.node.sample_data) return;
+  between_goes = sagas::make_thread_timer();
+  send_sample_data(node->entities(), *between_goes, sample_data_of(*whole.domains), [this](const sample_outcome& sent) {
+    log.write(sent.failed == 0 ? log_level::info : log_level::warning, "node", "sample data is there",
+              {{"created", std::to_string(sent.created)},
+               {"there_already", std::to_string(sent.there_already)},
+               {"failed", std::to_string(sent.failed)},
+               {"last_failure", sent.failed == 0 ? "" : describe(sent.last_failure)}});
+  });
+}
+
+/// On an actor's thread too.
+void running_node::parts::become_level() {
+  node->level(level_in, [this](const result<void>& outcome) {
+    if (outcome) return ready->on_level();
+    if (outcome.error().code != "not_level") return;  // it is stopping
+    log.write(log_level::warning, "node", "does not come level with its cluster, and waits",
+              {{"reason", describe(outcome.error())}});
+    become_level();
+  });
+}
+
+/// On the links' thread.
+void running_node::parts::expel(const error& why) {
+  keep_from_starting(config.node.data_dir, why, log);
+  ready->recovery_failed(why);
+}
+
+running_node::running_node(std::unique_ptr<parts> made) : parts_(std::move(made)) {}
+
+result<std::unique_ptr<running_node>> running_node::start(const node_config& config, const program& of, logger& log,
+                                                          const std::function<bool()>& cancelled) {
+  BV_ASSIGN(auto whole, with_loaded_domains(of, config, notes_to(log, "domains")));
+  auto made = std::make_unique<parts>(config, std::move(whole), log);
+  BV_ASSIGN(const auto on_disk, store_options_of(config, made->commits, log));
+  const auto before = look_at_folder(config.node.data_dir);
+  BV_ASSIGN(made->store, storage::open_rocks_store(on_disk));
+  made->run.emplace(config.node.data_dir, before, log);
+  note_exposure(config, of, log);
+  const auto history = history_of(made->store, config.cluster.shards, made->contracts());
+  BV_TRY(keep_contracts(config.node.data_dir, made->contracts(), history.has_log));
+  made->protocols.emplace(made->whole.protocols, made->surroundings(), log);
+  if (config.cluster.wanted()) BV_TRY(made->find_seat(history, cancelled));
+  BV_TRY(made->make_node());
+  made->make_readiness();
+  BV_TRY(made->protocols->serve(*made->door));
+  made->node->start([p = made.get()](result<void> outcome) { p->recovered(std::move(outcome)); });
+  return std::unique_ptr<running_node>(new running_node(std::move(made)));
+}
+
+}  // namespace bv::tools

@@ -1,0 +1,176 @@
+#include "tools/server/node/telemetry/metrics.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "actors/runtime/cluster/features.hpp"
+#include "base/version.hpp"
+#include "storage/data_format.hpp"
+#include "tools/server/node/telemetry/metrics_page.hpp"
+
+namespace bv::tools {
+namespace {
+
+constexpr double microsecond = 1e-6;
+
+template <class Number>
+double number(const Number& value) {
+  return static_cast<double>(value);
+}
+
+double in_seconds(timestamp moment) { return static_cast<double>(moment.ns) * 1e-9; }
+
+void add_runtime(metrics_page& page, const runtime::node_metrics& seen) {
+  page.counters("commands_total", "Commands by outcome.", "outcome",
+                {{"accepted", number(seen.commands_accepted)},
+                 {"rejected", number(seen.commands_rejected)},
+                 {"repeated", number(seen.commands_repeated)},
+                 {"overloaded", number(seen.commands_overloaded)},
+                 {"timed_out", number(seen.commands_timed_out)}});
+  page.histogram("command_seconds", "From admission to answer.", seen.command_us, microsecond);
+  page.gauge("commands_in_flight", "Admitted and not answered.", number(seen.in_flight));
+  page.gauge("shards_mending", "Shards whose log is corrupt here, and is being repaired by other nodes' logs.",
+             number(seen.shards_mending));
+  page.counter("views_total", "Reads of an entity's state.", number(seen.views));
+  page.counter("events_total", "Events committed.", number(seen.events));
+  page.gauge("entities_live", "Entities in memory.", number(seen.entities_live));
+  page.counter("entities_loaded_total", "Entities read back from disk.", number(seen.entities_loaded));
+  page.counter("entities_passivated_total", "Entities that left the memory.", number(seen.entities_passivated));
+  page.counter("snapshots_total", "Snapshots taken.", number(seen.snapshots_taken));
+  page.counter("wake_ups_total", "Durable timers that fired.", number(seen.wake_ups));
+  page.histogram("batch_records", "Records in a shard's batch.", seen.batch_records);
+  page.histogram("batch_bytes", "Size of a shard's batch.", seen.batch_bytes);
+
+  metrics_page::labelled behind, failed, rebuilding, rebuilt, followed, retries;
+  for (const auto& one : seen.projections) {
+    behind.emplace_back(one.name, number(one.events_behind));
+    failed.emplace_back(one.name, one.failed.empty() ? 0 : 1);
+    rebuilding.emplace_back(one.name, one.rebuilding ? 1 : 0);
+    rebuilt.emplace_back(one.name, number(one.events_rebuilt));
+  }
+  for (const auto& one : seen.subscriptions) {
+    followed.emplace_back(one.name, number(one.events_behind));
+    retries.emplace_back(one.name, number(one.retries));
+  }
+  page.gauges("projection_lag_events", "Events that a read model is behind.", "projection", behind);
+  page.gauges("projection_failed", "1 if the read model has stopped at an event.", "projection", failed);
+  page.gauges("projection_rebuilding", "1 while it is rebuilt.", "projection", rebuilding);
+  page.gauges("projection_rebuilt_events", "Events of the log that a running rebuild has passed.", "projection",
+              rebuilt);
+  page.gauges("subscription_lag_events", "Events that a subscription is behind.", "subscription", followed);
+  page.counters("subscription_retries_total", "Events that had to be handled again.", "subscription", retries);
+}
+
+void add_journal(metrics_page& page, const commit_meter& seen) {
+  page.histogram("commit_batches", "Shards' batches in one commit.", seen.batches.read());
+  page.histogram("commit_records", "Records in one commit.", seen.records.read());
+  page.histogram("commit_seconds", "One write to the journal, its fsync included.", seen.write_us.read(), microsecond);
+  page.counter("journal_bytes_total", "Bytes written to the journal.", number(seen.size_bytes.value()));
+}
+
+void add_sagas(metrics_page& page, const sagas::engine_parts& engine) {
+  const auto& seen = engine.measured;
+  page.counters("sagas_total", "Sagas by how they ended.", "outcome",
+                {{"completed", number(seen.completed.value())},
+                 {"compensated", number(seen.compensated.value())},
+                 {"cancelled", number(seen.cancelled.value())},
+                 {"parked", number(seen.parked.value())}});
+  page.counter("saga_steps_done_total", "Steps done.", number(seen.steps_done.value()));
+  page.counter("saga_steps_undone_total", "Steps compensated.", number(seen.steps_undone.value()));
+  page.counter("saga_calls_total", "Calls of aggregates, services and sagas.", number(seen.calls.value()));
+  page.counter("saga_failed_attempts_total", "Calls that failed and may be tried again.",
+               number(seen.failed_attempts.value()));
+
+  metrics_page::labelled calls, failures, timeouts, broken, full, open, waiting, under_way;
+  for (const auto& [name, service] : engine.services) {
+    const auto& one = service->measured();
+    calls.emplace_back(name, number(one.calls.value()));
+    failures.emplace_back(name, number(one.failures.value()));
+    timeouts.emplace_back(name, number(one.timeouts.value()));
+    broken.emplace_back(name, number(one.refused_by_breaker.value()));
+    full.emplace_back(name, number(one.refused_by_bulkhead.value()));
+    open.emplace_back(name, number(static_cast<int>(service->breaker().now())));
+    waiting.emplace_back(name, number(service->bulkhead().waiting()));
+    under_way.emplace_back(name, number(service->bulkhead().under_way()));
+  }
+  page.counters("service_calls_total", "Calls of an external service.", "service", calls);
+  page.counters("service_failures_total", "Calls that failed.", "service", failures);
+  page.counters("service_timeouts_total", "Calls without an answer in time.", "service", timeouts);
+  page.counters("service_refused_by_breaker_total", "Calls that the circuit breaker kept away.", "service", broken);
+  page.counters("service_refused_by_bulkhead_total", "Calls for which there was no room.", "service", full);
+  page.gauges("service_breaker_state", "0 closed, 1 open, 2 half-open.", "service", open);
+  page.gauges("service_calls_under_way", "Calls that are under way.", "service", under_way);
+  page.gauges("service_queue_depth", "Calls that wait for room.", "service", waiting);
+}
+
+void add_cluster(metrics_page& page, const runtime::event_log& events, const runtime::cluster_status& cluster) {
+  std::size_t led = 0;
+  for (std::uint16_t i = 0; i < events.shard_count(); ++i) led += events.led_here(storage::shard_id{i}) ? 1 : 0;
+  const auto nobody_leads = [](const runtime::shard_status& one) { return one.leader.value == 0; };
+  const auto leaderless = cluster.members
+                              ? static_cast<std::size_t>(std::ranges::count_if(cluster.shards, nobody_leads))
+                              : events.shard_count() - led;
+  page.gauge("shards_led", "Shards that this node leads.", number(led));
+  page.gauge("shards_without_leader", "Shards that nobody leads, as far as this node knows.", number(leaderless));
+
+  std::map<runtime::node_id, std::uint64_t> behind;
+  for (const auto& shard : cluster.shards)
+    for (const auto& one : shard.followers) behind[one.node] += one.entries_behind;
+  metrics_page::labelled reached, lag;
+  for (const auto& one : cluster.nodes) {
+    reached.emplace_back(one.name, one.reached ? 1 : 0);
+    if (!one.self) lag.emplace_back(one.name, number(behind[one.node]));
+  }
+  page.gauges("member_reached", "1 if this node can send to that member of the cluster.", "member", reached);
+  page.gauges("follower_lag_batches", "Batches of the shards led here that a member is not known to have on its disk.",
+              "member", lag);
+}
+
+void add_disk(metrics_page& page, const background_readings& seen) {
+  page.gauge("disk_size_bytes", "Size of the file system with the data folder.", number(seen.disk_bytes));
+  page.gauge("disk_free_bytes", "What is free there for this process.", number(seen.disk_free_bytes));
+  page.gauges("data_folder_bytes", "What the data folder takes on the disk, by part.", "part",
+              {seen.folder_bytes.begin(), seen.folder_bytes.end()});
+  metrics_page::labelled oldest, certificates;
+  if (seen.oldest_event) oldest.emplace_back("", in_seconds(*seen.oldest_event));
+  for (const auto& [name, end] : seen.certificates_end) certificates.emplace_back(name, in_seconds(end));
+  page.gauges("oldest_event_timestamp_seconds", "When the oldest event happened that is still in the log.", "", oldest);
+  page.gauges("certificate_end_timestamp_seconds", "When a certificate ends.", "certificate", certificates);
+}
+
+/// Names and help as in Prometheus' own client libraries.
+void add_process(metrics_page& page, const measured_parts& parts) {
+  const auto& seen = parts.process;
+  page.counter("process_cpu_seconds_total", "Total user and system CPU time spent in seconds.", seen.cpu_seconds);
+  page.gauge("process_resident_memory_bytes", "Resident memory size in bytes.", number(seen.resident_bytes));
+  page.gauge("process_virtual_memory_bytes", "Virtual memory size in bytes.", number(seen.virtual_bytes));
+  page.gauge("process_max_fds", "Maximum number of open file descriptors.", number(seen.files_max));
+  if (!parts.background) return;
+  page.gauge("process_open_fds", "Number of open file descriptors.", number(parts.background->open_files));
+  page.gauge("process_start_time_seconds", "Start time of the process since unix epoch in seconds.",
+             in_seconds(parts.background->process_start));
+}
+
+}  // namespace
+
+std::string render_metrics(const measured_parts& parts) {
+  metrics_page page;
+  page.info("build_info", "1; what this program is.",
+            {{"version", BV_VERSION},
+             {"data_format", std::to_string(storage::data_format)},
+             {"feature_level", std::to_string(runtime::own_feature_level())}});
+  page.gauge("ready", "1 if the node serves.", parts.not_ready_because.empty() ? 1 : 0);
+  if (!parts.not_ready_because.empty())
+    page.gauges("not_ready", "1 for the reason why the node does not serve.", "reason", {{parts.not_ready_because, 1}});
+  add_cluster(page, parts.events, parts.cluster);
+  add_runtime(page, parts.runtime);
+  add_journal(page, parts.commits);
+  add_sagas(page, parts.sagas);
+  if (parts.protocols) parts.protocols(page);
+  page.counter("log_lines_dropped_total", "Log lines that found the queue full.", number(parts.dropped_log_lines));
+  if (parts.background) add_disk(page, *parts.background);
+  add_process(page, parts);
+  return page.text();
+}
+
+}  // namespace bv::tools

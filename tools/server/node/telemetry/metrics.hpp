@@ -1,0 +1,31 @@
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "actors/runtime/node/node.hpp"
+#include "protocols/edge/metrics.hpp"
+#include "sagas/engine/engine.hpp"
+#include "tools/server/node/telemetry/background_meter.hpp"
+#include "tools/server/node/telemetry/commit_meter.hpp"
+#include "tools/server/node/telemetry/process_meter.hpp"
+
+namespace bv::tools {
+
+/// What a node measures, as /metrics shows it. docs/operating/watching.md lists every name.
+struct measured_parts {
+  const runtime::node_metrics& runtime;
+  const runtime::cluster_status& cluster;
+  const runtime::event_log& events;
+  const commit_meter& commits;
+  const sagas::engine_parts& sagas;
+  std::function<void(edge::metrics&)> protocols;  ///< adds theirs
+  std::string not_ready_because;                  ///< the code of the reason; empty: the node serves
+  std::uint64_t dropped_log_lines = 0;
+  process_readings process;
+  std::optional<background_readings> background;  ///< none: not yet
+};
+
+std::string render_metrics(const measured_parts& parts);
+
+}  // namespace bv::tools

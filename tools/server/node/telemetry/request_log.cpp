@@ -1,0 +1,67 @@
+#include "tools/server/node/telemetry/request_log.hpp"
+
+#include <utility>
+
+namespace bv::tools {
+namespace {
+
+std::string milliseconds_of(std::chrono::steady_clock::duration took) {
+  const auto tenths = std::chrono::duration_cast<std::chrono::microseconds>(took).count() / 100;
+  return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10);
+}
+
+}  // namespace
+
+request_log::request_log(logger& log, std::string component, clock::time_point (*now)())
+    : log_(log), component_(std::move(component)), now_(now) {}
+
+void request_log::answered(const edge::answered_request& what) {
+  const bool all = log_.writes(log_level::debug);
+  if (!what.failed && !all) return;
+  if (what.failed && !all && !may_write()) return;
+  log_.write(what.failed ? log_level::warning : log_level::debug, component_,
+             what.failed ? "request failed" : "request",
+             {{what.method.empty() ? "" : "method", std::string(what.method)},
+              {what.path.empty() ? "" : "path", std::string(what.path)},
+              {what.status == 0 ? "" : "status", std::to_string(what.status)},
+              {what.code.empty() ? "" : "code", std::string(what.code)},
+              {"took_ms", milliseconds_of(what.took)}},
+             {{}, what.correlation});
+}
+
+/// Tells first how many were left out before.
+bool request_log::may_write() {
+  std::uint64_t left_out = 0;
+  {
+    const std::lock_guard lock(guard_);
+    const auto now = now_();
+    if (now - second_begins_ >= std::chrono::seconds{1}) {
+      second_begins_ = now;
+      written_ = 0;
+      left_out = std::exchange(left_out_, 0);
+    }
+    if (written_ == lines_per_second_max) {
+      ++left_out_;
+      return false;
+    }
+    ++written_;
+  }
+  if (left_out > 0)
+    log_.write(log_level::warning, component_, "more requests failed than are written down",
+               {{"left_out", std::to_string(left_out)}});
+  return true;
+}
+
+void request_log::out_of_descriptors() {
+  {
+    const std::lock_guard lock(guard_);
+    const auto now = now_();
+    if (now < next_word_on_descriptors_) return;
+    next_word_on_descriptors_ = now + between_words_on_descriptors;
+  }
+  log_.write(log_level::error, component_,
+             "no file descriptor is left: clients are turned away (raise the limit of open files, or lower "
+             "[http] connections_max)");
+}
+
+}  // namespace bv::tools

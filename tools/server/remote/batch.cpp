@@ -1,0 +1,236 @@
+#include "tools/server/remote/batch.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "actors/runtime/refusal.hpp"
+#include "protocols/schema/json/json.hpp"
+#include "protocols/schema/json/json_tape.hpp"
+
+namespace bv::remote {
+namespace {
+
+using runtime::remote_outcome;
+using schema::children_of;
+using schema::json_node;
+using json_type = json_node::type;
+
+/// What a handler has said may be of any length; a log's line and a client's error are not.
+std::string cut(std::string_view text, std::size_t size_bytes_max = message_to_client_size_bytes_max) {
+  if (text.size() <= size_bytes_max) return std::string(text);
+  auto end = size_bytes_max;
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;  // not inside a character
+  return std::string(text.substr(0, end)) + "…";
+}
+
+tl::unexpected<error> lie(std::string_view where, std::string_view what) {
+  return failure(error_kind::internal, "handler_answer_invalid", "the handler's answer can't be used; nothing was done",
+                 cut(fmt::format("{}: {}", where, what)));
+}
+
+/// The members of an object by `names`; null for those that are absent or null. There are no others.
+template <std::size_t Count>
+result<std::array<const json_node*, Count>> members_of(const json_node& object, std::string_view where,
+                                                       const std::array<std::string_view, Count>& names) {
+  if (object.of != json_type::object) return lie(where, "must be an object");
+  std::array<const json_node*, Count> found{};
+  for (const auto& member : children_of(object)) {
+    const auto place = static_cast<std::size_t>(std::ranges::find(names, member.key) - names.begin());
+    if (place == Count)
+      return lie(where, fmt::format("has \"{}\"; it may have {}", member.key, fmt::join(names, ", ")));
+    if (found[place]) return lie(where, fmt::format("has \"{}\" twice", member.key));
+    if (member.of != json_type::null) found[place] = &member;
+  }
+  return found;
+}
+
+bool is_text(const json_node* node) { return node && node->of == json_type::text; }
+
+result<bytes> message_of(const schema::struct_type& type, const json_node* node, const std::string& where) {
+  if (!node) return lie(where, "is missing");
+  schema::message_draft draft(type);
+  draft.set_body(*node);
+  auto made = draft.finish();
+  if (made) return made;
+  return lie(made.error().context.empty() ? where : where + "." + made.error().context, made.error().message);
+}
+
+/// A member of a union, with its ordinal.
+result<runtime::encoded_event> member_of(const schema::struct_type& root, const json_node* node,
+                                         const std::string& where) {
+  BV_ASSIGN(auto message, message_of(root, node, where));
+  if (node->children != 1) return lie(where, "must have exactly one member");
+  return runtime::encoded_event{static_cast<std::uint16_t>(root.find(first_child(*node)->key)->ordinal),
+                                std::move(message)};
+}
+
+result<void> read_events(const handlers_contract& of, const json_node& events, remote_outcome& into) {
+  if (events.of != json_type::array) return lie("events", "must be an array");
+  if (events.children > events_per_command_max)
+    return lie("events", fmt::format("a command has at most {}", events_per_command_max));
+  std::size_t size_bytes = 0;
+  for (const auto& one : children_of(events)) {
+    BV_ASSIGN(auto event, member_of(*of.event, &one, fmt::format("events[{}]", into.events.size())));
+    size_bytes += event.payload.size();
+    if (size_bytes > events_size_bytes_max)
+      return lie("events", fmt::format("those of a command have at most {} bytes", events_size_bytes_max));
+    into.events.push_back(std::move(event));
+  }
+  return {};
+}
+
+result<void> read_wake_up(const handlers_contract& of, const json_node& wish, remote_outcome& into) {
+  BV_ASSIGN(const auto members, members_of<2>(wish, "wakeUp", {"at", "command"}));
+  const auto [at, command] = members;
+  const auto moment = parse_rfc3339(is_text(at) ? at->text : "");
+  // The first nanoseconds mean other things in the journal.
+  if (!moment || *moment < timestamp{} + std::chrono::seconds{1})
+    return lie("wakeUp.at", "must be a time after 1970, as 2026-11-21T08:00:00Z");
+  BV_ASSIGN(auto sent, member_of(*of.command, command, "wakeUp.command"));
+  if (!of.sent_by_timer[sent.ordinal])
+    return lie("wakeUp.command", of.command->fields()[sent.ordinal].name + " has no $Bv.timer in the contract");
+  into.wake_at = *moment;
+  into.wake_command = std::move(sent.payload);
+  return {};
+}
+
+/// An error either way.
+result<remote_outcome> read_rejection(const schema::command_type& command, const json_node& rejected) {
+  BV_ASSIGN(const auto members, members_of<4>(rejected, "rejected", {"code", "message", "kind", "forNow"}));
+  const auto [code, message, kind, for_now] = members;
+  if (!is_text(code)) return lie("rejected.code", "must be a string");
+  const auto declared = std::ranges::find(command.rejections, code->text, &schema::rejection::code);
+  if (declared == command.rejections.end())
+    return lie("rejected.code", fmt::format("\"{}\" is not among the $Bv.rejects of {}", code->text, command.name));
+  if (message && !is_text(message)) return lie("rejected.message", "must be a string");
+  if (for_now && for_now->of != json_type::boolean) return lie("rejected.forNow", "must be true or false");
+  const auto chosen = !kind ? error_kind::conflict : error_kind_from(is_text(kind) ? kind->text : "");
+  if (chosen != error_kind::conflict && chosen != error_kind::not_found && chosen != error_kind::forbidden &&
+      chosen != error_kind::invalid)
+    return lie("rejected.kind", "must be conflict, not_found, forbidden or invalid");
+  auto refusal = failure(chosen, declared->code, message ? cut(message->text) : declared->why);
+  return for_now && for_now->truth ? runtime::for_now(std::move(refusal)) : refusal;
+}
+
+result<remote_outcome> read_answer(const batch::asked& what, const json_node& answer) {
+  BV_ASSIGN(const auto members,
+            members_of<6>(answer, "the answer", {"id", "events", "state", "wakeUp", "rejected", "failed"}));
+  const auto [id, events, state, wake_up, rejected, failed] = members;
+  if (failed)
+    return failure(error_kind::internal, "handler_failed", "the handler has failed; nothing was done",
+                   cut(failed->text));
+  if (!what.command && (events || rejected)) return lie("the answer", "has a decision, and none was asked for");
+  if (rejected && (events || state || wake_up)) return lie("the answer", "rejects the command and accepts it");
+  if (rejected) return read_rejection(*what.command, *rejected);
+
+  remote_outcome said;
+  if (what.command) {
+    if (!events) return lie("the answer", "has neither events nor rejected");
+    BV_TRY(read_events(*what.of, *events, said));
+    if (said.events.empty()) return said;  // only events change a state
+  }
+  BV_ASSIGN(said.state, message_of(*what.of->state, state, "state"));
+  if (said.state.size() > state_size_bytes_max)
+    return lie("state", fmt::format("has at most {} bytes", state_size_bytes_max));
+  if (wake_up) BV_TRY(read_wake_up(*what.of, *wake_up, said));
+  return said;
+}
+
+/// By the places of their calls; null where there is none. Who answers what was not asked has mixed things up: none of
+/// his answers is believed then.
+result<std::vector<const json_node*>> answers_by_call(const json_node& root, std::uint64_t first_id,
+                                                      std::size_t count) {
+  BV_ASSIGN(const auto members, members_of<1>(root, "the body", {"answers"}));
+  const auto* const answers = members[0];
+  if (!answers || answers->of != json_type::array) return lie("answers", "must be an array");
+  std::vector<const json_node*> found(count);
+  for (const auto& one : children_of(*answers)) {
+    const json_node* id = nullptr;
+    for (const auto& member : children_of(one))
+      if (member.key == "id" && member.of == json_type::integer) id = &member;
+    if (!id) return lie("answers", "each must be an object with the id of its call");
+    const auto place = static_cast<std::uint64_t>(id->integer) - first_id;
+    if (place >= count) return lie("answers", fmt::format("no call has the id {}", id->integer));
+    if (found[place]) return lie("answers", fmt::format("two have the id {}", id->integer));
+    found[place] = &one;
+  }
+  return found;
+}
+
+void add_text(std::string& call, std::string_view name, std::string_view text) {
+  schema::append_json_string(call.append(",\"").append(name).append("\":"), text);
+}
+
+tl::unexpected<error> unreadable(const entity_key& self, const error& why) {
+  return failure(error_kind::internal, "event_unreadable",
+                 "what is in the journal can't be read with today's contract: " + describe(why), self.text());
+}
+
+}  // namespace
+
+result<std::string> batch::begin_call(const handlers_contract& of, std::string_view op, const entity_key& self,
+                                      std::uint64_t version, bytes_view state) const {
+  auto call = fmt::format(R"({{"id":{},"op":"{}","version":{})", first_id_ + asked_.size(), op, version);
+  add_text(call, "tenant", self.tenant());
+  add_text(call, "type", self.type());
+  add_text(call, "entity", self.id());
+  if (const auto written = schema::append_json(call += R"(,"state":)", *of.state, state); !written)
+    return unreadable(self, written.error());
+  return call;
+}
+
+void batch::end_call(const std::string& call, asked what) {
+  calls_.append(asked_.empty() ? "" : ",").append(call) += '}';
+  asked_.push_back(what);
+}
+
+result<void> batch::add(const handlers_contract& of, const runtime::remote_type::decision& question) {
+  // A command that came as a message has not been held against the limits yet.
+  BV_ASSIGN(const auto command, schema::to_json(*of.command, question.command));
+  BV_ASSIGN(const auto tape, schema::json_tape::parse(command));
+  const auto& chosen = *first_child(tape.root());
+  const auto& member = *of.command->find(chosen.key);
+  schema::message_draft draft(*member.structure);
+  draft.set_body(chosen);
+  BV_TRY(draft.finish());
+
+  BV_ASSIGN(auto call, begin_call(of, "decide", question.self, question.version, question.state));
+  call.append(R"(,"command":)").append(command);
+  // Every language holds 53 bits in a number.
+  call += fmt::format(R"(,"context":{{"random":{},"byOperator":{})", question.random >> 11, question.by_operator);
+  add_text(call, "now", to_rfc3339(question.now));
+  add_text(call, "principal", question.principal);
+  add_text(call, "commandId", question.command_id);
+  end_call(call += '}', {&of, &of.whole->commands()[member.ordinal]});
+  return {};
+}
+
+result<void> batch::add(const handlers_contract& of, const runtime::remote_type::evolution& question,
+                        std::size_t event_count) {
+  BV_ASSIGN(auto call, begin_call(of, "evolve", question.self, question.version, question.state));
+  call += R"(,"events":[)";
+  for (std::size_t i = 0; i < event_count; ++i)
+    if (const auto written = schema::append_json(call += i > 0 ? "," : "", *of.event, question.events[i]); !written)
+      return unreadable(question.self, written.error());
+  end_call(call += ']', {&of, nullptr});
+  return {};
+}
+
+std::string batch::request() const { return R"({"protocol":1,"calls":[)" + calls_ + "]}"; }
+
+std::vector<result<remote_outcome>> batch::read(std::string_view answer) const {
+  using outcomes = std::vector<result<remote_outcome>>;
+  const auto tape = schema::json_tape::parse(answer);
+  if (!tape) return outcomes(asked_.size(), lie("the body", describe(tape.error())));
+  const auto answers = answers_by_call(tape->root(), first_id_, asked_.size());
+  if (!answers) return outcomes(asked_.size(), failure(answers.error()));
+  outcomes all;
+  for (const auto* const one : *answers)
+    all.push_back(one ? read_answer(asked_[all.size()], *one) : lie("answers", "there is none to this call"));
+  return all;
+}
+
+}  // namespace bv::remote

@@ -1,0 +1,54 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/runtime/entities/remote_type.hpp"
+#include "tools/server/remote/handlers_contract.hpp"
+
+namespace bv::remote {
+
+// What a handler may say, as messages of Cap'n Proto.
+inline constexpr std::size_t state_size_bytes_max = std::size_t{256} << 10;
+inline constexpr std::size_t events_size_bytes_max = std::size_t{1} << 20;  ///< of one command together
+inline constexpr std::size_t events_per_command_max = 1000;
+inline constexpr std::size_t message_to_client_size_bytes_max = 1024;
+
+/// One request to a handler and the reading of its answer: all of the protocol (docs/remote.md) but the socket. Nothing
+/// that a handler says gets past it unless the contract allows it. Contracts must outlive it.
+class batch {
+ public:
+  /// `first_id`: of its first call; the others count on. No two calls to a handler should have one id.
+  explicit batch(std::uint64_t first_id) : first_id_(first_id) {}
+
+  /// After an error the batch is as it was. Errors: the command breaks the contract, as compiled rules would say it.
+  result<void> add(const handlers_contract& of, const runtime::remote_type::decision& question);
+  /// With the first `event_count` of its events. Error `event_unreadable`.
+  result<void> add(const handlers_contract& of, const runtime::remote_type::evolution& question,
+                   std::size_t event_count);
+
+  [[nodiscard]] std::size_t size_bytes() const { return calls_.size(); }
+  [[nodiscard]] std::string request() const;
+
+  /// One for each call, in their order. Errors: a refusal; `handler_failed`, `handler_answer_invalid`.
+  [[nodiscard]] std::vector<result<runtime::remote_outcome>> read(std::string_view answer) const;
+
+  struct asked {
+    const handlers_contract* of;
+    const schema::command_type* command;  ///< null: to evolve
+  };
+
+ private:
+  result<std::string> begin_call(const handlers_contract& of, std::string_view op, const entity_key& self,
+                                 std::uint64_t version, bytes_view state) const;
+  void end_call(const std::string& call, asked what);
+
+  const std::uint64_t first_id_;
+  std::string calls_;
+  std::vector<asked> asked_;
+};
+
+}  // namespace bv::remote

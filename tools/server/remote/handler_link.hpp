@@ -1,0 +1,84 @@
+#pragma once
+
+#include <chrono>
+#include <condition_variable>
+#include <cstddef>
+#include <deque>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <thread>
+#include <variant>
+#include <vector>
+
+#include "actors/runtime/entities/remote_type.hpp"
+#include "protocols/http_client/connection.hpp"
+#include "tools/server/remote/handlers_contract.hpp"
+
+namespace bv::remote {
+
+struct link_options {
+  std::chrono::milliseconds timeout{2000};  ///< of one request, and of a call's wait for its request
+  std::size_t connections = 2;
+  std::string authority;  ///< PEM file of who vouches for handlers; empty: the system's authorities
+};
+
+/// The way to one handler. Each connection has a thread, which takes all calls that have come meanwhile as one batch,
+/// and does all that takes time: JSON, waiting, checking. Threads: any.
+class handler_link {
+ public:
+  static constexpr std::size_t calls_per_batch_max = 128;
+  /// No call is added to a batch of this size, and no event to a call.
+  static constexpr std::size_t batch_size_bytes_max = std::size_t{256} << 10;
+  static constexpr std::size_t events_per_call_max = 1000;
+  static constexpr std::size_t answer_size_bytes_max = std::size_t{4} << 20;
+  static constexpr std::size_t waiting_max = 16'384, waiting_size_bytes_max = std::size_t{64} << 20;
+  /// A handler that was away and takes this long over the next request still is: nobody else waits for it.
+  static constexpr std::chrono::milliseconds doubt_after{100};
+
+  struct call {
+    std::shared_ptr<const handlers_contract> of;
+    std::variant<runtime::remote_type::decision, runtime::remote_type::evolution> question;
+    /// On a thread of the link, or at once. It must not own the link.
+    runtime::remote_type::outcome_handler done;
+  };
+
+  handler_link(http_client::url to, link_options how) : to_(std::move(to)), how_(std::move(how)) {}
+  /// Waits for the requests that are under way.
+  ~handler_link();
+
+  /// Errors: those of a batch; `handler_unavailable`, `handler_busy`.
+  void send(call what);
+
+ private:
+  using clock = std::chrono::steady_clock;
+  struct waiting_call {
+    call what;
+    std::size_t size_bytes = 0;
+    clock::time_point since;
+    std::size_t events_sent = 0;  ///< of an evolution, in the present batch
+  };
+
+  void work();
+  /// Nothing if none waits.
+  std::optional<waiting_call> take();
+  /// False: there was nothing to send.
+  bool send_batch(http_client::connection& line, bool line_is_old);
+  result<std::string> exchange(http_client::connection& line, bool line_is_old, std::string request);
+  void go_on(waiting_call one, result<runtime::remote_outcome> said);
+
+  const http_client::url to_;
+  const link_options how_;
+  std::mutex guard_;
+  std::condition_variable changed_;
+  std::deque<waiting_call> waiting_;
+  std::size_t waiting_size_bytes_ = 0;
+  std::multiset<clock::time_point> under_way_;  ///< since when
+  std::optional<error> away_;                   ///< why the last request failed, if it did
+  std::uint64_t next_id_ = 1;
+  bool stopping_ = false;
+  std::vector<std::thread> threads_;  ///< from the first call on
+};
+
+}  // namespace bv::remote

@@ -3,7 +3,7 @@ subdir('pages')
 access_lib = static_library('bv_access', 'checked_node.cpp',
   'callers/api_keys.cpp', 'callers/cookies.cpp', 'callers/foreign_issuer.cpp', 'callers/people.cpp', 'callers/revocations.cpp', 'callers/roles.cpp',
   'callers/standing.cpp', 'callers/verifier.cpp',
-  'config/mail.cpp', 'config/mail_message.cpp', 'config/policy_files.cpp', 'config/secrets.cpp', 'config/settings.cpp',
+  '../smtp/mail.cpp', '../smtp/mail_message.cpp', 'config/policy_files.cpp', 'config/secrets.cpp', 'config/settings.cpp',
   'crypto/jwt.cpp', 'crypto/passwords.cpp', 'crypto/signature_key.cpp', 'crypto/symmetric.cpp', 'crypto/totp.cpp', 'crypto/webauthn.cpp',
   'keys/key_file.cpp', 'keys/keyring.cpp', 'keys/signing_keys.cpp',
   'oauth/authorization.cpp', 'oauth/clients.cpp', 'oauth/devices.cpp', 'oauth/discovery.cpp', 'oauth/token_uses.cpp', 'oauth/tokens.cpp',

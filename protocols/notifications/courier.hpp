@@ -2,10 +2,10 @@
 
 #include <optional>
 
-#include "protocols/access/config/mail.hpp"
 #include "protocols/access/store/records.hpp"
 #include "protocols/notifications/outbox_reader.hpp"
 #include "protocols/notifications/pusher.hpp"
+#include "protocols/smtp/mail.hpp"
 
 namespace bv::notifications {
 

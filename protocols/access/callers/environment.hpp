@@ -5,9 +5,9 @@
 #include "actors/runtime/query.hpp"
 #include "protocols/access/callers/revocations.hpp"
 #include "protocols/access/callers/roles.hpp"
-#include "protocols/access/config/mail.hpp"
 #include "protocols/access/keys/signing_keys.hpp"
 #include "protocols/edge/door/credentials.hpp"
+#include "protocols/smtp/mail.hpp"
 
 namespace bv::access {
 

@@ -5,13 +5,13 @@
 
 #include "actors/runtime/log/retention.hpp"
 #include "base/text/split.hpp"
-#include "protocols/access/config/mail.hpp"
 #include "protocols/access/config/policy_files.hpp"
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/edge/door/auth_settings.hpp"
 #include "protocols/edge/door/throttle.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/http_client/client.hpp"
+#include "protocols/smtp/mail.hpp"
 #include "protocols/tls/settings.hpp"
 
 namespace bv::access {

@@ -1,4 +1,4 @@
-test('notifications formats', executable('notifications_formats_test', '../../protocols/notifications/push_cipher_test.cpp', '../../protocols/access/config/mail_message_test.cpp',
+test('notifications formats', executable('notifications_formats_test', '../../protocols/notifications/push_cipher_test.cpp', '../../protocols/smtp/mail_message_test.cpp',
   include_directories: root_inc, dependencies: [test_dep, protocols_dep]), suite: 'protocols/notifications')
 
 # Debian's Python is the one that has aiosmtpd.

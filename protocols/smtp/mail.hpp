@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/access/config/mail_message.hpp"
 #include "protocols/access/config/secrets.hpp"
+#include "protocols/smtp/mail_message.hpp"
 
 namespace bv::access {
 

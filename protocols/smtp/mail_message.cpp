@@ -1,4 +1,4 @@
-#include "protocols/access/config/mail_message.hpp"
+#include "protocols/smtp/mail_message.hpp"
 
 #include <fmt/format.h>
 

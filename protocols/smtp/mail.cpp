@@ -1,4 +1,4 @@
-#include "protocols/access/config/mail.hpp"
+#include "protocols/smtp/mail.hpp"
 
 #include <curl/curl.h>
 

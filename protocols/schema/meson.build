@@ -47,7 +47,7 @@ contracts_made = custom_target('contracts-made', input: schema_headers, output: 
   command: ['sh', '-c', 'test -e "$0" || : > "$0"', '@OUTPUT@'])
 
 schema_lib = static_library('schema',
-  'contract.cpp', 'contract_builder.cpp', 'event_names.cpp', 'file_answer.cpp', 'message.cpp', 'nearest.cpp', 'personal.cpp', 'tombstone.cpp',
+  'contract.cpp', 'contract_builder.cpp', 'event_names.cpp', 'file_answer.cpp', 'message.cpp', 'nearest.cpp', 'personal.cpp', 'published_path.cpp', 'tombstone.cpp',
   'types.cpp', 'validation.cpp',
   'evolution/stored_meaning.cpp', '../../actors/domains/identity/contracts/audit_chain.cpp',
   'json/base64.cpp', 'json/envelope.cpp', 'json/json_read.cpp', 'json/json_tape.cpp', 'json/json_values.cpp',

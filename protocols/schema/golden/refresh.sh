@@ -4,8 +4,7 @@
 # break is meant; the diff shows what it gives up.
 set -eu
 cd "$(dirname "$0")/../../.."
-for home in protocols/schema actors/domains/*/; do
-  home=${home%/}
+for home in protocols/schema actors/domains/*/contracts; do
   [ -n "$(find "$home" -name '*.capnp' -print -quit)" ] || continue
   mkdir -p "$home/golden"
   find "$home/golden" -name '*.capnp' -delete

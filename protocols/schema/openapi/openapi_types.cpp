@@ -10,6 +10,7 @@
 
 #include "base/assert.hpp"
 #include "protocols/schema/json/json_values.hpp"
+#include "protocols/schema/published_path.hpp"
 #include "protocols/schema/wire_layout.hpp"
 
 namespace bv::schema {
@@ -107,7 +108,7 @@ bool written_alike(const struct_type& type, std::set<const struct_type*>& seen) 
 
 std::string component_name(const struct_type& type) {
   constexpr std::string_view extension = ".capnp";
-  auto name = type.home();
+  auto name = published_path(type.home());
   for (const std::string_view folder : {"protocols/schema/", "actors/"})
     if (name.starts_with(folder)) name.erase(0, folder.size());
   if (name.ends_with(extension)) name.resize(name.size() - extension.size());

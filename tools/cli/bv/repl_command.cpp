@@ -195,10 +195,11 @@ int export_for_the_shop(const export_options& asked) {
     return write_file(asked.out + "/" + asked.name + ".cpp", made.source);
   });
   if (!done) return complain(done.error(), exit_failed);
-  std::fprintf(stderr,
-               "They belong into actors/domains/commerce and actors/domains/commerce/rules of the source tree; the "
-               "source file says "
-               "what else it needs.\n");
+  std::fprintf(
+      stderr,
+      "They belong into actors/domains/commerce/contracts and actors/domains/commerce/rules of the source tree; the "
+      "source file says "
+      "what else it needs.\n");
   return exit_done;
 }
 

@@ -6,6 +6,7 @@
 
 #include "protocols/schema/json/json.hpp"
 #include "protocols/schema/json/json_values.hpp"
+#include "protocols/schema/published_path.hpp"
 
 namespace bv::tools::sdk {
 namespace {
@@ -95,7 +96,8 @@ std::string property(std::string_view name) {
 
 std::string typescript_types::namespace_of(const std::string& home) {
   if (const auto known = namespaces_.find(home); known != namespaces_.end()) return known->second;
-  const auto path = home.substr(0, home.rfind(".capnp"));
+  const auto published = schema::published_path(home);
+  const auto path = published.substr(0, published.rfind(".capnp"));
   auto name = capitalized(path.substr(path.rfind('/') + 1));
   if (declared_.contains(name)) name = capitalized(path);
   while (declared_.contains(name)) name += '_';

@@ -56,8 +56,8 @@ struct Things { names @0 :List(Text); }
 schema::schema_texts all_texts(const std::string& of = {}) {
   std::vector<std::string> homes{"protocols/schema"};
   for (const auto& one : std::filesystem::directory_iterator(root + "/actors/domains"))
-    if (std::filesystem::exists(one.path() / "golden"))
-      homes.push_back("actors/domains/" + one.path().filename().string());
+    if (std::filesystem::exists(one.path() / "contracts/golden"))
+      homes.push_back("actors/domains/" + one.path().filename().string() + "/contracts");
   schema::schema_texts all;
   for (const auto& home : homes) {
     auto some = schema::read_schema_texts(root + "/" + home + of, home);

@@ -106,11 +106,12 @@ result<exported_aggregate> export_aggregate(const definitions::definition& what,
       "// " + name + ": the bodies of these functions are still to be written, after the Lua at the end.\n" +
       "// Until then every command is refused, states are empty and no timer rings: give it no data before.\n";
   if (inside)
-    source += "// This is actors/domains/commerce/rules/" + name + ".cpp, its contract actors/domains/commerce/" +
-              name + ".capnp. What else it needs: a test,\n// actors/domains/commerce/tests/" + name +
-              "_test.cpp, and '" + name +
+    source += "// This is actors/domains/commerce/rules/" + name +
+              ".cpp, its contract actors/domains/commerce/contracts/" + name +
+              ".capnp. What else it needs: a test,\n// actors/domains/commerce/tests/" + name + "_test.cpp, and '" +
+              name +
               "' in the list of actors/domains/commerce/meson.build (docs/tutorial-aggregate.md).\n\n"
-              "#include \"actors/domains/commerce/" +
+              "#include \"actors/domains/commerce/contracts/" +
               name +
               ".hpp\"\n\n#include \"actors/domains/commerce_aggregates.hpp\"\n"
               "#include \"actors/common/rejection.hpp\"\n";

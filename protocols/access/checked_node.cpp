@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "actors/runtime/cluster/features.hpp"
+#include "protocols/access/configured_mailer.hpp"
 #include "protocols/access/oauth/oauth.hpp"
 #include "protocols/access/pages/pages.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
@@ -121,7 +122,7 @@ checked_node::checked_node(const edge::environment& around, const edge::node_beh
               secrets_,
               *my_keys_,
               [audit = audit_](const edge::noteworthy& what) { audit->note(what, edge::machine_time()); },
-              [this](letter what) {
+              [this](smtp::letter what) {
                 return mailing_.run([this, what = std::move(what)] {
                   if (const auto sent = mailer_->send(what); !sent)
                     warn_("a mail was not sent", {{"why", sent.error().message}});

@@ -54,7 +54,7 @@ class checked_node {
   const std::shared_ptr<audit_writer> audit_;
   signing_keys signing_;
   secrets secrets_;
-  const std::unique_ptr<mailer> mailer_;
+  const std::unique_ptr<smtp::mailer> mailer_;
   const environment around_;
   std::deque<foreign_issuer> issuers_;
   verifier verifier_;

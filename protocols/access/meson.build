@@ -1,6 +1,6 @@
 # Who comes, and the node's own provider of identities.
 subdir('pages')
-access_lib = static_library('bv_access', 'checked_node.cpp',
+access_lib = static_library('bv_access', 'checked_node.cpp', 'configured_mailer.cpp',
   'callers/api_keys.cpp', 'callers/cookies.cpp', 'callers/foreign_issuer.cpp', 'callers/people.cpp', 'callers/revocations.cpp', 'callers/roles.cpp',
   'callers/standing.cpp', 'callers/verifier.cpp',
   '../smtp/mail.cpp', '../smtp/mail_message.cpp', 'config/policy_files.cpp', 'config/secrets.cpp', 'config/settings.cpp',

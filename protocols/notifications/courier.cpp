@@ -37,10 +37,10 @@ std::string notification_of(const letter::state& it, const std::string& tag) {
                                                     {"data", {{"url", it.content.link}, {"about", it.about}}}});
 }
 
-delivery mailed(access::letter mail, bool wanted, access::mailer& by) {
+delivery mailed(smtp::letter mail, bool wanted, smtp::mailer& by) {
   if (!wanted) return {by_mail, outcome::skipped, "the recipient wants no mail about this topic"};
   if (mail.to.empty()) return {by_mail, outcome::skipped, "there is no e-mail address"};
-  const auto address = access::parse_email(mail.to);
+  const auto address = smtp::parse_email(mail.to);
   if (!address) return {by_mail, outcome::refused, address.error().message};
   mail.to = *address;
   const auto sent = by.send(mail);
@@ -59,13 +59,13 @@ result<std::optional<letter::record_attempt>> courier::attempt(const entity_key&
   if (it.status != letter::status::due) return std::nullopt;
   BV_ASSIGN(const auto he, opened.look<recipient::contract>(which.tenant(), it.recipient));
   const auto wanted = choice_of(he, it.topic);
-  access::letter mail{.to = it.email,
-                      .subject = it.content.subject,
-                      .text = {},
-                      .sender = it.content.sender,
-                      .language = it.content.language,
-                      .id = edition_of(which, it),
-                      .written_at = it.written_at};
+  smtp::letter mail{.to = it.email,
+                    .subject = it.content.subject,
+                    .text = {},
+                    .sender = it.content.sender,
+                    .language = it.content.language,
+                    .id = edition_of(which, it),
+                    .written_at = it.written_at};
   BV_ASSIGN(mail.text, letters.written_out(which, outbox::letter_format::text));
   BV_ASSIGN(mail.html, letters.written_out(which, outbox::letter_format::html));
 

@@ -13,7 +13,7 @@ namespace bv::notifications {
 struct courier {
   access::records opened;  ///< with what is personal in plain: of somebody who is erased nothing is left to send to
   const outbox_reader& letters;
-  access::mailer& mails;
+  smtp::mailer& mails;
   pusher* pushes;  ///< null: web push is not set up
 
   /// What the letter is to be told; nothing if it is not due. After an error nothing was sent.

@@ -1,6 +1,7 @@
 // Post is no way in but a way out: it takes letters to mail servers and to the push services of browsers.
 #include "protocols/edge/protocol.hpp"
 
+#include "protocols/access/configured_mailer.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/http/places.hpp"
 #include "protocols/http/static_endpoint.hpp"
@@ -59,7 +60,7 @@ class service final : public edge::service {
   runtime::event_log* log_ = nullptr;
   std::unique_ptr<runtime::gateway> opened_;
   std::optional<outbox_reader> outbox_;  ///< nothing: the program has no letters
-  std::unique_ptr<access::mailer> mailer_;
+  std::unique_ptr<smtp::mailer> mailer_;
   std::optional<pusher> pusher_;
   std::optional<courier> courier_;
   std::optional<sender> sender_;

@@ -6,12 +6,12 @@
 #include <filesystem>
 #include <fstream>
 
-#include "protocols/access/crypto/raw.hpp"
+#include "base/config/table.hpp"
 #include "protocols/edge/door/credentials.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/schema/validation.hpp"
 
-namespace bv::access {
+namespace bv::smtp {
 namespace {
 
 constexpr std::size_t email_size_max = 254;
@@ -52,19 +52,19 @@ class folder_mailer final : public mailer {
 
 class smtp_mailer final : public mailer {
  public:
-  smtp_mailer(mail_settings chosen, std::string authority, secrets& passwords)
-      : chosen_(std::move(chosen)), authority_(std::move(authority)), passwords_(passwords) {
+  smtp_mailer(mail_settings chosen, std::string authority, secret_reader passwords)
+      : chosen_(std::move(chosen)), authority_(std::move(authority)), passwords_(std::move(passwords)) {
     curl_global_init(CURL_GLOBAL_DEFAULT);
   }
   ~smtp_mailer() override { curl_global_cleanup(); }
 
   result<void> send(const letter& what) override {
-    BV_ASSIGN(const auto password,
-              chosen_.password.empty() ? result<std::string>() : passwords_.read(chosen_.password));
+    BV_ASSIGN(const auto password, chosen_.password.empty() ? result<std::string>() : passwords_(chosen_.password));
     const auto message = message_of(stamped(what), chosen_.from);
     std::string_view unsent = message;
-    const owned<curl_slist, curl_slist_free_all> to(curl_slist_append(nullptr, what.to.c_str()));
-    const owned<CURL, curl_easy_cleanup> line(curl_easy_init());
+    const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> to(curl_slist_append(nullptr, what.to.c_str()),
+                                                                         curl_slist_free_all);
+    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> line(curl_easy_init(), curl_easy_cleanup);
     const auto set = [&](CURLoption option, auto value) { curl_easy_setopt(line.get(), option, value); };
     const bool is_here = schema::pattern(R"(smtp://(localhost|127\.0\.0\.1)(:\d+)?)").matches(chosen_.smtp);
     set(CURLOPT_URL, chosen_.smtp.c_str());
@@ -99,7 +99,7 @@ class smtp_mailer final : public mailer {
 
   const mail_settings chosen_;
   const std::string authority_;
-  secrets& passwords_;
+  const secret_reader passwords_;
 };
 
 }  // namespace
@@ -119,13 +119,9 @@ result<std::string> parse_smtp_url(std::string_view text) {
   return config::refused("it must be smtp://HOST:PORT or smtps://HOST:PORT; user and password have keys of their own");
 }
 
-std::unique_ptr<mailer> make_mailer(const config::values& all, const std::string& data_dir, secrets& passwords) {
-  auto chosen = all.of<mail_settings>();
-  if (chosen.folder.empty()) chosen.folder = data_dir + "/mail";
-  if (chosen.from.empty())
-    chosen.from = parse_email("no-reply@" + all.of<settings>().host()).value_or("no-reply@localhost");
+std::unique_ptr<mailer> make_mailer(mail_settings chosen, std::string authority, secret_reader passwords) {
   if (chosen.smtp.empty()) return std::make_unique<folder_mailer>(std::move(chosen));
-  return std::make_unique<smtp_mailer>(std::move(chosen), all.of<settings>().authority, passwords);
+  return std::make_unique<smtp_mailer>(std::move(chosen), std::move(authority), std::move(passwords));
 }
 
-}  // namespace bv::access
+}  // namespace bv::smtp

@@ -1,13 +1,24 @@
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
 
-#include "protocols/access/config/secrets.hpp"
+#include "base/result.hpp"
 #include "protocols/smtp/mail_message.hpp"
 
-namespace bv::access {
+namespace bv::smtp {
+
+/// `[mail]`
+struct mail_settings {
+  std::string smtp;  ///< empty: mails are files
+  std::string folder, from, user;
+  std::string password;  ///< where it is stored, not the password itself
+};
+
+/// Returns the secret that is stored at a place. It is called for each mail, so a password can be rotated.
+using secret_reader = std::function<result<std::string>(const std::string& place)>;
 
 /// An address as it is compared and written: in small letters, without spaces around it. Error `config_value`.
 result<std::string> parse_email(std::string_view text);
@@ -22,7 +33,7 @@ class mailer {
 };
 
 /// To `[mail] smtp` if that is given: with TLS, unless the server is on this machine. Else each mail is a file in
-/// `[mail] folder`. `passwords` must outlive it.
-std::unique_ptr<mailer> make_mailer(const config::values& all, const std::string& data_dir, secrets& passwords);
+/// `[mail] folder`. `authority`: the CA file for the server's certificate; empty: the system's.
+std::unique_ptr<mailer> make_mailer(mail_settings chosen, std::string authority, secret_reader passwords);
 
-}  // namespace bv::access
+}  // namespace bv::smtp

@@ -7,7 +7,7 @@
 
 #include "protocols/schema/json/base64.hpp"
 
-namespace bv::access {
+namespace bv::smtp {
 namespace {
 
 constexpr std::size_t mail_line_size_max = 76;
@@ -103,4 +103,4 @@ std::string message_of(const letter& what, const std::string& from) {
   return message;
 }
 
-}  // namespace bv::access
+}  // namespace bv::smtp

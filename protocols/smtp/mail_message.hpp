@@ -4,7 +4,7 @@
 
 #include "base/time.hpp"
 
-namespace bv::access {
+namespace bv::smtp {
 
 /// Its texts are UTF-8, with line feeds between lines.
 struct letter {
@@ -21,4 +21,4 @@ struct letter {
 /// same bytes.
 std::string message_of(const letter& what, const std::string& from);
 
-}  // namespace bv::access
+}  // namespace bv::smtp

@@ -1,5 +1,5 @@
 """What a node in auth mode jwt keeps, and what it must not: the audit trail, secrets, and people who are erased."""
-# covers: protocols/access/config/secrets.cpp, protocols/smtp/mail.cpp, protocols/access/operators/operations.cpp, protocols/access/operators/privacy.cpp, protocols/access/checked_node.cpp
+# covers: protocols/access/config/secrets.cpp, protocols/smtp/mail.cpp, protocols/access/configured_mailer.cpp, protocols/access/operators/operations.cpp, protocols/access/operators/privacy.cpp, protocols/access/checked_node.cpp
 import base64
 import json
 import shutil

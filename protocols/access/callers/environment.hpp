@@ -5,6 +5,7 @@
 #include "actors/runtime/query.hpp"
 #include "protocols/access/callers/revocations.hpp"
 #include "protocols/access/callers/roles.hpp"
+#include "protocols/access/config/secrets.hpp"
 #include "protocols/access/keys/signing_keys.hpp"
 #include "protocols/edge/door/credentials.hpp"
 #include "protocols/smtp/mail.hpp"
@@ -24,7 +25,7 @@ struct environment {
   const runtime::query_handler& my_keys;
   std::function<void(const edge::noteworthy&)> audit;
   /// Sends it later. False if too many wait.
-  std::function<bool(letter)> post;
+  std::function<bool(smtp::letter)> post;
 };
 
 }  // namespace bv::access

@@ -177,7 +177,7 @@ config::problems check_policy_files(const settings& chosen) {
 
 config::problems check_vault(const config::values& all) {
   const auto& own = all.of<vault_settings>();
-  const bool needed = all.of<mail_settings>().password.starts_with("vault:");
+  const bool needed = all.of<smtp::mail_settings>().password.starts_with("vault:");
   if (own.url.empty() == own.token.empty() && !(needed && own.url.empty()) && !own.token.starts_with("vault:"))
     return {};
   return {refused("a vault needs url, and token from a file or the environment").value()};
@@ -257,13 +257,14 @@ std::vector<config::table> more_tables() {
           .live()
           .key("roles", config::list("a list, as [\"staff 1000\"]", parse_role_limits), &rate_limits::roles)
           .live(),
-      config::table_of<mail_settings>("mail")
-          .key("smtp", config::text("smtp://HOST:PORT or smtps://HOST:PORT", parse_smtp_url), &mail_settings::smtp)
-          .key("folder", config::file("a folder"), &mail_settings::folder)
-          .key("from", config::text("an e-mail address", parse_email), &mail_settings::from)
+      config::table_of<smtp::mail_settings>("mail")
+          .key("smtp", config::text("smtp://HOST:PORT or smtps://HOST:PORT", smtp::parse_smtp_url),
+               &smtp::mail_settings::smtp)
+          .key("folder", config::file("a folder"), &smtp::mail_settings::folder)
+          .key("from", config::text("an e-mail address", smtp::parse_email), &smtp::mail_settings::from)
           .key("user", config::text<std::string>("a name", [](std::string_view it) { return result<std::string>(it); }),
-               &mail_settings::user)
-          .key("password", secret, &mail_settings::password),
+               &smtp::mail_settings::user)
+          .key("password", secret, &smtp::mail_settings::password),
       std::move(vault)};
 }
 

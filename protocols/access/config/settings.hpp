@@ -60,13 +60,6 @@ struct settings {
   [[nodiscard]] bool secure() const { return url.starts_with("https://"); }
 };
 
-/// `[mail]`
-struct mail_settings {
-  std::string smtp;  ///< empty: mails are files
-  std::string folder, from, user;
-  std::string password;  ///< where it is: secrets.hpp
-};
-
 /// `[vault]`
 struct vault_settings {
   std::string url;

@@ -34,7 +34,7 @@ result<void> need_provider(const task& it) {
 /// `who`: a principal, or the address of a person.
 result<subject> subject_of(const task& it) {
   const auto who = text_in(it.said, "who");
-  if (const auto email = parse_email(who)) {
+  if (const auto email = smtp::parse_email(who)) {
     BV_ASSIGN(const auto found, find_account(it.around, it.tenant, *email));
     if (found.is_there()) return subject{it.tenant, found.id};
     // Another issuer's principal may look like an address.
@@ -48,7 +48,7 @@ result<subject> subject_of(const task& it) {
 
 result<json::object> invite(const task& it) {
   BV_TRY(need_provider(it));
-  BV_ASSIGN(const auto email, parse_email(text_in(it.said, "email")));
+  BV_ASSIGN(const auto email, smtp::parse_email(text_in(it.said, "email")));
   const auto added = words_in(it.said, "roles");
   BV_TRY(it.around.roles.check_roles(added));
   BV_ASSIGN(const auto found, enrol(it.around, it.tenant, email, draw_person(), by_operator));

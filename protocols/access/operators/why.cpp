@@ -17,7 +17,7 @@ using identity::explanation::why;
 result<edge::bearer> imagined(const why& asked, const std::string& tenant, const role_book& book,
                               const environment* around) {
   account found{asked.who};
-  if (const auto email = parse_email(asked.who); around && email) {
+  if (const auto email = smtp::parse_email(asked.who); around && email) {
     BV_ASSIGN(auto by_address, find_account(*around, tenant, *email));
     if (by_address.is_there()) found = std::move(by_address);
   } else if (around) {

@@ -23,7 +23,7 @@ response mail_page(const visit& at, const std::string& tenant, const std::string
 result<response> send_link(const visit& at) {
   const auto& around = at.around;
   BV_ASSIGN(const auto tenant, at.tenant());
-  const auto email = parse_email(at.field["email"]);
+  const auto email = smtp::parse_email(at.field["email"]);
   if (!email) return mail_page(at, tenant, email.error().message);
   BV_ASSIGN(const auto found, find_account(around, tenant, *email));
   const bool welcome = found.is_there() ? found.he.status == person::status::active : around.chosen.sign_up;

@@ -51,7 +51,7 @@ response second_factor_page(const visit& at, const std::string& pending, const s
 result<response> by_password(const visit& at) {
   const auto& around = at.around;
   BV_ASSIGN(const auto tenant, at.tenant());
-  const auto email = parse_email(at.field["email"]);
+  const auto email = smtp::parse_email(at.field["email"]);
   if (!email) return login_page(at, tenant, email.error().message, 400);
   const auto tries = tries_of(at, login_id(around, tenant, *email));
   for (const auto& [key, allowed] : tries)

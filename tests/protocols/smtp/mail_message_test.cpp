@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-namespace bv::access {
+namespace bv::smtp {
 namespace {
 
 TEST_CASE("mail: no text adds a field or a part") {
@@ -27,4 +27,4 @@ TEST_CASE("mail: plain ASCII stays as it is, so that a link can be copied out of
 }
 
 }  // namespace
-}  // namespace bv::access
+}  // namespace bv::smtp

@@ -35,6 +35,10 @@ bytes to_bytes(capnp::MessageBuilder& message) {
   return bytes(reinterpret_cast<const char*>(all.begin()), all.size());
 }
 
+void read_string(capnp::Text::Reader from, std::string& to) { to.assign(from.begin(), from.size()); }
+
+void read_string(capnp::Data::Reader from, bytes& to) { to.assign(from.asChars().begin(), from.size()); }
+
 error duplicate_key(std::string_view list) {
   return {error_kind::invalid, "duplicate_key", "two elements have the same key", std::string(list)};
 }
@@ -69,6 +73,10 @@ result<void> read_message(bytes_view data, const std::function<void(capnp::Messa
   } catch (const kj::Exception& e) {
     return malformed(e.getDescription().cStr());
   }
+}
+
+result<void> read_message_into(bytes_view data, void* value, void (*read)(capnp::MessageReader&, void* value)) {
+  return read_message(data, [value, read](capnp::MessageReader& message) { read(message, value); });
 }
 
 }  // namespace bv::schema

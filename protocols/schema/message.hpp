@@ -28,6 +28,13 @@ bytes to_bytes(capnp::MessageBuilder& message);
 result<void> read_message(bytes_view data, const std::function<void(capnp::MessageReader&)>& read,
                           std::size_t passes = 1);
 
+/// read_message() for generated code: a std::function for each struct is slow to compile.
+result<void> read_message_into(bytes_view data, void* value, void (*read)(capnp::MessageReader&, void* value));
+
+/// Copies a field. Not inline, because generated code has thousands of calls.
+void read_string(capnp::Text::Reader from, std::string& to);
+void read_string(capnp::Data::Reader from, bytes& to);
+
 error duplicate_key(std::string_view list);
 error unknown_member(std::string_view of);
 
@@ -43,7 +50,9 @@ bytes encode_message(const Value& value) {
 /// The reverse, by the generated read().
 template <class Wire, class Value>
 result<void> decode_message(bytes_view data, Value& value) {
-  return read_message(data, [&](capnp::MessageReader& message) { read(message.getRoot<Wire>(), value); });
+  return read_message_into(data, &value, [](capnp::MessageReader& message, void* into) {
+    read(message.getRoot<Wire>(), *static_cast<Value*>(into));
+  });
 }
 
 }  // namespace bv::schema

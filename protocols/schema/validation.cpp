@@ -101,4 +101,25 @@ bool is_utf8(std::string_view text) {
 
 tl::unexpected<error> not_utf8(std::string_view field) { return breach("not_utf8", "must be valid UTF-8", field); }
 
+bool is_valid_text(std::string_view text, std::uint32_t min, std::uint32_t max) {
+  // A character has at least one byte, so most texts need not be counted.
+  const auto length = min <= 1 && text.size() <= max ? text.size() : characters(text);
+  return min <= length && length <= max && is_utf8(text);
+}
+
+result<void> text_error(std::string_view field, std::string_view text, std::uint32_t min, std::uint32_t max) {
+  const auto length = characters(text);
+  if (length > max) return too_long(field, max, length, "characters");
+  if (length < min && (min > 1 || text.empty())) return too_short(field, min, length, "characters");
+  return not_utf8(field);
+}
+
+result<void> nested_error(const result<void>& inner, std::string_view field) {
+  return failure(inside(inner.error(), field));
+}
+
+result<void> nested_error(const result<void>& inner, std::string_view list, std::size_t index) {
+  return nested_error(inner, element(list, index));
+}
+
 }  // namespace bv::schema

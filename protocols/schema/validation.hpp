@@ -47,4 +47,15 @@ std::size_t characters(std::string_view text);
 bool is_utf8(std::string_view text);
 tl::unexpected<error> not_utf8(std::string_view field);
 
+/// Whether `text` is UTF-8 and has from `min` to `max` characters.
+bool is_valid_text(std::string_view text, std::uint32_t min, std::uint32_t max);
+
+// These return the whole result of validate(). Converting an error to a result at each check is slow to compile.
+
+/// Why is_valid_text() is false.
+result<void> text_error(std::string_view field, std::string_view text, std::uint32_t min, std::uint32_t max);
+/// The error of `inner`, with the field or the list element before its path.
+result<void> nested_error(const result<void>& inner, std::string_view field);
+result<void> nested_error(const result<void>& inner, std::string_view list, std::size_t index);
+
 }  // namespace bv::schema

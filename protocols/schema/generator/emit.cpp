@@ -102,10 +102,8 @@ void define_write(std::string& out, const structure& one) {
 
 std::string read_scalar(const type& of, const std::string& from, const std::string& to) {
   switch (of.of) {
-    case kind::text: return fmt::format("{{ const auto text = {}; {}.assign(text.begin(), text.size()); }}", from, to);
-    case kind::data:
-      return fmt::format(
-          "{{ const auto data = {}; {}.assign(reinterpret_cast<const char*>(data.begin()), data.size()); }}", from, to);
+    case kind::text:
+    case kind::data: return fmt::format("::bv::schema::read_string({}, {});", from, to);
     case kind::enumeration:
     case kind::structure: return fmt::format("read({}, {});", from, to);
     default: return of.instant ? fmt::format("{}.ns = {};", to, from) : fmt::format("{} = {};", to, from);
@@ -121,6 +119,8 @@ std::string read_field(const field& member, const std::string& place) {
     add = fmt::format(
         "{} one; {} if (!{}.insert(std::move(one))) throw ::bv::schema::contract_breach{{duplicate_key({})}};",
         element.cpp, read_scalar(element, "element", "one"), place, string_literal(member.name));
+  else if (element.of == kind::structure || element.of == kind::text)
+    add = read_scalar(element, "element", place + ".emplace_back()");
   else
     add = fmt::format("{} one{{}}; {} {}.push_back(std::move(one));", element.cpp,
                       read_scalar(element, "element", "one"), place);
@@ -166,35 +166,20 @@ std::string length_checks(const field& member, const std::string& value, std::st
   return out;
 }
 
-/// A text has as many bytes as characters, or more: most need not be counted.
-std::string character_checks(const field& member, const std::string& value) {
-  std::string out;
-  const auto name = string_literal(member.name);
-  const auto count = "::bv::schema::characters(" + value + ")";
-  const auto max = member.bounds.max_length, min = member.bounds.min_length;
-  if (max)
-    out += fmt::format(
-        "\n  if ({0}.size() > {1}u && {3} > {1}u) return ::bv::schema::too_long({2}, {1}u, {3}, \"characters\");",
-        value, *max, name, count);
-  if (min && *min == 1)
-    out +=
-        fmt::format("\n  if ({0}.empty()) return ::bv::schema::too_short({1}, 1u, 0u, \"characters\");", value, name);
-  if (min && *min > 1)
-    out += fmt::format("\n  if ({2} < {0}u) return ::bv::schema::too_short({1}, {0}u, {2}, \"characters\");", *min,
-                       name, count);
-  return out;
-}
-
 std::string validate_value(const field& member, const std::string& value) {
   const auto name = string_literal(member.name);
   std::string out;
   switch (member.of.of) {
     case kind::text:
-      out = character_checks(member, value);
-      out += fmt::format("\n  if (!::bv::schema::is_utf8({})) return ::bv::schema::not_utf8({});", value, name);
+      out = fmt::format(
+          "\n  if (!::bv::schema::is_valid_text({0}, {1}u, {2}u)) return ::bv::schema::text_error({3}, {0}, {1}u, "
+          "{2}u);",
+          value, member.bounds.min_length.value_or(0), member.bounds.max_length.value_or(UINT32_MAX), name);
       if (member.bounds.pattern)
-        out += fmt::format("\n  {{ static const ::bv::schema::pattern expected({}); BV_TRY(expected.check({}, {})); }}",
-                           string_literal(*member.bounds.pattern), name, value);
+        out += fmt::format(
+            "\n  {{ static const ::bv::schema::pattern expected({0}); if (!expected.matches({2})) return "
+            "expected.check({1}, {2}); }}",
+            string_literal(*member.bounds.pattern), name, value);
       break;
     case kind::data: out = length_checks(member, value, "bytes"); break;
     case kind::integer:
@@ -208,10 +193,9 @@ std::string validate_value(const field& member, const std::string& value) {
             value, member.of.cpp, *max, name);
       break;
     case kind::structure:
-      out = fmt::format(
-          "\n  if (auto checked = validate({}); !checked) return ::bv::failure(::bv::schema::inside(checked.error(), "
-          "{}));",
-          value, name);
+      out =
+          fmt::format("\n  if (auto checked = validate({}); !checked) return ::bv::schema::nested_error(checked, {});",
+                      value, name);
       break;
     case kind::list: {
       out = length_checks(member, value, "elements");
@@ -219,8 +203,7 @@ std::string validate_value(const field& member, const std::string& value) {
       if (element.of == kind::structure)
         out += fmt::format(
             "\n  {{ std::size_t i = 0; for (const auto& element : {}) {{ if (auto checked = validate(element); "
-            "!checked) return "
-            "::bv::failure(::bv::schema::inside(checked.error(), ::bv::schema::element({}, i))); ++i; }} }}",
+            "!checked) return ::bv::schema::nested_error(checked, {}, i); ++i; }} }}",
             value, name);
       if (element.of == kind::text)
         out += fmt::format(
@@ -241,7 +224,7 @@ void define_validate(std::string& out, const structure& one) {
     for (std::size_t i = 0; i < one.fields.size(); ++i)
       out += fmt::format(
           "    case {0}: if (auto checked = validate(std::get<{0}>(value)); !checked) return "
-          "::bv::failure(::bv::schema::inside(checked.error(), {1})); break;\n",
+          "::bv::schema::nested_error(checked, {1}); break;\n",
           i, string_literal(one.fields[i].name));
     out += "  }\n";
   } else {

@@ -104,6 +104,7 @@ TEST_CASE("generated: validate names the path and the limit") {
   CHECK(breach(cart::command(cart::add_item{"MUG-1", 0})) == "below_min addItem.quantity");
   CHECK(breach(cart::command(cart::add_item{"MUG-1", 1001})) == "above_max addItem.quantity");
   CHECK(breach(cart::command(cart::add_item{"", 1})) == "too_short addItem.sku");
+  CHECK(breach(cart::command(cart::add_item{"\x80", 1})) == "not_utf8 addItem.sku");
   CHECK(breach(cart::command(cart::add_item{std::string(65, 'a'), 1})) == "too_long addItem.sku");
   CHECK(breach(cart::command(cart::add_item{"no spaces", 1})) == "pattern_mismatch addItem.sku");
   CHECK(breach(cart::command(cart::add_item{"MUG-1\n", 1})) == "pattern_mismatch addItem.sku");

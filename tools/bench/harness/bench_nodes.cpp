@@ -156,16 +156,22 @@ result<std::uint64_t> bench_nodes::events_of_cluster() {
 
 result<std::vector<std::string>> bench_nodes::leaders() {
   std::vector<std::string> all;
+  // The other nodes report a killed node as the leader until they notice its loss.
+  const auto is_running = [&](const std::string& name) {
+    for (std::size_t i = 0; i < nodes_.size(); ++i)
+      if (nodes_[i].name() == name) return nodes_[i].pid() != 0;
+    return false;
+  };
   BV_TRY(await("all shards are led", [&]() -> result<bool> {
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
       if (nodes_[i].pid() == 0) continue;
       const auto seen = nodes_[i].look_at_cluster(one_look);
-      if (!seen) continue;
+      if (!seen) return false;
       all.clear();
       for (const auto& one : seen->shards) all.push_back(one.leader);
-      return std::ranges::none_of(all, &std::string::empty);
+      if (!std::ranges::all_of(all, is_running)) return false;
     }
-    return false;
+    return !all.empty();
   }));
   return all;
 }

@@ -27,7 +27,7 @@ class bench_nodes {
   [[nodiscard]] result<std::vector<double>> cpu_seconds();
   /// Events in the log of all shards that clients caused, once all nodes have the same and no more come.
   result<std::uint64_t> events_at_rest();
-  /// Who leads each shard, as some node knows that is up; once all are led.
+  /// The leader of each shard. Waits until every running node reports a running leader for every shard.
   result<std::vector<std::string>> leaders();
   result<void> stop();
 

@@ -9,6 +9,7 @@ const worker = "shared/worker.ts";
 const licences: Plugin = {
   name: "licences",
   generateBundle() {
+    // oxlint-disable-next-line no-control-regex -- the id of a virtual module begins with \0
     const folders = new Set([...this.getModuleIds()].flatMap((id) => id.match(/^[^\0].*\/node_modules\/(@[^/]+\/)?[^/]+/)?.[0] ?? []));
     const texts = [...folders].sort().map((folder) => {
       const { name, license } = JSON.parse(readFileSync(`${folder}/package.json`, "utf8")) as { name: string; license: string };

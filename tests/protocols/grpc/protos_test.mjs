@@ -42,7 +42,7 @@ for (const [name, server] of Object.entries({ shop: node, mirror })) {
     await eventually("all are answered", () => messages.length > Object.keys(compiled).length);
     assert.equal(messages.pop().errorResponse.errorCode, grpc.status.NOT_FOUND);
     const varint = (n) => (n < 128 ? [n] : [n & 127 | 128, ...varint(n >> 7)]);
-    const told = [...new Set(messages.flatMap((one) => one.fileDescriptorResponse.fileDescriptorProto.toReversed()))].map((text) => Buffer.from(text, "base64"));
+    const told = [...new Set(messages.flatMap((one) => [...one.fileDescriptorResponse.fileDescriptorProto].reverse()))].map((text) => Buffer.from(text, "base64"));
     assert.deepEqual(await filesOf(put(`${name}.binpb`, Buffer.concat(told.flatMap((one) => [Buffer.from([10, ...varint(one.length)]), one])))), compiled);
   });
 }

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { eventually, library, serve, startNode } from "./node.mjs";
 
+URL.parse ??= (...parts) => (URL.canParse(...parts) ? new URL(...parts) : null); // oidc-provider needs it, and Node 18 lacks it
 const jose = await library("jose"), { default: Provider } = await library("oidc-provider");
 const algorithms = ["RS256", "PS256", "ES256", "EdDSA"];
 const urlOf = (server) => `http://127.0.0.1:${server.address().port}`;

@@ -104,7 +104,8 @@ export class Visitor {
   async go(url, fields) {
     const headers = { cookie: [...this.cookies].map((pair) => pair.join("=")).join("; "), origin: this.node.url };
     const answer = await fetch(new URL(url, this.node.url), { redirect: "manual", headers, ...(fields && { method: "POST", body: new URLSearchParams(fields) }) });
-    for (const cookie of answer.headers.getSetCookie()) this.cookies.set(...cookie.split(";")[0].split("="));
+    // Debian's Node 18 lacks getSetCookie(). The node's cookies contain no comma.
+    for (const cookie of answer.headers.get("set-cookie")?.split(", ") ?? []) this.cookies.set(...cookie.split(";")[0].split("="));
     [this.status, this.page] = [answer.status, await answer.text()];
     const next = answer.headers.get("location");
     return next?.startsWith("/") ? this.go(next) : next && new URL(next);

@@ -31,7 +31,7 @@ test("a token's function is asked before each attempt", async () => {
 
 test("a guest's cookie is his cart, also from Node", async () => {
   const greeted = await fetch(`${proxy.url}/auth/guest`, { method: "POST", headers: { Origin: proxy.url } });
-  const guest = connect({ url: proxy.url, cookie: greeted.headers.getSetCookie()[0].split(";")[0] });
+  const guest = connect({ url: proxy.url, cookie: greeted.headers.get("set-cookie").split(";")[0] });
   assert.match(accepted(await guest.ask("cart", "addItem", { sku: "MUG-1" })).id, /^guest-/);
   assert.equal((await guest.query("ListSagas")).ok, false);
 });

@@ -24,6 +24,13 @@ if get_option('mutants')
   add_project_arguments('-DBV_MUTANTS', language: 'cpp')
 endif
 
+# With -Dunity=on a library is one compilation unit, so there are few. The default build is -O1, and libraries that
+# no command passes through take `cpp_args: cold`. docs/building.md describes the kinds of build.
+level = not alone and get_option('optimization') == '0' ? '2' : get_option('optimization')
+instrumented = get_option('b_sanitize') != 'none' or get_option('b_coverage') or get_option('mutants')
+build_kind = instrumented ? 'instrumented' : {'1': 'default', '2': 'release', '3': 'release'}.get(level, 'debug')
+cold = level == '1' ? ['-Og'] : []
+
 root_inc = include_directories('.')
 
 # CAF, zint, doctest and RapidCheck ship no pkg-config file; tl::expected is headers only.
@@ -59,36 +66,18 @@ subdir('protocols/schema')
 subdir('storage')
 subdir('actors/replication')
 subdir('actors/runtime')
-subdir('sagas/engine')
 subdir('actors/common')
-subdir('sagas/processor')
-subdir('protocols')
+subdir('sagas')
 subdir('sim')
 subdir('actors/domains')
-subdir('tools/server/node')
-subdir('tools/server/processes')
-subdir('tools/cli/admin')
-subdir('tools/server/lua/interpreter')
-subdir('tools/cli/sim')
-subdir('tools/repl/simulated')
-subdir('tools/repl/terminal')
-subdir('tools/server/lua/defined')
-subdir('tools/repl/embedded')
-subdir('tools/cli/client')
-subdir('tools/cli/sdk')
-subdir('tools/server/remote')
-subdir('web')
-subdir('tools/server/program')
-subdir('tools/cli/bv')
+subdir('protocols')
 subdir('include/bitvelocity')
-subdir('tools/cli/library')
+subdir('tools/cli/sdk')
+subdir('web')
+subdir('tools')
 
 if alone
-  subdir('tools/bench')
-  subdir('tools/chaos')
-  subdir('tools/cli/new')
-  subdir('tools/cli/bv/own')
-  bv = executable('bv', bv_sources, dependencies: [bv_program_dep, jemalloc_dep], install: true)
+  bv = executable('bv', bv_sources, cpp_args: cold, dependencies: [bench_dep, jemalloc_dep], install: true)
 endif
 if tested
   subdir('tests')

@@ -1,6 +1,9 @@
-base_lib = static_library('base',
-  'assert.cpp', 'base64url.cpp', 'text/csv.cpp', 'ean13.cpp', 'entity_key.cpp', 'hash.cpp', 'text/html.cpp', 'mutation.cpp', 'result.cpp', 'sha256.cpp', 'text/text_file.cpp', 'time.cpp',
+base_sources = files(
+  'assert.cpp', 'base64url.cpp', 'ean13.cpp', 'entity_key.cpp', 'hash.cpp', 'mutation.cpp', 'result.cpp',
+  'sha256.cpp', 'time.cpp',
   'config/form.cpp', 'config/listen_address.cpp', 'config/texts.cpp',
-  include_directories: root_inc, dependencies: [fmt_dep, xxhash_dep, dependency('libcrypto')])
+  'text/csv.cpp', 'text/html.cpp', 'text/text_file.cpp',
+)
 
-configure_file(output: 'version.hpp', configuration: {'BV_VERSION': '"' + meson.project_version() + '"'})
+configure_file(output: 'version.hpp',
+  configuration: {'BV_VERSION': '"' + meson.project_version() + '"', 'BV_BUILD_KIND': '"' + build_kind + '"'})

@@ -1,3 +1,11 @@
+# Folders add their files to these compilation units; each unit may use those above it.
+client_sources = []  # what the client library is made of: neither RocksDB nor CAF
+http_sources = []    # the edge, HTTP, REST and WebSocket
+links_sources = []   # RPC's server, the admin socket, outgoing HTTP and the links between nodes
+typed_sources = []   # GraphQL and gRPC
+access_sources = []  # authentication, and the outside services
+embedded_files = []  # generated; they contain the build directory's path, so ccache never has them
+
 # What protocols are made with.
 subdir('local')
 subdir('edge')
@@ -15,32 +23,63 @@ protocols = [
   'grpc',
   'rpc',
   'admin',
+  'smtp',
   'access',
   'webhook',
   'notifications',
   'stripe',
 ]
 
-protocol_deps = []
+protocol_sources = []
+protocol_needs = []
 protocol_tests = {}
 spoken = ''
 foreach protocol : protocols
-  sources = []  # protocol.cpp, and what it needs
+  sources = []  # protocol.cpp; a small protocol lists all its files here
   tests = []
-  needs = []
+  needs = []    # third-party libraries of `sources`
   subdir(protocol)
-  if sources.length() == 0
-    continue
+  if sources.length() > 0
+    protocol_sources += sources
+    protocol_needs += needs
+    protocol_tests += {protocol: tests}
+    spoken += 'BV_PROTOCOL(' + protocol + ')\n'
   endif
-  protocol_deps += declare_dependency(dependencies: needs, link_with: static_library(protocol + '_protocol', sources,
-    include_directories: root_inc, dependencies: [edge_dep, needs]))
-  protocol_tests += {protocol: tests}
-  spoken += 'BV_PROTOCOL(' + protocol + ')\n'
 endforeach
-
 configure_file(output: 'protocol_names.inc', input: 'protocol_names.inc.in', configuration: {'protocols': spoken})
-protocols_lib = static_library('protocols', 'protocols.cpp', include_directories: root_inc, dependencies: [edge_dep, protocol_deps])
-protocols_dep = declare_dependency(link_with: protocols_lib, include_directories: root_inc, dependencies: [edge_dep, protocol_deps])
 
 # Between the nodes of a cluster.
 subdir('cluster')
+
+client_needs = [schema_dep, capnp_rpc_dep, kj_tls_dep, openssl_dep, threads_dep]
+client_dep = declare_dependency(sources: rpc_schema[0], dependencies: client_needs,
+  link_with: static_library('client', client_sources, cpp_args: kj_args, dependencies: client_needs))
+
+http_needs = [client_dep, runtime_dep, boost_dep, nghttp2_dep, zlib_dep]
+http_dep = declare_dependency(dependencies: http_needs, link_with: [
+  static_library('http', http_sources, cpp_args: http_args, cpp_pch: 'http/pch/http_pch.h', dependencies: http_needs),
+  static_library('embedded_files', embedded_files, cpp_args: cold, dependencies: http_needs)])
+
+links_dep = declare_dependency(dependencies: http_dep,
+  link_with: static_library('links', links_sources, cpp_args: http_args + kj_args, dependencies: http_dep))
+
+typed_dep = declare_dependency(dependencies: http_dep,
+  link_with: static_library('typed', typed_sources, dependencies: http_dep))
+
+access_needs = [links_dep, identity_dep, notifications_dep, webhooks_dep]
+access_dep = declare_dependency(dependencies: access_needs, link_with: static_library('access', access_sources,
+  dependencies: [access_needs, icu_dep, zint_dep, dependency('libargon2'), dependency('libcurl')]))
+
+protocol_needs += [access_dep, typed_dep]
+protocols_dep = declare_dependency(dependencies: protocol_needs,
+  link_with: static_library('protocols', protocol_sources, 'protocols.cpp', cpp_args: cold, dependencies: protocol_needs))
+
+# For others: `meson install` gives them one library, its two headers, and a pkg-config file. The rest is hidden.
+json_client_lib = static_library('json_client', json_client_source, link_with: log_cursor_lib, cpp_args: kj_args,
+  dependencies: client_dep)
+json_client_dep = declare_dependency(link_with: json_client_lib, dependencies: client_dep)
+client_library = shared_library('bitvelocity-client', objects: json_client_lib.extract_all_objects(recursive: false),
+  version: meson.project_version(), link_with: log_cursor_lib, link_args: '-Wl,--exclude-libs,ALL',
+  dependencies: client_dep, install: true)
+import('pkgconfig').generate(client_library, name: 'bitvelocity-client', description: 'Talks to BitVelocity nodes',
+  subdirs: 'bitvelocity')

@@ -1,3 +1,5 @@
+sim_sources = []
+
 # In the order of README.md: each folder includes only from those above it.
 subdir('plan')
 subdir('trace')
@@ -6,3 +8,6 @@ subdir('world')
 subdir('run')
 subdir('record')
 subdir('hunt')
+
+sim_lib = static_library('sim', sim_sources, dependencies: [sagas_dep, caf_dep, boost_dep, toml_dep])
+sim_dep = declare_dependency(link_with: sim_lib, dependencies: sagas_dep)

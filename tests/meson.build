@@ -1,10 +1,21 @@
 # Mirrors the folders; each subdir makes one executable, with `dependencies: [test_dep, …]`, and registers it
 # with the folder's name as its suite.
-# A test's own code takes far longer to compile than to run, most of all beside sanitizers.
+# A test's own code takes far longer to compile than to run.
 test_dep = declare_dependency(
-  compile_args: ['-DDOCTEST_CONFIG_SUPER_FAST_ASSERTS'] + (get_option('b_sanitize') == 'none' ? [] : ['-Og']),
-  link_whole: static_library('test_main', 'main.cpp', include_directories: root_inc),
-  link_with: base_lib, dependencies: [rapidcheck_dep, threads_dep])
+  compile_args: ['-DDOCTEST_CONFIG_SUPER_FAST_ASSERTS', '-Og'],
+  link_whole: static_library('test_main', 'main.cpp', cpp_args: '-Og', include_directories: root_inc),
+  link_with: static_library('test_roots', 'roots.cpp', include_directories: root_inc, cpp_args: [
+    '-DBV_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
+    '-DBV_BUILD_ROOT="@0@"'.format(meson.project_build_root())]),
+  dependencies: [schema_dep, rapidcheck_dep, threads_dep])
+
+# Node 18 has the global `crypto` only with this option.
+test_environment = environment()
+test_environment.append('NODE_OPTIONS', '--experimental-global-webcrypto', separator: ' ')
+add_test_setup('default', env: test_environment, is_default: true)
+
+# At -Og, GCC 12 reports an uninitialized variable inside std::jthread.
+jthread_args = ['-Wno-maybe-uninitialized']
 
 subdir('base')
 subdir('protocols/schema')
@@ -14,7 +25,7 @@ subdir('actors/runtime')
 subdir('sagas/engine')
 subdir('actors/common')
 subdir('sagas/processor')
-
+subdir('actors/domains')
 
 subdir('protocols/local')
 subdir('protocols/edge')
@@ -45,7 +56,7 @@ endif
 # A protocol's may lie in its folder.
 foreach name, files : protocol_tests
   if files.length() > 0
-    test(name, executable(name + '_test', files, include_directories: root_inc, dependencies: [test_dep, protocols_dep]),
+    test(name, executable(name + '_test', files, include_directories: root_inc, dependencies: [test_dep, protocols_dep, web_files_dep]),
       suite: 'protocols/' + name, timeout: 120)
   endif
 endforeach
@@ -54,7 +65,7 @@ endforeach
 foreach name, files : domain_tests
   if files.length() > 0
     test(name, executable(name + '_test', files, include_directories: root_inc,
-      dependencies: [test_dep, domains_dep, saga_world_dep, sim_turns_dep, sim_run_dep, caf_dep, boost_dep]),
+      dependencies: [test_dep, domains_dep, saga_world_dep, sim_dep, caf_dep, boost_dep]),
       suite: 'actors/' + name, timeout: 240)
   endif
 endforeach

@@ -3,10 +3,11 @@
 
     tools/build_progress.py FOLDER [TARGET ...]
 """
-import os
 import subprocess
 import sys
 import time
+
+from builds import compile_jobs, timed_build_environment
 
 STEP = "step: "
 COMPILED = STEP + "Compiling"  # the other steps take no time beside these
@@ -23,10 +24,10 @@ def progress(done: int, total: int, elapsed_s: float) -> str:
 
 
 def build(folder: str, targets: list[str]) -> int:
-    ninja = ["ninja", "-C", folder, "-j", str(len(os.sched_getaffinity(0)))]
-    environment = {**os.environ, "NINJA_STATUS": STEP}
+    ninja = ["ninja", "-C", folder, "-j", str(compile_jobs())]
+    environment = {**timed_build_environment(), "NINJA_STATUS": STEP}
     # A dry run sees nothing behind build files that have to be made anew. What fails here is told by the real run.
-    subprocess.run([*ninja, "build.ninja"], capture_output=True)
+    subprocess.run([*ninja, "build.ninja"], env=environment, capture_output=True)
     total = subprocess.run([*ninja, "-n", *targets], env=environment, capture_output=True, text=True).stdout.count(COMPILED)
     erase = "\r\x1b[K" if sys.stdout.isatty() else ""
     began, done = time.monotonic(), 0

@@ -1,13 +1,13 @@
 """What tools/tidy knows of this project: its layers, who may see which library, and what no code says."""
 import re
 
-# A folder may include only what has a lower rank (or itself). `*` stands for one folder name: `actors/*` are the domains.
+# A folder may include only what has a lower rank (or itself). `*` stands for one folder name: `actors/domains/*` are the domains.
 LAYERS = ["base", "protocols/schema", "storage", "actors/replication", "actors/runtime", "sagas/engine", "actors/common", "sagas/processor",
-          "protocols/*", "sim", "actors/*", "actors", "include/bitvelocity", "tools", "tests"]
+          "sim", "actors/domains/*", "actors/domains", "protocols/*", "include/bitvelocity", "tools", "tests"]
 # Beyond the ranks: pairs that the order alone would permit.
 FORBIDDEN_EDGES = [
     ("actors/common", "sagas/engine", "rules are written with it, and they are pure functions"),
-    ("actors/*", "protocols/*", "a domain is the same on every wire, and knows none"),
+    ("protocols/*", "sim", "a protocol runs without the simulator"),
 ]
 # (folder, folder): what includes from one that the build comes to later, and why it may.
 UPWARDS = {("protocols/schema/generator", "protocols/schema"): "the words of contracts' annotations are made before the generator"}
@@ -18,10 +18,13 @@ DOMAIN_KNOWN_IN = {
     "tools/cli/client": "the ledger's own commands",
     "tools/cli/library": "people and their logins are in every program",
 }
+# Every program has the contracts of these domains, so any folder above the domains may include them.
+PLATFORM_DOMAINS = ["identity", "notifications", "webhooks"]
 
 # Sources that no build file names, and who builds them.
 BUILT_ELSEWHERE = {"protocols/rpc/example/*": "tests/e2e/client_library_test.py, as a user does",
-                   "tests/e2e/client_driver.cpp": "tests/e2e/client_library_test.py, with the installed library"}
+                   "tests/e2e/client_driver.cpp": "tests/e2e/client_library_test.py, with the installed library",
+                   "docs/examples/remote/*": "a node reads this contract when it starts"}
 
 # Third-party headers and the only layers, or folders, that may see them; the tests of such a layer may too.
 LIBRARIES = [
@@ -32,7 +35,7 @@ LIBRARIES = [
     (re.compile(r"^nghttp2/"), "nghttp2", ["protocols/http"]),
     (re.compile(r"^(kj/async|kj/compat|capnp/(rpc|ez-rpc|capability|serialize-async))"), "KJ's event loop and RPC", ["protocols/rpc"]),
     (re.compile(r"^(CLI/|toml)"), "the command line's and the config's libraries", ["tools/cli/bv", "tools/cli/sdk", "tools/server/node", "sim/plan"]),
-    (re.compile(r"^(lua|lauxlib|lualib)\.h"), "Lua", ["tools/repl"]),
+    (re.compile(r"^(lua|lauxlib|lualib)\.h"), "Lua", ["tools/server/lua", "tools/repl/simulated", "tools/repl/terminal"]),
     (re.compile(r"^histedit\.h"), "libedit", ["tools/repl/terminal"]),
     (re.compile(r"^prometheus/"), "prometheus-cpp", ["protocols/*", "tools/server/node"]),
     (re.compile(r"^(doctest|rapidcheck)"), "test libraries", ["tests", "include/bitvelocity"]),
@@ -42,11 +45,12 @@ PURE = ["actors/common/*", "actors/domains/*/rules/*", "actors/domains/*/views/*
 NO_MACHINE = [*PURE, "actors/domains/*/sagas/*", "sagas/processor/*"]
 IMPURE = re.compile(r"^(thread|mutex|atomic|condition_variable|future|fstream|iostream|filesystem|random|ctime|"
                     r"unistd\.h|sys/.*|spdlog/.*|boost/.*|rocksdb/.*)$")
-CALLERS = re.compile(r"^(sagas|sim|protocols/(?!schema/)\w+|actors/\w+/(sagas|sim))/")
+CALLERS = re.compile(r"^(sagas|sim|protocols/(?!schema/)\w+|actors/domains/\w+/(sagas|sim))/")
+SIMULATION = re.compile(r"^(sim/|actors/domains/\w+(/sim/|_simulation\.hpp))")
 
 # What the simulator runs must take time and chance from its seams.
 DETERMINISTIC = ["base", "protocols/schema", "storage", "actors/replication", "actors/runtime", "sagas/engine", "actors/common", "sagas/processor",
-                 "actors/*"]
+                 "actors/domains/*"]
 CALLS = [
     ("clock", re.compile(r"\bchrono::(system|steady|high_resolution)_clock\b|\bgettimeofday\s*\(|"
                          r"\bclock_gettime\s*\(|\bstd::time\s*\("), "reads a clock: take runtime::clock", DETERMINISTIC),

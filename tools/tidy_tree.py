@@ -7,7 +7,7 @@ SKIPPED_FOLDERS = {"node_modules", "__pycache__", "golden", "third_party", "temp
 GENERATED = ("web/dist/", "web/shared/client.ts")  # web/README.md
 CPP = {".cpp", ".hpp", ".h", ".cc"}
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<])([^">]+)[">]')
-DOMAIN = re.compile(r"actors/(\w+?)(?:/|_(?:aggregates|scenarios)\.hpp$)")  # the build makes actors/NAME_aggregates.hpp and the like of a domain
+DOMAIN = re.compile(r"actors/domains/(\w+?)(?:/|_(?:aggregates|simulation)\.hpp$)")  # the build generates these two headers for a domain
 ALLOW = re.compile(r"tidy-allow: ([\w-]+): \S")
 
 
@@ -42,24 +42,26 @@ class Source:
 def domain_of(name):
     """`commerce` for all that lies in actors/domains/commerce, None for what is no domain's."""
     found = DOMAIN.match(name)
-    return found.group(1) if found and "actors/" + found.group(1) not in LAYERS else None
+    return found.group(1) if found else None
 
 
 def layer_of(name):
     """`actors/domains/commerce/rules/cart.cpp` is of layer `actors/domains/commerce`, but its tests are tests, as a protocol's; `tools/server/node/config/config.cpp` is of `tools/server/node`."""
     if domain := domain_of(name):
-        return "tests/actors" if name.startswith(f"actors/{domain}/tests/") else f"actors/{domain}"
+        return "tests/actors" if name.startswith(f"actors/domains/{domain}/tests/") else f"actors/domains/{domain}"
     parts = name.split("/")[:-1]
     if not parts:
         return ""
     if parts[0] == "protocols" and parts[2:3] == ["tests"]:
         return "tests/protocols"
+    if parts[:2] in (["tools", "server"], ["tools", "cli"], ["tools", "repl"]):
+        return "/".join(parts[:3])
     return parts[0] if parts[0] in ("base", "storage", "sim") else "/".join(parts[:2])
 
 
 def drawn_as(layer, names):
-    """The box of a layer in the drawing of the folders: its own, that of its kind (`actors/*`), or the one of all above it."""
-    return next((name for name in (layer, layer.split("/")[0] + "/*", layer.split("/")[0]) if name in names), None)
+    """The box of a layer in the drawing of the folders: its own, that of its kind (`actors/domains/*`), or the one of all above it."""
+    return next((name for name in (layer, folder_of(layer) + "/*", layer.split("/")[0]) if name in names), None)
 
 
 def reached(arrows, start):
@@ -90,8 +92,8 @@ def unit_of(name):
     domain = domain_of(name)
     if not domain:
         return folder_of(name)
-    part = name.split("/")[2:][:1]
-    return f"actors/{domain}/{part[0]}" if part and part[0] in ("sagas", "sim", "tests", "domain.cpp") else f"actors/{domain}"
+    part = name.split("/")[3:][:1]
+    return f"actors/domains/{domain}" + (f"/{part[0]}" if part and part[0] in ("sagas", "sim", "tests", "domain.cpp") else "")
 
 
 def mirrored(name):
@@ -99,7 +101,7 @@ def mirrored(name):
     actors/domains/commerce/rules/cart.cpp and actors/domains/commerce/tests/cart_test.cpp."""
     stem = re.sub(r"(_test)?\.cpp$", "", name.removeprefix("tests/")).replace("/tests/", "/")
     domain = domain_of(name)
-    return f"actors/{domain}/{stem.rpartition('/')[2]}" if domain else stem
+    return f"actors/domains/{domain}/{stem.rpartition('/')[2]}" if domain else stem
 
 
 def rank_of(layer):
@@ -127,7 +129,7 @@ def read_tree(root):
     kept = []
     for path in sorted(root.rglob("*")):
         parts = path.relative_to(root).parts
-        if any(p in SKIPPED_FOLDERS or p.startswith("build") or (p.startswith(".") and p != ".ci") for p in parts):
+        if parts[0].startswith("build") or any(p in SKIPPED_FOLDERS or (p.startswith(".") and p != ".ci") for p in parts):
             continue
         if not path.is_file() or path.is_symlink() or "/".join(parts).startswith(GENERATED):
             continue
@@ -137,6 +139,17 @@ def read_tree(root):
     return kept
 
 
+def strings_of(expression: str, code: str) -> list[str]:
+    """The strings of a Meson expression. A variable stands for the list that `code` assigns to it or iterates it over."""
+    strings = []
+    for text, variable in re.findall(r"'([^']+)'|(\w+)", expression):
+        if text:
+            strings.append(text)
+        elif found := re.search(rf"foreach {variable} : (.+)|^{variable} = (\[[^]]*|.+)", code, re.M):
+            strings += strings_of(found.group(1) or found.group(2), code)
+    return strings
+
+
 def build_order(sources):
     """{folder: place} of those with a build file, in the order in which `subdir` comes to them; a folder comes after those inside it."""
     code = {folder_of(source.name): re.sub(r"#.*", "", source.text) for source in sources if source.name.endswith("meson.build")}
@@ -144,10 +157,7 @@ def build_order(sources):
 
     def visit(folder):
         for named in re.findall(r"\bsubdir\(([^)]+)\)", code[folder]):
-            words = named
-            while found := re.search(rf"foreach {words} : (.+)|^{words} = (\[[^]]*|.+)", code[folder], re.M) if re.fullmatch(r"\w+", words) else None:
-                words = found.group(1) or found.group(2)  # a variable, and the list that it walks through
-            for inner in re.findall(r"'([^']+)'", words):
+            for inner in strings_of(named, code[folder]):
                 if (path := f"{folder}/{inner}".lstrip("/")) in code:
                     visit(path)
         order.setdefault(folder, len(order))

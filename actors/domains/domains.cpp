@@ -4,16 +4,24 @@
   namespace bv::name {  \
   bv::domain domain();  \
   }
+#define BV_SIMULATED_DOMAIN(name)                  \
+  namespace bv::name {                             \
+  bv::domain domain();                             \
+  std::shared_ptr<const sim::playbook> playbook(); \
+  }
 #include "actors/domains/domain_names.inc"
 #undef BV_DOMAIN
+#undef BV_SIMULATED_DOMAIN
 
 namespace bv {
 
 domain_list all_domains() {
   std::vector<domain> all;
 #define BV_DOMAIN(name) all.push_back(name::domain());
+#define BV_SIMULATED_DOMAIN(name) all.push_back(name::domain().simulated(name::playbook()));
 #include "actors/domains/domain_names.inc"
 #undef BV_DOMAIN
+#undef BV_SIMULATED_DOMAIN
   return std::make_shared<const std::vector<domain>>(std::move(all));
 }
 

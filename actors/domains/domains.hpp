@@ -4,7 +4,7 @@
 
 namespace bv {
 
-/// The domains that actors/domains/meson.build lists, in that order.
+/// The domains that actors/domains/meson.build lists, in that order, each with its simulation code.
 domain_list all_domains();
 
 }  // namespace bv

@@ -10,22 +10,29 @@ domains = [
 ]
 
 if not alone
-  domains = ['identity', 'webhooks']  # the platform's own
+  domains = ['identity', 'notifications', 'webhooks']  # the platform's own
 endif
 
+domain_libs = []
 domain_deps = []
+simulation_deps = []
 domain_tests = {}
-listed = ''
-foreach domain : domains
-  # For what makes a contract of NAME.capnp: contracts += custom_target(NAME + '.capnp', input: NAME + '.capnp', kwargs: contract)
-  contracts = []
-  aggregates = []  # NAME.capnp, rules/NAME.cpp and tests/NAME_test.cpp each
-  rules = []       # pure functions, and the read models
-  sources = []     # domain.cpp, its sagas, and what the simulator has to know
-  scenarios = []   # *.toml that the program brings along
-  tests = []       # of the rules and read models
+simulated = []
+# A domain is built after the domains in its `needs`. The program hosts them in the order above.
+foreach domain : ['identity', 'webhooks'] + domains
+  if is_variable(domain + '_dep')
+    continue
+  endif
+
+  # The domain's meson.build fills these lists.
+  aggregates = []   # contracts/NAME.capnp, rules/NAME.cpp and tests/NAME_test.cpp each
+  contracts = []    # from contracts/meson.build
+  sources = []      # domain.cpp, other rules, read models and sagas
+  sim_sources = []  # sim/playbook.cpp, invariants, workloads and mutants
+  scenarios = []    # *.toml that the program includes
+  tests = []        # of the rules and read models
   saga_tests = []
-  sim_tests = []   # of what the simulator has to know
+  sim_tests = []    # of sim_sources
   needs = []
   subdir(domain)
 
@@ -34,42 +41,48 @@ foreach domain : domains
   foreach name : aggregates
     declarations += 'std::unique_ptr<runtime::aggregate_type> make_' + name + '();\n'
     registrations += '  all.push_back(make_' + name + '());\n'
-    rules += files(domain / 'rules' / name + '.cpp')
+    sources += files(domain / 'rules' / name + '.cpp')
     tests += files(domain / 'tests' / name + '_test.cpp')
   endforeach
   made = {'domain': domain, 'declarations': declarations, 'registrations': registrations}
   configure_file(input: 'aggregates.hpp.in', output: domain + '_aggregates.hpp', configuration: made)
-  rules += configure_file(input: 'aggregates.cpp.in', output: domain + '_aggregates.cpp', configuration: made)
+  sources += configure_file(input: 'aggregates.cpp.in', output: domain + '_aggregates.cpp', configuration: made)
 
-  if scenarios.length() > 0
-    configure_file(input: 'scenarios.hpp.in', output: domain + '_scenarios.hpp', configuration: made)
-    sources += custom_target(domain + '-scenarios', input: scenarios, output: domain + '_scenarios.cpp',
-      command: [embed_scenarios, '@OUTPUT@', domain, '@INPUT@'])
-  endif
-
-  # As in protocols/schema: whoever includes a contract is compiled again for it, and nobody else.
+  # As in protocols/schema: a changed contract recompiles only the units that include it.
   headers = []
-  generated = []
-  foreach one : contracts
-    headers += [one[0], one[2], one[3]]
-    generated += [one[1], one[4]]
+  foreach generated : contracts
+    headers += [generated[0], generated[2], generated[3]]
+    sources += [generated[1], generated[4]]
   endforeach
-  all_made = custom_target(domain + '-contracts-made', input: headers + [contracts_made], output: domain + '_contracts_made.h',
-    command: ['sh', '-c', 'test -e "$0" || : > "$0"', '@OUTPUT@'])
-  contracts_lib = generated.length() == 0 ? [] : static_library(domain + '_contracts', generated, all_made, include_directories: root_inc,
-    dependencies: schema_dep)
-  rules_lib = static_library(domain + '_rules', rules, all_made, cpp_args: whole_events, include_directories: root_inc,
-    link_with: contracts_lib, dependencies: [actors_common_dep, needs])
-  domain_lib = static_library(domain, sources, all_made, include_directories: root_inc, link_with: [rules_lib, contracts_lib],
-    dependencies: [processor_dep, sim_record_dep, sim_hunt_dep, needs])
-  domain_dep = declare_dependency(link_with: [domain_lib, rules_lib, contracts_lib], include_directories: root_inc, sources: all_made,
-    dependencies: [actors_common_dep, processor_dep, sim_record_dep])
+  all_made = custom_target(domain + '-contracts-made', input: headers + [contracts_made],
+    output: domain + '_contracts_made.h', command: ['sh', '-c', 'test -e "$0" || : > "$0"', '@OUTPUT@'])
+
+  domain_lib = static_library(domain, sources, all_made, cpp_args: whole_events, dependencies: [sagas_dep, needs])
+  domain_dep = declare_dependency(link_with: domain_lib, sources: all_made, dependencies: [sagas_dep, needs])
   set_variable(domain + '_dep', domain_dep)
+  domain_libs += domain_lib
   domain_deps += domain_dep
   domain_tests += {domain: tests, domain + '_sagas': saga_tests, domain + '_sim': sim_tests}
-  listed += 'BV_DOMAIN(' + domain + ')\n'
+
+  # The simulation code is a library of its own, which the program adds to the domain (domains.cpp).
+  if sim_sources.length() > 0
+    configure_file(input: 'simulation.hpp.in', output: domain + '_simulation.hpp', configuration: made)
+    sim_sources += custom_target(domain + '-scenarios', input: scenarios, output: domain + '_scenarios.cpp',
+      command: [embed_scenarios, '@OUTPUT@', domain, '@INPUT@'])
+    simulation_deps += declare_dependency(dependencies: [domain_dep, sim_dep],
+      link_with: static_library(domain + '_sim', sim_sources, cpp_args: cold, dependencies: [domain_dep, sim_dep, needs]))
+    simulated += domain
+  elif scenarios.length() > 0
+    error('actors/domains/' + domain + ' lists scenarios: add sim/playbook.cpp to its sim_sources (docs/domain.md)')
+  endif
 endforeach
 
-configure_file(output: 'domain_names.inc', input: 'domain_names.inc.in', configuration: {'domains': listed})
-domains_lib = static_library('domains', 'domains.cpp', include_directories: root_inc, dependencies: domain_deps)
-domains_dep = declare_dependency(link_with: domains_lib, include_directories: root_inc, dependencies: domain_deps)
+if alone
+  listed = ''
+  foreach domain : domains
+    listed += (domain in simulated ? 'BV_SIMULATED_DOMAIN(' : 'BV_DOMAIN(') + domain + ')\n'
+  endforeach
+  configure_file(output: 'domain_names.inc', input: 'domain_names.inc.in', configuration: {'domains': listed})
+  domains_dep = declare_dependency(dependencies: [domain_deps, simulation_deps],
+    link_with: static_library('domains', 'domains.cpp', cpp_args: cold, dependencies: [domain_deps, simulation_deps]))
+endif

@@ -1,25 +1,30 @@
 # Alone, so that a program can link another answer: an earlier version of this one (tests/e2e).
-feature_level_lib = static_library('feature_level', 'cluster/feature_level.cpp', include_directories: root_inc, dependencies: schema_dep)
+feature_level_lib = static_library('feature_level', 'cluster/feature_level.cpp', dependencies: schema_dep)
 # Alone, so that the client library has it without the rest.
-log_cursor_lib = static_library('log_cursor', 'log/log_cursor.cpp', include_directories: root_inc, dependencies: schema_dep)
-runtime_lib = static_library('bv_runtime',
+log_cursor_lib = static_library('log_cursor', 'log/log_cursor.cpp', dependencies: schema_dep)
+
+runtime_sources = files(
   'clock.cpp', 'flight_recorder.cpp', 'mailed_actor.cpp', 'metrics.cpp', 'random.cpp', 'send_all.cpp',
-  'entities/companion.cpp', 'entities/entity.cpp', 'entities/live_entities.cpp', 'entities/remembered.cpp', 'entities/remote_type.cpp',
+  'cluster/bootstrap.cpp', 'cluster/features.cpp', 'cluster/heartbeat.cpp', 'cluster/level_watch.cpp',
+  'cluster/members.cpp', 'cluster/membership.cpp', 'cluster/placement.cpp', 'cluster/replica_reconciler.cpp',
+  'entities/companion.cpp', 'entities/entity.cpp', 'entities/live_entities.cpp', 'entities/remembered.cpp',
+  'entities/remote_type.cpp',
   'inspection/inspector.cpp', 'inspection/past.cpp', 'inspection/trace_search.cpp',
-  'log/event_kinds.cpp', 'log/event_log.cpp', 'log/event_window.cpp', 'log/log_thread.cpp', 'log/projection_runner.cpp', 'log/projection_track.cpp', 'log/recent_batches.cpp',
-  'log/retention.cpp', 'log/served_projection.cpp', 'log/subscription_runner.cpp',
-  'cluster/heartbeat.cpp', 'cluster/features.cpp', 'cluster/bootstrap.cpp', 'cluster/level_watch.cpp', 'cluster/members.cpp', 'cluster/placement.cpp',
-  'cluster/membership.cpp', 'cluster/replica_reconciler.cpp',
-  'shards/commit_pipeline.cpp', 'shards/committed_reads.cpp', 'shards/companion_host.cpp', 'shards/shard.cpp', 'shards/shard_commit.cpp',
-  'shards/shard_flight.cpp', 'shards/shard_log.cpp', 'shards/shard_record.cpp', 'shards/shard_repeats.cpp', 'shards/shard_states.cpp', 'shards/shard_time.cpp',
-  'shards/remote_handlers.cpp', 'shards/shard_remote.cpp', 'shards/shard_waits.cpp', 'shards/wake_schedule.cpp',
-  'replicas/cluster_survey.cpp', 'replicas/delayed_actions.cpp', 'replicas/facts_watch.cpp', 'replicas/heartbeat_timer.cpp',
-  'replicas/request_forwarder.cpp', 'replicas/shard_actor.cpp', 'replicas/shard_links.cpp', 'replicas/shard_member.cpp',
-  'replicas/shard_replica.cpp', 'replicas/shard_replica_follow.cpp', 'replicas/shard_replica_lead.cpp', 'replicas/shard_replica_repair.cpp',
-  'node/cluster_sight.cpp', 'node/committed_log.cpp', 'node/facts_rounds.cpp', 'node/node.cpp', 'node/node_end.cpp', 'node/node_metrics.cpp', 'node/node_spawn.cpp',
-  'node/kinds_index.cpp', 'node/retention_runner.cpp', 'node/membership_keeper.cpp', 'node/router.cpp', 'node/scheduler.cpp',
-  link_with: [feature_level_lib, log_cursor_lib],
-  include_directories: root_inc,
-  dependencies: [schema_dep, storage_dep, replication_dep, caf_dep, threads_dep])
-runtime_dep = declare_dependency(link_with: runtime_lib, include_directories: root_inc,
-  dependencies: [schema_dep, storage_dep, replication_dep])
+  'log/event_kinds.cpp', 'log/event_log.cpp', 'log/event_window.cpp', 'log/log_thread.cpp',
+  'log/projection_runner.cpp', 'log/projection_track.cpp', 'log/recent_batches.cpp', 'log/retention.cpp',
+  'log/served_projection.cpp', 'log/subscription_runner.cpp',
+  'node/cluster_sight.cpp', 'node/committed_log.cpp', 'node/facts_rounds.cpp', 'node/kinds_index.cpp',
+  'node/membership_keeper.cpp', 'node/node.cpp', 'node/node_end.cpp', 'node/node_metrics.cpp', 'node/node_spawn.cpp',
+  'node/retention_runner.cpp', 'node/router.cpp', 'node/scheduler.cpp',
+  'replicas/cluster_survey.cpp', 'replicas/delayed_actions.cpp', 'replicas/facts_watch.cpp',
+  'replicas/heartbeat_timer.cpp', 'replicas/request_forwarder.cpp', 'replicas/shard_actor.cpp',
+  'replicas/shard_links.cpp', 'replicas/shard_member.cpp', 'replicas/shard_replica.cpp',
+  'replicas/shard_replica_follow.cpp', 'replicas/shard_replica_lead.cpp', 'replicas/shard_replica_repair.cpp',
+  'shards/commit_pipeline.cpp', 'shards/committed_reads.cpp', 'shards/companion_host.cpp',
+  'shards/remote_handlers.cpp', 'shards/shard.cpp', 'shards/shard_commit.cpp', 'shards/shard_flight.cpp',
+  'shards/shard_log.cpp', 'shards/shard_record.cpp', 'shards/shard_remote.cpp', 'shards/shard_repeats.cpp',
+  'shards/shard_states.cpp', 'shards/shard_time.cpp', 'shards/shard_waits.cpp', 'shards/wake_schedule.cpp',
+)
+runtime_lib = static_library('runtime', replication_sources, runtime_sources,
+  link_with: [feature_level_lib, log_cursor_lib], dependencies: [storage_dep, raft_dep, caf_dep])
+runtime_dep = declare_dependency(link_with: runtime_lib, dependencies: storage_dep)

@@ -1,18 +1,19 @@
 # Who comes, and the node's own provider of identities.
 subdir('pages')
-access_lib = static_library('bv_access', 'checked_node.cpp', 'configured_mailer.cpp',
-  'callers/api_keys.cpp', 'callers/cookies.cpp', 'callers/foreign_issuer.cpp', 'callers/people.cpp', 'callers/revocations.cpp', 'callers/roles.cpp',
-  'callers/standing.cpp', 'callers/verifier.cpp',
-  '../smtp/mail.cpp', '../smtp/mail_message.cpp', 'config/policy_files.cpp', 'config/secrets.cpp', 'config/settings.cpp',
-  'crypto/jwt.cpp', 'crypto/passwords.cpp', 'crypto/signature_key.cpp', 'crypto/symmetric.cpp', 'crypto/totp.cpp', 'crypto/webauthn.cpp',
+access_sources += files(
+  'checked_node.cpp', 'configured_mailer.cpp',
+  'callers/api_keys.cpp', 'callers/cookies.cpp', 'callers/foreign_issuer.cpp', 'callers/people.cpp',
+  'callers/revocations.cpp', 'callers/roles.cpp', 'callers/standing.cpp', 'callers/verifier.cpp',
+  'config/policy_files.cpp', 'config/secrets.cpp', 'config/settings.cpp',
+  'crypto/jwt.cpp', 'crypto/passwords.cpp', 'crypto/signature_key.cpp', 'crypto/symmetric.cpp', 'crypto/totp.cpp',
+  'crypto/webauthn.cpp',
   'keys/key_file.cpp', 'keys/keyring.cpp', 'keys/signing_keys.cpp',
-  'oauth/authorization.cpp', 'oauth/clients.cpp', 'oauth/devices.cpp', 'oauth/discovery.cpp', 'oauth/token_uses.cpp', 'oauth/tokens.cpp',
+  'oauth/authorization.cpp', 'oauth/clients.cpp', 'oauth/devices.cpp', 'oauth/discovery.cpp', 'oauth/token_uses.cpp',
+  'oauth/tokens.cpp',
   'operators/operations.cpp', 'operators/privacy.cpp', 'operators/why.cpp',
   'store/audit_writer.cpp', 'store/records.cpp',
-  'web/form_fields.cpp', 'web/html.cpp', 'web/site.cpp', page_sources,
-  include_directories: root_inc,
-  dependencies: [pages_dep, http_client_dep, boost_dep, icu_dep, dependency('libargon2'), dependency('libcurl'), zint_dep])
-access_dep = declare_dependency(link_with: access_lib, include_directories: root_inc, dependencies: [pages_dep, http_client_dep, boost_dep])
+  'web/form_fields.cpp', 'web/html.cpp', 'web/site.cpp',
+)
+access_sources += page_sources
 
 sources = files('protocol.cpp')
-needs = access_dep

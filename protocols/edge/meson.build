@@ -1,16 +1,14 @@
 # What the protocols towards clients have in common.
-# Alone: clients of a node use it, and are no node.
-worker_pool_lib = static_library('bv_worker_pool', 'worker_pool.cpp', include_directories: root_inc, dependencies: threads_dep)
-worker_pool_dep = declare_dependency(link_with: worker_pool_lib, include_directories: root_inc, dependencies: threads_dep)
 
-# How a command is taken in, by a node and by its clients.
-intake_lib = static_library('bv_intake', 'ids.cpp', 'intake.cpp', 'principal.cpp', include_directories: root_inc, dependencies: [schema_dep, openssl_dep])
-intake_dep = declare_dependency(link_with: intake_lib, include_directories: root_inc, dependencies: [schema_dep, openssl_dep])
+# Clients of a node use these too.
+client_sources += files('worker_pool.cpp', 'ids.cpp', 'intake.cpp', 'principal.cpp')
 
-edge_lib = static_library('bv_edge', 'addresses.cpp', 'cluster_json.cpp', 'descriptors.cpp', 'listening_socket.cpp', 'trial_json.cpp',
-  'rights/authorize.cpp', 'door/bulkhead.cpp', 'rights/caller.cpp', 'door/credentials.cpp', 'door/door.cpp', 'door/guard.cpp', 'door/inspection.cpp', 'door/owners.cpp', 'door/places.cpp',
-  'rights/open_views.cpp', 'door/saga_end.cpp', 'door/sealed_node.cpp', 'door/throttle.cpp', 'door/weigh.cpp', 'rights/withheld.cpp',
-  'policy/compile.cpp', 'policy/decide.cpp', 'policy/names.cpp', 'policy/syntax.cpp', 'policy/tokens.cpp',
+http_sources += files(
+  'addresses.cpp', 'cluster_json.cpp', 'descriptors.cpp', 'listening_socket.cpp', 'trial_json.cpp',
+  'door/bulkhead.cpp', 'door/credentials.cpp', 'door/door.cpp', 'door/guard.cpp', 'door/inspection.cpp',
+  'door/owners.cpp', 'door/places.cpp', 'door/saga_end.cpp', 'door/sealed_node.cpp', 'door/throttle.cpp',
+  'door/weigh.cpp',
   'live/audience.cpp', 'live/event_page.cpp', 'live/hub.cpp', 'live/log_merge.cpp',
-  include_directories: root_inc, dependencies: [intake_dep, local_dep, runtime_dep, threads_dep])
-edge_dep = declare_dependency(link_with: [edge_lib, worker_pool_lib], include_directories: root_inc, dependencies: [intake_dep, local_dep, runtime_dep, threads_dep])
+  'policy/compile.cpp', 'policy/decide.cpp', 'policy/names.cpp', 'policy/syntax.cpp', 'policy/tokens.cpp',
+  'rights/authorize.cpp', 'rights/caller.cpp', 'rights/open_views.cpp', 'rights/withheld.cpp',
+)

@@ -31,9 +31,6 @@ subdir('replication')
 subdir('cluster')
 subdir('runtime')
 subdir('sagas')
-subdir('../../actors/domains/identity/contracts')
-subdir('../../actors/domains/webhooks/contracts')
-subdir('../../actors/domains/notifications/contracts')
 
 # Whoever compiles needs all contracts made before, and is compiled again only for those that it includes, which the compiler tells. So sources depend on one file
 # that never changes, not on the headers.
@@ -46,27 +43,25 @@ endforeach
 contracts_made = custom_target('contracts-made', input: schema_headers, output: 'contracts_made.h',
   command: ['sh', '-c', 'test -e "$0" || : > "$0"', '@OUTPUT@'])
 
-schema_lib = static_library('schema',
-  'contract.cpp', 'contract_builder.cpp', 'event_names.cpp', 'file_answer.cpp', 'message.cpp', 'nearest.cpp', 'personal.cpp', 'published_path.cpp', 'tombstone.cpp',
-  'types.cpp', 'validation.cpp',
-  'evolution/stored_meaning.cpp', '../../actors/domains/identity/contracts/audit_chain.cpp',
+schema_sources += files(
+  'contract.cpp', 'contract_builder.cpp', 'event_names.cpp', 'file_answer.cpp', 'message.cpp', 'nearest.cpp',
+  'personal.cpp', 'tombstone.cpp', 'types.cpp', 'validation.cpp',
+  'evolution/stored_meaning.cpp',
+  'foreign/example.cpp', 'foreign/names.cpp', 'foreign/published_path.cpp',
   'json/base64.cpp', 'json/envelope.cpp', 'json/json_read.cpp', 'json/json_tape.cpp', 'json/json_values.cpp',
   'json/json_write.cpp', 'json/made_ids.cpp',
-  'openapi/openapi.cpp', 'openapi/openapi_fixed.cpp', 'openapi/openapi_inspection.cpp', 'openapi/openapi_types.cpp', schema_sources, contracts_made,
-  include_directories: root_inc, link_with: base_lib,
-  dependencies: [capnp_dep, fmt_dep, re2_dep, boost_dep])
-schema_dep = declare_dependency(link_with: [schema_lib, base_lib], include_directories: root_inc,
+  'openapi/openapi.cpp', 'openapi/openapi_fixed.cpp', 'openapi/openapi_inspection.cpp', 'openapi/openapi_types.cpp',
+)
+schema_lib = static_library('schema', base_sources, schema_sources, contracts_made, include_directories: root_inc,
+  dependencies: [capnp_dep, fmt_dep, re2_dep, boost_dep, xxhash_dep, dependency('libcrypto')])
+schema_dep = declare_dependency(link_with: schema_lib, include_directories: root_inc,
   sources: contracts_made, dependencies: [capnp_dep, fmt_dep, re2_dep])
-
-# What type systems of other protocols are made with.
-schema_names_dep = declare_dependency(dependencies: schema_dep, link_with: static_library('schema_names', 'foreign/example.cpp', 'foreign/names.cpp',
-  include_directories: root_inc, dependencies: [schema_dep, boost_dep]))
 
 # Schemas read from their text: the tests compare them with the released ones, `bv repl` makes some. `meson compile -C build refresh-golden` releases the present ones.
 shared_contracts = configure_file(input: 'shared_contracts.cpp.in', output: 'shared_contracts.cpp',
   configuration: {'vocabulary': fs.read('bv.capnp'), 'common': fs.read('common.capnp')})
 schema_compatibility_lib = static_library('schema_compatibility', 'evolution/compatibility.cpp', 'contract_files.cpp', shared_contracts, vocabulary[0],
-  include_directories: root_inc, dependencies: [capnp_dep, re2_dep])
+  cpp_args: cold, include_directories: root_inc, dependencies: [capnp_dep, re2_dep])
 schema_compatibility_dep = declare_dependency(link_with: schema_compatibility_lib,
   dependencies: [schema_dep, dependency('capnpc')])
 run_target('refresh-golden', command: [find_program('golden/refresh.sh')])

@@ -1,3 +1,4 @@
 # Web applications on HTTP's port. Their files are web/meson.build's.
-sources = files('application.cpp', 'files.cpp', 'page_endpoint.cpp', 'protocol.cpp')
-needs = [pages_dep, boost_dep]
+http_sources += files('application.cpp', 'files.cpp', 'page_endpoint.cpp')
+
+sources = files('protocol.cpp')

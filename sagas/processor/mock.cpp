@@ -87,7 +87,7 @@ void mock::authorize(std::string_view tenant, const instruction& asked, sagas::s
     auto& account = all.account_of(tenant, asked);
     // A request may come later than the one that takes it back: it must then hold no money.
     if (account.closed && !mutated("late-authorization-holds"))
-      return decision{.behaviour = response::decline, .reason = "payment_reversed"};
+      return decision{.behaviour = response::decline, .authorization_code = {}, .reason = "payment_reversed"};
     const auto made = decide_authorization(asked.order_id, asked.amount, ++account.attempts, temper_);
     // The same authorization again holds no more.
     if (made.behaviour == response::approve && account.taken == 0) account.held = asked.amount.minor;

@@ -4,12 +4,10 @@
 
 namespace bv::sim {
 
-namespace run = sagas::run;
-
 bool saga_book::take(const observed_record& record) {
   if (record.entity.type() != "saga") return true;
   auto& facts = systems_[system_of(record.node, record.entity)][std::string(record.entity.id())];
-  return for_each_event<run::contract>(record, [&](const run::event& happened) {
+  return for_each_event<sagas::run::contract>(record, [&](const sagas::run::event& happened) {
     if (auto wrong = fold(facts.now, happened); !wrong.empty()) facts.wrong.push_back(std::move(wrong));
   });
 }
@@ -41,9 +39,10 @@ std::vector<firing> saga_book::fired(const observed_record& record) const {
   std::vector<firing> all;
   const auto* saga = find(record.node, record.entity);
   if (saga == nullptr) return all;
-  for_each_event<run::contract>(record, [&](const run::event& event) {
-    const auto* began = std::get_if<run::compensation_began>(&event);
-    if (began != nullptr && began->cause == run::cause::deadline) all.push_back({saga->now.deadline_at, began->at});
+  for_each_event<sagas::run::contract>(record, [&](const sagas::run::event& event) {
+    const auto* began = std::get_if<sagas::run::compensation_began>(&event);
+    if (began != nullptr && began->cause == sagas::run::cause::deadline)
+      all.push_back({saga->now.deadline_at, began->at});
   });
   return all;
 }

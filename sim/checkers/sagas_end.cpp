@@ -16,8 +16,6 @@
 namespace bv::sim {
 namespace {
 
-namespace run = sagas::run;
-
 bool expects_parked(const plan& of, std::string_view id) {
   return std::ranges::any_of(of.expectations, [&](const expectation& one) {
     return one.entity == "saga/" + std::string(id) && one.path == "status" &&
@@ -66,8 +64,8 @@ class sagas_end_checker final : public judge {
   template <class Say>
   void check_saga(const std::string& id, const saga_record& saga, const Say& say) {
     for (const auto& wrong : saga.wrong) say("saga/" + id + " " + wrong);
-    if (saga.now.over() || saga.now.status == run::status::unstarted) return;
-    if (saga.now.status == run::status::parked) {
+    if (saga.now.over() || saga.now.status == sagas::run::status::unstarted) return;
+    if (saga.now.status == sagas::run::status::parked) {
       const auto longest = wait_max(plan_, saga.now.definition);
       const bool held_up = longest && may_delay(plan_) && saga.now.parked_at - saga.now.started_at >= *longest;
       if (!held_up && !expects_parked(plan_, id))

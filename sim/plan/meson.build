@@ -1,11 +1,8 @@
 embed_scenarios = find_program('embed_scenarios.py')
 
-sim_plan_lib = static_library('sim_plan',
-  'command_body.cpp', 'contract_names.cpp', 'crowd.cpp', 'document.cpp', 'made_up_body.cpp', 'plan.cpp', 'playbook.cpp',
-  'table_reader.cpp', 'table_writer.cpp', 'times.cpp',
+sim_sources += files(
+  'command_body.cpp', 'contract_names.cpp', 'crowd.cpp', 'document.cpp', 'made_up_body.cpp', 'plan.cpp',
+  'playbook.cpp', 'table_reader.cpp', 'table_writer.cpp', 'times.cpp',
   'scenario/any_fault.cpp', 'scenario/check_file.cpp', 'scenario/check_scenario.cpp', 'scenario/draw.cpp',
   'scenario/read_faults.cpp', 'scenario/read_plan.cpp', 'scenario/scenario.cpp', 'scenario/write_scenario.cpp',
-  include_directories: root_inc,
-  dependencies: [processor_dep, boost_dep, toml_dep])
-sim_plan_dep = declare_dependency(link_with: sim_plan_lib, include_directories: root_inc,
-  dependencies: [processor_dep])
+)

@@ -5,7 +5,7 @@
 namespace bv::sim {
 namespace {
 
-const std::string place = "processor";
+const std::string processor_place = "processor";
 
 std::string name_of(const sagas::service_request& request) { return "request " + request.idempotency_key; }
 
@@ -24,9 +24,10 @@ class processor_endpoint::reached final : public sagas::external_service {
       if (process.expired() || !*waiting) return;
       std::exchange(*waiting, {})(said);
     };
-    to_.net_.send(from_, place, name_of(request), [this_ = &to_, from = from_, request, hear] {
+    to_.net_.send(from_, processor_place, name_of(request), [this_ = &to_, from = from_, request, hear] {
       this_->handle(request, [this_, from, request, hear](result<bytes> said) {
-        this_->net_.send(place, from, "answer to " + name_of(request), [hear, said = std::move(said)] { hear(said); });
+        this_->net_.send(processor_place, from, "answer to " + name_of(request),
+                         [hear, said = std::move(said)] { hear(said); });
       });
     });
   }
@@ -41,7 +42,7 @@ processor_endpoint::processor_endpoint(event_heap& time, trace& log, network& ne
     : time_(time),
       log_(log),
       net_(net),
-      lots_(runtime::derive_seed(what.seed, place)),
+      lots_(runtime::derive_seed(what.seed, processor_place)),
       later_(time),
       inside_(what.processor, later_) {}
 
@@ -57,7 +58,7 @@ void processor_endpoint::handle(const sagas::service_request& request, sagas::se
   known->second.waiting.push_back(std::move(reply));
   if (!is_new && known->second.waiting.size() > 1) return;
   decide(request, [this, key](result<bytes> said) {
-    log_.add(time_.now(), trace_kind::service, place, key + ": " + (said ? "done" : said.error().code));
+    log_.add(time_.now(), trace_kind::service, processor_place, key + ": " + (said ? "done" : said.error().code));
     auto& one = answers_[key];
     const auto waiting = std::exchange(one.waiting, {});
     // Who could not be served may try again; all else stands.
@@ -74,7 +75,7 @@ void processor_endpoint::decide(const sagas::service_request& request, const sag
       return later_.after(after, [this, request, answer] { inside_.call(request, answer); });
     case processor::response::hang:
       answers_[request.idempotency_key].waiting.clear();  // as if it had never come
-      return log_.add(time_.now(), trace_kind::service, place, request.idempotency_key + ": hangs");
+      return log_.add(time_.now(), trace_kind::service, processor_place, request.idempotency_key + ": hangs");
     case processor::response::fail:
       return later_.after(after, [answer] {
         answer(failure(error_kind::unavailable, "processor_unreachable", "the processor can't be reached now"));

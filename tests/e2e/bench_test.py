@@ -17,7 +17,7 @@ NAMES = ["journal", "encryption", "commands", "hot", "http", "access-http", "acc
          "checkout", "checkout-http", "checkout-taxed", "sale", "catalogue-import", "catalogue-search", "memory", "recovery", "recovery-hot",
          "growth-entities", "growth-shards", "growth-state", "growth-journal", "growth-history", "growth-rare", "cluster-throughput", "cluster-latency", "cluster-failover", "cluster-idle", "cluster-transfer", "sim"]
 KEYS = {"name", "value", "unit", "reference", "reference_value", "ratio", "p50_ms", "p99_ms", "cpu_us_per_op", "in_flight",
-        "durability", "seed", "checks", "curves"}
+        "durability", "seed", "build", "checks", "curves"}
 CURVES = Path(__file__).resolve().parents[2] / "tools" / "curves"
 
 

@@ -1,14 +1,14 @@
 # Real processes with real clients, side by side (ports.py) but for those that measure.
 bv_earlier = executable('bv_earlier', 'earlier_version.cpp', objects: bv.extract_all_objects(recursive: false),
-  include_directories: root_inc, dependencies: [bv_program_dep, jemalloc_dep])
+  include_directories: root_inc, dependencies: [bench_dep, jemalloc_dep])
 e2e_environment = environment({'BV_BINARY': bv.full_path(), 'BV_EARLIER_BINARY': bv_earlier.full_path(),
   'PYTHONDONTWRITEBYTECODE': '1', 'BV_CUT_MESSAGES': '20000'})  # started by hand, cut_messages_test.py sends all 100,000
 # What some runs leave out: what only measures, what has one thread, what takes minutes to do the same many times, and what looks at answers alone, on ways
 # through the node that others take as well.
 extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], 'contracts_test': ['answers'], 'shop_test': ['answers'], 'trade_test': ['answers'], 'week_of_a_shop_test': ['answers'],
   'bench_test': ['bench'], 'sim_test': ['one-thread'], 'record_test': ['one-thread'],
-  'crash_rounds': ['rounds'], 'transfer_rounds': ['rounds'], 'chaos_test': ['rounds'], 'cluster_backup_test': ['rounds'],
-  'year_of_a_cluster_test': ['rounds']}
+  'crash_rounds': ['rounds'], 'transfer_rounds': ['rounds'], 'chaos_test': ['rounds', 'long-rounds'],
+  'cluster_backup_test': ['rounds', 'long-rounds'], 'year_of_a_cluster_test': ['rounds', 'long-rounds']}
 # With the seconds that each may take.
 foreach name, seconds : {
   'backup_test': 600,
@@ -57,13 +57,13 @@ foreach name, seconds : {
     is_parallel: name != 'bench_test', timeout: seconds)
 endforeach
 # What it walks, the node itself tells.
-contract_elements = executable('contract_elements', 'contract_elements.cpp', include_directories: root_inc, dependencies: [rpc_client_dep, proto_dep, boost_dep])
+contract_elements = executable('contract_elements', 'contract_elements.cpp', include_directories: root_inc, dependencies: [client_dep, typed_dep, boost_dep])
 foreach name, suites : {'door_test': ['e2e'], 'access_test': ['e2e', 'answers'], 'checked_walk_test': ['e2e', 'answers']}
   test('e2e ' + name, python, args: files(name + '.py'), suite: suites, depends: [bv, contract_elements],
     timeout: name == 'checked_walk_test' ? 900 : 480,
     env: {'BV_BINARY': bv.full_path(), 'BV_CONTRACT_ELEMENTS': contract_elements.full_path(), 'PYTHONDONTWRITEBYTECODE': '1'})
 endforeach
-test('e2e rpc_test', executable('rpc_e2e_test', 'rpc_test.cpp', dependencies: [test_dep, rpc_client_dep, processes_dep]),
+test('e2e rpc_test', executable('rpc_e2e_test', 'rpc_test.cpp', dependencies: [test_dep, client_dep, own_dep]),
   suite: 'e2e', env: e2e_environment, depends: bv, timeout: 120)
 # Its library would need the sanitizers' own beside it.
 if get_option('b_sanitize') == 'none'

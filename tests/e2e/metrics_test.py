@@ -49,7 +49,9 @@ class metrics_test(unittest.TestCase):
             self.assertIn(name, names)
         asked = re.findall(r"\b(?:bv|process)_[a-z_]+\b", (ROOT / "deploy" / "alerts.yml").read_text())
         self.assertEqual({re.sub("_bucket$", "", name) for name in asked} - names, set(), "alerts ask for what is served")
-        if PROMTOOL:
+        with self.subTest("promtool"):
+            if not PROMTOOL:
+                self.skipTest("promtool is missing: Debian has it in the package prometheus")
             checked = subprocess.run([PROMTOOL, "check", "metrics"], input=text, capture_output=True, text=True, timeout=60)
             self.assertEqual((checked.returncode, checked.stdout + checked.stderr), (0, ""))
 
@@ -88,4 +90,4 @@ class metrics_test(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

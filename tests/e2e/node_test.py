@@ -46,7 +46,7 @@ class node_test(unittest.TestCase):
     def test_the_version_is_told(self):
         done = run_bv("--version")
         self.assertEqual(done.returncode, 0)
-        self.assertRegex(done.stdout, r"^bv \d+\.\d+\.\d+ \(data format \d+\)\n$")
+        self.assertRegex(done.stdout, r"^bv \d+\.\d+\.\d+ \(data format \d+\)\nbuild: (default|release|debug|instrumented)\n$")
 
     def test_help_names_the_commands(self):
         done = run_bv("--help")

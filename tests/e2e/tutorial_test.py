@@ -1,10 +1,9 @@
 """The pages for developers are true: their blocks, applied to a copy of the tree, give a coupon and a cinema that are tested, simulated,
-described in OpenAPI and served over HTTP, and a protocol that clients of Redis speak. Builds a tree of its own, with the options of the run that it belongs to: what the pages do not
+described in OpenAPI and served over HTTP, and a protocol that clients of Redis speak. Builds a tree of its own, with the options of the default build: what the pages do not
 touch, ccache has."""
 import json
 import os
 import re
-import shlex
 import shutil
 import socket
 import subprocess
@@ -15,11 +14,10 @@ from pathlib import Path
 from bv_node import ROOT, Node, eventually, temporary_folder
 
 sys.path.insert(0, str(ROOT / "tools"))
-from run_tests import environment_of_build
+from builds import BUILDS, build_environment
 
 BLOCK = re.compile(r'^```\w+ (file|insert)=(\S+)(?: after="([^"]+)")?\n(.*?)^```$', re.M | re.S)
 BUILD_TIMEOUT_S = 1500
-OPTIONS = shlex.split(os.environ.get("BV_BUILD_OPTIONS", "-Dbuildtype=plain -Doptimization=1 -Dunity=on -Dunity_size=1000 -Db_pch=false -Dwerror=true"))
 
 
 def copy_tree(target):
@@ -46,7 +44,7 @@ def apply_blocks(tree, page):
 class tutorial_test(unittest.TestCase):
     def run_in(self, tree, *command):
         done = subprocess.run([str(c) for c in command], cwd=tree, capture_output=True, text=True, timeout=BUILD_TIMEOUT_S,
-                              env={"CXX_LD": "mold", **os.environ, **environment_of_build(tree)})
+                              env=build_environment(tree))
         self.assertEqual(done.returncode, 0, f"{command}:\n{done.stdout[-6000:]}{done.stderr[-2000:]}")
         return done.stdout
 
@@ -110,7 +108,7 @@ class tutorial_test(unittest.TestCase):
         outside = [block for block in apply_blocks(tree, "protocol.md") if not block[1].startswith("protocols/redis/")]
         self.assertEqual(outside, [("insert", "protocols/meson.build")], "one folder, one word")
         self.run_in(tree, tree / "tools" / "tidy", "--root", tree)
-        self.run_in(tree, "meson", "setup", "build", *OPTIONS)
+        self.run_in(tree, "meson", "setup", "build", *BUILDS["default"].meson_options())
         programs = [f"tests/{name}_test" for name in ("commerce", "cinema", "cinema_sagas", "redis")]
         self.run_in(tree, "ninja", "-C", "build", "bv", *programs)
         told = self.run_in(tree, "build/tests/commerce_test", "--test-case=coupon*")

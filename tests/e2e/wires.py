@@ -276,6 +276,7 @@ WAYS: dict[str, dict[str, Way]] = {
     "admin": {},
     "access": {},
     "webhook": {},
-    "post": {},
+    "smtp": {},
+    "notifications": {},
     "stripe": {},
 }

@@ -16,7 +16,7 @@ libfuzzer = cpp.find_library('clang_rt.fuzzer-' + host_machine.cpu_family(), sta
 fuzz = executable('fuzz', 'coverage.cpp', 'targets.cpp', parsers, schema_fixtures,
   cpp_args: [http_args, '-fsanitize-coverage=trace-pc,trace-cmp', '-fno-profile-arcs', '-fno-test-coverage'],
   link_args: ['-Wl,--wrap=__sanitizer_cov_trace_pc', '-Wl,--allow-multiple-definition'],
-  dependencies: [libfuzzer, access_dep, graphql_dep, proto_dep, cluster_links_dep, openssl_dep])
+  dependencies: [libfuzzer, access_dep, typed_dep, links_dep, openssl_dep])
 foreach target : ['http', 'frames', 'json', 'wire', 'tokens', 'policies', 'texts', 'graphql', 'protobuf']
   test('fuzz ' + target, python, args: [files('fuzz_test.py'), fuzz, meson.current_build_dir() / 'corpus', '10', target], suite: 'fuzz', timeout: 60)
 endforeach

@@ -1,5 +1,5 @@
 """A project where nothing is installed: the platform comes from a git repository. All of it takes minutes to build, so that is left to
-`tools/test --long`; each run goes as far as the project's own files."""
+`tools/test --group tutorials`; without BV_LONG only the project's own files are compiled."""
 import os
 import unittest
 
@@ -13,6 +13,8 @@ class subproject_test(AuthorTest):
         self.typed(f"git init -q -b main platform && git -C {ROOT} ls-files -z -c -o --exclude-standard | tar -C {ROOT} --null -T - -c | tar -C platform -x")
         self.typed("git add -A && git -c user.name=test -c user.email=test@example.org commit -q -m platform", "platform")
         self.typed(f"{binary()} new shop --git platform")
+        with (self.folder / "shop/contracts/card.capnp").open("a") as contract:  # the path that release 0.2.0 had
+            contract.write('using Person = import "/protocols/schema/identity/person.capnp";\nstruct Holder { status @0 :Person.Status; }\n')
         self.assertRegex(self.typed("meson setup build --force-fallback-for bitvelocity -Doptimization=1", "shop"), r"bitvelocity\s*: YES")
         planned = self.typed("ninja -C build -n", "shop")
         self.assertIn("libbitvelocity.so", planned)

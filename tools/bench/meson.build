@@ -1,15 +1,16 @@
 subdir('catalogue')
 subdir('growth')
 subdir('webhooks')
-bench_lib = static_library('bench', catalogue_sources, growth_sources, webhooks_bench_sources,
-  'access_bench.cpp', 'benches.cpp', 'checkout_bench.cpp', 'cluster_failover_bench.cpp', 'cluster_idle_bench.cpp', 'cluster_load_bench.cpp',
-  'cluster_transfer_bench.cpp', 'commands_bench.cpp', 'graphql_bench.cpp', 'hot_bench.cpp', 'http_bench.cpp', 'journal_bench.cpp', 'latency_bench.cpp',
-  'live_bench.cpp', 'memory_bench.cpp', 'recovery_bench.cpp', 'rpc_bench.cpp', 'script_bench.cpp', 'sim_bench.cpp',
-  'traces.cpp', 'transfers_bench.cpp', 'websocket_bench.cpp',
-  'trade/sale_bench.cpp', 'trade/taxed_bench.cpp',
-  'loads/carts.cpp', 'loads/checked_shop.cpp', 'loads/checkouts.cpp', 'loads/shop.cpp',
+bench_sources = files(
+  'access_bench.cpp', 'benches.cpp', 'checkout_bench.cpp', 'cluster_failover_bench.cpp', 'cluster_idle_bench.cpp',
+  'cluster_load_bench.cpp', 'cluster_transfer_bench.cpp', 'commands_bench.cpp', 'graphql_bench.cpp', 'hot_bench.cpp',
+  'http_bench.cpp', 'journal_bench.cpp', 'latency_bench.cpp', 'live_bench.cpp', 'memory_bench.cpp',
+  'recovery_bench.cpp', 'rpc_bench.cpp', 'script_bench.cpp', 'sim_bench.cpp', 'traces.cpp', 'transfers_bench.cpp',
+  'websocket_bench.cpp',
   'harness/bench_nodes.cpp', 'harness/bench_result.cpp', 'harness/closed_loop.cpp', 'harness/failover_writers.cpp',
-  'harness/grpc_wire.cpp', 'harness/http_load.cpp', 'harness/log_tail.cpp', 'harness/references.cpp', 'harness/web_socket.cpp',
-  cpp_args: http_args, include_directories: root_inc,
-  dependencies: [whole_program_dep, access_dep, graphql_dep, grpc_dep, tools_admin_dep, rpc_client_dep, repl_session_dep, processes_dep, sim_plan_dep, sim_run_dep, boost_dep, rocksdb_dep])
-bench_dep = declare_dependency(link_with: bench_lib, include_directories: root_inc, dependencies: [whole_program_dep])
+  'harness/grpc_wire.cpp', 'harness/http_load.cpp', 'harness/log_tail.cpp', 'harness/references.cpp',
+  'harness/web_socket.cpp',
+  'loads/carts.cpp', 'loads/checked_shop.cpp', 'loads/checkouts.cpp', 'loads/shop.cpp',
+  'trade/sale_bench.cpp', 'trade/taxed_bench.cpp',
+)
+bench_sources += [catalogue_sources, growth_sources, webhooks_bench_sources]

@@ -9,7 +9,7 @@
 #include <fstream>
 
 #include "tools/chaos/chaos_run.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::chaos {
 namespace {

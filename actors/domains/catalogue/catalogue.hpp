@@ -2,7 +2,6 @@
 
 #include "actors/common/query_of.hpp"
 #include "sagas/engine/domain.hpp"
-#include "sim/plan/playbook.hpp"
 
 /// What is around the shop's products: their search and pages, their pictures, their import and export.
 namespace bv::catalogue {
@@ -14,6 +13,5 @@ std::unique_ptr<runtime::query_handler> make_search_catalogue(common::view_handl
 
 sagas::definition enter_batch();
 sagas::reaction start_batch();
-sim::invariant import_whole();
 
 }  // namespace bv::catalogue

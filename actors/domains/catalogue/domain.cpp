@@ -1,22 +1,17 @@
 #include "actors/domains/catalogue/catalogue.hpp"
 #include "actors/domains/catalogue/views/views.hpp"
 #include "actors/domains/catalogue_aggregates.hpp"
-#include "actors/domains/catalogue_scenarios.hpp"
 
 namespace bv::catalogue {
 
 bv::domain domain() {
-  sim::playbook told;
-  told.invariants = {import_whole()};
-  told.scenarios = scenarios();
   return bv::domain("catalogue")
       .aggregate(aggregates())
       .view(make_listings(), {make_search_catalogue, make_get_article, make_list_entries})
       .view(make_picture_view(), {make_get_picture_file})
       .view(make_import_faults(), {make_list_import_faults})
       .saga(enter_batch())
-      .reaction(start_batch())
-      .simulated(std::make_shared<const sim::playbook>(std::move(told)));
+      .reaction(start_batch());
 }
 
 }  // namespace bv::catalogue

@@ -2,7 +2,6 @@
 #include "actors/domains/commerce/rules/sample_data.hpp"
 #include "actors/domains/commerce/rules/shop_rules.hpp"
 #include "actors/domains/commerce/sagas/commerce_sagas.hpp"
-#include "actors/domains/commerce/sim/playbook.hpp"
 #include "actors/domains/commerce/views/queries.hpp"
 
 namespace bv::commerce {
@@ -20,8 +19,7 @@ bv::domain domain() {
       .reaction(commerce_sagas::reactions())
       .delivery(commerce_sagas::invoices_to_number())
       .sample(sample_catalogue())
-      .configured({shop_table(), [](const config::values& all) { return settings_of(all.of<shop_choices>()); }})
-      .simulated(playbook());
+      .configured({shop_table(), [](const config::values& all) { return settings_of(all.of<shop_choices>()); }});
 }
 
 }  // namespace bv::commerce

@@ -14,17 +14,27 @@ aggregates = [
 ]
 subdir('contracts')
 
-rules = files('rules/address.cpp', 'rules/cart_checkout.cpp', 'rules/lines.cpp', 'rules/order_refunds.cpp', 'rules/sample_data.cpp', 'rules/shop_rules.cpp',
-  'rules/orders/decisions.cpp', 'rules/orders/evolve.cpp', 'rules/orders/parcels.cpp', 'rules/orders/refund_parts.cpp', 'rules/orders/returns.cpp',
-  'rules/pricing/bills.cpp', 'rules/pricing/discounts.cpp', 'rules/pricing/goods.cpp', 'rules/pricing/shares.cpp', 'rules/pricing/taxes.cpp',
-  'views/invoice_sheet.cpp', 'views/invoices.cpp', 'views/offers.cpp', 'views/order_lists.cpp', 'views/orders_by_customer.cpp',
-  'views/payments_by_customer.cpp', 'views/product_search.cpp', 'views/sales.cpp', 'views/stock_view.cpp')
-sources = files('domain.cpp', 'sagas/checkout.cpp', 'sagas/exchange.cpp', 'sagas/invoices.cpp', 'sagas/reactions.cpp', 'sagas/reversal.cpp',
-  'sim/books_agree.cpp', 'sim/cart_model.cpp', 'sim/limits_hold.cpp',
-  'sim/commerce_fold.cpp', 'sim/contradictions.cpp', 'sim/facts_known.cpp', 'sim/mutants.cpp', 'sim/never_oversold.cpp',
-  'sim/order_money.cpp', 'sim/playbook.cpp', 'sim/record/operators.cpp', 'sim/record/outage.cpp', 'sim/record/people.cpp',
-  'sim/record/processor.cpp', 'sim/record/record_order.cpp', 'sim/record/session_shelves.cpp', 'sim/record/stock.cpp', 'sim/record/story.cpp', 'sim/shelf.cpp',
-  'sim/shop_book.cpp', 'sim/unknown_goods.cpp', 'sim/workload.cpp')
+sources = files(
+  'domain.cpp',
+  'rules/address.cpp', 'rules/cart_checkout.cpp', 'rules/lines.cpp', 'rules/order_refunds.cpp',
+  'rules/sample_data.cpp', 'rules/shop_rules.cpp',
+  'rules/orders/decisions.cpp', 'rules/orders/evolve.cpp', 'rules/orders/parcels.cpp',
+  'rules/orders/refund_parts.cpp', 'rules/orders/returns.cpp',
+  'rules/pricing/bills.cpp', 'rules/pricing/discounts.cpp', 'rules/pricing/goods.cpp', 'rules/pricing/shares.cpp',
+  'rules/pricing/taxes.cpp',
+  'sagas/checkout.cpp', 'sagas/exchange.cpp', 'sagas/invoices.cpp', 'sagas/reactions.cpp', 'sagas/reversal.cpp',
+  'views/invoice_sheet.cpp', 'views/invoices.cpp', 'views/offers.cpp', 'views/order_lists.cpp',
+  'views/orders_by_customer.cpp', 'views/payments_by_customer.cpp', 'views/product_search.cpp', 'views/sales.cpp',
+  'views/stock_view.cpp',
+)
+sim_sources = files(
+  'sim/books_agree.cpp', 'sim/cart_model.cpp', 'sim/commerce_fold.cpp', 'sim/contradictions.cpp',
+  'sim/facts_known.cpp', 'sim/limits_hold.cpp', 'sim/mutants.cpp', 'sim/never_oversold.cpp', 'sim/order_money.cpp',
+  'sim/playbook.cpp', 'sim/shelf.cpp', 'sim/shop_book.cpp', 'sim/unknown_goods.cpp', 'sim/workload.cpp',
+  'sim/record/operators.cpp', 'sim/record/outage.cpp', 'sim/record/people.cpp', 'sim/record/processor.cpp',
+  'sim/record/record_order.cpp', 'sim/record/session_shelves.cpp', 'sim/record/stock.cpp', 'sim/record/story.cpp',
+)
+needs = [identity_dep]
 scenarios = files('scenarios/cancel_while_paying.toml', 'scenarios/cart_expiry.toml', 'scenarios/carts_end.toml',
   'scenarios/cluster_answer_outlives_asker.toml',
   'scenarios/cluster_bad_moments.toml', 'scenarios/cluster_bit_rot.toml', 'scenarios/cluster_carts_end.toml',

@@ -8,8 +8,7 @@ bv::domain domain() {
   return bv::domain("identity")
       .aggregate(aggregates())
       .view(make_directory(), {make_list_people, make_my_keys, make_list_keys})
-      .reaction(audited())
-      .simulated(playbook());
+      .reaction(audited());
 }
 
 }  // namespace bv::identity

@@ -8,6 +8,5 @@ bv::domain domain();
 
 /// What puts logins and changes of rights into the audit trail: from the log, so each is there once whatever crashes.
 std::vector<sagas::reaction> audited();
-std::shared_ptr<const sim::playbook> playbook();
 
 }  // namespace bv::identity

@@ -2,20 +2,15 @@
 #include "actors/domains/notifications/rules/letter_settings.hpp"
 #include "actors/domains/notifications/views/outbox.hpp"
 #include "actors/domains/notifications_aggregates.hpp"
-#include "actors/domains/notifications_scenarios.hpp"
-#include "sim/plan/playbook.hpp"
 
 namespace bv::notifications {
 
 bv::domain domain() {
-  sim::playbook stories;
-  stories.scenarios = scenarios();
   return bv::domain("post")
       .aggregate(aggregates())
       .view(make_outbox(), {make_list_letters, make_preview_letter})
       .reaction(reactions())
-      .configured({letters_table(), letters_rows})
-      .simulated(std::make_shared<const sim::playbook>(std::move(stories)));
+      .configured({letters_table(), letters_rows});
 }
 
 }  // namespace bv::notifications

@@ -1,9 +1,22 @@
-# What people are told. The contracts are in actors/domains/notifications/contracts, since protocols/notifications sends the letters.
+# What people are told.
 aggregates = ['letter', 'recipient']
+subdir('contracts')
 
-rules = files('letters/order_letter.cpp', 'letters/webhook_letter.cpp', 'letters/words.cpp', 'rules/letter_settings.cpp', 'views/layout.cpp', 'views/outbox.cpp')
-sources = files('domain.cpp', 'sagas/reactions.cpp')
+# Every program has protocols/notifications, which needs the contracts. The rules need the shop.
+if not alone
+  aggregates = []
+  subdir_done()
+endif
+
+sources = files(
+  'domain.cpp',
+  'letters/order_letter.cpp', 'letters/webhook_letter.cpp', 'letters/words.cpp',
+  'rules/letter_settings.cpp',
+  'sagas/reactions.cpp',
+  'views/layout.cpp', 'views/outbox.cpp',
+)
+sim_sources = files('sim/playbook.cpp')
 tests = files('tests/layout_test.cpp')
 saga_tests = files('tests/sagas/reactions_test.cpp')
-needs = [commerce_dep]
+needs = [commerce_dep, webhooks_dep]
 scenarios = files('scenarios/letter_retries.toml')

@@ -2,7 +2,6 @@
 #include "actors/domains/payments/rules/wallet_limits.hpp"
 #include "actors/domains/payments/sagas/deliveries.hpp"
 #include "actors/domains/payments/sagas/payments_sagas.hpp"
-#include "actors/domains/payments/sim/playbook.hpp"
 #include "actors/domains/payments/views/audit.hpp"
 #include "actors/runtime/log/retention.hpp"
 
@@ -37,8 +36,7 @@ bv::domain domain() {
       .saga(payments_sagas::definitions())
       .reaction(payments_sagas::reactions())
       .delivery(payments_sagas::money_on_its_way())
-      .configured(wallets())
-      .simulated(playbook());
+      .configured(wallets());
 }
 
 }  // namespace bv::payments

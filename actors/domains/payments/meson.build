@@ -2,10 +2,14 @@
 aggregates = ['account', 'barcode', 'intent', 'limits']
 subdir('contracts')
 
-rules = files('rules/account_names.cpp', 'rules/spending.cpp', 'rules/wallet_limits.cpp',
-  'views/accounts.cpp', 'views/audit.cpp', 'views/barcode_drawing.cpp', 'views/barcodes.cpp', 'views/books.cpp', 'views/statements.cpp')
-sources = files('domain.cpp', 'sagas/deliveries.cpp', 'sagas/merchants.cpp', 'sagas/pay.cpp', 'sagas/reactions.cpp', 'sagas/top_up.cpp',
-  'sim/books_balance.cpp', 'sim/ledger_book.cpp', 'sim/mutants.cpp', 'sim/playbook.cpp')
+sources = files(
+  'domain.cpp',
+  'rules/account_names.cpp', 'rules/spending.cpp', 'rules/wallet_limits.cpp',
+  'sagas/deliveries.cpp', 'sagas/merchants.cpp', 'sagas/pay.cpp', 'sagas/reactions.cpp', 'sagas/top_up.cpp',
+  'views/accounts.cpp', 'views/audit.cpp', 'views/barcode_drawing.cpp', 'views/barcodes.cpp', 'views/books.cpp',
+  'views/statements.cpp',
+)
+sim_sources = files('sim/books_balance.cpp', 'sim/ledger_book.cpp', 'sim/mutants.cpp', 'sim/playbook.cpp')
 scenarios = files('scenarios/barcode_at_every_write.toml', 'scenarios/barcode_payments.toml', 'scenarios/crowded_wallet.toml',
   'scenarios/hot_merchant.toml', 'scenarios/money_from_nothing.toml', 'scenarios/money_moves.toml', 'scenarios/one_ticket.toml')
 tests = files('tests/account_names_test.cpp', 'tests/audit_test.cpp', 'tests/barcodes_test.cpp', 'tests/ledger_properties_test.cpp',

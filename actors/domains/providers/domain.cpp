@@ -2,17 +2,11 @@
 
 #include "actors/domains/providers/providers.hpp"
 #include "actors/domains/providers/sagas/sagas.hpp"
-#include "actors/domains/providers/sim/wallet_book.hpp"
 #include "actors/domains/providers_aggregates.hpp"
-#include "actors/domains/providers_scenarios.hpp"
-#include "sim/plan/playbook.hpp"
 
 namespace bv::providers {
 
 bv::domain domain() {
-  sim::playbook told;
-  told.open_book = open_wallet_book;
-  told.scenarios = scenarios();
   return bv::domain("providers")
       .aggregate(aggregates())
       .aggregate(make_dispute())
@@ -23,8 +17,7 @@ bv::domain domain() {
       .saga(read_statement())
       .reaction(start_repayment())
       .reaction(dispute_reactions())
-      .reaction(start_reading())
-      .simulated(std::make_shared<const sim::playbook>(std::move(told)));
+      .reaction(start_reading());
 }
 
 }  // namespace bv::providers

@@ -3,8 +3,13 @@ aggregates = ['debit', 'reconciliation']
 subdir('contracts')
 
 # The contract of disputes is among the sagas': protocols tell of them.
-rules = files('rules/dispute.cpp', 'views/differences.cpp', 'views/disputes.cpp', 'views/statements.cpp')
-sources = files('domain.cpp', 'sagas/disputes.cpp', 'sagas/reconciliation.cpp', 'sagas/wallet.cpp', 'sim/wallet_book.cpp')
+sources = files(
+  'domain.cpp',
+  'rules/dispute.cpp',
+  'sagas/disputes.cpp', 'sagas/reconciliation.cpp', 'sagas/wallet.cpp',
+  'views/differences.cpp', 'views/disputes.cpp', 'views/statements.cpp',
+)
+sim_sources = files('sim/wallet_book.cpp', 'sim/playbook.cpp')
 scenarios = files('scenarios/wallets_and_disputes.toml')
 tests = files('tests/differences_test.cpp', 'tests/dispute_test.cpp')
 saga_tests = files('tests/sagas/providers_test.cpp')

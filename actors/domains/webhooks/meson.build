@@ -1,5 +1,5 @@
-# Events to partners. The contracts are in actors/domains/webhooks/contracts, since protocols/webhook, which sends, speaks them too.
+# Events to partners.
 aggregates = ['endpoint']
+subdir('contracts')
 
-rules = files('views/endpoints.cpp')
-sources = files('domain.cpp')
+sources = files('views/endpoints.cpp', 'domain.cpp')

@@ -5,5 +5,3 @@ foreach file : ['graphiql/graphiql.min.js', 'graphiql/graphiql.min.css', 'graphi
 endforeach
 graphiql_assets = custom_target('graphiql_assets', input: ['index.html', 'start.js'], output: 'graphiql_assets.cpp', depends: web_installed,
   command: [embed, 'bv::graphql::graphiql_assets', '@PRIVATE_DIR@', '@INPUT@', graphiql_files])
-# Apart: it names the build's folder, and would keep ccache from finding the rest.
-graphiql_lib = static_library('bv_graphiql', graphiql_assets, include_directories: root_inc, dependencies: http_dep)

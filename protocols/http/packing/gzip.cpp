@@ -1,5 +1,6 @@
 #include "protocols/http/packing/gzip.hpp"
 
+#define ZLIB_CONST
 #include <zlib.h>
 
 #include "base/assert.hpp"

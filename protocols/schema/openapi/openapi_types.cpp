@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/assert.hpp"
+#include "protocols/schema/foreign/published_path.hpp"
 #include "protocols/schema/json/json_values.hpp"
-#include "protocols/schema/published_path.hpp"
 #include "protocols/schema/wire_layout.hpp"
 
 namespace bv::schema {

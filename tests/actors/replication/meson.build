@@ -3,5 +3,5 @@ test('replication', executable('replication_test',
   'raft_group_test.cpp',
   'libraft/libraft_consensus_test.cpp', 'libraft/libraft_convert_test.cpp',
   include_directories: root_inc,
-  dependencies: [test_dep, replication_dep, sim_world_dep, raft_dep]),
+  dependencies: [test_dep, runtime_dep, sim_dep, raft_dep]),
   suite: 'actors/replication', timeout: 300)

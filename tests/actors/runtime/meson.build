@@ -18,5 +18,5 @@ test('runtime', executable('runtime_test',
   'node/committed_log_test.cpp', 'node/kinds_index_test.cpp', 'node/membership_keeper_test.cpp', 'node/scheduler_test.cpp',
   counter_contract, '../replication/cluster.cpp',
   include_directories: root_inc,
-  dependencies: [test_dep, runtime_dep, sim_world_dep, caf_dep]),
+  dependencies: [test_dep, runtime_dep, sim_dep, caf_dep]),
   suite: 'actors/runtime', timeout: 120)

@@ -4,5 +4,5 @@ test('cluster', executable('cluster_test',
   'certificates/certificates_test.cpp',
   'channel/frame_test.cpp', 'channel/introduction_test.cpp', 'channel/outbox_test.cpp', 'channel/tls_session_test.cpp',
   include_directories: root_inc,
-  dependencies: [test_dep, cluster_links_dep, boost_dep, openssl_dep]),
+  dependencies: [test_dep, links_dep, boost_dep, openssl_dep]),
   suite: 'protocols/cluster', timeout: 120)

@@ -1,4 +1,4 @@
-test('grpc', executable('grpc_test', 'calls/methods_test.cpp', 'protobuf/codec_test.cpp', schema_fixtures, dependencies: [test_dep, grpc_dep]),
+test('grpc', executable('grpc_test', 'calls/methods_test.cpp', 'protobuf/codec_test.cpp', schema_fixtures, dependencies: [test_dep, typed_dep]),
   suite: 'protocols/grpc', timeout: 120)
 foreach name, suites : {'interop': ['protocols/http'], 'clients': ['e2e'], 'protos': ['e2e', 'answers']}
   test('grpc ' + name, node, args: ['--test-reporter=spec', files(name + '_test.mjs'), typed_arguments], suite: suites, kwargs: typed_test)

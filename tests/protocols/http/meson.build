@@ -4,5 +4,5 @@ http_test = executable('http_test',
   'core/http1/chunk_reader_test.cpp', 'core/http1/request_reader_test.cpp', 'core/http2/call_test.cpp', 'core/http2/connection_test.cpp',
   'early_server_test.cpp', 'front_test.cpp', 'negotiation_test.cpp', 'server_test.cpp',
   '../rest/fake_node.cpp', coupon_contracts,
-  dependencies: [test_dep, rest_dep, websocket_dep, http_client_dep, boost_dep])
+  dependencies: [test_dep, http_dep, links_dep, boost_dep])
 test('http', http_test, suite: 'protocols/http', timeout: 120)

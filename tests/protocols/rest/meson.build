@@ -4,7 +4,7 @@ subdir('contracts')
 rest_test = executable('rest_test',
   'batch_endpoint_test.cpp', 'command_endpoint_test.cpp', 'documents_test.cpp', 'event_feed_test.cpp', 'fake_node.cpp', 'log_endpoints_test.cpp',
   'scopes_test.cpp', 'state_endpoint_test.cpp', coupon_contracts,
-  dependencies: [test_dep, rest_dep, websocket_dep, http_client_dep, boost_dep])
+  dependencies: [test_dep, http_dep, links_dep, boost_dep])
 test('rest', rest_test, suite: 'protocols/http', timeout: 120)
 
 subdir('clients')

@@ -3,6 +3,6 @@ test('rpc', executable('rpc_test',
   'client/attempts_test.cpp', 'client/json_client_test.cpp', 'client/remote_client_test.cpp',
   'local/client_gateway_test.cpp', 'local/local_client_test.cpp', 'local/log_follower_test.cpp',
   'server/event_sender_test.cpp', 'server/server_test.cpp', coupon_contracts,
-  cpp_args: kj_args + ['-DBV_SOURCE_ROOT="' + meson.project_source_root() + '"'],
-  dependencies: [test_dep, rpc_local_dep, rpc_server_dep, rpc_client_dep, rpc_json_dep, cluster_links_dep, schema_compatibility_dep, caf_dep]),
+  cpp_args: kj_args + jthread_args,
+  dependencies: [test_dep, links_dep, client_dep, json_client_dep, schema_compatibility_dep, caf_dep]),
   suite: 'protocols/rpc', timeout: 120)

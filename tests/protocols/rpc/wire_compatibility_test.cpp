@@ -8,6 +8,8 @@
 #include <map>
 #include <string>
 
+#include "tests/roots.hpp"
+
 namespace {
 
 using node_map = std::map<std::uint64_t, capnp::Schema>;
@@ -30,7 +32,7 @@ void add_nested(capnp::ParsedSchema of, node_map& to) {
 /// The interfaces and structs of a schema in the source tree, by id.
 node_map nodes_of(const capnp::SchemaParser& parser, const std::string& path) {
   const auto disk = kj::newDiskFilesystem();
-  const auto source = disk->getRoot().openSubdir(kj::Path::parse(BV_SOURCE_ROOT + 1));
+  const auto source = disk->getRoot().openSubdir(kj::Path::parse(bv::test::source_root() + 1));
   const auto system = disk->getRoot().openSubdir(kj::Path::parse("usr/include"));
   const kj::ReadableDirectory* const imports[] = {system.get()};
   node_map found;

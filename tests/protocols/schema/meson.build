@@ -2,11 +2,10 @@ subdir('fixtures')
 
 schema_test = executable('schema_test', schema_fixtures,
   'contract_test.cpp', 'event_names_test.cpp', 'evolution_test.cpp', 'generated_test.cpp', 'hostile_test.cpp',
-  'published_path_test.cpp', 'round_trip_test.cpp',
+  'foreign/published_path_test.cpp', 'round_trip_test.cpp',
   'evolution/compatibility_test.cpp',
   'json/envelope_test.cpp', 'json/json_read_test.cpp', 'json/json_write_test.cpp',
   'openapi/openapi_test.cpp',
-  cpp_args: '-DBV_SOURCE_ROOT="' + meson.project_source_root() + '"',
   include_directories: root_inc, dependencies: [schema_compatibility_dep, schema_dep, commerce_dep, test_dep, boost_dep])
 test('schema', schema_test, suite: 'protocols/schema')
 

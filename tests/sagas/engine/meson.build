@@ -1,6 +1,6 @@
 # A saga's calls, answered by hand: the domains' tests use it too.
-saga_world_dep = declare_dependency(dependencies: sagas_engine_dep,
-  link_with: static_library('saga_world', 'saga_world.cpp', include_directories: root_inc, dependencies: sagas_engine_dep))
+saga_world_dep = declare_dependency(dependencies: sagas_dep,
+  link_with: static_library('saga_world', 'saga_world.cpp', include_directories: root_inc, dependencies: sagas_dep))
 
 sagas_engine_test = executable('sagas_engine_test',
   'core_test.cpp', 'delivery_test.cpp', 'policies_test.cpp', 'saga_list_test.cpp', 'supervisor_crash_test.cpp', 'supervisor_test.cpp',

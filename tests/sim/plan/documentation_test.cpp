@@ -11,6 +11,7 @@
 #include "sim/plan/scenario/format.hpp"
 #include "sim/plan/scenario/read_plan.hpp"
 #include "sim/plan/table_writer.hpp"
+#include "tests/roots.hpp"
 #include "tests/sim/shop.hpp"
 
 using namespace bv::sim;
@@ -19,7 +20,7 @@ namespace {
 
 const std::string& reference() {
   static const std::string text = [] {
-    std::ifstream file(BV_SOURCE_ROOT "/docs/scenarios.md");
+    std::ifstream file(std::string(bv::test::source_root()) + "/docs/scenarios.md");
     std::ostringstream all;
     all << file.rdbuf();
     return all.str();

@@ -3,6 +3,5 @@ sim_plan_tests = executable('sim_plan_test',
   'shipped_test.cpp', 'times_test.cpp',
   'scenario/any_fault_test.cpp', 'scenario/check_file_test.cpp', 'scenario/check_scenario_test.cpp', 'scenario/draw_test.cpp',
   'scenario/scenario_test.cpp', 'scenario/write_scenario_test.cpp',
-  cpp_args: '-DBV_SOURCE_ROOT="' + meson.project_source_root() + '"',
-  dependencies: [test_dep, domains_dep, sim_plan_dep, sim_world_dep, boost_dep])
+  dependencies: [test_dep, domains_dep, sim_dep, boost_dep])
 test('sim_plan', sim_plan_tests, suite: 'sim/plan', timeout: 120)

@@ -1,3 +1,4 @@
+// covers: actors/domains/*/sim/playbook.cpp
 #include "tests/sim/shop.hpp"
 
 #include <doctest/doctest.h>

@@ -4,11 +4,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "tests/roots.hpp"
 #include "tests/storage/rocks/crash_batches.hpp"
 #include "tests/storage/worlds.hpp"
 
 namespace bv::storage {
 namespace {
+
+const std::string child_program = std::string(bv::test::build_root()) + "/tests/storage/storage_crash_child";
 
 constexpr int rounds = 12;
 
@@ -26,7 +29,7 @@ struct child {
     REQUIRE(pid >= 0);
     if (pid == 0) {
       ::dup2(ends[1], STDOUT_FILENO);
-      ::execl(BV_CRASH_CHILD, BV_CRASH_CHILD, folder.c_str(), keys.c_str(), nullptr);
+      ::execl(child_program.c_str(), child_program.c_str(), folder.c_str(), keys.c_str(), nullptr);
       ::_exit(127);
     }
     ::close(ends[1]);

@@ -5,6 +5,9 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
+#include <string_view>
+
+#include "base/version.hpp"
 
 namespace bv::bench {
 namespace {
@@ -34,6 +37,7 @@ std::string to_json(const bench_result& of) {
   all["in_flight"] = or_null(of.in_flight);
   all["durability"] = or_null(of.durability);
   all["seed"] = or_null(of.seed);
+  all["build"] = BV_BUILD_KIND;
   all["checks"] = boost::json::array(of.checks.begin(), of.checks.end());
   auto& curves = all["curves"].emplace_array();
   for (const auto& one : of.curves) {
@@ -54,6 +58,8 @@ std::string to_text(const bench_result& of) {
     text += fmt::format("\n  {} in {}, by {}:", one.of, one.unit, one.over);
     for (const auto& [size, cost] : one.points) text += fmt::format("  {:.0f}: {:.4g}", size, cost);
   }
+  text += "\n  build: " BV_BUILD_KIND;
+  if (std::string_view(BV_BUILD_KIND) != "release") text += " (for figures to publish, use tools/quickstart --release)";
   for (const auto& check : of.checks) text += "\n  checked: " + check;
   return text;
 }

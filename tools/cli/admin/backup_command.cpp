@@ -11,7 +11,7 @@
 #include "storage/backup/verify.hpp"
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/progress_line.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
 #include "tools/server/node/operations/backup_operation.hpp"
 

@@ -10,15 +10,15 @@
 
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/progress_line.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {
 
 namespace json = boost::json;
 
-std::string text_in(const json::object& of, std::string_view key) { return std::string(of.at(key).as_string()); }
-std::string number_in(const json::object& of, std::string_view key) {
+std::string text_at(const json::object& of, std::string_view key) { return std::string(of.at(key).as_string()); }
+std::string number_at(const json::object& of, std::string_view key) {
   return std::to_string(of.at(key).to_number<std::uint64_t>());
 }
 
@@ -62,7 +62,7 @@ bool is_well(const json::object& said) {
 }
 
 std::string health_in(const json::object& node) {
-  if (node.contains("health")) return text_in(node, "health");
+  if (node.contains("health")) return text_at(node, "health");
   return node.at("reached").as_bool() ? "unknown" : "unreachable";
 }
 
@@ -72,16 +72,16 @@ void print_nodes(const json::object& said) {
   for (const auto& each : said.at("nodes").as_array()) {
     const auto& one = each.as_object();
     const bool self = one.at("name") == said.at("node");
-    rows.push_back({text_in(one, "name") + (self ? " (asked)" : ""), text_in(one, "address"), text_in(one, "standing"),
-                    text_in(one, "since"), health_in(one),
-                    one.contains("entries_behind") ? number_in(one, "entries_behind") : "-", number_in(one, "votes"),
-                    number_in(one, "leads"), number_in(one, "feature_level")});
+    rows.push_back({text_at(one, "name") + (self ? " (asked)" : ""), text_at(one, "address"), text_at(one, "standing"),
+                    text_at(one, "since"), health_in(one),
+                    one.contains("entries_behind") ? number_at(one, "entries_behind") : "-", number_at(one, "votes"),
+                    number_at(one, "leads"), number_at(one, "feature_level")});
   }
   for (const auto& each : said.at("waiting").as_array())
-    rows.push_back({text_in(each.as_object(), "name"), text_in(each.as_object(), "address"), "waits to be let in", "",
+    rows.push_back({text_at(each.as_object(), "name"), text_at(each.as_object(), "address"), "waits to be let in", "",
                     "", "", "", "", ""});
   print_table(rows);
-  std::printf("%s of %zu shards are settled%s\n", number_in(said, "settled").c_str(),
+  std::printf("%s of %zu shards are settled%s\n", number_at(said, "settled").c_str(),
               said.at("shards").as_array().size(),
               said.at("balancing").as_bool() ? "; votes and leaderships are being spread evenly" : "");
   print_problems(said);
@@ -93,7 +93,7 @@ std::string followers_of(const json::object& shard) {
     const auto& one = each.as_object();
     if (one.at("name") == shard.at("leader")) continue;
     const auto behind = one.at("entries_behind").to_number<std::uint64_t>();
-    all += (all.empty() ? "" : ", ") + text_in(one, "name") + (one.at("votes").as_bool() ? "" : " (no vote)") +
+    all += (all.empty() ? "" : ", ") + text_at(one, "name") + (one.at("votes").as_bool() ? "" : " (no vote)") +
            (behind == 0 ? " level" : " " + std::to_string(behind) + " behind");
   }
   return all;
@@ -108,9 +108,9 @@ void print_shards(const json::object& said) {
     if (const auto* const named = one.if_contains("voters"))
       for (const auto& name : named->as_array()) voters += (voters.empty() ? "" : ",") + std::string(name.as_string());
     const auto* const settled = one.if_contains("settled");
-    rows.push_back({number_in(one, "shard"), text_in(one, "leader").empty() ? "-" : text_in(one, "leader"),
-                    number_in(one, "term"), voters, settled && settled->as_bool() ? "yes" : "no",
-                    number_in(one, "committed"), followers_of(one)});
+    rows.push_back({number_at(one, "shard"), text_at(one, "leader").empty() ? "-" : text_at(one, "leader"),
+                    number_at(one, "term"), voters, settled && settled->as_bool() ? "yes" : "no",
+                    number_at(one, "committed"), followers_of(one)});
   }
   print_table(rows);
   print_problems(said);

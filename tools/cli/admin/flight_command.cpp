@@ -5,7 +5,7 @@
 
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/time_line.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 

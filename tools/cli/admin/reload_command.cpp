@@ -4,7 +4,7 @@
 #include <cstdio>
 
 #include "tools/cli/admin/answers.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

@@ -14,7 +14,7 @@
 #include "tools/cli/client/audit_commands.hpp"
 #include "tools/cli/client/login.hpp"
 #include "tools/cli/client/why_commands.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/version.hpp"
 #include "storage/data_format.hpp"
 #include "tools/cli/bv/access_commands.hpp"
 #include "tools/cli/bv/admin_command.hpp"
@@ -15,10 +16,10 @@
 #include "tools/cli/bv/node_command.hpp"
 #include "tools/cli/bv/one_shot.hpp"
 #include "tools/cli/bv/repl_command.hpp"
+#include "tools/cli/bv/sdk_commands.hpp"
 #include "tools/cli/bv/sim_commands.hpp"
 #include "tools/cli/bv/token_command.hpp"
-#include "tools/cli/exit_codes.hpp"
-#include "tools/cli/sdk/sdk_commands.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {
@@ -41,7 +42,8 @@ int run_command_line(int count, char** words, const command_line& shown, program
   }
   invocation call{std::move(of)};
   CLI::App app{shown.about, shown.name};
-  app.set_version_flag("--version", shown.version + " (data format " + std::to_string(storage::data_format) + ")");
+  app.set_version_flag("--version", shown.version + " (data format " + std::to_string(storage::data_format) +
+                                        ")\nbuild: " BV_BUILD_KIND);
   app.require_subcommand(1);
   add_node(app, call);
   add_sim_commands(app, call);

@@ -9,7 +9,7 @@
 #include "protocols/schema/cluster/meanings.hpp"
 #include "protocols/schema/evolution/compatibility.hpp"
 #include "protocols/schema/shared_contracts.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
 
 namespace bv::tools {

@@ -9,7 +9,7 @@
 #include "base/version.hpp"
 #include "tools/cli/bv/manual/man_page.hpp"
 #include "tools/cli/bv/manual/shell_completion.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

@@ -13,7 +13,7 @@
 #include "protocols/http/settings.hpp"
 #include "sagas/engine/engine.hpp"
 #include "tools/cli/bv/service/service_report.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 #include "tools/server/node/caretaker.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/node/config/own_environment.hpp"

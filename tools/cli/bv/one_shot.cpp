@@ -11,7 +11,7 @@
 
 #include "tools/cli/bv/above_zero.hpp"
 #include "tools/cli/client/connection.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

@@ -21,7 +21,7 @@
 #include "sim/plan/scenario/draw.hpp"
 #include "tools/cli/bv/one_shot.hpp"
 #include "tools/cli/client/connection.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 #include "tools/cli/sim/find_scenario.hpp"
 #include "tools/repl/embedded/embedded_node.hpp"
 #include "tools/repl/simulated/simulated_world.hpp"
@@ -165,7 +165,7 @@ struct export_options {
   std::vector<std::string> lua_files;
 };
 
-result<void> write_file(const std::filesystem::path& path, const std::string& text) {
+result<void> write_and_name(const std::filesystem::path& path, const std::string& text) {
   std::ofstream file(path, std::ios::binary);
   file << text;
   if (!file.flush()) return failure(error_kind::unavailable, "file_unwritable", "can't write it", path.string());
@@ -191,8 +191,8 @@ result<repl::exported_aggregate> exported(const export_options& asked, const std
 
 int export_for_the_shop(const export_options& asked) {
   const auto done = exported(asked, {}).and_then([&](const repl::exported_aggregate& made) -> result<void> {
-    BV_TRY(write_file(asked.out + "/" + asked.name + ".capnp", made.contract));
-    return write_file(asked.out + "/" + asked.name + ".cpp", made.source);
+    BV_TRY(write_and_name(asked.out + "/" + asked.name + ".capnp", made.contract));
+    return write_and_name(asked.out + "/" + asked.name + ".cpp", made.source);
   });
   if (!done) return complain(done.error(), exit_failed);
   std::fprintf(
@@ -232,8 +232,8 @@ result<void> export_into(const export_options& asked, const std::string& project
       return failure(error_kind::conflict, "file_exists", "it is there already, and nothing was written",
                      path.string());
   for (const auto& path : {contract, source}) fs::create_directories(path.parent_path(), ignored);
-  BV_TRY(write_file(contract, made.contract));
-  return write_file(source, made.source);
+  BV_TRY(write_and_name(contract, made.contract));
+  return write_and_name(source, made.source);
 }
 
 int export_for_a_project(const export_options& asked) {

@@ -4,7 +4,7 @@
 #include <cstdio>
 #include <memory>
 
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 #include "tools/cli/sim/mutants_command.hpp"
 #include "tools/cli/sim/record_command.hpp"
 #include "tools/cli/sim/run_command.hpp"

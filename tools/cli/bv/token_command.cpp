@@ -6,7 +6,7 @@
 
 #include "protocols/edge/door/credentials.hpp"
 #include "protocols/edge/principal.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

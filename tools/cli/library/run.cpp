@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/domains/identity/identity.hpp"
+#include "actors/domains/identity_simulation.hpp"
 #include "actors/domains/webhooks/webhooks.hpp"
 #include "tools/cli/bv/command_line.hpp"
 #include "tools/server/program/platform.hpp"
@@ -10,7 +11,7 @@
 namespace bv {
 
 int run(int count, char** words, const program_name& called, std::vector<domain> domains) {
-  domains.push_back(identity::domain());
+  domains.push_back(identity::domain().simulated(identity::playbook()));
   domains.push_back(webhooks::domain());
   const tools::command_line shown{
       .name = called.name,

@@ -7,5 +7,4 @@ endforeach
 template_source = custom_target(input: template, output: 'template_files.cpp',
   command: [find_program('embed_template.py'), '@OUTPUT@', meson.current_source_dir() / 'template', '@INPUT@'])
 wrap_source = configure_file(input: 'wrap.cpp.in', output: 'wrap.cpp', configuration: {'wrap': fs.read('../library/bitvelocity.wrap')})
-tools_new_dep = declare_dependency(dependencies: schema_dep,
-  link_with: static_library('tools_new', 'project.cpp', template_source, wrap_source, include_directories: root_inc, dependencies: schema_dep))
+own_sources += [files('project.cpp'), template_source, wrap_source]

@@ -44,7 +44,7 @@ std::string replay_command(const told_run& about) {
          (about.options.plant.empty() ? "" : " --plant " + about.options.plant);
 }
 
-bool write_file(const std::filesystem::path& to, const std::string& text) {
+bool write_report(const std::filesystem::path& to, const std::string& text) {
   std::ofstream file(to, std::ios::trunc);
   file << text;
   file.close();
@@ -123,7 +123,7 @@ rendered render(const told_run& about, const sim::plan& what, const std::string&
 void write_page(const told_run& about, const std::string& file) {
   if (about.options.trace_file.empty()) return;
   if (file.empty()) return void(std::fprintf(stderr, "the run dies before it can be drawn; there is no page\n"));
-  if (write_file(about.options.trace_file, file) && !about.options.json)
+  if (write_report(about.options.trace_file, file) && !about.options.json)
     std::printf("page: %s\n", about.options.trace_file.c_str());
 }
 
@@ -150,7 +150,7 @@ void tell_failure(const told_run& about) {
                 .expected = {about.outcome.violations.front().invariant}});
     const auto file = std::filesystem::path(about.options.out_folder) /
                       (about.scenario.name + "-seed" + std::to_string(about.outcome.seed) + ".toml");
-    if (write_file(file, smaller) && text)
+    if (write_report(file, smaller) && text)
       std::printf("shrunk: %s (%zu steps and faults of %zu, after %lu runs%s)\n", file.c_str(), size_of(shown), before,
                   made.trials, made.complete ? "" : "; could be smaller still");
   }

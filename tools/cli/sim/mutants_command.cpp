@@ -15,7 +15,7 @@
 #include "sim/hunt/mutants.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/scenario/write_scenario.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 #include "tools/cli/sim/find_mutant.hpp"
 
 namespace bv::tools {

@@ -13,7 +13,7 @@
 #include "sim/record/node_source.hpp"
 #include "sim/record/record.hpp"
 #include "sim/record/store_source.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {
@@ -39,7 +39,7 @@ result<std::unique_ptr<sim::event_source>> open_source(const sim_record_options&
   return sim::open_store_source(options.data_dir, options.shards, std::move(cipher));
 }
 
-result<void> write_file(const std::string& name, const std::string& text) {
+result<void> write_scenario(const std::string& name, const std::string& text) {
   std::ofstream file(name, std::ios::binary);
   file << text;
   file.close();
@@ -76,7 +76,8 @@ int run_sim_record_command(const sim_record_options& options) {
   if (!made) return wrong(made.error(), exit_failed);
   const auto text = sim::write_scenario(made->what, made->head);
   if (!options.out_file.empty())
-    if (const auto written = write_file(options.out_file, text); !written) return wrong(written.error(), exit_failed);
+    if (const auto written = write_scenario(options.out_file, text); !written)
+      return wrong(written.error(), exit_failed);
   print(options, *made, text);
   if (made->unfinished)
     std::fprintf(stderr, "note: the saga is still running: the scenario expects what is known so far\n");

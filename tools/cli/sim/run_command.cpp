@@ -11,7 +11,7 @@
 #include "sim/hunt/hunt.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/scenario/draw.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 #include "tools/cli/sim/failure_report.hpp"
 #include "tools/cli/sim/find_mutant.hpp"
 #include "tools/cli/sim/find_scenario.hpp"

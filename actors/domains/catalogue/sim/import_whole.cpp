@@ -1,8 +1,9 @@
 // No line of an import is lost or taken twice.
 
+#include "actors/domains/catalogue/sim/import_whole.hpp"
+
 #include <map>
 
-#include "actors/domains/catalogue/catalogue.hpp"
 #include "actors/domains/catalogue/contracts/product_import.hpp"
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/read_events.hpp"

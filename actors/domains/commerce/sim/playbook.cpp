@@ -1,4 +1,4 @@
-#include "actors/domains/commerce/sim/playbook.hpp"
+#include "sim/plan/playbook.hpp"
 
 #include "actors/domains/commerce/sim/cart_model.hpp"
 #include "actors/domains/commerce/sim/invariants.hpp"
@@ -8,7 +8,7 @@
 #include "actors/domains/commerce/sim/shop_book.hpp"
 #include "actors/domains/commerce/sim/unknown_goods.hpp"
 #include "actors/domains/commerce/sim/workload.hpp"
-#include "actors/domains/commerce_scenarios.hpp"
+#include "actors/domains/commerce_simulation.hpp"
 #include "sim/hunt/mutants.hpp"
 
 namespace bv::sim {

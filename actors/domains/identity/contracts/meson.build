@@ -1,4 +1,5 @@
-# Whom the node's own provider knows, and what is told of access. Their rules: actors/domains/identity; who sends their commands: protocols/access.
-foreach name : ['apikey', 'audit', 'client', 'directory', 'grant', 'issuer', 'login', 'person', 'why']
-  schema_generated += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
+# protocols/access includes these.
+foreach name : aggregates + ['directory', 'why']
+  contracts += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
 endforeach
+sources += files('audit_chain.cpp')

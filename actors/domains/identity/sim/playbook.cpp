@@ -4,9 +4,8 @@
 #include <map>
 
 #include "actors/domains/identity/contracts/grant.hpp"
-#include "actors/domains/identity/identity.hpp"
 #include "actors/domains/identity/sim/mutants.hpp"
-#include "actors/domains/identity_scenarios.hpp"
+#include "actors/domains/identity_simulation.hpp"
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/read_events.hpp"
 

@@ -1,4 +1,4 @@
-# What people are told, and how they want it. Their rules: actors/domains/notifications; who sends the letters: protocols/notifications.
-foreach name : ['letter', 'letter_parts', 'outbox', 'recipient']
-  schema_generated += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
+# protocols/notifications includes these.
+foreach name : aggregates + ['letter_parts', 'outbox']
+  contracts += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
 endforeach

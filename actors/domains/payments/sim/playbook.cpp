@@ -1,7 +1,7 @@
-#include "actors/domains/payments/sim/playbook.hpp"
+#include "sim/plan/playbook.hpp"
 
 #include "actors/domains/payments/sim/ledger_book.hpp"
-#include "actors/domains/payments_scenarios.hpp"
+#include "actors/domains/payments_simulation.hpp"
 #include "sim/checkers/invariant.hpp"
 #include "sim/hunt/mutants.hpp"
 

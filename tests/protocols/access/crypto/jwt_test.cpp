@@ -4,11 +4,18 @@
 #include <doctest/doctest.h>
 
 #include "base/text/text_file.hpp"
+#include "tests/roots.hpp"
 
 namespace bv::access {
 namespace {
 
-json::object rfc_examples() { return parse_object(read_text_file(BV_RFC_EXAMPLES, 1 << 20).value()).value(); }
+json::object rfc_examples() {
+  return parse_object(
+             read_text_file(std::string(bv::test::source_root()) + "/tests/protocols/access/crypto/rfc_examples.json",
+                            1 << 20)
+                 .value())
+      .value();
+}
 
 bool counts(std::string_view token, const std::vector<signature_key>& keys) {
   return jws::read(token).and_then([&](const jws& it) { return it.check_signature(keys); }).has_value();

@@ -9,12 +9,13 @@
 #include <vector>
 
 #include "protocols/schema/contract_builder.hpp"
+#include "tests/roots.hpp"
 
 using namespace bv;
 
 namespace {
 
-const std::string root = BV_SOURCE_ROOT;
+const std::string root = bv::test::source_root();
 const std::string path = "protocols/schema/shop/shelf.capnp";
 
 constexpr const char* released_text = R"(@0xb1e7c0a1d5f0f101;

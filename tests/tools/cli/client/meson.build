@@ -1,2 +1,2 @@
-tools_client_test = executable('tools_client_test', 'client_commands_test.cpp', 'ledger_commands_test.cpp', dependencies: [test_dep, tools_ledger_dep, commerce_dep])
+tools_client_test = executable('tools_client_test', 'client_commands_test.cpp', 'ledger_commands_test.cpp', dependencies: [test_dep, own_dep, commerce_dep])
 test('tools_client', tools_client_test, suite: 'tools')

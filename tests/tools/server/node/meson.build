@@ -7,6 +7,5 @@ tools_node_test = executable('tools_node_test', [
   'telemetry/background_meter_test.cpp', 'telemetry/commit_meter_test.cpp', 'telemetry/logging_test.cpp',
   'telemetry/metrics_page_test.cpp', 'telemetry/metrics_test.cpp', 'telemetry/readiness_test.cpp',
   'telemetry/request_log_test.cpp', 'data_folder/stored_contracts_test.cpp'],
-  dependencies: [test_dep, whole_program_dep, cluster_links_dep, schema_compatibility_dep, processes_dep],
-  cpp_args: '-DBV_SOURCE_ROOT="' + meson.project_source_root() + '"')
+  dependencies: [test_dep, own_dep, links_dep, schema_compatibility_dep])
 test('tools_node', tools_node_test, suite: 'tools')

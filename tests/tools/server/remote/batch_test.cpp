@@ -5,6 +5,7 @@
 #include "actors/runtime/random.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "protocols/schema/json/json.hpp"
+#include "tests/roots.hpp"
 #include "tools/server/remote/contract_file.hpp"
 
 using namespace bv;
@@ -13,7 +14,8 @@ using namespace bv::remote;
 namespace {
 
 const handlers_contract& show() {
-  static const handlers_contract read(read_contract_file(BV_SHOW_CONTRACT).value());
+  static const handlers_contract read(
+      read_contract_file(std::string(bv::test::source_root()) + "/docs/examples/remote/show.capnp").value());
   return read;
 }
 

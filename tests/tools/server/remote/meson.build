@@ -1,6 +1,5 @@
 remote_test = executable('remote_test', 'batch_test.cpp', 'contract_file_test.cpp',
-  cpp_args: '-DBV_SHOW_CONTRACT="@0@"'.format(meson.current_source_dir() / '../../../../docs/examples/remote/show.capnp'),
-  dependencies: [test_dep, remote_dep])
+  dependencies: [test_dep, server_dep])
 test('remote', remote_test, suite: 'tools')
 
 # With real processes. The example in TypeScript needs its compiler.

@@ -6,7 +6,7 @@
 
 #include "tools/bench/benches.hpp"
 #include "tools/cli/bv/own/scratch_folder.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

@@ -7,7 +7,7 @@
 #include <random>
 
 #include "tools/cli/bv/one_shot.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 #include "tools/cli/new/project.hpp"
 
 namespace bv::tools {

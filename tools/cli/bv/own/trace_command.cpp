@@ -9,7 +9,7 @@
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/time_line.hpp"
 #include "tools/cli/bv/own/scratch_folder.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 #include "tools/server/node/telemetry/flight_report.hpp"
 
 namespace bv::tools {

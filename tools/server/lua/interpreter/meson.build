@@ -1,11 +1,12 @@
 # The Lua of `bv repl`. The library is Lua compiled as C++: its errors are exceptions, so that our destructors run.
 lua_dep = dependency('lua5.4-c++')
-repl_prelude = configure_file(input: 'prelude.cpp.in', output: 'prelude.cpp', 
+repl_prelude = configure_file(input: 'prelude.cpp.in', output: 'prelude.cpp',
   configuration: {'prelude': fs.read('prelude.lua'), 'guards': fs.read('guards.lua')})
-repl_session = static_library('repl_session',
-  'actor_value.cpp', 'actors.cpp', 'basics.cpp', 'captured.cpp', 'convert.cpp', 'definition.cpp', 'event_stream.cpp', 'events.cpp',
-  'extension.cpp', 'help.cpp', 'inbox.cpp', 'library.cpp', 'queries.cpp', 'session.cpp', 'tasks.cpp', 'values.cpp',
-  'sandbox/errors.cpp', 'sandbox/functions.cpp', 'sandbox/library_costs.cpp', 'sandbox/machine.cpp', 'sandbox/patterns.cpp',
-  'sandbox/sandbox.cpp', 'sandbox/strings.cpp', repl_prelude,
-  include_directories: root_inc, dependencies: [schema_dep, actors_common_dep, rpc_names_dep, boost_dep, lua_dep])
-repl_session_dep = declare_dependency(link_with: repl_session, include_directories: root_inc, dependencies: [schema_dep, actors_common_dep, rpc_names_dep, boost_dep])
+lua_sources += files(
+  'actor_value.cpp', 'actors.cpp', 'basics.cpp', 'captured.cpp', 'convert.cpp', 'definition.cpp', 'event_stream.cpp',
+  'events.cpp', 'extension.cpp', 'help.cpp', 'inbox.cpp', 'library.cpp', 'queries.cpp', 'session.cpp', 'tasks.cpp',
+  'values.cpp',
+  'sandbox/errors.cpp', 'sandbox/functions.cpp', 'sandbox/library_costs.cpp', 'sandbox/machine.cpp',
+  'sandbox/patterns.cpp', 'sandbox/sandbox.cpp', 'sandbox/strings.cpp',
+)
+lua_sources += repl_prelude

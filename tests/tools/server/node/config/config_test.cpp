@@ -13,6 +13,7 @@
 #include "actors/domains/payments/rules/wallet_limits.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/rpc/server/settings.hpp"
+#include "tests/roots.hpp"
 #include "tools/server/node/config/settings.hpp"
 #include "tools/server/program/whole_program.hpp"
 
@@ -382,7 +383,7 @@ TEST_CASE("config: what is wrong with two keys together is told at the line of t
 TEST_CASE("config: the reference describes every setting") {
   const auto text_of = [](const std::string& file) {
     std::ostringstream text;
-    text << std::ifstream(BV_SOURCE_ROOT "/" + file).rdbuf();
+    text << std::ifstream(std::string(bv::test::source_root()) + "/" + file).rdbuf();
     return text.str();
   };
   const auto guide = text_of("docs/operating/config.md");

@@ -12,6 +12,7 @@
 
 #include "protocols/schema/cluster/meanings.hpp"
 #include "protocols/schema/contract_files.hpp"
+#include "tests/roots.hpp"
 #include "tests/storage/worlds.hpp"
 #include "tools/server/node/running_node.hpp"
 #include "tools/server/processes/reserved_port.hpp"
@@ -20,7 +21,7 @@ using namespace bv;
 
 namespace {
 
-const std::string root = BV_SOURCE_ROOT;
+const std::string root = bv::test::source_root();
 const std::string path = "protocols/schema/cinema/seat.capnp";
 
 constexpr const char* first_text = R"(@0xb1e7c0a1d5f0f201;

@@ -1,4 +1,4 @@
-#include "protocols/schema/published_path.hpp"
+#include "protocols/schema/foreign/published_path.hpp"
 
 #include <doctest/doctest.h>
 

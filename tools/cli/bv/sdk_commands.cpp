@@ -1,4 +1,4 @@
-#include "tools/cli/sdk/sdk_commands.hpp"
+#include "tools/cli/bv/sdk_commands.hpp"
 
 #include <CLI/CLI.hpp>
 #include <cerrno>
@@ -10,7 +10,7 @@
 #include "protocols/grpc/proto/services.hpp"
 #include "sagas/engine/saga_list.hpp"
 #include "tools/cli/client/connection.hpp"
-#include "tools/cli/exit_codes.hpp"
+#include "tools/cli/common/exit_codes.hpp"
 #include "tools/cli/sdk/typescript.hpp"
 
 namespace bv::tools {

@@ -1,0 +1,36 @@
+"""The rules of tools/tidy that keep domains, protocols and the simulator apart."""
+import unittest
+
+from small_tree import small_tree
+
+
+class tidy_layout_test(small_tree):
+    def test_a_domain_includes_simulation_code_only_in_its_sim_folder(self):
+        self.write("actors/domains/meson.build", "configure_file(output: domain + '_simulation.hpp')\n")
+        self.header("sim/plan/plan.hpp")
+        self.header("actors/domains/commerce/sim/people.hpp", '"sim/plan/plan.hpp"')
+        self.assert_clean()
+        for target in ("sim/plan/plan.hpp", "actors/domains/commerce/sim/people.hpp", "actors/domains/commerce_simulation.hpp"):
+            self.header("actors/domains/commerce/sagas/checkout.hpp", f'"{target}"')
+            self.assert_found("actors/domains/commerce/sagas/checkout.hpp:2", "simulation", target)
+
+    def test_a_protocol_does_not_include_the_simulator(self):
+        self.header("sim/plan/plan.hpp")
+        self.header("protocols/http/server.hpp", '"sim/plan/plan.hpp"')
+        self.assert_found("protocols/http/server.hpp:2", "layers", "without the simulator")
+
+    def test_a_protocol_does_not_include_the_contract_of_a_business_domain(self):
+        self.header("actors/domains/commerce/contracts/cart.hpp")
+        self.header("protocols/http/server.hpp", '"actors/domains/commerce/contracts/cart.hpp"')
+        self.assert_found("protocols/http/server.hpp:2", "domains", "commerce")
+
+    def test_a_node_test_that_no_build_file_names_is_reported(self):
+        self.write("tests/web/meson.build", "foreach name : ['shop']\n  test(name, files(name + '_test.ts'))\nendforeach\n")
+        self.write("tests/web/shop_test.ts", "export {};\n")
+        self.assert_clean()
+        self.write("tests/web/forgotten_test.ts", "export {};\n")
+        self.assert_found("tests/web/forgotten_test.ts:1", "built", "tests/web/meson.build")
+
+
+if __name__ == "__main__":
+    unittest.main()

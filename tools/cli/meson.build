@@ -1,0 +1,13 @@
+# The command line. The root comes to sdk/ earlier: the pages need it.
+cli_sources = []
+
+subdir('admin')
+subdir('sim')
+subdir('client')
+subdir('bv')
+
+cli_needs = [server_dep, sim_dep, sdk_dep, cli11_dep]
+cli_dep = declare_dependency(dependencies: cli_needs, link_with: static_library('cli', repl_sources, cli_sources,
+  cpp_args: cold, dependencies: [cli_needs, dependency('libedit')]))
+
+subdir('library')

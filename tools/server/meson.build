@@ -1,0 +1,18 @@
+# A node, and all that it can host.
+server_sources = []
+lua_sources = []
+
+subdir('node')
+subdir('lua/interpreter')
+subdir('lua/defined')
+subdir('remote')
+subdir('program')
+subdir('processes')
+
+lua_host_needs = [sagas_dep, client_dep, schema_compatibility_dep, boost_dep]
+lua_host_dep = declare_dependency(dependencies: lua_host_needs,
+  link_with: static_library('lua_host', lua_sources, dependencies: [lua_host_needs, lua_dep]))
+
+server_needs = [lua_host_dep, protocols_dep, web_files_dep, spdlog_dep]
+server_dep = declare_dependency(dependencies: server_needs,
+  link_with: static_library('server', server_sources, dependencies: [server_needs, toml_dep, prometheus_dep]))

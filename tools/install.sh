@@ -29,32 +29,13 @@ install_packages() {
   fi
 }
 
-# configure_build: build/, as a user has it, unless it is there.
-# -Wno-maybe-uninitialized: from -O2 on g++ 12 sees unset parts of an empty std::optional.
-configure_build() {
-  [ -f build/build.ninja ] && return 0
-  local said
-  said=$(CXX_LD=mold meson setup build -Dbuildtype=plain -Doptimization=2 -Dunity=on -Dunity_size=1000 -Db_pch=false \
-    -Dtests=false -Dwerror=false -Dcpp_args=-Wno-maybe-uninitialized 2>&1) && return 0
-  tail -3 <<<"$said" >&2
-  return 1
-}
-
-# fetch_helm: as build-helm/bin/helm, where micromamba can bring it: Debian 12 has none.
-fetch_helm() {
-  if command -v helm >/dev/null || [ -x build-helm/bin/helm ]; then return 0; fi
-  command -v micromamba >/dev/null && timeout 300 micromamba create -y -q -p "$PWD/build-helm" -c conda-forge kubernetes-helm >/dev/null 2>&1 ||
-    echo "helm is missing: what the chart renders by default is tested, its templates are not" >&2
-}
-
-# fetch_node: Node 20 on PATH. Debian 12 has 18, which builds the pages; but the driver of the tests' browser refuses it.
-fetch_node() {
-  if node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)'; then return 0; fi
-  if [ -x build-node/bin/node ] ||
-    { command -v micromamba >/dev/null && timeout 300 micromamba create -y -q -p "$PWD/build-node" -c conda-forge nodejs=20 >/dev/null 2>&1; }; then
-    PATH=$PWD/build-node/bin:$PATH
-  else
-    echo "this is Node $(node --version): the tests with a browser will fail. They need Node 20 on PATH, or micromamba to bring it" >&2
+# fetch_conda_programs: what the group `conda` needs and Debian 12 does not have, in build-conda/bin.
+fetch_conda_programs() {
+  [ -x build-conda/bin/helm ] && [ -x build-conda/bin/actionlint ] && return 0
+  if ! command -v micromamba >/dev/null; then
+    echo "micromamba is missing: tests that need helm or actionlint are skipped, unless these are in PATH" >&2
+  elif ! timeout 600 micromamba create -y -q -p "$PWD/build-conda" -c conda-forge kubernetes-helm actionlint >/dev/null; then
+    echo "micromamba could not install helm and actionlint: the tests that need them are skipped" >&2
   fi
 }
 

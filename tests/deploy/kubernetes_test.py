@@ -20,11 +20,11 @@ from cluster import admin
 from ports import free_ports
 
 CHARTS = ROOT / "deploy/helm"
-HELM = shutil.which("helm") or shutil.which("helm", path=str(ROOT / "build-helm/bin"))  # tools/install.sh puts it there
+HELM = shutil.which("helm") or shutil.which("helm", path=str(ROOT / "build-conda/bin"))  # tools/install.sh puts it there
 RENDER = [str(HELM), "template", "bv", str(CHARTS / "bitvelocity"), "--namespace", "shop", "--values", str(CHARTS / "example-values.yaml")]
 KINDS = {("v1", "ConfigMap"), ("v1", "Service"), ("apps/v1", "StatefulSet"), ("policy/v1", "PodDisruptionBudget")}
 PLAIN: dict[str, tuple[type, ...]] = {"str": (str,), "int": (int,), "bool": (bool,), "object": (str, int)}  # "object": a number or a name
-needs_helm = unittest.skipUnless(HELM, "helm is missing, and Debian 12 has none: the chart's templates are not tested")
+needs_helm = unittest.skipUnless(HELM, "helm is missing: `tools/test --group conda` fetches it with micromamba")
 
 
 def mistakes(value: Any, kind: str, place: str) -> Iterator[str]:

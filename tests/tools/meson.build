@@ -2,6 +2,14 @@ python = import('python').find_installation('python3')
 test('tidy', find_program('../../tools/tidy'), suite: 'tidy')
 test('reference', find_program('../../tools/reference'), args: '--check', suite: 'tidy')
 test('tidy_test', python, args: files('tidy_test.py'), suite: 'tidy')
+test('tidy_layout_test', python, args: files('tidy_layout_test.py'), suite: 'tidy')
+foreach name : ['lint_test', 'test_runner_test']
+  test(name, python, args: files(name + '.py'), suite: 'tidy', timeout: 120)
+endforeach
+lint = find_program('../../tools/lint')
+test('lint scripts', lint, args: ['--only', 'flake8', '--only', 'mypy', '--only', 'shellcheck'], suite: 'tidy', timeout: 300)
+test('lint c++', lint, args: ['--only', 'clang-tidy', '--build', meson.project_build_root()], suite: 'tidy', timeout: 900,
+  depends: [bv, schema_fixtures, coupon_contracts, counter_contract])  # for the generated headers
 test('build_progress', python, args: files('build_progress_test.py'), suite: 'tidy')
 
 subdir('server/node')

@@ -1,0 +1,57 @@
+"""tools/lint on small trees, with the real linters."""
+import json
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+LINT = Path(__file__).resolve().parents[2] / "tools" / "lint"
+FAULTS = {
+    "tools/unused.py": ("import os\n", "F401"),
+    "tools/untyped": ("#!/usr/bin/env python3\ndef twice(number):\n    return 2 * number\n", "no-untyped-def"),
+    "tools/unquoted": ("#!/bin/bash\nrm $1\n", "SC2086"),
+    "tests/unused_test.py": ("import os\n", "F401"),
+    "storage/null.cpp": ("int* nothing() { return 0; }\n", "modernize-use-nullptr"),
+    "storage/null.hpp": ("#pragma once\ninline int* none() { return 0; }\n", "modernize-use-nullptr"),
+    "tests/storage/null_test.cpp": ("int* nothing() { return 0; }\n", "modernize-use-nullptr"),
+}
+
+
+class lint_test(unittest.TestCase):
+    def lint(self, files, exempt=""):
+        with tempfile.TemporaryDirectory(prefix="bv-lint-") as folder:
+            unit = {"directory": f"{folder}/build", "file": "storage-unity0.cpp", "command": "c++ -I.. -std=c++20 --param=for-gcc=1"}
+            files = {"tools/lint_exempt.txt": exempt, "build/compile_commands.json": json.dumps([unit]),
+                     "build/storage-unity0.cpp": f"#include<{folder}/storage/null.cpp>\n", **files}
+            for name, text in files.items():
+                Path(folder, name).parent.mkdir(parents=True, exist_ok=True)
+                Path(folder, name).write_text(text)
+            done = subprocess.run([sys.executable, LINT, "--root", folder], capture_output=True, text=True, timeout=100)
+            return done.returncode, done.stdout + done.stderr
+
+    def test_each_linter_reports_a_fault_in_a_new_file(self):
+        for name, (text, finding) in FAULTS.items():
+            with self.subTest(name):
+                status, output = self.lint({name: text})
+                self.assertEqual(status, 1, output)
+                self.assertIn(finding, output)
+
+    def test_exempt_files_are_not_checked_even_when_a_new_file_includes_them(self):
+        files = {name: text for name, (text, _) in FAULTS.items()} | {"storage/new.cpp": '#include "storage/null.hpp"\n'}
+        status, output = self.lint(files, "".join("{}: {}\n".format(*name.rsplit("/", 1)) for name in FAULTS))
+        self.assertEqual(status, 0, output)
+        self.assertIn("clang-tidy: 1 files", output)
+
+    def test_a_test_needs_no_type_annotations(self):
+        status, output = self.lint({"tests/twice_test.py": "def twice(number):\n    return 2 * number\n"})
+        self.assertEqual(status, 0, output)
+
+    def test_an_exempt_file_that_is_gone_is_reported(self):
+        status, output = self.lint({}, "tools: moved.py\n")
+        self.assertEqual(status, 1)
+        self.assertIn("tools/moved.py does not exist", output)
+
+
+if __name__ == "__main__":
+    unittest.main()

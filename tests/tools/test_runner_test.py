@@ -1,0 +1,128 @@
+"""The parts of tools/test: counting cases in the output of real test programs, configuring builds, and selecting groups."""
+import contextlib
+import io
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+from dataclasses import replace
+from pathlib import Path
+from unittest.mock import patch
+
+TOOLS = Path(__file__).resolve().parents[2] / "tools"
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(TOOLS))
+from builds import BUILDS, UNIT_TIMES, unit_times
+from testing.groups import Group, Test, read_groups, table_errors
+from testing.results import Cases, Report, cases_of
+
+NODE = ["node", "--test-reporter=spec", "--input-type=commonjs", "-e"]
+UNITTEST = '''
+import unittest
+class sample(unittest.TestCase):
+    def test_passes(self): pass
+    def test_fails(self): self.fail()
+    def test_skips(self): self.skipTest("no mount")
+    def test_documented(self):
+        """A description."""
+        self.skipTest("no helm")
+unittest.main(verbosity={})
+'''
+
+
+def cases_in(*command):
+    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=60)
+    return cases_of("FAIL" if done.returncode else "OK", done.stdout)
+
+
+class counting_test(unittest.TestCase):
+    def test_a_node_suite_with_every_case_skipped_passes_none(self):
+        cases = cases_in(*NODE, "const {test} = require('node:test'); test('one', {skip: 'no browser'}, () => {}); test.skip('two', () => {});")
+        self.assertEqual(cases, Cases(0, 0, ["one: no browser", "two: SKIP"]))
+
+    def test_the_cases_of_a_node_suite_are_counted(self):
+        cases = cases_in(*NODE, "const {test} = require('node:test'); test('a', () => {}); test('b', () => {}); test('c', () => { throw 1; });")
+        self.assertEqual(cases, Cases(2, 1))
+
+    def test_skipped_python_cases_are_named(self):
+        self.assertEqual(cases_in(sys.executable, "-c", UNITTEST.format(2)), Cases(1, 1, ["test_documented: 'no helm'", "test_skips: 'no mount'"]))
+
+    def test_skipped_python_cases_without_names_are_counted(self):
+        self.assertEqual(len(cases_in(sys.executable, "-c", UNITTEST.format(1)).skipped), 2)
+
+    def test_a_program_that_ran_no_case_fails(self):
+        self.assertEqual(cases_in(sys.executable, "-c", "import unittest; unittest.main()").failed, 1)
+
+    def test_a_failure_after_a_clean_summary_counts(self):
+        summary = "[doctest] test cases:  7 |  7 passed | 0 failed | 0 skipped\n"
+        self.assertEqual(cases_of("OK", summary), Cases(7))
+        self.assertEqual(cases_of("FAIL", summary + "ERROR: LeakSanitizer: detected memory leaks\n"), Cases(7, 1))
+
+    def test_the_report_names_skips_and_the_ten_slowest_and_ends_with_the_counts(self):
+        report = Report(unit_times={f"unit{number}": number for number in range(12)})
+        for number in range(12):
+            report.add_test("default", {"name": f"bv:e2e / test{number}", "result": "OK", "duration": number, "stdout": "cpu_time 1.5 0,5 \n"})
+        report.add_test("default", {"name": "bv:e2e / chart", "result": "SKIP", "duration": 0, "stdout": "no helm\ncpu_time 0 0 \n"})
+        with contextlib.redirect_stdout(io.StringIO()) as printed:
+            report.print(60)
+        for kind in ("unit", "default: test"):
+            self.assertEqual([line.rpartition(kind)[2] for line in printed.getvalue().splitlines() if f"s  {kind}" in line],
+                             [str(number) for number in range(11, 1, -1)])
+        self.assertIn("13 took 24 CPU s", printed.getvalue())
+        self.assertTrue(printed.getvalue().endswith(
+            "== skipped: default: chart: all cases: no helm\n== 60 s in total, 1 skipped\n12 passed, 0 failed\n"))
+
+    def test_a_timed_command_keeps_its_status_and_its_messages(self):
+        with tempfile.TemporaryDirectory() as folder:
+            done = subprocess.run([TOOLS / "cpu_time", "sh", "-c", "echo wrong >&2; exit 3", "-o", "libsim.a.p/sim.o"], cwd=folder,
+                                  env={**os.environ, "BV_CPU_TIMES": UNIT_TIMES}, capture_output=True, text=True, timeout=60)
+            self.assertEqual((done.returncode, done.stderr), (3, "wrong\n"))
+            self.assertEqual(list(unit_times(Path(folder))), ["libsim.a"])
+
+
+class builds_test(unittest.TestCase):
+    def test_a_folder_that_changes_its_kind_gets_all_options_of_the_new_kind(self):
+        with tempfile.TemporaryDirectory() as folder, patch("builds.ROOT", Path(folder)):
+            Path(folder, "meson.build").write_text("project('sample', 'cpp')\nexecutable('sample', 'main.cpp')\n")
+            Path(folder, "meson_options.txt").write_text("option('tests', type: 'boolean')\n")
+            Path(folder, "main.cpp").touch()
+            build = Path(folder, "build")
+            default, release = {"-O1"}, {"-O2", "-Wno-maybe-uninitialized"}
+            for kind, expected in (("default", default), ("release", release), ("default", default)):
+                replace(BUILDS[kind], folder=build).configure(tests=False)
+                subprocess.run(["ninja", "-C", build, "build.ninja"], check=True, capture_output=True)
+                self.assertEqual(set((build / "compile_commands.json").read_text().split()) & (default | release), expected, kind)
+
+
+class groups_test(unittest.TestCase):
+    TESTS = [Test("cart", ("actors/commerce",)), Test("node", ("e2e",)), Test("kills", ("e2e", "rounds"))]
+
+    def errors(self, *entries):
+        return table_errors({"default": Group("default", "", "default", list(entries))}, "default", self.TESTS)
+
+    def test_tests_start_in_the_order_of_the_entries(self):
+        group = Group("default", "", "default", ["node", "suite:actors/*", "suite:e2e"], without=["suite:rounds"])
+        self.assertEqual([test.name for test in group.select(self.TESTS)], ["node", "cart"])
+
+    def test_the_long_option_adds_the_rounds_that_a_group_omits(self):
+        chaos = [Test("e2e chaos_test", ("e2e", "rounds", "long-rounds"))]
+        groups = read_groups(TOOLS.parent / "tests/groups.toml")
+        for name in ("default", "asan", "tsan"):
+            self.assertEqual(groups[name].select(chaos), [], name)
+            self.assertEqual(groups[name].with_long_rounds().select(chaos), chaos, name)
+            self.assertNotIn("BV_E2E_KILLS", groups[name].with_long_rounds().environment)
+
+    def test_a_test_in_no_group_is_an_error(self):
+        self.assertEqual(self.errors("cart", "suite:e2e"), [])
+        self.assertEqual(self.errors("cart", "node"), ["the test 'kills' is in no group"])
+
+    def test_the_entry_for_all_suites_gives_no_test_a_group(self):
+        self.assertEqual(self.errors("suite:*", "suite:e2e"), ["the test 'cart' is in no group"])
+
+    def test_an_entry_that_matches_nothing_is_an_error(self):
+        self.assertEqual(self.errors("cart", "suite:e2e", "renamed"), ["'renamed' in the group default matches no test"])
+
+
+if __name__ == "__main__":
+    unittest.main()

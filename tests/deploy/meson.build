@@ -1,4 +1,5 @@
 test('alerts_test', python, args: files('alerts_test.py'), suite: 'tidy', env: {'PYTHONDONTWRITEBYTECODE': '1'}, timeout: 300)
+test('workflow_test', python, args: files('workflow_test.py'), suite: 'conda')
 
 test('deploy service_test', python, args: files('service_test.py'), suite: 'e2e', env: e2e_environment, depends: bv, timeout: 300)
 test('deploy machines_test', python, args: files('machines_test.py'), suite: ['e2e', 'answers'], env: e2e_environment, depends: [bv, bv_earlier], timeout: 900)

@@ -39,6 +39,10 @@ class BuildError(Exception):
     pass
 
 
+def ask_compiler(option: str) -> str:
+    return subprocess.run([*os.environ.get("CXX", "c++").split(), option], capture_output=True, text=True).stdout.strip()
+
+
 @dataclass(frozen=True)
 class Build:
     folder: Path
@@ -49,10 +53,11 @@ class Build:
     timeout_factor: int = 1
 
     def meson_options(self) -> list[str]:
-        version = subprocess.run([*os.environ.get("CXX", "c++").split(), "-dumpversion"], capture_output=True, text=True)
-        strict = version.stdout.strip() == TESTED_COMPILER and self.optimization != "2"
+        strict = ask_compiler("-dumpversion") == TESTED_COMPILER and self.optimization != "2"
+        # Without dpkg-dev Meson chooses lib64, which pkg-config and the dynamic linker of Debian do not search.
+        libdir = Path("lib", ask_compiler("-print-multiarch"))
         return [*COMMON, f"-Doptimization={self.optimization}", f"-Dcpp_args={self.cpp_args}",
-                f"-Dwerror={str(strict).lower()}", *self.options]
+                f"-Dwerror={str(strict).lower()}", f"-Dlibdir={libdir}", *self.options]
 
     def configure(self, tests: bool) -> None:
         """Creates the folder or applies changed options. Tests stay enabled once they are."""

@@ -94,6 +94,11 @@ class builds_test(unittest.TestCase):
                 subprocess.run(["ninja", "-C", build, "build.ninja"], check=True, capture_output=True)
                 self.assertEqual(set((build / "compile_commands.json").read_text().split()) & (default | release), expected, kind)
 
+    def test_libraries_are_installed_where_pkg_config_searches(self):
+        options = dict(option.split("=", 1) for option in BUILDS["release"].meson_options())
+        searched = subprocess.check_output(["pkg-config", "--variable", "pc_path", "pkg-config"], text=True).strip().split(":")
+        self.assertIn(f"/usr/local/{options['-Dlibdir']}/pkgconfig", searched)
+
 
 class groups_test(unittest.TestCase):
     TESTS = [Test("cart", ("actors/commerce",)), Test("node", ("e2e",)), Test("kills", ("e2e", "rounds"))]

@@ -44,4 +44,7 @@ def build(folder: str, targets: list[str]) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(__doc__ if len(sys.argv) < 2 else build(sys.argv[1], sys.argv[2:]))
+    try:
+        sys.exit(__doc__ if len(sys.argv) < 2 else build(sys.argv[1], sys.argv[2:]))
+    except KeyboardInterrupt:
+        sys.exit("\nthe build was interrupted; run the command again to continue")

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Builds and runs groups of tests. The last line is `N passed, N failed`.
-Exit status: 0 if all passed, 1 if a test or a build failed, 2 for a wrong option."""
+Exit status: 0 if all passed, 1 if a test or a build failed, 2 for a wrong option or an invalid table of groups."""
 import argparse
 import json
 import os
@@ -19,7 +19,11 @@ from testing.line_coverage import check_coverage, reset_counters
 from testing.results import Report, say
 
 TABLE = "tests/groups.toml"
-GROUPS = read_groups(ROOT / TABLE)
+try:
+    GROUPS = read_groups(ROOT / TABLE)
+except (OSError, ValueError) as table_error:
+    print(f"{TABLE}: {table_error}", file=sys.stderr)
+    sys.exit(2)
 GROUP_OF_RUN = {"plain": "default", "asan": "asan", "tsan": "tsan"}
 
 
@@ -45,9 +49,10 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--list", action="store_true", help="print the tests of the groups and run nothing")
     parser.add_argument("--build", metavar="TARGET", help="build this target for the groups and run nothing")
     parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)), metavar="N",
-                        help="tests and compilers at a time; default: the number of cores")
+                        help="tests and compilers at a time; default: the number of cores. Memory also limits the compilers")
     parser.add_argument("--quick", action="store_true", help="the same as --group default")
     parser.add_argument("--run", action="append", default=[], choices=GROUP_OF_RUN, help="the same as --group; plain is `default`")
+    parser.add_argument("--check-options", action="store_true", help=argparse.SUPPRESS)  # tools/test, before it installs
     options = parser.parse_args()
     if options.jobs < 1:
         parser.error("--jobs must be at least 1")
@@ -137,6 +142,8 @@ def run(options: argparse.Namespace, report: Report) -> int | None:
 
 def main() -> int:
     options = parse_options()
+    if options.check_options:
+        return 0
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the background build ends too
     began, report = time.monotonic(), Report()
     try:

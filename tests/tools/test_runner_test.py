@@ -118,6 +118,16 @@ class groups_test(unittest.TestCase):
             self.assertEqual(groups[name].with_long_rounds().select(chaos), chaos, name)
             self.assertNotIn("BV_E2E_KILLS", groups[name].with_long_rounds().environment)
 
+    def test_a_table_may_have_a_bom_and_its_mistakes_are_named(self):
+        valid = '\ufeff[quick]\r\nabout = ""\r\nbuild = "asan"\r\ntests = []\r\n'
+        with tempfile.TemporaryDirectory() as folder:
+            path = Path(folder, "groups.toml")
+            path.write_bytes(valid.encode())
+            self.assertEqual(read_groups(path), {"quick": Group("quick", "", "asan", [])})
+            for right, wrong, message in (("about", "abuot", "quick. needs the keys"), ("asan", "msan", "one of default"), ('""', '"', "line 2")):
+                path.write_bytes(valid.replace(right, wrong).encode())
+                self.assertRaisesRegex(ValueError, message, read_groups, path)
+
     def test_a_test_in_no_group_is_an_error(self):
         self.assertEqual(self.errors("cart", "suite:e2e"), [])
         self.assertEqual(self.errors("cart", "node"), ["the test 'kills' is in no group"])

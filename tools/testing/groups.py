@@ -5,6 +5,8 @@ from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 
+from builds import BUILDS
+
 SUITE = "suite:"
 ROUNDS = [SUITE + "long-rounds", SUITE + "rounds"]
 SHORTENING = ("BV_E2E_TRANSFERS", "BV_E2E_KILLS", "BV_OWN_WRITES")  # variables that shorten the kill rounds
@@ -44,7 +46,16 @@ class Group:
 
 
 def read_groups(path: Path) -> dict[str, Group]:
-    return {name: Group(name, **table) for name, table in tomllib.loads(path.read_text()).items()}
+    """Raises ValueError if the file is not a valid table of groups."""
+    groups = {}
+    for name, table in tomllib.loads(path.read_text(encoding="utf-8-sig")).items():
+        try:
+            groups[name] = Group(name, **table)
+        except TypeError:
+            raise ValueError(f"[{name}] needs the keys about, build and tests, and may have only without and environment besides") from None
+        if groups[name].build not in BUILDS:
+            raise ValueError(f"[{name}] build must be one of {', '.join(BUILDS)}")
+    return groups
 
 
 def read_tests(folder: Path) -> list[Test]:

@@ -127,9 +127,10 @@ def strip_comments(text):
 
 def read_tree(root):
     kept = []
-    for path in sorted(root.rglob("*")):
+    tops = [top for top in root.iterdir() if not top.name.startswith(("build", ".git"))]  # large, and a build may be writing there
+    for path in sorted([*tops, *(below for top in tops for below in top.rglob("*"))]):
         parts = path.relative_to(root).parts
-        if parts[0].startswith("build") or any(p in SKIPPED_FOLDERS or (p.startswith(".") and p != ".ci") for p in parts):
+        if any(p in SKIPPED_FOLDERS or (p.startswith(".") and p != ".ci") for p in parts):
             continue
         if not path.is_file() or path.is_symlink() or "/".join(parts).startswith(GENERATED):
             continue

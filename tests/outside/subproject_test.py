@@ -14,7 +14,7 @@ class subproject_test(AuthorTest):
         self.typed("git add -A && git -c user.name=test -c user.email=test@example.org commit -q -m platform", "platform")
         self.typed(f"{binary()} new shop --git platform")
         with (self.folder / "shop/contracts/card.capnp").open("a") as contract:  # the path that release 0.2.0 had
-            contract.write('using Person = import "/protocols/schema/identity/person.capnp";\nstruct Holder { status @0 :Person.Status; }\n')
+            contract.write('using Person = import "/protocols/schema/identity/person.capnp";\nstruct Member { status @0 :Person.Status; }\n')
         self.assertRegex(self.typed("meson setup build --force-fallback-for bitvelocity -Doptimization=1", "shop"), r"bitvelocity\s*: YES")
         planned = self.typed("ninja -C build -n", "shop")
         self.assertIn("libbitvelocity.so", planned)

@@ -25,7 +25,9 @@ configure_file(input: 'bv-build', output: 'bv-build', install_dir: get_option('b
 if not alone
   # Releases had these contracts below protocols/schema. Links keep those import paths and their headers valid.
   released = meson.current_build_dir() / 'released'
+  domain_headers = []
   foreach old, domain : {'identity': 'identity', 'post': 'notifications', 'webhooks': 'webhooks'}
+    domain_headers += get_variable(domain + '_dep').partial_dependency(sources: true)
     foreach from, to : {released: meson.project_source_root(), meson.project_build_root(): meson.project_build_root()}
       run_command('sh', '-c', 'mkdir -p "${1%/*}" && ln -sfn "$0" "$1"', to / 'actors/domains' / domain / 'contracts',
         from / 'protocols/schema' / old, check: true)
@@ -33,7 +35,7 @@ if not alone
   endforeach
 
   meson.override_dependency('bitvelocity', declare_dependency(link_with: platform_library, include_directories: [root_inc, public_inc],
-    sources: contracts_made, compile_args: defined_events, dependencies: [jemalloc_dep, capnp_dep]))
+    sources: contracts_made, compile_args: defined_events, dependencies: [jemalloc_dep, capnp_dep, domain_headers]))
   meson.override_find_program('capnpc-bv', capnpc_bv)
   meson.override_find_program('bv-build', configure_file(input: 'bv-build', output: 'bv-build-here',
     configuration: {'contracts': meson.project_source_root() + '\\n' + released}))

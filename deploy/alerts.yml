@@ -1,5 +1,5 @@
 # Alerts on BitVelocity's metrics, for `rule_files` of Prometheus. Its scrape job is called `bitvelocity`, as in
-# docs/operating/watching.md, which also says what to do about each. `severity`: critical, somebody has to look now;
+# docs/operating/monitoring.md, which also says what to do about each. `severity`: critical, somebody has to look now;
 # warning, in the next days.
 groups:
   - name: bitvelocity
@@ -10,7 +10,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Prometheus knows of no BitVelocity node
-          description: No alert on nodes can fire. The scrape job has to be called "bitvelocity". See docs/operating/watching.md.
+          description: No alert on nodes can fire. The scrape job has to be called "bitvelocity". See docs/operating/monitoring.md.
 
       - alert: BitVelocityNodeDown
         expr: up{job="bitvelocity"} == 0
@@ -26,7 +26,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} runs and does not serve"
-          description: Its /readyz says why. See docs/operating/watching.md.
+          description: Its /readyz says why. See docs/operating/monitoring.md.
 
       - alert: BitVelocityNodeRestarts
         expr: changes(process_start_time_seconds[1h]) > 3 and on (job, instance) bv_build_info
@@ -96,7 +96,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Sagas wait for a person
-          description: They can neither go on nor be undone; GET /api/deadletters lists them with what went wrong. See docs/operating/watching.md.
+          description: They can neither go on nor be undone; GET /api/deadletters lists them with what went wrong. See docs/operating/monitoring.md.
 
       - alert: BitVelocityReadModelFailed
         expr: bv_projection_failed == 1
@@ -104,7 +104,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The read model {{ $labels.projection }} of {{ $labels.instance }} has stopped
-          description: What is read from it is out of date, and stays so. The node's log says which event it stopped at. See docs/operating/watching.md.
+          description: What is read from it is out of date, and stays so. The node's log says which event it stopped at. See docs/operating/monitoring.md.
 
       - alert: BitVelocityOverloaded
         expr: >-
@@ -114,7 +114,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses {{ $value | humanizePercentage }} of all commands"
-          description: Clients are told 429 and come back later. See docs/operating/watching.md.
+          description: Clients are told 429 and come back later. See docs/operating/monitoring.md.
 
       - alert: BitVelocityCommitsSlow
         expr: histogram_quantile(0.99, rate(bv_commit_seconds_bucket[5m])) > 0.1
@@ -122,7 +122,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: One in a hundred writes to the disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} or more
-          description: Every command waits for such a write. See docs/operating/watching.md.
+          description: Every command waits for such a write. See docs/operating/monitoring.md.
 
       - alert: BitVelocityOpenFilesNearLimit
         expr: process_open_fds / process_max_fds > 0.8 and on (job, instance) bv_build_info
@@ -130,7 +130,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of the files and connections open that it may have"
-          description: At the limit nobody can connect any more. See docs/operating/watching.md.
+          description: At the limit nobody can connect any more. See docs/operating/monitoring.md.
 
       - alert: BitVelocityLogDamaged
         expr: bv_shards_mending > 0

@@ -1,4 +1,4 @@
-# One word a domain: its folder. What it consists of, its own meson.build says (docs/domain.md).
+# One word a domain: its folder. What it consists of, its own meson.build says (docs/internals/adding-a-domain.md).
 domains = [
   'commerce',
   'payments',
@@ -73,7 +73,7 @@ foreach domain : ['identity', 'webhooks'] + domains
       link_with: static_library(domain + '_sim', sim_sources, cpp_args: cold, dependencies: [domain_dep, sim_dep, needs]))
     simulated += domain
   elif scenarios.length() > 0
-    error('actors/domains/' + domain + ' lists scenarios: add sim/playbook.cpp to its sim_sources (docs/domain.md)')
+    error('actors/domains/' + domain + ' lists scenarios: add sim/playbook.cpp to its sim_sources (docs/internals/adding-a-domain.md)')
   endif
 endforeach
 

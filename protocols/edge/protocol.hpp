@@ -12,7 +12,7 @@
 
 namespace bv::edge {
 
-/// A way into the node: all that a node has to know of it, said in one place (docs/protocol.md).
+/// A way into the node: all that a node has to know of it, said in one place (docs/internals/adding-a-protocol.md).
 struct protocol {
   std::string name;             ///< as its lines in the log are marked
   config::table settings = {};  ///< its table of the config file; without a name: it has none

@@ -1,4 +1,4 @@
-// Webhooks are a way out (docs/webhooks.md). Of the door they need that commands to endpoints are vetted; they send from
+// Webhooks are a way out (docs/api/webhooks.md). Of the door they need that commands to endpoints are vetted; they send from
 // behind it.
 #include "protocols/edge/protocol.hpp"
 

@@ -10,7 +10,7 @@
 
 namespace bv::websocket {
 
-/// What a client says in one message of bv.v1 (docs/websocket.md). It refers to the tape.
+/// What a client says in one message of bv.v1 (docs/api/websocket.md). It refers to the tape.
 struct client_message {
   enum class kind : std::uint8_t { hello, command, get, query, subscribe, unsubscribe, notify, ping };
   kind is = kind::ping;

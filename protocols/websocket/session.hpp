@@ -25,7 +25,7 @@ struct served_node {
   counters counted = {};
 };
 
-/// The subprotocol bv.v1 (docs/websocket.md). Without `who` its client has to say hello first. `traced_by`: his handshake's.
+/// The subprotocol bv.v1 (docs/api/websocket.md). Without `who` its client has to say hello first. `traced_by`: his handshake's.
 std::unique_ptr<conversation> make_session(served_node& node, std::shared_ptr<outlet> to,
                                            std::optional<edge::caller> who, runtime::caller traced_by,
                                            std::string address);

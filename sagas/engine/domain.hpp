@@ -40,7 +40,7 @@ struct configuration {
 };
 
 /// One business domain: all that a node, the simulator and the tools know of it, said in one place. It is made of pure
-/// functions, so that many hosts can share it. Its functions add to it, and are called in a row (docs/domain.md).
+/// functions, so that many hosts can share it. Its functions add to it, and are called in a row (docs/internals/adding-a-domain.md).
 struct domain {
   /// `called`: names the cursor of its reactions: never change it.
   explicit domain(std::string called) : name(std::move(called)) {}

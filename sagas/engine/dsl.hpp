@@ -46,7 +46,7 @@ class saga_builder {
   // --- Of the saga ---
   /// What has not reached the point of no return by then is undone.
   saga_builder& deadline(duration after_start) { return made_.deadline = after_start, *this; }
-  /// No run begins with this version yet: in a cluster, every node has to know it first (docs/changing.md).
+  /// No run begins with this version yet: in a cluster, every node has to know it first (docs/develop/schema-evolution.md).
   saga_builder& dormant() { return made_.dormant = true, *this; }
   /// Lets quick steps run ahead of the journal, see progress::checkpoints.
   saga_builder& journal_at_checkpoints() { return made_.journaled = progress::checkpoints, *this; }

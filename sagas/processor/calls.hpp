@@ -1,4 +1,4 @@
-// The seam between sagas and whoever moves money (docs/providers.md).
+// The seam between sagas and whoever moves money (docs/apps/payment-providers.md).
 #pragma once
 
 #include <cstddef>

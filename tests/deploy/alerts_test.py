@@ -8,7 +8,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 RULES = ROOT / "deploy" / "alerts.yml"
-GUIDE = ROOT / "docs" / "operating" / "watching.md"
+GUIDE = ROOT / "docs/operating/monitoring.md"
 # tools/install.sh unpacks it there.
 PROMTOOL = shutil.which("promtool") or shutil.which("promtool", path=os.fspath(ROOT / "build-promtool"))
 

@@ -134,7 +134,7 @@ def live(root: Path) -> None:
     inside(root, "cd $(mktemp -d); bv new shop; cd shop; meson setup build; meson test -C build --print-errorlogs; build/shop --version; rm -r ${PWD%/shop}")
     print(f"ok  with all packages a new project is built and passes its tests, in {time.monotonic() - began:.0f} s")
     shutil.copy(Path(__file__).resolve().parents[1] / "outside/page.py", root / "root")
-    inside(root, "cd $(mktemp -d); python3 /root/page.py /usr/share/doc/bitvelocity/docs/tutorial.md; rm -r $PWD")
+    inside(root, "cd $(mktemp -d); python3 /root/page.py /usr/share/doc/bitvelocity/docs/start/tutorial.md; rm -r $PWD")
     print("ok  the tutorial, as the packages have it, is followed to its end")
 
 

@@ -182,7 +182,7 @@ class client_session_test(unittest.TestCase):
         return self.client(address=f"unix:{self.node.folder}/data/rpc.sock")
 
     def test_the_example_of_the_docs_prints_what_it_says(self) -> None:
-        page = (ROOT / "docs/clients.md").read_text()
+        page = (ROOT / "docs/api/clients.md").read_text()
         [source], [command] = re.findall(r"^```cpp\n(.*?)^```", page, re.M | re.S), re.findall(r"^g\+\+ .*", page, re.M)
         (self.folder / "main.cpp").write_text(source.replace("127.0.0.1:9200", self.proxy.address))
         printed = run("bash", "-ec", f"{command}; ./a.out", cwd=self.folder, env=self.environment)

@@ -1,4 +1,4 @@
-"""The cinema of docs/lua.md, as the page has it: on a node, on three, in the REPL and in the simulator."""
+"""The cinema of docs/develop/lua.md, as the page has it: on a node, on three, in the REPL and in the simulator."""
 # covers: tools/server/lua/defined/lua_source.cpp
 import re
 import shutil
@@ -36,7 +36,7 @@ def seats(node: Node) -> list[str]:
 class lua_domain_test(unittest.TestCase):
     def setUp(self) -> None:
         self.folder = Path(self.enterContext(temporary_folder()))
-        for name, text in BLOCK.findall((ROOT / "docs" / "lua.md").read_text()):
+        for name, text in BLOCK.findall((ROOT / "docs/develop/lua.md").read_text()):
             with open(self.folder / name, "a") as file:
                 file.write(text)
         self.cinema = self.folder / "cinema.lua"

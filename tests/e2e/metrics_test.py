@@ -39,10 +39,10 @@ class metrics_test(unittest.TestCase):
         answer = node.request("GET", "/metrics")
         self.assertTrue(answer.headers["content-type"].startswith("text/plain"))
         text = answer.body.decode()
-        guide = (ROOT / "docs" / "operating" / "watching.md").read_text()
+        guide = (ROOT / "docs/operating/monitoring.md").read_text()
         names = {line.split()[2] for line in text.splitlines() if line.startswith("# TYPE ")}
         for name in sorted(names):
-            self.assertIn(f"`{name}`", guide, "docs/operating/watching.md lists every metric")
+            self.assertIn(f"`{name}`", guide, "docs/operating/monitoring.md lists every metric")
         self.assertIn('bv_commands_total{outcome="accepted"}', text)
         for name in ("bv_command_seconds", "bv_commit_batches", "bv_commit_seconds", "bv_entities_live", "bv_sagas_total",
                      "bv_service_queue_depth"):

@@ -196,13 +196,13 @@ class payments_test(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def test_the_tutorial_is_true(self):
-        """Each block of docs/payments.md in one shell, when what the one before has caused is there; the lines below it are parts of what it prints."""
+        """Each block of docs/apps/barcode-payments.md in one shell, when what the one before has caused is there; the lines below it are parts of what it prints."""
         folder = temporary_folder()
         self.addCleanup(folder.cleanup)
         node = Node(folder.name, {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_NODE_SAMPLE_DATA": "false"})
         node.start()
         self.addCleanup(node.close)
-        blocks = BLOCK.findall((ROOT / "docs" / "payments.md").read_text())
+        blocks = BLOCK.findall((ROOT / "docs/apps/barcode-payments.md").read_text())
         self.assertGreater(len(blocks), 10)
         verify = f"bv() {{ {binary()} \"$@\" --connect {folder.name}/data/rpc.sock; }}\n"
         with subprocess.Popen(["bash"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, cwd=folder.name) as shell:

@@ -1,4 +1,4 @@
-"""Aggregates whose rules are in another process (docs/remote.md): the examples, and handlers that die, hang or lie."""
+"""Aggregates whose rules are in another process (docs/develop/remote-handlers.md): the examples, and handlers that die, hang or lie."""
 # mypy: allow-untyped-calls
 import os
 import shutil

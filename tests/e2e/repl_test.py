@@ -39,7 +39,7 @@ class repl_test(unittest.TestCase):
         return path
 
     def test_the_tutorial_prints_what_it_says(self):
-        blocks = BLOCK.findall((ROOT / "docs" / "repl.md").read_text())
+        blocks = BLOCK.findall((ROOT / "docs/develop/repl.md").read_text())
         self.assertGreater(len(blocks), 10)
         done = repl("--embedded", self.script(as_one_script(code for code, _ in blocks)))
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
@@ -107,7 +107,7 @@ class repl_test(unittest.TestCase):
 
     def test_an_aggregate_written_in_lua_survives_a_restart_and_is_exported(self):
         data = self.folder / "data"
-        define = next(code for code, _ in BLOCK.findall((ROOT / "docs" / "repl.md").read_text()) if code.startswith("aggregate("))
+        define = next(code for code, _ in BLOCK.findall((ROOT / "docs/develop/repl.md").read_text()) if code.startswith("aggregate("))
         asked = 'local percent = coupon("A"):issue{percent = 10, uses = 3} return coupon("A").state'
         first = repl("--embedded", "--data-dir", data, "--json", self.script(define + asked))
         self.assertEqual((first.returncode, first.stdout), (0, '{"percent":10,"usesLeft":3}\n'), first.stderr)
@@ -121,7 +121,7 @@ class repl_test(unittest.TestCase):
         self.assertIn("const redeem& /*wish*/", (self.folder / "coupon.cpp").read_text())
 
     def test_the_names_that_access_has_brought_are_free_for_a_scripts_own_aggregates(self) -> None:
-        define = next(code for code, _ in BLOCK.findall((ROOT / "docs" / "repl.md").read_text()) if code.startswith("aggregate("))
+        define = next(code for code, _ in BLOCK.findall((ROOT / "docs/develop/repl.md").read_text()) if code.startswith("aggregate("))
         names = ("person", "client", "login", "grant", "audit", "issuer", "apikey", "people", "keys")
         done = repl("--embedded", self.script("".join(define.replace("coupon", name) + f'print({name}("A"):issue{{percent = 1, uses = 1}}.version)\n' for name in names)))
         self.assertEqual(done.stdout.split(), ["1"] * len(names), done.stderr)

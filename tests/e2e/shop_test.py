@@ -167,7 +167,7 @@ class shop_test(unittest.TestCase):
         self.assertEqual(found(category="kuche x"), ["FIND-2", "FIND-3", "FIND-1", "FIND-4"])
 
     def test_the_page_about_the_shop_does_what_it_says(self):
-        self.assertGreater(follow_page(self.node, "shop.md"), 6)
+        self.assertGreater(follow_page(self.node, "apps/shop.md"), 6)
 
 
 if __name__ == "__main__":

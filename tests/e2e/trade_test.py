@@ -33,7 +33,7 @@ class trade_test(unittest.TestCase):
         return answer.json
 
     def test_the_page_about_trade_does_what_it_says(self) -> None:
-        self.assertGreater(follow_page(self.started(Node(self.folder, APPROVING)), "trade.md"), 8)
+        self.assertGreater(follow_page(self.started(Node(self.folder, APPROVING)), "apps/pricing.md"), 8)
 
     def test_after_the_simulators_week_and_a_kill_books_stock_and_reports_agree(self) -> None:
         node = Node(self.folder, {"BV_NODE_SAMPLE_DATA": "false", "BV_HTTP_LISTEN": f"127.0.0.1:{free_ports(1)[0]}"})

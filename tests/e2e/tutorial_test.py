@@ -100,12 +100,12 @@ class tutorial_test(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         tree = Path(folder.name) / "tree"
         copy_tree(tree)
-        self.assertEqual([(kind, Path(name).suffix) for kind, name in apply_blocks(tree, "tutorial-aggregate.md")],
+        self.assertEqual([(kind, Path(name).suffix) for kind, name in apply_blocks(tree, "internals/adding-an-aggregate.md")],
                          [("file", ".capnp"), ("file", ".cpp"), ("file", ".cpp"), ("insert", ".build")],
                          "one contract, one source file, one test, one line")
-        outside = [block for block in apply_blocks(tree, "domain.md") if not block[1].startswith("actors/domains/cinema/")]
+        outside = [block for block in apply_blocks(tree, "internals/adding-a-domain.md") if not block[1].startswith("actors/domains/cinema/")]
         self.assertEqual(outside, [("insert", "actors/domains/meson.build")], "one folder, one word")
-        outside = [block for block in apply_blocks(tree, "protocol.md") if not block[1].startswith("protocols/redis/")]
+        outside = [block for block in apply_blocks(tree, "internals/adding-a-protocol.md") if not block[1].startswith("protocols/redis/")]
         self.assertEqual(outside, [("insert", "protocols/meson.build")], "one folder, one word")
         self.run_in(tree, tree / "tools" / "tidy", "--root", tree)
         self.run_in(tree, "meson", "setup", "build", *BUILDS["default"].meson_options())

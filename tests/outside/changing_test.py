@@ -1,4 +1,4 @@
-"""docs/changing.md: its three programs follow each other in a cluster, while people earn points and give them away."""
+"""docs/develop/schema-evolution.md: its three programs follow each other in a cluster, while people earn points and give them away."""
 import itertools
 import random
 import threading
@@ -16,7 +16,7 @@ PEOPLE = 3
 
 class changing_test(AuthorTest):
     def setUp(self) -> None:
-        self.follow("changing.md")
+        self.follow("develop/schema-evolution.md")
         self.cluster = Cluster(self.folder / "cluster", program=self.folder / "shop/shop-1")
         self.addCleanup(self.cluster.close)
         self.earned: list[tuple[str, int]] = []

@@ -1,4 +1,4 @@
-"""The figures of docs/performance.md for projects outside. By hand, on a machine that does nothing else, with all of the build folder built:
+"""The figures of docs/reference/benchmarks.md for projects outside. By hand, on a machine that does nothing else, with all of the build folder built:
 
     PYTHONPATH=tests/e2e python3 tests/outside/measure.py
 """

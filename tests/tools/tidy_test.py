@@ -122,12 +122,12 @@ class tidy_test(small_tree):
         self.header("storage/log.hpp", '"base/result.hpp"')
         self.header("base/result.hpp")
         drawing = '## The folders\n```mermaid\nflowchart TB\n  storage["storage<br/>disk"]\n  base["base"]\n{}```\n'
-        self.write("docs/architecture.md", drawing.format("  storage --> base\n"))
+        self.write("docs/internals/architecture.md", drawing.format("  storage --> base\n"))
         self.assert_clean()
-        self.write("docs/architecture.md", drawing.format(""))
+        self.write("docs/internals/architecture.md", drawing.format(""))
         self.assert_found("storage/log.hpp:2", "drawing", "no way from storage to base")
-        self.write("docs/architecture.md", drawing.format("  storage --> base\n  base --> storage\n"))
-        self.assert_found("docs/architecture.md:1", "drawing", "base is drawn to include storage")
+        self.write("docs/internals/architecture.md", drawing.format("  storage --> base\n  base --> storage\n"))
+        self.assert_found("docs/internals/architecture.md:1", "drawing", "base is drawn to include storage")
 
     def test_caf_is_not_seen_in_a_protocol(self):
         self.header("protocols/http/server.hpp", "<caf/all.hpp>")

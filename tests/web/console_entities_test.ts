@@ -1,4 +1,4 @@
-// The console's entity pages, with domains of which neither the program nor the pages know: the cinema of docs/lua.md, and a
+// The console's entity pages, with domains of which neither the program nor the pages know: the cinema of docs/develop/lua.md, and a
 // contract with what Lua has no words for.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -11,7 +11,7 @@ import { api, judge, startShop, visit, visitAs } from "./harness/browser";
 
 const program = process.argv[2]!;
 const folder = temporaryFolder();
-const manual = readFileSync(join(process.env["BV_ROOT"]!, "docs/lua.md"), "utf8");
+const manual = readFileSync(join(process.env["BV_ROOT"]!, "docs/develop/lua.md"), "utf8");
 writeFileSync(join(folder, "cinema.lua"), [...manual.matchAll(/^```lua file=cinema\.lua\n(.*?)^```$/gms)].map(([, block]) => block).join(""));
 writeFileSync(join(folder, "parcel.capnp"), `@0xd3c1a5e07b6f4a21;
 using Bv = import "/protocols/schema/bv.capnp";

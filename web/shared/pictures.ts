@@ -1,4 +1,4 @@
-// The catalogue's pictures, in the sizes that the node has of them (docs/catalogue.md).
+// The catalogue's pictures, in the sizes that the node has of them (docs/apps/catalogue.md).
 import type { PictureView } from "./client";
 
 /** Of the smallest size that has so many pixels. */

@@ -58,8 +58,8 @@ test("what only shows while it runs is bounded then", async () => {
   assert.deepEqual([none.data, codeOf(none)], [null, "answer_too_large"]);
 });
 
-test("the examples of docs/graphql.md are within the limits, and the answer says what it has cost", async () => {
-  const examples = [...readFileSync(join(root, "docs/graphql.md"), "utf8").matchAll(/```graphql\n(?!subscription)(.*?)```/gs)];
+test("the examples of docs/api/graphql.md are within the limits, and the answer says what it has cost", async () => {
+  const examples = [...readFileSync(join(root, "docs/api/graphql.md"), "utf8").matchAll(/```graphql\n(?!subscription)(.*?)```/gs)];
   assert.ok(examples.length >= 2);
   for (const [, query] of examples) await data(node, query);
   assert.deepEqual((await ask(node, "{ a: searchProducts(first: 7) { nodes { inventory { id } } } }")).extensions.cost, { requested: 10 + 1 + 7 * (1 + 10 + 1), maximum: 25000, depth: 4, aliases: 1 });

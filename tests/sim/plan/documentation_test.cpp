@@ -20,7 +20,7 @@ namespace {
 
 const std::string& reference() {
   static const std::string text = [] {
-    std::ifstream file(std::string(bv::test::source_root()) + "/docs/scenarios.md");
+    std::ifstream file(std::string(bv::test::source_root()) + "/docs/reference/scenarios.md");
     std::ostringstream all;
     all << file.rdbuf();
     return all.str();

@@ -268,7 +268,7 @@ void add_exports(CLI::App& app, CLI::App& repl, invocation& call) {
   const auto asked = std::make_shared<export_options>();
   auto* made = app.add_subcommand("export",
                                   "Write an aggregate of Lua into a project: its contract, and C++ to fill in. Exit "
-                                  "code: 0 done, 1 failed, 2 usage. docs/lua.md");
+                                  "code: 0 done, 1 failed, 2 usage. docs/develop/lua.md");
   made->add_option("name", asked->name, "Its type: screening")->required();
   auto* from = made->add_option_group("from", "Where it is defined");
   from->add_option("--lua", asked->lua_files, "The file, as `[lua] files` of a node names it")->expected(1);
@@ -284,7 +284,7 @@ void add_exports(CLI::App& app, CLI::App& repl, invocation& call) {
 void add_repl_command(CLI::App& app, invocation& call) {
   auto* repl = app.add_subcommand("repl",
                                   "Talk to actors in Lua: at a terminal, or by a script. Exit code: 0 done, 1 a check "
-                                  "or a command failed, 2 usage. docs/repl.md");
+                                  "or a command failed, 2 usage. docs/develop/repl.md");
   const auto asked = std::make_shared<repl_command_options>();
   asked->where.of = asked->node.of = call.of;
   repl->add_option("script", asked->script, "A file of Lua, or - for standard input; without it: a terminal");
@@ -295,11 +295,11 @@ void add_repl_command(CLI::App& app, invocation& call) {
       ->needs("--embedded");
   repl->add_option("--sim", asked->scenario,
                    "In the simulated world of a scenario, a file or a shipped one: time passes while a script waits. "
-                   "docs/simulator.md")
+                   "docs/develop/simulator.md")
       ->excludes("--embedded");
   repl->add_option("--seed", asked->seed, "Of the simulated world; default: the scenario's first")->needs("--sim");
   repl->add_option("--lua", asked->node.lua_files,
-                   "A file whose definitions the embedded node or the simulated world hosts; docs/lua.md")
+                   "A file whose definitions the embedded node or the simulated world hosts; docs/develop/lua.md")
       ->allow_extra_args(false);
   add_connection_options(*repl, asked->where);
   repl->add_flag("--unsafe", asked->unsafe, "The script may open files and run programs, and take as long as it likes");

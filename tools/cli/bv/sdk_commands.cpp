@@ -92,7 +92,7 @@ void add_typescript(CLI::App& app, const contract_command& common) {
   client->require_subcommand(1);
   auto* ts = client->add_subcommand("ts",
                                     "One TypeScript module without dependencies, for browsers and Node.\n"
-                                    "Exit code: 0 it is written, 1 it is not, 2 usage. docs/clients.md");
+                                    "Exit code: 0 it is written, 1 it is not, 2 usage. docs/api/clients.md");
   const auto out_file = std::make_shared<std::string>();
   const auto how = std::make_shared<sdk::typescript_options>();
   ts->add_option("--out", *out_file, "The file to write; default: standard output");
@@ -105,7 +105,7 @@ void add_typescript(CLI::App& app, const contract_command& common) {
 void add_proto(CLI::App& app, const contract_command& common) {
   auto* proto = app.add_subcommand("proto",
                                    "Write the .proto files from which clients of gRPC are generated, and list them.\n"
-                                   "Exit code: 0 they are written, 1 they are not, 2 usage. docs/grpc.md");
+                                   "Exit code: 0 they are written, 1 they are not, 2 usage. docs/api/grpc.md");
   const auto folder = std::make_shared<std::string>();
   proto->add_option("DIR", *folder, "Where; it is made if need be")->required();
   common.complete(*proto, app.get_name() + " proto",

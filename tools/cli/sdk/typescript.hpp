@@ -13,7 +13,7 @@ struct typescript_options {
   bool bigint = false;
 };
 
-/// A client for these contracts as one module that imports nothing (docs/clients.md). The same contracts give the same
+/// A client for these contracts as one module that imports nothing (docs/api/clients.md). The same contracts give the same
 /// text, in whatever order they come.
 std::string typescript_client(std::vector<const schema::aggregate_contract*> aggregates,
                               std::vector<const schema::query_contract*> queries, const typescript_options& how = {});

@@ -41,7 +41,7 @@ inline constexpr std::string_view declared_function = "function";
 /// An aggregate, a read model or a saga that a script defines.
 struct actor_definition {
   std::string name;
-  boost::json::object declaration;  ///< its table, with times in seconds: docs/lua.md
+  boost::json::object declaration;  ///< its table, with times in seconds: docs/develop/lua.md
   rules_text rules;
   definition_kind kind = definition_kind::aggregate;
 };

@@ -17,7 +17,7 @@ inline constexpr std::size_t events_size_bytes_max = std::size_t{1} << 20;  ///<
 inline constexpr std::size_t events_per_command_max = 1000;
 inline constexpr std::size_t message_to_client_size_bytes_max = 1024;
 
-/// One request to a handler and the reading of its answer: all of the protocol (docs/remote.md) but the socket. Nothing
+/// One request to a handler and the reading of its answer: all of the protocol (docs/develop/remote-handlers.md) but the socket. Nothing
 /// that a handler says gets past it unless the contract allows it. Contracts must outlive it.
 class batch {
  public:

@@ -1,4 +1,4 @@
-# Aggregates whose rules are in another process (docs/remote.md).
+# Aggregates whose rules are in another process (docs/develop/remote-handlers.md).
 server_sources += files('batch.cpp', 'contract_file.cpp', 'handler_link.cpp', 'handlers_contract.cpp', 'source.cpp')
 
 # A contract is rejected here for the same reasons as by the generator, and with the same messages.

@@ -1,4 +1,4 @@
-// /metrics, as docs/operating/watching.md lists them.
+// /metrics, as docs/operating/monitoring.md lists them.
 import type { Problem } from "../../shared/client";
 import { request } from "../../shared/node";
 import type { Outcome } from "../../shared/use_answer";

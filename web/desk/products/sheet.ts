@@ -1,4 +1,4 @@
-// What the browser has to know of a file of products. The node reads it (docs/catalogue.md).
+// What the browser has to know of a file of products. The node reads it (docs/apps/catalogue.md).
 
 const chunkBytesMax = 65_536, chunkLinesMax = 2000, titleLinesMax = 20;
 

@@ -1,4 +1,4 @@
-# A URL that is sent events (docs/webhooks.md). Its queue is the journal: it keeps only how far it has come, and which entities wait for a retry.
+# A URL that is sent events (docs/api/webhooks.md). Its queue is the journal: it keeps only how far it has come, and which entities wait for a retry.
 @0x868671ace2001b1c;
 
 using Cxx = import "/capnp/c++.capnp";

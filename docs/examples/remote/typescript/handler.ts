@@ -1,4 +1,4 @@
-// The protocol of remote handlers (docs/remote.md), for any aggregate. Copy it as it is.
+// The protocol of remote handlers (docs/develop/remote-handlers.md), for any aggregate. Copy it as it is.
 import { createServer, type Server } from "node:http";
 import { text } from "node:stream/consumers";
 

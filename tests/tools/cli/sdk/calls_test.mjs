@@ -1,4 +1,4 @@
-// The TypeScript client's commands, states and queries at a real node, through a proxy that spoils them; and the examples of docs/clients.md.
+// The TypeScript client's commands, states and queries at a real node, through a proxy that spoils them; and the examples of docs/api/clients.md.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -18,7 +18,7 @@ const keys = () => new Set(proxy.seen.map((one) => one.headers["idempotency-key"
 await stocked(direct("staff"), "MUG-1");
 
 test("the examples of the docs compile, and print what they say, whether the payment is approved or declined", async () => {
-  const blocks = [...readFileSync(join(root, "docs/clients.md"), "utf8").matchAll(/^```ts\n(.*?)^```/gms)].map((found) => found[1]).join("\n");
+  const blocks = [...readFileSync(join(root, "docs/api/clients.md"), "utf8").matchAll(/^```ts\n(.*?)^```/gms)].map((found) => found[1]).join("\n");
   assert.equal(complaints([put("docs.ts", blocks)]), "");
   for (const approved of ["100", "0"]) {
     const { url } = await startNode({ BV_PAYMENTS_APPROVE_PERCENT: approved });

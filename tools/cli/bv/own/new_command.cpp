@@ -39,7 +39,7 @@ void add_new_command(CLI::App& app, invocation& call) {
   const auto folder = std::make_shared<std::string>();
   const auto wish = std::make_shared<project_wish>();
   auto* made = app.add_subcommand(
-      "new", "Begin a project of your own: a contract, rules, a saga, a read model, tests. docs/tutorial.md");
+      "new", "Begin a project of your own: a contract, rules, a saga, a read model, tests. docs/start/tutorial.md");
   made->add_option("folder", *folder, "New or empty; its name is the program's")->required();
   auto* git =
       made->add_option("--git", wish->git_url, "Build the platform from this repository, where it is not installed");

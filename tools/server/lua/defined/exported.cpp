@@ -110,7 +110,7 @@ result<exported_aggregate> export_aggregate(const definitions::definition& what,
               ".cpp, its contract actors/domains/commerce/contracts/" + name +
               ".capnp. What else it needs: a test,\n// actors/domains/commerce/tests/" + name + "_test.cpp, and '" +
               name +
-              "' in the list of actors/domains/commerce/meson.build (docs/tutorial-aggregate.md).\n\n"
+              "' in the list of actors/domains/commerce/meson.build (docs/internals/adding-an-aggregate.md).\n\n"
               "#include \"actors/domains/commerce/contracts/" +
               name +
               ".hpp\"\n\n#include \"actors/domains/commerce_aggregates.hpp\"\n"

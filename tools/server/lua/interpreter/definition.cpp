@@ -74,7 +74,7 @@ int define(lua_State* in) {
     raise(in, {error_kind::unavailable,
                "not_allowed",
                "this node takes no definitions from a session: use --embedded, or name the file in its config "
-               "(docs/lua.md)",
+               "(docs/develop/lua.md)",
                {}});
   const auto kind = static_cast<definition_kind>(luaL_checkoption(in, 1, nullptr, definition_words.data()));
   lua_remove(in, 1);

@@ -21,7 +21,7 @@ namespace bv::repl {
 class change_feed;
 
 /// What the functions that scripts call share: one for each
-/// session. prelude.lua makes of them what docs/repl.md describes.
+/// session. prelude.lua makes of them what docs/develop/repl.md describes.
 struct environment {
   environment(rpc::node_client& asked, session_options chosen);
   ~environment();

@@ -1,4 +1,4 @@
--- What scripts find besides Lua itself, made of the few functions in `bv` that C++ provides. docs/repl.md describes it for those who use it. The
+-- What scripts find besides Lua itself, made of the few functions in `bv` that C++ provides. docs/develop/repl.md describes it for those who use it. The
 -- positions that errors carry are those of the script, because this file is loaded without its lines.
 local bv = ...
 
@@ -54,7 +54,7 @@ local function must_be_free(name, fine)
   fail("bad_declaration", "'" .. tostring(name) .. "' is something else already: take another name")
 end
 
--- view("free_seats", {row = …, on = …, queries = …}): docs/lua.md
+-- view("free_seats", {row = …, on = …, queries = …}): docs/develop/lua.md
 local function define_view(name, definition)
   local queries = type(definition) == "table" and definition.queries
   for query in pairs(type(queries) == "table" and queries or {}) do must_be_free(query) end

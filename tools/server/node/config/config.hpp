@@ -55,7 +55,7 @@ struct log_settings {
   log_format format = log_format::text;
 };
 
-/// What `bv node` runs on. docs/operating/config.md describes every key; settings.cpp says how the node's own are read.
+/// What `bv node` runs on. docs/reference/config.md describes every key; settings.cpp says how the node's own are read.
 struct node_config {
   std::string file;  ///< that it was read from; empty: the embedded default
   node_settings node;

@@ -12,7 +12,7 @@
 
 namespace bv::tools {
 
-/// What a node measures, as /metrics shows it. docs/operating/watching.md lists every name.
+/// What a node measures, as /metrics shows it. docs/operating/monitoring.md lists every name.
 struct measured_parts {
   const runtime::node_metrics& runtime;
   const runtime::cluster_status& cluster;

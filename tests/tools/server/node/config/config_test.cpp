@@ -386,7 +386,7 @@ TEST_CASE("config: the reference describes every setting") {
     text << std::ifstream(std::string(bv::test::source_root()) + "/" + file).rdbuf();
     return text.str();
   };
-  const auto guide = text_of("docs/operating/config.md");
+  const auto guide = text_of("docs/reference/config.md");
   for (const auto& table : tables_of(whole_program())) {
     const auto own = text_of("protocols/" + table.name + "/README.md");
     for (const auto& key : table.keys) {

@@ -78,7 +78,8 @@ void add_sim_commands(CLI::App& app, invocation& call) {
   run->add_flag("--json", options.json, "One JSON object a seed");
   run->add_flag("!--no-shrink", options.shrink, "Don't make a failing run smaller");
   run->add_flag("--timeline", options.timeline, "Print what happened, also in a run that went well");
-  run->add_option("--lua", asked->lua_files, "A file of Lua whose definitions the nodes host as well; docs/develop/lua.md")
+  run->add_option("--lua", asked->lua_files,
+                  "A file of Lua whose definitions the nodes host as well; docs/develop/lua.md")
       ->allow_extra_args(false);
   run->callback([asked, &call] { call.run = [asked] { return run_with_lua(*asked); }; });
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -100,6 +101,9 @@ class derived_store {
   virtual result<std::vector<entity_key>> list(shard_id shard, std::string_view tenant, std::string_view type,
                                                std::string_view after_id, std::size_t count_max) = 0;
 
+  /// Entities of all tenants and types whose canonical key sorts after `after`, in order, at most `count_max`.
+  virtual result<std::vector<entity_key>> scan(shard_id shard, std::string_view after, std::size_t count_max) = 0;
+
   /// Up to where batches were applied.
   virtual log_index through(shard_id shard) const = 0;
 
@@ -125,5 +129,11 @@ struct entity_history {
 };
 result<entity_history> read_history(journal& log, shard_id shard, const entity_key& entity, log_index last,
                                     log_index after, const batch_memory* memory = nullptr);
+
+/// Calls `visit` with the same batches, oldest first, for a history of any size: batches beyond `held_bytes_max` are
+/// read twice instead of being held.
+result<void> visit_history(journal& log, shard_id shard, const entity_key& entity, log_index last, log_index after,
+                           const std::function<result<void>(const log_entry&)>& visit,
+                           const batch_memory* memory = nullptr, std::size_t held_bytes_max = std::size_t{64} << 20);
 
 }  // namespace bv::storage

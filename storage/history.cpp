@@ -114,4 +114,31 @@ result<entity_history> read_history(journal& log, shard_id shard, const entity_k
   return found;
 }
 
+result<void> visit_history(journal& log, shard_id shard, const entity_key& entity, log_index last, log_index after,
+                           const std::function<result<void>(const log_entry&)>& visit, const batch_memory* memory,
+                           std::size_t held_bytes_max) {
+  // The history is cut into segments that fit. This stack has the newest batch of each one that is still to be visited.
+  std::vector<log_index> segments{last};
+  while (!segments.empty()) {
+    backward_reader reader(log, shard, after, memory);
+    std::vector<log_entry> held;
+    std::size_t held_bytes = 0;
+    for (auto at = segments.back(); at > after;) {
+      if (held_bytes > held_bytes_max) {
+        segments.push_back(at);
+        held.clear();
+        held_bytes = 0;
+      }
+      BV_ASSIGN(auto batch, reader.read(at));
+      BV_ASSIGN(at, previous_of(batch, shard, entity));
+      held_bytes += batch.data.size();
+      held.push_back(std::move(batch));
+    }
+    for (auto batch = held.rbegin(); batch != held.rend(); ++batch) BV_TRY(visit(*batch));
+    after = segments.back();
+    segments.pop_back();
+  }
+  return {};
+}
+
 }  // namespace bv::storage

@@ -73,12 +73,20 @@ class memory_derived final : public derived_store {
 
   result<std::vector<entity_key>> list(shard_id shard, std::string_view tenant, std::string_view type,
                                        std::string_view after_id, std::size_t count_max) override {
+    return keys_with(shard, std::string(tenant) + "/" + std::string(type) + "/", after_id, count_max);
+  }
+
+  result<std::vector<entity_key>> scan(shard_id shard, std::string_view after, std::size_t count_max) override {
+    return keys_with(shard, {}, after, count_max);
+  }
+
+  result<std::vector<entity_key>> keys_with(shard_id shard, const std::string& prefix, std::string_view after,
+                                            std::size_t count_max) {
     const std::lock_guard lock(state_->mutex);
     if (!alive()) return store_closed();
     const auto& entities = state_->current.shards.at(shard.value)->entities;
-    const auto prefix = std::string(tenant) + "/" + std::string(type) + "/";
     std::vector<entity_key> found;
-    auto at = entities.upper_bound(prefix + std::string(after_id));
+    auto at = entities.upper_bound(prefix + std::string(after));
     for (; at != entities.end() && at->first.starts_with(prefix) && found.size() < count_max; ++at) {
       BV_ASSIGN(auto entity, entity_key::parse(at->first));
       found.push_back(std::move(entity));

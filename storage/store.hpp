@@ -50,6 +50,8 @@ struct store_options {
   std::shared_ptr<const file_cipher> cipher;             ///< of all files; null: they are in the clear
   disk* seam = nullptr;                                  ///< stands before the files, for tests; must outlive the store
   background_handler on_background;
+  /// If not empty, `derived/` is removed and rebuilt from the log, and this reason is logged.
+  std::string rebuild_reason = {};
 };
 
 /// Everything that a node keeps on disk.

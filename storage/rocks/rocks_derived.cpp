@@ -351,9 +351,18 @@ result<std::vector<due_entity>> rocks_derived::due(shard_id shard, const due_ent
 
 result<std::vector<entity_key>> rocks_derived::list(shard_id shard, std::string_view tenant, std::string_view type,
                                                     std::string_view after_id, std::size_t count_max) {
+  return keys_with(shard, std::string(tenant) + "/" + std::string(type) + "/", after_id, count_max);
+}
+
+result<std::vector<entity_key>> rocks_derived::scan(shard_id shard, std::string_view after, std::size_t count_max) {
+  return keys_with(shard, {}, after, count_max);
+}
+
+result<std::vector<entity_key>> rocks_derived::keys_with(shard_id shard, std::string_view key_prefix,
+                                                         std::string_view after, std::size_t count_max) {
   BV_TRY(drain(shard));
-  const auto prefix = row_key('e', shard, std::string(tenant) + "/" + std::string(type) + "/");
-  const auto start = prefix + std::string(after_id);
+  const auto prefix = row_key('e', shard, key_prefix);
+  const auto start = prefix + std::string(after);
   const std::unique_ptr<rocksdb::Iterator> at(db_->db().NewIterator(walk_options()));
   std::vector<entity_key> found;
   for (at->Seek(start); at->Valid() && found.size() < count_max; at->Next()) {

@@ -31,6 +31,7 @@ class rocks_derived final : public derived_store {
                                       std::size_t count_max) override;
   result<std::vector<entity_key>> list(shard_id shard, std::string_view tenant, std::string_view type,
                                        std::string_view after_id, std::size_t count_max) override;
+  result<std::vector<entity_key>> scan(shard_id shard, std::string_view after, std::size_t count_max) override;
   log_index through(shard_id shard) const override;
   log_index durable_through(shard_id shard) const override;
   result<void> flush() override;
@@ -54,6 +55,8 @@ class rocks_derived final : public derived_store {
   result<void> drain(shard_id shard);
   result<void> drain_all();
   result<void> write_snapshots(shard_id shard, const std::vector<const entity_update*>& rows);
+  result<std::vector<entity_key>> keys_with(shard_id shard, std::string_view key_prefix, std::string_view after,
+                                            std::size_t count_max);
   wake_ups staged_wake_ups(shard_id shard);
   result<bool> find_stored(shard_id shard, const entity_key& entity, bool row_known, entity_row& row);
 

@@ -47,6 +47,7 @@ result<std::shared_ptr<derived_db>> open_derived(const store_options& options, j
                      "shard " + std::to_string(i));
     reason = "it is ahead of the log, whose end was lost";
   }
+  if (reason.empty()) reason = options.rebuild_reason;
   if (!reason.empty()) {
     note(options, "derived: " + folder + " is removed: " + reason);
     db.reset();

@@ -40,6 +40,9 @@ class unsure final : public storage::derived_store {
                                        std::string_view after_id, std::size_t count_max) override {
     return knows_.list(of, tenant, type, after_id, count_max);
   }
+  result<std::vector<entity_key>> scan(shard_id shard, std::string_view after, std::size_t count_max) override {
+    return knows_.scan(shard, after, count_max);
+  }
   log_index through(shard_id of) const override { return knows_.through(of); }
   log_index durable_through(shard_id of) const override { return knows_.durable_through(of); }
   result<void> flush() override {

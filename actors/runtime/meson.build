@@ -5,6 +5,7 @@ log_cursor_lib = static_library('log_cursor', 'log/log_cursor.cpp', dependencies
 
 runtime_sources = files(
   'clock.cpp', 'flight_recorder.cpp', 'mailed_actor.cpp', 'metrics.cpp', 'random.cpp', 'send_all.cpp',
+  'user_code.cpp',
   'cluster/bootstrap.cpp', 'cluster/features.cpp', 'cluster/heartbeat.cpp', 'cluster/level_watch.cpp',
   'cluster/members.cpp', 'cluster/membership.cpp', 'cluster/placement.cpp', 'cluster/replica_reconciler.cpp',
   'entities/companion.cpp', 'entities/entity.cpp', 'entities/live_entities.cpp', 'entities/remembered.cpp',

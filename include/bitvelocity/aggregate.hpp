@@ -9,6 +9,7 @@
 
 #include <bitvelocity/parts.hpp>
 #include <chrono>
+#include <cstdint>
 #include <memory>
 #include <variant>
 #include <vector>
@@ -36,6 +37,13 @@ using runtime::for_now;
 template <class Contract>
 aggregate make_aggregate() {
   return std::make_unique<runtime::typed_aggregate<Contract>>();
+}
+
+/// The same with a revision, which is 0 otherwise. Raise it when `evolve` or `wake_up` changes its result for stored
+/// events: the node then recomputes the snapshots and timers of existing entities.
+template <class Contract>
+aggregate make_aggregate(std::uint64_t revision) {
+  return std::make_unique<runtime::typed_aggregate<Contract>>(revision);
 }
 
 }  // namespace bv

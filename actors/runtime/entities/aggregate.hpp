@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -54,6 +55,10 @@ struct encoded_event {
 class entity_state {
  public:
   virtual ~entity_state() = default;
+
+  /// Set while a command's events are applied in place. If it is still set afterwards, the rules have thrown and the
+  /// state must be discarded.
+  bool half_evolved = false;
 };
 
 class companion;
@@ -66,6 +71,10 @@ class aggregate_type {
 
   virtual const schema::aggregate_contract& contract() const = 0;
   virtual std::unique_ptr<entity_state> create() const = 0;
+
+  /// Identifies the code of `evolve` and `wake_up`. Snapshots and timers that another revision produced are recomputed.
+  /// Compared only for equality, and the same on every node that runs the same rules.
+  virtual std::uint64_t revision() const { return 0; }
 
   /// Decodes and validates the command, decides, and evolves `state` by what was decided. An error
   /// leaves the state as it was.
@@ -92,6 +101,7 @@ class aggregate_type {
 };
 
 /// A wish to be sent `command` at `at`. It survives restarts; it comes at or after its time, never before.
+/// Any time in the past, the zero timestamp included, means at once.
 template <class Command>
 struct wake_up_at {
   timestamp at;
@@ -154,7 +164,10 @@ class typed_aggregate final : public aggregate_type {
   };
 
  public:
+  explicit typed_aggregate(std::uint64_t revision = 0) : revision_(revision) {}
+
   const schema::aggregate_contract& contract() const override { return Contract::reflection(); }
+  std::uint64_t revision() const override { return revision_; }
 
   std::unique_ptr<entity_state> create() const override { return std::make_unique<holder>(); }
 
@@ -168,10 +181,12 @@ class typed_aggregate final : public aggregate_type {
     if (!events) return tl::unexpected<error>(std::move(events).error());
     std::vector<encoded_event> encoded;
     encoded.reserve(events->size());
+    state.half_evolved = true;
     for (const event_type& event : *events) {
       encoded.push_back({static_cast<std::uint16_t>(event.index()), Contract::encode(event)});
       rules::call_evolve(current, event);
     }
+    state.half_evolved = false;
     return encoded;
   }
 
@@ -194,7 +209,8 @@ class typed_aggregate final : public aggregate_type {
 
   timestamp wake_at(const entity_state& state) const override {
     if constexpr (rules::wakes<state_type>)
-      if (const auto wish = rules::call_wake_up(static_cast<const holder&>(state).value)) return wish->at;
+      if (const auto wish = rules::call_wake_up(static_cast<const holder&>(state).value))
+        return std::max(wish->at, timestamp{1});
     return {};
   }
 
@@ -205,6 +221,9 @@ class typed_aggregate final : public aggregate_type {
     BV_ASSERT(false, "an entity without a wake-up was woken");
     return {};
   }
+
+ private:
+  const std::uint64_t revision_;
 };
 
 }  // namespace bv::runtime

@@ -38,4 +38,16 @@ struct Remembered {
 struct EntitySnapshot {
   state @0 :Data $Bv.doc("Message of the contract's State.");
   commands @1 :List(Remembered) $Bv.doc("Oldest first.");
+  revision @2 :UInt64 $Bv.doc("Revision of the rules that computed the state.");
+}
+
+struct RuleRevision {
+  type @0 :Text;
+  revision @1 :UInt64;
+  complete @2 :Bool $Bv.doc("False while some entities may still have timers from another revision.");
+}
+
+# The revisions that produced the timers in a shard's log. A type that is not listed has revision 0.
+struct RuleRevisions {
+  types @0 :List(RuleRevision);
 }

@@ -14,7 +14,7 @@ namespace {
 void put_envelope(std::string& out, const schema::aggregate_contract& of, const runtime::logged_event& event) {
   put_message(out, numbers::envelope, [&] {
     const auto by = schema::cause_of(of, event.principal);
-    put_text(out, 1, schema::event_id(event.shard.value, event.offset.value));
+    put_text(out, 1, schema::event_id(event.shard.value, event.offset.value, event.epoch));
     put_text(out, 2, of.find_event(event.ordinal)->type);
     put_text(out, 3, event.entity.type_and_id());
     put_number(out, 4, event.version);

@@ -139,6 +139,7 @@ struct Event {
   principal @7 :Text;
   trace @8 :Text;
   correlation @9 :Text;
+  epoch @10 :UInt64;               # restore epoch: the third part of the event's id, unless it is 0
 }
 
 struct History {

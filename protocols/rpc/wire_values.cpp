@@ -137,6 +137,7 @@ void write(const std::vector<runtime::logged_event>& from, capnp::List<wire::Eve
     auto event = to[i];
     event.setShard(one.shard.value);
     event.setOffset(one.offset.value);
+    event.setEpoch(one.epoch);
     event.setEntity(one.entity.text());
     event.setVersion(one.version);
     event.setOrdinal(one.ordinal);
@@ -155,7 +156,8 @@ result<std::vector<runtime::logged_event>> read(capnp::List<wire::Event>::Reader
     BV_ASSIGN(auto entity, entity_key::parse(text_of(one.getEntity())));
     made.push_back({storage::shard_id{one.getShard()}, storage::event_offset{one.getOffset()}, std::move(entity),
                     one.getVersion(), one.getOrdinal(), bytes_of(one.getPayload()), timestamp{one.getAtNs()},
-                    text_of(one.getPrincipal()), text_of(one.getTrace()), text_of(one.getCorrelation())});
+                    text_of(one.getPrincipal()), text_of(one.getTrace()), text_of(one.getCorrelation()),
+                    one.getEpoch()});
   }
   return made;
 }

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/backup/cursors.hpp"
 #include "storage/backup/manifest.hpp"
 #include "storage/backup/task.hpp"
 
@@ -26,14 +27,6 @@ struct restore_options {
 /// More than any subscription is behind, and a fraction of the
 /// time for which command ids are remembered (24 hours or more).
 constexpr duration subscriptions_set_back = std::chrono::minutes{10};
-
-/// What comes back of one shard. Batches come back whole, so it may end before what was asked for.
-struct restored_shard {
-  log_index last;
-  event_offset last_offset;
-  term_number last_term;
-  friend bool operator==(const restored_shard&, const restored_shard&) = default;
-};
 
 struct restore_plan {
   backup_manifest backup;

@@ -15,15 +15,9 @@
 #include "storage/rocks/files/file_system.hpp"
 #include "storage/rocks/live_files.hpp"
 #include "storage/store.hpp"
+#include "storage/stored_cursor.hpp"
 
 namespace bv::storage {
-
-/// A subscription's place, as the journal keeps it.
-struct stored_cursor {
-  std::string subscription;
-  shard_id shard;
-  event_offset offset;
-};
 
 /// The journal's database: the layout of its keys, its start-up checks and its reads. One thread writes;
 /// any may read. Who writes when is rocks_journal's concern.
@@ -41,8 +35,8 @@ class log_db {
   result<log_index> find(shard_id shard, event_offset offset);
   result<hard_state> read_hard_state(shard_id shard);
   result<event_offset> read_cursor(std::string_view subscription, shard_id shard);
-  /// All of them, by shard and name.
-  result<std::vector<stored_cursor>> cursors();
+  /// Those whose name is wanted, or all, by shard and name.
+  result<std::vector<stored_cursor>> cursors(const std::function<bool(std::string_view)>& wanted = {});
   result<log_survey> survey(shard_id shard, log_index from, std::size_t size_bytes_max);
   /// `known` with its ends as they are on disk, or will be once `fresh` is: what can't be read makes them unsound.
   log_bounds ends_of(shard_id shard, log_bounds known, const std::vector<log_entry>& fresh);

@@ -1,5 +1,6 @@
 #include "actors/runtime/log/event_log.hpp"
 
+#include <algorithm>
 #include <numeric>
 #include <utility>
 
@@ -11,9 +12,25 @@ std::uint64_t total_of(const log_cursor& cursor) {
 }
 
 log_cursor ends_of(const event_log& log) {
-  log_cursor all;
+  log_cursor all{{}, log.epoch()};
   for (std::uint16_t i = 0; i < log.shard_count(); ++i) all.offsets.push_back(log.end(storage::shard_id{i}));
   return all;
+}
+
+result<log_cursor> resume_cursor(event_log& log, std::string_view text) {
+  const auto epoch = log.epoch();
+  const auto zeros = [](std::size_t count) { return std::vector<storage::event_offset>(count); };
+  // A client that predates epochs takes the epoch for one more shard when it builds the cursor of the beginning.
+  if (text.empty() || (epoch != 0 && text == to_text(log_cursor{zeros(log.shard_count() + std::size_t{1})})))
+    return log_cursor{zeros(log.shard_count()), epoch};
+  BV_ASSIGN(auto cursor, parse_cursor(text, log.shard_count()));
+  if (cursor.epoch >= epoch) return cursor;
+  for (std::uint16_t i = 0; i < log.shard_count(); ++i) {
+    BV_ASSIGN(const auto end, log.end_of_epoch(storage::shard_id{i}, cursor.epoch));
+    cursor.offsets[i] = std::min(cursor.offsets[i], end);
+  }
+  cursor.epoch = epoch;
+  return cursor;
 }
 
 result<bool> read_on(event_log& log, log_cursor& at, std::size_t size_bytes_max, std::span<const event_interest> wanted,

@@ -26,12 +26,14 @@ struct logged_event {
   bytes payload;
   timestamp at;
   std::string principal, trace, correlation;
+  std::uint64_t epoch = 0;  ///< restore epoch in which it was written: storage/backup/epoch.hpp
 };
 
 /// A position in the logs of all shards: for each the offset of the last event dealt with. Its text form is
 /// opaque to clients and fits a header.
 struct log_cursor {
   std::vector<storage::event_offset> offsets;  ///< by shard number
+  std::uint64_t epoch = 0;                     ///< restore epoch in which the offsets were read
   friend bool operator==(const log_cursor&, const log_cursor&) = default;
 };
 std::string to_text(const log_cursor& cursor);
@@ -69,6 +71,10 @@ class event_log {
   }
   /// Offset of the last committed event.
   virtual storage::event_offset end(storage::shard_id shard) const = 0;
+  /// The current restore epoch; 0 if the log was never restored.
+  virtual std::uint64_t epoch() const { return 0; }
+  /// Offset of the last event of that restore epoch or an earlier one.
+  virtual result<storage::event_offset> end_of_epoch(storage::shard_id shard, std::uint64_t) { return end(shard); }
   /// Whether this node leads the shard: of those who act on its events, the ones here are to do it. Elsewhere they only
   /// keep up.
   virtual bool led_here(storage::shard_id) const { return true; }
@@ -83,6 +89,10 @@ class event_log {
 
 /// Behind the last committed event of each shard.
 log_cursor ends_of(const event_log& log);
+
+/// Where a client with this cursor continues; empty text means the beginning. A cursor from before a restore moves back
+/// to the restore point, because the offsets after it belong to other events now. Errors: `bad_cursor`, those of reads.
+result<log_cursor> resume_cursor(event_log& log, std::string_view text);
 
 /// The next page of each shard that has more, as event_log::read() gives it: `at` moves past it, then `take` has it. True
 /// if some shard has more still. After an error `at` may have moved; who must not miss anything reads on from a copy.

@@ -1,10 +1,13 @@
 // A cursor's text: the shard count and each offset as base-128 varints, in URL-safe base64. Offsets of a
-// young log take a character or two each.
+// young log take a character or two each. A restore epoch is encoded as one more offset, with its top bits set to
+// `epoch_tag`, so that clients that predate epochs pass it on unchanged.
 #include "actors/runtime/log/event_log.hpp"
 #include "base/base64url.hpp"
 
 namespace bv::runtime {
 namespace {
+
+constexpr std::uint64_t epoch_tag = std::uint64_t{0x8e90c} << 43, epoch_mask = (std::uint64_t{1} << 43) - 1;
 
 void put_varint(std::string& to, std::uint64_t value) {
   for (; value >= 0x80; value >>= 7) to.push_back(static_cast<char>(value | 0x80));
@@ -26,8 +29,9 @@ bool take_varint(std::string_view& from, std::uint64_t& value) {
 
 std::string to_text(const log_cursor& cursor) {
   std::string data;
-  put_varint(data, cursor.offsets.size());
+  put_varint(data, cursor.offsets.size() + (cursor.epoch != 0 ? 1 : 0));
   for (const auto offset : cursor.offsets) put_varint(data, offset.value);
+  if (cursor.epoch != 0) put_varint(data, epoch_tag | cursor.epoch);
   return to_base64url(data);
 }
 
@@ -44,7 +48,10 @@ result<log_cursor> parse_cursor(std::string_view text) {
   for (std::uint64_t i = 0; i < count; ++i) {
     std::uint64_t offset = 0;
     if (!take_varint(rest, offset)) return bad("it is cut short");
-    cursor.offsets.emplace_back(offset);
+    if (i > 0 && i + 1 == count && (offset & ~epoch_mask) == epoch_tag)
+      cursor.epoch = offset & epoch_mask;
+    else
+      cursor.offsets.emplace_back(offset);
   }
   if (!rest.empty()) return bad("something follows its end");
   return cursor;

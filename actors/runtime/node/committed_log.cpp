@@ -28,7 +28,7 @@ std::string_view type_of(bytes_view canonical) {
 /// Those events of a record that are wanted, the first of which has `first` as its offset.
 result<void> append_events(std::vector<logged_event>& to, storage::shard_id shard, storage::event_offset first,
                            const storage::record_view& record, const std::vector<storage::event_view>& events,
-                           std::span<const event_interest> by) {
+                           std::span<const event_interest> by, storage::term_number term) {
   std::optional<entity_key> entity;
   for (std::size_t i = 0; i < events.size(); ++i) {
     if (!wanted(by, type_of(record.entity), events[i].ordinal)) continue;
@@ -44,7 +44,8 @@ result<void> append_events(std::vector<logged_event>& to, storage::shard_id shar
                   .at = record.at,
                   .principal = std::string(record.principal),
                   .trace = std::string(record.trace),
-                  .correlation = std::string(record.correlation)});
+                  .correlation = std::string(record.correlation),
+                  .epoch = storage::epoch_of(term)});
   }
   return {};
 }
@@ -74,7 +75,8 @@ result<void> committed_log::append_batch(event_page& page, bytes_view data, stor
     const bool is_new = behind.value > page.through.value + 1;
     if (is_new && record.dropped && !of.passes_dropped && wanted(of.wanted, record.entity))
       return failure(gone(shard, record.entity, storage::event_offset{behind.value - 1}));
-    if (is_new && !record.dropped) BV_TRY(append_events(page.events, shard, offset, record, events, of.wanted));
+    if (is_new && !record.dropped)
+      BV_TRY(append_events(page.events, shard, offset, record, events, of.wanted, reader.term()));
     offset = behind;
   }
   if (offset.value > 0) page.through = std::max(page.through, storage::event_offset{offset.value - 1});
@@ -259,7 +261,8 @@ result<std::optional<std::vector<logged_event>>> committed_log::walk_back(const 
         from = record.previous;
         oldest = before;
       }
-      if (record.version > after && before < through) BV_TRY(append_events(found, shard, offset, record, events, {}));
+      if (record.version > after && before < through)
+        BV_TRY(append_events(found, shard, offset, record, events, {}, reader.term()));
     }
     if (!first || !reader.knows_retention()) continue;
     if (!oldest) return std::nullopt;

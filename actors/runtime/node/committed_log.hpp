@@ -12,6 +12,7 @@
 #include "actors/runtime/log/recent_batches.hpp"
 #include "actors/runtime/node/kinds_index.hpp"
 #include "actors/runtime/shards/shard.hpp"
+#include "storage/backup/epoch.hpp"
 #include "storage/store.hpp"
 
 namespace bv::runtime {
@@ -31,6 +32,10 @@ class committed_log final : public event_log, public commit_listener, public sto
   result<event_page> read_kept(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
                                std::span<const event_interest> wanted) override;
   storage::event_offset end(storage::shard_id shard) const override;
+  std::uint64_t epoch() const override { return epochs_.current(); }
+  result<storage::event_offset> end_of_epoch(storage::shard_id shard, std::uint64_t epoch) override {
+    return epochs_.end_of(shard, epoch);
+  }
   bool led_here(storage::shard_id shard) const override {
     return shards_[shard.value]->led.load(std::memory_order_acquire);
   }
@@ -96,6 +101,7 @@ class committed_log final : public event_log, public commit_listener, public sto
   void remember(storage::shard_id shard, resume_hint hint);
 
   storage::store& store_;
+  storage::epoch_index epochs_{*store_.log};
   std::vector<std::unique_ptr<shard_end>> shards_;
   std::shared_ptr<followers> followers_;
 };

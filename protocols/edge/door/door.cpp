@@ -232,9 +232,7 @@ void door::pass_on(const caller& who, const entity_key& about, std::string notic
 }
 
 result<runtime::log_cursor> door::cursor(std::string_view text, std::string_view where) const {
-  const auto shards = parts_->node.events.shard_count();
-  if (text.empty()) return runtime::log_cursor{std::vector<storage::event_offset>(shards)};
-  auto parsed = runtime::parse_cursor(text, shards);
+  auto parsed = runtime::resume_cursor(parts_->node.events, text);
   if (!parsed) parsed.error().context = where;
   return parsed;
 }

@@ -103,6 +103,10 @@ class opening_log final : public runtime::event_log {
   }
   std::uint16_t shard_count() const override { return behind_.shard_count(); }
   storage::event_offset end(storage::shard_id shard) const override { return behind_.end(shard); }
+  std::uint64_t epoch() const override { return behind_.epoch(); }
+  result<storage::event_offset> end_of_epoch(storage::shard_id shard, std::uint64_t epoch) override {
+    return behind_.end_of_epoch(shard, epoch);
+  }
   bool led_here(storage::shard_id shard) const override { return behind_.led_here(shard); }
   std::shared_ptr<void> follow(growth_handler grown) override { return behind_.follow(std::move(grown)); }
 

@@ -110,7 +110,7 @@ result<std::string> envelope_of(const event_source& around, const runtime::logge
                    event.entity.text());
   return schema::event_json(*contract,
                             {event.shard.value, event.offset.value, event.entity, event.ordinal, event.at, event.trace,
-                             event.correlation, around.node_name, event.principal},
+                             event.correlation, around.node_name, event.principal, event.epoch},
                             event.payload, times);
 }
 

@@ -27,7 +27,7 @@ void add_envelope(workshop& in, named_type& to, bool with_cursor) {
   if (with_cursor)
     add("cursor", always, "As `after` it goes on behind this event.", [](event it) { return to_text(*it.after); });
   add("eventId", always, "No other event has it.",
-      [](event it) { return schema::event_id(it.logged.shard.value, it.logged.offset.value); });
+      [](event it) { return schema::event_id(it.logged.shard.value, it.logged.offset.value, it.logged.epoch); });
   add("type", always, "", [](event it) { return std::string_view(it.of.find_event(it.logged.ordinal)->type); });
   add("entity", always, "As cart/alice.", [](event it) { return it.logged.entity.type_and_id(); });
   add("at", {in.types.instant, "!"}, "",

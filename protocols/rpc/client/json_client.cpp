@@ -21,8 +21,16 @@ result<std::string> envelope_of(const remote_client& from, const runtime::logged
   if (contract == from.aggregates().end())
     return failure(error_kind::not_found, "unknown_type", "the node did not tell of it");
   return schema::event_json(**contract,
-                            {event.shard.value, event.offset.value, event.entity, event.ordinal, event.at, event.trace,
-                             event.correlation, from.node_name()},
+                            {event.shard.value,
+                             event.offset.value,
+                             event.entity,
+                             event.ordinal,
+                             event.at,
+                             event.trace,
+                             event.correlation,
+                             from.node_name(),
+                             {},
+                             event.epoch},
                             event.payload);
 }
 

@@ -13,8 +13,10 @@ void append_member(std::string& out, std::string_view name, std::string_view tex
 
 }  // namespace
 
-std::string event_id(std::uint16_t shard, std::uint64_t offset) {
-  return std::to_string(shard) + "-" + std::to_string(offset);
+std::string event_id(std::uint16_t shard, std::uint64_t offset, std::uint64_t epoch) {
+  auto id = std::to_string(shard) + "-" + std::to_string(offset);
+  if (epoch != 0) id.append("-").append(std::to_string(epoch));
+  return id;
 }
 
 std::string_view trace_id_of(std::string_view traceparent) {
@@ -40,7 +42,7 @@ result<std::string> event_json(const aggregate_contract& contract, const event_f
                    contract.name() + " has no event " + std::to_string(about.ordinal) + " in this version");
   std::string out = "{";
   out.reserve(512 + message.size());
-  append_member(out, "eventId", event_id(about.shard, about.offset));
+  append_member(out, "eventId", event_id(about.shard, about.offset, about.epoch));
   append_member(out, "eventType", type->type);
   append_member(out, "occurredAt", instant_text(about.at, how));
   append_member(out, "producer", about.producer);

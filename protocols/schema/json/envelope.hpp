@@ -26,10 +26,12 @@ struct event_facts {
   std::string_view correlation;
   std::string_view producer;        ///< the node's name
   std::string_view principal = {};  ///< a bv::signature; empty: the system
+  std::uint64_t epoch = 0;          ///< restore epoch
 };
 
-/// "3-1041": unique for ever, and the place of the event in the log.
-std::string event_id(std::uint16_t shard, std::uint64_t offset);
+/// "3-1041": shard and offset. Offsets repeat after a restore, so events that are written after one also carry the
+/// restore epoch: "3-1041-1798425684000".
+std::string event_id(std::uint16_t shard, std::uint64_t offset, std::uint64_t epoch = 0);
 
 /// Who has caused an event, as far as its listeners are told. Who may hear of what is nobody's need not know who else uses it.
 struct event_cause {

@@ -39,7 +39,7 @@ result<endpoint::progress> replay_progress(const mailbag& bag, const endpoint::s
   runtime::log_cursor begin{std::vector<storage::event_offset>(live.offsets.size())}, end = live;
   if (!wish.after.value_or("").empty()) {
     // The door has checked it. One that has come another way replays nothing, and does not stop what is live.
-    begin = runtime::parse_cursor(*wish.after, live.offsets.size()).value_or(live);
+    begin.offsets = runtime::resume_cursor(bag.log(), *wish.after).value_or(live).offsets;
   }
   if (wish.only_missed) combine(begin, before_missed(of, end), std::ranges::max);
   if (wish.since != timestamp{}) {

@@ -56,9 +56,9 @@ result<bundle> mailbag::letters_of(const std::vector<runtime::logged_event>& eve
     const auto& contract = *from_.contracts.find(event.entity.type());
     BV_ASSIGN(const auto plain,
               from_.keys ? edge::opened(contract.event_root(), event.payload, *from_.keys) : event.payload);
-    auto& one = made.letters.emplace_back(
-        letter{event.shard, event.offset, event.version, schema::event_id(event.shard.value, event.offset.value),
-               std::string(event.entity.type_and_id()), contract.find_event(event.ordinal)->type});
+    auto& one = made.letters.emplace_back(letter{
+        event.shard, event.offset, event.version, schema::event_id(event.shard.value, event.offset.value, event.epoch),
+        std::string(event.entity.type_and_id()), contract.find_event(event.ordinal)->type});
     BV_ASSIGN(one.body, body_of(one, event, contract, plain));
   }
   return made;
@@ -98,7 +98,8 @@ result<bool> mailbag::is_older(storage::shard_id shard, std::uint64_t offset, ti
 
 /// Most moments are recent: so it goes back from the end in steps that double, and halves once it has gone too far.
 result<runtime::log_cursor> mailbag::cursor_at(timestamp moment, dropped lie) const {
-  auto found = runtime::ends_of(from_.log);
+  // Without an epoch: an endpoint's cursors are stored in the log, and restored with it.
+  runtime::log_cursor found{runtime::ends_of(from_.log).offsets};
   for (std::uint16_t shard = 0; shard < found.offsets.size(); ++shard) {
     std::uint64_t older = 0, newer = found.offsets[shard].value + 1;
     for (std::uint64_t step = 1; newer - older > 1;) {

@@ -46,7 +46,7 @@ class mailbag {
  public:
   mailbag(journal from, std::string tenant, const endpoint::state& of);
 
-  [[nodiscard]] const runtime::event_log& log() const { return from_.log; }
+  [[nodiscard]] runtime::event_log& log() const { return from_.log; }
   /// If there are none, it has nothing.
   [[nodiscard]] const std::vector<runtime::event_interest>& interests() const { return interests_; }
 

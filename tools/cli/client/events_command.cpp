@@ -45,7 +45,8 @@ class event_printer {
                                                    .at = event.at,
                                                    .trace = event.trace,
                                                    .correlation = event.correlation,
-                                                   .producer = {}},
+                                                   .producer = {},
+                                                   .epoch = event.epoch},
                                                   event.payload));
     how_.write(repl::to_text(boost::json::parse(text), how_.on) + "\n");
     return {};

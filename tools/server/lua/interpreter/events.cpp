@@ -129,7 +129,7 @@ void push_event(lua_State* in, const runtime::logged_event& what, const schema::
     push_text(in, text);
     lua_setfield(in, -2, name);
   };
-  set_text("id", schema::event_id(what.shard.value, what.offset.value));
+  set_text("id", schema::event_id(what.shard.value, what.offset.value, what.epoch));
   set_text("name", type ? type->name : "unknown");
   set_text("type", type ? type->type : "unknown");
   set_text("principal", what.principal);

@@ -1,0 +1,105 @@
+// The history is stored among the journal's cursors, so it becomes durable no later than the move that it records:
+//
+//   history/since                      in shard 0: when the history began, in nanoseconds
+//   history/{interval}/{subscription}  the cursor's earlier value plus 1, because 0 means "absent"
+#include "storage/backup/cursors.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+namespace bv::storage {
+namespace {
+
+constexpr std::string_view history_prefix = "history/", history_since = "history/since";
+
+std::int64_t history_interval_of(timestamp time) { return time.ns / cursor_history_interval.count(); }
+
+struct history_key {
+  std::int64_t interval = 0;
+  std::string_view subscription;
+};
+
+std::optional<history_key> parse_history_key(std::string_view name) {
+  if (!name.starts_with(history_prefix)) return std::nullopt;
+  name.remove_prefix(history_prefix.size());
+  const auto slash = name.find('/');
+  if (slash == name.npos) return std::nullopt;
+  history_key key{0, name.substr(slash + 1)};
+  std::from_chars(name.data(), name.data() + slash, key.interval);
+  return key;
+}
+
+using cursor_values = std::map<std::pair<std::string, shard_id>, event_offset>;
+
+/// The earlier values of the cursors that moved at `time` or later.
+cursor_values cursors_before(const std::vector<stored_cursor>& cursors, timestamp time) {
+  cursor_values values;
+  for (const auto& cursor : cursors) {
+    const auto key = parse_history_key(cursor.subscription);
+    if (!key || key->interval < history_interval_of(time) || cursor.offset.value == 0) continue;
+    const event_offset saved{cursor.offset.value - 1};
+    auto& value = values.try_emplace({std::string(key->subscription), cursor.shard}, saved).first->second;
+    value = std::min(value, saved);
+  }
+  return values;
+}
+
+}  // namespace
+
+cursor_writer::cursor_writer(journal& log, std::function<timestamp()> now) : log_(log), now_(std::move(now)) {
+  if (const auto since = log_.read_cursor(history_since, shard_id{0}); since && since->value == 0)
+    log_.write_cursor(history_since, shard_id{0}, event_offset{static_cast<std::uint64_t>(now_().ns)});
+}
+
+void cursor_writer::write(const std::string& subscription, shard_id shard, event_offset offset) {
+  const std::lock_guard lock(mutex_);
+  const auto interval = history_interval_of(now_());
+  auto& saved_interval = saved_interval_[subscription].try_emplace(shard, -1).first->second;
+  if (saved_interval != interval) {
+    const auto name = std::string(history_prefix) + std::to_string(interval) + "/" + subscription;
+    const auto saved = log_.read_cursor(name, shard), before = log_.read_cursor(subscription, shard);
+    if (!saved || !before) return;  // a cursor may lag; the next move tries again
+    if (saved->value == 0) log_.write_cursor(name, shard, before->next());
+    saved_interval = interval;
+  }
+  log_.write_cursor(subscription, shard, offset);
+}
+
+bool cursor_history_covers(const std::vector<stored_cursor>& cursors, timestamp time) {
+  return std::ranges::any_of(cursors, [&](const stored_cursor& cursor) {
+    return cursor.subscription == history_since && std::cmp_less_equal(cursor.offset.value, time.ns);
+  });
+}
+
+bool affects_restore(std::string_view cursor_name, std::optional<timestamp> dropped_from) {
+  const auto key = parse_history_key(cursor_name);
+  return !key || (dropped_from && key->interval >= history_interval_of(*dropped_from));
+}
+
+std::vector<stored_cursor> restored_cursors(std::vector<stored_cursor> cursors, const std::vector<restored_shard>& ends,
+                                            std::optional<timestamp> dropped_from,
+                                            const std::vector<stored_cursor>& confirmed) {
+  auto earlier = dropped_from ? cursors_before(cursors, *dropped_from) : cursor_values{};
+  // A node that joined after that time began with empty cursors, which say nothing about the cluster's.
+  if (dropped_from && !cursor_history_covers(cursors, *dropped_from))
+    std::erase_if(earlier, [](const auto& entry) { return entry.second.value == 0; });
+  for (const auto& cursor : confirmed) earlier[{cursor.subscription, cursor.shard}] = cursor.offset;
+
+  for (auto& [name, shard, offset] : cursors) {
+    if (shard.value >= ends.size() || name.starts_with("deployed/") || name == history_since) continue;
+    const auto& end = ends[shard.value];
+    if (const auto key = parse_history_key(name)) {
+      if (dropped_from && key->interval > history_interval_of(*dropped_from)) offset = {};
+    } else if (name.starts_with("replication/") || name.starts_with("retention/")) {
+      // These count batches. State records follow the batches that they replace, so they may have been dropped.
+      if (offset.value > end.last.value || (dropped_from && name.starts_with("retention/states/"))) offset = {};
+    } else {
+      if (const auto found = earlier.find({name, shard}); found != earlier.end()) offset = found->second;
+      offset = std::min(offset, end.last_offset);
+    }
+  }
+  return cursors;
+}
+
+}  // namespace bv::storage

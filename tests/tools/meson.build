@@ -1,10 +1,10 @@
 python = import('python').find_installation('python3')
 test('tidy', find_program('../../tools/tidy'), suite: 'tidy', timeout: 120)
 test('prose', find_program('../../tools/prose'), suite: 'tidy', timeout: 120)
-test('reference', find_program('../../tools/reference'), args: '--check', suite: 'tidy')
+test('reference', find_program('../../tools/reference'), args: ['--check', '--program', bv], suite: 'tidy', timeout: 120)
 test('tidy_test', python, args: files('tidy_test.py'), suite: 'tidy', timeout: 120)
 test('tidy_layout_test', python, args: files('tidy_layout_test.py'), suite: 'tidy')
-foreach name : ['lint_test', 'prose_test', 'test_runner_test']
+foreach name : ['benchmarks_test', 'error_codes_test', 'lint_test', 'prose_test', 'test_runner_test']
   test(name, python, args: files(name + '.py'), suite: 'tidy', timeout: 120)
 endforeach
 lint = find_program('../../tools/lint')

@@ -1,4 +1,4 @@
-// The figures of docs/reference/benchmarks.md#pages, which has the command. It asserts only that the pages show what they should.
+// The figures of docs/reference/benchmarks.md#other-measurements, which has the command. It asserts only that the pages show what they should.
 // BV_ENTITIES and BV_SAGA_EVENTS set the sizes for the console.
 import assert from "node:assert/strict";
 import { test } from "node:test";

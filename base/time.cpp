@@ -60,8 +60,11 @@ result<timestamp> parse_rfc3339(std::string_view text) {
       text[7] != '-' || (text[10] != 'T' && text[10] != 't') || text[13] != ':' || text[16] != ':')
     return bad_timestamp(text);
   const year_month_day date{year{y}, month{static_cast<unsigned>(mo)}, day{static_cast<unsigned>(d)}};
+  if (!date.ok()) return bad_timestamp(text);
   // Nanoseconds in 64 bits reach from 1677 to 2262.
-  if (!date.ok() || y < 1678 || y > 2261) return bad_timestamp(text);
+  if (y < 1678 || y > 2261)
+    return failure(error_kind::invalid, "bad_timestamp",
+                   "'" + std::string(text) + "' is out of range: the year must be from 1678 to 2261");
 
   std::size_t at = 19;
   std::int64_t fraction_ns = 0;

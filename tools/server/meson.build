@@ -9,9 +9,9 @@ subdir('remote')
 subdir('program')
 subdir('processes')
 
-lua_host_needs = [sagas_dep, client_dep, schema_compatibility_dep, boost_dep]
+lua_host_needs = [sagas_dep, sim_dep, client_dep, schema_compatibility_dep, boost_dep]
 lua_host_dep = declare_dependency(dependencies: lua_host_needs,
-  link_with: static_library('lua_host', lua_sources, dependencies: [lua_host_needs, lua_dep]))
+  link_with: static_library('lua_host', lua_sources, include_directories: public_inc, dependencies: [lua_host_needs, lua_dep]))
 
 server_needs = [lua_host_dep, protocols_dep, web_files_dep, spdlog_dep]
 server_dep = declare_dependency(dependencies: server_needs,

@@ -7,7 +7,9 @@
 namespace bv::tools {
 
 program platform_with(domain_list domains) {
-  return {.domains = domains, .protocols = all_protocols(), .sources = {repl::lua_source(domains), remote::source()}};
+  // Lua is loaded last: its read models and sagas may use remote aggregates.
+  return {
+      .domains = std::move(domains), .protocols = all_protocols(), .sources = {remote::source(), repl::lua_source()}};
 }
 
 }  // namespace bv::tools

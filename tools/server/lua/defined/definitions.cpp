@@ -11,6 +11,7 @@
 #include "sagas/engine/saga_list.hpp"
 #include "tools/server/lua/defined/declaration.hpp"
 #include "tools/server/lua/defined/lua_aggregate.hpp"
+#include "tools/server/lua/defined/lua_invariant.hpp"
 #include "tools/server/lua/defined/lua_saga.hpp"
 #include "tools/server/lua/defined/lua_view.hpp"
 
@@ -141,6 +142,7 @@ result<definitions> definitions::open(const std::string& data_dir) {
 result<void> definitions::take(const actor_definition& what, const std::vector<domain>& compiled,
                                const schema::aggregate_contract* stored) {
   if (what.kind == definition_kind::aggregate) return take_aggregate(what, compiled, stored);
+  if (what.kind == definition_kind::invariant) return take_invariant(what, compiled);
   return what.kind == definition_kind::view ? take_view(what, compiled) : take_saga(what, compiled);
 }
 
@@ -203,7 +205,24 @@ result<void> definitions::take_saga(const actor_definition& what, const std::vec
   return {};
 }
 
+result<void> definitions::take_invariant(const actor_definition& what, const std::vector<domain>& compiled) {
+  BV_ASSIGN(const auto hosted, with_aggregates(compiled));
+  BV_TRY(make_lua_invariant(what, hosted));
+  invariants_.insert_or_assign(what.name, what);
+  return {};
+}
+
+result<std::vector<domain>> definitions::with_aggregates(std::vector<domain> compiled) const {
+  auto& in_lua = compiled.emplace_back("lua");
+  for (const auto& [name, of] : aggregates_) {
+    BV_ASSIGN(auto one, make_lua_aggregate(of.contract, of.rules));
+    in_lua.aggregates.push_back(std::move(one));
+  }
+  return compiled;
+}
+
 result<void> definitions::keep(const actor_definition& what) const {
+  if (what.kind == definition_kind::invariant) return {};  // a node does not check it
   if (what.kind == definition_kind::view) return write_text(folder_ / "views" / (what.name + ".json"), as_kept(what));
   if (what.kind == definition_kind::saga) {
     BV_ASSIGN(const auto version, saga_version(what.declaration));
@@ -228,18 +247,20 @@ contracts_by_name definitions::contracts(const std::vector<domain>& compiled) co
 
 result<std::vector<domain>> definitions::domains(const std::vector<domain>& compiled) const {
   std::vector<domain> all;
-  if (aggregates_.empty() && views_.empty() && sagas_.empty()) return all;
+  if (aggregates_.empty() && views_.empty() && sagas_.empty() && invariants_.empty()) return all;
   const auto known = contracts(compiled);
-  domain shared("lua");
-  for (const auto& [name, of] : aggregates_) {
-    BV_ASSIGN(auto one, make_lua_aggregate(of.contract, of.rules));
-    shared.aggregates.push_back(std::move(one));
+  BV_ASSIGN(const auto hosted, with_aggregates(compiled));
+  auto shared = hosted.back();
+  std::vector<invariant> invariants;
+  for (const auto& [name, what] : invariants_) {
+    BV_ASSIGN(auto one, make_lua_invariant(what, hosted));
+    invariants.push_back(std::move(one));
   }
+  if (!invariants.empty()) shared.playbook = holding(std::move(invariants));
   for (const auto& [name, what] : views_) {
     BV_ASSIGN(auto one, make_lua_view(what, known));
     shared.views.push_back(std::move(one));
   }
-  if (!sagas_.empty()) shared.services.push_back(script_faults());
   all.push_back(std::move(shared));
   for (const auto& [name, versions] : sagas_) {
     auto& own = all.emplace_back(std::string(saga_domain_prefix) + name);
@@ -247,6 +268,7 @@ result<std::vector<domain>> definitions::domains(const std::vector<domain>& comp
       BV_ASSIGN(auto one, make_lua_saga(what, known));
       own.definitions.push_back(std::move(one.steps));
       own.reactions = std::move(one.starts);  // new runs are of the newest
+      own.replays_history = one.replays_history;
     }
   }
   return all;

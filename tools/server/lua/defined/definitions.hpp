@@ -54,12 +54,15 @@ class definitions {
                               const schema::aggregate_contract* stored);
   result<void> take_view(const actor_definition& what, const std::vector<domain>& compiled);
   result<void> take_saga(const actor_definition& what, const std::vector<domain>& compiled);
+  result<void> take_invariant(const actor_definition& what, const std::vector<domain>& compiled);
+  /// `compiled`, followed by one domain with the aggregates in Lua.
+  [[nodiscard]] result<std::vector<domain>> with_aggregates(std::vector<domain> compiled) const;
   [[nodiscard]] contracts_by_name contracts(const std::vector<domain>& compiled) const;
 
   std::filesystem::path folder_;
   numbering numbers_ = numbering::by_text;
   std::map<std::string, definition, std::less<>> aggregates_;
-  std::map<std::string, actor_definition> views_;
+  std::map<std::string, actor_definition> views_, invariants_;
   std::map<std::string, std::map<std::uint32_t, actor_definition>> sagas_;  ///< by name and version
 };
 

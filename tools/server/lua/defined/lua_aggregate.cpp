@@ -16,6 +16,20 @@ namespace bv::repl {
 namespace {
 
 constexpr timestamp at_once{1};
+constexpr std::string_view decide_usage =
+    R"(decide returns nothing, one event {"added", n = 1} or a list {{"added", n = 1}, {"added", n = 2}}; )"
+    "to reject the command, call reject(code, message)";
+constexpr std::string_view wake_up_usage =
+    "wake_up returns nothing, or an instant and a command: return state.expires_at, {\"expire\"}";
+
+/// Whether all keys of the table at `index` are positions up to its length.
+bool has_only_positions(lua_State* in, int index) {
+  const auto length = static_cast<lua_Integer>(lua_rawlen(in, index));
+  bool only = true;
+  for (lua_pushnil(in); lua_next(in, index) != 0; lua_pop(in, 1))
+    only = only && lua_isinteger(in, -2) != 0 && lua_tointeger(in, -2) >= 1 && lua_tointeger(in, -2) <= length;
+  return only;
+}
 
 /// When an entity wants to be woken, 0 for never, and with what.
 struct alarm_wish {
@@ -53,6 +67,7 @@ class lua_aggregate final : public runtime::aggregate_type {
       : contract_(std::move(contract)), rules_(std::move(rules)), initial_(std::move(initial)), wakes_(wakes) {}
 
   const schema::aggregate_contract& contract() const override { return *contract_; }
+  std::uint64_t revision() const override { return revision_; }
   std::unique_ptr<runtime::entity_state> create() const override { return std::make_unique<encoded_state>(initial_); }
 
   /// A wake_up that fails on the new state refuses the command: nothing is stored whose timer would not ring.
@@ -110,9 +125,12 @@ class lua_aggregate final : public runtime::aggregate_type {
     push_message(in, contract_->state(), state);  // of its own: what decide does to it is no event
     push_member(in, contract_->command_root(), command, true);
     push_context(in, about);
-    lua_call(in, 3, 1);
+    pure_functions::call(in, 3, 1, decide_usage);
     if (lua_isnil(in, 1)) return {};
     if (!lua_istable(in, 1) || lua_rawgeti(in, 1, 1) == LUA_TSTRING) return {event_at(in, 1, *contract_)};
+    if (!has_only_positions(in, 1))
+      raise_invalid(in, "script_failed",
+                    "the result is neither an event nor a list without gaps: " + std::string(decide_usage));
     std::vector<runtime::encoded_event> events;
     for (lua_Unsigned i = 1; i <= lua_rawlen(in, 1); ++i) {
       lua_settop(in, 1);
@@ -128,7 +146,7 @@ class lua_aggregate final : public runtime::aggregate_type {
     pure_functions::push(in, {"evolve"});
     lua_pushvalue(in, state);
     push_member(in, contract_->event_root(), event);
-    lua_call(in, 2, 1);
+    pure_functions::call(in, 2, 1);
     lua_istable(in, -1) ? lua_replace(in, state) : lua_pop(in, 1);
   }
 
@@ -143,12 +161,10 @@ class lua_aggregate final : public runtime::aggregate_type {
   alarm_wish ask_wake_up(lua_State* in, bytes_view state) const {
     pure_functions::push(in, {"wake_up"});
     push_message(in, contract_->state(), state);
-    lua_call(in, 1, 2);
+    pure_functions::call(in, 1, 2, wake_up_usage);
     if (lua_toboolean(in, 1) == 0) return {};
     const auto at = instant_at(in, 1);
-    if (!at || !lua_istable(in, 2))
-      raise_invalid(in, "script_failed",
-                    "wake_up returns nothing, or an instant and a command: return state.expires_at, {\"expire\"}");
+    if (!at || !lua_istable(in, 2)) raise_invalid(in, "script_failed", std::string(wake_up_usage));
     auto command = command_at(in, 2, *contract_);
     if (!is_timers(*contract_, command.ordinal))
       raise_invalid(in, "script_failed",
@@ -161,6 +177,7 @@ class lua_aggregate final : public runtime::aggregate_type {
   const std::unique_ptr<pure_functions> rules_;
   const bytes initial_;
   const bool wakes_;
+  const std::uint64_t revision_ = rules_->fingerprint({"evolve", "wake_up"});
 };
 
 /// `timers`: a command that the timer sends; empty if there is none.

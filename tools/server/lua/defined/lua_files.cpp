@@ -70,7 +70,8 @@ result<void> read_lua_file(const std::string& name, std::vector<written_definiti
   file_in_reading file{name, text, found};
   auto done = machine({}, false).run([&](lua_State* in) {
     open_pure_lua(in);
-    for (const auto kind : {definition_kind::aggregate, definition_kind::view, definition_kind::saga}) {
+    for (const auto kind :
+         {definition_kind::aggregate, definition_kind::view, definition_kind::saga, definition_kind::invariant}) {
       lua_pushlightuserdata(in, &file);
       lua_pushinteger(in, static_cast<lua_Integer>(kind));
       lua_pushcclosure(in, note_definition, 2);
@@ -83,7 +84,7 @@ result<void> read_lua_file(const std::string& name, std::vector<written_definiti
   auto& why = done.error();
   if (why.code == "script_limit") why.context = name;
   if (why.message.find("a nil value (global '") != why.message.npos)
-    why.message += "; such a file only defines: with aggregate, view and saga";
+    why.message += "; such a file only defines: with aggregate, view, saga and invariant";
   return done;
 }
 

@@ -1,6 +1,4 @@
 // The input of a run is kept as JSON, which has no numbers that another version of the script would give otherwise.
-// If the function that starts a saga fails, the saga is started all the same, with the error in the place of its
-// input, and fails in its first step: so the event is neither lost in silence, nor does it hold up those behind it.
 #include "tools/server/lua/defined/lua_saga.hpp"
 
 #include <algorithm>
@@ -19,33 +17,25 @@ namespace {
 namespace json = boost::json;
 
 const char* const call_metatable = "call";
-constexpr std::string_view fault_service = "lua_faults";
-constexpr char marks_fault = '!';                 // JSON begins otherwise
+/// Earlier versions started a run with this mark, an error's code and its message as input if `starts` had failed.
+constexpr char marks_fault = '!';
 constexpr std::size_t input_bytes_max = 262'144;  // the saga contract's
 constexpr std::size_t saga_steps_max = 100;
 
-std::string fault_text(const error& why) {
-  return why.code + "\n" + why.message + (why.context.empty() ? "" : " (" + why.context + ")");
+/// A bug in the script parks the saga. An id or a value that the target would reject comes from the saga's input,
+/// which no fix changes: that counts as the target's rejection.
+sagas::call failing(error fault) {
+  constexpr std::string_view bugs[] = {"script_failed",   "script_limit",  "unknown_type",
+                                       "unknown_command", "unknown_field", "wrong_type"};
+  if (std::ranges::find(bugs, fault.code) == std::end(bugs)) fault.kind = error_kind::invalid;
+  if (!fault.context.empty()) fault.message += " (" + std::exchange(fault.context, {}) + ")";
+  return sagas::failed_call(std::move(fault));
 }
 
-sagas::call failing(std::string text) {
-  return {sagas::call::target::service, std::string(fault_service), {}, std::move(text)};
+sagas::call stored_start_fault(const std::string& input) {
+  const auto end = input.find('\n');
+  return sagas::failed_call({error_kind::invalid, input.substr(1, end - 1), input.substr(end + 1)});
 }
-
-class refusing_service final : public sagas::external_service {
- public:
-  void call(const sagas::service_request& request, sagas::service_handler answer) override {
-    const auto end = request.body.find('\n');
-    answer(failure(error_kind::invalid, request.body.substr(0, end), request.body.substr(end + 1)));
-  }
-};
-
-/// What answers at once needs no time, in a simulated world or a real one.
-class standing_time final : public runtime::clock, public sagas::timer {
- public:
-  timestamp now() const override { return {}; }
-  void after(duration, std::function<void()>) override {}
-};
 
 /// to("screening", id, {"hold", seats = …})
 int to_entity(lua_State* in) {
@@ -102,7 +92,7 @@ struct saga_parts {
       // A step's calls are computed again when it is undone, and must be the same then.
       which == "undo" ? push_text(in, so_far.reason()) : lua_pushnil(in);
       lua_setfield(in, -2, "reason");
-      lua_call(in, 2, 1);
+      pure_functions::call(in, 2, 1, "a step returns to(…), a list of them in braces, or nothing");
       if (!lua_istable(in, 1)) return made.push_back(call_on_top(in));
       for (lua_pushnil(in); lua_next(in, 1) != 0; lua_pop(in, 1)) {
         const auto place = lua_isinteger(in, -2) != 0 ? static_cast<std::size_t>(lua_tointeger(in, -2)) : 0;
@@ -117,32 +107,34 @@ struct saga_parts {
   }
 
   sagas::calls forward(int step, const std::string& given, const sagas::story& so_far) const {
-    if (given.starts_with(marks_fault)) return {failing(given.substr(1))};
+    if (given.starts_with(marks_fault)) return {stored_start_fault(given)};
     auto made = calls_of(step, "call", given, so_far);
-    return made ? *std::move(made) : sagas::calls{failing(fault_text(made.error()))};
+    return made ? *std::move(made) : sagas::calls{failing(made.error())};
   }
 
   /// The engine undoes each call by the one at its place, and passes over those that were refused.
   sagas::calls backward(int step, const std::string& given, const sagas::story& so_far) const {
     if (given.starts_with(marks_fault)) return {};
-    const auto places = forward(step, given, so_far).size();
+    const auto done = forward(step, given, so_far);
+    const auto places = done.size();
+    if (places == 1 && done.front() && done.front()->fault) return {};  // no call was made
     auto made = calls_of(step, "undo", given, so_far);
     if (made &&
         (made->size() == places || std::ranges::none_of(*made, [](const auto& one) { return one.has_value(); })))
       return *std::move(made);
-    return sagas::calls(
-        places, failing(made ? "script_failed\n`undo` returns as many calls as `call`, each at the place of the one "
-                               "that it takes back, or false there"
-                             : fault_text(made.error())));
+    return sagas::calls(places, failing(made ? error{error_kind::internal, "script_failed",
+                                                     "`undo` returns as many calls as `call`, each at the position of "
+                                                     "the one that it compensates, or false there"}
+                                             : made.error()));
   }
 
-  std::vector<sagas::call> start(const followed_event& on, const runtime::logged_event& event) const {
+  result<std::vector<sagas::call>> start(const followed_event& on, const runtime::logged_event& event) const {
     std::vector<sagas::call> made;
     const auto done = functions->run([&](lua_State* in) {
       pure_functions::push(in, {"starts", on.key});
       push_member(in, on.of->event_root(), event.payload);
       push_envelope(in, event);
-      lua_call(in, 2, 2);
+      pure_functions::call(in, 2, 2, "a function in `starts` returns nothing, or an id and the input");
       if (lua_isnil(in, 1) && lua_isnil(in, 2)) return;
       if (lua_type(in, 1) != LUA_TSTRING || text_at(in, 1).empty())
         raise_invalid(in, "script_failed", "what starts a saga returns nothing, or an id and the input");
@@ -152,8 +144,7 @@ struct saga_parts {
       made.push_back({sagas::call::target::saga, name, std::string(text_at(in, 1)), std::move(given)});
     });
     if (done) return made;
-    const auto id = on.of->name() + "." + std::string(event.entity.id()) + "." + std::to_string(event.version);
-    return {{sagas::call::target::saga, name, id, marks_fault + fault_text(done.error())}};
+    return failure(done.error());
   }
 };
 
@@ -174,8 +165,9 @@ result<sagas::step> step_of(const std::shared_ptr<const saga_parts>& of, int pla
   sagas::step made;
   made.name = declared ? text_in(*declared, "name") : "";
   if (declared)
-    BV_TRY(
-        only_known(*declared, {"name", "call", "undo", "even_if", "timeout", "point_of_no_return"}, "a step", where));
+    BV_TRY(only_known(*declared,
+                      {"name", "call", "undo", "ignore_rejection", "even_if", "timeout", "point_of_no_return"},
+                      "a step", where));
   const bool undone = declared && declared->contains("undo");
   if (made.name.empty() || !schema::is_utf8(made.name) || text_in(*declared, "call") != declared_function ||
       (undone && text_in(*declared, "undo") != declared_function))
@@ -187,12 +179,13 @@ result<sagas::step> step_of(const std::shared_ptr<const saga_parts>& of, int pla
     made.point_of_no_return = final->get_bool();
   }
   auto& act = made.acts.emplace_back();
-  if (const auto* codes = declared->if_contains("even_if"))
-    for (const auto& code : codes->is_array() ? codes->get_array() : json::array{nullptr}) {
-      if (!code.is_string())
-        return bad_declaration(where + ".even_if", "it is a list of codes, as in {\"seat_taken\"}");
-      act.tolerated.emplace(code.get_string());
-    }
+  for (const std::string key : {"ignore_rejection", "even_if"})
+    if (const auto* codes = declared->if_contains(key))
+      for (const auto& code : codes->is_array() ? codes->get_array() : json::array{nullptr}) {
+        if (!code.is_string())
+          return bad_declaration(where + "." + key, "it is a list of codes, as in {\"seat_taken\"}");
+        act.tolerated.emplace(code.get_string());
+      }
   act.forward = [of, place](const void* input, const sagas::story& so_far) {
     return of->forward(place, *static_cast<const std::string*>(input), so_far);
   };
@@ -258,13 +251,17 @@ result<lua_saga> make_lua_saga(const actor_definition& what, const contracts_by_
   if (what.name.empty() || what.name.size() > name_size_max ||
       what.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") != what.name.npos)
     return bad_declaration("name", "a saga's name takes up to 48 small letters, digits, _ and -");
-  BV_TRY(only_known(what.declaration, {"version", "deadline", "input", "starts", "steps"}, "a saga"));
+  BV_TRY(only_known(what.declaration, {"version", "deadline", "input", "starts", "replay_history", "steps"}, "a saga"));
   BV_ASSIGN(const auto of, parts_of(what, aggregates));
   lua_saga made;
   made.steps.name = what.name;
   BV_ASSIGN(made.steps.version, saga_version(what.declaration));
-  BV_ASSIGN(made.steps.deadline, span_in(what.declaration, "deadline", made.steps.deadline, ""));
   BV_ASSIGN(made.steps.steps, steps_of(of, what.declaration.if_contains("steps")));
+  BV_ASSIGN(made.steps.deadline, span_in(what.declaration, "deadline", sagas::default_deadline(made.steps.steps), ""));
+  if (const auto* replays = what.declaration.if_contains("replay_history")) {
+    if (!replays->is_bool()) return bad_declaration("replay_history", "it is true or false");
+    made.replays_history = replays->get_bool();
+  }
   made.steps.decode_input = [of](bytes_view given) -> result<sagas::saga_input> {
     if (given.starts_with(marks_fault) && schema::is_utf8(given)) return std::make_shared<const std::string>(given);
     BV_ASSIGN(const auto message, schema::to_message(*of->input, given));
@@ -278,12 +275,6 @@ result<lua_saga> make_lua_saga(const actor_definition& what, const contracts_by_
     made.starts.push_back({"start-" + what.name, on.of->name(), on.ordinal, false,
                            [of, on](const runtime::logged_event& event, bytes_view) { return of->start(on, event); }});
   return made;
-}
-
-std::shared_ptr<sagas::downstream> script_faults() {
-  static standing_time none;
-  return std::make_shared<sagas::downstream>(std::string(fault_service), std::make_unique<refusing_service>(),
-                                             sagas::downstream_policy{}, none, none);
 }
 
 }  // namespace bv::repl

@@ -43,11 +43,12 @@ result<std::vector<domain>> load_lua(const tools::node_config& config, const std
 
 }  // namespace
 
-tools::domain_source lua_source(domain_list compiled) {
+tools::domain_source lua_source() {
   config::table settings = config::table_of<lua_settings>("lua").key(
       "files", config::list("a list of files", parse_lua_files), &lua_settings::files);
-  settings.files = [compiled = std::move(compiled)](const config::values& chosen) {
-    const auto made = domains_of_files(chosen.of<lua_settings>().files, *compiled);
+  // What the definitions refer to is checked by load_lua(), when the other domains are known.
+  settings.files = [](const config::values& chosen) {
+    const auto made = read_lua_files(chosen.of<lua_settings>().files);
     return made ? config::problems{} : config::problems{made.error()};
   };
   return {std::move(settings), load_lua};

@@ -5,7 +5,6 @@
 namespace bv::repl {
 
 /// The table `[lua]` of a node's config, and the domains of the files that it names (docs/develop/lua.md).
-/// `compiled`: the program's own, against which `bv node --check` holds the files.
-tools::domain_source lua_source(domain_list compiled);
+tools::domain_source lua_source();
 
 }  // namespace bv::repl

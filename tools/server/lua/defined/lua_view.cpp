@@ -87,7 +87,7 @@ class lua_query final : public runtime::query_handler {
     lua_createtable(in, 0, 1);
     push_text(in, signature::of(from.principal).principal);
     lua_setfield(in, -2, "principal");
-    lua_call(in, 3, 1);
+    pure_functions::call(in, 3, 1);
   }
 
   const std::shared_ptr<const view_parts> of_;
@@ -125,7 +125,7 @@ class lua_view final : public runtime::projection {
       push_member(in, on->of->event_root(), event.payload);
       lua_rotate(in, 1, -1);
       push_envelope(in, event);
-      lua_call(in, 3, 0);
+      pure_functions::call(in, 3, 0);
     });
     // Whoever may ask a query reads this, so it names no entity.
     if (!done) done.error().context += (done.error().context.empty() ? "on " : ", on ") + on->key;

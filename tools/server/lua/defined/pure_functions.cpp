@@ -5,8 +5,11 @@
 #include <lua.hpp>
 #include <utility>
 
+#include "actors/runtime/handler_fault.hpp"
+#include "base/hash.hpp"
 #include "protocols/schema/validation.hpp"
 #include "tools/server/lua/defined/rules_prelude.hpp"
+#include "tools/server/lua/interpreter/captured.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/sandbox.hpp"
 #include "tools/server/lua/interpreter/values.hpp"
@@ -16,6 +19,21 @@ namespace {
 
 const char chunk_key = 0;    ///< its address, in the registry: the chunk that makes the functions
 const char globals_key = 0;  ///< likewise: the metatable of a call's own globals
+const char handler_key = 0;  ///< likewise: the first line of the handler that an error is blamed on; 0: none
+
+void blame_line(lua_State* in, int line) {
+  lua_pushinteger(in, line);
+  lua_rawsetp(in, LUA_REGISTRYINDEX, &handler_key);
+}
+
+/// Whether the error on top comes from error{code = …}. The platform's own errors have a metatable.
+bool is_deliberate(lua_State* in) {
+  const int top = lua_gettop(in);
+  const bool plain =
+      lua_istable(in, top) && lua_getmetatable(in, top) == 0 && lua_getfield(in, top, "code") == LUA_TSTRING;
+  lua_settop(in, top);
+  return plain;
+}
 
 /// reject("coupon_used_up", "it was used as often as it may be"). Clients read it, so it tells no line.
 int reject(lua_State* in) {
@@ -61,10 +79,15 @@ result<std::unique_ptr<machine>> pure_functions::take() const {
       return taken;
     }
   }
-  auto made = std::make_unique<machine>(bounds, false);
+  return make_machine(bounds);
+}
+
+result<std::unique_ptr<machine>> pure_functions::make_machine(script_bounds limits) const {
+  auto made = std::make_unique<machine>(limits, false);
   BV_TRY(made->run([this](lua_State* in) {
     open_pure_lua(in);
     lua_register(in, "reject", reject);
+    blame_line(in, 0);  // creates the slot, so that setting it never allocates
     if (open_) open_(in);
     if (load_text(in, rules_.text, "@" + chunk_name_) != LUA_OK) lua_error(in);
     lua_rawsetp(in, LUA_REGISTRYINDEX, &chunk_key);
@@ -79,11 +102,15 @@ result<std::unique_ptr<machine>> pure_functions::take() const {
 result<void> pure_functions::run(const work& what) const {
   BV_ASSIGN(auto taken, take());
   auto outcome = taken->run(what);
+  lua_rawgetp(taken->state(), LUA_REGISTRYINDEX, &handler_key);
+  const auto handler_line = lua_tointeger(taken->state(), -1);
+  lua_pop(taken->state(), 1);
+  blame_line(taken->state(), 0);
   {
     const std::lock_guard lock(mutex_);
     idle_.push_back(std::move(taken));
   }
-  if (!outcome) return failure(for_the_author(std::move(outcome).error()));
+  if (!outcome) return failure(for_the_author(std::move(outcome).error(), handler_line));
   return {};
 }
 
@@ -105,8 +132,51 @@ bool pure_functions::push(lua_State* in, std::initializer_list<std::variant<std:
   return lua_isfunction(in, -1);
 }
 
-error pure_functions::for_the_author(error raised) const {
+void pure_functions::call(lua_State* in, int arguments, int results) {
+  lua_Debug handler{};
+  if (lua_isfunction(in, -arguments - 1)) {
+    lua_pushvalue(in, -arguments - 1);
+    lua_getinfo(in, ">S", &handler);
+  }
+  blame_line(in, std::max(handler.linedefined, 1));
+  if (lua_pcall(in, arguments, results, 0) == LUA_OK) return;
+  if (is_deliberate(in)) blame_line(in, 0);
+  lua_error(in);
+}
+
+void pure_functions::call(lua_State* in, int arguments, int results, std::string_view usage) {
+  const int last = lua_gettop(in) - arguments - 1 + results;
+  call(in, arguments, LUA_MULTRET);
+  for (int extra = last + 1; extra <= lua_gettop(in); ++extra)
+    if (!lua_isnil(in, extra)) raise_invalid(in, "script_failed", "too many results: " + std::string(usage));
+  lua_settop(in, last);
+}
+
+std::uint64_t pure_functions::fingerprint(std::initializer_list<const char*> names) const {
+  auto text = rules_.text;  // stands for the functions if they cannot be isolated
+  if (const auto lua = make_machine({}))
+    static_cast<void>((*lua)->run([&](lua_State* in) {
+      push(in, {});
+      lua_newtable(in);
+      for (const char* name : names) {
+        lua_getfield(in, 1, name);
+        lua_setfield(in, 2, name);
+      }
+      text = capture_functions(in, 2, rules_.text).text;
+    }));
+  return hash64(text);
+}
+
+error pure_functions::for_the_author(error raised, lua_Integer handler_line) const {
   auto& message = raised.message;
+  // A client's bad cursor is only noticed within the query's handler.
+  if (handler_line > 0 && raised.code != "cursor_invalid" &&
+      (raised.kind == error_kind::invalid || raised.kind == error_kind::too_large)) {
+    raised.kind = error_kind::internal;
+    raised.context = std::string(runtime::script_fault_context) + (raised.context.empty() ? "" : ": " + raised.context);
+    if (!message.starts_with(chunk_name_ + ":"))
+      message.insert(0, chunk_name_ + ":" + std::to_string(handler_line) + ": ");
+  }
   if (const auto begins = chunk_name_ + ":"; message.starts_with(begins)) {
     std::size_t line = 0;
     const auto* const end = std::from_chars(message.data() + begins.size(), message.data() + message.size(), line).ptr;

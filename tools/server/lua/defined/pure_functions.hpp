@@ -30,11 +30,21 @@ class pure_functions {
   /// Within run(): pushes what the rules have at that place, as {"steps", 1, "undo"}; false if that is no function.
   static bool push(lua_State* in, std::initializer_list<std::variant<std::string_view, int>> path);
 
+  /// Within run(): calls a handler like lua_call. From then on, an error is a bug of that handler
+  /// (runtime::is_script_fault) and names its line, unless the script raised it to reject a request.
+  static void call(lua_State* in, int arguments, int results);
+  /// The same, but raises an error with the text `usage` if the handler returns more than `results` values.
+  static void call(lua_State* in, int arguments, int results, std::string_view usage);
+
+  /// A hash of the text of these functions and of the locals that they use. Their position does not count.
+  [[nodiscard]] std::uint64_t fingerprint(std::initializer_list<const char*> names) const;
+
  private:
   pure_functions(std::string name, rules_text rules, work open)
       : chunk_name_(std::move(name) + ".lua"), rules_(std::move(rules)), open_(std::move(open)) {}
   result<std::unique_ptr<machine>> take() const;
-  [[nodiscard]] error for_the_author(error raised) const;
+  result<std::unique_ptr<machine>> make_machine(script_bounds limits) const;
+  [[nodiscard]] error for_the_author(error raised, lua_Integer handler_line) const;
 
   const std::string chunk_name_;
   const rules_text rules_;

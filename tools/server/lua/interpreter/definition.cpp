@@ -16,7 +16,7 @@
 namespace bv::repl {
 namespace {
 
-constexpr std::array<const char*, 4> definition_words{"aggregate", "view", "saga", nullptr};
+constexpr std::array<const char*, 5> definition_words{"aggregate", "view", "saga", "invariant", nullptr};
 
 /// Its tables are neither too deep nor too many: capture_functions() has seen them.
 boost::json::value declared_at(lua_State* in, int index) {

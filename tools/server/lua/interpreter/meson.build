@@ -3,7 +3,7 @@ lua_dep = dependency('lua5.4-c++')
 repl_prelude = configure_file(input: 'prelude.cpp.in', output: 'prelude.cpp',
   configuration: {'prelude': fs.read('prelude.lua'), 'guards': fs.read('guards.lua')})
 lua_sources += files(
-  'actor_value.cpp', 'actors.cpp', 'basics.cpp', 'captured.cpp', 'convert.cpp', 'definition.cpp', 'event_stream.cpp',
+  'actor_value.cpp', 'actors.cpp', 'basics.cpp', 'captured.cpp', 'convert.cpp', 'definition.cpp', 'duration_text.cpp', 'event_stream.cpp',
   'events.cpp', 'extension.cpp', 'help.cpp', 'inbox.cpp', 'library.cpp', 'queries.cpp', 'session.cpp', 'tasks.cpp',
   'values.cpp',
   'sandbox/errors.cpp', 'sandbox/functions.cpp', 'sandbox/library_costs.cpp', 'sandbox/machine.cpp',

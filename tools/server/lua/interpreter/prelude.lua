@@ -63,9 +63,13 @@ local function define_view(name, definition)
 end
 view = view or define_view
 
+-- Only the simulator checks invariants, and takes them from --lua. An embedded node validates the declaration.
+local function define_invariant(name, definition) bv.define("invariant", name, definition) end
+invariant = invariant or define_invariant
+
 -- aggregate("coupon", {state = …, commands = …, events = …, decide = function(state, command, context) … end, evolve = function(state, event) … end})
 function aggregate(name, definition)
-  local known = _G[name] == define_view
+  local known = _G[name] == define_view or _G[name] == define_invariant
   for _, one in ipairs(bv.types()) do known = known or one == name end
   must_be_free(name, known)
   bv.define("aggregate", name, definition)

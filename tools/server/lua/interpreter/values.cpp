@@ -232,6 +232,28 @@ int subtract_times(lua_State* in) {
   return 1;
 }
 
+/// By a duration it gives a number, by a number a duration.
+int divide_duration(lua_State* in) {
+  const auto span = duration_at(in, 1), unit = duration_at(in, 2);
+  if (!span || (!unit && lua_type(in, 2) != LUA_TNUMBER)) no_sense(in, "a quotient");
+  const double ratio =
+      static_cast<double>(span->count()) / (unit ? static_cast<double>(unit->count()) : lua_tonumber(in, 2));
+  unit ? lua_pushnumber(in, ratio) : push_duration(in, duration{whole(in, ratio, "the time")});
+  return 1;
+}
+
+/// `//` of two durations gives an integer, `%` a duration.
+template <int Operation>
+int divide_durations_whole(lua_State* in) {
+  const auto span = duration_at(in, 1), unit = duration_at(in, 2);
+  if (!span || !unit) no_sense(in, "a quotient");
+  lua_pushinteger(in, span->count());
+  lua_pushinteger(in, unit->count());
+  lua_arith(in, Operation);
+  if constexpr (Operation == LUA_OPMOD) push_duration(in, duration{lua_tointeger(in, -1)});
+  return 1;
+}
+
 int multiply_duration(lua_State* in) {
   const int at = duration_at(in, 1) ? 1 : 2;
   if (!duration_at(in, at) || lua_type(in, 3 - at) != LUA_TNUMBER) no_sense(in, "a product");
@@ -321,6 +343,9 @@ void open_values(lua_State* in) {
                   {"__add", add_times},
                   {"__sub", subtract_times},
                   {"__mul", multiply_duration},
+                  {"__div", divide_duration},
+                  {"__idiv", divide_durations_whole<LUA_OPIDIV>},
+                  {"__mod", divide_durations_whole<LUA_OPMOD>},
                   {"__eq", times_equal},
                   {"__lt", time_less},
                   {"__le", time_at_most},
@@ -370,25 +395,6 @@ duration span_argument(lua_State* in, int index) {
   if (lua_type(in, index) != LUA_TNUMBER)
     raise_invalid(in, "wrong_type", "a time is a number of seconds, or as in minutes(5)");
   return duration{whole(in, lua_tonumber(in, index) * ns_a_second, "the time")};
-}
-
-std::string duration_text(duration span) {
-  if (span < duration{0}) return "-" + duration_text(-span);
-  constexpr std::array<std::pair<std::int64_t, const char*>, 7> units{{{86'400'000'000'000, "d"},
-                                                                       {3'600'000'000'000, "h"},
-                                                                       {60'000'000'000, "m"},
-                                                                       {1'000'000'000, "s"},
-                                                                       {1'000'000, "ms"},
-                                                                       {1'000, "us"},
-                                                                       {1, "ns"}}};
-  std::string text;
-  std::int64_t left = span.count();
-  for (const auto& [size, name] : units) {
-    if (left < size) continue;
-    text.append(text.empty() ? "" : " ").append(std::to_string(left / size)).append(name);
-    left %= size;
-  }
-  return text.empty() ? "0s" : text;
 }
 
 }  // namespace bv::repl

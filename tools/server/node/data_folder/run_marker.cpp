@@ -34,8 +34,11 @@ timestamp to_timestamp(file_time at) {
   return {std::chrono::duration_cast<std::chrono::nanoseconds>(since_epoch).count()};
 }
 
-/// Each mount point of some file systems has one, and a volume's tools leave hidden files.
-bool is_furniture(const std::string& name) { return name == "lost+found" || name.starts_with('.'); }
+/// Each mount point of some file systems has one, and a volume's tools leave hidden files. An embedded node
+/// stores its Lua aggregates before its first start.
+bool is_furniture(const std::string& name) {
+  return name == "lost+found" || name == "aggregates" || name.starts_with('.');
+}
 
 }  // namespace
 

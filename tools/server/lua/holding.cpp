@@ -1,7 +1,8 @@
-#include <bitvelocity/invariant.hpp>
+// bv::holding() of the public headers: invariants in C++ and in Lua as checkers of the simulator.
 #include <map>
 #include <utility>
 
+#include <bitvelocity/invariant.hpp>
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/read_events.hpp"
 

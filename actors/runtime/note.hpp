@@ -14,6 +14,7 @@ struct note {
   std::string_view entity = {};  ///< canonical address, or empty
   std::string_view trace = {};
   std::string_view correlation = {};
+  bool user_fault = false;  ///< reports a bug in application code; the simulator fails the run
 };
 
 /// Threads: any. Must not block.

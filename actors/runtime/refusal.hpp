@@ -21,6 +21,8 @@ inline tl::unexpected<error> for_now(tl::unexpected<error> refusal) {
   if (refusal.value().retry_after_ms == 0) refusal.value().retry_after_ms = passing_retry_after_ms;
   return refusal;
 }
+/// The same as for_now().
+inline tl::unexpected<error> retryable(tl::unexpected<error> rejection) { return for_now(std::move(rejection)); }
 inline bool passes(const error& refusal) { return refusal.retry_after_ms > 0; }
 
 /// Whether an error of that kind says no: asked again, nothing else would come

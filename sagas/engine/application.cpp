@@ -1,8 +1,12 @@
 #include "sagas/engine/application.hpp"
 
 #include <map>
+#include <mutex>
 #include <utility>
 
+#include "actors/runtime/handler_fault.hpp"
+#include "actors/runtime/note_limiter.hpp"
+#include "actors/runtime/user_code.hpp"
 #include "sagas/engine/saga_list.hpp"
 
 namespace bv::sagas {
@@ -25,19 +29,35 @@ struct all_views final : runtime::facts {
 /// A query that may look into the other read models too.
 class informed_query final : public runtime::query_handler {
  public:
-  informed_query(std::unique_ptr<runtime::query_handler> query, std::shared_ptr<const all_views> views)
-      : query_(std::move(query)), views_(std::move(views)) {}
+  informed_query(std::unique_ptr<runtime::query_handler> query, std::shared_ptr<const all_views> views,
+                 runtime::note_handler notes)
+      : query_(std::move(query)), views_(std::move(views)), notes_(std::move(notes)) {}
 
   const schema::query_contract& contract() const override { return query_->contract(); }
   result<bytes> answer(bytes_view parameters, const runtime::asking& from, std::string_view tenant) const override {
     auto informed = from;
     informed.known = views_.get();
-    return query_->answer(parameters, informed, tenant);
+    const auto title = [&] { return "query " + contract().name(); };
+    auto response = runtime::run_user_code(title, [&] { return query_->answer(parameters, informed, tenant); });
+    if (response || !runtime::is_handler_fault(response.error())) return response;
+    const std::scoped_lock lock(log_mutex_);
+    log_.write({runtime::note_level::error,
+                title() + " failed: " + describe(response.error()),
+                {},
+                from.trace,
+                from.correlation,
+                true},
+               from.now);
+    if (!runtime::is_script_fault(response.error())) response.error().context.clear();  // the exception's text
+    return response;
   }
 
  private:
   const std::unique_ptr<runtime::query_handler> query_;
   const std::shared_ptr<const all_views> views_;
+  const runtime::note_handler notes_;
+  mutable std::mutex log_mutex_;
+  mutable runtime::note_limiter log_{notes_};
 };
 
 }  // namespace
@@ -45,13 +65,27 @@ class informed_query final : public runtime::query_handler {
 application::application(const std::vector<domain>& domains, std::vector<std::shared_ptr<downstream>> services,
                          runtime::note_handler notes) {
   engine_options engine{.definitions = {}, .services = std::move(services), .notes = notes};
+  const auto contracts = contracts_of(domains);
+  std::set<std::string> saga_names;
+  for (const auto& each : domains)
+    for (const auto& saga : each.definitions) {
+      if (saga.dormant) continue;
+      saga_names.insert(saga.name);
+      for (const auto& warning : timeout_warnings(saga))
+        if (notes) notes({runtime::note_level::warning, warning});
+    }
   for (const auto& each : domains) {
     append(aggregates_, each.aggregates);
     append(views_, each.views);
     append(engine.definitions, each.definitions);
     append(engine.services, each.services);
-    if (!each.reactions.empty()) handlers_.push_back(make_reactions(each.name, each.reactions, notes));
-    for (const auto& one : each.deliveries) handlers_.push_back(make_delivery(one, notes));
+    if (!each.reactions.empty())
+      handlers_.push_back(make_reactions(each.name, each.reactions, notes, {each.replays_history, saga_names}));
+    append(engine.definitions, dead_letters_of(each.name, each.reactions, contracts));
+    for (const auto& one : each.deliveries) {
+      handlers_.push_back(make_delivery(one, notes));
+      engine.definitions.push_back(dead_letters_of(one, contracts));
+    }
   }
   engine_ = make_engine(std::move(engine));
   aggregates_.push_back(make_saga(engine_));
@@ -69,7 +103,8 @@ query_handlers application::queries(const view_finder& find) const {
   const auto served = std::make_shared<all_views>();
   for (const auto& one : views_) {
     const auto view = served->by_name[one.rules->name()] = find(one.rules->name());
-    for (const auto& make : one.queries) all.push_back(std::make_unique<informed_query>(make(view), served));
+    for (const auto& make : one.queries)
+      all.push_back(std::make_unique<informed_query>(make(view), served, engine_->notes));
   }
   return all;
 }

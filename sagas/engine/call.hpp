@@ -30,7 +30,17 @@ struct call {
   std::string id;                              ///< of the entity; for a saga, the business id
   bytes body;                                  ///< command, request, input, or the reason of a cancel
   std::shared_ptr<const call> otherwise = {};  ///< of a reaction: what is to be done if this is refused; null: nothing
+  std::string command_id = {};                 ///< of a redriven reaction; empty: derived from the saga and the step
+  std::shared_ptr<const error> fault = {};     ///< see failed_call()
 };
+
+/// What a step function returns if it cannot build its call. A fault of kind `internal` parks the saga; any other
+/// counts as the response to the call.
+inline call failed_call(error fault) {
+  call made;
+  made.fault = std::make_shared<const error>(std::move(fault));
+  return made;
+}
 
 /// A command to an aggregate: `to<inventory::contract>(line.sku, inventory::reserve{…})`.
 template <class Contract, class Command>

@@ -57,7 +57,7 @@ run::next next_step(const definition& about, std::size_t index, timestamp now) {
 void undo_all(const definition* about, const run::state& now, unfolding& out, run::cause why, run::fault fault,
               timestamp at) {
   const bool ran_ahead = about && !mutated("undo-from-journaled-step");
-  const auto from = ran_ahead ? reach_of(*about, now.current) : now.current;
+  const auto from = ran_ahead ? std::min(reach_of(*about, now.current), now.steps.size() - 1) : now.current;
   out.happened(run::compensation_began{why, std::move(fault), static_cast<std::uint16_t>(from), {}, at});
 }
 
@@ -85,7 +85,10 @@ void break_step(const definition& about, const run::state& now, unfolding& out, 
     const auto pause = std::max(policy.pause_after(failures, when.random), wished);
     return out.happened(run::attempt_failed{broken.step, failures, broken.fault, when.now + pause, when.now});
   }
-  const bool stuck = undoing || now.point_of_no_return_passed;
+  // No call failed: the step's function did. Compensating would have to evaluate it again.
+  const bool code_failed =
+      broken.final && broken.refused.empty() && broken.fault.kind == to_string(error_kind::internal);
+  const bool stuck = undoing || now.point_of_no_return_passed || code_failed;
   if (stuck && mutated("parked-letter-lost")) return out.happened(run::discarded{broken.fault.code, when.now});
   if (stuck) return out.happened(run::parked{broken.fault, broken.refused, when.now});
   out.happened(run::compensation_began{run::cause::failure, broken.fault, broken.step, broken.refused, when.now});
@@ -107,8 +110,8 @@ decision on(const definitions& known, run::state& now, const run::start& wish, c
   if (!chosen)
     return run::unknown("saga_definition_unknown", "there is no definition '" + wish.definition + "' of that version",
                         "start.definition");
-  if (auto input = chosen->decode_input(wish.input); !input)
-    return run::malformed("saga_input_invalid", describe(input.error()), "start.input");
+  const auto input = chosen->decode_input(wish.input);
+  if (!input) return run::malformed("saga_input_invalid", describe(input.error()), "start.input");
   run::started fact{.definition = chosen->name,
                     .version = chosen->version,
                     .input = wish.input,
@@ -120,7 +123,15 @@ decision on(const definitions& known, run::state& now, const run::start& wish, c
                     .correlation = wish.correlation,
                     .at = about.now};
   for (const auto& step : chosen->steps) fact.steps.push_back(step.name);
+  if (!chosen->starts_parked) {
+    out.happened(std::move(fact));
+    return out.take();
+  }
+  auto parked = chosen->starts_parked(input->get());
+  parked.at = about.now;
+  fact.steps = {parked.fault.step};
   out.happened(std::move(fact));
+  out.happened(std::move(parked));
   return out.take();
 }
 
@@ -129,7 +140,7 @@ decision on(const definitions& known, run::state& now, const run::advance& found
   if (about.version != found.based_on || !at_work()) return nothing();
   unfolding out(now);
   const auto* chosen = known.find(now.definition, now.version);
-  if (!chosen || chosen->steps.size() != now.steps.size()) {
+  if (!check_resumable(chosen, now)) {
     if (found.broken) out.happened(run::parked{found.broken->fault, {}, about.now});
     return out.take();
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/runtime/user_code.hpp"
 #include "base/assert.hpp"
 
 namespace bv::sagas {
@@ -62,7 +63,74 @@ bool same_entity(const call& one, const call& other) {
          one.name == other.name && one.id == other.id;
 }
 
+result<calls> evaluate(const decltype(act::forward)& function, const void* input, const story& so_far,
+                       const std::string& step) {
+  const auto name = [&] { return "step '" + step + "' of saga " + std::string(so_far.saga_id()); };
+  return runtime::run_user_code(name, [&]() -> result<calls> {
+    auto made = function(input, so_far);
+    for (const auto& one : made)
+      if (one && one->fault && one->fault->kind == error_kind::internal) return failure(*one->fault);
+    return made;
+  });
+}
+
+std::string in_milliseconds(duration span) { return std::to_string(span / std::chrono::milliseconds{1}) + " ms"; }
+
 }  // namespace
+
+duration default_deadline(const std::vector<step>& steps) {
+  constexpr duration sum_max = std::chrono::years{100};  // keeps start + deadline representable
+  duration sum{};
+  for (const auto& one : steps) {
+    if (one.point_of_no_return) break;
+    sum += std::clamp(one.timeout, duration::zero(), sum_max - sum);
+  }
+  return sum < base_deadline ? base_deadline : base_deadline + sum;
+}
+
+std::vector<std::string> timeout_warnings(const definition& saga) {
+  std::vector<std::string> warnings;
+  bool no_return = false;
+  for (const auto& one : saga.steps) {
+    const auto warn = [&](const std::string& text) {
+      warnings.push_back("saga '" + saga.name + "' version " + std::to_string(saga.version) + ", step '" + one.name +
+                         "': " + text);
+    };
+    const bool has_timeout = one.timeout > duration::zero();
+    no_return = no_return || one.point_of_no_return;
+    if (no_return) {
+      if (has_timeout) warn("a timeout has no effect from the point of no return on");
+    } else if (saga.deadline > duration::zero() && one.timeout > saga.deadline) {
+      warn("its timeout of " + in_milliseconds(one.timeout) + " exceeds the saga's deadline of " +
+           in_milliseconds(saga.deadline) + ", at which the saga is compensated; raise or remove the deadline");
+    } else if (!one.signal.empty() && !has_timeout && saga.deadline == default_deadline(saga.steps)) {
+      warn("it waits for its signal only until the default deadline of " + in_milliseconds(saga.deadline) +
+           "; set a timeout or a deadline");
+    }
+  }
+  return warnings;
+}
+
+result<void> check_resumable(const definition* saga, const run::state& stored) {
+  const auto title = [&] { return "version " + std::to_string(stored.version) + " of '" + stored.definition + "'"; };
+  const auto changed = [&](const char* code, const std::string& difference) {
+    return failure(error_kind::internal, code,
+                   title() + " changed after this run started: " + difference +
+                       "; restore its steps, declare the change as a new version, then redrive");
+  };
+  if (!saga)
+    return failure(error_kind::internal, "saga_definition_unknown",
+                   "this node does not know " + title() + "; install it, then redrive");
+  if (saga->steps.size() != stored.steps.size())
+    return changed("saga_definition_unknown", "it had " + std::to_string(stored.steps.size()) + " steps and now has " +
+                                                  std::to_string(saga->steps.size()));
+  if (saga->starts_parked) return {};
+  for (std::size_t i = 0; i < stored.steps.size(); ++i)
+    if (saga->steps[i].name != stored.steps[i].name)
+      return changed("saga_steps_changed", "step " + std::to_string(i + 1) + " was '" + stored.steps[i].name +
+                                               "' and is now '" + saga->steps[i].name + "'");
+  return {};
+}
 
 result<std::vector<branch>> branches_of(const definition& about, const void* input, std::string_view saga_id,
                                         const run::state& now) {
@@ -73,13 +141,14 @@ result<std::vector<branch>> branches_of(const definition& about, const void* inp
   std::vector<branch> found;
   std::size_t number = 0;
   for (const auto& act : current.acts) {
-    const auto forward = act.forward(input, so_far);
+    BV_ASSIGN(const auto forward, evaluate(act.forward, input, so_far, progress.name));
     if (number + forward.size() > calls_per_step_max)
       return failure(error_kind::internal, "saga_step_too_wide",
                      "a step makes at most " + std::to_string(calls_per_step_max) + " calls", current.name);
-    auto asked = !undoing       ? forward
-                 : act.backward ? act.backward(input, so_far)
-                                : cancel_sagas(forward, so_far.reason());
+    auto asked = undoing ? cancel_sagas(forward, so_far.reason()) : forward;
+    if (undoing && act.backward) {
+      BV_ASSIGN(asked, evaluate(act.backward, input, so_far, progress.name));
+    }
     for (std::size_t i = 0; i < asked.size() && i < forward.size(); ++i) {
       const auto at = static_cast<std::uint16_t>(number + i);
       const bool had_no_effect = std::ranges::find(progress.refused, at) != progress.refused.end();

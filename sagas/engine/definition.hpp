@@ -50,6 +50,8 @@ class story {
   const run::state& now_;
 };
 
+using step_results = story;
+
 /// The input of a run, decoded once.
 using saga_input = std::shared_ptr<const void>;
 
@@ -82,16 +84,30 @@ enum class progress {
                 ///< the latest what is older than a second
 };
 
+inline constexpr duration base_deadline = std::chrono::seconds{30};
+
 /// One version of a saga. Immutable once it is in use.
 struct definition {
   std::string name;
   std::uint32_t version = 1;
   bool dormant = false;  ///< goes on with runs of this version, and is not chosen for new ones
-  duration deadline = std::chrono::seconds{30};
+  duration deadline = base_deadline;
   progress journaled = progress::every_step;
   std::vector<step> steps;
   std::function<result<saga_input>(bytes_view)> decode_input;  ///< checks the limits too
+  /// Set for dead letters only (dead_letter.hpp): why a run is parked from its start. The fault names its one step.
+  std::function<run::parked(const void* input)> starts_parked = {};
 };
+
+/// The deadline of a saga that declares none: base_deadline, plus the step timeouts if those do not fit into it.
+duration default_deadline(const std::vector<step>& steps);
+
+/// One message for each wait that will not end when its author probably expects.
+std::vector<std::string> timeout_warnings(const definition& saga);
+
+/// Whether `saga`, which may be null, can continue a stored run: it has the same steps in the same order.
+/// Errors: `saga_definition_unknown`, `saga_steps_changed`.
+result<void> check_resumable(const definition* saga, const run::state& stored);
 
 /// Calls that one step of one run may make.
 inline constexpr std::size_t calls_per_step_max = 1000;
@@ -117,7 +133,7 @@ struct branch {
   bool undoes_there = false;                                      ///< takes back what was asked of the same entity
 };
 
-/// What the current step calls, or what undoes it. Pure. An error is a bug of the definition (too many calls).
+/// What the current step calls, or what undoes it. Pure. An error is a bug of the definition (an exception, too many calls).
 result<std::vector<branch>> branches_of(const definition& about, const void* input, std::string_view saga_id,
                                         const run::state& now);
 

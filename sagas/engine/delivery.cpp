@@ -6,13 +6,16 @@
 #include <set>
 #include <utility>
 
+#include "actors/runtime/user_code.hpp"
 #include "base/mutation.hpp"
-#include "sagas/engine/step_run.hpp"
+#include "sagas/engine/dead_letter.hpp"
 
 namespace bv::sagas {
 namespace {
 
 using storage::event_offset;
+
+std::string delivery_source(const delivery& about) { return "delivery." + about.name; }
 
 class deliveries final : public runtime::event_handler {
  public:
@@ -26,6 +29,7 @@ class deliveries final : public runtime::event_handler {
   void begin(storage::shard_id shard) override {
     if (mutated("debts-of-an-earlier-lead")) return;
     const std::scoped_lock lock(mutex_);
+    unrouted_.erase(shard.value);
     for (auto at = lanes_.begin(); at != lanes_.end();) {
       auto& [where, in] = *at;
       if (where.first == shard.value) {
@@ -39,9 +43,12 @@ class deliveries final : public runtime::event_handler {
 
   void handle(const runtime::logged_event& event, runtime::gateway& entities,
               std::function<void(result<void>)> done) override {
-    const auto to = about_.receiver(event);
-    if (!to) return done(failure(to.error()));
-    if (!*to) return done({});
+    const auto to = runtime::run_user_code([&] { return title(event); }, [&] { return about_.receiver(event); });
+    if (!to) return park_unrouted(event, to.error(), entities, std::move(done));
+    if (!*to) {
+      release(event.shard, event.offset, entities);
+      return done({});
+    }
     const lane_name where{event.shard.value, **to};
     {
       const std::scoped_lock lock(mutex_);
@@ -49,6 +56,7 @@ class deliveries final : public runtime::event_handler {
       in.owed.erase(event.offset);
       in.waiting.insert_or_assign(event.offset, handed_over{event, std::move(done)});
     }
+    release(event.shard, event.offset, entities);
     go_on(where, entities);
   }
 
@@ -61,19 +69,65 @@ class deliveries final : public runtime::event_handler {
   struct lane {
     std::map<event_offset, handed_over> waiting;
     std::set<event_offset> owed;  ///< failed, and not handed to us again yet: nothing overtakes them
+    event_offset singly_through;  ///< a batch was rejected: its events go one by one, to find the cause
     bool under_way = false;
     bool outdated = false;  ///< what is under way is of an earlier lead: its events have come again, or need not
   };
   using lane_name = std::pair<std::uint16_t, entity_key>;
   using batch = std::vector<handed_over>;
 
+  std::string title(const runtime::logged_event& event) const {
+    return "delivery " + about_.name + " on " + event.entity.text();
+  }
+
+  /// Until the receiver is known, no later event of the shard is sent: it may be for the same receiver.
+  void park_unrouted(const runtime::logged_event& event, const error& fault, runtime::gateway& entities,
+                     completion done) {
+    {
+      const std::scoped_lock lock(mutex_);
+      unrouted_[event.shard.value].insert(event.offset);
+    }
+    record_dead_letter(
+        delivery_source(about_), {.event = event, .fault = fault, .blocking = true}, entities, notes_,
+        [this, shard = event.shard, offset = event.offset, &entities, done = std::move(done)](result<void> skipped) {
+          if (skipped) release(shard, offset, entities);
+          done(std::move(skipped));
+        });
+  }
+
+  /// Resumes the lanes that park_unrouted() stopped for this event, if it did.
+  void release(storage::shard_id shard, event_offset offset, runtime::gateway& entities) {
+    std::vector<lane_name> stopped;
+    {
+      const std::scoped_lock lock(mutex_);
+      if (unrouted_[shard.value].erase(offset) == 0) return;
+      for (const auto& [where, _] : lanes_)
+        if (where.first == shard.value) stopped.push_back(where);
+    }
+    for (const auto& where : stopped) go_on(where, entities);
+  }
+
+  void park(const lane_name& where, batch failed, const error& fault, runtime::gateway& entities) {
+    if (failed.size() > 1) {
+      {
+        const std::scoped_lock lock(mutex_);
+        lanes_[where].singly_through = failed.back().event.offset;
+      }
+      return answered(where, std::move(failed), failure(fault), entities);
+    }
+    record_dead_letter(
+        delivery_source(about_), {.event = failed.front().event, .fault = fault, .blocking = true}, entities, notes_,
+        [this, where, failed, &entities](const result<void>& skipped) { answered(where, failed, skipped, entities); });
+  }
+
   void go_on(const lane_name& where, runtime::gateway& entities) {
     auto next = take(where);
     if (next.empty()) return;
     std::vector<runtime::logged_event> events;
     for (const auto& one : next) events.push_back(one.event);
-    auto command = about_.command(events);
-    if (!command) return answered(where, std::move(next), failure(command.error()), entities);
+    auto command =
+        runtime::run_user_code([&] { return title(events.front()); }, [&] { return about_.command(events); });
+    if (!command) return park(where, std::move(next), command.error(), entities);
     const auto shared = std::make_shared<batch>(std::move(next));
     entities.ask({.entity = where.second,
                   .command = *std::move(command),
@@ -82,6 +136,8 @@ class deliveries final : public runtime::event_handler {
                   .deadline = {},
                   .expected_version = {}},
                  [this, where, shared, &entities](const result<runtime::receipt>& told) {
+                   if (!told && needs_operator(told.error()))
+                     return park(where, std::move(*shared), told.error(), entities);
                    answered(where, std::move(*shared), told ? result<void>() : result<void>(failure(told.error())),
                             entities);
                  });
@@ -92,10 +148,13 @@ class deliveries final : public runtime::event_handler {
     const auto found = lanes_.find(where);
     if (found == lanes_.end() || found->second.under_way) return {};
     auto& from = found->second;
+    const auto& unrouted = unrouted_[where.first];
     batch next;
     while (!from.waiting.empty() && next.size() < delivered_at_once_max) {
       const auto first = from.waiting.begin();
       if (!from.owed.empty() && *from.owed.begin() < first->first && !mutated("delivery-overtakes")) break;
+      if (!unrouted.empty() && *unrouted.begin() < first->first) break;
+      if (!next.empty() && next.front().event.offset <= from.singly_through) break;
       next.push_back(std::move(first->second));
       from.waiting.erase(first);
     }
@@ -113,9 +172,6 @@ class deliveries final : public runtime::event_handler {
       if (!outcome && counts)
         for (const auto& one : of) in.owed.insert(one.event.offset);
     }
-    if (!outcome && is_refusal(outcome.error().kind))
-      notes_({runtime::note_level::error,
-              "'" + about_.name + "' is refused, and must not be: " + describe(outcome.error()), where.second.text()});
     for (auto& one : of) one.done(outcome);
     go_on(where, entities);
   }
@@ -124,12 +180,17 @@ class deliveries final : public runtime::event_handler {
   const runtime::note_handler notes_;
   std::mutex mutex_;
   std::map<lane_name, lane> lanes_;
+  std::map<std::uint16_t, std::set<event_offset>> unrouted_;  ///< by shard: events whose `receiver` failed
 };
 
 }  // namespace
 
 std::shared_ptr<runtime::event_handler> make_delivery(delivery about, runtime::note_handler notes) {
   return std::make_shared<deliveries>(std::move(about), std::move(notes));
+}
+
+definition dead_letters_of(const delivery& about, const std::vector<const schema::aggregate_contract*>& contracts) {
+  return dead_letter_definition(delivery_source(about), contracts);
 }
 
 }  // namespace bv::sagas

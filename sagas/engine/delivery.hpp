@@ -9,8 +9,14 @@
 
 #include "actors/runtime/log/subscription.hpp"
 #include "actors/runtime/note.hpp"
+#include "sagas/engine/definition.hpp"
 
 namespace bv::sagas {
+
+struct event_position {
+  storage::shard_id shard;
+  storage::event_offset offset;
+};
 
 /// "When this has happened here, that is to take effect there": events that are handed to another entity, each
 /// exactly once and in the order of its shard's log, many with one command. A reaction is for events that are rare
@@ -26,9 +32,17 @@ struct delivery {
   std::function<result<std::optional<entity_key>>(const runtime::logged_event&)> receiver;
   /// One command for events of one shard, in their order. It must be accepted whatever the receiver's state is. Pure.
   std::function<result<bytes>(std::span<const runtime::logged_event>)> command;
+  /// Optional, for `bv admin verify`: the receivers' aggregate type, and the last delivered event that one of its events
+  /// records, if any. Pure.
+  std::string receiver_type = {};
+  std::function<result<std::optional<event_position>>(bytes_view event)> last_delivered = {};
 };
 
 std::shared_ptr<runtime::event_handler> make_delivery(delivery about, runtime::note_handler notes);
+
+/// The saga definition of a delivery's dead letters. They are blocking (dead_letter.hpp), because a receiver ignores
+/// an event that was overtaken. The contracts must outlive it.
+definition dead_letters_of(const delivery& about, const std::vector<const schema::aggregate_contract*>& contracts);
 
 /// Events that one command hands over, at most.
 inline constexpr std::size_t delivered_at_once_max = 500;

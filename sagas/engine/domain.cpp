@@ -45,6 +45,10 @@ domain domain::reaction(std::vector<sagas::reaction> several) && {
   append(reactions, std::move(several));
   return std::move(*this);
 }
+domain domain::replay_history() && {
+  replays_history = true;
+  return std::move(*this);
+}
 domain domain::delivery(sagas::delivery one) && {
   deliveries.push_back(std::move(one));
   return std::move(*this);

@@ -55,6 +55,8 @@ struct domain {
   /// What starts sagas, and what else follows from an event (sagas::when).
   domain reaction(sagas::reaction one) &&;
   domain reaction(std::vector<sagas::reaction> several) &&;
+  /// When the domain is first deployed, its reactions also handle all events stored before. By default they do not.
+  domain replay_history() &&;
   domain delivery(sagas::delivery one) &&;
   /// Something outside that its sagas call. The payment processor is brought by whoever hosts the domain.
   domain service(std::shared_ptr<sagas::downstream> one) &&;
@@ -75,6 +77,7 @@ struct domain {
   std::vector<runtime::command_request> sample_data;
   std::vector<configuration> configurations;
   std::shared_ptr<const sim::playbook> playbook;  ///< null: the simulator knows its contracts alone
+  bool replays_history = false;
 };
 
 /// Contracts of all aggregates of the domains, and of the sagas'. They live as long as the list.

@@ -4,8 +4,8 @@
 //   saga<purchase>("checkout", version{1})
 //       .deadline(30s)
 //       .step("reserve stock")
-//           .call(place_order).or_else_undo(cancel_order)
-//           .for_each(&purchase::lines, reserve).or_else_undo(release)
+//           .call(place_order).compensate(cancel_order)
+//           .for_each(&purchase::lines, reserve).compensate(release)
 //       .step("capture payment").point_of_no_return()
 //           .call(capture)
 //
@@ -44,8 +44,9 @@ class saga_builder {
   }
 
   // --- Of the saga ---
-  /// What has not reached the point of no return by then is undone.
-  saga_builder& deadline(duration after_start) { return made_.deadline = after_start, *this; }
+  /// A run that has not reached the point of no return by then is compensated; 0 means no deadline. The default is
+  /// 30 seconds, plus the sum of the step timeouts if that is 30 seconds or more.
+  saga_builder& deadline(duration after_start) { return deadline_ = after_start, *this; }
   /// No run begins with this version yet: in a cluster, every node has to know it first (docs/develop/schema-evolution.md).
   saga_builder& dormant() { return made_.dormant = true, *this; }
   /// Lets quick steps run ahead of the journal, see progress::checkpoints.
@@ -76,7 +77,7 @@ class saga_builder {
   /// What takes the calls before it back if the saga fails later, or if it can't be known whether they
   /// happened. It must not mind if they never did.
   template <class Made, class... Args>
-  saga_builder& or_else_undo(Made (*ask)(Args...)) {
+  saga_builder& compensate(Made (*ask)(Args...)) {
     auto& undone = last_act();
     if constexpr (takes_element<Args...>())
       undone.backward = each(ask);
@@ -93,7 +94,7 @@ class saga_builder {
   }
 
   /// A rejection with this code is as good as done.
-  saga_builder& even_if(std::string code) {
+  saga_builder& ignore_rejection(std::string code) {
     last_act().tolerated.insert(std::move(code));
     return *this;
   }
@@ -105,16 +106,27 @@ class saga_builder {
   saga_builder& retry(retry_policy how) { return current().retry = how, *this; }
   saga_builder& retry_undo(retry_policy how) { return current().undo_retry = how, *this; }
   saga_builder& timeout(duration whole_step) { return current().timeout = whole_step, *this; }
-  saga_builder& answer_within(duration one_attempt) { return current().answer_within = one_attempt, *this; }
-  saga_builder& at_once(std::size_t calls_max) { return current().at_once_max = calls_max, *this; }
+  saga_builder& attempt_timeout(duration one_attempt) { return current().answer_within = one_attempt, *this; }
+  saga_builder& max_concurrency(std::size_t calls_max) { return current().at_once_max = calls_max, *this; }
   /// From this step on the saga can't be cancelled and has no deadline: it goes on until it is done, or parked.
   saga_builder& point_of_no_return() { return current().point_of_no_return = true, *this; }
+
+  // --- Earlier names of compensate, ignore_rejection, attempt_timeout and max_concurrency ---
+  template <class Made, class... Args>
+  saga_builder& or_else_undo(Made (*ask)(Args...)) {
+    return compensate(ask);
+  }
+  saga_builder& even_if(std::string code) { return ignore_rejection(std::move(code)); }
+  saga_builder& answer_within(duration one_attempt) { return attempt_timeout(one_attempt); }
+  saga_builder& at_once(std::size_t calls_max) { return max_concurrency(calls_max); }
 
   operator definition() const {  // NOLINT: a chain of words ends as the thing that it describes
     BV_ASSERT(!made_.steps.empty(), "a saga has at least one step");
     for (const auto& one : made_.steps)
       BV_ASSERT(one.signal.empty() || one.acts.empty(), "a step awaits a signal or makes calls");
-    return made_;
+    auto complete = made_;
+    complete.deadline = deadline_.value_or(default_deadline(made_.steps));
+    return complete;
   }
 
  private:
@@ -170,6 +182,7 @@ class saga_builder {
   }
 
   definition made_;
+  std::optional<duration> deadline_;
   element_source elements_;
 };
 

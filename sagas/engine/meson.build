@@ -1,6 +1,6 @@
 engine_sources = files(
-  'application.cpp', 'decide.cpp', 'definition.cpp', 'delivery.cpp', 'domain.cpp', 'engine.cpp', 'evolve.cpp',
-  'reaction.cpp', 'saga_list.cpp', 'step_run.cpp', 'supervisor.cpp', 'supervisor_calls.cpp',
+  'application.cpp', 'dead_letter.cpp', 'decide.cpp', 'definition.cpp', 'delivery.cpp', 'domain.cpp', 'engine.cpp',
+  'evolve.cpp', 'reaction.cpp', 'saga_list.cpp', 'step_run.cpp', 'supervisor.cpp', 'supervisor_calls.cpp',
   'resilience/bulkhead.cpp', 'resilience/circuit_breaker.cpp', 'resilience/downstream.cpp', 'resilience/retry.cpp',
   'resilience/timer.cpp',
 )

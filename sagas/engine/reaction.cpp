@@ -1,13 +1,15 @@
 #include "sagas/engine/reaction.hpp"
 
-#include <atomic>
+#include <algorithm>
 #include <map>
 #include <mutex>
 #include <utility>
 
+#include "actors/runtime/user_code.hpp"
 #include "base/assert.hpp"
 #include "base/hash.hpp"
 #include "protocols/schema/sagas/saga.hpp"
+#include "sagas/engine/dead_letter.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/step_run.hpp"
 
@@ -35,14 +37,75 @@ class gathering {
   std::function<void(result<void>)> done_;
 };
 
+std::string reaction_source(const std::string& domain, const std::string& name) {
+  return "reaction." + domain + "." + name;
+}
+
+std::string place_of_call(const runtime::logged_event& event, std::size_t number) {
+  return event.entity.text() + "/" + std::to_string(event.version) + "/" + std::to_string(number);
+}
+
+/// The request for a call that user code returned. `place` identifies the call among all of the reaction.
+result<runtime::command_request> checked_request(const reaction& rule, const call& asked, const std::string& place,
+                                                 const runtime::logged_event& event) {
+  if (asked.to != call::target::entity && asked.to != call::target::saga)
+    return failure(error_kind::internal, "handler_failed", "a reaction can only send commands and start sagas");
+  const bool starts = asked.to == call::target::saga;
+  const auto tenant = event.entity.tenant();
+  if (auto key = starts ? entity_key::make(tenant, saga_type_name, saga_id(asked.name, asked.id))
+                        : entity_key::make(tenant, asked.name, asked.id);
+      !key)
+    return failure(key.error().kind, key.error().code, key.error().message, asked.name + " '" + asked.id + "'");
+  return to_request(
+      asked, tenant, rule.name + ":" + to_hex(hash128(place)),
+      {.principal = {}, .trace = event.trace, .correlation = event.correlation, .source = runtime::origin::saga});
+}
+
+/// The same request as a call of a dead letter's step. Starting a saga this way does not wait for its end.
+call redriven_call(const reaction& rule, const call& asked, const std::string& place,
+                   const runtime::logged_event& event) {
+  auto request = checked_request(rule, asked, place, event);
+  if (!request) return failed_call(request.error());
+  call made{call::target::entity, std::string(request->entity.type()), std::string(request->entity.id()),
+            std::move(request->command)};
+  made.command_id = std::move(request->command_id);
+  if (asked.otherwise)
+    made.otherwise = std::make_shared<const call>(redriven_call(rule, *asked.otherwise, place + "/otherwise", event));
+  return made;
+}
+
+/// Runs the reaction's current code on the stored event. `namesakes`: the domain's reactions of that name.
+calls redrive(const std::vector<reaction>& namesakes, const dead_letter& letter) {
+  const auto& event = letter.event;
+  std::size_t index = 0;
+  for (const auto& rule : namesakes) {
+    if (rule.type != event.entity.type() || rule.ordinal != event.ordinal || index++ != letter.namesake) continue;
+    const auto asked = rule.respond(event, letter.state);
+    if (!asked)
+      return {failed_call({error_kind::internal, asked.error().code, asked.error().message, asked.error().context})};
+    calls made;
+    for (std::size_t number = 0; number < asked->size(); ++number)
+      if (letter.call_number.value_or(number) == number)
+        made.emplace_back(redriven_call(rule, (*asked)[number], place_of_call(event, number), event));
+    return made;
+  }
+  return {failed_call({error_kind::internal, "saga_definition_unknown",
+                       "the reaction no longer handles this event; restore it, or discard the dead letter"})};
+}
+
 class reactions final : public runtime::event_handler {
  public:
-  reactions(std::string name, std::vector<reaction> all, runtime::note_handler notes)
-      : name_(std::move(name)), notes_(notes ? std::move(notes) : [](const runtime::note&) {}) {
+  reactions(std::string name, std::vector<reaction> all, runtime::note_handler notes, reaction_options options)
+      : name_(std::move(name)),
+        options_(std::move(options)),
+        notes_(notes ? std::move(notes) : [](const runtime::note&) {}) {
+    rules_.one_by_one = std::ranges::any_of(all, &reaction::needs_entity_order);
     for (auto& one : all) by_event_[{one.type, one.ordinal}].push_back(std::move(one));
   }
 
   std::string name() const override { return name_; }
+  runtime::follow_rules rules() const override { return rules_; }
+  bool replays_history() const override { return options_.replays_history; }
 
   std::vector<runtime::event_interest> interests() const override {
     std::vector<runtime::event_interest> found;
@@ -58,54 +121,94 @@ class reactions final : public runtime::event_handler {
     const auto found = by_event_.find({std::string(event.entity.type()), event.ordinal});
     if (found == by_event_.end()) return done({});
     const auto all = std::make_shared<gathering>(found->second.size(), std::move(done));
-    for (const auto& one : found->second) {
-      const auto finished = [all](result<void> outcome) { all->answered(std::move(outcome)); };
-      if (!one.needs_state) {
-        respond(one, event, {}, entities, finished);
+    const completion finished = [all](result<void> outcome) { all->answered(std::move(outcome)); };
+    const auto& rules = found->second;
+    for (auto rule = rules.begin(); rule != rules.end(); ++rule) {
+      const auto namesake =
+          static_cast<std::size_t>(std::ranges::count(rules.begin(), rule, rule->name, &reaction::name));
+      const auto job = std::make_shared<invocation>(invocation{*rule, namesake, event, {}, entities});
+      if (!rule->needs_state) {
+        respond(job, finished);
         continue;
       }
-      entities.view({.entity = event.entity},
-                    [this, &one, event, &entities, finished](result<runtime::entity_view> seen) {
-                      if (!seen) return finished(failure(seen.error()));
-                      respond(one, event, seen->state, entities, finished);
-                    });
+      entities.view({.entity = event.entity}, [this, job, finished](result<runtime::entity_view> seen) {
+        if (!seen && !needs_operator(seen.error())) return finished(failure(seen.error()));
+        if (!seen) return park(*job, {.event = job->event, .fault = seen.error(), .blocking = true}, finished);
+        job->state = std::move(seen->state);
+        respond(job, finished);
+      });
     }
   }
 
  private:
-  void respond(const reaction& one, const runtime::logged_event& event, bytes_view state, runtime::gateway& entities,
-               const std::function<void(result<void>)>& finished) const {
-    const auto asked = one.respond(event, state);
-    if (!asked) return finished(failure(asked.error()));
+  /// One reaction applied to one event.
+  struct invocation {
+    const reaction& rule;
+    std::size_t namesake;
+    runtime::logged_event event;
+    bytes state;
+    runtime::gateway& entities;
+  };
+  struct pending_call {
+    std::shared_ptr<const invocation> job;
+    std::size_t number;
+    std::string place;
+    call asked;
+    completion done;
+    bool with_command_id = true;
+  };
+
+  void respond(const std::shared_ptr<const invocation>& job, const completion& finished) const {
+    const auto title = [&] { return "reaction " + job->rule.name + " on " + job->event.entity.text(); };
+    auto asked = runtime::run_user_code(title, [&] { return job->rule.respond(job->event, job->state); });
+    if (!asked) return park(*job, {job->event, asked.error()}, finished);
     if (asked->empty()) return finished({});
     const auto all = std::make_shared<gathering>(asked->size(), finished);
-    std::size_t number = 0;
-    for (const auto& call : *asked) {
-      const auto place = event.entity.text() + "/" + std::to_string(event.version) + "/" + std::to_string(number++);
-      make(one, call, place, event, entities, [all](result<void> outcome) { all->answered(std::move(outcome)); });
-    }
+    for (std::size_t number = 0; number < asked->size(); ++number)
+      send({job, number, place_of_call(job->event, number), std::move((*asked)[number]),
+            [all](result<void> outcome) { all->answered(std::move(outcome)); }});
   }
 
-  /// Makes a call of the event at `place`, and what it says for the case that it is refused.
-  void make(const reaction& one, const call& asked, const std::string& place, const runtime::logged_event& event,
-            runtime::gateway& entities, const std::function<void(result<void>)>& done) const {
-    entities.ask(
-        to_request(
-            asked, event.entity.tenant(), one.name + ":" + to_hex(hash128(place)),
-            {.principal = {}, .trace = event.trace, .correlation = event.correlation, .source = runtime::origin::saga}),
-        [this, &one, event, place, &entities, done,
-         otherwise = asked.otherwise](const result<runtime::receipt>& outcome) {
-          if (outcome) return done({});
-          if (!is_refusal(outcome.error().kind)) return done(failure(outcome.error()));
-          if (otherwise) return make(one, *otherwise, place + "/otherwise", event, entities, done);
-          const auto message = "reaction '" + one.name + "' was refused: " + describe(outcome.error());
-          notes_({runtime::note_level::warning, message, event.entity.text(), event.trace, {}});
-          done({});
-        });
+  void send(pending_call pending) const {
+    const auto job = pending.job;
+    auto request = checked_request(job->rule, pending.asked, pending.place, job->event);
+    if (!request) return on_failure(std::move(pending), request.error());
+    if (!pending.with_command_id) request->command_id.clear();
+    job->entities.ask(*std::move(request),
+                      [this, pending = std::move(pending)](const result<runtime::receipt>& outcome) {
+                        outcome ? pending.done({}) : on_failure(pending, outcome.error());
+                      });
+  }
+
+  void on_failure(pending_call pending, const error& fault) const {
+    const auto& job = *pending.job;
+    if (!needs_operator(fault)) return pending.done(failure(fault));
+    if (fault.code == "saga_definition_unknown" && options_.known_sagas.contains(pending.asked.name)) {
+      // A rolling deployment has not reached the saga's shard yet. The rejection is now stored under the command id,
+      // but a start is idempotent without one.
+      return std::exchange(pending.with_command_id, false) ? send(std::move(pending)) : pending.done(failure(fault));
+    }
+    if (const auto fallback = pending.asked.otherwise; fallback && is_refusal(fault.kind))
+      return send({pending.job, pending.number, pending.place + "/otherwise", *fallback, pending.done});
+    // The event was redelivered after the state or the code changed: this call has been made already.
+    const bool redelivered = fault.code == "command_id_reused" && job.namesake == 0;
+    if (!redelivered && !job.rule.ignored_rejections.contains(fault.code))
+      return park(job, {.event = job.event, .fault = fault, .call_number = pending.number}, pending.done);
+    notes_({runtime::note_level::info, "reaction '" + job.rule.name + "' ignores a rejection: " + describe(fault),
+            job.event.entity.text(), job.event.trace, job.event.correlation});
+    pending.done({});
+  }
+
+  void park(const invocation& job, dead_letter letter, const completion& done) const {
+    letter.state = job.state;
+    letter.namesake = job.namesake;
+    record_dead_letter(reaction_source(name_, job.rule.name), std::move(letter), job.entities, notes_, done);
   }
 
   const std::string name_;
+  const reaction_options options_;
   const runtime::note_handler notes_;
+  runtime::follow_rules rules_;
   std::map<std::pair<std::string, std::uint16_t>, std::vector<reaction>> by_event_;
 };
 
@@ -129,8 +232,22 @@ runtime::command_request to_request(const call& asked, std::string_view tenant, 
 }
 
 std::shared_ptr<runtime::event_handler> make_reactions(std::string name, std::vector<reaction> all,
-                                                       runtime::note_handler notes) {
-  return std::make_shared<reactions>(std::move(name), std::move(all), std::move(notes));
+                                                       runtime::note_handler notes, reaction_options options) {
+  return std::make_shared<reactions>(std::move(name), std::move(all), std::move(notes), std::move(options));
+}
+
+std::vector<definition> dead_letters_of(const std::string& name, const std::vector<reaction>& all,
+                                        const std::vector<const schema::aggregate_contract*>& contracts) {
+  std::map<std::string, std::vector<reaction>> by_name;
+  for (const auto& rule : all) by_name[rule.name].push_back(rule);
+  std::vector<definition> made;
+  for (const auto& [rule_name, rules] : by_name) {
+    made.push_back(
+        dead_letter_definition(reaction_source(name, rule_name), contracts, std::bind_front(redrive, rules)));
+    auto& tolerated = made.back().steps.front().acts.front().tolerated;
+    for (const auto& rule : rules) tolerated.insert(rule.ignored_rejections.begin(), rule.ignored_rejections.end());
+  }
+  return made;
 }
 
 }  // namespace bv::sagas

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -9,7 +10,7 @@
 #include "actors/runtime/log/subscription.hpp"
 #include "actors/runtime/note.hpp"
 #include "protocols/schema/ordinal.hpp"
-#include "sagas/engine/call.hpp"
+#include "sagas/engine/definition.hpp"
 
 namespace bv::sagas {
 
@@ -22,6 +23,21 @@ struct reaction {
   std::uint16_t ordinal = 0;  ///< of the event in the contract's union
   bool needs_state = false;   ///< the function wants the aggregate's present state too
   std::function<result<std::vector<call>>(const runtime::logged_event&, bytes_view state)> respond;
+  std::set<std::string, std::less<>> ignored_rejections = {};
+  bool needs_entity_order = false;
+
+  /// For a call that depends on the reaction to an earlier event of the same entity. All reactions of the domain then
+  /// finish one event of an entity before they start its next.
+  reaction in_entity_order() && {
+    needs_entity_order = true;
+    return std::move(*this);
+  }
+
+  /// A rejection with this code is expected and does not become a dead letter.
+  reaction ignore_rejection(std::string code) && {
+    ignored_rejections.insert(std::move(code));
+    return std::move(*this);
+  }
 };
 
 /// `when<cart::contract, cart::checkout_started>("checkout", [](const cart::checkout_started& fact) { return … })`.
@@ -58,10 +74,19 @@ reaction when_with_state(std::string name, Respond respond) {
           }};
 }
 
-/// Reactions under one cursor of the log; `name` is the cursor's. A call that is refused is noted and done
-/// with: an event can't be unhappened. One that fails is tried again, and holds the cursor back.
+struct reaction_options {
+  bool replays_history = false;            ///< see runtime::event_handler
+  std::set<std::string> known_sagas = {};  ///< names of this node's definitions
+};
+
+/// Reactions under one cursor of the log; `name` is the cursor's. A function that fails, or a call that is rejected,
+/// becomes a dead letter. A call that fails temporarily is retried, and holds the cursor back.
 std::shared_ptr<runtime::event_handler> make_reactions(std::string name, std::vector<reaction> reactions,
-                                                       runtime::note_handler notes);
+                                                       runtime::note_handler notes, reaction_options options = {});
+
+/// The saga definitions of those dead letters. The contracts must outlive them.
+std::vector<definition> dead_letters_of(const std::string& name, const std::vector<reaction>& reactions,
+                                        const std::vector<const schema::aggregate_contract*>& contracts);
 
 /// What a call amounts to when it comes from outside of a saga. Only commands and starts of sagas.
 runtime::command_request to_request(const call& asked, std::string_view tenant, std::string command_id,

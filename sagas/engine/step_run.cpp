@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/runtime/handler_fault.hpp"
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
 
@@ -45,7 +46,8 @@ void step_run::answered(std::uint16_t branch_number, result<bytes> answer) {
   }
   const auto kind = answer.error().kind;
   const bool unknown_is_refusal = mutated("unknown-outcome-is-refusal") && kind == error_kind::timeout;
-  one.at = is_refusal(kind) || unknown_is_refusal ? stage::refused : stage::failed;
+  const bool had_no_effect = is_refusal(kind) || runtime::is_script_fault(answer.error());
+  one.at = had_no_effect || unknown_is_refusal ? stage::refused : stage::failed;
   (one.at == stage::refused ? first_refusal_ : first_failure_) = true;
   one.why = std::move(answer).error();
 }

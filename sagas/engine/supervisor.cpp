@@ -6,6 +6,7 @@
 #include "base/hash.hpp"
 #include "base/mutation.hpp"
 #include "sagas/engine/core.hpp"
+#include "sagas/engine/dead_letter.hpp"
 #include "sagas/engine/saga_entity.hpp"
 
 namespace bv::sagas {
@@ -78,16 +79,15 @@ void supervisor::let_go() {
 bool supervisor::open_step() {
   if (!definition_) {
     definition_ = engine_->known.find(working_.definition, working_.version);
-    if (!definition_ || definition_->steps.size() != working_.steps.size()) {
+    if (const auto resumable = check_resumable(definition_, working_); !resumable) {
       definition_ = nullptr;
-      give_up("saga_definition_unknown", "this node does not know version " + std::to_string(working_.version) +
-                                             " of '" + working_.definition + "'; install it, then redrive");
+      give_up(resumable.error());
       return false;
     }
     auto decoded = definition_->decode_input(working_.input);
     if (!decoded) {
       definition_ = nullptr;
-      give_up("saga_input_unreadable", describe(decoded.error()));
+      give_up({error_kind::internal, "saga_input_unreadable", describe(decoded.error())});
       return false;
     }
     input_ = *std::move(decoded);
@@ -107,7 +107,10 @@ bool supervisor::open_step() {
   }
   auto branches = branches_of(*definition_, input_.get(), self_.id(), working_);
   if (!branches) {
-    give_up(branches.error().code, branches.error().message);
+    if (!flushing_)
+      engine_->notes({runtime::note_level::error, "a saga's step function failed: " + describe(branches.error()),
+                      self_.text(), latest_.trace, latest_.correlation, true});
+    give_up(branches.error());
     return false;
   }
   open_.emplace(*std::move(branches), step.at_once_max);
@@ -126,7 +129,7 @@ void supervisor::fail_step() {
   const auto step = static_cast<std::uint16_t>(working_.current);
   engine_->measured.failed_attempts.add();
   if (!mutated("step-asked-from-the-start")) got_done_ = {working_.current, working_.status, open_->done()};
-  flush(open_->broken(step, definition_->steps[step].name));
+  flush(open_->broken(step, working_.steps[step].name));
 }
 
 void supervisor::finish_step() {
@@ -138,10 +141,10 @@ void supervisor::finish_step() {
   pending_.push_back(std::move(done));
 }
 
-void supervisor::give_up(std::string code, std::string message) {
+void supervisor::give_up(const error& cause) {
   const std::string name = working_.current < working_.steps.size() ? working_.steps[working_.current].name : "";
   flush(run::broken{.step = static_cast<std::uint16_t>(working_.current),
-                    .fault = {std::string(to_string(error_kind::internal)), std::move(code), std::move(message), name},
+                    .fault = to_fault(cause, name),
                     .final = true,
                     .refused = {},
                     .retry_after_ms = 0});

@@ -49,7 +49,7 @@ class supervisor final : public runtime::companion {
   void fail_step();
   bool at_work() const;
   void let_go();
-  void give_up(std::string code, std::string message);
+  void give_up(const error& cause);
 
   // Calls.
   void launch();

@@ -31,6 +31,7 @@ std::uint16_t supervisor::place_of(const branch& one) const {
 
 /// What is known without asking: how the saga ended that the branch waits for, or what an earlier go was answered.
 std::optional<result<bytes>> supervisor::known_answer(const branch& one) const {
+  if (one.asked.fault) return result<bytes>(failure(*one.asked.fault));
   if (const auto* ended = member_of(one)) return outcome_of(one.asked, *ended);
   if (got_done_.step != working_.current || got_done_.direction != working_.status) return std::nullopt;
   const auto found = got_done_.answers.find(one.number);
@@ -61,6 +62,7 @@ std::string supervisor::command_id(const branch& one, run::status direction) con
   const auto times = std::ranges::count(renewed, one.number);
   auto id = std::string(self_.id()) + "#" + std::to_string(working_.current) + "." + std::to_string(one.number) +
             (direction == run::status::compensating ? "u" : "a");
+  if (!one.asked.command_id.empty()) id = one.asked.command_id;
   if (times > 0) id += "." + std::to_string(times);
   if (mutated("unknown-outcome-under-new-id")) id += "~" + std::to_string(services_.random().next());
   return id;
@@ -105,7 +107,11 @@ void supervisor::ask_entity(const branch& one) {
     return services_.after(
         {}, [this, epoch = epoch_, number, why = who.error()] { answered(epoch, number, failure(why)); });
   auto request = request_for(one, *who, one.asked.body);
-  services_.ask(std::move(request), [this, epoch = epoch_, number](result<runtime::receipt> done) {
+  services_.ask(std::move(request), [this, epoch = epoch_, number,
+                                     fallback = one.asked.otherwise](result<runtime::receipt> done) {
+    // Only the calls of a redriven reaction have fallbacks with command ids.
+    if (!done && is_refusal(done.error().kind) && fallback && !fallback->command_id.empty() && epoch == epoch_)
+      return ask_entity({number, *fallback});
     answered(epoch, number, done ? result<bytes>(bytes()) : failure(std::move(done).error()));
   });
 }

@@ -8,8 +8,8 @@
 
 #include "base/config/table.hpp"
 #include "protocols/schema/sagas/payment_processor.hpp"
-#include "sagas/engine/guarded.hpp"
 #include "sagas/engine/resilience/downstream.hpp"
+#include "sagas/engine/resilience/guarded.hpp"
 #include "sagas/processor/authorization.hpp"
 
 namespace bv::processor {

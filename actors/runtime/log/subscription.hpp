@@ -24,9 +24,11 @@ struct follow_rules {
 class event_handler {
  public:
   virtual ~event_handler() = default;
-  /// [a-z0-9_.-]; names the cursor. A new name starts at the first event.
+  /// [a-z0-9_.-]; names the cursor.
   virtual std::string name() const = 0;
   virtual std::vector<event_interest> interests() const = 0;
+  /// Whether a new name starts at the first event, or at the first one stored after it was deployed.
+  virtual bool replays_history() const { return true; }
   virtual follow_rules rules() const { return {}; }
   /// This node leads a shard from now on, or does so again. What it was given before, and has not told
   /// to be done, is of no account: it comes again, unless another node has dealt with it meanwhile.

@@ -40,6 +40,7 @@ downstream::downstream(std::string name, std::unique_ptr<external_service> servi
       service_(std::move(service)),
       time_(time),
       later_(later),
+      policy_(policy),
       fallback_(std::move(fallback)),
       breaker_(policy.breaker, time),
       bulkhead_(policy.bulkhead) {}

@@ -57,6 +57,8 @@ class downstream : public std::enable_shared_from_this<downstream> {
              const runtime::clock& time, timer& later, service_fallback fallback = {});
 
   [[nodiscard]] const std::string& name() const { return name_; }
+  [[nodiscard]] const downstream_policy& policy() const { return policy_; }
+  [[nodiscard]] const service_fallback& fallback() const { return fallback_; }
   void call(service_request request, service_handler answer);
 
   [[nodiscard]] const metrics& measured() const { return measured_; }
@@ -72,6 +74,7 @@ class downstream : public std::enable_shared_from_this<downstream> {
   const std::unique_ptr<external_service> service_;
   const runtime::clock& time_;
   timer& later_;
+  const downstream_policy policy_;
   const service_fallback fallback_;
   circuit_breaker breaker_;
   class bulkhead bulkhead_;

@@ -115,17 +115,19 @@ vector<sagas::reaction> reactions() {
   namespace product = commerce::product;
   return {
       when<cart::contract, cart::checkout_started>("start-checkout", start_checkout),
-      when_with_state<order::contract, order::cancellation_requested>("start-cancel", start_cancel),
+      when_with_state<order::contract, order::cancellation_requested>("start-cancel", start_cancel)
+          .ignore_rejection("saga_exists"),
       when_with_state<order::contract, order::refund_accepted>("start-repayment", start_refund),
       when_with_state<order::contract, order::goods_returned>("start-restocking", start_restocking),
       when_with_state<order::contract, order::refunded>("free-shares", free_shares),
       when_with_state<payment::contract, payment::refund_made>("start-pay-out", start_pay_out),
-      when_with_state<payment::contract, payment::refund_made>("tell-order", tell_order),
+      when_with_state<payment::contract, payment::refund_made>("tell-order", tell_order)
+          .ignore_rejection("order_unknown"),
       when<identity::person::contract, identity::person::guest_joined>("fetch-guests-cart", fetch_guests_cart),
       when<cart::contract, cart::handed_over>("join-carts", join_carts),
       when<order::contract, order::exchange_begun>("start-exchange", start_exchange),
       when_with_state<sale::contract, sale::announced>("tell-ticker", tell_ticker),
-      when<product::contract, product::created>("initialise-stock", put_on_the_shelf),
+      when<product::contract, product::created>("initialise-stock", put_on_the_shelf).ignore_rejection("sku_taken"),
       when<product::contract, product::removed>("retire-stock", take_off_the_shelf),
   };
 }

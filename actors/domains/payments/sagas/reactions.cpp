@@ -51,9 +51,17 @@ std::vector<sagas::reaction> reactions() {
   using sagas::when_with_state;
   return {
       when<intent::contract, intent::asked>("start-payment", start_payment),
-      when_with_state<intent::contract, intent::approved>("say-approved", say_approved),
-      when_with_state<intent::contract, intent::declined>("say-declined", say_declined),
-      when_with_state<intent::contract, intent::collecting>("confirm-top-up", confirm_top_up),
+      // The saga may have timed out, or moved on, while the response was in flight.
+      when_with_state<intent::contract, intent::approved>("say-approved", say_approved)
+          .in_entity_order()
+          .ignore_rejection("saga_over"),
+      when_with_state<intent::contract, intent::declined>("say-declined", say_declined)
+          .in_entity_order()
+          .ignore_rejection("saga_over")
+          .ignore_rejection("saga_parked")
+          .ignore_rejection("saga_past_point_of_no_return"),
+      when_with_state<intent::contract, intent::collecting>("confirm-top-up", confirm_top_up)
+          .ignore_rejection("saga_over"),
       when_with_state<intent::contract, intent::refund_asked>("start-refund-payment", start_refund),
       when_with_state<account::contract, account::settlement_began>("start-settlement", start_settlement),
   };

@@ -26,8 +26,10 @@ class query_of final : public runtime::query_handler {
     Query query;
     BV_TRY(decode(parameters, query));  // these three are generated beside Query and Answer
     BV_TRY(validate(query));
+    const auto status = view_->status();
+    if (!from.accepts_stale) BV_TRY(check_running(status));
     BV_ASSIGN(auto found, ask_(query, from, tenant, *view_));
-    if constexpr (requires { found.lag; }) found.lag = view_->status().events_behind;
+    if constexpr (requires { found.lag; }) found.lag = status.events_behind;
     return encode(found);
   }
 

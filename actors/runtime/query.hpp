@@ -22,6 +22,7 @@ struct asking : caller {
   const facts* known = nullptr;  ///< the node's other read models; null: there are none
   /// Opens what is `$Bv.personal`; null: nothing is sealed.
   std::function<std::string(std::string_view)> open = {};
+  bool accepts_stale = false;  ///< a stopped read model responds with the rows that it has
 
   /// A personal text in plain: for a document, or to search in. Those that an answer has as fields the door opens.
   [[nodiscard]] std::string plain(std::string_view text) const { return open ? open(text) : std::string(text); }

@@ -103,7 +103,7 @@ class view {
   /// `name`: of a-z, 0-9 and _.
   view(std::string name, revision now) : name_(std::move(name)), revision_(now) {}
 
-  /// Takes in each event of an aggregate. A pure function; an error stops this read model there, loudly.
+  /// Applies each event of an aggregate type with a pure function. An error or an exception stops this read model.
   template <class Contract>
   view& on(result<void> (*note)(rows&, const happened<typename Contract::event_type>&)) {
     return add(Contract::reflection(), [note](const runtime::logged_event& logged, rows& into) -> result<void> {
@@ -118,6 +118,13 @@ class view {
   template <auto Ask>
   view& query() {
     queries_.push_back(make_of<Ask>(Ask));
+    return *this;
+  }
+
+  /// Declares that the rows depend only on the order of each entity's own events, not on the causal order of all events.
+  /// The read model then stays current while a shard has no leader. The simulator checks the declaration.
+  view& per_entity_order() {
+    order_ = runtime::event_order::per_entity;
     return *this;
   }
 
@@ -141,6 +148,7 @@ class view {
 
   std::string name_;
   revision revision_;
+  runtime::event_order order_ = runtime::event_order::causal;
   std::vector<std::pair<std::string, noting>> by_type_;
   std::vector<make_query> queries_;
 };

@@ -8,6 +8,7 @@
 #include "protocols/rest/event_feed.hpp"
 #include "protocols/rest/inspection_endpoints.hpp"
 #include "protocols/rest/log_endpoints.hpp"
+#include "protocols/rest/read_model_endpoints.hpp"
 #include "protocols/rest/state_endpoint.hpp"
 
 namespace bv::rest {
@@ -60,6 +61,7 @@ result<void> service::serve(edge::door& in) {
   auto& routes = around_.http->routes;
   BV_TRY(parts_->add_routes_of_contracts(routes));
   BV_TRY(parts_->add_common_routes(routes));
+  BV_TRY(add_read_model_routes(routes, parts_->around));
   BV_TRY(add_inspection_routes(routes, parts_->around));
   return add_documents(routes, in.contracts(), in.queries(),
                        {.version = around_.version, .users_by_header = in.callers().believes()});

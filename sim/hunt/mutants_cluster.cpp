@@ -14,6 +14,8 @@ std::vector<mutant> replica_mutants() {
        "commits_are_safe"},
       {"prior-term-committed-by-counting",
        "A new leader counts who has a batch of an earlier term, and takes it for committed.", "commits_are_safe"},
+      {"time-closed-before-commit", "A node takes a time for closed before it has the batches that the leaders report.",
+       "read_models_follow"},
       {"stale-vote-counted", "A candidate counts votes that it got in an earlier term.", "one_leader_a_term"},
       {"conflicting-tail-kept",
        "A follower that has something at a place already takes it for what the leader has there.", "replicas_agree"},

@@ -20,6 +20,7 @@ entry entry_of(feature what) {
     case feature::ids_of_people: return {"ids_of_people", 3};
     case feature::retention: return {"retention", 4};
     case feature::access: return {"access", 5};
+    case feature::causal_order: return {"causal_order", 6};
   }
   BV_ASSERT(false, "a feature has no level");
   return {};

@@ -34,21 +34,16 @@ result<log_cursor> resume_cursor(event_log& log, std::string_view text) {
 }
 
 result<bool> read_on(event_log& log, log_cursor& at, std::size_t size_bytes_max, std::span<const event_interest> wanted,
-                     const std::function<result<void>(event_page&)>& take, std::uint16_t* turn) {
+                     const std::function<result<void>(event_page&)>& take) {
   bool more = false;
-  const std::size_t first = turn ? std::exchange(*turn, 0) : 0, count = at.offsets.size();
-  for (std::size_t i = 0; i < count; ++i) {
-    const storage::shard_id shard{static_cast<std::uint16_t>((first + i) % count)};
+  for (std::uint16_t i = 0; i < at.offsets.size(); ++i) {
+    const storage::shard_id shard{i};
     auto& offset = at.offsets[shard.value];
     if (offset >= log.end(shard)) continue;
     BV_ASSIGN(auto page, log.read(shard, offset, size_bytes_max, wanted));
     offset = page.through;
     more = more || !page.at_end;
     BV_TRY(take(page));
-    if (more && turn) {
-      *turn = static_cast<std::uint16_t>((shard.value + 1) % count);
-      break;
-    }
   }
   return more;
 }

@@ -26,6 +26,7 @@ struct logged_event {
   bytes payload;
   timestamp at;
   std::string principal, trace, correlation;
+  timestamp stamp = {};     ///< of its batch: greater than the stamp of each of its causes
   std::uint64_t epoch = 0;  ///< restore epoch in which it was written: storage/backup/epoch.hpp
 };
 
@@ -96,10 +97,7 @@ result<log_cursor> resume_cursor(event_log& log, std::string_view text);
 
 /// The next page of each shard that has more, as event_log::read() gives it: `at` moves past it, then `take` has it. True
 /// if some shard has more still. After an error `at` may have moved; who must not miss anything reads on from a copy.
-///
-/// With `turn` it ends at the first page that is full, however many shards there are. `turn` is the shard that it begins
-/// with, and is set to the one for the next time.
 result<bool> read_on(event_log& log, log_cursor& at, std::size_t size_bytes_max, std::span<const event_interest> wanted,
-                     const std::function<result<void>(event_page&)>& take, std::uint16_t* turn = nullptr);
+                     const std::function<result<void>(event_page&)>& take);
 
 }  // namespace bv::runtime

@@ -47,6 +47,13 @@ class log_waker {
                    }});
   }
 
+  /// A callback for any thread that has the same effect as growth that the follower wants.
+  [[nodiscard]] std::function<void()> callback() const {
+    return [weak = std::weak_ptr(state_)] {
+      if (const auto to = weak.lock()) wake(to);
+    };
+  }
+
   log_waker(const log_waker&) = delete;
   log_waker& operator=(const log_waker&) = delete;
 

@@ -19,6 +19,14 @@ class projection_rows {
   virtual void remove(bytes key) = 0;
 };
 
+/// The order in which a read model needs its events.
+enum class event_order : std::uint8_t {
+  /// Causes before effects, and the same on every node and in every rebuild. Pauses while a shard has no leader.
+  causal,
+  /// Only each entity's own order. The rows must not depend on any other, which the simulator checks.
+  per_entity,
+};
+
 /// A read model: a table computed from the log, event by event. The rows of a page of events are written
 /// in one piece with the cursor, so each event counts exactly once. A pure function of the rows
 /// and the event; keys that start with a zero byte belong to the runtime.
@@ -30,8 +38,25 @@ class projection {
   /// Raised when apply() changes its mind: the table is then rebuilt from the first event, while the old one serves.
   virtual std::uint32_t revision() const = 0;
   virtual std::vector<event_interest> interests() const = 0;
-  /// An error stops the projection at this event, loudly; the rest of the node goes on.
+  virtual event_order order() const { return event_order::causal; }
+  /// An error or an exception stops the read model at this event; the rest of the node continues.
   virtual result<void> apply(const logged_event& event, projection_rows& rows) const = 0;
+};
+
+struct event_position {
+  storage::shard_id shard;
+  storage::event_offset offset;
+  friend auto operator<=>(const event_position&, const event_position&) = default;
+};
+
+/// For messages: "shard 3, offset 17".
+std::string to_text(const event_position& position);
+
+/// An event that a read model could not apply.
+struct failed_event {
+  event_position position;
+  std::string entity;  ///< with its tenant
+  std::uint64_t version = 0;
 };
 
 /// How far a projection is behind.
@@ -41,7 +66,12 @@ struct projection_status {
   bool rebuilding = false;
   std::uint64_t events_rebuilt = 0;  ///< by the rebuild that is running
   std::string failed;                ///< why it stopped; empty while it runs
+  std::optional<failed_event> stopped_at = {};
+  event_order order = event_order::causal;
 };
+
+/// Error `view_stopped` if an event has stopped the read model. It omits the cause, which may be another tenant's data.
+result<void> check_running(const projection_status& status);
 
 /// The served table of a projection; follows a rebuild's switch-over. Threads: any.
 class projection_view {

@@ -7,6 +7,7 @@
 
 #include "actors/runtime/log/event_kinds.hpp"
 #include "base/bytes.hpp"
+#include "base/time.hpp"
 #include "storage/types.hpp"
 
 namespace bv::runtime {
@@ -18,6 +19,7 @@ struct committed_batch {
   storage::event_offset last_offset;  ///< below `first_offset` if it holds no events
   shared_bytes data;
   event_kinds kinds;
+  timestamp stamp = {};
 };
 
 /// The end of one shard's log in memory, so that the many who follow it (read models, reactions, streams) don't each

@@ -21,6 +21,12 @@ class served_facts final : public facts {
 
   std::map<std::string, std::shared_ptr<served_projection>, std::less<>> by_name;
 
+  [[nodiscard]] std::vector<projection_status> statuses() const {
+    std::vector<projection_status> all;
+    for (const auto& [name, served] : by_name) all.push_back(served->status());
+    return all;
+  }
+
   std::optional<bytes> find(std::string_view projection, std::string_view key) const override {
     if (projection == settings_name) {
       const auto chosen = settings_.find(key);

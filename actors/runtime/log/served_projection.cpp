@@ -4,6 +4,19 @@
 
 namespace bv::runtime {
 
+std::string to_text(const event_position& position) {
+  return "shard " + std::to_string(position.shard.value) + ", offset " + std::to_string(position.offset.value);
+}
+
+result<void> check_running(const projection_status& status) {
+  if (!status.stopped_at) return {};
+  return failure(error_kind::unavailable, "view_stopped",
+                 "the read model '" + status.name + "' has stopped at the event at " +
+                     to_text(status.stopped_at->position) +
+                     "; an operator can see the cause with `bv admin read-models`, and a query with consistency=stale "
+                     "returns the rows before that event");
+}
+
 result<std::shared_ptr<storage::table>> served_projection::table() const {
   std::lock_guard lock(mutex_);
   if (table_) return table_;
@@ -29,7 +42,9 @@ projection_status served_projection::status() const {
           .events_behind = committed > progress_.through ? committed - progress_.through : 0,
           .rebuilding = progress_.rebuilding,
           .events_rebuilt = progress_.rebuilt,
-          .failed = progress_.failed};
+          .failed = progress_.failed,
+          .stopped_at = progress_.stopped_at,
+          .order = progress_.order};
 }
 
 void served_projection::serve(std::shared_ptr<storage::table> table) {

@@ -19,6 +19,8 @@ class served_projection final : public projection_view {
     bool rebuilding = false;
     std::uint64_t rebuilt = 0;
     std::string failed;
+    std::optional<failed_event> stopped_at = {};
+    event_order order = event_order::causal;
   };
 
   served_projection(std::string name, const event_log& log) : name_(std::move(name)), log_(log) {}

@@ -27,8 +27,9 @@ std::string_view type_of(bytes_view canonical) {
 
 /// Those events of a record that are wanted, the first of which has `first` as its offset.
 result<void> append_events(std::vector<logged_event>& to, storage::shard_id shard, storage::event_offset first,
-                           const storage::record_view& record, const std::vector<storage::event_view>& events,
-                           std::span<const event_interest> by, storage::term_number term) {
+                           timestamp stamp, const storage::record_view& record,
+                           const std::vector<storage::event_view>& events, std::span<const event_interest> by,
+                           storage::term_number term) {
   std::optional<entity_key> entity;
   for (std::size_t i = 0; i < events.size(); ++i) {
     if (!wanted(by, type_of(record.entity), events[i].ordinal)) continue;
@@ -45,6 +46,7 @@ result<void> append_events(std::vector<logged_event>& to, storage::shard_id shar
                   .principal = std::string(record.principal),
                   .trace = std::string(record.trace),
                   .correlation = std::string(record.correlation),
+                  .stamp = stamp,
                   .epoch = storage::epoch_of(term)});
   }
   return {};
@@ -76,7 +78,7 @@ result<void> committed_log::append_batch(event_page& page, bytes_view data, stor
     if (is_new && record.dropped && !of.passes_dropped && wanted(of.wanted, record.entity))
       return failure(gone(shard, record.entity, storage::event_offset{behind.value - 1}));
     if (is_new && !record.dropped)
-      BV_TRY(append_events(page.events, shard, offset, record, events, of.wanted, reader.term()));
+      BV_TRY(append_events(page.events, shard, offset, reader.written_at(), record, events, of.wanted, reader.term()));
     offset = behind;
   }
   if (offset.value > 0) page.through = std::max(page.through, storage::event_offset{offset.value - 1});
@@ -97,8 +99,8 @@ error committed_log::gone(storage::shard_id shard, std::string_view type, storag
           "shard " + std::to_string(shard.value)};
 }
 
-committed_log::committed_log(storage::store& store, std::uint16_t shard_count)
-    : store_(store), followers_(std::make_shared<followers>()) {
+committed_log::committed_log(storage::store& store, std::uint16_t shard_count, bool clustered)
+    : store_(store), stamps_(shard_count, clustered), followers_(std::make_shared<followers>()) {
   for (std::uint16_t i = 0; i < shard_count; ++i) {
     shards_.push_back(std::make_unique<shard_end>(shard_count));
     shards_.back()->committed = store_.log->bounds(storage::shard_id{i}).last_offset.value;
@@ -113,10 +115,15 @@ void committed_log::on_committed(storage::shard_id shard, committed_batch batch)
   auto& end = *shards_[shard.value];
   const auto last = batch.last_offset.value;
   const auto kinds = batch.kinds;
+  const auto index = batch.index;
+  const auto stamp = batch.stamp;
+  stamps_.clock().observe(stamp);  // before the batch can cause anything
   end.kinds.learn(batch);
   end.recent.add(std::move(batch));
   // A batch of remembered rejections holds no events: then nothing has moved.
-  if (end.committed.exchange(last, std::memory_order_acq_rel) == last) return;
+  const bool moved = end.committed.exchange(last, std::memory_order_acq_rel) != last;
+  stamps_.commit(shard, index, stamp);
+  if (!moved) return;
   std::shared_lock lock(followers_->mutex);
   for (const auto& [ticket, grown] : followers_->by_ticket) grown(shard, kinds);
 }
@@ -262,7 +269,7 @@ result<std::optional<std::vector<logged_event>>> committed_log::walk_back(const 
         oldest = before;
       }
       if (record.version > after && before < through)
-        BV_TRY(append_events(found, shard, offset, record, events, {}, reader.term()));
+        BV_TRY(append_events(found, shard, offset, reader.written_at(), record, events, {}, reader.term()));
     }
     if (!first || !reader.knows_retention()) continue;
     if (!oldest) return std::nullopt;

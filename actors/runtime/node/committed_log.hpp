@@ -11,6 +11,7 @@
 #include "actors/runtime/log/event_log.hpp"
 #include "actors/runtime/log/recent_batches.hpp"
 #include "actors/runtime/node/kinds_index.hpp"
+#include "actors/runtime/order/stamp_tracker.hpp"
 #include "actors/runtime/shards/shard.hpp"
 #include "storage/backup/epoch.hpp"
 #include "storage/store.hpp"
@@ -23,7 +24,9 @@ class committed_log final : public event_log, public commit_listener, public sto
   /// How far back history() follows one entity from a waypoint, or from its end where there is none; in batches.
   static constexpr std::size_t history_batches_max = 10'000;
 
-  committed_log(storage::store& store, std::uint16_t shard_count);
+  committed_log(storage::store& store, std::uint16_t shard_count, bool clustered = false);
+
+  stamp_tracker& stamps() { return stamps_; }
 
   std::uint16_t shard_count() const override { return static_cast<std::uint16_t>(shards_.size()); }
   result<event_page> read(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
@@ -50,6 +53,8 @@ class committed_log final : public event_log, public commit_listener, public sto
   /// Retention has dropped records up to there.
   void forget(storage::shard_id shard, storage::log_index through) { shards_[shard.value]->recent.forget(through); }
 
+  timestamp on_sealed(storage::shard_id shard, timestamp now) override { return stamps_.seal(shard, now); }
+  void on_write_failed(storage::shard_id shard) override { stamps_.step_down(shard); }
   void on_committed(storage::shard_id shard, committed_batch batch) override;
   void on_begun(storage::shard_id shard, storage::event_offset end) override;
   void on_led(storage::shard_id shard, bool here) override;
@@ -101,6 +106,7 @@ class committed_log final : public event_log, public commit_listener, public sto
   void remember(storage::shard_id shard, resume_hint hint);
 
   storage::store& store_;
+  stamp_tracker stamps_;
   storage::epoch_index epochs_{*store_.log};
   std::vector<std::unique_ptr<shard_end>> shards_;
   std::shared_ptr<followers> followers_;

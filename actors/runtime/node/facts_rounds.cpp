@@ -4,7 +4,7 @@
 #include <caf/send.hpp>
 #include <utility>
 
-#include "actors/runtime/log/projection_runner.hpp"
+#include "actors/runtime/read_models/projection_runner.hpp"
 #include "actors/runtime/run_action.hpp"
 
 namespace bv::runtime {

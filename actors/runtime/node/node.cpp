@@ -4,9 +4,12 @@
 #include <utility>
 
 #include "actors/runtime/log/gathering.hpp"
-#include "actors/runtime/log/projection_runner.hpp"
 #include "actors/runtime/log/served_projection.hpp"
 #include "actors/runtime/node/node_parts.hpp"
+#include "actors/runtime/node/time_closer.hpp"
+#include "actors/runtime/order/stored_stamps.hpp"
+#include "actors/runtime/read_models/projection_runner.hpp"
+#include "actors/runtime/read_models/resumptions.hpp"
 #include "actors/runtime/replicas/cluster_survey.hpp"
 #include "base/assert.hpp"
 #include "protocols/schema/contract.hpp"
@@ -17,6 +20,7 @@ namespace {
 aggregate_types types_of(const node_options& options) {
   auto types = options.aggregates;
   if (options.cluster) types.push_back(members::make_type());
+  types.push_back(resumptions::make_type());
   aggregate_types named;
   for (const auto& type : types) {
     const bool added = named.emplace(type->contract().name(), type).second;
@@ -35,7 +39,13 @@ node::parts::parts(caf::actor_system& actors, storage::store& disk, const clock&
       types(types_of(options)),
       flight(options.flight ? options.flight : std::make_shared<flight_recorder>(time)),
       ways(time, types, options.bounds, *store.log),
-      log(store, options.shards) {}
+      log(store, options.shards, options.cluster.has_value()) {
+  load_stamps(log.stamps(), store);
+  if (const auto stamp = log.stamps().clock().latest(); stamp > time.now() + std::chrono::minutes{1})
+    options.notes({note_level::warning, "the journal has batches stamped " + to_rfc3339(stamp) +
+                                            ", which is in the future; check the clock. Until then, retention and "
+                                            "restoring to a point in time treat new events as written at that time"});
+}
 
 /// What lasts goes before what passes.
 result<void> node::parts::health() const {
@@ -54,6 +64,7 @@ node::node(caf::actor_system& system, storage::store& store, const clock& time, 
     parts_->known.by_name.emplace(rules->name(), std::make_shared<served_projection>(rules->name(), parts_->log));
   parts_->spawn_shards();
   parts_->spawn_facts_rounds();
+  parts_->spawn_time_closer();
 }
 
 /// Decisions look up what projections hold. In a cluster a shard serves
@@ -87,6 +98,7 @@ gateway& node::entities() { return parts_->ways; }
 event_log& node::events() { return parts_->log; }
 flight_recorder& node::flight() { return *parts_->flight; }
 const inspector& node::inside() const { return parts_->inside; }
+const read_model_control& node::read_models() const { return parts_->read_models; }
 
 std::shared_ptr<const projection_view> node::projection_of(std::string_view name) const {
   const auto found = parts_->known.by_name.find(name);
@@ -105,7 +117,7 @@ node_metrics node::metrics() const {
   for (const auto& one : parts_->measured) sum.add(*one);
   for (const auto& one : parts_->standings)
     sum.shards_mending += one->repairing.load(std::memory_order_relaxed) ? 1 : 0;
-  for (const auto& [name, served] : parts_->known.by_name) sum.projections.push_back(served->status());
+  sum.projections = parts_->known.statuses();
   for (std::size_t i = 0; i < parts_->subscriptions.size(); ++i) {
     std::uint64_t behind = 0;
     for (std::uint16_t shard = 0; shard < parts_->options.shards; ++shard) {
@@ -145,6 +157,19 @@ cluster_status node::survey(duration at_most) const {
 }
 
 void node::level(duration at_most, std::function<void(result<void>)> done) { parts_->level(at_most, std::move(done)); }
+
+log_cut node::closed_cut() const { return read_closed_cut(parts_->log.stamps(), *parts_->store.log); }
+
+void node::close_time(std::function<void(result<log_cut>)> done, duration timeout) {
+  const auto finish = [this, done = std::move(done)](const result<void>& closed) {
+    done(closed.map([this] { return closed_cut(); }));
+  };
+  if (parts_->stopping) return finish(failure(error_kind::unavailable, "stopping", "the node is stopping"));
+  level(timeout, [this, timeout, finish](const result<void>& caught_up) {
+    if (!caught_up) return finish(caught_up);
+    caf::anon_send(parts_->closer, close_committed{timeout, finish});
+  });
+}
 
 void node::parts::level(duration at_most, std::function<void(result<void>)> done) {
   if (!options.cluster) return done({});

@@ -19,6 +19,7 @@
 #include "actors/runtime/gateway.hpp"
 #include "actors/runtime/limits.hpp"
 #include "actors/runtime/log/event_log.hpp"
+#include "actors/runtime/log/log_cut.hpp"
 #include "actors/runtime/log/projection.hpp"
 #include "actors/runtime/log/retention.hpp"
 #include "actors/runtime/log/subscription.hpp"
@@ -34,6 +35,7 @@ class actor_system;
 namespace bv::runtime {
 
 class inspector;
+class read_model_control;
 
 /// CAF's scheduler as production runs it. The simulator brings an actor_system of its own instead.
 class scheduler {
@@ -110,6 +112,7 @@ class node {
   std::shared_ptr<const projection_view> projection_of(std::string_view name) const;
   /// False if there is no projection of that name.
   bool rebuild(std::string_view projection);
+  [[nodiscard]] const read_model_control& read_models() const;
   [[nodiscard]] node_metrics metrics() const;
   /// Nothing in it if the node is alone.
   [[nodiscard]] cluster_status cluster() const;
@@ -125,6 +128,11 @@ class node {
   /// in the cluster when this was called; at once if it is alone. Errors: `not_level`
   /// (unavailable) if it has not in `at_most`, as without a majority; `stopping`.
   void level(duration at_most, std::function<void(result<void>)> done);
+  /// Calls `done`, on some thread, with a cut that this node has committed and that contains everything acknowledged
+  /// before the call. Errors: those of level(), and `no_leader`.
+  void close_time(std::function<void(result<log_cut>)> done, duration timeout = std::chrono::seconds{10});
+  /// The latest cut that this node knows without asking others. Reads the journal.
+  [[nodiscard]] log_cut closed_cut() const;
 
   /// Refuses new requests, answers all that were accepted, and calls `stopped` on some thread once nothing of the node
   /// runs any more. Nothing may be asked of the node afterwards.

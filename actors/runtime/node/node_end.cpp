@@ -23,6 +23,7 @@ std::vector<caf::actor> node::parts::all_followers() const {
 std::vector<caf::actor> node::parts::hosts() const {
   auto all = mailer.shards;
   all.insert(all.end(), recoverers.begin(), recoverers.end());
+  all.push_back(closer);
   if (heartbeats) all.push_back(heartbeats);
   return all;
 }

@@ -19,6 +19,8 @@
 #include "actors/runtime/node/durable_mailer.hpp"
 #include "actors/runtime/node/node.hpp"
 #include "actors/runtime/node/router.hpp"
+#include "actors/runtime/read_models/control.hpp"
+#include "actors/runtime/read_models/page_cache.hpp"
 #include "actors/runtime/replicas/shard_actor.hpp"
 
 namespace bv::runtime {
@@ -36,6 +38,9 @@ struct node::parts {
   router ways;
   committed_log log;
   served_facts known{options.settings};
+  page_cache pages{log, options.projections};
+  const read_model_control read_models{ways, [this] { return known.statuses(); }};
+  caf::actor closer;
   const inspector inside{{store, log, types, known, time, options.bounds}};
   durable_mailer mailer;
   // These are there in a cluster.
@@ -61,6 +66,7 @@ struct node::parts {
   void spawn_shards();
   void start_shards(std::function<void(result<void>)> started);
   void spawn_facts_rounds();
+  void spawn_time_closer();
   /// As the node's.
   void level(duration at_most, std::function<void(result<void>)> done);
   [[nodiscard]] shard_actor::environment environment_of(storage::shard_id shard);

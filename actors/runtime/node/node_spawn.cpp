@@ -5,12 +5,13 @@
 
 #include "actors/runtime/cluster/placement.hpp"
 #include "actors/runtime/log/gathering.hpp"
-#include "actors/runtime/log/projection_runner.hpp"
 #include "actors/runtime/node/facts_rounds.hpp"
 #include "actors/runtime/node/membership_keeper.hpp"
 #include "actors/runtime/node/node_parts.hpp"
 #include "actors/runtime/node/retention_runner.hpp"
+#include "actors/runtime/node/time_closer.hpp"
 #include "actors/runtime/random.hpp"
+#include "actors/runtime/read_models/projection_runner.hpp"
 #include "actors/runtime/replicas/facts_watch.hpp"
 
 namespace bv::runtime {
@@ -35,7 +36,7 @@ shard_actor::environment node::parts::environment_of(storage::shard_id shard) {
                                   .recoverers = recoverers};
   if (!options.cluster) return around;
   const auto& cluster = *options.cluster;
-  around.cluster.emplace(cluster_place{cluster.self.node, *links, cluster.group, permits});
+  around.cluster.emplace(cluster_place{cluster.self.node, *links, cluster.group, permits, log.stamps()});
   around.standing = standings[shard.value].get();
   if (founded_by(cluster.founded, cluster.self.node))
     around.beginning = {bootstrap_members(shard, cluster.founded), node_id{cluster.founded.history}};
@@ -101,6 +102,16 @@ void node::parts::start_shards(std::function<void(result<void>)> started) {
     caf::anon_send(shard, start_shard{[all](result<void> one) { all->done(std::move(one)); }});
 }
 
+void node::parts::spawn_time_closer() {
+  constexpr std::uint64_t fetch_ms_max = 250;
+  closer = system.spawn<time_closer>(log.stamps(), links ? &*links : nullptr, [this](storage::shard_id shard) {
+    caf::anon_send(mailer.shards[shard.value], level_shard{fetch_ms_max, [](const auto&) {}});
+  });
+  if (!links) return;
+  links->stamp_with(log.stamps().clock(), closer);
+  links->watch(closer);
+}
+
 void node::parts::spawn_facts_rounds() {
   rounds = system.spawn<facts_rounds>([this](duration at_most, auto done) { level(at_most, std::move(done)); });
   followers.push_back(rounds);
@@ -132,11 +143,15 @@ void node::parts::spawn_facts_rounds() {
 result<void> node::parts::spawn_followers() {
   const std::lock_guard lock(beginning_or_end);
   if (stopping) return failure(error_kind::unavailable, "node_stopping", "the node was told to stop while it started");
+  const auto close = [this](timestamp stamp, bool urgent) {
+    if (links) caf::anon_send(closer, want_closed{stamp, urgent});
+  };
   for (const auto& rules : options.projections)
     projection_runners.emplace(
-        rules->name(), system.spawn<projection_runner>(
-                           rules, known.by_name.at(rules->name()),
-                           projection_runner::environment{options.bounds, *store.tables, log, options.notes, *flight}));
+        rules->name(),
+        system.spawn<projection_runner>(rules, known.by_name.at(rules->name()),
+                                        projection_runner::environment{options.bounds, *store.tables, pages,
+                                                                       log.stamps(), close, options.notes, *flight}));
   for (const auto& handler : options.handlers) {
     subscriptions.push_back(std::make_unique<subscription_metrics>(options.shards));
     followers.push_back(system.spawn<subscription_runner>(handler, options.bounds, *store.log, log, ways,

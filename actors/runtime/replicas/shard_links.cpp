@@ -32,7 +32,8 @@ result<void> shard_links::start(std::vector<std::string> seeds) {
 }
 
 bool shard_links::send(node_id to, storage::shard_id shard, frames::content what) {
-  return net_.send(to, frames::encode(frames::frame{shard.value, std::move(what)}));
+  const auto stamp = stamps_ ? stamps_->latest() : timestamp{};
+  return net_.send(to, frames::encode(frames::frame{shard.value, std::move(what), stamp.ns}));
 }
 
 void shard_links::spread(bytes_view news) {
@@ -273,6 +274,7 @@ void shard_links::on_link_up(const node_hello& to) {
 
 void shard_links::on_link_down(node_id to) {
   clocks_.forget(to);
+  if (stamps_) stamps_->correct(clocks_.correction());
   membership_.waits_no_more(to);
   {
     const std::lock_guard lock(mutex_);
@@ -335,6 +337,10 @@ void shard_links::on_frame(node_id from, bytes data) {
   // Who reads the log from its start passes through the members of long ago, and may have forgotten the very leader
   // that sends it the rest. When the link is made anew, admit() sees who knows more.
   if (!speaks_with(from)) return net_.disconnect(from);
+  if (stamps_) stamps_->observe(timestamp{arrived.stamp_ns});
+  if (std::holds_alternative<frames::ask_closed>(arrived.content) ||
+      std::holds_alternative<frames::closed>(arrived.content))
+    return caf::anon_send(closer_, peer_frame{from, std::move(arrived.content), false});
   if (const auto* const said = std::get_if<frames::welcome>(&arrived.content)) {
     hear_of_others(*said);
     return survey_.hear(from, *said);
@@ -360,6 +366,7 @@ std::vector<node_id> shard_links::fallen_silent() {
 
 void shard_links::on_heartbeat(node_id from, frames::beat what) {
   if (what.clock_ns != 0) clocks_.hear(from, timestamp{what.clock_ns}, time_.now());
+  if (stamps_) stamps_->correct(clocks_.correction());
   {
     const std::lock_guard lock(mutex_);
     if (const auto known = heartbeats_missed_.find(from); known != heartbeats_missed_.end()) known->second = 0;

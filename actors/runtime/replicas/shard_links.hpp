@@ -55,6 +55,11 @@ class shard_links final : public interconnect_listener, public gossip {
   void connect(std::vector<caf::actor> shards);
   /// Is mailed each peer_link as well; before start().
   void watch(caf::actor watcher) { watchers_.push_back(std::move(watcher)); }
+  /// Frames carry and raise `clock`; those of closing rounds are mailed to `closer`. Before start().
+  void stamp_with(hybrid_clock& clock, caf::actor closer) {
+    stamps_ = &clock;
+    closer_ = std::move(closer);
+  }
   /// What others hear who ask how this node stands; before start().
   void answer_with(std::function<frames::node_status()> own) { own_status_ = std::move(own); }
   /// Called once when the others have proven that this node must not go on; before start().
@@ -178,6 +183,8 @@ class shard_links final : public interconnect_listener, public gossip {
   std::atomic<bool> ends_{false};
   cluster_survey survey_;
   peer_clocks clocks_;
+  hybrid_clock* stamps_ = nullptr;
+  caf::actor closer_;
   standstill standstill_;
 };
 

@@ -50,6 +50,7 @@ shard_member::shard_member(storage::shard_id shard, std::uint64_t seed, const cl
                 .notes = around_.notes,
                 .flight = around_.flight,
                 .standing = around_.standing,
+                .stamps = place.stamps,
                 .moved = [this] { tell_leader(); },
                 .tell = [this](node_id to, const frames::content& what) { place_.links.send(to, shard_, what); }},
                place.group),
@@ -153,6 +154,7 @@ void shard_member::serve(request_forwarder::request what) {
 
 void shard_member::send(replication::message what) {
   const node_id to{what.receiver};
+  replica_.publish_term();
   if (std::holds_alternative<replication::mend_request>(what.body) &&
       !place_.links.understands(to, feature::log_mending))
     return;

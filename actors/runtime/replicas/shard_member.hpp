@@ -18,6 +18,7 @@ struct cluster_place {
   shard_links& links;
   const replication::group_options& group;
   transfer_permits& permits;
+  stamp_tracker& stamps;
 };
 
 /// A shard's seat in a cluster: its replica, the requests that it sends to whoever
@@ -86,6 +87,8 @@ class shard_member final : private replication::transport {
   // The links take it apart.
   void on_content(node_id, const frames::beat&) {}
   void on_content(node_id, const frames::gossip&) {}
+  void on_content(node_id, const frames::ask_closed&) {}
+  void on_content(node_id, const frames::closed&) {}
   /// Why a request of another node is not for this shard, here and now.
   result<void> admit(const entity_key& who);
   void answer(node_id to, std::uint64_t number, frames::outcome outcome);

@@ -107,6 +107,13 @@ void shard_replica::on_follower(replication::server_id leader) {
   around_.moved();
 }
 
+void shard_replica::on_configuration(const replication::configuration& members, log_index, bool) {
+  std::vector<std::uint64_t> voters;
+  for (const auto& server : members.servers)
+    if (server.role == replication::server_role::voter) voters.push_back(server.id);
+  around_.stamps.set_voters(shard_, std::move(voters));
+}
+
 void shard_replica::on_control_entry() {
   if (role_ != role::following) served_->seal();
 }

@@ -16,6 +16,7 @@
 #include "actors/runtime/cluster/cluster_status.hpp"
 #include "actors/runtime/cluster/interconnect.hpp"
 #include "actors/runtime/note.hpp"
+#include "actors/runtime/order/stamp_tracker.hpp"
 #include "actors/runtime/shards/shard.hpp"
 #include "actors/runtime/shards/shard_log.hpp"
 #include "protocols/schema/cluster/frames.hpp"
@@ -78,6 +79,7 @@ class shard_replica final : public shard_log, private replication::group_listene
     const note_handler& notes;
     flight_recorder& flight;
     shard_standing& standing;
+    stamp_tracker& stamps;
     /// Whether this shard serves here, or who leads, has changed.
     std::function<void()> moved;
     /// Sends to the shard's actor at another node.
@@ -94,6 +96,10 @@ class shard_replica final : public shard_log, private replication::group_listene
   /// `may_rest`: every node of the cluster understands what an idle group says to the others.
   void tick(bool may_rest);
   void receive(replication::message what);
+  /// Before each message that the group sends.
+  void publish_term() const {
+    if (group_) around_.stamps.set_term(shard_, group_->term());
+  }
   /// The leader took it; kept until its batch is taken in.
   void receive(frames::snapshot what);
   /// Its log was empty and comes from others: it serves nobody until somebody says that it is level.
@@ -179,7 +185,7 @@ class shard_replica final : public shard_log, private replication::group_listene
   void on_follower(replication::server_id leader) override;
   void on_control_entry() override;
   void on_log_truncated(storage::log_index) override {}
-  void on_configuration(const replication::configuration&, storage::log_index, bool) override {}
+  void on_configuration(const replication::configuration& members, storage::log_index, bool) override;
   void on_feed_failed(replication::server_id follower, const error& why) override;
   void on_failed(const error& why) override;
   void on_woken() override { around_.standing.resting.store(false, std::memory_order_relaxed); }

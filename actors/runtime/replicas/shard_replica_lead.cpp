@@ -24,6 +24,7 @@ bool shard_replica::knows_end() const {
 void shard_replica::serve_when_level() {
   if (!leads_ || failed_ || role_ != role::following || heir_.value > 0) return;
   if (!knows_end() && !mutated("served-before-level")) return;
+  around_.stamps.lead(shard_, group_->term());  // the read models that it waits for need the shard's closed time
   if (!facts_level_ && !mutated("served-before-facts-level")) return;
   leader_ = self_;
   role_ = role::serving;
@@ -46,6 +47,7 @@ error shard_replica::leadership_lost() {
 }
 
 void shard_replica::stop_serving(const error& why) {
+  around_.stamps.step_down(shard_);
   heir_ = {};
   refused_next_.reset();
   leader_ = {};

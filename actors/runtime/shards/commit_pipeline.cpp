@@ -13,8 +13,8 @@ commit_pipeline::open_batch::open_batch(const log_place& at)
       waiting{.written = {.index = at.index, .first_offset = at.first_offset, .data = {}}},
       term(at.term) {}
 
-commit_pipeline::commit_pipeline(shard_log& log, const limits& bounds, shard_metrics& measured)
-    : log_(log), bounds_(bounds), measured_(measured), committed_(log.committed()) {}
+commit_pipeline::commit_pipeline(shard_log& log, const limits& bounds, shard_metrics& measured, stamper stamp)
+    : log_(log), bounds_(bounds), measured_(measured), stamp_(std::move(stamp)), committed_(log.committed()) {}
 
 void commit_pipeline::resume() {
   BV_ASSERT(idle(), "what is under way belongs to an earlier tenure");
@@ -84,7 +84,8 @@ void commit_pipeline::seal(timestamp now) {
   measured_.batch_records.observe(builder.record_count());
   measured_.batch_bytes.observe(builder.size_bytes());
   const auto next_offset = builder.next_offset();
-  auto data = std::make_shared<const bytes>(std::move(builder).finish(term, now));
+  waiting.written.stamp = stamp_(now);
+  auto data = std::make_shared<const bytes>(std::move(builder).finish(term, waiting.written.stamp));
   waiting.written.last_offset = storage::event_offset{next_offset.value - 1};
   waiting.written.data = data;
   waiting.sealed_at = now;

@@ -56,7 +56,10 @@ struct pipelined_batch {
 /// Belongs to the shard's actor.
 class commit_pipeline {
  public:
-  commit_pipeline(shard_log& log, const limits& bounds, shard_metrics& measured);
+  /// Gives the stamp of a batch that is sealed at the given wall time.
+  using stamper = std::function<timestamp(timestamp)>;
+
+  commit_pipeline(shard_log& log, const limits& bounds, shard_metrics& measured, stamper stamp);
 
   /// Adds a record of `who` to the open batch and returns the batch's index. `record.previous` is filled in here.
   storage::log_index add(entity& who, storage::record_view record, std::span<const storage::event_view> events);
@@ -108,6 +111,7 @@ class commit_pipeline {
   shard_log& log_;
   const limits& bounds_;
   shard_metrics& measured_;
+  const stamper stamp_;
   storage::log_index committed_;
   std::deque<pipelined_batch> in_flight_;  ///< ascending, not without gaps
   std::optional<open_batch> open_;         ///< with a record at least

@@ -63,6 +63,9 @@ class shard_host {
 class commit_listener {
  public:
   virtual ~commit_listener() = default;
+  /// Returns the stamp of a new batch. on_committed() or on_write_failed() follows, unless the shard steps down.
+  virtual timestamp on_sealed(storage::shard_id, timestamp now) { return now; }
+  virtual void on_write_failed(storage::shard_id) {}
   virtual void on_committed(storage::shard_id shard, committed_batch batch) = 0;
   /// `end` is the offset of the last event that is known to be committed at the start, in a cluster.
   virtual void on_begun(storage::shard_id shard, storage::event_offset end) = 0;

@@ -75,6 +75,7 @@ void shard::tell_companion(entity& who) {
 void shard::on_failed(const error& why) {
   if (failed_) return;
   failed_ = why;
+  around_.committed.on_write_failed(id_);
   around_.notes({note_level::error, "shard " + std::to_string(id_.value) + " refuses writes: " + describe(why)});
   drop_uncommitted(why);  // what is on disk is recovered at the next view
   stop_if_idle();
@@ -123,6 +124,7 @@ result<void> shard::take_in(storage::log_index index, shared_bytes batch, taken_
   committed_batch written{.index = index, .first_offset = {}, .last_offset = {}, .data = batch, .kinds = {}};
   BV_ASSIGN(const auto head, storage::batch_reader::open(*batch));
   written.first_offset = head.first_offset();
+  written.stamp = head.written_at();
   written.last_offset = storage::event_offset{head.first_offset().value + head.event_count() - 1};
   BV_TRY(storage::for_each_update(id_, index, *batch, [&](const auto&, auto events, storage::entity_update one) {
     const auto tag = event_kinds::tag_of(one.entity.type());

@@ -4,11 +4,13 @@
 #include <optional>
 #include <utility>
 
+#include "actors/runtime/read_models/control.hpp"
 #include "protocols/edge/cluster_json.hpp"
 #include "protocols/edge/door/inspection.hpp"
 #include "protocols/edge/door/reading_room.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/edge/live/log_merge.hpp"
+#include "protocols/edge/read_models_json.hpp"
 #include "protocols/edge/rights/open_views.hpp"
 #include "protocols/schema/nearest.hpp"
 #include "protocols/schema/tombstone.hpp"
@@ -150,8 +152,9 @@ void door::query(const caller& who, const schema::query_contract& which, bytes p
   parts_->room->read<bytes>(
       who, parts_->as_level_as(wanted),
       [query = parts_->node.queries.at(number), parameters = std::move(parameters), who, keys = parts_->keys,
-       now = parts_->now] {
+       now = parts_->now, wanted] {
         runtime::asking from{{.principal = who.principal(), .source = who.source()}, now()};
+        from.accepts_stale = wanted == runtime::consistency::stale;
         if (keys) from.open = [&](std::string_view sealed) { return keys->open(sealed); };
         auto found = query->answer(parameters, from, who.tenant());
         return found && keys ? opened(query->contract().answer(), *found, *keys) : found;
@@ -174,6 +177,22 @@ void door::history(const caller& who, const entity_key& entity, std::uint64_t af
         },
         answer);
   });
+}
+
+result<std::string> door::read_models(const caller& who) const {
+  BV_TRY(entities().allow(who, element::cluster()));
+  const auto* const control = parts_->node.read_models;
+  return read_models_json(control ? control->list() : std::vector<runtime::projection_status>{});
+}
+
+void door::resume_read_model(const caller& who, std::string_view name, const runtime::event_position* skip,
+                             handler<void> answer) const {
+  if (auto allowed = entities().allow(who, element::read_model_resumption()); !allowed)
+    return answer(std::move(allowed));
+  if (!parts_->node.read_models)
+    return answer(failure(error_kind::not_found, "unknown_view", "this node has no read models"));
+  parts_->node.read_models->resume(name, skip ? std::optional(*skip) : std::nullopt,
+                                   {.principal = who.principal(), .source = who.source()}, std::move(answer));
 }
 
 result<std::string> door::cluster(const caller& who) const {

@@ -13,7 +13,9 @@
 
 namespace bv::runtime {
 class inspector;
-}
+class read_model_control;
+struct event_position;
+}  // namespace bv::runtime
 
 namespace bv::edge {
 
@@ -27,8 +29,9 @@ struct node_behind {
   std::vector<std::shared_ptr<const runtime::query_handler>> queries = {};
   std::function<runtime::cluster_status()> cluster = {};  ///< nothing in it if the node is alone
   std::string name = "node";
-  runtime::gossip* others = nullptr;           ///< null if the node is alone
-  const runtime::inspector* inside = nullptr;  ///< null: nobody can look into it
+  runtime::gossip* others = nullptr;                         ///< null if the node is alone
+  const runtime::inspector* inside = nullptr;                ///< null: nobody can look into it
+  const runtime::read_model_control* read_models = nullptr;  ///< null: there are none
 };
 
 struct door_options {
@@ -89,6 +92,11 @@ class door {
                runtime::consistency wanted, handler<std::vector<runtime::logged_event>> answer);
   /// As every protocol tells it: JSON.
   [[nodiscard]] result<std::string> cluster(const caller& who) const;
+  /// The state of this node's read models, as JSON.
+  [[nodiscard]] result<std::string> read_models(const caller& who) const;
+  /// As runtime::read_model_control::resume(); `skip` may be null.
+  void resume_read_model(const caller& who, std::string_view name, const runtime::event_position* skip,
+                         handler<void> answer) const;
 
   /// What he names he must be allowed to hear; who names nothing hears what he may. With a scope for his own only he hears
   /// the entity that has his id, or the one that he names if it is his.

@@ -134,7 +134,8 @@ result<std::shared_ptr<shown_page>> shown_page::read(const event_source& around,
                             event.entity,
                             event.at,
                             {},
-                            type && is_event_withheld(*contract, event.payload, event.at)});
+                            type && is_event_withheld(*contract, event.payload, event.at),
+                            event.stamp});
   }
   return made;
 }

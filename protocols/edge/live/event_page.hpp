@@ -71,6 +71,7 @@ struct shown_event {
   timestamp at;
   std::string envelope;  ///< JSON, made when somebody first wants it
   bool withheld = false;
+  timestamp stamp = {};  ///< as runtime::logged_event::stamp
 };
 
 /// Its entity, its type, and the empty topic, which all events have.

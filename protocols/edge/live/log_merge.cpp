@@ -35,7 +35,7 @@ result<void> log_merge::fill(std::uint16_t shard) {
       one.dry = true;
     } else if (event.offset > offset && filter_.wants(event)) {
       one.ready = true;
-      one.latest = std::max(one.latest, event.at);
+      one.latest = std::max(one.latest, event.stamp);
     } else {
       offset = std::max(offset, event.offset);
       ++one.index;

@@ -23,9 +23,8 @@ struct log_horizon {
 /// has no leader that can't be known, and `then` is called after a quarter of a second.
 void when_causes_are_here(const event_source& around, std::function<void()> then);
 
-/// Goes through the logs of all shards as through one, in the order of time, so that an effect
-/// does not come before its cause. A shard's own order always stays. Across shards the order is
-/// as exact as the clocks of the nodes that led them agree: on a node that is alone it is exact.
+/// Reads the logs of all shards as one, in the order of their stamps, so that an effect does not come before its cause.
+/// It does not wait for a closed time, so two readers may see independent events in different orders.
 class log_merge {
  public:
   /// Null: enough was read for now.
@@ -48,7 +47,7 @@ class log_merge {
   struct lane {
     std::shared_ptr<shown_page> page;
     std::size_t index = 0;
-    timestamp latest;    ///< a new leader's clock may be behind the last one's: a lane never goes back
+    timestamp latest;    ///< earlier versions stored a wall time that could step back
     bool ready = false;  ///< `index` is at an event that is wanted
     bool dry = false;
   };

@@ -106,7 +106,8 @@ std::vector<std::string> groups_of(const element& action) {
 }
 
 std::vector<element> vocabulary::actions() const {
-  std::vector all{element::cluster(), element::metrics(), element::key_making(), element::description()};
+  std::vector all{element::cluster(), element::metrics(), element::key_making(), element::description(),
+                  element::read_model_resumption()};
   for (const auto* of : aggregates) {
     all.insert(all.end(), {element::state_of(*of), element::events_of(*of), element::notices_of(*of)});
     for (const auto& command : of->commands())

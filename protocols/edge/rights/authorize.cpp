@@ -24,7 +24,8 @@ result<void> check_sender(const caller& who, const schema::aggregate_contract& o
 
 /// The node itself is the default tenant's.
 result<void> check_tenant(const caller& who, const element& what, const entity_key* entity) {
-  const bool of_node = what.is == element::deed::cluster || what.is == element::deed::metrics;
+  const bool of_node =
+      what.is == element::deed::cluster || what.is == element::deed::metrics || what.is == element::deed::resume;
   const auto whose = entity ? entity->tenant() : of_node ? entity_key::default_tenant : std::string_view(who.tenant());
   if (who.is().all_tenants || whose == who.tenant()) return {};
   return failure(error_kind::forbidden, "other_tenant",
@@ -39,7 +40,8 @@ error scope_missing(const caller& who, std::string_view scope) {
 }  // namespace
 
 std::string element::name() const {
-  constexpr const char* verbs[] = {"", "read", "listen", "notify", "", "cluster", "metrics", "makeKey", "schema"};
+  constexpr const char* verbs[] = {"",        "read",    "listen",  "notify", "",
+                                   "cluster", "metrics", "makeKey", "schema", "resumeReadModel"};
   if (asked) return "query." + asked->name();
   return (of ? of->name() : "node") + "." + (command ? command->name : verbs[static_cast<std::size_t>(is)]);
 }
@@ -59,6 +61,10 @@ error not_yours(const caller& who, std::string_view scope, std::string_view enti
 result<verdict> authorize(const caller& who, const element& what, const entity_key* entity) {
   BV_TRY(check_tenant(who, what, entity));
   if (what.command) BV_TRY(check_sender(who, *what.of, *what.command));
+  if (what.is == element::deed::resume && !who.is_operator())
+    return failure(error_kind::forbidden, "forbidden",
+                   "only an operator can resume a read model: a user with the role admin or, in auth mode dev, a user "
+                   "listed in [auth] operators");
   const auto whose = who.reach_of(what.scope);
   if (whose == reach::none) return failure(scope_missing(who, what.scope));
   if (whose == reach::own && what.everybodys()) return failure(not_yours(who, what.scope, "all that it shows"));

@@ -11,7 +11,7 @@ namespace bv::edge {
 
 /// What somebody may want of a node. It refers to its contract.
 struct element {
-  enum class deed : std::uint8_t { command, read, listen, notify, query, cluster, metrics, make_key, schema };
+  enum class deed : std::uint8_t { command, read, listen, notify, query, cluster, metrics, make_key, schema, resume };
 
   static element state_of(const schema::aggregate_contract& of) { return {deed::read, of.state_scope(), &of}; }
   static element events_of(const schema::aggregate_contract& of) { return {deed::listen, of.events_scope(), &of}; }
@@ -23,6 +23,7 @@ struct element {
     return {.is = deed::query, .scope = of.scope(), .asked = &of};
   }
   static element cluster() { return {deed::cluster, "cluster:read"}; }
+  static element read_model_resumption() { return {deed::resume, "cluster:manage"}; }
   static element metrics() { return {deed::metrics, "metrics:read"}; }
   static element key_making() { return {deed::make_key, "apikey:manage"}; }
   /// What GraphQL's introspection and gRPC's reflection tell.
@@ -38,7 +39,9 @@ struct element {
   [[nodiscard]] std::string name() const;
   /// The same only for the same element.
   [[nodiscard]] std::uintptr_t key() const;
-  [[nodiscard]] bool changes() const { return is == deed::command || is == deed::notify || is == deed::make_key; }
+  [[nodiscard]] bool changes() const {
+    return is == deed::command || is == deed::notify || is == deed::make_key || is == deed::resume;
+  }
   /// It shows what belongs to others.
   [[nodiscard]] bool everybodys() const { return asked && asked->everybodys(); }
 };

@@ -163,6 +163,25 @@ struct Gossip {
   said @0 :Data;
 }
 
+# Asks a node to stamp no more batches up to a time. See actors/runtime/order/closing_round.hpp.
+struct AskClosed {
+  timeNs @0 :Int64;
+  repeated @1 :Bool $Bv.doc("Respond at once, without waiting for batches in flight.");
+}
+
+struct ClosedShard {
+  shard @0 :UInt16;
+  term @1 :UInt64;
+  committed @2 :UInt64 $Bv.doc("Later batches of this term are stamped past the time.");
+  voters @3 :List(UInt64);
+}
+
+struct Closed {
+  timeNs @0 :Int64;
+  terms @1 :List(UInt64) $Bv.doc("Of the sender's replicas, by shard.");
+  leads @2 :List(ClosedShard);
+}
+
 struct Content {
   union {
     replication @0 :Replication.Body;
@@ -178,10 +197,13 @@ struct Content {
     end @10 :End;
     leadNotice @11 :LeadNotice;
     gossip @12 :Gossip;
+    askClosed @13 :AskClosed;
+    closed @14 :Closed;
   }
 }
 
 struct Frame {
   shard @0 :UInt16 $Bv.doc("0 if it is for the node, or for several.");
   content @1 :Content;
+  stampNs @2 :Int64 $Bv.doc("The sender's hybrid logical clock. 0 in frames that cause no batch, and from earlier versions.");
 }

@@ -6,3 +6,5 @@ schema_generated += custom_target('members.capnp', input: 'members.capnp', outpu
   command: contract_command, depends: capnpc_bv, depend_files: '../bv.capnp')
 schema_generated += custom_target('meanings.capnp', input: 'meanings.capnp', output: contract_outputs,
   command: contract_command, depends: capnpc_bv, depend_files: '../bv.capnp')
+schema_generated += custom_target('resumptions.capnp', input: 'resumptions.capnp', output: contract_outputs,
+  command: contract_command, depends: capnpc_bv, depend_files: '../bv.capnp')

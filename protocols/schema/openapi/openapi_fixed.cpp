@@ -160,6 +160,12 @@ std::string_view fixed_schemas() {
     },
     "required": ["items", "version"]
   },
+  "NodeReadModels": {"type": "object", "required": ["items"], "properties": {"items": {"type": "array", "items": {
+    "type": "object", "required": ["name", "state", "order", "lag"], "properties": {
+      "name": {"type": "string"}, "state": {"type": "string", "enum": ["running", "rebuilding", "stopped"]},
+      "order": {"type": "string", "enum": ["causal", "entity"]}, "lag": {"type": "integer"}, "error": {"type": "string"},
+      "event": {"type": "object", "required": ["entity", "version", "shard", "offset"], "properties": {
+        "entity": {"type": "string"}, "version": {"type": "integer"}, "shard": {"type": "integer"}, "offset": {"type": "integer"}}}}}}}},
   "Cluster": {
     "type": "object",
     "properties": {
@@ -208,6 +214,25 @@ std::string_view fixed_paths() {
     "operationId": "getCluster", "tags": ["node"], "summary": "Nodes and shards.",
     "responses": {
       "200": {"description": "What this node knows.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Cluster"}}}},
+      "default": {"$ref": "#/components/responses/Failed"}}}},
+  "/api/cluster/read-models": {"get": {
+    "operationId": "listNodeReadModels", "tags": ["node"], "summary": "The state of this node's read models.",
+    "responses": {
+      "200": {"description": "Sorted by name.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/NodeReadModels"}}}},
+      "default": {"$ref": "#/components/responses/Failed"}}}},
+  "/api/cluster/read-models/{name}/retry": {"post": {
+    "operationId": "retryNodeReadModel", "tags": ["node"], "summary": "Makes a stopped read model try again. For operators.",
+    "parameters": [{"name": "name", "in": "path", "required": true, "schema": {"type": "string"}}],
+    "responses": {
+      "202": {"description": "The request is stored, and each node will act on it.", "content": {"application/json": {"schema": {"type": "object"}}}},
+      "default": {"$ref": "#/components/responses/Failed"}}}},
+  "/api/cluster/read-models/{name}/skip/{shard}/{offset}": {"post": {
+    "operationId": "skipNodeReadModelEvent", "tags": ["node"], "summary": "Makes a read model skip the event at which it stopped. For operators.",
+    "parameters": [{"name": "name", "in": "path", "required": true, "schema": {"type": "string"}},
+      {"name": "shard", "in": "path", "required": true, "schema": {"type": "integer"}},
+      {"name": "offset", "in": "path", "required": true, "schema": {"type": "integer"}}],
+    "responses": {
+      "202": {"description": "The request is stored, and each node will act on it.", "content": {"application/json": {"schema": {"type": "object"}}}},
       "default": {"$ref": "#/components/responses/Failed"}}}},
   "/api/commands": {"post": {
     "operationId": "sendCommands", "tags": ["commands"], "summary": "Many commands at once, each with a result of its own.",

@@ -65,7 +65,7 @@ seat::seat(member_world& world, runtime::node_id who)
               .address = {},
               .feature_level = runtime::own_feature_level()},
              membership_, *wire_, clock_, notes_),
-      place_{who, links_, world.group, permits_} {}
+      place_{who, links_, world.group, permits_, stamps_} {}
 
 seat::~seat() = default;
 

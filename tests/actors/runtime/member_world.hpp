@@ -96,6 +96,7 @@ class seat final : public runtime::shard_host,
   runtime::membership membership_;
   runtime::shard_links links_;
   runtime::transfer_permits permits_;
+  runtime::stamp_tracker stamps_{1, true};
   const runtime::cluster_place place_;
   std::unique_ptr<runtime::shard_member> member_;
   std::unique_ptr<runtime::shard> shard_;

@@ -7,6 +7,7 @@
 #include "tools/cli/admin/ca_command.hpp"
 #include "tools/cli/admin/cluster_command.hpp"
 #include "tools/cli/admin/flight_command.hpp"
+#include "tools/cli/admin/read_models_command.hpp"
 #include "tools/cli/admin/reload_command.hpp"
 #include "tools/server/node/operations/flight_operation.hpp"
 
@@ -69,6 +70,27 @@ void add_question(CLI::App& admin, const std::shared_ptr<const node_place>& plac
     call.run = [=] {
       asked->node = *place;
       return command(*asked);
+    };
+  });
+}
+
+void add_read_models(CLI::App& admin, const std::shared_ptr<const node_place>& place, invocation& call) {
+  const auto options = std::make_shared<read_models_options>();
+  auto* list = admin.add_subcommand(
+      "read-models",
+      "List the read models of a node, or resume a stopped one. The list exits with 1 if one is stopped");
+  list->fallthrough()->require_subcommand(0, 1)->add_flag("--json", options->json, "One JSON object");
+  auto* retry = list->add_subcommand("retry", "Apply the failed event again, on all nodes");
+  auto* skip = list->add_subcommand("skip", "Skip the failed event, on all nodes and in later rebuilds");
+  for (auto* resume : {retry, skip}) resume->add_option("name", options->resume, "The read model")->required();
+  skip->add_option("shard", options->shard, "The shard of the failed event")->required();
+  skip->add_option("offset", options->offset, "The offset of the failed event")
+      ->required()
+      ->check(CLI::Range(std::int64_t{1}, INT64_MAX).description(""));
+  list->callback([options, place, &call] {
+    call.run = [options, place] {
+      options->node = *place;
+      return run_read_models_command(*options);
     };
   });
 }
@@ -187,6 +209,7 @@ void add_admin_commands(CLI::App& app, invocation& call) {
   const auto place = add_place(*admin, call.of);
   add_question(*admin, place, call, "reload", "Let a running node read its config again", run_reload_command);
   add_flight(*admin, place, call);
+  add_read_models(*admin, place, call);
   add_backups(*admin, place, call);
   add_cluster(*admin, place, call);
 }

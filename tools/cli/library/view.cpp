@@ -24,6 +24,7 @@ class view::projection final : public runtime::projection {
 
   std::string name() const override { return said_.name_; }
   std::uint32_t revision() const override { return said_.revision_.number; }
+  runtime::event_order order() const override { return said_.order_; }
   std::vector<runtime::event_interest> interests() const override {
     std::vector<runtime::event_interest> all;
     for (const auto& [type, note] : said_.by_type_) all.push_back({type});

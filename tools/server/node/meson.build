@@ -11,7 +11,7 @@ server_sources += files(
   'data_folder/exposure.cpp', 'data_folder/identity.cpp', 'data_folder/run_marker.cpp', 'data_folder/sample_data.cpp',
   'data_folder/stored_contracts.cpp',
   'operations/backup_operation.cpp', 'operations/cluster_operations.cpp', 'operations/config_reload.cpp',
-  'operations/flight_operation.cpp', 'operations/reload_operation.cpp',
+  'operations/flight_operation.cpp', 'operations/read_models_operation.cpp', 'operations/reload_operation.cpp',
   'telemetry/background_meter.cpp', 'telemetry/commit_meter.cpp', 'telemetry/flight_report.cpp',
   'telemetry/logging.cpp', 'telemetry/metrics.cpp', 'telemetry/metrics_page.cpp', 'telemetry/process_meter.cpp',
   'telemetry/readiness.cpp', 'telemetry/request_log.cpp',

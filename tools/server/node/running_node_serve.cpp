@@ -6,6 +6,7 @@
 #include "tools/server/node/operations/backup_operation.hpp"
 #include "tools/server/node/operations/cluster_operations.hpp"
 #include "tools/server/node/operations/flight_operation.hpp"
+#include "tools/server/node/operations/read_models_operation.hpp"
 #include "tools/server/node/operations/reload_operation.hpp"
 #include "tools/server/node/running_node_parts.hpp"
 #include "tools/server/node/telemetry/metrics.hpp"
@@ -27,8 +28,8 @@ std::vector<std::shared_ptr<const runtime::query_handler>> running_node::parts::
 
 result<void> running_node::parts::open_door() {
   edge::node_behind behind{
-      node->entities(), node->events(), contracts(),    queries(), [this] { return node->cluster(); },
-      config.node.id,   node->others(), &node->inside()};
+      node->entities(), node->events(), contracts(),     queries(),           [this] { return node->cluster(); },
+      config.node.id,   node->others(), &node->inside(), &node->read_models()};
   edge::door_options how{.guarded = {.operators = config.auth.operators,
                                      .in_flight_per_shard_max = config.runtime.in_flight_per_shard_max,
                                      .each = config.door}};
@@ -68,6 +69,7 @@ std::vector<std::unique_ptr<admin::operation>> running_node::parts::operations()
   all.push_back(make_backup_operation(store, config.node.data_dir, std::move(replicated), time));
   if (seat.links)
     for (auto& one : make_cluster_operations(*node)) all.push_back(std::move(one));
+  all.push_back(make_read_models_operation(node->read_models()));
   protocols->offer(all);
   return all;
 }

@@ -24,6 +24,7 @@ class faults_projection final : public runtime::projection {
  public:
   std::string name() const override { return "import_faults"; }
   std::uint32_t revision() const override { return 1; }
+  runtime::event_order order() const override { return runtime::event_order::per_entity; }
   std::vector<runtime::event_interest> interests() const override {
     using product_import::event;
     return {

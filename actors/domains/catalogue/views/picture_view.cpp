@@ -23,6 +23,7 @@ class picture_projection final : public runtime::projection {
  public:
   std::string name() const override { return std::string(picture_view_name); }
   std::uint32_t revision() const override { return 1; }
+  runtime::event_order order() const override { return runtime::event_order::per_entity; }
   std::vector<runtime::event_interest> interests() const override { return {{"picture"}}; }
 
   result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {

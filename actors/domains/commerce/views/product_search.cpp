@@ -126,6 +126,7 @@ class search_projection final : public runtime::projection {
  public:
   std::string name() const override { return "product_search"; }
   std::uint32_t revision() const override { return 5 + 100 * common::text_revision(); }
+  runtime::event_order order() const override { return runtime::event_order::per_entity; }
   std::vector<runtime::event_interest> interests() const override { return {{"product"}}; }
 
   result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {

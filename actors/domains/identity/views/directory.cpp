@@ -58,6 +58,7 @@ class directory_projection final : public runtime::projection {
  public:
   std::string name() const override { return "directory"; }
   std::uint32_t revision() const override { return 1; }
+  runtime::event_order order() const override { return runtime::event_order::per_entity; }
   std::vector<runtime::event_interest> interests() const override {
     return {runtime::interest_in<person::contract, person::enrolled, person::roles_set, person::suspended,
                                  person::resumed, person::erased>(),

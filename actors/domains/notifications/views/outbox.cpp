@@ -52,6 +52,7 @@ class outbox_projection final : public runtime::projection {
  public:
   std::string name() const override { return "outbox"; }
   std::uint32_t revision() const override { return 1; }
+  runtime::event_order order() const override { return runtime::event_order::per_entity; }
   std::vector<runtime::event_interest> interests() const override {
     return {runtime::interest_in<letter::contract, letter::written, letter::came_due, letter::attempted>()};
   }

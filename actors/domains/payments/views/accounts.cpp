@@ -25,6 +25,7 @@ class accounts_projection final : public runtime::projection {
  public:
   std::string name() const override { return std::string(accounts_name); }
   std::uint32_t revision() const override { return 2; }
+  runtime::event_order order() const override { return runtime::event_order::per_entity; }
   std::vector<runtime::event_interest> interests() const override {
     return {runtime::interest_in<account::contract, account::opened>(), {"limits"}};
   }

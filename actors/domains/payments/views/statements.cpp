@@ -60,6 +60,7 @@ class statements_projection final : public runtime::projection {
  public:
   std::string name() const override { return "statements"; }
   std::uint32_t revision() const override { return 1; }
+  runtime::event_order order() const override { return runtime::event_order::per_entity; }
   std::vector<runtime::event_interest> interests() const override {
     return {runtime::interest_in<account::contract, account::opened, account::sent, account::received>()};
   }

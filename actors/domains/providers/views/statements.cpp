@@ -40,6 +40,7 @@ class statements_projection final : public runtime::projection {
  public:
   std::string name() const override { return "provider_statements"; }
   std::uint32_t revision() const override { return 1; }
+  runtime::event_order order() const override { return runtime::event_order::per_entity; }
   std::vector<runtime::event_interest> interests() const override {
     return {{"reconciliation"}, runtime::interest_in<commerce::payment::contract, commerce::payment::captured>()};
   }

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/log/projection_runner.hpp"
+#include "actors/runtime/read_models/projection_runner.hpp"
 #include "sim/world/actor_turns.hpp"
 
 using namespace bv;

@@ -1,6 +1,6 @@
 // covers: actors/runtime/node/committed_log.cpp
-// covers: actors/runtime/log/projection_runner.cpp
-// covers: actors/runtime/log/projection_track.cpp
+// covers: actors/runtime/read_models/projection_runner.cpp
+// covers: actors/runtime/read_models/projection_track.cpp
 // covers: actors/runtime/node/router.cpp actors/runtime/node/node_spawn.cpp
 // covers: actors/runtime/log/served_projection.cpp
 // covers: actors/runtime/log/subscription_runner.cpp
@@ -257,7 +257,7 @@ TEST_CASE("node: a start passes over few events again, however many there were t
   const auto table = store->tables->open("idle.0");
   REQUIRE(table.has_value());
   int passed = 0;
-  REQUIRE((*table)->scan("", "", false,
+  REQUIRE((*table)->scan("", bytes(1, '\0') + "cursor0", false,
                          [&](bytes_view, bytes_view value) { return passed += std::stoi(bytes(value)), true; }));
   CHECK(passed > commands - 10'000);
 }

@@ -48,9 +48,7 @@ class lua_query final : public runtime::query_handler {
     BV_ASSIGN(const auto asked, schema::to_json(contract().parameters(), parameters));
     BV_TRY(schema::to_message(contract().parameters(), asked));  // not every wire has checked the limits
     const auto status = table_->status();
-    if (!status.failed.empty())
-      return failure(error_kind::conflict, "view_stopped",
-                     "the read model " + of_->name + " has stopped, until its script is corrected: " + status.failed);
+    if (!from.accepts_stale) BV_TRY(check_running(status));
     view_rows rows{.type = *of_->row, .tenant = tenant, .asked = table_.get()};
     bytes found;
     const auto done = of_->functions->run([&](lua_State* in) {

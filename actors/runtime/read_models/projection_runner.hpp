@@ -9,15 +9,17 @@
 #include "actors/runtime/flight_recorder.hpp"
 #include "actors/runtime/limits.hpp"
 #include "actors/runtime/log/log_waker.hpp"
-#include "actors/runtime/log/projection_track.hpp"
 #include "actors/runtime/log/served_projection.hpp"
 #include "actors/runtime/log/yielding_actor.hpp"
 #include "actors/runtime/note.hpp"
+#include "actors/runtime/order/stamp_tracker.hpp"
+#include "actors/runtime/read_models/projection_track.hpp"
+#include "actors/runtime/read_models/resumptions.hpp"
 
 namespace bv::runtime {
 
 /// Keeps one projection up to date, and rebuilds it beside the served table when its revision has changed
-/// or an operator asks. The rebuilt table is served from the moment that it has caught up; until then the
+/// or its table is not in causal order. The rebuilt table is served from the moment that it has caught up; until then the
 /// old one is kept up to date too, unless the rules that filled it are gone with their revision.
 ///
 /// Tables are called `NAME.GENERATION`; the table `projections` says which generation is served, and by which revision
@@ -27,7 +29,10 @@ class projection_runner final : public yielding_actor {
   struct environment {
     const limits& bounds;
     storage::table_store& tables;
-    event_log& log;
+    page_cache& pages;
+    stamp_tracker& stamps;
+    /// Asks for a time to be closed; `urgent` if a request is waiting.
+    std::function<void(timestamp, bool urgent)> close;
     const note_handler& notes;
     flight_recorder& flight;
   };
@@ -35,7 +40,10 @@ class projection_runner final : public yielding_actor {
                     std::shared_ptr<served_projection> served, environment around);
   caf::behavior make_behavior() override;
   /// The waker holds a reference to this actor: let go of it.
-  void on_exit() override { waker_.reset(); }
+  void on_exit() override {
+    waker_.reset();
+    closing_.reset();
+  }
 
  private:
   static constexpr duration after_stumbling = std::chrono::seconds{1};
@@ -45,6 +53,12 @@ class projection_runner final : public yielding_actor {
   result<void> switch_over();
   result<void> save_catalogue();
   void step();
+  result<projection_track::outcome> advance();
+  result<std::unique_ptr<projection_track>> open_track(std::uint64_t generation);
+  result<void> apply(const logged_event& event, projection_rows& rows) const;
+  bool skips(const logged_event& event);
+  bool resumed();
+  void wait_until_closed(timestamp time);
   void fail(const error& why);
   void stumble(const error& why);
   void publish();
@@ -52,10 +66,13 @@ class projection_runner final : public yielding_actor {
   [[nodiscard]] std::string table_name(std::uint64_t generation) const;
 
   std::shared_ptr<const projection> rules_;
-  const std::vector<event_interest> wanted_;
   const limits& bounds_;
   storage::table_store& tables_;
   event_log& log_;
+  page_cache& pages_;
+  stamp_tracker& stamps_;
+  const std::function<void(timestamp, bool)> close_;
+  resumptions::reader resumptions_;
   std::shared_ptr<served_projection> served_;
   const note_handler& notes_;
   flight_recorder& flight_;
@@ -63,10 +80,15 @@ class projection_runner final : public yielding_actor {
   std::uint64_t generation_ = 0;
   std::uint32_t served_revision_ = 0;
   std::unique_ptr<projection_track> serving_, building_;
+  log_cursor build_target_;         ///< the end of the log when the rebuild began
+  bool misorder_expected_ = false;  ///< a version without stamps wrote the table, or was connected
   std::string failed_;
+  std::optional<failed_event> stopped_at_;
   std::string stumbled_;  ///< why the last page could not be read
   bool retries_ = false;
-  std::vector<std::function<void()>> waiting_;
+  /// Oldest first: the end of the log when a tell_when_level came, and its callback.
+  std::deque<std::pair<log_cursor, std::function<void()>>> waiting_;
+  stamp_tracker::wait_handle closing_;
   std::optional<log_waker> waker_;
 };
 

@@ -1,0 +1,219 @@
+#include "actors/runtime/read_models/projection_runner.hpp"
+
+#include <cstdio>
+#include <utility>
+
+#include "actors/runtime/mail_back.hpp"
+#include "actors/runtime/user_code.hpp"
+#include "storage/journal.hpp"
+
+namespace bv::runtime {
+
+projection_runner::projection_runner(caf::actor_config& config, std::shared_ptr<const projection> rules,
+                                     std::shared_ptr<served_projection> served, environment around)
+    : yielding_actor(config),
+      rules_(std::move(rules)),
+      bounds_(around.bounds),
+      tables_(around.tables),
+      log_(around.pages.log()),
+      pages_(around.pages),
+      stamps_(around.stamps),
+      close_(std::move(around.close)),
+      resumptions_(log_, rules_->name()),
+      served_(std::move(served)),
+      notes_(around.notes),
+      flight_(around.flight) {}
+
+caf::behavior projection_runner::make_behavior() {
+  if (auto opened = open_tables(); !opened) fail(opened.error());
+  waker_.emplace(log_, caf::actor_cast<caf::actor>(this), rules_->interests(), bounds_.projection_rest,
+                 [this] { step(); });
+  return {
+      [](const run_action& mail) { mail.action(); },
+      [this](rebuild_projection) {
+        if (auto begun = rebuild(); !begun) return fail(begun.error());
+        step();
+      },
+      [this](tell_when_level& mail) {
+        waiting_.emplace_back(ends_of(log_), std::move(mail.level));
+        step();
+        if (!failed_.empty()) tell_level();
+      },
+  };
+}
+
+std::string projection_runner::table_name(std::uint64_t generation) const {
+  return rules_->name() + "." + std::to_string(generation);
+}
+
+result<std::unique_ptr<projection_track>> projection_runner::open_track(std::uint64_t generation) {
+  return projection_track::open(tables_, table_name(generation),
+                                {*rules_, pages_, stamps_.clock(), std::bind_front(&projection_runner::apply, this),
+                                 std::bind_front(&projection_runner::skips, this)});
+}
+
+result<void> projection_runner::apply(const logged_event& event, projection_rows& rows) const {
+  const auto name = [&] {
+    return "read model " + rules_->name() + " at event " + std::to_string(event.version) + " of " + event.entity.text();
+  };
+  return run_user_code(name, [&] { return rules_->apply(event, rows); });
+}
+
+bool projection_runner::skips(const logged_event& event) {
+  const event_position position{event.shard, event.offset};
+  if (!resumptions_.read() || !resumptions_.skips(position)) return false;
+  notes_({note_level::warning, "the read model " + rules_->name() + " skips the event at " + to_text(position) +
+                                   ", as an operator requested"});
+  return true;
+}
+
+/// Whether an operator has asked to try again since the read model stopped.
+bool projection_runner::resumed() {
+  if (!resumptions_.read().value_or(false)) return false;
+  failed_.clear();
+  stopped_at_.reset();
+  return true;
+}
+
+result<void> projection_runner::open_tables() {
+  BV_ASSIGN(catalogue_, tables_.open("projections"));
+  BV_ASSIGN(const auto row, catalogue_->get(rules_->name()));
+  if (row) {
+    unsigned long long generation = 0;
+    unsigned revision = 0;
+    if (std::sscanf(row->c_str(), "%llu %u", &generation, &revision) != 2)
+      return failure(error_kind::internal, "catalogue_corrupt", "the table of projections can't be read",
+                     rules_->name());
+    generation_ = generation;
+    served_revision_ = revision;
+  } else {
+    served_revision_ = rules_->revision();
+    BV_TRY(save_catalogue());
+  }
+  // A rebuild that a restart cut short begins anew: its table was never served.
+  BV_ASSIGN(const auto names, tables_.names());
+  for (const auto& name : names)
+    if (name.starts_with(rules_->name() + ".") && name != table_name(generation_)) BV_TRY(tables_.drop(name));
+  BV_ASSIGN(serving_, open_track(generation_));
+  misorder_expected_ = serving_->misordered();
+  served_->serve(serving_->table());
+  if (served_revision_ != rules_->revision()) BV_TRY(rebuild());
+  publish();
+  return {};
+}
+
+result<void> projection_runner::save_catalogue() {
+  std::vector<storage::table_write> changes;
+  changes.push_back({rules_->name(), std::to_string(generation_) + " " + std::to_string(served_revision_)});
+  return catalogue_->write(std::move(changes));
+}
+
+result<void> projection_runner::rebuild() {
+  if (building_) return {};
+  failed_.clear();
+  stopped_at_.reset();
+  notes_({note_level::info, "the read model " + rules_->name() + " is rebuilt from the first event"});
+  BV_ASSIGN(building_, open_track(generation_ + 1));
+  build_target_ = ends_of(log_);
+  return {};
+}
+
+result<void> projection_runner::switch_over() {
+  const auto old = serving_->table_name();
+  serving_ = std::move(building_);
+  ++generation_;
+  served_revision_ = rules_->revision();
+  BV_TRY(save_catalogue());
+  served_->serve(serving_->table());
+  notes_({note_level::info, "the read model " + rules_->name() + " is rebuilt and served"});
+  return tables_.drop(old);
+}
+
+/// The log of a node of a cluster is repaired, so it is tried again.
+void projection_runner::stumble(const error& why) {
+  if (!storage::is_corruption(why)) return fail(why);
+  if (stumbled_ != describe(why))
+    notes_({note_level::error,
+            "the read model " + rules_->name() + " can't read the log, and tries again: " + describe(why)});
+  stumbled_ = describe(why);
+  publish();
+  if (std::exchange(retries_, true)) return;
+  caf::delayed_anon_send(caf::actor_cast<caf::actor>(this), after_stumbling, run_action{[this] {
+                           retries_ = false;
+                           step();
+                         }});
+}
+
+result<projection_track::outcome> projection_runner::advance() {
+  if (!serving_) BV_TRY(open_tables());
+  const auto closed = stamps_.closed();
+  misorder_expected_ = misorder_expected_ || closed == end_of_time;
+  projection_track::outcome served;
+  if (served_revision_ == rules_->revision()) {
+    BV_ASSIGN(served, serving_->advance(closed, bounds_.log_page_size_bytes_max));
+  }
+  if (serving_->misordered() && closed != end_of_time && !building_) {
+    notes_({misorder_expected_ ? note_level::info : note_level::error,
+            "the read model " + rules_->name() + " was not computed in causal order"});
+    BV_TRY(rebuild());
+  }
+  if (!building_) return served;
+  BV_ASSIGN(auto built, building_->advance(closed, bounds_.log_page_size_bytes_max));
+  if (!built.more && !built.failed && building_->has_reached(build_target_)) BV_TRY(switch_over());
+  built.more = built.more || served.more;
+  built.waits_for = std::max(built.waits_for, served.waits_for);
+  return built;
+}
+
+void projection_runner::step() {
+  if (!failed_.empty() && !resumed()) return;
+  const auto began = flight_.now();
+  const auto advanced = advance();
+  if (!advanced) return stumble(advanced.error());
+  if (advanced->failed) {
+    stopped_at_ = advanced->failed->first;
+    return fail(advanced->failed->second);
+  }
+  flight_.note(flight_kind::read_model, began, flight_.now(), [&] { return flight_subject{{}, rules_->name()}; });
+  stumbled_.clear();
+  publish();
+  tell_level();
+  if (advanced->waits_for) wait_until_closed(*advanced->waits_for);
+  if (!advanced->more) return;
+  give_way();
+  waker_->again();
+}
+
+void projection_runner::wait_until_closed(timestamp time) {
+  const bool urgent = !waiting_.empty();
+  closing_ = stamps_.when_closed(time, urgent ? mail_back(*this, [this] { step(); }) : waker_->callback());
+  close_(time, urgent);
+}
+
+void projection_runner::fail(const error& why) {
+  failed_ = describe(why);
+  auto message = "the read model " + rules_->name() + " has stopped";
+  if (stopped_at_)
+    message += " at event " + std::to_string(stopped_at_->version) + " of " + stopped_at_->entity + " (" +
+               to_text(stopped_at_->position) + ")";
+  notes_({note_level::error, message + ": " + failed_ + "; see `bv admin read-models`"});
+  publish();
+  tell_level();
+}
+
+void projection_runner::tell_level() {
+  const bool frozen = !failed_.empty() || served_revision_ != rules_->revision();
+  for (; !waiting_.empty() && (frozen || serving_->has_reached(waiting_.front().first)); waiting_.pop_front())
+    waiting_.front().second();
+}
+
+void projection_runner::publish() {
+  served_->publish({.through = serving_ ? serving_->through() : 0,
+                    .rebuilding = building_ != nullptr,
+                    .rebuilt = building_ ? building_->through() : 0,
+                    .failed = failed_.empty() ? stumbled_ : failed_,
+                    .stopped_at = stopped_at_,
+                    .order = rules_->order()});
+}
+
+}  // namespace bv::runtime

@@ -1,0 +1,143 @@
+#include "actors/runtime/read_models/projection_track.hpp"
+
+#include <algorithm>
+#include <map>
+#include <sstream>
+#include <utility>
+
+#include "base/mutation.hpp"
+#include "storage/cached_table.hpp"
+
+namespace bv::runtime {
+namespace {
+
+/// Keys that start with a zero byte are the runtime's.
+bytes cursor_key(storage::shard_id shard) { return bytes(1, '\0') + "cursor/" + std::to_string(shard.value); }
+/// "STAMP SHARD EVENTS": the table has that many events in causal order, and this is their greatest order_key. A version
+/// that does not keep the order does not update the row, so the number then differs from the cursors.
+bytes order_row_key() { return bytes(1, '\0') + "order"; }
+
+/// The rows as they will be once the page is written.
+class page_rows final : public projection_rows {
+ public:
+  explicit page_rows(const storage::table& written) : written_(written) {}
+
+  result<std::optional<bytes>> get(bytes_view key) const override {
+    if (const auto changed = changes_.find(key); changed != changes_.end()) return changed->second;
+    return written_.get(key);
+  }
+  void put(bytes key, bytes value) override { changes_.insert_or_assign(std::move(key), std::move(value)); }
+  void remove(bytes key) override { changes_.insert_or_assign(std::move(key), std::nullopt); }
+
+  void clear() { changes_.clear(); }
+  std::vector<storage::table_write> take() {
+    std::vector<storage::table_write> all;
+    all.reserve(changes_.size() + 1);
+    for (auto& [key, value] : changes_) all.push_back({key, std::move(value)});
+    return all;
+  }
+
+ private:
+  const storage::table& written_;
+  std::map<bytes, std::optional<bytes>, std::less<>> changes_;
+};
+
+}  // namespace
+
+projection_track::projection_track(std::string name, std::shared_ptr<storage::table> table, environment around)
+    : name_(std::move(name)),
+      table_(std::move(table)),
+      around_(std::move(around)),
+      causal_(around_.rules.order() == event_order::causal),
+      merge_(around_.pages, around_.clock, around_.rules.interests()) {}
+
+result<std::unique_ptr<projection_track>> projection_track::open(storage::table_store& tables, std::string table_name,
+                                                                 environment around) {
+  BV_ASSIGN(auto stored, tables.open(table_name));
+  auto track = std::unique_ptr<projection_track>(new projection_track(
+      std::move(table_name), storage::make_cached_table(std::move(stored), cache_size_bytes_max), std::move(around)));
+  BV_TRY(track->load());
+  return track;
+}
+
+result<void> projection_track::load() {
+  for (std::uint16_t i = 0; i < around_.pages.log().shard_count(); ++i) {
+    BV_ASSIGN(const auto cursor, table_->get(cursor_key(storage::shard_id{i})));
+    cursors_.offsets.emplace_back(cursor ? std::stoull(*cursor) : 0);
+  }
+  written_ = cursors_;
+  merge_.seek(cursors_);
+  BV_ASSIGN(const auto order, table_->get(order_row_key()));
+  std::uint64_t ordered_events = 0;
+  if (order) std::istringstream(*order) >> greatest_.first.ns >> greatest_.second >> ordered_events;
+  misordered_ = ordered_events != through();
+  return {};
+}
+
+bool projection_track::has_reached(const log_cursor& target) const {
+  return std::ranges::equal(cursors_.offsets, target.offsets, std::greater_equal{});
+}
+
+result<projection_track::outcome> projection_track::advance(timestamp closed, std::size_t page_size_bytes_max) {
+  auto applied =
+      merge_.next(causal_ ? closed : end_of_time, page_size_bytes_max).and_then([this](stamp_merge::step step) {
+        return apply(std::move(step));
+      });
+  if (merge_.cursor() != cursors_ || !applied) merge_.seek(cursors_);
+  return applied;
+}
+
+result<projection_track::outcome> projection_track::apply(stamp_merge::step step) {
+  outcome applied{step.more, step.waits_for};
+  auto cursors = merge_.cursor();
+  page_rows rows(*table_);
+  for (auto next = step.events.begin(); next != step.events.end();) {
+    const auto& event = **next;
+    const auto done = around_.apply(event, rows);
+    if (done) {
+      ++next;
+      continue;
+    }
+    // The event may have changed rows before it failed, so the step ends here and the events before it are applied again.
+    const bool skipped = around_.skips(event);
+    applied = {.more = skipped};
+    if (!skipped)
+      applied.failed.emplace(failed_event{{event.shard, event.offset}, event.entity.text(), event.version},
+                             done.error());
+    for (const auto* const left : std::span(skipped ? next + 1 : next, step.events.end())) {
+      auto& cursor = cursors.offsets[left->shard.value];
+      cursor.value = std::min(cursor.value, left->offset.value - 1);
+    }
+    step.events.erase(next, step.events.end());
+    next = step.events.begin();
+    rows.clear();
+  }
+  for (const auto* const event : step.events) check_order(*event);
+  if (mutated("projection-cursor-ahead")) cursors = ends_of(around_.pages.log());
+  BV_TRY(write(rows.take(), cursors));
+  cursors_ = std::move(cursors);
+  return applied;
+}
+
+/// Within one shard a smaller stamp is in order: versions without stamps stored a wall time that could step back.
+void projection_track::check_order(const logged_event& event) {
+  const auto key = merge_.key_of(event);
+  if (key < greatest_ && key.second != greatest_.second && key.first != timestamp{}) misordered_ = true;
+  greatest_ = std::max(greatest_, key);
+}
+
+result<void> projection_track::write(std::vector<storage::table_write> changes, const log_cursor& cursors) {
+  // Cursors alone are worth a write once in a while only: after a restart a few events are skipped again.
+  if (changes.empty() && total_of(cursors) - total_of(written_) < unwritten_events_max) return {};
+  for (std::uint16_t i = 0; i < around_.pages.log().shard_count(); ++i)
+    if (const auto at = cursors.offsets[i]; at != written_.offsets[i])
+      changes.push_back({cursor_key(storage::shard_id{i}), std::to_string(at.value)});
+  if (causal_ && !misordered_)
+    changes.push_back({order_row_key(), std::to_string(greatest_.first.ns) + " " + std::to_string(greatest_.second) +
+                                            " " + std::to_string(total_of(cursors))});
+  BV_TRY(table_->write(std::move(changes)));
+  written_ = cursors;
+  return {};
+}
+
+}  // namespace bv::runtime

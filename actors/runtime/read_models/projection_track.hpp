@@ -1,0 +1,71 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "actors/runtime/read_models/stamp_merge.hpp"
+#include "storage/table.hpp"
+
+namespace bv::runtime {
+
+/// One table being computed from the log: the rows, and how far each shard was read. Belongs to one actor.
+class projection_track {
+ public:
+  struct environment {
+    const projection& rules;
+    page_cache& pages;
+    const hybrid_clock& clock;
+    /// Applies an event with `rules`; does not throw.
+    std::function<result<void>(const logged_event&, projection_rows&)> apply;
+    /// Whether an event that could not be applied is to be skipped.
+    std::function<bool(const logged_event&)> skips;
+  };
+
+  struct outcome {
+    bool more = false;                   ///< advance() should be called again at once
+    std::optional<timestamp> waits_for;  ///< the time that has to be closed before the next event
+    /// The table has every event before this one, and nothing of this one.
+    std::optional<std::pair<failed_event, error>> failed;
+  };
+
+  static result<std::unique_ptr<projection_track>> open(storage::table_store& tables, std::string table_name,
+                                                        environment around);
+
+  /// Applies about a page of the events stamped up to `closed`, and writes rows and cursors atomically.
+  result<outcome> advance(timestamp closed, std::size_t page_size_bytes_max);
+
+  [[nodiscard]] const std::shared_ptr<storage::table>& table() const { return table_; }
+  [[nodiscard]] const std::string& table_name() const { return name_; }
+  /// Offsets of all shards together.
+  [[nodiscard]] std::uint64_t through() const { return total_of(cursors_); }
+  [[nodiscard]] bool has_reached(const log_cursor& target) const;
+  /// The read model needs causal order, and the table was computed in another: by a version without stamps, or while
+  /// such a version was in the cluster.
+  [[nodiscard]] bool misordered() const { return causal_ && misordered_; }
+
+ private:
+  /// Events of all shards that may have been passed over since the cursors were last written: a start reads them again.
+  static constexpr std::uint64_t unwritten_events_max = 10'000;
+  static constexpr std::size_t cache_size_bytes_max = std::size_t{8} << 20;
+
+  projection_track(std::string name, std::shared_ptr<storage::table> table, environment around);
+
+  result<void> load();
+  result<outcome> apply(stamp_merge::step step);
+  void check_order(const logged_event& event);
+  result<void> write(std::vector<storage::table_write> changes, const log_cursor& cursors);
+
+  std::string name_;
+  std::shared_ptr<storage::table> table_;
+  const environment around_;
+  const bool causal_;
+  stamp_merge merge_;
+  log_cursor cursors_;
+  log_cursor written_;  ///< what the table says
+  order_key greatest_;  ///< of the applied events
+  bool misordered_ = false;
+};
+
+}  // namespace bv::runtime

@@ -1,0 +1,114 @@
+// covers: actors/runtime/read_models/control.cpp
+// covers: actors/runtime/read_models/page_cache.cpp
+// covers: actors/runtime/read_models/resumptions.cpp
+// covers: protocols/schema/cluster/resumptions.capnp
+#include "actors/runtime/read_models/control.hpp"
+#include "actors/runtime/read_models/page_cache.hpp"
+#include "actors/runtime/shard_of.hpp"
+#include "tests/actors/runtime/node_world.hpp"
+#include "tests/actors/runtime/sequence_view.hpp"
+
+namespace bv::test {
+namespace {
+
+void add_in_turn(node_world& world, int first, int last) {
+  for (int i = first; i <= last; ++i) REQUIRE(world.add("c" + std::to_string(i), i).value().has_value());
+}
+
+std::string resume_view(node_world& world, std::string_view name, std::optional<runtime::event_position> skip = {}) {
+  std::string code;
+  world.node->read_models().resume(name, skip, {.source = runtime::origin::node},
+                                   [&](const result<void>& stored) { code = stored ? "ok" : stored.error().code; });
+  world.run();
+  world.advance(std::chrono::seconds{1});
+  return code;
+}
+
+TEST_CASE("read model: the order survives a restart with a clock that was set back") {
+  storage::memory_disk disk(4);
+  {
+    node_world world(disk);
+    world.start({}, {});
+    world.advance(std::chrono::hours{1});
+    add_in_turn(world, 1, 5);
+  }
+  node_world world(disk);
+  world.start({std::make_shared<sequence_view>()}, {});
+  add_in_turn(world, 6, 9);
+  world.node->rebuild("sequence");
+  world.run();
+  CHECK(sequence_of(*world.node) == " 1 2 3 4 5 6 7 8 9");
+}
+
+TEST_CASE("read model: a table that was not kept in causal order is rebuilt, once") {
+  storage::memory_disk disk(4);
+  const auto run_with = [&](runtime::event_order order, int amount) {
+    node_world world(disk);
+    world.start({std::make_shared<sequence_view>(order)}, {});
+    add_in_turn(world, amount, amount);
+    REQUIRE(world.store.derived->flush());
+    return world.store.tables->open("projections").value()->get("sequence").value().value();
+  };
+  CHECK(run_with(runtime::event_order::causal, 1) == "0 1");
+  CHECK(run_with(runtime::event_order::per_entity, 2) == "0 1");
+  CHECK(run_with(runtime::event_order::causal, 3) == "1 1");
+  CHECK(run_with(runtime::event_order::causal, 4) == "1 1");
+}
+
+TEST_CASE("read model: an exception stops it alone, just before the event, until an operator resumes it") {
+  storage::memory_disk disk(4);
+  node_world world(disk);
+  world.projections_rest = std::chrono::milliseconds{5};  // all events come in one step
+  const auto view = std::make_shared<sequence_view>();
+  view->throws_at = 4;
+  world.start({view, std::make_shared<sums>()}, {});
+  add_in_turn(world, 1, 7);
+  world.advance(std::chrono::seconds{1});
+
+  const auto status = world.node->projection_of("sequence")->status();
+  REQUIRE(status.stopped_at);
+  CHECK(status.stopped_at->entity == "default/counter/c4");
+  CHECK(status.failed.find("planted fault") != std::string::npos);
+  CHECK(world.row("c7") == "7");
+  CHECK(resume_view(world, "sums") == "view_not_stopped");
+  CHECK(resume_view(world, "nothing") == "unknown_view");
+  CHECK(resume_view(world, "sequence", runtime::event_position{{}, storage::event_offset{99}}) == "view_not_stopped");
+  CHECK(resume_view(world, "sequence") == "ok");
+  CHECK(sequence_of(*world.node) == " 1 2 3");
+
+  SUBCASE("by a retry after the cause is gone") {
+    view->throws_at = -1;
+    CHECK(resume_view(world, "sequence") == "ok");
+  }
+  SUBCASE("by a skip, which holds in rebuilds while the event fails") {
+    CHECK(resume_view(world, "sequence", status.stopped_at->position) == "ok");
+    for (const int throws_at : {4, -1}) {
+      CHECK(sequence_of(*world.node) == " 1 2 3 5 6 7");
+      view->throws_at = throws_at;
+      world.node->rebuild("sequence");
+      world.run();
+    }
+  }
+  CHECK(sequence_of(*world.node) == " 1 2 3 4 5 6 7");
+  CHECK(check_running(world.node->projection_of("sequence")->status()));
+}
+
+TEST_CASE("page cache: read models at the end of the log share one parsed page") {
+  storage::memory_disk disk(4);
+  node_world world(disk);
+  world.start({}, {});
+  for (int i = 0; i < 3; ++i) world.add("a", 1);
+  const std::vector<std::shared_ptr<const runtime::projection>> read_models{std::make_shared<sums>()};
+  runtime::page_cache cache(world.node->events(), read_models);
+  const auto read = [&](std::uint64_t after) {
+    return cache.read(runtime::shard_of(counter_key("a"), 4), storage::event_offset{after}, 4096, {}).value();
+  };
+  const auto page = read(1);
+  CHECK(page->events.size() == 2);
+  CHECK(read(0)->events.size() == 3);
+  CHECK(read(1) == page);
+  CHECK(read(2) == page);
+}
+
+}  // namespace
+}  // namespace bv::test

@@ -1,10 +1,11 @@
-// The rules of an aggregate: three pure functions in the namespace of its contract.
+// The handlers of an aggregate: three pure functions in the namespace of its contract.
 //
 //     bv::decision<event> decide(const state&, const command&, const bv::context&);
 //     void evolve(state&, const event&);
 //     std::optional<bv::wake_up_at<command>> wake_up(const state&);  // if the contract has a $Bv.timer
 //
-// They run on many threads, and again whenever a state is computed from its events: no clock, no files, no globals.
+// Handlers run on many threads, and run again when state is rebuilt from events. They must not use clocks, files or
+// global variables.
 #pragma once
 
 #include <bitvelocity/parts.hpp>
@@ -20,20 +21,20 @@
 
 namespace bv {
 
-/// What has happened, or why not: `return rejected("code", "why")`, with a code of the contract.
+/// The events to append, or a rejection: `return rejected("code", "reason")`, with a code declared in the contract.
 template <class Event>
 using decision = result<std::vector<Event>>;
 
-/// All that a decision may know besides state and command: `now`, `self`, `version`, `principal`, `random`.
+/// The inputs of `decide` other than state and command: `now`, `self`, `version`, `principal`, `random`.
 using runtime::context;
 
-/// `{at, command}`: the entity is sent that command then or later, also after a restart.
+/// A durable timer, `{at, command}`. The entity receives the command at or after that time, even after a restart.
 using runtime::wake_up_at;
 
-/// `for_now(rejected(…))`: time or others may change it, so the same command id is decided anew.
+/// `for_now(rejected(…))` marks a rejection as temporary: a retry with the same command ID is evaluated again.
 using runtime::for_now;
 
-/// Makes one of the functions above. Call it below them, in their file.
+/// Builds an aggregate from the handlers. Call it after their definitions, in the same file.
 template <class Contract>
 aggregate make_aggregate() {
   return std::make_unique<runtime::typed_aggregate<Contract>>();

@@ -1,4 +1,4 @@
-// What must hold whatever happens. The simulator shows it every committed event of every run.
+// Invariants: conditions that must hold under any fault. The simulator checks them against every committed event.
 //
 //     struct sold_once {
 //       std::set<std::string> sold;
@@ -23,17 +23,17 @@ namespace sim {
 struct playbook;
 }
 
-/// What is wrong, in a sentence; nothing if all is well.
+/// A sentence that describes the violation, or `std::nullopt` if there is none.
 using complaint = std::optional<std::string>;
 
-/// One thing that must hold of each entity of a type.
+/// A condition that must hold for every entity of a type.
 struct invariant {
   std::string name, says, type;
-  /// Gives who watches one entity through one run.
+  /// Creates the checker for one entity in one simulation run.
   std::function<std::function<complaint(bytes_view event)>()> begin;
 };
 
-/// Each entity gets a `Watcher` of its own, whose `complaint on(const event&)` sees its events in their order.
+/// Each entity gets its own `Watcher`, whose `complaint on(const event&)` receives the entity's events in order.
 template <class Contract, class Watcher>
 invariant make_invariant(std::string name, std::string says) {
   return {std::move(name), std::move(says), Contract::reflection().name(), [] {
@@ -45,7 +45,7 @@ invariant make_invariant(std::string name, std::string says) {
           }};
 }
 
-/// For a domain: `.simulated(bv::holding({sold_once()}))`.
+/// Registers invariants with a domain: `.simulated(bv::holding({sold_once()}))`.
 std::shared_ptr<const sim::playbook> holding(std::vector<invariant> all);
 
 }  // namespace bv

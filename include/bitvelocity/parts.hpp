@@ -1,4 +1,4 @@
-// The names of what a domain is made of, for a header that only declares functions: it compiles in no time.
+// Forward declarations of the parts of a domain, for headers that only declare functions and should compile quickly.
 #pragma once
 
 #include <memory>
@@ -13,7 +13,7 @@ struct definition;
 struct reaction;
 }  // namespace sagas
 
-/// Rules as a node hosts them (aggregate.hpp).
+/// An aggregate's handlers, in the form that a node hosts (aggregate.hpp).
 using aggregate = std::unique_ptr<runtime::aggregate_type>;
 
 /// A read model with its queries (view.hpp).
@@ -22,7 +22,7 @@ struct domain_view;
 /// One version of a saga (saga.hpp).
 using saga_definition = sagas::definition;
 
-/// "When this has happened, that is to be done" (saga.hpp).
+/// A call that is triggered by an event (saga.hpp).
 using sagas::reaction;
 
 struct invariant;

@@ -1,10 +1,10 @@
-// A program of your own: your domains, with all that `bv` has for them.
+// The entry point of your own program: the commands of `bv`, with your domains.
 //
 //     int main(int count, char** words) {
 //       return bv::run(count, words, {"shop", "1.0"}, {bv::domain("shop").aggregate(card_rules()).view(holders())});
 //     }
 //
-// A domain is put together with `aggregate`, `view`, `saga`, `reaction` and `simulated`. Its name stays for ever.
+// Build a domain with `aggregate`, `view`, `saga`, `reaction` and `simulated`. Its name is stored and must not change.
 #pragma once
 
 #include <bitvelocity/version.hpp>
@@ -15,13 +15,13 @@
 
 namespace bv {
 
-/// How a program calls itself in --help and --version.
+/// The name and version shown by --help and --version.
 struct program_name {
   std::string name, version;
 };
 
-/// Does what the command line asks for: `node`, `repl`, `sim`, `admin`, `ask`, `get` and the rest. People and their
-/// logins are hosted beside `domains`; the shop is not. Gives the exit code.
+/// Runs the subcommand (`node`, `repl`, `sim`, `admin`, `ask`, `get` and others) and returns the exit code. User
+/// accounts and logins are hosted in addition to `domains`; the shop is not.
 int run(int count, char** words, const program_name& called, std::vector<domain> domains);
 
 }  // namespace bv

@@ -1,10 +1,10 @@
-// Sagas: business steps over several entities, which are done whole or taken back, whatever crashes meanwhile.
+// Sagas: workflows across several entities that either complete or are compensated, even if nodes crash.
 //
 //     bv::saga<gift>("gift", bv::version{1})
 //         .step("hold").call(hold).compensate(release)
 //         .step("hand over").point_of_no_return().call(settle).call(earn)
 //
-// Each of these functions is pure, and makes a bv::call of the saga's input. Each call has its effect once.
+// Each step function is pure and builds a bv::call from the saga's input. Each call takes effect exactly once.
 #pragma once
 
 #include <bitvelocity/parts.hpp>
@@ -19,10 +19,10 @@ namespace bv {
 /// `ignore_rejection`; `await_signal`; `retry`, `timeout`, `point_of_no_return`.
 using sagas::saga;
 
-/// A run ends under the version that it began with; new ones begin with the highest that is not `dormant`.
+/// A running saga keeps the version it started with. New sagas use the highest version that is not `dormant`.
 using sagas::version;
 
-/// One thing that is asked of somebody.
+/// A request to an entity, a saga or an external service.
 using sagas::call;
 
 /// `to<card::contract>(id, card::earn{5})`: a command to an entity.
@@ -37,7 +37,7 @@ using sagas::step_results;
 /// The earlier name of `step_results`.
 using sagas::story;
 
-/// Names a step whose answer is asked for.
+/// Identifies a step whose result a later step reads.
 using sagas::step_name;
 
 /// For `retry`: keeps trying for about an hour. Use it for steps after the point of no return.

@@ -1,4 +1,4 @@
-// Given, when, then: tests of an aggregate's rules, with doctest.
+// Given/when/then tests of an aggregate's handlers, with doctest.
 #pragma once
 
 #include <doctest/doctest.h>
@@ -18,10 +18,10 @@
 
 namespace bv::test {
 
-/// When the stories begin: 2026-11-21T08:00:00Z.
+/// The initial time of every test: 2026-11-21T08:00:00Z.
 inline constexpr timestamp start{1'795'248'000'000'000'000};
 
-/// Projections' rows, and settings, that a test writes by hand.
+/// Read model rows and settings supplied by a test.
 class known_facts final : public runtime::facts {
  public:
   std::optional<bytes> find(std::string_view projection, std::string_view key) const override {
@@ -36,12 +36,12 @@ class known_facts final : public runtime::facts {
   std::map<std::pair<std::string, std::string>, bytes> rows_;
 };
 
-/// Tells a business rule: what has happened, what is asked for, what comes of it. It goes through the
-/// type-erased aggregate, so contract, encoding and rules are tested as the runtime uses them.
+/// Tests a business rule: past events, a command and the expected outcome. It calls the type-erased aggregate, so the
+/// contract, encoding and handlers are tested as the runtime uses them.
 ///
 ///   story.given({order_placed}).at(start + 30min).when(expire{}).then({cancelled{"unpaid", start + 30min}});
 ///
-/// May go on after `then` and `rejected`: the state stays.
+/// The state is kept after `then` and `rejected`, so a test can continue with another command.
 template <class Contract>
 class scenario {
  public:
@@ -52,46 +52,46 @@ class scenario {
   scenario(std::unique_ptr<runtime::aggregate_type> type, std::string_view name, std::string_view id)
       : type_(std::move(type)), self_(entity_key::trusted("default", name, id)), held_(type_->create()) {}
 
-  /// Of the entity `id`.
+  /// Tests the entity `id`.
   scenario(std::unique_ptr<runtime::aggregate_type> type, std::string_view id)
       : scenario(std::move(type), Contract::reflection().name(), id) {}
 
-  /// What has happened before.
+  /// Applies past events.
   scenario& given(const std::vector<event>& history) {
     for (const auto& one : history) REQUIRE(type_->replay(*held_, Contract::encode(one)));
     version_ += history.size();
     return *this;
   }
-  /// What time it is from now on.
+  /// Sets the time for subsequent commands.
   scenario& at(timestamp now) {
     now_ = now;
     return *this;
   }
-  /// Who asks from now on.
+  /// Sets the caller of subsequent commands.
   scenario& by(std::string principal) {
     principal_ = std::move(principal);
     by_operator_ = false;
     return *this;
   }
-  /// Whoever asks now runs the platform.
+  /// Makes the current caller an operator.
   scenario& as_operator() {
     by_operator_ = true;
     return *this;
   }
-  /// What decisions find when they look something up.
+  /// The rows that `context::find` returns.
   known_facts& facts() { return facts_; }
 
-  /// The command comes.
+  /// Sends a command.
   scenario& when(const command& asked) { return when_encoded(Contract::encode(asked)); }
 
-  /// The timer fires: the command that the entity has wished for comes when it has wished for it, or later.
+  /// Fires the entity's timer: sends its command at the scheduled time, or now if that has passed.
   scenario& when_woken() {
     REQUIRE(type_->wake_at(*held_) != timestamp{});
     now_ = std::max(now_, type_->wake_at(*held_));
     return when_encoded(type_->wake_command(*held_));
   }
 
-  /// Accepted, with exactly these events.
+  /// Expects the command to be accepted with exactly these events.
   scenario& then(const std::vector<event>& expected) {
     INFO(failure_text());
     REQUIRE(outcome_.has_value());
@@ -105,10 +105,10 @@ class scenario {
     }
     return *this;
   }
-  /// Accepted, and nothing came of it.
+  /// Expects the command to be accepted without events.
   scenario& without_effect() { return then({}); }
 
-  /// Refused with this code, and the state is as before.
+  /// Expects a rejection with this code, and unchanged state.
   scenario& rejected(std::string_view code, error_kind kind = error_kind::conflict) {
     REQUIRE_FALSE(outcome_.has_value());
     INFO(failure_text());
@@ -119,16 +119,16 @@ class scenario {
     return *this;
   }
 
-  /// Whether it was refused for now only.
+  /// Whether the rejection was temporary (`for_now`).
   [[nodiscard]] bool passes() const { return !outcome_ && runtime::passes(outcome_.error()); }
 
-  /// The state as it is.
+  /// The current state.
   state now_held() const {
     state current;
     REQUIRE(Contract::decode(type_->encode(*held_), current));
     return current;
   }
-  /// When its timer comes; 0 for never.
+  /// When the entity's timer is due; 0 if none is set.
   timestamp wakes_at() const { return type_->wake_at(*held_); }
 
  private:

@@ -1,5 +1,5 @@
-// Read models: rows that follow from events, and queries over them. Each event counts exactly once, also those from
-// before the read model was written. Each tenant has rows of its own.
+// Read models: rows derived from events, and queries over those rows. Each event is applied exactly once, including
+// events older than the read model. Each tenant has its own rows.
 //
 //     bv::view("holders", bv::revision{1}).on<card::contract>(note).query<list>()
 //
@@ -19,12 +19,12 @@
 
 namespace bv {
 
-/// Raise it when the functions for events change their mind: the rows are computed anew, while the old ones serve.
+/// Increase it when the event handlers change. The rows are rebuilt while the old rows continue to serve queries.
 struct revision {
   std::uint32_t number;
 };
 
-/// An event, and whose it is.
+/// An event with the ID and version of its entity.
 template <class Event>
 struct happened {
   std::string_view id;
@@ -33,12 +33,12 @@ struct happened {
   Event event;
 };
 
-/// The rows, for functions that take in an event.
+/// Read and write access to the rows, for event handlers.
 class rows {
  public:
   rows(runtime::projection_rows& all, std::string_view tenant) : all_(all), tenant_(tenant) {}
 
-  /// The row, or an empty one.
+  /// Returns the row, or a default-constructed row if the key is absent.
   template <class Row>
   [[nodiscard]] result<Row> get(std::string_view key) const {
     Row row;
@@ -46,12 +46,12 @@ class rows {
     if (stored) BV_TRY(decode(*stored, row));
     return row;
   }
-  /// Makes or replaces it.
+  /// Inserts or replaces the row.
   template <class Row>
   void put(std::string_view key, const Row& row) {
     all_.put(key_in(tenant_, key), encode(row));
   }
-  /// Also if there is none.
+  /// Removes the row if it exists.
   void remove(std::string_view key) { all_.remove(key_in(tenant_, key)); }
 
  private:
@@ -62,16 +62,16 @@ class rows {
   std::string_view tenant_;
 };
 
-/// The rows, for queries.
+/// Read-only access to the rows, for queries.
 class table {
  public:
   table(const runtime::projection_view& all, std::string_view tenant, std::string_view principal)
       : all_(all), tenant_(tenant), principal_(principal) {}
 
-  /// Who asks.
+  /// The caller's ID.
   [[nodiscard]] std::string_view principal() const;
 
-  /// The row, or nothing.
+  /// Returns the row, or `std::nullopt` if the key is absent.
   template <class Row>
   [[nodiscard]] result<std::optional<Row>> find(std::string_view key) const {
     BV_ASSIGN(const auto stored, all_.get(rows::key_in(tenant_, key)));
@@ -80,8 +80,8 @@ class table {
     return row;
   }
 
-  /// Adds to `into` at most `limit` rows whose keys begin with `prefix`, in the order of the keys. Gives the `cursor` of
-  /// the next page, or nothing at the end. Error `cursor_invalid`.
+  /// Appends to `into` at most `limit` rows whose keys start with `prefix`, in key order. Returns the cursor of the
+  /// next page, or `std::nullopt` after the last page. Error: `cursor_invalid`.
   template <class Row>
   [[nodiscard]] result<std::optional<std::string>> page(std::string_view prefix,
                                                         const std::optional<std::string>& cursor, std::size_t limit,
@@ -97,10 +97,10 @@ class table {
   std::string_view tenant_, principal_;
 };
 
-/// A read model, as it is put together; it ends as the `domain_view` that a domain takes.
+/// Builds a read model. Converts to the `domain_view` that a domain accepts.
 class view {
  public:
-  /// `name`: of a-z, 0-9 and _.
+  /// `name` may contain a-z, 0-9 and _.
   view(std::string name, revision now) : name_(std::move(name)), revision_(now) {}
 
   /// Applies each event of an aggregate type with a pure function. An error or an exception stops this read model.
@@ -113,8 +113,8 @@ class view {
     });
   }
 
-  /// `Ask` is `result<Answer> (const Query&, const bv::table&)`: Query is a struct with $Bv.answers, and Answer has a
-  /// field `lag`, which is filled in with the events that the rows are behind.
+  /// Registers a query. `Ask` is `result<Answer> (const Query&, const bv::table&)`, where Query has $Bv.answers. Answer
+  /// must have a `lag` field, which is set to the number of events that the read model has yet to apply.
   template <auto Ask>
   view& query() {
     queries_.push_back(make_of<Ask>(Ask));

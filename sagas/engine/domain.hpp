@@ -42,29 +42,29 @@ struct configuration {
 /// One business domain: all that a node, the simulator and the tools know of it, said in one place. It is made of pure
 /// functions, so that many hosts can share it. Its functions add to it, and are called in a row (docs/internals/adding-a-domain.md).
 struct domain {
-  /// `called`: names the cursor of its reactions: never change it.
+  /// `called` names the stored cursor of the domain's reactions and must not change.
   explicit domain(std::string called) : name(std::move(called)) {}
 
   domain aggregate(std::unique_ptr<runtime::aggregate_type> rules) &&;
   domain aggregate(std::vector<std::unique_ptr<runtime::aggregate_type>> several) &&;
-  /// A read model, and what can be asked of it.
+  /// Adds a read model and its queries.
   domain view(std::unique_ptr<runtime::projection> rules, std::vector<make_query> queries = {}) &&;
   domain view(domain_view whole) &&;
   domain saga(sagas::definition steps) &&;
   domain saga(std::vector<sagas::definition> several) &&;
-  /// What starts sagas, and what else follows from an event (sagas::when).
+  /// Adds a reaction, which starts a saga or sends a command in response to an event (sagas::when).
   domain reaction(sagas::reaction one) &&;
   domain reaction(std::vector<sagas::reaction> several) &&;
   /// When the domain is first deployed, its reactions also handle all events stored before. By default they do not.
   domain replay_history() &&;
   domain delivery(sagas::delivery one) &&;
-  /// Something outside that its sagas call. The payment processor is brought by whoever hosts the domain.
+  /// Adds an external service that the sagas call. The host supplies the payment processor.
   domain service(std::shared_ptr<sagas::downstream> one) &&;
-  /// Commands that give somebody who tries things out something to see. Sending them again changes nothing.
+  /// Adds idempotent commands that create sample data.
   domain sample(std::vector<runtime::command_request> commands) &&;
-  /// What operators choose for it.
+  /// Adds a table to the configuration file.
   domain configured(configuration by) &&;
-  /// What the simulator has to know of it (sim/plan/playbook.hpp).
+  /// Adds workloads and invariants for the simulator (sim/plan/playbook.hpp).
   domain simulated(std::shared_ptr<const sim::playbook> by) &&;
 
   std::string name;

@@ -57,7 +57,7 @@ class saga_builder {
   }
   saga_builder& step(step_name asked_about_later) { return step(std::string(asked_about_later.text)); }
 
-  // --- Of the step: what it does. All its calls are made at once; it is done when all have succeeded. ---
+  // --- Step actions. The calls of a step run concurrently; the step completes when all have succeeded. ---
   template <class Made, class... Args>
   saga_builder& call(Made (*ask)(Args...)) {
     current().acts.push_back({single(ask), {}, {}});
@@ -74,8 +74,8 @@ class saga_builder {
     return *this;
   }
 
-  /// What takes the calls before it back if the saga fails later, or if it can't be known whether they
-  /// happened. It must not mind if they never did.
+  /// Compensates the preceding calls if the saga fails later or their outcome is unknown. The compensation must also
+  /// succeed if the calls never took effect.
   template <class Made, class... Args>
   saga_builder& compensate(Made (*ask)(Args...)) {
     auto& undone = last_act();
@@ -86,7 +86,7 @@ class saga_builder {
     return *this;
   }
 
-  /// What else is to happen if the saga is undone, whether or not anything of the step was done.
+  /// An additional call to make when the saga is compensated, whether or not this step had any effect.
   template <class Made, class... Args>
   saga_builder& when_undone(Made (*ask)(Args...)) {
     current().acts.push_back({[](const void*, const story&) { return calls(1); }, single(ask), {}});
@@ -99,10 +99,10 @@ class saga_builder {
     return *this;
   }
 
-  /// Waits for a signal from outside; its payload is the step's answer.
+  /// Waits for an external signal. Its payload is the step's result.
   saga_builder& await_signal(std::string name) { return current().signal = std::move(name), *this; }
 
-  // --- Of the step: how ---
+  // --- Step options ---
   saga_builder& retry(retry_policy how) { return current().retry = how, *this; }
   saga_builder& retry_undo(retry_policy how) { return current().undo_retry = how, *this; }
   saga_builder& timeout(duration whole_step) { return current().timeout = whole_step, *this; }

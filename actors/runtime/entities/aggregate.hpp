@@ -27,19 +27,18 @@ struct context {
   timestamp now;
   const entity_key& self;
   std::uint64_t version;  ///< events of this entity before the command; 0: it does not exist yet
-  bytes_view principal;   ///< who asks; empty for timers and sagas
+  bytes_view principal;   ///< the caller; empty for timers and sagas
   bytes_view command_id;
   std::uint64_t random;  ///< fresh for each command
   const facts& known;
-  bool by_operator = false;  ///< of commands with $Bv.sender(maker): who asks runs the platform
+  bool by_operator = false;  ///< for commands with $Bv.sender(maker): the caller is an operator
 
-  /// Whether who asks may do with `maker`'s things what he himself
-  /// may: he, an operator, or the platform's sagas and timers.
+  /// Whether the caller may act on behalf of `maker`: it is that user, an operator, a saga or a timer.
   [[nodiscard]] bool acts_for(std::string_view maker) const {
     return principal.empty() || by_operator || principal == maker;
   }
 
-  /// Looks a fact up and decodes it into a generated type.
+  /// Looks up a read model row and decodes it into a generated type.
   template <class Row>
   std::optional<Row> find(std::string_view projection, std::string_view key) const {
     return find_row<Row>(known, projection, key);

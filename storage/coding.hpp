@@ -10,7 +10,7 @@
 /// numbers in keys are big-endian, so that bytes sort as the numbers do.
 namespace bv::storage {
 
-static_assert(std::endian::native == std::endian::little, "numbers are stored as they lie in memory");
+static_assert(std::endian::native == std::endian::little, "the storage format requires a little-endian machine");
 
 template <class Number>
 void put_fixed(bytes& out, Number value) {

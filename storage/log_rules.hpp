@@ -27,9 +27,9 @@ inline log_index droppable_through(const log_bounds& bounds, log_index through) 
 
 inline tl::unexpected<error> dropped(shard_id shard, const log_bounds& bounds) {
   return failure(error_kind::not_found, "offset_dropped",
-                 "shard " + std::to_string(shard.value) + " keeps its log from batch " +
+                 "shard " + std::to_string(shard.value) + " retains its log from batch " +
                      std::to_string(bounds.first.value) + ", offset " + std::to_string(bounds.first_offset.value) +
-                     " on; what was before is dropped",
+                     "; earlier entries were dropped",
                  "shard " + std::to_string(shard.value));
 }
 

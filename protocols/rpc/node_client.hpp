@@ -75,7 +75,7 @@ class node_client {
 
   /// What would come of a command, which is not stored: JSON, as `Trial` of /openapi.json. Error `not_inspectable`.
   virtual void try_out(runtime::command_request, answer_handler<std::string> answer) {
-    answer(failure(error_kind::not_found, "not_inspectable", "this node can't try commands"));
+    answer(failure(error_kind::not_found, "not_inspectable", "this node does not support dry runs of commands"));
   }
 };
 

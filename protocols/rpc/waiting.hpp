@@ -20,8 +20,8 @@ result<T> answer_to(Ask ask, std::optional<std::chrono::milliseconds> within = {
   ask([promised](result<T> told) { promised->set_value(std::move(told)); });
   if (!within || answer.wait_for(*within) == std::future_status::ready) return answer.get();
   return failure(error_kind::timeout, "no_answer",
-                 "the node has not answered within " + std::to_string(within->count()) +
-                     " ms; it may have done it all the same (--timeout gives it more)");
+                 "the node did not respond within " + std::to_string(within->count()) +
+                     " ms; the request may still have been applied (use --timeout to wait longer)");
 }
 
 }  // namespace bv::rpc

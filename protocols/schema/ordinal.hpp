@@ -11,7 +11,7 @@ namespace bv::schema {
 template <class Union, class Member>
 consteval std::uint16_t ordinal_of() {
   return []<class... All>(std::type_identity<std::variant<All...>>) {
-    static_assert((std::is_same_v<Member, All> + ...) == 1, "the union has that member, and has it once");
+    static_assert((std::is_same_v<Member, All> + ...) == 1, "the type must occur exactly once in the union");
     std::uint16_t found = 0, at = 0;
     ((std::is_same_v<Member, All> ? void(found = at) : void(), ++at), ...);
     return found;

@@ -145,11 +145,11 @@ class saga_builder {
   }
 
   sagas::step& current() {
-    BV_ASSERT(!made_.steps.empty(), "say .step(\"name\") first");
+    BV_ASSERT(!made_.steps.empty(), "call .step(\"name\") first");
     return made_.steps.back();
   }
   act& last_act() {
-    BV_ASSERT(!current().acts.empty(), "say .call or .for_each first");
+    BV_ASSERT(!current().acts.empty(), "call .call or .for_each first");
     return current().acts.back();
   }
 
@@ -166,7 +166,7 @@ class saga_builder {
 
   template <class Made, class Element, class... Args>
   auto each(Made (*ask)(const Input&, const Element&, Args...)) const {
-    BV_ASSERT(elements_.type == typeid(Element), "the undo of a for_each takes the same elements");
+    BV_ASSERT(elements_.type == typeid(Element), "the compensation of a for_each must take the same element type");
     return [ask, visit = elements_.visit](const void* input, const story& so_far) -> calls {
       const auto& typed = *static_cast<const Input*>(input);
       calls made;

@@ -155,7 +155,7 @@ class typed_aggregate final : public aggregate_type {
   using event_type = typename Contract::event_type;
 
   static_assert(rules::whole<Contract>,
-                "the contract has a command that the entity's timer sends ($timer): its rules need "
+                "the contract has a $timer command, so the aggregate must define "
                 "std::optional<runtime::wake_up_at<command>> wake_up(const state&)");
 
   struct holder final : entity_state {

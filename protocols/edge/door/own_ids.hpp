@@ -13,7 +13,7 @@ namespace bv::edge {
 inline result<void> check_own_id(const schema::field& of, std::string_view id) {
   if (id.empty()) return {};  // whether it may be, the contract says
   if (id.find('~') == id.npos && entity_key::make(entity_key::default_tenant, "id", id)) return {};
-  return failure(error_kind::invalid, "bad_id", "an id takes 1 to 128 letters, digits and . _ : - @ + | ' & = #",
+  return failure(error_kind::invalid, "bad_id", "an id must be 1 to 128 letters, digits and . _ : - @ + | ' & = #",
                  of.name);
 }
 
@@ -21,8 +21,7 @@ inline result<void> check_own_id(const schema::field& of, std::string_view id) {
 template <class T>
 result<T> as_told(result<T> told, bool own_id) {
   if (told || !own_id || told.error().code != "command_id_reused") return told;
-  return failure(error_kind::conflict, "id_taken",
-                 "there is something else of this id already; take another, or leave it out");
+  return failure(error_kind::conflict, "id_taken", "this id is already in use; choose another, or omit it");
 }
 
 }  // namespace bv::edge

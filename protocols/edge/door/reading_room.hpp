@@ -40,7 +40,7 @@ class reading_room : public std::enable_shared_from_this<reading_room> {
 
  private:
   static error too_many_queries() {
-    return {error_kind::overloaded, "too_many_queries", "too many queries wait for an answer", {}, 1000};
+    return {error_kind::overloaded, "too_many_queries", "too many queries are queued; retry shortly", {}, 1000};
   }
 
   template <class T>
@@ -48,7 +48,7 @@ class reading_room : public std::enable_shared_from_this<reading_room> {
     try {
       return make();
     } catch (const std::exception&) {
-      return failure(error_kind::internal, "internal", "the answer could not be made");
+      return failure(error_kind::internal, "internal", "the query failed with an internal error");
     }
   }
 

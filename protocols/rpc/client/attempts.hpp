@@ -42,7 +42,7 @@ class attempts {
       if (!pause) return *std::move(told->answer);
       told->changed.wait_for(lock, stop_, *pause, [] { return false; });
     }
-    return failure(unsure_ ? error_kind::timeout : error_kind::unavailable, "stopped", "the caller has stopped it");
+    return failure(unsure_ ? error_kind::timeout : error_kind::unavailable, "stopped", "cancelled by the caller");
   }
 
   /// After a failure: whether an attempt may have acted all the same.

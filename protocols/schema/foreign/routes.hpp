@@ -19,9 +19,9 @@ inline const route* route_without_id(const std::vector<route>& routes) {
 inline std::string doc_of_id(const aggregate_contract& of, const std::vector<route>& routes) {
   const auto* const found = route_without_id(routes);
   const std::string without = !found                                      ? ""
-                              : found->entity == entity_source::principal ? "; without it the caller's own"
-                                                                          : "; without it a new one";
-  return "Which " + of.name() + without + ".";
+                              : found->entity == entity_source::principal ? "; defaults to the caller's own"
+                                                                          : "; generated if omitted";
+  return "The ID of the " + of.name() + without + ".";
 }
 
 inline bool starts_saga(const command_type& command) {

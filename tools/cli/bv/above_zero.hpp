@@ -15,7 +15,7 @@ inline CLI::Validator above_zero(std::string sample) {
             const auto* const end = text.data() + text.size();
             const auto read = std::from_chars(text.data(), end, number);
             if (read.ec == std::errc() && read.ptr == end && number > 0 && number <= most) return {};
-            return "\"" + text + "\" is not what it takes: " + sample;
+            return "\"" + text + "\" is not valid; expected " + sample;
           },
           "POSITIVE"};
 }

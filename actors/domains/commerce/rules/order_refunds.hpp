@@ -36,7 +36,7 @@ void add(unit_list& to, const unit_list& more);
 unit_list less(const unit_list& these, const unit_list& without);
 
 /// Error: `units_unknown`, if not all of them are there; `which` says what those that are there do.
-result<void> require_units(const unit_list& there, const unit_list& wanted, std::string_view which = "can come back");
+result<void> require_units(const unit_list& there, const unit_list& wanted, std::string_view which = "can be returned");
 
 /// It is paid, and no parcel has left.
 bool is_unsent(const state& now);

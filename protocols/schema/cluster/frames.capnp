@@ -9,20 +9,20 @@ using Replication = import "/protocols/schema/replication/messages.capnp";
 $Cxx.namespace("bv::runtime::frames::wire");
 
 struct Ask {
-  number @0 :UInt64 $Bv.doc("The sender's own; the answer bears it.");
+  number @0 :UInt64 $Bv.doc("Chosen by the sender and echoed in the response.");
   entity @1 :Text;
   command @2 :Data;
   commandId @3 :Text;
   principal @4 :Text;
   trace @5 :Text;
   correlation @6 :Text;
-  remainingMs @7 :UInt32 $Bv.doc("Until the deadline: the nodes' clocks differ.");
+  remainingMs @7 :UInt32 $Bv.doc("Time until the deadline. Relative, because node clocks differ.");
   expectsVersion @8 :Bool;
   expectedVersion @9 :UInt64;
-  voids @10 :Text $Bv.doc("A command id; see command_request.");
-  byOperator @11 :Bool $Bv.doc("Who asks runs the platform, as the node where he asked knows.");
-  waitedMs @12 :UInt32 $Bv.doc("Since that node took it in, without its way over the link. Read where takenInNs is 0.");
-  takenInNs @13 :Int64 $Bv.doc("When that node took it in, or before, by the clock of whom this is sent to. 0 from a version that does not say.");
+  voids @10 :Text $Bv.doc("A command ID; see command_request.");
+  byOperator @11 :Bool $Bv.doc("The node that received the request identified the caller as an operator.");
+  waitedMs @12 :UInt32 $Bv.doc("Time since that node accepted the request, excluding transit. Used if takenInNs is 0.");
+  takenInNs @13 :Int64 $Bv.doc("A lower bound for when that node accepted the request, by the recipient's clock. 0 from older versions.");
 }
 
 struct Look {
@@ -49,7 +49,7 @@ struct Failure {
   message @2 :Text;
   context @3 :Text;
   retryAfterMs @4 :UInt32;
-  repeated @5 :Bool $Bv.doc("It is the first answer to its command id again.");
+  repeated @5 :Bool $Bv.doc("This repeats the first response to the command ID.");
 }
 
 struct Outcome {
@@ -62,7 +62,7 @@ struct Outcome {
 
 struct Answer {
   number @0 :UInt64;
-  leader @1 :UInt64 $Bv.doc("Whom the answering node knows to lead the shard; 0 if nobody.");
+  leader @1 :UInt64 $Bv.doc("The shard's leader as known to the responding node; 0 if none.");
   outcome @2 :Outcome;
 }
 
@@ -76,7 +76,7 @@ struct Cursor {
 struct Snapshot {
   entity @0 :Text;
   version @1 :UInt64;
-  index @2 :UInt64 $Bv.doc("Of the batch that made the entity so.");
+  index @2 :UInt64 $Bv.doc("Index of the batch that produced this state.");
   data @3 :Data;
 }
 
@@ -92,26 +92,26 @@ struct Charter {
   shards @1 :UInt16;
   replicas @2 :UInt16;
   founders @3 :List(Founder) $Bv.doc("By name.");
-  history @4 :UInt64 $Bv.doc("The founder whose logs the cluster goes on with, as after a restore; 0: all began with nothing.");
+  history @4 :UInt64 $Bv.doc("The founder whose logs the cluster continues, as after a restore; 0 if all started empty.");
 }
 
 # A node that belongs to no cluster yet asks one that does; or a member asks another how it stands.
 struct AskCharter {
   node @0 :UInt64;
-  question @1 :UInt64 $Bv.doc("The sender's own; the answer bears it. 0: how the node stands is not asked.");
+  question @1 :UInt64 $Bv.doc("Chosen by the sender and echoed in the response. 0 if node status is not requested.");
 }
 
 struct Welcome {
   charter @0 :Charter;
-  admitted @1 :Bool $Bv.doc("Whoever asked is a member. Else it asks again: an operator may let it in.");
-  members @2 :List(Founder) $Bv.doc("Of now: whom to turn to. Who is reached has the address where it is.");
-  reached @3 :List(UInt64) $Bv.doc("The members that live, as the answering node sees it; itself too.");
+  admitted @1 :Bool $Bv.doc("The requesting node is a member. Otherwise it retries until an operator admits it.");
+  members @2 :List(Founder) $Bv.doc("The current members. Reachable members have their current address.");
+  reached @3 :List(UInt64) $Bv.doc("The members that the responding node considers alive, including itself.");
   status @4 :NodeStatus;
 }
 
 # How a node stands, in its own words.
 struct NodeStatus {
-  question @0 :UInt64 $Bv.doc("0: was not asked, or comes from a version that does not know the question.");
+  question @0 :UInt64 $Bv.doc("0 if status was not requested, or the node's version does not support it.");
   code @1 :Text $Bv.doc("Why it is not ready, as /readyz has it; empty if it is.");
   message @2 :Text;
   leads @3 :List(LedShard);
@@ -127,7 +127,7 @@ struct LedShard {
 struct Follower {
   node @0 :UInt64;
   votes @1 :Bool;
-  entriesBehind @2 :UInt64 $Bv.doc("What is not known to be on its disk.");
+  entriesBehind @2 :UInt64 $Bv.doc("Entries not known to be on the follower's disk.");
 }
 
 struct Said {
@@ -138,12 +138,12 @@ struct Said {
 # What several shards say at one moment to their replicas at one node: heartbeats, and the answers to them.
 struct Beat {
   said @0 :List(Said);
-  clockNs @1 :Int64 $Bv.doc("The sender's, when it leaves. 0 from a version that does not say.");
+  clockNs @1 :Int64 $Bv.doc("The sender's clock at the time of sending. 0 from older versions.");
 }
 
 # How far is the shard committed? Asked by a node that wants to know everything that was committed anywhere before.
 struct AskEnd {
-  number @0 :UInt64 $Bv.doc("The sender's own; the answer bears it.");
+  number @0 :UInt64 $Bv.doc("Chosen by the sender and echoed in the response.");
 }
 
 # Only from a leader that a majority has confirmed after the question came; any other is silent.

@@ -9,16 +9,16 @@ using Bv = import "/protocols/schema/bv.capnp";
 $Cxx.namespace("bv::cluster::encoded::wire");
 
 struct Hello {
-  node @0 :UInt64 $Bv.doc("The life of a data folder.");
-  instance @1 :UInt64 $Bv.doc("Drawn when the process started: who hears its own has dialed itself.");
+  node @0 :UInt64 $Bv.doc("Identifies one incarnation of a data directory.");
+  instance @1 :UInt64 $Bv.doc("Random per process. Lets a node detect that it has dialed itself.");
   cluster @2 :UInt64 $Bv.doc("0: belongs to none yet.");
   name @3 :Text $Bv.minLength(1) $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._-]*") $Bv.doc("Its certificate is for this name.");
   address @4 :Text $Bv.maxLength(300) $Bv.pattern("[^[:cntrl:]]*") $Bv.doc("HOST:PORT where it listens for the others.");
   featureLevel @5 :UInt32;
-  membersVersion @6 :UInt64 $Bv.doc("How many events of the cluster's membership it knows: whoever knows less lets a stranger in.");
-  hasLog @7 :Bool $Bv.doc("Its logs are not empty: it may begin a cluster, or belong to one, and can't join one.");
-  meaning @8 :UInt64 $Bv.doc("Of stored events and states to this node: a hash of Meanings. 0: it does not say.");
-  meanings @9 :Data $Bv.doc("The Meanings themselves. Said by the one that was dialed, to a dialer whose hash is another.");
+  membersVersion @6 :UInt64 $Bv.doc("Number of membership events known to the node. A node with a lower version accepts an unknown peer.");
+  hasLog @7 :Bool $Bv.doc("The node's logs are not empty. It can found or belong to a cluster, but cannot join one.");
+  meaning @8 :UInt64 $Bv.doc("Hash of the node's Meanings, the schemas of stored events and states; 0 if not reported.");
+  meanings @9 :Data $Bv.doc("The full Meanings. Sent by the dialed node if the dialer's hash differs.");
 }
 
 struct Refusal {

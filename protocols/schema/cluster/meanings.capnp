@@ -10,16 +10,16 @@ $Cxx.namespace("bv::schema::told::wire");
 struct Member {
   name @0 :Text;
   kind @1 :UInt8 $Bv.doc("Numbers of schema::kind.");
-  element @2 :UInt8 $Bv.doc("Of a list.");
-  shape @3 :UInt32 $Bv.doc("Of a struct or an enum, or of a list's elements: its place among the shapes, from 1 on. 0: it has none.");
+  element @2 :UInt8 $Bv.doc("The element kind of a list.");
+  shape @3 :UInt32 $Bv.doc("For a struct, an enum or a list's elements, the index into shapes, from 1; otherwise 0.");
   slot @4 :UInt32;
   defaultBits @5 :UInt64;
 }
 
 struct Shape {
-  choice @0 :Bool $Bv.doc("Exactly one member is there.");
+  choice @0 :Bool $Bv.doc("Exactly one member is set.");
   discriminant @1 :UInt32;
-  members @2 :List(Member) $Bv.doc("By number. Of an enum: its values, of which only the names count.");
+  members @2 :List(Member) $Bv.doc("Sorted by number. For an enum, its values, of which only the names are compared.");
 }
 
 struct Aggregate {

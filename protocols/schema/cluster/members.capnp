@@ -26,18 +26,18 @@ enum Standing {
 }
 
 struct Node {
-  id @0 :UInt64 $Bv.doc("The life of a data folder.");
-  name @1 :Text $Bv.doc("[node] id; no two members have the same, but for one that is being replaced.");
+  id @0 :UInt64 $Bv.doc("Identifies one incarnation of a data directory.");
+  name @1 :Text $Bv.doc("The [node] id. Unique among members, except during a replacement.");
   address @2 :Text $Bv.doc("HOST:PORT where it listens for the others.");
   standing @3 :Standing;
   featureLevel @4 :UInt32;
-  since @5 :Int64 $Bv.instant $Bv.doc("It stands so.");
+  since @5 :Int64 $Bv.instant $Bv.doc("When the member entered its current status.");
 }
 
 struct Place {
-  voters @0 :List(UInt64) $Bv.doc("Ids; the first leads if all is well.");
-  revision @1 :UInt32 $Bv.doc("Counts how often it was changed.");
-  settled @2 :Bool $Bv.doc("The shard's group is so.");
+  voters @0 :List(UInt64) $Bv.doc("Node IDs. The first is the preferred leader.");
+  revision @1 :UInt32 $Bv.doc("Incremented on each change.");
+  settled @2 :Bool $Bv.doc("The shard's Raft group matches this placement.");
 }
 
 struct Identity {
@@ -47,13 +47,13 @@ struct Identity {
   featureLevel @3 :UInt32;
 }
 
-struct State $Bv.doc("The cluster's nodes and the places of its shards.") $Bv.scope("cluster:read") {
+struct State $Bv.doc("The cluster's nodes and shard placements.") $Bv.scope("cluster:read") {
   cluster @0 :UInt64;
   replicas @1 :UInt16;
   nodes @2 :List(Node) $Bv.doc("By name.");
-  shards @3 :List(Place) $Bv.doc("By number.");
-  balancing @4 :Bool $Bv.doc("Votes and leaderships are being spread evenly.");
-  removed @5 :List(UInt64) $Bv.internal $Bv.doc("Ids that never come back, oldest first.");
+  shards @3 :List(Place) $Bv.doc("Indexed by shard number.");
+  balancing @4 :Bool $Bv.doc("Voters and leaders are being rebalanced.");
+  removed @5 :List(UInt64) $Bv.internal $Bv.doc("IDs of permanently removed nodes, oldest first.");
 }
 
 struct Found {
@@ -61,15 +61,15 @@ struct Found {
   shards @1 :UInt16 $Bv.min(1);
   replicas @2 :UInt16 $Bv.min(1);
   founders @3 :List(Identity) $Bv.minLength(1);
-  history @4 :Bool $Bv.doc("One of them brought the logs with it: it votes on all shards until they are settled.");
+  history @4 :Bool $Bv.doc("One founder has existing logs. It votes on all shards until their placement is settled.");
 }
 struct Join { node @0 :Identity; }
-struct Replace { name @0 :Text $Bv.doc("Of the one that goes."); node @1 :Identity; }
+struct Replace { name @0 :Text $Bv.doc("Identifies the node being replaced."); node @1 :Identity; }
 struct Drain { name @0 :Text; }
 struct Resume { name @0 :Text; }
 struct Remove {
   name @0 :Text;
-  fewerReplicas @1 :Bool $Bv.doc("Also if the others are then too few for all replicas.");
+  fewerReplicas @1 :Bool $Bv.doc("Proceed even if too few nodes remain for all replicas.");
 }
 struct Rebalance {}
 struct Prefer { shard @0 :UInt16; name @1 :Text; }
@@ -77,38 +77,38 @@ struct Lose { id @0 :UInt64; }
 struct Regain { id @0 :UInt64; featureLevel @1 :UInt32; address @2 :Text $Bv.maxLength(300); }
 struct Settle { shard @0 :UInt16; revision @1 :UInt32; }
 
-const nameTaken :Bv.Rejection = (code = "name_taken", why = "The cluster has a node of this name.");
-const nodeRemoved :Bv.Rejection = (code = "node_removed", why = "The node was removed for ever.");
+const nameTaken :Bv.Rejection = (code = "name_taken", why = "The cluster already has a node with this name.");
+const nodeRemoved :Bv.Rejection = (code = "node_removed", why = "The node was permanently removed.");
 const unknownNode :Bv.Rejection = (code = "unknown_node", why = "The cluster has no such node.");
 const nodeLeaving :Bv.Rejection = (code = "node_leaving", why = "The node is being removed.");
 const tooFewNodes :Bv.Rejection = (code = "too_few_nodes", why = "Too few nodes would be left.");
 const unknownShard :Bv.Rejection = (code = "unknown_shard", why = "The cluster has no such shard.");
-const notAVoter :Bv.Rejection = (code = "not_a_voter", why = "The node has no vote on the shard.");
-const nodeNotActive :Bv.Rejection = (code = "node_not_active", why = "The node is to lead nothing now.");
+const notAVoter :Bv.Rejection = (code = "not_a_voter", why = "The node is not a voter of the shard.");
+const nodeNotActive :Bv.Rejection = (code = "node_not_active", why = "The node is not active and cannot lead a shard.");
 
 struct Command {
   union {
-    found @0 :Found $Bv.internal $Bv.doc("The founders say how the cluster began. Without effect once it has.");
+    found @0 :Found $Bv.internal $Bv.doc("Records the founding members. No effect if the cluster is already founded.");
     join @1 :Join $Bv.internal
-        $Bv.doc("A waiting node becomes a member.")
+        $Bv.doc("Adds a waiting node as a member.")
         $Bv.rejects([.nameTaken, .nodeRemoved]);
     replace @2 :Replace $Bv.internal
-        $Bv.doc("A waiting node takes the places of a member, which leaves.")
+        $Bv.doc("Replaces a member with a waiting node.")
         $Bv.rejects([.unknownNode, .nameTaken, .nodeLeaving, .nodeRemoved]);
     drain @3 :Drain $Bv.internal
-        $Bv.doc("A node leads nothing any more, and hands its votes to others if there are enough.")
+        $Bv.doc("Moves leadership off a node, and its votes too if there are enough other nodes.")
         $Bv.rejects([.unknownNode, .nodeLeaving, .tooFewNodes]);
-    resume @4 :Resume $Bv.internal $Bv.doc("The end of a drain.")
+    resume @4 :Resume $Bv.internal $Bv.doc("Ends a drain.")
         $Bv.rejects([.unknownNode, .nodeLeaving]);
-    remove @5 :Remove $Bv.internal $Bv.doc("A member leaves for ever.")
+    remove @5 :Remove $Bv.internal $Bv.doc("Permanently removes a member.")
         $Bv.rejects([.unknownNode, .tooFewNodes]);
-    rebalance @6 :Rebalance $Bv.internal $Bv.doc("Spreads votes and leaderships evenly, a few shards at a time.");
+    rebalance @6 :Rebalance $Bv.internal $Bv.doc("Distributes voters and leaders evenly, a few shards at a time.");
     prefer @7 :Prefer $Bv.internal
-        $Bv.doc("Another voter of a shard is to lead it.")
+        $Bv.doc("Makes another voter the preferred leader of a shard.")
         $Bv.rejects([.unknownShard, .unknownNode, .notAVoter, .nodeNotActive, .nodeLeaving]);
-    lose @8 :Lose $Bv.internal $Bv.doc("A node has been silent for too long: others vote in its place, if there are enough.");
-    regain @9 :Regain $Bv.internal $Bv.doc("A node is heard again, or says something new of itself.");
-    settle @10 :Settle $Bv.internal $Bv.doc("A shard's group is as it was wished. Without effect if the wish has changed.");
+    lose @8 :Lose $Bv.internal $Bv.doc("Marks an unresponsive node as lost. Its votes move to other nodes if there are enough.");
+    regain @9 :Regain $Bv.internal $Bv.doc("Records that a node is reachable again, or that its details changed.");
+    settle @10 :Settle $Bv.internal $Bv.doc("Records that a shard's Raft group matches its placement. No effect if the placement has changed.");
   }
 }
 
@@ -130,7 +130,7 @@ struct Removed { id @0 :UInt64; name @1 :Text; at @2 :Int64 $Bv.instant; }
 struct Event {
   union {
     founded @0 :Founded;
-    joined @1 :Joined $Bv.doc("Every shard's group is to have it as a follower at least.");
+    joined @1 :Joined $Bv.doc("The node is added to every shard's Raft group, at least as a follower.");
     stood @2 :Stood;
     described @3 :Described;
     placed @4 :Placed;

@@ -29,13 +29,13 @@ struct AppendRequest {
   previousTerm @2 :UInt64;
   committed @3 :UInt64;
   entries @4 :List(Data) $Bv.doc("Sealed batches, from previousIndex + 1 on without gaps.");
-  rests @5 :Bool $Bv.doc("Everybody has all that there is: no heartbeat follows until something happens.");
+  rests @5 :Bool $Bv.doc("All followers have caught up. Heartbeats stop until there is new activity.");
 }
 
 struct AppendAnswer {
   term @0 :UInt64;
-  rejected @1 :UInt64 $Bv.doc("The previousIndex that did not fit; 0 if it did.");
-  lastIndex @2 :UInt64 $Bv.doc("How far the log is durable and the leader's own; a hint if it did not fit.");
+  rejected @1 :UInt64 $Bv.doc("The previousIndex that did not match; 0 if it matched.");
+  lastIndex @2 :UInt64 $Bv.doc("The last durable index that matches the leader's log; a hint after a mismatch.");
 }
 
 struct TakeOver {
@@ -59,17 +59,17 @@ struct ReadRoundAnswer {
 struct MendRequest {
   from @0 :UInt64;
   through @1 :UInt64;
-  session @2 :UInt64 $Bv.doc("Another one each time that a log is mended: an answer to an earlier one may be out of date.");
+  session @2 :UInt64 $Bv.doc("Changes with each log repair, so that stale responses can be detected.");
 }
 
 struct MendAnswer {
-  from @0 :UInt64 $Bv.doc("As asked.");
-  entries @1 :List(Data) $Bv.doc("Sealed batches from there on, all of them committed; none if that is not, or is not sound here.");
+  from @0 :UInt64 $Bv.doc("The requested index.");
+  entries @1 :List(Data) $Bv.doc("Committed batches from that index; empty if it is uncommitted or corrupt on this node.");
   committed @2 :UInt64 $Bv.doc("How far the sender knows the log to be committed.");
   last @3 :UInt64 $Bv.doc("Where the sender's log ended then.");
   term @4 :UInt64;
-  leads @5 :Bool $Bv.doc("In that term, and everything of earlier ones was committed.");
-  session @6 :UInt64 $Bv.doc("As asked.");
+  leads @5 :Bool $Bv.doc("The sender leads in that term, and all entries of earlier terms are committed.");
+  session @6 :UInt64 $Bv.doc("The requested index.");
 }
 
 struct Body {

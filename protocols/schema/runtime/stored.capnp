@@ -7,7 +7,7 @@ using Bv = import "/protocols/schema/bv.capnp";
 $Cxx.namespace("bv::runtime::stored::wire");
 
 struct Accepted {
-  version @0 :UInt64 $Bv.doc("Of the entity after the command.");
+  version @0 :UInt64 $Bv.doc("The entity's version after the command.");
   events @1 :List(UInt16) $Bv.doc("Ordinals in the contract's Event union.");
 }
 
@@ -16,7 +16,7 @@ struct Rejected {
   code @1 :Text;
   message @2 :Text;
   context @3 :Text;
-  retryAfterMs @4 :UInt32 $Bv.doc("How long it stands, if not for ever; see refusal.hpp.");
+  retryAfterMs @4 :UInt32 $Bv.doc("How long a temporary rejection is valid; see refusal.hpp.");
 }
 
 # The first answer to a command, kept so that a retry gets it again.
@@ -28,7 +28,7 @@ struct Reply {
 }
 
 struct Remembered {
-  idHigh @0 :UInt64 $Bv.doc("XXH3-128 of the command id.");
+  idHigh @0 :UInt64 $Bv.doc("XXH3-128 of the command ID.");
   idLow @1 :UInt64;
   bodyHash @2 :UInt64;
   at @3 :Int64 $Bv.instant;

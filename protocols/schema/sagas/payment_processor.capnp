@@ -24,11 +24,11 @@ struct Instruction {
   paymentId @1 :Text $Bv.minLength(1) $Bv.maxLength(128);
   orderId @2 :Text $Bv.maxLength(128);
   amount @3 :Money;
-  reference @4 :Text $Bv.maxLength(256) $Bv.doc("Of a refund: the same one is paid once.");
-  token @5 :Text $Bv.maxLength(255) $Bv.doc("Of an authorization: what the provider has given the browser for the card.");
+  reference @4 :Text $Bv.maxLength(256) $Bv.doc("For a refund: its idempotency key.");
+  token @5 :Text $Bv.maxLength(255) $Bv.doc("For an authorization: the card token that the provider issued to the browser.");
   purpose @6 :Purpose;
-  since @7 :Int64 $Bv.instant $Bv.doc("Of a statement: older payments may be left out.");
-  cursor @8 :Text $Bv.maxLength(300) $Bv.doc("Of a statement: `next` of the page before.");
+  since @7 :Int64 $Bv.instant $Bv.doc("For a statement: older payments may be omitted.");
+  cursor @8 :Text $Bv.maxLength(300) $Bv.doc("For a statement: `next` from the previous page.");
 }
 
 struct Acknowledgement {
@@ -37,24 +37,24 @@ struct Acknowledgement {
 
 # What a provider says of one payment. Amounts are in minor units of its currency.
 struct Entry {
-  paymentId @0 :Text $Bv.maxLength(128) $Bv.doc("Empty if it was not made from here.");
-  reference @1 :Text $Bv.maxLength(255) $Bv.doc("What the provider calls it.");
+  paymentId @0 :Text $Bv.maxLength(128) $Bv.doc("Empty if the payment did not originate in this system.");
+  reference @1 :Text $Bv.maxLength(255) $Bv.doc("The provider's ID for the payment.");
   currency @2 :Text $Bv.maxLength(3);
   held @3 :Int64;
   taken @4 :Int64;
-  givenBack @5 :Int64 $Bv.doc("By refunds, and by disputes that were lost.");
+  givenBack @5 :Int64 $Bv.doc("The sum of refunds and lost disputes.");
   disputed @6 :Bool $Bv.doc("A dispute is open.");
 }
 
 struct Statement {
-  entries @0 :List(Entry) $Bv.maxLength(100) $Bv.doc("Payments for which no money is held and none was taken are left out.");
+  entries @0 :List(Entry) $Bv.maxLength(100) $Bv.doc("Omits payments with no held or captured amount.");
   next @1 :Text $Bv.maxLength(300) $Bv.doc("Empty on the last page.");
 }
 
 # What the sagas begin with that do for a wallet what a processor does for a card.
 struct WalletInstruction {
   paymentId @0 :Text $Bv.minLength(1) $Bv.maxLength(100);
-  customer @1 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.doc("Their wallet has the same id.");
+  customer @1 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.doc("Also the ID of the customer's wallet.");
   amount @2 :Money;
   reference @3 :Text $Bv.maxLength(256);
 }

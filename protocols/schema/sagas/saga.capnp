@@ -54,13 +54,13 @@ struct Fault {
 struct Step {
   name @0 :Text;
   status @1 :StepStatus;
-  failedAttempts @2 :UInt32 $Bv.doc("Of its action, or of its compensation once that runs.");
+  failedAttempts @2 :UInt32 $Bv.doc("Failed attempts of the action, or of the compensation once it has started.");
   retryAt @3 :Int64 $Bv.instant;
-  finishedAt @4 :Int64 $Bv.instant $Bv.doc("When it was done or undone.");
-  fault @5 :Fault $Bv.optional $Bv.doc("What went wrong last.");
-  results @6 :List(Data) $Bv.internal $Bv.doc("By call: what services, signals and other sagas answered.");
-  refused @7 :List(UInt16) $Bv.internal $Bv.doc("Calls that certainly had no effect: there is nothing to undo.");
-  renewed @8 :List(UInt16) $Bv.internal $Bv.doc("Calls that a redrive asks under a new id, because the answer to the old one stands.");
+  finishedAt @4 :Int64 $Bv.instant $Bv.doc("When the step was completed or compensated.");
+  fault @5 :Fault $Bv.optional $Bv.doc("The most recent error.");
+  results @6 :List(Data) $Bv.internal $Bv.doc("The response to each call, from services, signals and other sagas.");
+  refused @7 :List(UInt16) $Bv.internal $Bv.doc("Calls that are known to have had no effect and need no compensation.");
+  renewed @8 :List(UInt16) $Bv.internal $Bv.doc("Calls that a redrive sends with a new ID, because the response to the old ID is final.");
 }
 
 struct Signal {
@@ -71,7 +71,7 @@ struct Signal {
 
 # Who is told when the saga ends: another saga's step.
 struct Follower {
-  saga @0 :Text $Bv.doc("Its id.");
+  saga @0 :Text $Bv.doc("The saga's ID.");
   step @1 :UInt16;
   branch @2 :UInt16;
   told @3 :Bool;
@@ -85,22 +85,22 @@ struct Member {
   fault @3 :Fault $Bv.optional;
 }
 
-struct State $Bv.doc("The saga as it stands.") $Bv.route(method = "GET", path = "/api/sagas/{id}") $Bv.scope("saga:read")
+struct State $Bv.doc("The current state of the saga.") $Bv.route(method = "GET", path = "/api/sagas/{id}") $Bv.scope("saga:read")
     $Bv.grants(role = "staff", scopes = ["saga:read"]) {
   definition @0 :Text;
-  version @1 :UInt32 $Bv.doc("Of the definition; a saga ends on the version that it began with.");
+  version @1 :UInt32 $Bv.doc("The definition version. A saga finishes on the version that it started with.");
   status @2 :Status;
   steps @3 :List(Step);
-  current @4 :UInt32 $Bv.doc("Index of the step that is being done, or undone.");
+  current @4 :UInt32 $Bv.doc("Index of the step being executed or compensated.");
   cause @5 :Cause $Bv.doc("Why it is, or was, compensated.");
   fault @6 :Fault $Bv.optional $Bv.doc("What went wrong.");
-  pointOfNoReturnPassed @7 :Bool $Bv.doc("It can only go forward now.");
+  pointOfNoReturnPassed @7 :Bool $Bv.doc("The saga can no longer be compensated.");
   startedAt @8 :Int64 $Bv.instant;
   deadlineAt @9 :Int64 $Bv.instant;
   stepTimeoutAt @10 :Int64 $Bv.instant;
   endedAt @11 :Int64 $Bv.instant;
-  awaitedSignal @12 :Text $Bv.doc("The current step goes on when this signal comes; empty otherwise.");
-  signals @13 :List(Signal) $Bv.maxLength(100) $Bv.doc("Received and not used yet.");
+  awaitedSignal @12 :Text $Bv.doc("The signal that the current step is waiting for, if any.");
+  signals @13 :List(Signal) $Bv.maxLength(100) $Bv.doc("Signals received but not yet consumed.");
   followers @14 :List(Follower) $Bv.internal;
   members @15 :List(Member) $Bv.internal;
   parkedWhile @16 :Status $Bv.internal;
@@ -111,7 +111,7 @@ struct State $Bv.doc("The saga as it stands.") $Bv.route(method = "GET", path = 
 
 struct Start {
   definition @0 :Text $Bv.minLength(1) $Bv.maxLength(64);
-  version @1 :UInt32 $Bv.doc("0: the newest.");
+  version @1 :UInt32 $Bv.doc("0 for the latest version.");
   input @2 :Data $Bv.maxLength(262144);
   follower @3 :Follower $Bv.optional;
   trace @4 :Text $Bv.maxLength(256);
@@ -126,20 +126,20 @@ struct Finished {
 struct Broken {
   step @0 :UInt16;
   fault @1 :Fault;
-  final @2 :Bool $Bv.doc("Asking again can't help.");
+  final @2 :Bool $Bv.doc("The error is not retryable.");
   refused @3 :List(UInt16);
-  retryAfterMs @4 :UInt32 $Bv.doc("What the one who was asked wished for; 0 if nothing.");
+  retryAfterMs @4 :UInt32 $Bv.doc("The retry delay requested by the callee; 0 if none.");
 }
 
 struct Advance {
-  basedOn @0 :UInt64 $Bv.doc("The saga's version that this was found out at; at any other it is without effect.");
-  finished @1 :List(Finished) $Bv.doc("Steps done or undone, in that order.");
-  broken @2 :Broken $Bv.optional $Bv.doc("The step after them.");
+  basedOn @0 :UInt64 $Bv.doc("The saga version that this report is based on. No effect at any other version.");
+  finished @1 :List(Finished) $Bv.doc("Steps completed or compensated, in order.");
+  broken @2 :Broken $Bv.optional $Bv.doc("The failure of the next step.");
 }
 
 struct Receive {
   name @0 :Text $Bv.minLength(1) $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._-]+") $Bv.example("\"approved\"");
-  payload @1 :Text $Bv.maxLength(65536) $Bv.doc("Whatever the step expects.") $Bv.example("\"\"");
+  payload @1 :Text $Bv.maxLength(65536) $Bv.doc("The data that the step expects.") $Bv.example("\"\"");
 }
 struct Cancel { reason @0 :Text $Bv.maxLength(200) $Bv.example("\"customer called\""); }
 struct Redrive {}
@@ -149,42 +149,42 @@ struct Join { follower @0 :Follower; cancel @1 :Bool; reason @2 :Text $Bv.maxLen
 struct MemberEnds { member @0 :Member; }
 struct FollowersTold {}
 
-const sagaDefinitionUnknown :Bv.Rejection = (code = "saga_definition_unknown", why = "The node has no saga of this name.");
-const sagaExists :Bv.Rejection = (code = "saga_exists", why = "This id is another saga.");
-const sagaInputInvalid :Bv.Rejection = (code = "saga_input_invalid", why = "The input is not what this saga takes.");
-const sagaTooManyFollowers :Bv.Rejection = (code = "saga_too_many_followers", why = "As many have joined the saga as may.");
+const sagaDefinitionUnknown :Bv.Rejection = (code = "saga_definition_unknown", why = "The node has no saga definition with this name.");
+const sagaExists :Bv.Rejection = (code = "saga_exists", why = "Another saga already has this ID.");
+const sagaInputInvalid :Bv.Rejection = (code = "saga_input_invalid", why = "The input is not valid for this saga.");
+const sagaTooManyFollowers :Bv.Rejection = (code = "saga_too_many_followers", why = "The maximum number of sagas have joined this saga.");
 const sagaUnknown :Bv.Rejection = (code = "saga_unknown", why = "There is no such saga.");
 const sagaOver :Bv.Rejection = (code = "saga_over", why = "The saga has ended.");
-const sagaTooManySignals :Bv.Rejection = (code = "saga_too_many_signals", why = "As many signals wait to be used as may.");
+const sagaTooManySignals :Bv.Rejection = (code = "saga_too_many_signals", why = "The saga has the maximum number of pending signals.");
 const sagaParked :Bv.Rejection = (code = "saga_parked", why = "The saga is parked: redrive or discard it.");
-const sagaPastPointOfNoReturn :Bv.Rejection = (code = "saga_past_point_of_no_return", why = "The saga can only go forward.");
+const sagaPastPointOfNoReturn :Bv.Rejection = (code = "saga_past_point_of_no_return", why = "The saga is past its point of no return and cannot be compensated.");
 const sagaNotParked :Bv.Rejection = (code = "saga_not_parked", why = "The saga is not parked.");
 
 struct Command {
   union {
     start @0 :Start $Bv.internal
-        $Bv.doc("Begins the saga. The same start again is accepted without effect.")
+        $Bv.doc("Starts the saga. Idempotent.")
         $Bv.rejects([.sagaDefinitionUnknown, .sagaExists, .sagaInputInvalid, .sagaTooManyFollowers]);
-    advance @1 :Advance $Bv.internal $Bv.doc("The supervisor tells what it found out.");
+    advance @1 :Advance $Bv.internal $Bv.doc("Records progress reported by the supervisor.");
     receive @2 :Receive $Bv.scope("saga:manage") $Bv.sender(operator)
-        $Bv.doc("Gives the saga a signal; it is kept until a step awaits it.")
+        $Bv.doc("Sends the saga a signal, which is kept until a step awaits it.")
         $Bv.rejects([.sagaUnknown, .sagaOver, .sagaTooManySignals])
         $Bv.route(method = "POST", path = "/api/sagas/{id}/signals/{name}");
     cancel @3 :Cancel $Bv.scope("saga:manage") $Bv.sender(operator)
-        $Bv.doc("Undoes what was done so far and ends the saga. Accepted without effect if it is being undone already.")
+        $Bv.doc("Compensates the completed steps and ends the saga. No effect if it is already compensating.")
         $Bv.rejects([.sagaUnknown, .sagaOver, .sagaParked, .sagaPastPointOfNoReturn])
         $Bv.route(method = "POST", path = "/api/sagas/{id}/cancel", success = 202);
     redrive @4 :Redrive $Bv.scope("saga:manage") $Bv.sender(operator)
-        $Bv.doc("Lets a parked saga go on where it stopped.")
+        $Bv.doc("Resumes a parked saga where it stopped.")
         $Bv.rejects([.sagaUnknown, .sagaNotParked])
         $Bv.route(method = "POST", path = "/api/sagas/{id}/redrive", success = 202);
     discard @5 :Discard $Bv.scope("saga:manage") $Bv.sender(operator)
-        $Bv.doc("Gives a parked saga up: somebody has put things right by hand.")
+        $Bv.doc("Discards a parked saga after the problem has been resolved manually.")
         $Bv.rejects([.sagaUnknown, .sagaNotParked])
         $Bv.route(method = "POST", path = "/api/sagas/{id}/discard");
-    wake @6 :Wake $Bv.internal $Bv.doc("Sent by its timers; without effect before their time.");
+    wake @6 :Wake $Bv.internal $Bv.doc("Sent by the saga's timers; no effect before they are due.");
     join @7 :Join $Bv.internal
-        $Bv.doc("Another saga wants to know how this one ends, and to have it cancelled if it still can be.")
+        $Bv.doc("Subscribes another saga to this saga's outcome, and cancels this saga if that is still possible.")
         $Bv.rejects([.sagaUnknown, .sagaTooManyFollowers]);
     memberEnds @8 :MemberEnds $Bv.internal $Bv.doc("A saga that a step waits for has ended.");
     followersTold @9 :FollowersTold $Bv.internal;
@@ -228,14 +228,14 @@ struct CompensationBegan {
   cause @0 :Cause;
   fault @1 :Fault;
   from @2 :UInt16 $Bv.doc("The last step that may have had an effect.");
-  refused @3 :List(UInt16) $Bv.doc("Calls of that step that certainly had none.");
+  refused @3 :List(UInt16) $Bv.doc("Calls of that step that are known to have had no effect.");
   at @4 :Int64 $Bv.instant;
 }
 struct StepUndone { step @0 :UInt16; at @1 :Int64 $Bv.instant; }
 struct Completed { definition @0 :Text; at @1 :Int64 $Bv.instant; }
 struct Compensated { cause @0 :Cause; at @1 :Int64 $Bv.instant; }
 struct Parked { fault @0 :Fault; refused @1 :List(UInt16); at @2 :Int64 $Bv.instant; }
-struct Redriven { at @0 :Int64 $Bv.instant; into @1 :Status $Bv.doc("What it was doing when it was parked, and does again."); }
+struct Redriven { at @0 :Int64 $Bv.instant; into @1 :Status $Bv.doc("The phase in which the saga was parked, and in which it resumes."); }
 struct Discarded { reason @0 :Text; at @1 :Int64 $Bv.instant; }
 struct Signalled { signal @0 :Signal; }
 struct Joined { follower @0 :Follower; }

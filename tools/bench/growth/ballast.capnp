@@ -17,8 +17,8 @@ struct Knock {}
 
 struct Command {
   union {
-    take @0 :Take $Bv.doc("Carries this from now on.");
-    knock @1 :Knock $Bv.doc("Is counted.");
+    take @0 :Take $Bv.doc("Stores this payload.");
+    knock @1 :Knock $Bv.doc("Increments the counter.");
   }
 }
 

@@ -9,14 +9,14 @@ using ShownPicture = import "/actors/domains/catalogue/contracts/picture_view.ca
 
 $Cxx.namespace("bv::catalogue::browse::wire");
 
-struct Article $Bv.doc("A product in the currency and language that were asked for.") {
+struct Article $Bv.doc("A product in the requested currency and language.") {
   id @0 :Text $Bv.refers("product");
   sku @1 :Text;
   name @2 :Text;
   description @3 :Text;
   category @4 :Text;
-  price @5 :Money $Bv.doc("During a sale, the sale's.");
-  regularPrice @6 :Money $Bv.optional $Bv.doc("During a sale: what it costs otherwise.");
+  price @5 :Money $Bv.doc("The current price; during a sale, the sale price.");
+  regularPrice @6 :Money $Bv.optional $Bv.doc("The regular price, during a sale.");
   until @7 :Int64 $Bv.instant $Bv.doc("When that sale ends.");
   inStock @8 :Bool;
   family @9 :Text $Bv.optional;
@@ -39,26 +39,26 @@ enum SearchOrder {
 struct SearchCatalogue $Bv.doc("Published products, each family once, with categories and facets to narrow them by.")
     $Bv.rejects([.cursorInvalid, .filterInvalid])
     $Bv.route(method = "GET", path = "/api/catalog/search") $Bv.scope("product:read") $Bv.answers("SearchPage") {
-  text @0 :Text $Bv.optional $Bv.maxLength(200) $Bv.doc("Words that the name, description or SKU must have or begin words of, in any language.");
-  category @1 :Text $Bv.optional $Bv.maxLength(200) $Bv.doc("With all that are below it.");
+  text @0 :Text $Bv.optional $Bv.maxLength(200) $Bv.doc("Words or word prefixes to match in the name, description or SKU, in any language.");
+  category @1 :Text $Bv.optional $Bv.maxLength(200) $Bv.doc("Only this category and its subcategories.");
   filter @2 :List(Text) $Bv.optional $Bv.maxLength(40) $Bv.example("[\"colour:blue\", \"litres:1..2.5\"]")
-      $Bv.doc("NAME:VALUE or NAME:FROM..TO, of options and attributes. Of one name any must hold.");
-  minPrice @3 :Int64 $Bv.min(0) $Bv.doc("Of the regular price, in minor units, inclusive.");
-  maxPrice @4 :Int64 $Bv.min(0) $Bv.doc("Likewise; 0 for no upper end.");
+      $Bv.doc("Option and attribute filters: NAME:VALUE or NAME:FROM..TO. Filters with the same name are combined with OR.");
+  minPrice @3 :Int64 $Bv.min(0) $Bv.doc("Minimum regular price, in minor units, inclusive.");
+  maxPrice @4 :Int64 $Bv.min(0) $Bv.doc("Maximum regular price, in minor units, inclusive; 0 for no limit.");
   currency @5 :Text $Bv.optional $Bv.maxLength(3) $Bv.pattern("[A-Z]{3}") $Bv.example("\"USD\"")
-      $Bv.doc("Only what has a price in it. Absent: each product's main price.");
+      $Bv.doc("Only products priced in this currency. If absent, each product's main price is used.");
   language @6 :Text $Bv.optional $Bv.maxLength(35) $Bv.example("\"de-AT\"");
   sort @7 :SearchSort = name;
   order @8 :SearchOrder = asc;
-  limit @9 :UInt32 = 20 $Bv.max(100) $Bv.doc("0: categories and facets alone.");
-  cursor @10 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before, with the same sort and order.");
+  limit @9 :UInt32 = 20 $Bv.max(100) $Bv.doc("Page size; 0 returns only categories and facets.");
+  cursor @10 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor from the previous page, with the same sort and order.");
 }
 
 struct CategoryCount {
-  path @0 :Text $Bv.doc("Kitchen > Mugs");
-  name @1 :Text $Bv.doc("Mugs");
-  depth @2 :UInt32 $Bv.doc("0 at the top.");
-  count @3 :UInt32 $Bv.doc("With those below it.");
+  path @0 :Text $Bv.doc("Full path, such as Kitchen > Mugs.");
+  name @1 :Text $Bv.doc("Last part of the path, such as Mugs.");
+  depth @2 :UInt32 $Bv.doc("0 for a top-level category.");
+  count @3 :UInt32 $Bv.doc("Number of products, including subcategories.");
 }
 
 struct FacetValue {
@@ -71,22 +71,22 @@ struct Span {
   max @1 :Text;
 }
 
-struct Facet $Bv.doc("An option or attribute. Its own filter does not narrow what it counts.") {
+struct Facet $Bv.doc("An option or attribute. Its counts ignore its own filter.") {
   name @0 :Text;
   type @1 :Product.AttributeType;
-  values @2 :List(FacetValue) $Bv.doc("The 50 most frequent; none of numbers.");
-  span @3 :Span $Bv.optional $Bv.doc("Of numbers.");
+  values @2 :List(FacetValue) $Bv.doc("The 50 most frequent values; empty for a numeric facet.");
+  span @3 :Span $Bv.optional $Bv.doc("The range of a numeric facet.");
 }
 
 struct SearchPage {
-  items @0 :List(Article) $Bv.doc("Of a family, the variant that fits and comes first.");
+  items @0 :List(Article) $Bv.doc("The first matching variant of each family.");
   total @1 :UInt32;
-  categories @2 :List(CategoryCount) $Bv.doc("The tree, each before those below it, as if no category was asked for. Of more than 500 the upper ones.");
-  facets @3 :List(Facet) $Bv.doc("The 30 that most products have.");
-  lowestPrice @4 :Int64 $Bv.doc("In minor units, as if no price was asked for.");
+  categories @2 :List(CategoryCount) $Bv.doc("The category tree, parents first, ignoring the category filter. Limited to the 500 highest categories.");
+  facets @3 :List(Facet) $Bv.doc("The 30 most common facets.");
+  lowestPrice @4 :Int64 $Bv.doc("In minor units, ignoring the price filter.");
   highestPrice @5 :Int64;
   nextCursor @6 :Text $Bv.optional $Bv.doc("Absent on the last page.");
-  lag @7 :UInt64 $Bv.doc("Events that the view is behind.");
+  lag @7 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
 struct GetArticle $Bv.doc("A published product with all variants of its family.") $Bv.rejects([.productUnknown])
@@ -98,29 +98,29 @@ struct GetArticle $Bv.doc("A published product with all variants of its family."
 
 struct ArticlePage {
   article @0 :Article;
-  variants @1 :List(Article) $Bv.doc("By SKU, itself too; 250 at most, without descriptions and attributes, with one picture.");
-  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
+  variants @1 :List(Article) $Bv.doc("Up to 250 variants by SKU, including this one. Each has one picture and no description or attributes.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
-struct ListEntries $Bv.doc("All products, drafts too, as an import takes them.") $Bv.rejects([.cursorInvalid])
+struct ListEntries $Bv.doc("All products, including drafts, in the import format.") $Bv.rejects([.cursorInvalid])
     $Bv.route(method = "GET", path = "/api/catalog/entries") $Bv.scope("catalogue:read") $Bv.answers("EntryPage") {
   unpublishedOnly @0 :Bool;
   limit @1 :UInt32 = 50 $Bv.min(1) $Bv.max(500);
-  cursor @2 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before.");
+  cursor @2 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor from the previous page.");
 }
 
 struct ListedEntry {
   id @0 :Text $Bv.refers("product");
   published @1 :Bool;
-  entry @2 :Product.Entry $Bv.doc("Its initialStock is what is available.");
+  entry @2 :Product.Entry $Bv.doc("Its initialStock is the available stock.");
 }
 
 struct EntryPage {
   items @0 :List(ListedEntry);
-  nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page. A page may be short and yet have one.");
-  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
+  nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page. A short page is not necessarily the last.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
-const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor is not one that this list has given.");
+const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor was not returned by this list.");
 const filterInvalid :Bv.Rejection = (code = "filter_invalid", why = "A filter is not written as NAME:VALUE.");
-const productUnknown :Bv.Rejection = (code = "product_unknown", why = "No such product is published, or not in this currency.");
+const productUnknown :Bv.Rejection = (code = "product_unknown", why = "The product is not published, or has no price in this currency.");

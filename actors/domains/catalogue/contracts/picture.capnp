@@ -7,20 +7,20 @@ using Bv = import "/protocols/schema/bv.capnp";
 $Cxx.namespace("bv::catalogue::picture::wire");
 $Bv.aggregate(name = "picture", domain = "catalogue");
 
-struct State $Bv.doc("The picture as it stands.")
+struct State $Bv.doc("The current state of the picture.")
     $Bv.route(method = "GET", path = "/api/catalog/pictures/{id}") $Bv.scope("catalogue:read")
     $Bv.grants(role = "staff", scopes = ["catalogue:read", "product:write"]) {
-  width @0 :UInt32 $Bv.doc("Of its largest size, in pixels.");
+  width @0 :UInt32 $Bv.doc("Width of the largest size, in pixels.");
   height @1 :UInt32;
-  text @2 :Text $Bv.doc("What it shows, for who can't see it.");
-  digest @3 :Text $Bv.doc("Of what was uploaded.");
+  text @2 :Text $Bv.doc("Alternative text for screen readers.");
+  digest @3 :Text $Bv.doc("Digest of the uploaded file.");
   removed @4 :Bool $Bv.tombstone;
 }
 
 struct Upload {
   content @0 :Data $Bv.minLength(1) $Bv.maxLength(1000000) $Bv.doc("JPEG, PNG or WebP, of 16 million pixels at most.")
       $Bv.example("\"iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGP4z8AAAAMBAQDJ/pLvAAAAAElFTkSuQmCC\"");
-  text @1 :Text $Bv.maxLength(300) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"A red teapot\"") $Bv.doc("What it shows, for who can't see it.");
+  text @1 :Text $Bv.maxLength(300) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"A red teapot\"") $Bv.doc("Alternative text for screen readers.");
 }
 
 struct Describe {
@@ -29,18 +29,18 @@ struct Describe {
 
 struct Remove {}
 
-const pictureInvalid :Bv.Rejection = (code = "picture_invalid", why = "It is no JPEG, PNG or WebP that can be read.");
-const pictureTooLarge :Bv.Rejection = (code = "picture_too_large", why = "It has too many pixels.");
+const pictureInvalid :Bv.Rejection = (code = "picture_invalid", why = "The file is not a valid JPEG, PNG or WebP image.");
+const pictureTooLarge :Bv.Rejection = (code = "picture_too_large", why = "The picture has too many pixels.");
 const pictureUnknown :Bv.Rejection = (code = "picture_unknown", why = "There is no such picture.");
 
 struct Command {
   union {
-    upload @0 :Upload $Bv.scope("product:write") $Bv.doc("Makes the picture, or replaces it.")
+    upload @0 :Upload $Bv.scope("product:write") $Bv.doc("Creates or replaces the picture.")
         $Bv.rejects([.pictureInvalid, .pictureTooLarge])
         $Bv.route(method = "PUT", path = "/api/catalog/pictures/{id}");
-    describe @1 :Describe $Bv.scope("product:write") $Bv.doc("Changes its text.") $Bv.rejects([.pictureUnknown])
+    describe @1 :Describe $Bv.scope("product:write") $Bv.doc("Changes the alternative text.") $Bv.rejects([.pictureUnknown])
         $Bv.route(method = "PUT", path = "/api/catalog/pictures/{id}/text");
-    remove @2 :Remove $Bv.scope("product:write") $Bv.doc("It is served no more; without effect if it is not there.")
+    remove @2 :Remove $Bv.scope("product:write") $Bv.doc("Removes the picture. No effect if it does not exist.")
         $Bv.route(method = "DELETE", path = "/api/catalog/pictures/{id}");
   }
 }

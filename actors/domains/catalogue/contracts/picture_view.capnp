@@ -7,23 +7,23 @@ using Bv = import "/protocols/schema/bv.capnp";
 $Cxx.namespace("bv::catalogue::picture_view::wire");
 
 struct ShownPicture {
-  url @0 :Text $Bv.doc("Of its largest size; with ?width= of another.");
+  url @0 :Text $Bv.doc("URL of the largest size; add ?width= for another size.");
   width @1 :UInt32;
   height @2 :UInt32;
   text @3 :Text;
-  widths @4 :List(UInt32) $Bv.doc("That it is served in, the smallest first.");
+  widths @4 :List(UInt32) $Bv.doc("Available widths, smallest first.");
 }
 
 struct GetPictureFile $Bv.doc("A picture as WebP.") $Bv.rejects([.pictureUnknown])
     $Bv.route(method = "GET", path = "/api/catalog/pictures/{picture}/file") $Bv.scope("product:read") $Bv.answers("PictureFile") {
   picture @0 :Text $Bv.entityId $Bv.example("\"teapot-front\"");
-  width @1 :UInt32 $Bv.max(100000) $Bv.doc("The smallest size that has so many pixels is served. 0: the largest.");
+  width @1 :UInt32 $Bv.max(100000) $Bv.doc("Returns the smallest size that is at least this wide; 0 for the largest.");
 }
 
 struct PictureFile $Bv.file $Bv.mediaTypes(["image/webp"]) {
   mediaType @0 :Text;
   content @1 :Data;
-  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
 const pictureUnknown :Bv.Rejection = (code = "picture_unknown", why = "There is no such picture.");

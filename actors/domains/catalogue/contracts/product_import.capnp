@@ -22,20 +22,20 @@ enum Status {
 }
 
 struct Heading {
-  heading @0 :Text $Bv.minLength(1) $Bv.maxLength(200) $Bv.example("\"Artikelnummer\"") $Bv.doc("As the file has it.");
-  column @1 :Text $Bv.maxLength(60) $Bv.example("\"sku\"") $Bv.doc("What it stands for. Empty: it is passed over.");
+  heading @0 :Text $Bv.minLength(1) $Bv.maxLength(200) $Bv.example("\"Artikelnummer\"") $Bv.doc("The heading as written in the file.");
+  column @1 :Text $Bv.maxLength(60) $Bv.example("\"sku\"") $Bv.doc("The column that the heading maps to; empty to ignore it.");
 }
 
 struct Begin {
   sizeBytes @0 :UInt64 $Bv.min(1) $Bv.max(1000000000) $Bv.example("54");
   format @1 :Format;
-  dryRun @2 :Bool $Bv.doc("Judges each line, and changes no product.");
+  dryRun @2 :Bool $Bv.doc("Validates each line without changing any product.");
   locale @3 :Text $Bv.optional $Bv.maxLength(12) $Bv.pattern("[a-z]{2,3}([-_][A-Z]{2})?") $Bv.example("\"en-US\"")
-      $Bv.doc("Of the spreadsheet: says what 1.234 and 01/02/2027 mean, and how a file is encoded that is no Unicode.");
+      $Bv.doc("Locale of the spreadsheet. Determines how 1.234 and 01/02/2027 are parsed, and the encoding of a non-Unicode file.");
   encoding @4 :Text $Bv.optional $Bv.maxLength(40) $Bv.pattern("[A-Za-z0-9_-]+") $Bv.example("\"utf-8\"");
-  currency @5 :Text $Bv.optional $Bv.maxLength(3) $Bv.pattern("[A-Z]{3}") $Bv.example("\"USD\"") $Bv.doc("Of prices in lines that name none.");
-  timeZone @6 :Text $Bv.optional $Bv.maxLength(40) $Bv.example("\"Europe/Berlin\"") $Bv.doc("Of dates that have no offset.");
-  headings @7 :List(Heading) $Bv.optional $Bv.maxLength(300) $Bv.doc("For those of the file that are not named as our columns.");
+  currency @5 :Text $Bv.optional $Bv.maxLength(3) $Bv.pattern("[A-Z]{3}") $Bv.example("\"USD\"") $Bv.doc("Currency for lines that do not specify one.");
+  timeZone @6 :Text $Bv.optional $Bv.maxLength(40) $Bv.example("\"Europe/Berlin\"") $Bv.doc("Time zone for dates without an offset.");
+  headings @7 :List(Heading) $Bv.optional $Bv.maxLength(300) $Bv.doc("Maps non-standard headings in the file to columns.");
 }
 
 struct Counts {
@@ -45,64 +45,64 @@ struct Counts {
   faulty @3 :UInt32;
 }
 
-struct Place $Bv.doc("Where reading stands between two chunks.") {
-  encoding @0 :Text $Bv.doc("Empty while all was ASCII.");
-  undecoded @1 :Data $Bv.doc("The beginning of a character.");
-  unread @2 :Data $Bv.doc("The beginning of a line, as UTF-8.");
+struct Place $Bv.doc("Parser state between two chunks.") {
+  encoding @0 :Text $Bv.doc("Empty while the input is all ASCII.");
+  undecoded @1 :Data $Bv.doc("Bytes of an incomplete character.");
+  unread @2 :Data $Bv.doc("An incomplete line, as UTF-8.");
   linesRead @3 :UInt32;
   separator @4 :Text $Bv.doc("Empty until the header is found.");
   headings @5 :List(Text);
 }
 
-struct State $Bv.doc("The import as it stands.")
+struct State $Bv.doc("The current state of the import.")
     $Bv.route(method = "GET", path = "/api/catalog/imports/{id}") $Bv.scope("catalogue:read")
     $Bv.grants(role = "staff", scopes = ["catalogue:read", "product:write"]) {
   status @0 :Status;
   file @1 :Begin;
   receivedBytes @2 :UInt64 $Bv.doc("The offset of the next chunk.");
-  counts @3 :Counts $Bv.doc("Of lines, as they were judged when they were read.");
+  counts @3 :Counts $Bv.doc("Line counts by validation result at the time of reading.");
   place @4 :Place $Bv.internal;
-  skus @5 :List(UInt64) $Bv.internal $Bv.doc("Hashes of those that were read, sorted.");
-  openBatches @6 :List(UInt32) $Bv.internal $Bv.doc("By their first line.");
+  skus @5 :List(UInt64) $Bv.internal $Bv.doc("Sorted hashes of the SKUs read so far.");
+  openBatches @6 :List(UInt32) $Bv.internal $Bv.doc("Unfinished batches, identified by their first line.");
 }
 
 struct Append {
   offset @0 :UInt64 $Bv.max(1000000000);
-  content @1 :Data $Bv.minLength(1) $Bv.maxLength(65536) $Bv.doc("It may end anywhere, and has 2,000 lines at most.")
+  content @1 :Data $Bv.minLength(1) $Bv.maxLength(65536) $Bv.doc("At most 2,000 lines. A chunk may end at any byte.")
       $Bv.example("\"c2t1LG5hbWUsY2F0ZWdvcnkscHJpY2UKVEVBUE9ULTIsVGVhcG90LGtpdGNoZW4sMTIuNTAK\"");
 }
 
 struct Settle {
   firstLine @0 :UInt32;
   lastLine @1 :UInt32;
-  refusal @2 :Text $Bv.maxLength(100) $Bv.doc("The code with which a product has refused its entry; empty if none has.");
+  refusal @2 :Text $Bv.maxLength(100) $Bv.doc("The error code if a product rejected its entry; otherwise empty.");
 }
 
-const importExists :Bv.Rejection = (code = "import_exists", why = "This id is the import of another file, or with other settings.");
+const importExists :Bv.Rejection = (code = "import_exists", why = "An import with this ID has a different file or different settings.");
 const importUnknown :Bv.Rejection = (code = "import_unknown", why = "There is no such import.");
 const settingInvalid :Bv.Rejection = (code = "setting_invalid", why = "There is no such locale, encoding, currency, time zone or column.");
 const offsetWrong :Bv.Rejection = (code = "offset_wrong", why = "The chunk does not begin at receivedBytes, or goes beyond the end.");
 const chunkTooLarge :Bv.Rejection = (code = "chunk_too_large", why = "The chunk has too many lines.");
-const importBusy :Bv.Rejection = (code = "import_busy", why = "Many products are on their way: send the chunk again in a moment.");
-const fileUnreadable :Bv.Rejection = (code = "file_unreadable", why = "The file can't be read from here on: its encoding, its header or its quotes.");
+const importBusy :Bv.Rejection = (code = "import_busy", why = "Too many products are still being imported. Retry the chunk shortly.");
+const fileUnreadable :Bv.Rejection = (code = "file_unreadable", why = "The rest of the file cannot be parsed. Check its encoding, header and quotes.");
 
 struct Command {
   union {
-    begin @0 :Begin $Bv.scope("product:write") $Bv.doc("Says what file will come. The same again is without effect.")
+    begin @0 :Begin $Bv.scope("product:write") $Bv.doc("Starts the import of a file. Idempotent.")
         $Bv.rejects([.importExists, .settingInvalid])
         $Bv.route(method = "PUT", path = "/api/catalog/imports/{id}");
     append @1 :Append $Bv.scope("product:write")
-        $Bv.doc("The next chunk of the file: its good lines are entered, its faulty ones listed. One that was received is without effect.")
+        $Bv.doc("Uploads the next chunk. Valid lines are imported and invalid lines are listed. A repeated chunk has no effect.")
         $Bv.rejects([.importUnknown, .offsetWrong, .chunkTooLarge, .importBusy, .fileUnreadable])
         $Bv.route(method = "POST", path = "/api/catalog/imports/{id}/chunks");
-    settle @2 :Settle $Bv.internal $Bv.doc("Sent by the saga of a batch when all its products have answered.");
+    settle @2 :Settle $Bv.internal $Bv.doc("Sent by a batch's saga when all its products have responded.");
   }
 }
 
 struct Fault {
-  line @0 :UInt32 $Bv.doc("Of the file, from 1.");
+  line @0 :UInt32 $Bv.doc("Line number in the file, from 1.");
   sku @1 :Text;
-  column @2 :Text $Bv.doc("Its heading; empty if it is the line as a whole.");
+  column @2 :Text $Bv.doc("The column heading; empty if the error concerns the whole line.");
   code @3 :Text;
   message @4 :Text;
 }
@@ -115,12 +115,12 @@ struct Line {
 struct Begun { file @0 :Begin; }
 struct ChunkRead {
   receivedBytes @0 :UInt64;
-  counts @1 :Counts $Bv.doc("Of the file so far.");
+  counts @1 :Counts $Bv.doc("Line counts for the file so far.");
   faults @2 :List(Fault);
   place @3 :Place;
-  skus @4 :List(UInt64) $Bv.doc("Hashes of those of the chunk, sorted.");
+  skus @4 :List(UInt64) $Bv.doc("Sorted hashes of the SKUs in the chunk.");
 }
-struct BatchMade $Bv.doc("Good lines, to be entered. The saga begins with it.") {
+struct BatchMade $Bv.doc("A batch of valid lines to import. Starts the import saga.") {
   importId @0 :Text;
   firstLine @1 :UInt32;
   lastLine @2 :UInt32;

@@ -27,16 +27,16 @@ struct Destination {
 
 struct Seller {
   name @0 :Text $Bv.minLength(1) $Bv.maxLength(100) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"Lindwurm Tea\"");
-  address @1 :Text $Bv.minLength(1) $Bv.maxLength(500) $Bv.doc("As it is printed, in lines.") $Bv.example("\"Marktgasse 1\\n04109 Leipzig\"");
-  country @2 :Text $Bv.minLength(2) $Bv.maxLength(2) $Bv.pattern("[A-Za-z]{2}") $Bv.example("\"DE\"") $Bv.doc("Its taxes hold for an order without an address.");
+  address @1 :Text $Bv.minLength(1) $Bv.maxLength(500) $Bv.doc("The address lines as printed.") $Bv.example("\"Marktgasse 1\\n04109 Leipzig\"");
+  country @2 :Text $Bv.minLength(2) $Bv.maxLength(2) $Bv.pattern("[A-Za-z]{2}") $Bv.example("\"DE\"") $Bv.doc("This country's taxes apply to orders without an address.");
   taxId @3 :Text $Bv.maxLength(50) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"DE999999999\"");
-  timeZone @4 :Text $Bv.maxLength(64) $Bv.doc("Of the IANA database; empty: UTC. Days of reports and dates of invoices are counted in it.") $Bv.example("\"Europe/Berlin\"");
+  timeZone @4 :Text $Bv.maxLength(64) $Bv.doc("IANA time zone for report days and invoice dates; empty for UTC.") $Bv.example("\"Europe/Berlin\"");
 }
 
 # Who has sold to whom, as it was when the order was made.
 struct Parties {
   shipTo @0 :Address $Bv.optional;
-  billTo @1 :Address $Bv.optional $Bv.doc("Absent: the same.");
+  billTo @1 :Address $Bv.optional $Bv.doc("Defaults to the shipping address.");
   email @2 :Text $Bv.personal;
   language @3 :Text;
   seller @4 :Seller $Bv.optional;

@@ -25,8 +25,8 @@ struct BillLine {
   taxPercent @3 :Text;
   taxMinor @4 :Int64;
   totalMinor @5 :Int64;
-  sale @6 :Text $Bv.doc("The sale whose price it has; empty: none.");
-  claimed @7 :Bool $Bv.doc("Its units are of that sale's quota.");
+  sale @6 :Text $Bv.doc("The sale that set the price, if any.");
+  claimed @7 :Bool $Bv.doc("The units count against the sale's quota.");
 }
 
 struct Carriage {
@@ -43,7 +43,7 @@ struct Discount {
   promotion @0 :Text;
   name @1 :Text;
   minor @2 :Int64;
-  limited @3 :Bool $Bv.doc("Its uses are counted.");
+  limited @3 :Bool $Bv.doc("The promotion has a usage limit.");
 }
 
 struct TaxSum {

@@ -13,7 +13,7 @@ $Cxx.namespace("bv::commerce_sagas::wire");
 
 # What an order takes of something that is limited.
 struct Share {
-  promotion @0 :Text $Bv.doc("Either this or a sale.");
+  promotion @0 :Text $Bv.doc("Either promotion or sale is set.");
   sale @1 :Text;
   quantity @2 :UInt32;
 }
@@ -21,7 +21,7 @@ struct Share {
 # The cart as it was when its owner checked out.
 struct Purchase {
   orderId @0 :Text $Bv.minLength(1) $Bv.maxLength(100);
-  customer @1 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.doc("Their cart has the same id.");
+  customer @1 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.doc("Also the ID of the customer's cart.");
   lines @2 :List(Line) $Bv.key("sku") $Bv.minLength(1) $Bv.maxLength(100);
   total @3 :Money;
   orderedAt @4 :Int64 $Bv.instant;
@@ -33,15 +33,15 @@ struct Purchase {
 struct Reversal {
   orderId @0 :Text $Bv.minLength(1) $Bv.maxLength(100);
   paymentId @1 :Text $Bv.minLength(1) $Bv.maxLength(128);
-  lines @2 :List(Line) $Bv.key("sku") $Bv.maxLength(100) $Bv.doc("What is to return to the shelf.");
+  lines @2 :List(Line) $Bv.key("sku") $Bv.maxLength(100) $Bv.doc("The units to restock.");
   total @3 :Money;
   reason @4 :Text $Bv.maxLength(200);
-  refundId @5 :Text $Bv.maxLength(128) $Bv.doc("Of the refund that the merchant has accepted; empty when all is taken back.");
-  refund @6 :Money $Bv.optional $Bv.doc("Its amount; absent: all that is left.");
+  refundId @5 :Text $Bv.maxLength(128) $Bv.doc("ID of the refund that the merchant accepted; empty for a full reversal.");
+  refund @6 :Money $Bv.optional $Bv.doc("The refund amount; defaults to the remaining amount.");
   placedAt @7 :Int64 $Bv.instant $Bv.doc("When the order was placed.");
   customer @8 :Text;
   means @9 :Means $Bv.optional;
-  shares @10 :List(Share) $Bv.doc("What is to be free for others again.");
+  shares @10 :List(Share) $Bv.doc("Coupon uses and sale quotas to release.");
 }
 
 # A refund that somebody made on a payment.

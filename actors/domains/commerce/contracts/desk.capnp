@@ -15,36 +15,36 @@ struct Pick { sku @0 :Text $Bv.refers("inventory"); name @1 :Text; quantity @2 :
 struct Packet {
   orderId @0 :Text $Bv.refers("order");
   number @1 :Text;
-  returnId @2 :Text $Bv.doc("The exchange that it is for; empty: none.");
+  returnId @2 :Text $Bv.doc("The exchange that this shipment is for, if any.");
   method @3 :Text;
   to @4 :Address $Bv.optional;
   lines @5 :List(Units);
 }
 
-struct PickingList $Bv.doc("What is to be sent, oldest first: exchanges, and orders that are paid and that nothing holds back.")
+struct PickingList $Bv.doc("Pending shipments, oldest first: exchanges, and paid orders that are not blocked.")
     $Bv.route(method = "GET", path = "/api/picking-list") $Bv.scope("order:fulfil") $Bv.everybodys $Bv.answers("Picking") {
-  limit @0 :UInt32 = 50 $Bv.min(1) $Bv.max(500) $Bv.doc("Packets.");
+  limit @0 :UInt32 = 50 $Bv.min(1) $Bv.max(500) $Bv.doc("Maximum number of shipments.");
 }
 
 struct Picking {
-  picks @0 :List(Pick) $Bv.doc("To fetch from the shelves, by SKU.");
+  picks @0 :List(Pick) $Bv.doc("Units to pick, by SKU.");
   packets @1 :List(Packet);
-  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
-struct KeptOrder { order @0 :Order; counted @1 :Bool $Bv.doc("Its sale is in the figures."); }
+struct KeptOrder { order @0 :Order; counted @1 :Bool $Bv.doc("The order is included in the sales figures."); }
 struct Documents { all @0 :List(Document); }
 
 struct ListInvoices $Bv.doc("Invoices and credit notes, newest first.") $Bv.rejects([.cursorInvalid])
     $Bv.route(method = "GET", path = "/api/invoices") $Bv.scope("invoice:read") $Bv.everybodys $Bv.answers("InvoicePage") {
   limit @0 :UInt32 = 50 $Bv.min(1) $Bv.max(200);
-  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before.");
+  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor from the previous page.");
 }
 
 struct InvoicePage {
   items @0 :List(Document);
   nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page.");
-  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
 struct PrintInvoice $Bv.doc("An invoice or a credit note, as a page to print.") $Bv.rejects([.invoiceUnknown])
@@ -55,7 +55,7 @@ struct PrintInvoice $Bv.doc("An invoice or a credit note, as a page to print.") 
 struct MyInvoice $Bv.doc("The invoice of one of the caller's orders, as a page to print.") $Bv.rejects([.invoiceUnknown])
     $Bv.route(method = "GET", path = "/api/orders/{orderId}/invoice") $Bv.scope("order:read") $Bv.answers("Sheet") {
   orderId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.example("\"web-1042\"");
-  refundId @1 :Text $Bv.optional $Bv.maxLength(128) $Bv.doc("The credit note of this refund instead.");
+  refundId @1 :Text $Bv.optional $Bv.maxLength(128) $Bv.doc("Returns the credit note for this refund instead.");
 }
 
 struct Sheet $Bv.file $Bv.mediaTypes(["text/html"]) {
@@ -65,18 +65,18 @@ struct Sheet $Bv.file $Bv.mediaTypes(["text/html"]) {
 
 # net = gross − discounts + shipping + tax − refunds. The first three are without tax.
 struct Figures {
-  key @0 :Text $Bv.doc("The day, SKU, category or channel. Shipping has no SKU and no category: there it is `(shipping)`.");
+  key @0 :Text $Bv.doc("The day, SKU, category or channel. When grouped by SKU or category, shipping has the key `(shipping)`.");
   currency @1 :Text;
-  orders @2 :Int64 $Bv.doc("By day and by channel.");
+  orders @2 :Int64 $Bv.doc("Number of orders, when grouped by day or channel.");
   units @3 :Int64;
   grossMinor @4 :Int64;
   discountsMinor @5 :Int64;
   shippingMinor @6 :Int64;
   taxMinor @7 :Int64;
-  refundsMinor @8 :Int64 $Bv.doc("With their tax, on the day on which they were made.");
+  refundsMinor @8 :Int64 $Bv.doc("Refunds including tax, counted on the day of the refund.");
   refundedTaxMinor @9 :Int64 $Bv.doc("The tax in the refunds.");
-  netMinor @10 :Int64 $Bv.doc("The money that stays.");
-  provisional @11 :Bool $Bv.doc("A day that it counts is not closed.");
+  netMinor @10 :Int64 $Bv.doc("The amount after refunds.");
+  provisional @11 :Bool $Bv.doc("The figures include a day that is not yet closed.");
 }
 
 enum Grouping {
@@ -86,11 +86,11 @@ enum Grouping {
   channel @3;
 }
 
-struct SalesReport $Bv.doc("Sales of some days, in the shop's time zone.") $Bv.rejects([.daysInvalid])
+struct SalesReport $Bv.doc("Sales for a range of days, in the shop's time zone.") $Bv.rejects([.daysInvalid])
     $Bv.route(method = "GET", path = "/api/reports/sales") $Bv.scope("order:fulfil") $Bv.everybodys $Bv.answers("Report") {
   by @0 :Grouping;
-  from @1 :Text $Bv.optional $Bv.maxLength(10) $Bv.doc("The first day; absent: six days before the last.") $Bv.example("\"2026-11-01\"");
-  until @2 :Text $Bv.optional $Bv.maxLength(10) $Bv.doc("The last day; absent: today.") $Bv.example("\"2026-11-30\"");
+  from @1 :Text $Bv.optional $Bv.maxLength(10) $Bv.doc("The first day; defaults to six days before the last.") $Bv.example("\"2026-11-01\"");
+  until @2 :Text $Bv.optional $Bv.maxLength(10) $Bv.doc("The last day; defaults to today.") $Bv.example("\"2026-11-30\"");
 }
 
 struct Report {
@@ -99,18 +99,18 @@ struct Report {
   until @2 :Text;
   rows @3 :List(Figures);
   totals @4 :List(Figures) $Bv.doc("One for each currency.");
-  lag @5 :UInt64 $Bv.doc("Events that the view is behind.");
+  lag @5 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
 struct Shortage {
   sku @0 :Text $Bv.refers("inventory");
   name @1 :Text;
   available @2 :Int64;
-  sold @3 :Int64 $Bv.doc("In the days that were looked at.");
+  sold @3 :Int64 $Bv.doc("Units sold in the period examined.");
   hoursLeft @4 :Int64;
 }
 
-struct RunningOut $Bv.doc("What will be sold out soon if it goes on as it has, the soonest first.")
+struct RunningOut $Bv.doc("Products that will sell out soon at the current sales rate, soonest first.")
     $Bv.route(method = "GET", path = "/api/reports/running-out") $Bv.scope("inventory:read") $Bv.answers("Shortages") {
   pastDays @0 :UInt32 = 14 $Bv.min(1) $Bv.max(90);
   withinDays @1 :UInt32 = 14 $Bv.min(1) $Bv.max(365);
@@ -119,9 +119,9 @@ struct RunningOut $Bv.doc("What will be sold out soon if it goes on as it has, t
 
 struct Shortages {
   items @0 :List(Shortage);
-  lag @1 :UInt64 $Bv.doc("Events that the view is behind.");
+  lag @1 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
-const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor is not one that this list has given.");
-const invoiceUnknown :Bv.Rejection = (code = "invoice_unknown", why = "There is no such invoice, or not yet.");
-const daysInvalid :Bv.Rejection = (code = "days_invalid", why = "They are no dates, in the wrong order, or too many.");
+const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor was not returned by this list.");
+const invoiceUnknown :Bv.Rejection = (code = "invoice_unknown", why = "The invoice does not exist or has not been issued yet.");
+const daysInvalid :Bv.Rejection = (code = "days_invalid", why = "The dates are invalid, in the wrong order, or too far apart.");

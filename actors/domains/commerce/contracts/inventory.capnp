@@ -22,7 +22,7 @@ struct Reservation {
   id @0 :Text;
   quantity @1 :UInt32;
   expiresAt @2 :Int64 $Bv.instant;
-  by @3 :Text $Bv.doc("Who made it; empty: a checkout.");
+  by @3 :Text $Bv.doc("The principal that made the reservation; empty for a checkout.");
 }
 
 struct Successor {
@@ -30,23 +30,23 @@ struct Successor {
   quantity @1 :UInt32;
 }
 
-struct State $Bv.doc("The stock of one SKU as it stands.")
+struct State $Bv.doc("The current stock of one SKU.")
     $Bv.route(method = "GET", path = "/api/inventory/{id}") $Bv.scope("inventory:read") $Bv.method("QueryStock")
     $Bv.grants(role = "staff", scopes = ["inventory:read", "inventory:write", "inventory:reserve"]) {
   sku @0 :Text;
-  productId @1 :Text $Bv.refers("product") $Bv.doc("The product that sells it; empty once that was taken out of the catalogue.");
+  productId @1 :Text $Bv.refers("product") $Bv.doc("The product with this SKU; empty after the product is removed.");
   available @2 :Int64;
   reserved @3 :Int64;
   sold @4 :Int64;
-  received @5 :Int64 $Bv.doc("Units ever received, less or more by adjustments.");
+  received @5 :Int64 $Bv.doc("Total units received, including adjustments.");
   low @6 :Bool $Bv.doc("At or below the reorder point.");
   reservations @7 :List(Reservation) $Bv.key("id") $Bv.internal
-      $Bv.doc("Open ones, oldest first; so the first one expires first.");
-  reorderPoint @8 :Int64 = 10 $Bv.internal $Bv.doc("At which the last alert was given.");
+      $Bv.doc("Open reservations, oldest (next to expire) first.");
+  reorderPoint @8 :Int64 = 10 $Bv.internal $Bv.doc("The reorder point at the time of the last alert.");
   formerUntil @9 :Int64 $Bv.instant $Bv.internal
-      $Bv.doc("Reservations that expire by then hold units of the product that had the SKU before.");
+      $Bv.doc("Reservations that expire by this time belong to the SKU's previous product.");
   successor @10 :Successor $Bv.optional $Bv.internal $Bv.doc("The product that gets the SKU next.");
-  ownedSince @11 :Int64 $Bv.instant $Bv.internal $Bv.doc("When this product got the SKU from another; absent if it is the first one.");
+  ownedSince @11 :Int64 $Bv.instant $Bv.internal $Bv.doc("When this product took over the SKU; absent for the SKU's first product.");
 }
 
 struct Initialise {
@@ -58,7 +58,7 @@ struct Retire { productId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); }
 
 struct Receive {
   quantity @0 :UInt32 $Bv.min(1) $Bv.max(1000000) $Bv.example("50");
-  reference @1 :Text $Bv.maxLength(200) $Bv.optional $Bv.doc("Delivery note, for people.");
+  reference @1 :Text $Bv.maxLength(200) $Bv.optional $Bv.doc("Free-text reference, such as a delivery note.");
 }
 
 struct Adjust {
@@ -69,39 +69,39 @@ struct Adjust {
 struct Reserve {
   reservationId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.pattern("[A-Za-z0-9._:~-]+") $Bv.example("\"order-1\"");
   quantity @1 :UInt32 $Bv.min(1) $Bv.max(1000) $Bv.example("2");
-  orderedAt @2 :Int64 $Bv.instant $Bv.doc("When the goods were ordered, if not now: they are those of the product that had the SKU then.");
+  orderedAt @2 :Int64 $Bv.instant $Bv.doc("When the goods were ordered; defaults to now. Selects the product that had the SKU at that time.");
 }
 
 struct Release { reservationId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.pattern("[A-Za-z0-9._:~-]+"); }
 struct Commit { reservationId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.pattern("[A-Za-z0-9._:~-]+"); }
 
 struct Restock {
-  returnId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.doc("What the goods come back for: the order, the return.");
+  returnId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.doc("The order or return that the goods come from.");
   quantity @1 :UInt32 $Bv.min(1) $Bv.max(1000);
-  orderedAt @2 :Int64 $Bv.instant $Bv.doc("As above. Absent: under the product that has the SKU now.");
+  orderedAt @2 :Int64 $Bv.instant $Bv.doc("When the goods were ordered. If absent, they belong to the SKU's current product.");
 }
 
 struct Expire {}
 
 const skuTaken :Bv.Rejection = (code = "sku_taken", why = "Another product has this SKU.");
-const stockAboveMaximum :Bv.Rejection = (code = "stock_above_maximum", why = "The stock would be more than can be counted.");
-const skuUnknown :Bv.Rejection = (code = "sku_unknown", why = "No product has brought stock of this SKU.");
-const stockBelowZero :Bv.Rejection = (code = "stock_below_zero", why = "Fewer units are available than would be taken.");
+const stockAboveMaximum :Bv.Rejection = (code = "stock_above_maximum", why = "The stock would exceed the maximum count.");
+const skuUnknown :Bv.Rejection = (code = "sku_unknown", why = "No inventory exists for this SKU.");
+const stockBelowZero :Bv.Rejection = (code = "stock_below_zero", why = "The available stock would become negative.");
 const skuRetired :Bv.Rejection = (code = "sku_retired", why = "The product is no longer sold.");
-const outOfStock :Bv.Rejection = (code = "out_of_stock", why = "Fewer units are available.");
-const reservationConflict :Bv.Rejection = (code = "reservation_conflict", why = "There is another reservation of this id.");
-const tooManyReservations :Bv.Rejection = (code = "too_many_reservations", why = "The SKU has as many open reservations as it may.");
-const forbidden :Bv.Rejection = (code = "forbidden", why = "Somebody else has made the reservation.");
-const reservationExpired :Bv.Rejection = (code = "reservation_expired", why = "The reservation is not open any more, or never was.");
-const moreThanSold :Bv.Rejection = (code = "more_than_sold", why = "More units would come back than were sold.");
+const outOfStock :Bv.Rejection = (code = "out_of_stock", why = "Not enough units are available.");
+const reservationConflict :Bv.Rejection = (code = "reservation_conflict", why = "Another reservation already has this ID.");
+const tooManyReservations :Bv.Rejection = (code = "too_many_reservations", why = "The SKU has the maximum number of open reservations.");
+const forbidden :Bv.Rejection = (code = "forbidden", why = "The reservation belongs to another user.");
+const reservationExpired :Bv.Rejection = (code = "reservation_expired", why = "The reservation is no longer open or does not exist.");
+const moreThanSold :Bv.Rejection = (code = "more_than_sold", why = "More units would be restocked than were sold.");
 
 struct Command {
   union {
     initialise @0 :Initialise $Bv.internal
-        $Bv.doc("A product was created: puts its stock on the shelf. Without effect for the product that has it already. If another product has the SKU, it waits until that is removed.")
+        $Bv.doc("Sets the initial stock of a new product. No effect if the product already has the SKU. If another product has the SKU, takes effect when that product is removed.")
         $Bv.rejects([.skuTaken, .stockAboveMaximum]);
     receive @1 :Receive $Bv.scope("inventory:write")
-        $Bv.doc("Goods came in.")
+        $Bv.doc("Adds received goods to the stock.")
         $Bv.rejects([.skuUnknown, .stockAboveMaximum])
         $Bv.route(method = "POST", path = "/api/inventory/{id}/receipts");
     adjust @2 :Adjust $Bv.scope("inventory:write")
@@ -109,33 +109,33 @@ struct Command {
         $Bv.rejects([.skuUnknown, .stockBelowZero, .stockAboveMaximum])
         $Bv.route(method = "POST", path = "/api/inventory/{id}/adjustments");
     reserve @3 :Reserve $Bv.scope("inventory:reserve") $Bv.method("ReserveStock")
-        $Bv.doc("Holds units for some minutes, first come first served. The same reservation again is accepted without effect. A checkout that needs the id takes it.")
+        $Bv.doc("Reserves units for a limited time, first come first served. Idempotent. A checkout that needs the same reservation ID takes it over.")
         $Bv.rejects([.skuUnknown, .skuRetired, .outOfStock, .reservationConflict, .tooManyReservations])
         $Bv.route(method = "POST", path = "/api/inventory/{id}/reservations", success = 201);
     release @4 :Release $Bv.scope("inventory:reserve") $Bv.sender(maker)
-        $Bv.doc("Frees a reservation; accepted without effect if it is not open.")
+        $Bv.doc("Releases a reservation. No effect if it is not open.")
         $Bv.rejects([.forbidden])
         $Bv.route(method = "DELETE", path = "/api/inventory/{id}/reservations/{reservationId}");
     commit @5 :Commit $Bv.internal
-        $Bv.doc("The reserved units are sold.")
+        $Bv.doc("Marks the reserved units as sold.")
         $Bv.rejects([.skuUnknown, .reservationExpired]);
     restock @6 :Restock $Bv.internal
-        $Bv.doc("Sold units come back to the shelf; those of a product that had the SKU before are written off. Told apart by command id alone.")
+        $Bv.doc("Returns sold units to stock. Units of the SKU's previous product are written off. Deduplicated only by command ID.")
         $Bv.rejects([.skuUnknown, .moreThanSold, .stockAboveMaximum]);
     retire @7 :Retire $Bv.internal
-        $Bv.doc("The product was removed: nothing more can be reserved (sku_retired) until another product takes the SKU. Without effect for any other product.");
-    expire @8 :Expire $Bv.internal $Bv.timer $Bv.doc("Sent by the timer of the oldest reservation; without effect before its time.");
+        $Bv.doc("Retires the SKU of a removed product. Reservations are rejected (sku_retired) until another product takes the SKU. No effect for any other product.");
+    expire @8 :Expire $Bv.internal $Bv.timer $Bv.doc("Sent by the timer of the oldest reservation; no effect before it is due.");
   }
 }
 
 struct Initialised { sku @0 :Text; productId @1 :Text; quantity @2 :UInt32; at @3 :Int64 $Bv.instant; }
 struct Received { quantity @0 :UInt32; reference @1 :Text $Bv.optional; at @2 :Int64 $Bv.instant; }
 struct Adjusted { delta @0 :Int64; reason @1 :Text; at @2 :Int64 $Bv.instant; }
-struct Reserved { reservationId @0 :Text; quantity @1 :UInt32; expiresAt @2 :Int64 $Bv.instant; by @3 :Text $Bv.doc("Who made it; empty: a checkout."); }
-struct Released { reservationId @0 :Text; quantity @1 :UInt32; at @2 :Int64 $Bv.instant; writtenOff @3 :Bool $Bv.doc("They were of a product that is gone, and are not sold any more."); }
+struct Reserved { reservationId @0 :Text; quantity @1 :UInt32; expiresAt @2 :Int64 $Bv.instant; by @3 :Text $Bv.doc("The principal that made the reservation; empty for a checkout."); }
+struct Released { reservationId @0 :Text; quantity @1 :UInt32; at @2 :Int64 $Bv.instant; writtenOff @3 :Bool $Bv.doc("The units belonged to a removed product and are no longer for sale."); }
 struct Committed { reservationId @0 :Text; quantity @1 :UInt32; at @2 :Int64 $Bv.instant; }
-struct ReservationExpired { reservationId @0 :Text; quantity @1 :UInt32; at @2 :Int64 $Bv.instant; writtenOff @3 :Bool $Bv.doc("As above."); }
-struct Restocked { returnId @0 :Text; quantity @1 :UInt32; at @2 :Int64 $Bv.instant; writtenOff @3 :Bool $Bv.doc("As above."); }
+struct ReservationExpired { reservationId @0 :Text; quantity @1 :UInt32; at @2 :Int64 $Bv.instant; writtenOff @3 :Bool $Bv.doc("The units belonged to a removed product and are no longer for sale."); }
+struct Restocked { returnId @0 :Text; quantity @1 :UInt32; at @2 :Int64 $Bv.instant; writtenOff @3 :Bool $Bv.doc("The units belonged to a removed product and are no longer for sale."); }
 struct Retired { productId @0 :Text; at @1 :Int64 $Bv.instant; }
 struct ReorderNeeded { sku @0 :Text; available @1 :Int64; at @2 :Int64 $Bv.instant; reorderPoint @3 :Int64 = 10; }
 struct Succeeding { successor @0 :Successor; at @1 :Int64 $Bv.instant; }
@@ -152,6 +152,6 @@ struct Event {
     restocked @7 :Restocked;
     retired @8 :Retired;
     reorderNeeded @9 :ReorderNeeded $Bv.doc("Available units fell to the reorder point; once for each crossing.");
-    succeeding @10 :Succeeding $Bv.doc("A product waits for the one that has the SKU to be removed.");
+    succeeding @10 :Succeeding $Bv.doc("A product is waiting for the SKU's current product to be removed.");
   }
 }

@@ -11,37 +11,37 @@ $Bv.aggregate(name = "invoice_book", domain = "ecommerce");
 struct Due {
   offset @0 :UInt64;
   orderId @1 :Text;
-  refundId @2 :Text $Bv.doc("Of a credit note; empty for the invoice.");
+  refundId @2 :Text $Bv.doc("Set for a credit note; empty for an invoice.");
 }
 
 struct Document {
   number @0 :Text;
   orderId @1 :Text $Bv.refers("order");
-  refundId @2 :Text $Bv.doc("Of a credit note; empty for the invoice.");
+  refundId @2 :Text $Bv.doc("Set for a credit note; empty for an invoice.");
   issuedAt @3 :Int64 $Bv.instant;
 }
 
-struct State $Bv.doc("How many numbers have been given.") $Bv.scope("invoice:read")
+struct State $Bv.doc("The counters for invoice and credit note numbers.") $Bv.scope("invoice:read")
     $Bv.grants(role = "staff", scopes = ["invoice:read:any", "invoice:write"]) {
-  invoices @0 :UInt64 $Bv.doc("The last number.");
+  invoices @0 :UInt64 $Bv.doc("The last invoice number issued.");
   creditNotes @1 :UInt64;
-  deliveredUntil @2 :List(UInt64) $Bv.internal $Bv.doc("By shard, the last event that took effect here.");
+  deliveredUntil @2 :List(UInt64) $Bv.internal $Bv.doc("The last event applied from each shard.");
 }
 
 struct Issue { shard @0 :UInt16; entries @1 :List(Due) $Bv.minLength(1); }
 struct Open {
-  invoices @0 :UInt64 $Bv.max(1000000000) $Bv.doc("The last number that was given elsewhere.");
+  invoices @0 :UInt64 $Bv.max(1000000000) $Bv.doc("The last invoice number issued by the previous system.");
   creditNotes @1 :UInt64 $Bv.max(1000000000);
 }
 
-const bookUnknown :Bv.Rejection = (code = "book_unknown", why = "The book's id is `main`.");
-const bookInUse :Bv.Rejection = (code = "book_in_use", why = "It has given numbers already: others would leave a gap.");
+const bookUnknown :Bv.Rejection = (code = "book_unknown", why = "The invoice book's ID must be `main`.");
+const bookInUse :Bv.Rejection = (code = "book_in_use", why = "Numbers have already been issued; changing them would leave a gap.");
 
 struct Command {
   union {
-    issue @0 :Issue $Bv.internal $Bv.doc("Numbers those that it has not seen yet.");
+    issue @0 :Issue $Bv.internal $Bv.doc("Assigns numbers to documents that do not have one yet.");
     open @1 :Open $Bv.scope("invoice:write") $Bv.rejects([.bookUnknown, .bookInUse])
-        $Bv.doc("Goes on from the numbers of the system that the shop had before.")
+        $Bv.doc("Continues the numbering of the shop's previous system.")
         $Bv.route(method = "PUT", path = "/api/invoice-books/{id}");
   }
 }

@@ -13,5 +13,5 @@ enum Provider {
 
 struct Means {
   provider @0 :Provider;
-  token @1 :Text $Bv.maxLength(255) $Bv.pattern("[A-Za-z0-9_-]*") $Bv.doc("What the provider has given the browser for the card.") $Bv.example("\"pm_card_visa\"");
+  token @1 :Text $Bv.maxLength(255) $Bv.pattern("[A-Za-z0-9_-]*") $Bv.doc("The card token that the payment provider issued to the browser.") $Bv.example("\"pm_card_visa\"");
 }

@@ -27,25 +27,25 @@ struct Sales { sales @0 :List(SaleRow) $Bv.key("id"); }
 struct ListPromotions $Bv.doc("All promotions, by code.") $Bv.rejects([.cursorInvalid])
     $Bv.route(method = "GET", path = "/api/promotions") $Bv.scope("promotion:read") $Bv.answers("PromotionPage") {
   limit @0 :UInt32 = 50 $Bv.min(1) $Bv.max(200);
-  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before.");
+  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor from the previous page.");
 }
 
 struct PromotionPage {
   items @0 :List(PromotionRow);
   nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page.");
-  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
-struct ListSales $Bv.doc("Sales that run or are planned, by SKU. A page has those of so many products.") $Bv.rejects([.cursorInvalid])
+struct ListSales $Bv.doc("Active and scheduled sales, by SKU. The page size counts products, not sales.") $Bv.rejects([.cursorInvalid])
     $Bv.route(method = "GET", path = "/api/sales") $Bv.scope("product:read") $Bv.answers("SalePage") {
   limit @0 :UInt32 = 50 $Bv.min(1) $Bv.max(200);
-  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before.");
+  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor from the previous page.");
 }
 
 struct SalePage {
   items @0 :List(SaleRow);
   nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page.");
-  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
-const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor is not one that this list has given.");
+const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor was not returned by this list.");

@@ -23,13 +23,13 @@ struct AddNote { text @0 :Text $Bv.minLength(1) $Bv.maxLength(2000) $Bv.example(
 struct Strike { noteId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.example("\"1\""); }
 
 const orderUnknown :Bv.Rejection = (code = "order_unknown", why = "There is no such order.");
-const tooManyNotes :Bv.Rejection = (code = "too_many_notes", why = "The order has as many notes as it may.");
+const tooManyNotes :Bv.Rejection = (code = "too_many_notes", why = "The order has the maximum number of notes.");
 
 struct Command {
   union {
     addNote @0 :AddNote $Bv.scope("order:fulfil") $Bv.doc("Adds a note.") $Bv.rejects([.orderUnknown, .tooManyNotes])
         $Bv.route(method = "POST", path = "/api/orders/{id}/notes", success = 201);
-    strike @1 :Strike $Bv.scope("order:fulfil") $Bv.doc("Takes a note off the list; the history keeps it.")
+    strike @1 :Strike $Bv.scope("order:fulfil") $Bv.doc("Removes a note from the list. It remains in the event history.")
         $Bv.route(method = "DELETE", path = "/api/orders/{id}/notes/{noteId}");
   }
 }

@@ -19,10 +19,10 @@ struct OrderRow {
   reason @6 :Text $Bv.doc("Why it was cancelled or refunded; empty otherwise.");
   placedAt @7 :Int64 $Bv.instant;
   updatedAt @8 :Int64 $Bv.instant;
-  request @9 :Request $Bv.doc("What the customer has asked for and is not decided or done yet.");
-  refundedMinor @10 :Int64 $Bv.doc("Sum of what went back, in minor units of the total's currency.");
+  request @9 :Request $Bv.doc("The customer's pending request.");
+  refundedMinor @10 :Int64 $Bv.doc("Total refunded, in minor units of the total's currency.");
   number @11 :Text;
-  country @12 :Text $Bv.doc("Where it goes; empty if it has no address.");
+  country @12 :Text $Bv.doc("Destination country; empty if the order has no address.");
   returnsOpen @13 :UInt32 $Bv.doc("Returns that staff have to act on.");
 }
 
@@ -30,23 +30,23 @@ struct MyOrders $Bv.doc("The caller's orders, newest first.")
     $Bv.rejects([.cursorInvalid])
     $Bv.route(method = "GET", path = "/api/orders/me") $Bv.scope("order:read") $Bv.answers("OrderPage") {
   limit @0 :UInt32 = 20 $Bv.min(1) $Bv.max(100);
-  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before.");
+  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor from the previous page.");
 }
 
-struct ListOrders $Bv.doc("Everybody's orders, newest first.")
+struct ListOrders $Bv.doc("Orders of all customers, newest first.")
     $Bv.rejects([.cursorInvalid, .tooManyOrders])
     $Bv.route(method = "GET", path = "/api/orders") $Bv.scope("order:fulfil") $Bv.everybodys $Bv.answers("OrderPage") {
-  status @0 :Status $Bv.doc("Only these; `unplaced` or absent for all.");
+  status @0 :Status $Bv.doc("Filters by status; `unplaced` or absent for all.");
   limit @1 :UInt32 = 20 $Bv.min(1) $Bv.max(100);
-  cursor @2 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before, with the same status and request.");
-  request @3 :Request $Bv.doc("Only those whose customer waits for this, as `refund`; `none` or absent for all.");
+  cursor @2 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor from the previous page, with the same status and request.");
+  request @3 :Request $Bv.doc("Filters by pending request, such as `refund`; `none` or absent for all.");
   text @4 :Text $Bv.optional $Bv.maxLength(200)
-      $Bv.doc("Its number, its id or its invoice's number; or words of its customer, addresses, goods, coupons and tracking codes.");
-  from @5 :Int64 $Bv.instant $Bv.doc("Placed then or later.");
-  until @6 :Int64 $Bv.instant $Bv.doc("Placed before.");
+      $Bv.doc("An order number, order ID or invoice number; or words from the customer, addresses, goods, coupons and tracking codes.");
+  from @5 :Int64 $Bv.instant $Bv.doc("Only orders placed at or after this time.");
+  until @6 :Int64 $Bv.instant $Bv.doc("Only orders placed before this time.");
   country @7 :Text $Bv.optional $Bv.maxLength(2);
-  returnsOpen @8 :Bool $Bv.doc("Only those with a return that staff have to act on.");
-  withTotals @9 :Bool $Bv.doc("Sums up all that match, not only this page.");
+  returnsOpen @8 :Bool $Bv.doc("Only orders with a return that staff have to act on.");
+  withTotals @9 :Bool $Bv.doc("Includes totals for all matching orders, not only this page.");
 }
 
 struct OrderSum {
@@ -57,10 +57,10 @@ struct OrderSum {
 
 struct OrderPage {
   items @0 :List(OrderRow);
-  nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page. A page may be short and yet have one.");
-  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
-  totals @3 :List(OrderSum) $Bv.optional $Bv.doc("One for each currency, if they were asked for.");
+  nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page. A short page is not necessarily the last.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
+  totals @3 :List(OrderSum) $Bv.optional $Bv.doc("One total per currency, if requested.");
 }
 
-const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor is not one that this list has given.");
-const tooManyOrders :Bv.Rejection = (code = "too_many_orders", why = "Too many would have to be summed up: ask for a shorter time.");
+const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor was not returned by this list.");
+const tooManyOrders :Bv.Rejection = (code = "too_many_orders", why = "Too many orders to total. Request a shorter period.");

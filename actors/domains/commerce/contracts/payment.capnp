@@ -32,7 +32,7 @@ struct Refund {
   at @2 :Int64 $Bv.instant;
 }
 
-struct State $Bv.doc("The payment as it stands.")
+struct State $Bv.doc("The current state of the payment.")
     $Bv.route(method = "GET", path = "/api/payments/{id}") $Bv.scope("payment:read")
     $Bv.grants(role = "customer", scopes = ["payment:read"])
     $Bv.grants(role = "staff", scopes = ["payment:read:any", "payment:refund:any"]) {
@@ -43,13 +43,13 @@ struct State $Bv.doc("The payment as it stands.")
   status @4 :Status;
   authorizationCode @5 :Text;
   reason @6 :Text $Bv.doc("Why it was declined or voided; empty otherwise.");
-  failedAttempts @7 :UInt32 $Bv.doc("Times that the processor could not be reached or gave no answer.");
+  failedAttempts @7 :UInt32 $Bv.doc("Number of attempts in which the processor was unreachable or did not respond.");
   refunded @8 :Money $Bv.optional $Bv.doc("Sum of the refunds; absent if there are none.");
   refunds @9 :List(Refund) $Bv.key("id") $Bv.maxLength(100);
   requestedAt @10 :Int64 $Bv.instant;
   updatedAt @11 :Int64 $Bv.instant;
-  expiresAt @12 :Int64 $Bv.instant $Bv.doc("If the money is not captured by then, it is not taken any more.");
-  means @13 :Means $Bv.optional $Bv.doc("What it is paid with; absent: a card.");
+  expiresAt @12 :Int64 $Bv.instant $Bv.doc("The deadline for capturing the payment.");
+  means @13 :Means $Bv.optional $Bv.doc("Payment method; absent for a card.");
 }
 
 struct Request {
@@ -65,56 +65,56 @@ struct Capture {}
 struct VoidAuthorization { reason @0 :Text $Bv.maxLength(200); }
 struct MakeRefund {
   refundId @0 :Text $Bv.generated $Bv.minLength(1) $Bv.maxLength(128);
-  amount @1 :Money $Bv.optional $Bv.ifAbsent("all that is left") $Bv.doc("All that is left if absent.") $Bv.example("{\"minor\": 500, \"currency\": \"USD\"}");
+  amount @1 :Money $Bv.optional $Bv.ifAbsent("the remaining amount") $Bv.doc("Defaults to the remaining amount.") $Bv.example("{\"minor\": 500, \"currency\": \"USD\"}");
   reason @2 :Text $Bv.maxLength(200) $Bv.optional;
 }
 struct Reverse { refundId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); reason @1 :Text $Bv.maxLength(200); }
 struct Expire {}
 struct ChargeBack { disputeId @0 :Text $Bv.entityId $Bv.maxLength(100); amount @1 :Money; }
 
-const paymentExists :Bv.Rejection = (code = "payment_exists", why = "This id is the payment of another order.");
-const paymentTransition :Bv.Rejection = (code = "payment_transition", why = "The payment's status does not allow it.");
-const amountNotPositive :Bv.Rejection = (code = "amount_not_positive", why = "The amount is not above 0.");
+const paymentExists :Bv.Rejection = (code = "payment_exists", why = "A payment with this ID belongs to another order.");
+const paymentTransition :Bv.Rejection = (code = "payment_transition", why = "The payment's status does not allow this command.");
+const amountNotPositive :Bv.Rejection = (code = "amount_not_positive", why = "The amount must be positive.");
 const paymentUnknown :Bv.Rejection = (code = "payment_unknown", why = "There is no such payment.");
-const paymentTimedOut :Bv.Rejection = (code = "payment_timed_out", why = "The time for it is over.");
-const paymentYours :Bv.Rejection = (code = "payment_yours", why = "The parcel has left: the merchant decides, not the customer.");
-const refundAboveCaptured :Bv.Rejection = (code = "refund_above_captured", why = "It is more than is left of what was captured.");
-const refundConflict :Bv.Rejection = (code = "refund_conflict", why = "There is another refund of this id.");
-const refundIdReserved :Bv.Rejection = (code = "refund_id_reserved", why = "Refunds of this name are made by orders and disputes.");
-const tooManyRefunds :Bv.Rejection = (code = "too_many_refunds", why = "The payment has as many refunds as it may.");
-const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The amounts are of different currencies.");
+const paymentTimedOut :Bv.Rejection = (code = "payment_timed_out", why = "The payment has expired.");
+const paymentYours :Bv.Rejection = (code = "payment_yours", why = "The order has shipped, so only the merchant can refund it.");
+const refundAboveCaptured :Bv.Rejection = (code = "refund_above_captured", why = "The refund exceeds the remaining captured amount.");
+const refundConflict :Bv.Rejection = (code = "refund_conflict", why = "Another refund already has this ID.");
+const refundIdReserved :Bv.Rejection = (code = "refund_id_reserved", why = "This refund ID is reserved for orders and disputes.");
+const tooManyRefunds :Bv.Rejection = (code = "too_many_refunds", why = "The payment has the maximum number of refunds.");
+const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The amounts are in different currencies.");
 
 struct Command {
   union {
     request @0 :Request $Bv.internal
-        $Bv.doc("Asks for an order's money. The same request again is accepted without effect.")
+        $Bv.doc("Requests payment for an order. Idempotent.")
         $Bv.rejects([.paymentExists, .paymentTransition, .amountNotPositive]);
     authorize @1 :Authorize $Bv.internal
-        $Bv.doc("The processor holds the money. The same code again is accepted without effect.")
+        $Bv.doc("Records the processor's authorization. Repeating the same code has no effect.")
         $Bv.rejects([.paymentUnknown, .paymentTransition, .paymentTimedOut]);
     decline @2 :Decline $Bv.internal
-        $Bv.doc("The processor refused. Accepted without effect if it is declined already.")
+        $Bv.doc("Records that the processor declined the payment. No effect if it is already declined.")
         $Bv.rejects([.paymentUnknown, .paymentTransition]);
     recordFailedAttempt @3 :RecordFailedAttempt $Bv.internal
-        $Bv.doc("The processor gave no answer; the fifth time declines the payment.")
+        $Bv.doc("Records that the processor did not respond. The fifth failure declines the payment.")
         $Bv.rejects([.paymentUnknown, .paymentTransition]);
     capture @4 :Capture $Bv.internal
-        $Bv.doc("Takes the money that is held. Accepted without effect if it is captured already.")
+        $Bv.doc("Captures the authorized amount. No effect if it is already captured.")
         $Bv.rejects([.paymentUnknown, .paymentTransition, .paymentTimedOut]);
     voidAuthorization @5 :VoidAuthorization $Bv.internal
-        $Bv.doc("Lets go of the money that is held, or forbids a payment that was not asked for yet. Accepted without effect if no money is held any more.")
+        $Bv.doc("Voids the authorization, or blocks a payment that has not been requested yet. No effect if the funds are no longer held.")
         $Bv.rejects([.paymentTransition]);
     makeRefund @6 :MakeRefund $Bv.scope("payment:refund")
-        $Bv.doc("Gives back all or part of what was captured. The same refund again is accepted without effect. The order learns of it: fully refunded it does not ship.")
+        $Bv.doc("Refunds all or part of the captured amount. Idempotent. The order is updated, and does not ship if fully refunded.")
         $Bv.rejects([.paymentUnknown, .paymentTransition, .paymentYours, .amountNotPositive, .refundAboveCaptured, .refundConflict,
                      .refundIdReserved, .tooManyRefunds, .currencyMixed])
         $Bv.route(method = "POST", path = "/api/payments/{id}/refunds", success = 201);
     reverse @7 :Reverse $Bv.internal
-        $Bv.doc("Undoes the payment however far it came: voids it, or refunds all that is left. Without effect once no money is held.")
+        $Bv.doc("Reverses the payment at any stage: voids it, or refunds the remaining amount. No effect once no funds are held.")
         $Bv.rejects([.tooManyRefunds]);
-    expire @8 :Expire $Bv.internal $Bv.timer $Bv.doc("Sent by the payment's timer some time after the request; without effect once it is captured or over.");
+    expire @8 :Expire $Bv.internal $Bv.timer $Bv.doc("Sent by the payment's timer. No effect once the payment is captured or closed.");
     chargeBack @9 :ChargeBack $Bv.internal
-        $Bv.doc("A dispute is lost: the customer's bank has taken money back. It counts as a refund, of at most what is left, that nobody pays out.")
+        $Bv.doc("Records a chargeback after a lost dispute. It counts as a refund of at most the remaining amount, without a payout.")
         $Bv.rejects([.paymentUnknown, .paymentTransition, .amountNotPositive, .tooManyRefunds, .currencyMixed]);
   }
 }
@@ -125,7 +125,7 @@ struct Requested {
   customer @2 :Text;
   amount @3 :Money;
   at @4 :Int64 $Bv.instant;
-  expiresAt @5 :Int64 $Bv.instant $Bv.doc("Absent in old events: 30 minutes later.");
+  expiresAt @5 :Int64 $Bv.instant $Bv.doc("Absent in old events, where it is 30 minutes after the request.");
   means @6 :Means $Bv.optional;
 }
 struct Authorized { authorizationCode @0 :Text; at @1 :Int64 $Bv.instant; }
@@ -136,7 +136,7 @@ struct Voided { id @0 :Text; reason @1 :Text; at @2 :Int64 $Bv.instant; }
 struct RefundMade {
   refundId @0 :Text;
   amount @1 :Money;
-  left @2 :Money $Bv.doc("What of the captured money is left after it.");
+  left @2 :Money $Bv.doc("The remaining captured amount after this refund.");
   reason @3 :Text;
   at @4 :Int64 $Bv.instant;
 }

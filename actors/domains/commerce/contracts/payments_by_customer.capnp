@@ -25,13 +25,13 @@ struct MyPayments $Bv.doc("The caller's payments, newest first.")
     $Bv.rejects([.cursorInvalid])
     $Bv.route(method = "GET", path = "/api/payments") $Bv.scope("payment:read") $Bv.answers("PaymentPage") {
   limit @0 :UInt32 = 20 $Bv.min(1) $Bv.max(100);
-  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before.");
+  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor from the previous page.");
 }
 
 struct PaymentPage {
   items @0 :List(PaymentRow);
   nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page.");
-  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
-const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor is not one that this list has given.");
+const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor was not returned by this list.");

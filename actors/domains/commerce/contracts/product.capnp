@@ -11,7 +11,7 @@ $Bv.aggregate(name = "product", domain = "ecommerce");
 
 struct Option {
   name @0 :Text $Bv.minLength(1) $Bv.maxLength(40) $Bv.pattern("[^\\x00-\\x1f:]+") $Bv.example("\"size\"");
-  value @1 :Text $Bv.maxLength(60) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"M\"") $Bv.doc("Empty takes the option away.");
+  value @1 :Text $Bv.maxLength(60) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"M\"") $Bv.doc("An empty value removes the option.");
 }
 
 enum AttributeType {
@@ -23,14 +23,14 @@ enum AttributeType {
 struct Attribute {
   name @0 :Text $Bv.minLength(1) $Bv.maxLength(40) $Bv.pattern("[^\\x00-\\x1f:]+") $Bv.example("\"material\"");
   value @1 :Text $Bv.maxLength(100) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"steel\"")
-      $Bv.doc("A number is written as -12.5, a yesNo as yes or no. Empty takes the attribute away.");
+      $Bv.doc("A number is written as -12.5, a yesNo as yes or no. An empty value removes the attribute.");
   type @2 :AttributeType;
 }
 
 struct Translation {
   language @0 :Text $Bv.minLength(2) $Bv.maxLength(12) $Bv.pattern("[a-z]{2,3}(-[A-Za-z0-9]{2,8})*") $Bv.example("\"de\"");
-  name @1 :Text $Bv.optional $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"Teekanne\"") $Bv.doc("Empty takes it away.");
-  description @2 :Text $Bv.optional $Bv.maxLength(4000) $Bv.doc("Empty takes it away.");
+  name @1 :Text $Bv.optional $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"Teekanne\"") $Bv.doc("An empty name removes the translation.");
+  description @2 :Text $Bv.optional $Bv.maxLength(4000) $Bv.doc("An empty name removes the translation.");
 }
 
 struct Weight {
@@ -38,26 +38,26 @@ struct Weight {
 }
 
 struct Publication {
-  draft @0 :Bool $Bv.withheld("catalogue:read") $Bv.doc("Neither shown nor sold.");
-  from @1 :Int64 $Bv.instant $Bv.withheld("catalogue:read") $Bv.doc("Neither shown nor sold before.");
+  draft @0 :Bool $Bv.withheld("catalogue:read") $Bv.doc("A draft is neither shown nor sold.");
+  from @1 :Int64 $Bv.instant $Bv.withheld("catalogue:read") $Bv.doc("The product is neither shown nor sold before this time.");
 }
 
-struct Details $Bv.doc("What a product may have. In a command only what is given changes, in lists too: by name, currency or language. An empty list takes all away.") {
+struct Details $Bv.doc("Optional product details. A command changes only the given fields. Lists are merged by name, currency or language; an empty list removes all entries.") {
   family @0 :Text $Bv.optional $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._-]*") $Bv.example("\"TEAPOT\"")
-      $Bv.doc("The same for all variants of one thing. Empty: none.");
-  options @1 :List(Option) $Bv.optional $Bv.maxLength(10) $Bv.doc("What tells it from the other variants.");
-  attributes @2 :List(Attribute) $Bv.optional $Bv.maxLength(100) $Bv.doc("What people filter by.");
+      $Bv.doc("Shared by all variants of a product; empty for none.");
+  options @1 :List(Option) $Bv.optional $Bv.maxLength(10) $Bv.doc("The options that distinguish this variant.");
+  attributes @2 :List(Attribute) $Bv.optional $Bv.maxLength(100) $Bv.doc("Attributes that shoppers can filter by.");
   prices @3 :List(Money) $Bv.optional $Bv.maxLength(20) $Bv.example("[{\"minor\": 1150, \"currency\": \"EUR\"}]")
-      $Bv.doc("In other currencies than that of its price. 0 takes one away.");
+      $Bv.doc("Prices in additional currencies. An amount of 0 removes a price.");
   translations @4 :List(Translation) $Bv.optional $Bv.maxLength(20);
   pictures @5 :List(Text) $Bv.optional $Bv.maxLength(20) $Bv.example("[\"teapot-front\"]")
-      $Bv.doc("Ids of pictures, the main one first. Replaces the whole list.");
-  taxClass @6 :Text $Bv.optional $Bv.maxLength(40) $Bv.pattern("[A-Za-z0-9._-]*") $Bv.example("\"reduced\"") $Bv.doc("Empty: the standard one.");
+      $Bv.doc("IDs of pictures, the main one first. Replaces the whole list.");
+  taxClass @6 :Text $Bv.optional $Bv.maxLength(40) $Bv.pattern("[A-Za-z0-9._-]*") $Bv.example("\"reduced\"") $Bv.doc("Empty for the standard tax class.");
   weight @7 :Weight $Bv.optional;
-  publication @8 :Publication $Bv.optional $Bv.doc("Absent: it is published.");
+  publication @8 :Publication $Bv.optional $Bv.doc("If absent, the product is published.");
 }
 
-struct State $Bv.doc("The product as it stands.")
+struct State $Bv.doc("The current state of the product.")
     $Bv.route(method = "GET", path = "/api/catalog/products/{id}") $Bv.scope("product:read")
     $Bv.grants(role = "anybody", scopes = ["product:read"])
     $Bv.grants(role = "staff", scopes = ["product:write"]) {
@@ -69,7 +69,7 @@ struct State $Bv.doc("The product as it stands.")
   price @5 :Money;
   createdAt @6 :Int64 $Bv.instant;
   updatedAt @7 :Int64 $Bv.instant;
-  removed @8 :Bool $Bv.tombstone $Bv.doc("Taken out of the catalogue for good.");
+  removed @8 :Bool $Bv.tombstone $Bv.doc("Permanently removed from the catalogue.");
   details @9 :Details $Bv.optional;
 }
 
@@ -78,13 +78,13 @@ struct Create {
   name @1 :Text $Bv.minLength(1) $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]+") $Bv.example("\"Teapot\"");
   description @2 :Text $Bv.maxLength(4000) $Bv.example("\"Holds a litre.\"");
   category @3 :Text $Bv.minLength(1) $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]+") $Bv.example("\"kitchen\"")
-      $Bv.doc("A path, as Kitchen > Mugs.");
+      $Bv.doc("A path, such as Kitchen > Mugs.");
   price @4 :Money $Bv.example("{\"minor\": 1250, \"currency\": \"USD\"}");
-  initialStock @5 :UInt32 $Bv.max(1000000) $Bv.doc("Units on the shelf to begin with.") $Bv.example("100");
+  initialStock @5 :UInt32 $Bv.max(1000000) $Bv.doc("Initial number of units in stock.") $Bv.example("100");
   details @6 :Details $Bv.optional;
 }
 
-struct Update $Bv.doc("Only what is given changes.") {
+struct Update $Bv.doc("Only the given fields change.") {
   name @0 :Text $Bv.optional $Bv.minLength(1) $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]+");
   description @1 :Text $Bv.optional $Bv.maxLength(4000);
   category @2 :Text $Bv.optional $Bv.minLength(1) $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]+");
@@ -94,38 +94,38 @@ struct Update $Bv.doc("Only what is given changes.") {
 
 struct Remove {}
 
-struct Entry $Bv.doc("A line of an import or an export. Only what is given changes; a new product needs name, category and price.") {
+struct Entry $Bv.doc("A line of an import or export. Only the given fields change; a new product needs name, category and price.") {
   sku @0 :Text $Bv.minLength(1) $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._-]+") $Bv.example("\"TEAPOT-1\"");
   name @1 :Text $Bv.optional $Bv.minLength(1) $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]+");
   description @2 :Text $Bv.optional $Bv.maxLength(4000);
   category @3 :Text $Bv.optional $Bv.minLength(1) $Bv.maxLength(200) $Bv.pattern("[^\\x00-\\x1f]+");
   price @4 :Money $Bv.optional;
-  initialStock @5 :UInt32 $Bv.max(1000000) $Bv.doc("Counts only if the product is new.");
+  initialStock @5 :UInt32 $Bv.max(1000000) $Bv.doc("Applies only to a new product.");
   details @6 :Details $Bv.optional;
 }
 
-const productExists :Bv.Rejection = (code = "product_exists", why = "There is another product of this id.");
-const productRemoved :Bv.Rejection = (code = "product_removed", why = "This id was a product that has been removed.");
+const productExists :Bv.Rejection = (code = "product_exists", why = "Another product already has this ID.");
+const productRemoved :Bv.Rejection = (code = "product_removed", why = "This ID belongs to a removed product.");
 const skuTaken :Bv.Rejection = (code = "sku_taken", why = "Another product has this SKU.");
-const priceOutOfRange :Bv.Rejection = (code = "price_out_of_range", why = "A price is not above 0, or more than the shop allows.");
+const priceOutOfRange :Bv.Rejection = (code = "price_out_of_range", why = "A price is not positive, or exceeds the shop's maximum.");
 const currencyUnknown :Bv.Rejection = (code = "currency_unknown", why = "There is no such currency.");
 const productUnknown :Bv.Rejection = (code = "product_unknown", why = "The catalogue has no such product.");
-const detailsInvalid :Bv.Rejection = (code = "details_invalid", why = "A detail is given twice, is not of its type, or is one too many.");
+const detailsInvalid :Bv.Rejection = (code = "details_invalid", why = "A detail is duplicated, has the wrong type, or exceeds the allowed number.");
 const productIncomplete :Bv.Rejection = (code = "product_incomplete", why = "A new product lacks its name, category or price.");
 
 struct Command {
   union {
     create @0 :Create $Bv.scope("product:write")
-        $Bv.doc("Puts a product into the catalogue and its stock on the shelf.")
+        $Bv.doc("Adds a product to the catalogue, with its initial stock.")
         $Bv.rejects([.productExists, .productRemoved, .skuTaken, .priceOutOfRange, .currencyUnknown, .detailsInvalid])
         $Bv.route(method = "POST", path = "/api/catalog/products", entity = generated, success = 201,
                   location = "/api/catalog/products/{id}");
     update @1 :Update $Bv.scope("product:write")
-        $Bv.doc("Changes what is given. Carts keep the price that they showed until they are touched or checked out.")
+        $Bv.doc("Updates the given fields. Carts keep the old price until they are changed or checked out.")
         $Bv.rejects([.productUnknown, .priceOutOfRange, .currencyUnknown, .detailsInvalid])
         $Bv.route(method = "PATCH", path = "/api/catalog/products/{id}");
     remove @2 :Remove $Bv.scope("product:write")
-        $Bv.doc("Takes the product out of the catalogue for good; without effect if it is not there.")
+        $Bv.doc("Permanently removes the product from the catalogue. No effect if it does not exist.")
         $Bv.route(method = "DELETE", path = "/api/catalog/products/{id}");
     enter @3 :Entry $Bv.internal $Bv.doc("Creates the product or changes it. Sent by an import.")
         $Bv.rejects([.productExists, .productRemoved, .productIncomplete, .skuTaken, .priceOutOfRange, .currencyUnknown, .detailsInvalid]);
@@ -144,7 +144,7 @@ struct Created {
   details @8 :Details $Bv.optional;
 }
 
-struct Updated $Bv.doc("The product as it then is, so that followers need not remember.") {
+struct Updated $Bv.doc("The complete updated product, so that consumers need no earlier events.") {
   id @0 :Text;
   sku @1 :Text;
   name @2 :Text;
@@ -159,7 +159,7 @@ struct Removed {
   id @0 :Text;
   sku @1 :Text;
   at @2 :Int64 $Bv.instant;
-  unpublished @3 :Bool $Bv.withheld("catalogue:read") $Bv.doc("It was a draft, or its date had not come.");
+  unpublished @3 :Bool $Bv.withheld("catalogue:read") $Bv.doc("The product was a draft, or its publication date was in the future.");
 }
 
 struct Event {

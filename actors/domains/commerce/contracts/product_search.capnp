@@ -14,11 +14,11 @@ struct ProductRow {
   name @2 :Text;
   description @3 :Text;
   category @4 :Text;
-  price @5 :Money $Bv.doc("During a sale, the sale's.");
+  price @5 :Money $Bv.doc("The current price; during a sale, the sale price.");
   createdAt @6 :Int64 $Bv.instant;
   updatedAt @7 :Int64 $Bv.instant;
   details @8 :Details $Bv.optional;
-  regularPrice @9 :Money $Bv.optional $Bv.doc("During a sale: what it costs otherwise.");
+  regularPrice @9 :Money $Bv.optional $Bv.doc("The regular price, during a sale.");
   until @10 :Int64 $Bv.instant $Bv.doc("When that sale ends.");
 }
 
@@ -37,21 +37,21 @@ struct SearchProducts $Bv.doc("Published products of the catalogue, page by page
     $Bv.rejects([.cursorInvalid])
     $Bv.route(method = "GET", path = "/api/catalog/products") $Bv.scope("product:read") $Bv.answers("ProductPage") {
   text @0 :Text $Bv.optional $Bv.maxLength(200)
-      $Bv.doc("Words that the name, description or SKU must have, or begin words of. Case, accents and apostrophes do not matter, nor whether it is one or many.");
-  category @1 :Text $Bv.optional $Bv.maxLength(200) $Bv.doc("This one, without those below it. Case and accents do not matter.");
+      $Bv.doc("Words or word prefixes to match in the name, description or SKU. Ignores case, accents, apostrophes and plurals.");
+  category @1 :Text $Bv.optional $Bv.maxLength(200) $Bv.doc("Only this category, without subcategories. Ignores case and accents.");
   minPrice @2 :Int64 $Bv.min(0) $Bv.doc("In minor units, inclusive.");
-  maxPrice @3 :Int64 $Bv.min(0) $Bv.doc("In minor units, inclusive; 0 for no upper end.");
+  maxPrice @3 :Int64 $Bv.min(0) $Bv.doc("In minor units, inclusive; 0 for no limit.");
   sort @4 :Sort = name;
   order @5 :Order = asc;
   limit @6 :UInt32 = 20 $Bv.min(1) $Bv.max(100);
   cursor @7 :Text $Bv.optional $Bv.maxLength(1000)
-      $Bv.doc("nextCursor of the page before, with the same sort and order.");
+      $Bv.doc("nextCursor from the previous page, with the same sort and order.");
 }
 
 struct ProductPage {
   items @0 :List(ProductRow);
-  nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page. A page may be short and yet have one.");
-  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
+  nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page. A short page is not necessarily the last.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
-const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor is not one that this list has given.");
+const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor was not returned by this list.");

@@ -22,13 +22,13 @@ struct Offer {
   amount @3 :Money $Bv.optional;
   take @4 :UInt32 $Bv.max(1000);
   pay @5 :UInt32 $Bv.max(1000);
-  skus @6 :List(Text) $Bv.maxLength(500) $Bv.doc("With categories: the goods that it is for. Neither: all.") $Bv.example("[]");
+  skus @6 :List(Text) $Bv.maxLength(500) $Bv.doc("Together with categories, the eligible goods. If both are empty, all goods are eligible.") $Bv.example("[]");
   categories @7 :List(Text) $Bv.maxLength(50) $Bv.example("[]");
-  minimum @8 :Money $Bv.optional $Bv.doc("What these goods must be worth.");
+  minimum @8 :Money $Bv.optional $Bv.doc("Minimum value of the eligible goods.");
   from @9 :Int64 $Bv.instant;
   until @10 :Int64 $Bv.instant $Bv.doc("Absent: no end.") $Bv.example("\"2100-01-01T00:00:00Z\"");
-  automatic @11 :Bool $Bv.doc("It holds without its code.");
-  combines @12 :Bool $Bv.doc("It holds beside others that combine, and for goods that have a sale's price. Else it stands alone.");
+  automatic @11 :Bool $Bv.doc("Applies without entering the code.");
+  combines @12 :Bool $Bv.doc("Can be combined with other combinable promotions and with sale prices.");
   usesMax @13 :UInt32 $Bv.max(1000000) $Bv.doc("0: no limit.");
   usesPerCustomerMax @14 :UInt32 $Bv.max(1000000) $Bv.doc("0: no limit.");
 }
@@ -36,11 +36,11 @@ struct Offer {
 struct Use { orderId @0 :Text; customer @1 :Text; }
 struct User { customer @0 :Text; uses @1 :UInt32; }
 
-struct State $Bv.doc("The promotion as it stands.")
+struct State $Bv.doc("The current state of the promotion.")
     $Bv.route(method = "GET", path = "/api/promotions/{id}") $Bv.scope("promotion:read")
     $Bv.grants(role = "staff", scopes = ["promotion:read", "promotion:write"]) {
   offer @0 :Offer $Bv.optional;
-  used @1 :UInt32 $Bv.doc("Orders that have it; counted while it has a limit.");
+  used @1 :UInt32 $Bv.doc("Number of orders that used the promotion; counted only while it has a limit.");
   uses @2 :List(Use) $Bv.key("orderId") $Bv.internal;
   users @3 :List(User) $Bv.key("customer") $Bv.internal;
 }
@@ -49,22 +49,22 @@ struct Withdraw {}
 struct Redeem { orderId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); customer @1 :Text $Bv.minLength(1) $Bv.maxLength(128); }
 struct GiveBack { orderId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); }
 
-const offerUnsound :Bv.Rejection = (code = "offer_unsound", why = "It lacks what its kind needs, or ends before it begins.");
-const codeTaken :Bv.Rejection = (code = "code_taken", why = "Another promotion has this code, in other letters' case.");
-const tooManyPromotions :Bv.Rejection = (code = "too_many_promotions", why = "As many hold without a code as may.");
-const couponUsedUp :Bv.Rejection = (code = "coupon_used_up", why = "It has been used as often as it may, in all or by this customer.");
+const offerUnsound :Bv.Rejection = (code = "offer_unsound", why = "The offer lacks a field that its kind requires, or ends before it begins.");
+const codeTaken :Bv.Rejection = (code = "code_taken", why = "Another promotion has the same code, ignoring case.");
+const tooManyPromotions :Bv.Rejection = (code = "too_many_promotions", why = "The maximum number of automatic promotions has been reached.");
+const couponUsedUp :Bv.Rejection = (code = "coupon_used_up", why = "The coupon has reached its total or per-customer usage limit.");
 
 struct Command {
   union {
     offer @0 :Offer $Bv.scope("promotion:write")
-        $Bv.doc("Makes the promotion, or changes it; its uses stay counted.")
+        $Bv.doc("Creates or updates the promotion. The usage count is kept.")
         $Bv.rejects([.offerUnsound, .codeTaken, .tooManyPromotions])
         $Bv.route(method = "PUT", path = "/api/promotions/{id}");
     withdraw @1 :Withdraw $Bv.scope("promotion:write")
-        $Bv.doc("Ends it now. What has been promised to a cart holds until its time is over.")
+        $Bv.doc("Ends the promotion now. Existing cart quotes remain valid until they expire.")
         $Bv.route(method = "DELETE", path = "/api/promotions/{id}");
-    redeem @2 :Redeem $Bv.internal $Bv.doc("A checkout uses it. The same order again is accepted without effect.") $Bv.rejects([.couponUsedUp]);
-    giveBack @3 :GiveBack $Bv.internal $Bv.doc("The order came to nothing. Without effect if it has not used it.");
+    redeem @2 :Redeem $Bv.internal $Bv.doc("Redeems the promotion for an order. Idempotent.") $Bv.rejects([.couponUsedUp]);
+    giveBack @3 :GiveBack $Bv.internal $Bv.doc("Releases the redemption of a failed or cancelled order. No effect if the order did not use the promotion.");
   }
 }
 

@@ -21,8 +21,8 @@ struct Standing {
   until @3 :Int64 $Bv.instant;
   quota @4 :UInt32;
   phase @5 :Phase;
-  left @6 :UInt32 $Bv.doc("Of the quota, neither sold nor held.");
-  number @7 :UInt64 $Bv.doc("A higher one is newer.");
+  left @6 :UInt32 $Bv.doc("Units of the quota that are neither sold nor held.");
+  number @7 :UInt64 $Bv.doc("Sequence number; higher is newer.");
 }
 
 struct State $Bv.doc("A sale as shoppers see it.")
@@ -34,8 +34,8 @@ struct Close { sale @0 :Standing; }
 
 struct Command {
   union {
-    show @0 :Standing $Bv.internal $Bv.doc("Without effect if something newer has been shown.");
-    close @1 :Close $Bv.internal $Bv.doc("The same for the sale's end.");
+    show @0 :Standing $Bv.internal $Bv.doc("Updates the ticker. No effect if it has a newer update.");
+    close @1 :Close $Bv.internal $Bv.doc("Records the end of the sale. No effect if the ticker has a newer update.");
   }
 }
 
@@ -48,7 +48,7 @@ struct Event {
   union {
     planned @0 :Planned;
     started @1 :Started;
-    counted @2 :Counted $Bv.doc("Another number of units is left.");
+    counted @2 :Counted $Bv.doc("The number of remaining units changed.");
     ended @3 :Ended;
   }
 }

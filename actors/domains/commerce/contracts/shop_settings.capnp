@@ -7,11 +7,11 @@ using Bv = import "/protocols/schema/bv.capnp";
 $Cxx.namespace("bv::commerce::settings::wire");
 
 struct ShopRules {
-  orderLinesMax @0 :UInt32 = 50 $Bv.doc("Lines of an order, and so of a cart.");
-  itemQuantityMax @1 :UInt32 = 10 $Bv.doc("Units of one product in an order.");
-  reservationMinutes @2 :UInt32 = 5 $Bv.doc("How long goods are held for somebody who has not paid.");
-  paymentMinutes @3 :UInt32 = 30 $Bv.doc("How long an order waits for its money.");
-  reorderPoint @4 :Int64 = 10 $Bv.doc("At or below so many available units somebody has to reorder.");
+  orderLinesMax @0 :UInt32 = 50 $Bv.doc("Maximum number of lines in an order or cart.");
+  itemQuantityMax @1 :UInt32 = 10 $Bv.doc("Maximum units of one product in an order.");
+  reservationMinutes @2 :UInt32 = 5 $Bv.doc("How long goods stay reserved before payment.");
+  paymentMinutes @3 :UInt32 = 30 $Bv.doc("How long an order waits for payment.");
+  reorderPoint @4 :Int64 = 10 $Bv.doc("Stock needs reordering at or below this number of available units.");
 }
 
 # Of orders in one currency, in its minor units.

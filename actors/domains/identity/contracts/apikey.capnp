@@ -9,13 +9,13 @@ $Bv.aggregate(name = "bv_apikey", domain = "identity");
 
 struct State $Bv.doc("An API key, without its secret.") $Bv.route(method = "GET", path = "/api/keys/{id}") $Bv.scope("apikey:read")
     $Bv.grants(role = "customer", scopes = ["apikey:read", "apikey:manage"]) {
-  owner @0 :Text $Bv.owner $Bv.doc("As whom it acts.");
+  owner @0 :Text $Bv.owner $Bv.doc("The principal that the key acts as.");
   name @1 :Text $Bv.personal;
-  scopes @2 :List(Text) $Bv.doc("At most.");
-  roles @3 :List(Text) $Bv.doc("Of a program's key. A person's has none: it has his.");
+  scopes @2 :List(Text) $Bv.doc("The scopes that the key is limited to.");
+  roles @3 :List(Text) $Bv.doc("Roles of a service key. Empty for a user's key, which uses the user's roles.");
   createdAt @4 :Int64 $Bv.instant;
   expiresAt @5 :Int64 $Bv.instant;
-  lastUsedAt @6 :Int64 $Bv.instant $Bv.doc("To five minutes.");
+  lastUsedAt @6 :Int64 $Bv.instant $Bv.doc("Accurate to five minutes.");
   revoked @7 :Bool;
   hash @8 :Text $Bv.internal;
 }
@@ -31,14 +31,14 @@ struct Create {
 struct NoteUse {}
 struct Revoke {}
 
-const keyExists :Bv.Rejection = (code = "key_exists", why = "There is one of this id.");
+const keyExists :Bv.Rejection = (code = "key_exists", why = "A key with this ID already exists.");
 const keyUnknown :Bv.Rejection = (code = "key_unknown", why = "There is no such key.");
 
 struct Command {
   union {
     create @0 :Create $Bv.internal $Bv.rejects([.keyExists]);
     noteUse @1 :NoteUse $Bv.internal;
-    revoke @2 :Revoke $Bv.scope("apikey:manage") $Bv.doc("Ends an API key. The same scope makes them.") $Bv.rejects([.keyUnknown])
+    revoke @2 :Revoke $Bv.scope("apikey:manage") $Bv.doc("Revokes an API key. The same scope permits creating keys.") $Bv.rejects([.keyUnknown])
         $Bv.route(method = "DELETE", path = "/api/keys/{id}");
   }
 }

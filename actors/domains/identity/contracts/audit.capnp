@@ -9,16 +9,16 @@ $Bv.aggregate(name = "bv_audit", domain = "identity");
 
 struct Entry {
   at @0 :Int64 $Bv.instant;
-  who @1 :Text $Bv.doc("A principal, or \"bob by sam\"; empty: the system.");
-  action @2 :Text $Bv.doc("As policies name it, or the type of an event.");
+  who @1 :Text $Bv.doc("A principal, or \"bob by sam\" for impersonation; empty for the system.");
+  action @2 :Text $Bv.doc("The action name used in policies, or an event type.");
   about @3 :Text;
-  outcome @4 :Text $Bv.doc("ok, or the code of the refusal.");
+  outcome @4 :Text $Bv.doc("ok, or the error code.");
   wire @5 :Text;
-  network @6 :Text $Bv.doc("Where it came from, without the last part of the address.");
+  network @6 :Text $Bv.doc("The client's IP address, without its last part.");
   detail @7 :Text;
 }
 
-struct State $Bv.doc("The end of the audit trail; its events are the entries.") $Bv.scope("audit:read") {
+struct State $Bv.doc("The head of the audit trail. Its events are the audit entries.") $Bv.scope("audit:read") {
   count @0 :UInt64;
   hash @1 :Text;
 }
@@ -29,7 +29,7 @@ struct NoteLoss { count @0 :UInt64; }
 struct Command {
   union {
     append @0 :Append $Bv.internal;
-    noteLoss @1 :NoteLoss $Bv.internal $Bv.doc("A node had no room for so many entries.");
+    noteLoss @1 :NoteLoss $Bv.internal $Bv.doc("Records how many entries a node dropped because its buffer was full.");
   }
 }
 

@@ -22,34 +22,34 @@ struct KeyRow {
   lastUsedAt @5 :Int64 $Bv.instant;
 }
 
-const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor is not one that this list has given.");
+const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor was not returned by this list.");
 
-struct ListPeople $Bv.doc("All who have an account.") $Bv.rejects([.cursorInvalid]) $Bv.everybodys
+struct ListPeople $Bv.doc("All user accounts.") $Bv.rejects([.cursorInvalid]) $Bv.everybodys
     $Bv.route(method = "GET", path = "/api/people") $Bv.scope("person:read") $Bv.answers("PeoplePage") {
   limit @0 :UInt32 = 50 $Bv.min(1) $Bv.max(200);
-  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before.");
+  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor from the previous page.");
 }
 
 struct MyKeys $Bv.doc("Your API keys.") $Bv.rejects([.cursorInvalid])
     $Bv.route(method = "GET", path = "/api/me/keys") $Bv.scope("apikey:read") $Bv.answers("KeysPage") {
   limit @0 :UInt32 = 50 $Bv.min(1) $Bv.max(200);
-  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before.");
+  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor from the previous page.");
 }
 
-struct ListKeys $Bv.doc("Everybody's API keys.") $Bv.rejects([.cursorInvalid]) $Bv.everybodys
+struct ListKeys $Bv.doc("API keys of all users.") $Bv.rejects([.cursorInvalid]) $Bv.everybodys
     $Bv.route(method = "GET", path = "/api/keys") $Bv.scope("apikey:read") $Bv.answers("KeysPage") {
   limit @0 :UInt32 = 50 $Bv.min(1) $Bv.max(200);
-  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before.");
+  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor from the previous page.");
 }
 
 struct PeoplePage {
   items @0 :List(PersonRow);
   nextCursor @1 :Text $Bv.optional;
-  lag @2 :UInt64 $Bv.doc("Events that the list is behind.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
 struct KeysPage {
   items @0 :List(KeyRow);
   nextCursor @1 :Text $Bv.optional;
-  lag @2 :UInt64 $Bv.doc("Events that the list is behind.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }

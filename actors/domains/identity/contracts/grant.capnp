@@ -15,11 +15,11 @@ enum Status { absent @0; pending @1; approved @2; active @3; ended @4; }
 struct Approval {
   person @0 :Text;
   epoch @1 :UInt32;
-  session @2 :Text $Bv.doc("With which it ends; empty: it goes on by itself.");
-  methods @3 :List(Text) $Bv.doc("As RFC 8176 names them.");
+  session @2 :Text $Bv.doc("The session that the grant ends with; empty if it is independent.");
+  methods @3 :List(Text) $Bv.doc("Authentication methods, as named in RFC 8176.");
   loggedInAt @4 :Int64 $Bv.instant;
-  consentSince @5 :Int64 $Bv.instant $Bv.doc("Of his consent, with which it ends too.");
-  clientSince @6 :Int64 $Bv.instant $Bv.doc("Likewise of the client.");
+  consentSince @5 :Int64 $Bv.instant $Bv.doc("When the user consented. The grant ends with that consent.");
+  clientSince @6 :Int64 $Bv.instant $Bv.doc("When the client was registered. The grant ends with that registration.");
 }
 
 # What a client has asked for.
@@ -33,15 +33,15 @@ struct Terms {
 
 struct Use { generation @0 :UInt32; at @1 :Int64 $Bv.instant; }
 
-struct State $Bv.doc("A session, or what a client was granted.") $Bv.scope("grant:read") {
+struct State $Bv.doc("A session, or an authorization granted to a client.") $Bv.scope("grant:read") {
   kind @0 :Kind;
   status @1 :Status;
   terms @2 :Terms;
   approval @3 :Approval;
   expiresAt @4 :Int64 $Bv.instant;
-  generation @5 :UInt32 $Bv.doc("Of the refresh token that is not used yet.");
+  generation @5 :UInt32 $Bv.doc("Generation of the current, unused refresh token.");
   recent @6 :List(Use) $Bv.internal;
-  reason @7 :Text $Bv.doc("Why it has ended.");
+  reason @7 :Text $Bv.doc("Why the grant ended.");
 }
 
 struct Start { kind @0 :Kind; terms @1 :Terms; approval @2 :Approval; lifeS @3 :UInt32; }
@@ -50,17 +50,17 @@ struct Redeem { lifeS @0 :UInt32; }
 struct Refresh { generation @0 :UInt32; lifeS @1 :UInt32; }
 struct Revoke { reason @0 :Text $Bv.minLength(1) $Bv.maxLength(100) $Bv.example("\"laptop lost\""); }
 
-const grantExists :Bv.Rejection = (code = "grant_exists", why = "There is one of this id.");
+const grantExists :Bv.Rejection = (code = "grant_exists", why = "A key with this ID already exists.");
 const grantOver :Bv.Rejection = (code = "grant_over", why = "There is no such grant, or it has ended or expired.");
-const grantPending :Bv.Rejection = (code = "grant_pending", why = "Nobody has agreed to it yet.");
+const grantPending :Bv.Rejection = (code = "grant_pending", why = "The grant has not been approved yet.");
 
 struct Command {
   union {
     start @0 :Start $Bv.internal $Bv.rejects([.grantExists]);
     approve @1 :Approve $Bv.internal $Bv.rejects([.grantOver]);
-    redeem @2 :Redeem $Bv.internal $Bv.doc("Its code is shown. A second time it ends.") $Bv.rejects([.grantOver, .grantPending]);
+    redeem @2 :Redeem $Bv.internal $Bv.doc("Redeems the authorization code. Reusing the code revokes the grant.") $Bv.rejects([.grantOver, .grantPending]);
     refresh @3 :Refresh $Bv.internal $Bv.rejects([.grantOver])
-        $Bv.doc("A refresh token is shown. One that was used is accepted without effect for 30 s; later it ends the grant.");
+        $Bv.doc("Redeems a refresh token. Reuse within 30 s has no effect; later reuse revokes the grant.");
     revoke @4 :Revoke $Bv.scope("grant:manage") $Bv.sender(operator) $Bv.doc("Ends a session or a grant, with all its tokens.");
   }
 }

@@ -11,7 +11,7 @@ struct SigningKey {
   id @0 :Text;
   algorithm @1 :Text;
   sealed @2 :Text $Bv.internal;  # the private key, under that of the key file
-  signsFrom @3 :Int64 $Bv.instant $Bv.doc("It is published before.");
+  signsFrom @3 :Int64 $Bv.instant $Bv.doc("When the key starts signing. It is published earlier.");
 }
 
 struct State $Bv.doc("The keys that sign tokens.") $Bv.scope("issuer:read") {
@@ -30,7 +30,7 @@ const wrongKeyFile :Bv.Rejection = (code = "wrong_key_file", why = "The data bel
 
 struct Command {
   union {
-    addKeys @0 :AddKeys $Bv.internal $Bv.doc("Those whose last tokens have expired go.") $Bv.rejects([.wrongKeyFile]);
+    addKeys @0 :AddKeys $Bv.internal $Bv.doc("Adds signing keys, and removes keys whose tokens have all expired.") $Bv.rejects([.wrongKeyFile]);
     destroyKey @1 :DestroyKey $Bv.internal;
   }
 }

@@ -7,7 +7,7 @@ using Bv = import "/protocols/schema/bv.capnp";
 $Cxx.namespace("bv::identity::login::wire");
 $Bv.aggregate(name = "bv_login", domain = "identity");
 
-struct State $Bv.doc("Who logs in with an e-mail address.") $Bv.scope("login:read") {
+struct State $Bv.doc("Maps an e-mail address to a user.") $Bv.scope("login:read") {
   person @0 :Text;
 }
 
@@ -18,7 +18,7 @@ struct Claim {
 
 struct Command {
   union {
-    claim @0 :Claim $Bv.internal $Bv.doc("Without effect if another has been quicker.");
+    claim @0 :Claim $Bv.internal $Bv.doc("Claims the address. No effect if it is already claimed.");
     release @1 :Release $Bv.internal;
   }
 }

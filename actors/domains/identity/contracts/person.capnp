@@ -10,7 +10,7 @@ $Bv.aggregate(name = "bv_person", domain = "identity");
 enum Status { absent @0; active @1; suspended @2; erased @3; }
 
 struct Passkey {
-  id @0 :Text $Bv.personal $Bv.doc("The credential's, in base64url.");
+  id @0 :Text $Bv.personal $Bv.doc("The credential ID, in base64url.");
   publicKey @1 :Text $Bv.personal $Bv.internal;  # SubjectPublicKeyInfo, in base64url
   counter @2 :UInt32 $Bv.internal;
   addedAt @3 :Int64 $Bv.instant;
@@ -19,17 +19,17 @@ struct Passkey {
 struct Consent {
   client @0 :Text;
   scopes @1 :List(Text);
-  since @2 :Int64 $Bv.instant $Bv.doc("What the client was granted before is over.");
+  since @2 :Int64 $Bv.instant $Bv.doc("Grants to the client from before this time are invalid.");
 }
 
-struct State $Bv.doc("The person's account as it stands.")
+struct State $Bv.doc("The current state of the user account.")
     $Bv.route(method = "GET", path = "/api/me", entity = principal) $Bv.scope("person:read")
     $Bv.grants(role = "customer", scopes = ["person:read", "person:write"])
     $Bv.grants(role = "staff", scopes = ["person:read:any", "customer:represent"]) {
   status @0 :Status;
   email @1 :Text $Bv.personal;
   name @2 :Text $Bv.personal;
-  roles @3 :List(Text) $Bv.doc("Beside customer, which everybody is.");
+  roles @3 :List(Text) $Bv.doc("Roles in addition to customer, which every user has.");
   createdAt @4 :Int64 $Bv.instant;
   passkeys @5 :List(Passkey);
   consents @6 :List(Consent) $Bv.key("client");
@@ -60,12 +60,12 @@ struct GiveConsent { client @0 :Text; scopes @1 :List(Text); }
 struct JoinGuest { guest @0 :Text $Bv.entityId; }
 struct Erase {}
 
-const personUnknown :Bv.Rejection = (code = "person_unknown", why = "There is no such person, or not any more.");
-const badRole :Bv.Rejection = (code = "bad_role", why = "A role is 1 to 32 small letters, digits and hyphens.");
-const linkUsed :Bv.Rejection = (code = "link_used", why = "The link was used already, or is from before a change of the account.");
-const passkeyExists :Bv.Rejection = (code = "passkey_exists", why = "He has this passkey already.");
-const tooManyPasskeys :Bv.Rejection = (code = "too_many_passkeys", why = "He has as many passkeys as he may.");
-const passkeyUnknown :Bv.Rejection = (code = "passkey_unknown", why = "He has no such passkey.");
+const personUnknown :Bv.Rejection = (code = "person_unknown", why = "The user does not exist or was erased.");
+const badRole :Bv.Rejection = (code = "bad_role", why = "A role must be 1 to 32 lowercase letters, digits and hyphens.");
+const linkUsed :Bv.Rejection = (code = "link_used", why = "The link was already used, or the account has changed since it was sent.");
+const passkeyExists :Bv.Rejection = (code = "passkey_exists", why = "The user already has this passkey.");
+const tooManyPasskeys :Bv.Rejection = (code = "too_many_passkeys", why = "The user has the maximum number of passkeys.");
+const passkeyUnknown :Bv.Rejection = (code = "passkey_unknown", why = "The user has no such passkey.");
 const proofUsed :Bv.Rejection = (code = "proof_used", why = "The code or the signature was used before.");
 
 struct Command {
@@ -74,26 +74,26 @@ struct Command {
         $Bv.route(method = "PUT", path = "/api/me/name", entity = principal);
     endSessions @1 :EndSessions $Bv.scope("person:write") $Bv.doc("Logs you out everywhere.") $Bv.rejects([.personUnknown])
         $Bv.route(method = "DELETE", path = "/api/me/sessions", entity = principal);
-    withdrawConsent @2 :WithdrawConsent $Bv.scope("person:write") $Bv.doc("Takes back what you have allowed an app.")
+    withdrawConsent @2 :WithdrawConsent $Bv.scope("person:write") $Bv.doc("Withdraws the consent that you gave to an app.")
         $Bv.rejects([.personUnknown]) $Bv.route(method = "DELETE", path = "/api/me/consents/{client}", entity = principal);
-    setRoles @3 :SetRoles $Bv.scope("person:manage") $Bv.sender(operator) $Bv.doc("Says which roles a person has beside customer.")
+    setRoles @3 :SetRoles $Bv.scope("person:manage") $Bv.sender(operator) $Bv.doc("Sets a user's roles in addition to customer.")
         $Bv.rejects([.personUnknown, .badRole]) $Bv.route(method = "PUT", path = "/api/people/{id}/roles");
-    suspend @4 :Suspend $Bv.scope("person:manage") $Bv.sender(operator) $Bv.doc("Keeps a person out.") $Bv.rejects([.personUnknown])
+    suspend @4 :Suspend $Bv.scope("person:manage") $Bv.sender(operator) $Bv.doc("Suspends a user's account.") $Bv.rejects([.personUnknown])
         $Bv.route(method = "POST", path = "/api/people/{id}/suspension");
-    resume @5 :Resume $Bv.scope("person:manage") $Bv.sender(operator) $Bv.doc("Lets a person log in again.") $Bv.rejects([.personUnknown])
+    resume @5 :Resume $Bv.scope("person:manage") $Bv.sender(operator) $Bv.doc("Reactivates a suspended account.") $Bv.rejects([.personUnknown])
         $Bv.route(method = "DELETE", path = "/api/people/{id}/suspension");
-    enrol @6 :Enrol $Bv.internal $Bv.doc("Without effect if he is there.");
-    useLink @7 :UseLink $Bv.internal $Bv.doc("He has followed a link from his mail: it and all sessions are over.")
+    enrol @6 :Enrol $Bv.internal $Bv.doc("Creates the account. No effect if it exists.");
+    useLink @7 :UseLink $Bv.internal $Bv.doc("Redeems an e-mailed link. Invalidates the link and all sessions.")
         $Bv.rejects([.personUnknown, .linkUsed]);
     setPassword @8 :SetPassword $Bv.internal $Bv.rejects([.personUnknown]);
     addPasskey @9 :AddPasskey $Bv.internal $Bv.rejects([.personUnknown, .passkeyExists, .tooManyPasskeys]);
     usePasskey @10 :UsePasskey $Bv.internal $Bv.rejects([.personUnknown, .passkeyUnknown, .proofUsed]);
     removePasskey @11 :RemovePasskey $Bv.internal $Bv.rejects([.personUnknown]);
-    setCodes @12 :SetCodes $Bv.internal $Bv.doc("A second factor; none without recovery codes.") $Bv.rejects([.personUnknown]);
+    setCodes @12 :SetCodes $Bv.internal $Bv.doc("Sets the second factor. An empty list of recovery codes disables it.") $Bv.rejects([.personUnknown]);
     useCode @13 :UseCode $Bv.internal $Bv.rejects([.personUnknown, .proofUsed]);
     useRecovery @14 :UseRecovery $Bv.internal $Bv.rejects([.personUnknown, .proofUsed]);
     giveConsent @15 :GiveConsent $Bv.internal $Bv.rejects([.personUnknown]);
-    joinGuest @16 :JoinGuest $Bv.internal $Bv.doc("He was this guest before he logged in.") $Bv.rejects([.personUnknown]);
+    joinGuest @16 :JoinGuest $Bv.internal $Bv.doc("Records the guest identity that the user had before logging in.") $Bv.rejects([.personUnknown]);
     erase @17 :Erase $Bv.internal;
   }
 }

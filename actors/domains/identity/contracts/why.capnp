@@ -6,19 +6,19 @@ using Bv = import "/protocols/schema/bv.capnp";
 
 $Cxx.namespace("bv::identity::explanation::wire");
 
-struct Why $Bv.doc("Whether somebody may do something, and which rule says so. Nothing is done.") $Bv.everybodys
+struct Why $Bv.doc("Explains whether a principal may perform an action, and which rule decides. The action is not performed.") $Bv.everybodys
     $Bv.route(method = "GET", path = "/api/access/why") $Bv.scope("access:read") $Bv.answers("Ruling") {
-  who @0 :Text $Bv.entityId $Bv.example("\"alice\"") $Bv.doc("A principal, or the e-mail address of a person.");
-  entity @1 :Text $Bv.minLength(1) $Bv.maxLength(300) $Bv.example("\"cart/bob\"") $Bv.doc("TYPE/ID; TYPE to listen to all; query.");
+  who @0 :Text $Bv.entityId $Bv.example("\"alice\"") $Bv.doc("A principal, or a user's e-mail address.");
+  entity @1 :Text $Bv.minLength(1) $Bv.maxLength(300) $Bv.example("\"cart/bob\"") $Bv.doc("TYPE/ID for an entity, TYPE to listen to all entities of a type, or query.");
   action @2 :Text $Bv.minLength(1) $Bv.maxLength(100) $Bv.example("\"clear\"") $Bv.doc("A command, read, listen or notify; or a query's name.");
-  roles @3 :Text $Bv.optional $Bv.maxLength(600) $Bv.doc("With spaces between them. Else the person's; of anybody else: customer.");
-  input @4 :Text $Bv.optional $Bv.maxLength(100000) $Bv.doc("The command's fields or the query's, as JSON.");
+  roles @3 :Text $Bv.optional $Bv.maxLength(600) $Bv.doc("Space-separated roles. Defaults to the user's roles, or to customer for other principals.");
+  input @4 :Text $Bv.optional $Bv.maxLength(100000) $Bv.doc("The fields of the command or query, as JSON.");
 }
 
 struct Ruling {
   allowed @0 :Bool;
-  code @1 :Text $Bv.doc("With which he would be refused.");
-  rule @2 :Text $Bv.doc("That has decided: FILE:LINE of a policy, or the scope.");
+  code @1 :Text $Bv.doc("The error code if the action would be denied.");
+  rule @2 :Text $Bv.doc("The deciding rule: FILE:LINE of a policy, or the scope.");
   because @3 :Text;
   roles @4 :List(Text);
 }

@@ -30,26 +30,26 @@ enum Outcome {
 }
 
 struct Delivery {
-  channel @0 :Text $Bv.minLength(1) $Bv.maxLength(64) $Bv.doc("mail, or the id of a device.");
+  channel @0 :Text $Bv.minLength(1) $Bv.maxLength(64) $Bv.doc("mail, or the ID of a device.");
   outcome @1 :Outcome;
   why @2 :Text $Bv.maxLength(300);
 }
 
-struct State $Bv.doc("The letter, and what has become of it.")
+struct State $Bv.doc("The notification and its delivery status.")
     $Bv.route(method = "GET", path = "/api/letters/{id}") $Bv.scope("letter:read")
     $Bv.grants(role = "customer", scopes = ["letter:read"])
     $Bv.grants(role = "staff", scopes = ["letter:read:any", "letter:send:any"]) {
   recipient @0 :Text $Bv.owner;
   email @1 :Text $Bv.personal;
   topic @2 :Parts.Topic;
-  about @3 :Text $Bv.doc("An entity, as order/ID.");
+  about @3 :Text $Bv.doc("The related entity, such as order/ID.");
   content @4 :Parts.Content;
   writtenAt @5 :Int64 $Bv.instant;
   status @6 :Status;
   deliveries @7 :List(Delivery) $Bv.key("channel") $Bv.doc("The last attempt on each channel.");
   attempts @8 :UInt32;
-  earlierAttempts @9 :UInt32 $Bv.doc("Those from before it was last sent again.");
-  nextAt @10 :Int64 $Bv.instant $Bv.doc("While it is waiting.");
+  earlierAttempts @9 :UInt32 $Bv.doc("Number of attempts before the last resend.");
+  nextAt @10 :Int64 $Bv.instant $Bv.doc("Time of the next attempt, while waiting.");
 }
 
 struct Compose {
@@ -66,15 +66,15 @@ struct RecordAttempt {
 struct Retry {}
 struct SendAgain {}
 
-const letterUnknown :Bv.Rejection = (code = "letter_unknown", why = "There is no such letter.");
+const letterUnknown :Bv.Rejection = (code = "letter_unknown", why = "There is no such notification.");
 
 struct Command {
   union {
-    compose @0 :Compose $Bv.internal $Bv.doc("A link that is a path is one of [letters] site. Without effect if it is written.");
-    recordAttempt @1 :RecordAttempt $Bv.internal $Bv.doc("Without effect unless that attempt is due.");
-    retry @2 :Retry $Bv.internal $Bv.timer $Bv.doc("Sent by the timer of a letter that is waiting.");
+    compose @0 :Compose $Bv.internal $Bv.doc("Creates the notification. A link that is a path is relative to [letters] site. No effect if the notification exists.");
+    recordAttempt @1 :RecordAttempt $Bv.internal $Bv.doc("Records a delivery attempt. No effect unless that attempt is due.");
+    retry @2 :Retry $Bv.internal $Bv.timer $Bv.doc("Sent by the timer of a waiting notification.");
     sendAgain @3 :SendAgain $Bv.scope("letter:send")
-        $Bv.doc("Sends it once more on all channels that its recipient wants. One that is waiting is tried now, where it has not arrived.")
+        $Bv.doc("Resends the notification on all channels that the recipient has enabled. A waiting notification is retried now on its undelivered channels.")
         $Bv.rejects([.letterUnknown]) $Bv.route(method = "POST", path = "/api/letters/{id}/send", success = 202, location = "/api/letters/{id}");
   }
 }
@@ -88,7 +88,7 @@ struct Written {
   content @5 :Parts.Content;
   at @6 :Int64 $Bv.instant;
 }
-struct CameDue { anew @0 :Bool $Bv.doc("Also where it has arrived before."); }
+struct CameDue { anew @0 :Bool $Bv.doc("Includes channels on which it was already delivered."); }
 struct Attempted {
   deliveries @0 :List(Delivery) $Bv.key("channel");
   status @1 :Status;
@@ -99,7 +99,7 @@ struct DeviceGone { recipient @0 :Text; device @1 :Text; }
 struct Event {
   union {
     written @0 :Written;
-    cameDue @1 :CameDue $Bv.doc("Wakes who sends letters.");
+    cameDue @1 :CameDue $Bv.doc("Triggers delivery of the notification.");
     attempted @2 :Attempted;
     deviceGone @3 :DeviceGone;
   }

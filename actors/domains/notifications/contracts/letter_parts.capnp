@@ -37,10 +37,10 @@ struct Block {
 
 struct Content {
   language @0 :Text $Bv.pattern("[a-z]{2,3}") $Bv.example("\"de\"");
-  sender @1 :Text $Bv.maxLength(200) $Bv.doc("The name that it is signed with.");
+  sender @1 :Text $Bv.maxLength(200) $Bv.doc("The sender name in the signature.");
   subject @2 :Text $Bv.minLength(1) $Bv.maxLength(200);
-  summary @3 :Text $Bv.maxLength(300) $Bv.doc("What a notification says, and an inbox beside the subject.");
-  link @4 :Text $Bv.maxLength(600) $Bv.doc("The page that it is about; empty: there is none.");
+  summary @3 :Text $Bv.maxLength(300) $Bv.doc("The text of a push notification and of the e-mail preview.");
+  link @4 :Text $Bv.maxLength(600) $Bv.doc("The related page, if any.");
   blocks @5 :List(Block) $Bv.maxLength(400);
 }
 

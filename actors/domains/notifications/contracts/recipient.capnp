@@ -22,11 +22,11 @@ struct Device {
   since @4 :Int64 $Bv.instant;
 }
 
-struct State $Bv.doc("What you want to be told, and on which devices.")
+struct State $Bv.doc("Your notification preferences and devices.")
     $Bv.route(method = "GET", path = "/api/me/notifications", entity = principal) $Bv.scope("notification:manage")
     $Bv.grants(role = "guest", scopes = ["notification:manage"])
     $Bv.grants(role = "customer", scopes = ["notification:manage"]) {
-  choices @0 :List(Choice) $Bv.doc("A topic that is not here comes on all channels.");
+  choices @0 :List(Choice) $Bv.doc("Topics that are not listed are sent on all channels.");
   devices @1 :List(Device) $Bv.key("id") $Bv.doc("Oldest first.");
 }
 
@@ -51,27 +51,27 @@ const subscriptionIncomplete :Bv.Rejection = (code = "subscription_incomplete", 
 
 struct Command {
   union {
-    choose @0 :Choose $Bv.scope("notification:manage") $Bv.doc("Says on which channels you want a topic.")
+    choose @0 :Choose $Bv.scope("notification:manage") $Bv.doc("Sets the channels on which you receive a topic.")
         $Bv.route(method = "PUT", path = "/api/me/notifications/topics/{topic}", entity = principal);
     subscribe @1 :Subscribe $Bv.scope("notification:manage")
-        $Bv.doc("Adds a browser's push subscription. Of more than five the oldest is dropped.") $Bv.rejects([.subscriptionIncomplete])
+        $Bv.doc("Adds a browser's push subscription. Only the five newest are kept.") $Bv.rejects([.subscriptionIncomplete])
         $Bv.route(method = "POST", path = "/api/me/notifications/devices", entity = principal, success = 201, location = "/api/me/notifications");
-    unsubscribe @2 :Unsubscribe $Bv.scope("notification:manage") $Bv.doc("Nothing is pushed to this device any more.")
+    unsubscribe @2 :Unsubscribe $Bv.scope("notification:manage") $Bv.doc("Stops push notifications to this device.")
         $Bv.route(method = "DELETE", path = "/api/me/notifications/devices/{device}", entity = principal);
-    tell @3 :Tell $Bv.internal $Bv.doc("A letter to him was written.");
+    tell @3 :Tell $Bv.internal $Bv.doc("Records that a notification was created for the recipient.");
   }
 }
 
 struct Chosen { choice @0 :Choice; }
 struct Subscribed { device @0 :Device; }
 struct Unsubscribed { device @0 :Text; }
-struct Told { letter @0 :Text $Bv.refers("bv_letter"); topic @1 :Parts.Topic; about @2 :Text $Bv.doc("An entity, as order/ID."); subject @3 :Text; }
+struct Told { letter @0 :Text $Bv.refers("bv_letter"); topic @1 :Parts.Topic; about @2 :Text $Bv.doc("The related entity, such as order/ID."); subject @3 :Text; }
 
 struct Event {
   union {
     chosen @0 :Chosen;
     subscribed @1 :Subscribed;
     unsubscribed @2 :Unsubscribed;
-    told @3 :Told $Bv.doc("Something has happened that is worth a letter, whether or not he wants one.");
+    told @3 :Told $Bv.doc("A notification was created, regardless of the recipient's preferences.");
   }
 }

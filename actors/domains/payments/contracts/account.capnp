@@ -33,7 +33,7 @@ struct Hold {
   to @1 :Text;
   minor @2 :Int64;
   expiresAt @3 :Int64 $Bv.instant;
-  bySaga @4 :Bool $Bv.doc("It belongs to a payment that is under way: nobody else sends or releases it.");
+  bySaga @4 :Bool $Bv.doc("The hold belongs to a payment in progress. Only its saga can post or release it.");
 }
 
 # What has left the account in the present day, month and minute, each counted from 1970 in UTC.
@@ -48,7 +48,7 @@ struct Spent {
 
 struct Place { shard @0 :UInt16; offset @1 :UInt64; }
 
-struct State $Bv.doc("The account as it stands. Amounts are in minor units of its currency.")
+struct State $Bv.doc("The current state of the account. Amounts are in minor units of its currency.")
     $Bv.route(method = "GET", path = "/api/accounts/{id}") $Bv.scope("wallet:read")
     $Bv.grants(role = "customer", scopes = ["wallet:read", "wallet:manage", "wallet:pay"])
     $Bv.grants(role = "merchant", scopes = ["wallet:read", "merchant:manage"])
@@ -58,13 +58,13 @@ struct State $Bv.doc("The account as it stands. Amounts are in minor units of it
   kind @2 :Kind;
   currency @3 :Text;
   balance @4 :Int64;
-  held @5 :Int64 $Bv.doc("Of the balance: promised to others, and not sent yet.");
-  available @6 :Int64 $Bv.doc("The balance less what is held.");
+  held @5 :Int64 $Bv.doc("The part of the balance that is on hold.");
+  available @6 :Int64 $Bv.doc("The balance minus the held amount.");
   holds @7 :List(Hold) $Bv.key("id") $Bv.maxLength(1200);
   openedAt @8 :Int64 $Bv.instant;
   updatedAt @9 :Int64 $Bv.instant;
-  deliveredUntil @10 :List(Place) $Bv.internal $Bv.doc("For each shard that money came from, the last event that took effect here.");
-  name @11 :Text $Bv.doc("Of a merchant, as its customers know it.");
+  deliveredUntil @10 :List(Place) $Bv.internal $Bv.doc("The last event applied from each shard that sent money.");
+  name @11 :Text $Bv.doc("The merchant name shown to customers.");
   spent @12 :Spent $Bv.internal;
 }
 
@@ -90,11 +90,11 @@ struct PutOnHold {
   holdId @0 :Text $Bv.generated $Bv.minLength(1) $Bv.maxLength(128);
   to @1 :Text $Bv.entityId;
   amount @2 :Money;
-  seconds @3 :UInt32 = 300 $Bv.min(1) $Bv.max(2592000) $Bv.doc("Until it is released by itself.");
+  seconds @3 :UInt32 = 300 $Bv.min(1) $Bv.max(2592000) $Bv.doc("Seconds until the hold is released automatically.");
 }
 struct Post {
   holdId @0 :Text $Bv.minLength(1) $Bv.maxLength(128);
-  amount @1 :Money $Bv.optional $Bv.ifAbsent("all of it") $Bv.doc("All of it if absent; the rest is released.");
+  amount @1 :Money $Bv.optional $Bv.ifAbsent("the full amount") $Bv.doc("Defaults to the full amount. Any remainder is released.");
   memo @2 :Text $Bv.maxLength(140) $Bv.optional;
 }
 struct Release { holdId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); }
@@ -106,7 +106,7 @@ struct Delivered {
   minor @3 :Int64;
   currency @4 :Text;
   memo @5 :Text;
-  returned @6 :Bool $Bv.doc("It was sent from here, and could not be received.");
+  returned @6 :Bool $Bv.doc("The money was sent from this account and could not be received.");
 }
 struct Receive {
   shard @0 :UInt16;
@@ -114,55 +114,55 @@ struct Receive {
 }
 struct Expire {}
 
-const accountExists :Bv.Rejection = (code = "account_exists", why = "The account is there already, and is another one.");
+const accountExists :Bv.Rejection = (code = "account_exists", why = "The account already exists with different details.");
 const currencyUnknown :Bv.Rejection = (code = "currency_unknown", why = "There is no such currency.");
-const idReserved :Bv.Rejection = (code = "id_reserved", why = "No account of this kind may have this id.");
-const notOwner :Bv.Rejection = (code = "not_owner", why = "It is somebody else's.");
-const kindUnknown :Bv.Rejection = (code = "kind_unknown", why = "It is no kind of account that can be meant here.");
+const idReserved :Bv.Rejection = (code = "id_reserved", why = "No account of this kind may have this ID.");
+const notOwner :Bv.Rejection = (code = "not_owner", why = "The account or resource belongs to another user.");
+const kindUnknown :Bv.Rejection = (code = "kind_unknown", why = "This kind of account is not valid here.");
 const accountUnknown :Bv.Rejection = (code = "account_unknown", why = "There is no such account.");
-const amountNotPositive :Bv.Rejection = (code = "amount_not_positive", why = "The amount is not above 0.");
-const amountTooLarge :Bv.Rejection = (code = "amount_too_large", why = "The amount is more than can be moved or counted.");
-const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The amounts are of different currencies.");
-const sameAccount :Bv.Rejection = (code = "same_account", why = "The money is there already.");
-const recipientUnknown :Bv.Rejection = (code = "recipient_unknown", why = "There is no account of this id that money can be sent to.");
-const insufficientFunds :Bv.Rejection = (code = "insufficient_funds", why = "Less money is available.");
-const approvalNeeded :Bv.Rejection = (code = "approval_needed", why = "So much has to be approved: send it as a payment intent.");
-const aboveLimit :Bv.Rejection = (code = "above_limit", why = "It is more than may be sent at a time, in a day or in a month.");
-const tooManyTransfers :Bv.Rejection = (code = "too_many_transfers", why = "The account has made as many transfers in this minute as it may.");
-const holdConflict :Bv.Rejection = (code = "hold_conflict", why = "There is another hold of this id.");
-const tooManyHolds :Bv.Rejection = (code = "too_many_holds", why = "The account has as many holds as it may.");
-const holdUnknown :Bv.Rejection = (code = "hold_unknown", why = "The hold was released or posted, has expired, or never was.");
-const aboveHold :Bv.Rejection = (code = "above_hold", why = "It is more than is held.");
-const notMerchant :Bv.Rejection = (code = "not_merchant", why = "The account is no merchant's.");
+const amountNotPositive :Bv.Rejection = (code = "amount_not_positive", why = "The amount must be positive.");
+const amountTooLarge :Bv.Rejection = (code = "amount_too_large", why = "The amount exceeds the supported maximum.");
+const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The amounts are in different currencies.");
+const sameAccount :Bv.Rejection = (code = "same_account", why = "The source and destination accounts are the same.");
+const recipientUnknown :Bv.Rejection = (code = "recipient_unknown", why = "No account with this ID can receive money.");
+const insufficientFunds :Bv.Rejection = (code = "insufficient_funds", why = "The available balance is too low.");
+const approvalNeeded :Bv.Rejection = (code = "approval_needed", why = "This amount requires approval. Send it as a payment intent.");
+const aboveLimit :Bv.Rejection = (code = "above_limit", why = "The amount exceeds the per-transfer, daily or monthly limit.");
+const tooManyTransfers :Bv.Rejection = (code = "too_many_transfers", why = "The account has reached its limit of transfers per minute.");
+const holdConflict :Bv.Rejection = (code = "hold_conflict", why = "Another hold already has this ID.");
+const tooManyHolds :Bv.Rejection = (code = "too_many_holds", why = "The account has the maximum number of holds.");
+const holdUnknown :Bv.Rejection = (code = "hold_unknown", why = "The hold was released or posted, has expired, or does not exist.");
+const aboveHold :Bv.Rejection = (code = "above_hold", why = "The amount exceeds the hold.");
+const notMerchant :Bv.Rejection = (code = "not_merchant", why = "The account is not a merchant account.");
 const nothingToSettle :Bv.Rejection = (code = "nothing_to_settle", why = "There is nothing to pay out.");
 
 struct Command {
   union {
     open @0 :Open $Bv.scope("wallet:manage") $Bv.route(method = "POST", path = "/api/wallets", entity = principal, success = 201, location = "/api/accounts/{id}")
-        $Bv.doc("Opens the caller's wallet. The same currency again is accepted without effect; another one is, as long as nothing has moved.")
+        $Bv.doc("Opens the caller's wallet. Idempotent. The currency can be changed until the first transaction.")
         $Bv.rejects([.accountExists, .currencyUnknown, .idReserved, .notOwner]);
     establish @1 :Establish $Bv.scope("ledger:manage") $Bv.sender(operator)
-        $Bv.doc("Opens an account of any kind. The same again is accepted without effect.")
+        $Bv.doc("Opens an account of any kind. Idempotent.")
         $Bv.rejects([.accountExists, .kindUnknown, .currencyUnknown, .idReserved]);
     transfer @2 :Transfer $Bv.scope("wallet:pay") $Bv.route(method = "POST", path = "/api/transfers", entity = principal, success = 201, location = "/api/accounts/{id}/statement?transfer={transferId}")
         $Bv.doc("Sends money to another account.")
         $Bv.rejects([.accountUnknown, .notOwner, .amountNotPositive, .amountTooLarge, .currencyMixed, .sameAccount, .recipientUnknown,
                      .insufficientFunds, .approvalNeeded, .aboveLimit, .tooManyTransfers]);
     putOnHold @3 :PutOnHold $Bv.scope("wallet:pay")
-        $Bv.doc("Promises money to another account: nobody else gets it until it is posted, released, or its time is over. The same hold again is accepted without effect.")
+        $Bv.doc("Holds money for another account until the hold is posted, is released or expires. Idempotent.")
         $Bv.rejects([.accountUnknown, .notOwner, .amountNotPositive, .amountTooLarge, .currencyMixed, .sameAccount, .recipientUnknown,
                      .insufficientFunds, .approvalNeeded, .aboveLimit, .tooManyTransfers, .holdConflict, .tooManyHolds]);
-    post @4 :Post $Bv.scope("wallet:pay") $Bv.doc("Sends what is held, or a part of it.")
+    post @4 :Post $Bv.scope("wallet:pay") $Bv.doc("Transfers all or part of a hold.")
         $Bv.rejects([.accountUnknown, .notOwner, .holdUnknown, .aboveHold, .amountNotPositive, .currencyMixed, .amountTooLarge]);
-    release @5 :Release $Bv.scope("wallet:pay") $Bv.doc("Lets go of what is held. Accepted without effect if it is not held any more.")
+    release @5 :Release $Bv.scope("wallet:pay") $Bv.doc("Releases a hold. No effect if it is no longer open.")
         $Bv.rejects([.accountUnknown, .notOwner]);
-    receive @6 :Receive $Bv.internal $Bv.doc("Money that others have sent. Never rejected; what came before is passed over.");
-    expire @7 :Expire $Bv.internal $Bv.timer $Bv.doc("Sent by the account's timer when a hold's time is over.");
+    receive @6 :Receive $Bv.internal $Bv.doc("Credits incoming transfers. Never rejected; duplicates are ignored.");
+    expire @7 :Expire $Bv.internal $Bv.timer $Bv.doc("Sent by the account's timer when a hold expires.");
     openMerchant @8 :OpenMerchant $Bv.scope("merchant:manage") $Bv.route(method = "POST", path = "/api/merchants", entity = generated, prefix = "m-", success = 201, location = "/api/accounts/{id}")
-        $Bv.doc("Opens a merchant's account, which is the caller's, under an id that is made for it. The same again is accepted without effect; another currency or name is, as long as nothing has moved.")
+        $Bv.doc("Opens a merchant account for the caller, with a generated ID. Idempotent. The currency and name can be changed until the first transaction.")
         $Bv.rejects([.accountExists, .currencyUnknown, .idReserved]);
     settle @9 :Settle $Bv.scope("merchant:manage") $Bv.route(method = "POST", path = "/api/accounts/{id}/settlements", success = 202, location = "/api/accounts/{id}/statement?transfer={settlementId}")
-        $Bv.doc("Pays out what a merchant has, less the fee.")
+        $Bv.doc("Pays out a merchant's funds, minus the fee.")
         $Bv.rejects([.accountUnknown, .notOwner, .notMerchant, .nothingToSettle, .tooManyHolds]);
   }
 }
@@ -180,14 +180,14 @@ struct Sent {
   to @1 :Text;
   amount @2 :Money;
   memo @3 :Text;
-  holdId @4 :Text $Bv.doc("Of the hold that it was promised by; empty if there was none.");
-  balance @5 :Int64 $Bv.doc("After it.");
+  holdId @4 :Text $Bv.doc("The hold that was posted, if any.");
+  balance @5 :Int64 $Bv.doc("The balance after the transfer.");
   at @6 :Int64 $Bv.instant;
 }
 struct Received {
   shard @0 :UInt16;
   entries @1 :List(Delivered);
-  balance @2 :Int64 $Bv.doc("After all of them.");
+  balance @2 :Int64 $Bv.doc("The balance after all these transfers.");
   at @3 :Int64 $Bv.instant;
 }
 struct Refused {
@@ -216,9 +216,9 @@ struct Event {
     opened @0 :Opened;
     sent @1 :Sent;
     received @2 :Received;
-    refused @3 :Refused $Bv.doc("Money came that can't stay: it goes back to whoever sent it.");
+    refused @3 :Refused $Bv.doc("An incoming transfer was rejected and is returned to its sender.");
     held @4 :Held;
     holdReleased @5 :HoldReleased;
-    settlementBegan @6 :SettlementBegan $Bv.doc("Fee and payout are held; they are sent a moment later.");
+    settlementBegan @6 :SettlementBegan $Bv.doc("The fee and payout are on hold and will be sent shortly.");
   }
 }

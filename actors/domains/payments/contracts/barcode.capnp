@@ -26,28 +26,28 @@ enum Status {
   withdrawn @4;
 }
 
-struct State $Bv.doc("The barcode as it stands.") $Bv.route(method = "GET", path = "/api/barcodes/{id}") $Bv.scope("barcode:read")
+struct State $Bv.doc("The current state of the barcode.") $Bv.route(method = "GET", path = "/api/barcodes/{id}") $Bv.scope("barcode:read")
     $Bv.grants(role = "customer", scopes = ["barcode:read", "barcode:manage"])
     $Bv.grants(role = "merchant", scopes = ["barcode:read", "barcode:manage"]) {
   id @0 :Text;
-  account @1 :Text $Bv.doc("Who is paid.");
+  account @1 :Text $Bv.doc("The payee's account.");
   owner @2 :Text $Bv.owner;
-  amount @3 :Money $Bv.doc("0: whoever pays says how much.");
+  amount @3 :Money $Bv.doc("0 if the payer chooses the amount.");
   memo @4 :Text;
-  once @5 :Bool $Bv.doc("It can be paid once.");
+  once @5 :Bool $Bv.doc("The barcode is single-use.");
   expiresAt @6 :Int64 $Bv.instant;
   status @7 :Status;
-  code @8 :Text $Bv.doc("What a QR code says.");
-  paymentId @9 :Text $Bv.doc("Of a code for one payment: the one that has it.");
+  code @8 :Text $Bv.doc("The text encoded in the QR code.");
+  paymentId @9 :Text $Bv.doc("The payment that claimed a single-use barcode.");
   createdAt @10 :Int64 $Bv.instant;
 }
 
 struct Create {
   seal @0 :Text $Bv.generated $Bv.drawn $Bv.minLength(20) $Bv.maxLength(128) $Bv.pattern("[0-9a-f]+");
-  account @1 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.doc("Who is paid: an account of the caller's.") $Bv.example("\"alice\"");
-  amount @2 :Money $Bv.optional $Bv.doc("Absent: whoever pays says how much.") $Bv.example("{\"minor\": 1250, \"currency\": \"USD\"}");
-  once @3 :Bool $Bv.doc("It can be paid once.");
-  seconds @4 :UInt32 $Bv.max(31536000) $Bv.doc("How long it can be paid; 0: until it is withdrawn.");
+  account @1 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.doc("The payee's account, which the caller must own.") $Bv.example("\"alice\"");
+  amount @2 :Money $Bv.optional $Bv.doc("If absent, the payer chooses the amount.") $Bv.example("{\"minor\": 1250, \"currency\": \"USD\"}");
+  once @3 :Bool $Bv.doc("The barcode is single-use.");
+  seconds @4 :UInt32 $Bv.max(31536000) $Bv.doc("How long the barcode is valid; 0 for until it is withdrawn.");
   memo @5 :Text $Bv.maxLength(140) $Bv.optional;
 }
 struct Withdraw {}
@@ -55,31 +55,31 @@ struct Claim { paymentId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); }
 struct Release { paymentId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); }
 struct Complete { paymentId @0 :Text $Bv.minLength(1) $Bv.maxLength(128); }
 
-const barcodeExists :Bv.Rejection = (code = "barcode_exists", why = "There is a barcode of this number.");
-const barcodeNumberInvalid :Bv.Rejection = (code = "barcode_number_invalid", why = "The id is no number of a barcode.");
+const barcodeExists :Bv.Rejection = (code = "barcode_exists", why = "A barcode with this number already exists.");
+const barcodeNumberInvalid :Bv.Rejection = (code = "barcode_number_invalid", why = "The ID is not a valid barcode number.");
 const accountUnknown :Bv.Rejection = (code = "account_unknown", why = "There is no such account.");
-const notOwner :Bv.Rejection = (code = "not_owner", why = "It is somebody else's.");
-const amountNotPositive :Bv.Rejection = (code = "amount_not_positive", why = "The amount is not above 0.");
-const amountTooLarge :Bv.Rejection = (code = "amount_too_large", why = "The amount is more than can be moved or counted.");
-const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The amounts are of different currencies.");
+const notOwner :Bv.Rejection = (code = "not_owner", why = "The account or resource belongs to another user.");
+const amountNotPositive :Bv.Rejection = (code = "amount_not_positive", why = "The amount must be positive.");
+const amountTooLarge :Bv.Rejection = (code = "amount_too_large", why = "The amount exceeds the supported maximum.");
+const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The amounts are in different currencies.");
 const barcodeUnknown :Bv.Rejection = (code = "barcode_unknown", why = "There is no such barcode.");
-const barcodeInUse :Bv.Rejection = (code = "barcode_in_use", why = "A payment is being made with it.");
+const barcodeInUse :Bv.Rejection = (code = "barcode_in_use", why = "A payment with this barcode is in progress.");
 const barcodeWithdrawn :Bv.Rejection = (code = "barcode_withdrawn", why = "The barcode was withdrawn.");
-const barcodeExpired :Bv.Rejection = (code = "barcode_expired", why = "The barcode's time is over.");
-const barcodeUsed :Bv.Rejection = (code = "barcode_used", why = "The barcode was for one payment, and somebody has made it.");
+const barcodeExpired :Bv.Rejection = (code = "barcode_expired", why = "The barcode has expired.");
+const barcodeUsed :Bv.Rejection = (code = "barcode_used", why = "The single-use barcode has already been paid.");
 
 struct Command {
   union {
     create @0 :Create $Bv.scope("barcode:manage") $Bv.route(method = "POST", path = "/api/barcodes", entity = ean13, success = 201, location = "/api/barcodes/{id}")
-        $Bv.doc("Makes a barcode.")
+        $Bv.doc("Creates a barcode.")
         $Bv.rejects([.barcodeExists, .barcodeNumberInvalid, .accountUnknown, .notOwner, .amountNotPositive, .amountTooLarge, .currencyMixed]);
     withdraw @1 :Withdraw $Bv.scope("barcode:manage") $Bv.route(method = "DELETE", path = "/api/barcodes/{id}")
-        $Bv.doc("Nobody can pay it any more. Accepted without effect if nobody can.")
+        $Bv.doc("Withdraws the barcode. No effect if it can no longer be paid.")
         $Bv.rejects([.barcodeUnknown, .notOwner, .barcodeInUse]);
-    claim @2 :Claim $Bv.internal $Bv.doc("A payment begins.")
+    claim @2 :Claim $Bv.internal $Bv.doc("Claims the barcode for a payment.")
         $Bv.rejects([.barcodeUnknown, .barcodeWithdrawn, .barcodeExpired, .barcodeUsed]);
-    release @3 :Release $Bv.internal $Bv.doc("It came to nothing. Accepted without effect if the payment does not have the code.");
-    complete @4 :Complete $Bv.internal $Bv.doc("It was paid. Accepted without effect if the payment does not have the code.");
+    release @3 :Release $Bv.internal $Bv.doc("Releases the barcode after a failed payment. No effect unless that payment claimed it.");
+    complete @4 :Complete $Bv.internal $Bv.doc("Marks the barcode as paid. No effect unless that payment claimed it.");
   }
 }
 

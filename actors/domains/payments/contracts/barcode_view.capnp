@@ -31,7 +31,7 @@ enum PictureFormat {
   text @2;  # what a scanner reads from it: for printers that draw barcodes themselves
 }
 
-struct BarcodePicture $Bv.doc("A barcode as a picture, for whoever owns it. An EAN-13 says the number alone, so only codes that are paid many times can be one. A PNG fits a receipt of 58 mm, dot by dot. The format text is what a scanner reads from it, for printers that draw barcodes themselves.")
+struct BarcodePicture $Bv.doc("Renders a barcode for its owner. EAN-13 encodes only the number, so it is limited to reusable barcodes. A PNG fits a 58 mm receipt without scaling. The format text returns the encoded content, for printers that render barcodes themselves.")
     $Bv.rejects([.barcodeUnknown, .notOwner, .symbologyUnfit])
     $Bv.route(method = "GET", path = "/api/barcodes/{id}/picture") $Bv.scope("barcode:read") $Bv.answers("Picture") {
   id @0 :Text $Bv.minLength(1) $Bv.maxLength(128);
@@ -42,9 +42,9 @@ struct BarcodePicture $Bv.doc("A barcode as a picture, for whoever owns it. An E
 struct Picture $Bv.file $Bv.mediaTypes(["image/svg+xml", "image/png", "text/plain"]) {
   mediaType @0 :Text;
   content @1 :Data;
-  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
 const barcodeUnknown :Bv.Rejection = (code = "barcode_unknown", why = "There is no such barcode.");
-const notOwner :Bv.Rejection = (code = "not_owner", why = "It is somebody else's.");
+const notOwner :Bv.Rejection = (code = "not_owner", why = "The account or resource belongs to another user.");
 const symbologyUnfit :Bv.Rejection = (code = "symbology_unfit", why = "The barcode can't be drawn in this symbology.");

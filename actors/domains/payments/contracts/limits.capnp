@@ -8,30 +8,30 @@ using Bv = import "/protocols/schema/bv.capnp";
 $Cxx.namespace("bv::payments::limits::wire");
 $Bv.aggregate(name = "limits", domain = "payments");
 
-struct Rules $Bv.doc("Amounts are in minor units of the account's currency; 0 is no limit. Days, months and minutes are UTC's.") {
+struct Rules $Bv.doc("Amounts are in minor units of the account's currency; 0 means no limit. Days, months and minutes are in UTC.") {
   perTransfer @0 :Int64 $Bv.min(0);
-  perDay @1 :Int64 $Bv.min(0) $Bv.doc("What is held counts as well.");
+  perDay @1 :Int64 $Bv.min(0) $Bv.doc("Includes held amounts.");
   perMonth @2 :Int64 $Bv.min(0);
   transfersPerMinute @3 :UInt32;
-  approvalAbove @4 :Int64 $Bv.min(0) $Bv.doc("More than this is sent when somebody has approved of it.") $Bv.example("100000");
-  feeBasisPoints @5 :UInt32 $Bv.max(10000) $Bv.doc("Of a merchant's settlement: 100 is one percent.");
+  approvalAbove @4 :Int64 $Bv.min(0) $Bv.doc("Larger amounts require approval.") $Bv.example("100000");
+  feeBasisPoints @5 :UInt32 $Bv.max(10000) $Bv.doc("The fee on a merchant's settlement; 100 is one percent.");
 }
 
-struct State $Bv.doc("The limits as they are.") $Bv.route(method = "GET", path = "/api/limits/{id}") $Bv.scope("ledger:read")
+struct State $Bv.doc("The current limits.") $Bv.route(method = "GET", path = "/api/limits/{id}") $Bv.scope("ledger:read")
     $Bv.grants(role = "staff", scopes = ["ledger:read"]) {
   rules @0 :Rules;
   changedBy @1 :Text;
   changedAt @2 :Int64 $Bv.instant;
 }
 
-const kindUnknown :Bv.Rejection = (code = "kind_unknown", why = "It is no kind of account that can be meant here.");
+const kindUnknown :Bv.Rejection = (code = "kind_unknown", why = "This kind of account is not valid here.");
 
 struct Command {
   union {
     set @0 :Rules $Bv.scope("ledger:manage") $Bv.sender(operator) $Bv.route(method = "PUT", path = "/api/limits/{id}")
-        $Bv.doc("Sets all of them; what is left out has no limit. Accepted without effect if they are so already.")
+        $Bv.doc("Replaces all limits. An omitted field means no limit. No effect if nothing changes.")
         $Bv.rejects([.kindUnknown]);
-    reset @1 :Reset $Bv.scope("ledger:manage") $Bv.sender(operator) $Bv.route(method = "DELETE", path = "/api/limits/{id}") $Bv.doc("No limits any more. Accepted without effect if there are none.");
+    reset @1 :Reset $Bv.scope("ledger:manage") $Bv.sender(operator) $Bv.route(method = "DELETE", path = "/api/limits/{id}") $Bv.doc("Removes all limits. No effect if there are none.");
   }
 }
 struct Reset {}

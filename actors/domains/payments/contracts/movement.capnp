@@ -14,7 +14,7 @@ struct Movement {
   to @2 :Text $Bv.minLength(1) $Bv.maxLength(128);
   amount @3 :Money;
   memo @4 :Text $Bv.maxLength(140);
-  barcode @5 :Text $Bv.maxLength(128) $Bv.doc("Its number; empty if there is none.");
+  barcode @5 :Text $Bv.maxLength(128) $Bv.doc("The barcode number, if any.");
 }
 
 struct GivingBack {
@@ -32,6 +32,6 @@ struct Settlement {
   currency @2 :Text $Bv.minLength(3) $Bv.maxLength(3);
   feeMinor @3 :Int64;
   payoutMinor @4 :Int64;
-  feeTo @5 :Text $Bv.maxLength(128) $Bv.doc("Empty in what the first release began: the platform's accounts as they are usually called.");
+  feeTo @5 :Text $Bv.maxLength(128) $Bv.doc("Empty in sagas started by the first release, which use the default platform accounts.");
   payoutTo @6 :Text $Bv.maxLength(128);
 }

@@ -9,15 +9,15 @@ using Money = import "/protocols/schema/common.capnp".Money;
 $Cxx.namespace("bv::providers::debit::wire");
 $Bv.aggregate(name = "debit", domain = "providers");
 
-struct State $Bv.doc("What an order has taken from a wallet.")
+struct State $Bv.doc("The debit of a wallet for an order.")
     $Bv.route(method = "GET", path = "/api/debits/{id}") $Bv.scope("debit:read")
     $Bv.grants(role = "staff", scopes = ["debit:read"]) {
   wallet @0 :Text;
-  amount @1 :Money $Bv.optional $Bv.doc("What was asked for; absent if it was reversed before that.");
+  amount @1 :Money $Bv.optional $Bv.doc("The requested amount; absent if the debit was reversed before the request.");
   takenMinor @2 :Int64;
   givenBackMinor @3 :Int64;
-  closed @4 :Bool $Bv.doc("It was reversed.");
-  refunds @5 :List(Text) $Bv.doc("References of those that were made; an empty one is the reversal's.");
+  closed @4 :Bool $Bv.doc("The debit was reversed.");
+  refunds @5 :List(Text) $Bv.doc("References of the refunds made. An empty reference denotes the reversal.");
 }
 
 struct Open { wallet @0 :Text $Bv.entityId; amount @1 :Money; }
@@ -25,21 +25,21 @@ struct RecordCapture { minor @0 :Int64 $Bv.min(1); }
 struct GiveBack { reference @0 :Text $Bv.minLength(1) $Bv.maxLength(256); minor @1 :Int64 $Bv.min(1); }
 struct Close {}
 
-const paymentReversed :Bv.Rejection = (code = "payment_reversed", why = "It was taken back before it came.");
+const paymentReversed :Bv.Rejection = (code = "payment_reversed", why = "The payment was reversed before this request arrived.");
 const walletUnknown :Bv.Rejection = (code = "wallet_unknown", why = "The customer has no wallet.");
-const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The wallet has another currency.");
-const approvalNeeded :Bv.Rejection = (code = "approval_needed", why = "So much leaves a wallet only with somebody's approval.");
-const debitUnknown :Bv.Rejection = (code = "debit_unknown", why = "No money was asked for, or none was taken.");
+const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The wallet has a different currency.");
+const approvalNeeded :Bv.Rejection = (code = "approval_needed", why = "This amount requires approval.");
+const debitUnknown :Bv.Rejection = (code = "debit_unknown", why = "The debit was not requested or not captured.");
 
 struct Command {
   union {
-    open @0 :Open $Bv.internal $Bv.doc("Money is about to be held. Accepted without effect if it is open.")
+    open @0 :Open $Bv.internal $Bv.doc("Opens the debit before funds are held. No effect if it is already open.")
         $Bv.rejects([.paymentReversed, .walletUnknown, .currencyMixed, .approvalNeeded]);
-    recordCapture @1 :RecordCapture $Bv.internal $Bv.doc("The money has left the wallet. It goes back at once if the payment was reversed meanwhile.")
+    recordCapture @1 :RecordCapture $Bv.internal $Bv.doc("Records that the wallet was debited. Refunds immediately if the payment has been reversed.")
         $Bv.rejects([.debitUnknown]);
-    giveBack @2 :GiveBack $Bv.internal $Bv.doc("A refund, of at most what is left. The same reference again is accepted without effect.")
+    giveBack @2 :GiveBack $Bv.internal $Bv.doc("Refunds up to the remaining amount. Repeating a reference has no effect.")
         $Bv.rejects([.debitUnknown]);
-    close @3 :Close $Bv.internal $Bv.doc("Reverses it: all that is left goes back, and it can't be opened any more.");
+    close @3 :Close $Bv.internal $Bv.doc("Reverses the debit and refunds the remaining amount. The debit cannot be reopened.");
   }
 }
 
@@ -58,7 +58,7 @@ struct Event {
   union {
     opened @0 :Opened;
     taken @1 :Taken;
-    givenBack @2 :GivenBack $Bv.doc("It is owed from here on, and sent a moment later.");
+    givenBack @2 :GivenBack $Bv.doc("A refund is owed and will be sent shortly.");
     closed @3 :Closed;
   }
 }

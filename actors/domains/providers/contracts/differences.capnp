@@ -21,25 +21,25 @@ enum Kind {
 
 struct Difference {
   kind @0 :Kind;
-  paymentId @1 :Text $Bv.doc("Empty if it was not made from here.");
+  paymentId @1 :Text $Bv.doc("Empty if the payment did not originate in this system.");
   ours @2 :Entry $Bv.optional;
   theirs @3 :Entry $Bv.optional;
 }
 
-struct ListDifferences $Bv.doc("What a reconciliation has found. A page may be empty and still have one after it.")
+struct ListDifferences $Bv.doc("Differences found by a reconciliation. An empty page is not necessarily the last.")
     $Bv.rejects([.cursorInvalid, .reconciliationUnknown])
     $Bv.route(method = "GET", path = "/api/reconciliations/{reconciliation}/differences") $Bv.scope("reconciliation:read") $Bv.answers("DifferencePage") {
   reconciliation @0 :Text $Bv.minLength(1) $Bv.maxLength(128);
   kind @1 :Kind;
-  limit @2 :UInt32 = 50 $Bv.min(1) $Bv.max(200) $Bv.doc("Of payments; one may differ in several ways.");
-  cursor @3 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before.");
+  limit @2 :UInt32 = 50 $Bv.min(1) $Bv.max(200) $Bv.doc("Maximum number of payments. A payment may have several differences.");
+  cursor @3 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor from the previous page.");
 }
 
 struct DifferencePage {
   items @0 :List(Difference);
   nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page.");
-  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
-  status @3 :Status $Bv.doc("Of the reconciliation: nothing is compared unless it is done.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
+  status @3 :Status $Bv.doc("The reconciliation's status. Payments are compared only when it is done.");
 }
 
 struct Run {
@@ -48,5 +48,5 @@ struct Run {
   settledBy @2 :Int64 $Bv.instant;
 }
 
-const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor is not one that this list has given.");
+const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor was not returned by this list.");
 const reconciliationUnknown :Bv.Rejection = (code = "reconciliation_unknown", why = "There is no such reconciliation.");

@@ -22,13 +22,13 @@ struct ListDisputes $Bv.doc("Disputes, newest first.")
     $Bv.route(method = "GET", path = "/api/disputes") $Bv.scope("dispute:read") $Bv.answers("DisputePage") {
   onlyOpen @0 :Bool;
   limit @1 :UInt32 = 20 $Bv.min(1) $Bv.max(100);
-  cursor @2 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before.");
+  cursor @2 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor from the previous page.");
 }
 
 struct DisputePage {
   items @0 :List(DisputeRow);
   nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page.");
-  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
 # Of one payment.
@@ -37,4 +37,4 @@ struct Tally {
   changedAt @1 :Int64 $Bv.instant;
 }
 
-const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor is not one that this list has given.");
+const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor was not returned by this list.");

@@ -18,21 +18,21 @@ enum Status {
   failed @3;
 }
 
-struct State $Bv.doc("How far the provider's statement is read.")
+struct State $Bv.doc("Progress in reading the provider's statement.")
     $Bv.route(method = "GET", path = "/api/reconciliations/{id}") $Bv.scope("reconciliation:read")
     $Bv.grants(role = "staff", scopes = ["reconciliation:read", "reconciliation:write"]) {
   id @0 :Text;
   status @1 :Status;
-  since @2 :Int64 $Bv.instant $Bv.doc("Payments are compared that were asked for since then,");
-  settledBy @3 :Int64 $Bv.instant $Bv.doc("and have not changed after this.");
+  since @2 :Int64 $Bv.instant $Bv.doc("Only payments requested since this time are compared.");
+  settledBy @3 :Int64 $Bv.instant $Bv.doc("Payments that changed after this time are not compared.");
   pages @4 :UInt32;
-  payments @5 :UInt64 $Bv.doc("That the provider has told of.");
+  payments @5 :UInt64 $Bv.doc("Number of payments reported by the provider.");
   reason @6 :Text $Bv.doc("Why it has failed; empty otherwise.");
 }
 
 struct Begin {
-  days @0 :UInt32 = 30 $Bv.min(1) $Bv.max(3660) $Bv.doc("How far it looks back.");
-  settledSeconds @1 :UInt32 = 60 $Bv.max(86400) $Bv.doc("A payment that has changed within this time before may still be on its way, and is left out.");
+  days @0 :UInt32 = 30 $Bv.min(1) $Bv.max(3660) $Bv.doc("Number of past days to compare.");
+  settledSeconds @1 :UInt32 = 60 $Bv.max(86400) $Bv.doc("Payments that changed within this many seconds may still be in flight and are skipped.");
 }
 struct RecordPage {
   number @0 :UInt32 $Bv.min(1);
@@ -41,15 +41,15 @@ struct RecordPage {
 }
 struct GiveUp { reason @0 :Text $Bv.maxLength(200); }
 
-const reconciliationExists :Bv.Rejection = (code = "reconciliation_exists", why = "It has begun already.");
+const reconciliationExists :Bv.Rejection = (code = "reconciliation_exists", why = "The reconciliation has already started.");
 
 struct Command {
   union {
-    begin @0 :Begin $Bv.scope("reconciliation:write") $Bv.doc("Asks the provider of cards what it has held, taken and given back.")
+    begin @0 :Begin $Bv.scope("reconciliation:write") $Bv.doc("Fetches authorizations, captures and refunds from the card provider.")
         $Bv.rejects([.reconciliationExists])
         $Bv.route(method = "POST", path = "/api/reconciliations", entity = generated, success = 202, location = "/api/reconciliations/{id}");
-    recordPage @1 :RecordPage $Bv.internal $Bv.doc("Accepted without effect unless it is the page that is waited for.");
-    giveUp @2 :GiveUp $Bv.internal $Bv.doc("Accepted without effect once it has ended.");
+    recordPage @1 :RecordPage $Bv.internal $Bv.doc("Records a statement page. No effect unless it is the expected page.");
+    giveUp @2 :GiveUp $Bv.internal $Bv.doc("Marks the reconciliation as failed. No effect once it has ended.");
   }
 }
 

@@ -9,16 +9,16 @@ $Bv.aggregate(name = "bv_webhook", domain = "webhooks");
 
 enum WebhookStatus { active @0; paused @1; disabled @2; }
 
-struct Retry $Bv.doc("An entity whose events wait behind one that has failed.") {
+struct Retry $Bv.doc("An entity whose events are queued behind a failed delivery.") {
   entity @0 :Text;
-  version @1 :UInt64 $Bv.doc("Of the first that has not arrived.");
-  lastVersion @2 :UInt64 $Bv.doc("Of the last that waits behind it.");
+  version @1 :UInt64 $Bv.doc("Version of the first undelivered event.");
+  lastVersion @2 :UInt64 $Bv.doc("Version of the last queued event.");
   failures @3 :UInt32;
   nextAt @4 :Int64 $Bv.instant;
 }
 
 struct Progress {
-  cursor @0 :Text $Bv.doc("All up to here has arrived, was given up, or is among the retries. Empty: it has not begun.");
+  cursor @0 :Text $Bv.doc("All events up to this cursor were delivered, abandoned or queued for retry. Empty before delivery starts.");
   endCursor @1 :Text $Bv.doc("Where a replay ends.");
   retries @2 :List(Retry);
 }
@@ -30,48 +30,48 @@ struct MissedEvent {
 }
 
 struct Attempt {
-  event @0 :Text $Bv.doc("Its id, as in the header webhook-id.");
+  event @0 :Text $Bv.doc("The event ID, as in the webhook-id header.");
   type @1 :Text;
   entity @2 :Text;
-  at @3 :Int64 $Bv.instant $Bv.doc("When it ended.");
+  at @3 :Int64 $Bv.instant $Bv.doc("When the attempt ended.");
   tookMs @4 :UInt32;
-  status @5 :UInt16 $Bv.doc("Of the answer; 0: none came.");
-  problem @6 :Text $Bv.doc("Why none came.");
+  status @5 :UInt16 $Bv.doc("HTTP status of the response; 0 if there was none.");
+  problem @6 :Text $Bv.doc("Why there was no response.");
 }
 
 struct Replay {
-  after @0 :Text $Bv.optional $Bv.maxLength(4096) $Bv.doc("A cursor, of the endpoint or of /api/events.");
-  since @1 :Int64 $Bv.instant $Bv.doc("No event that is older.");
-  before @2 :Int64 $Bv.instant $Bv.doc("Only events that are older.");
-  onlyMissed @3 :Bool $Bv.doc("Only those that were given up.");
+  after @0 :Text $Bv.optional $Bv.maxLength(4096) $Bv.doc("A cursor from the endpoint or from /api/events.");
+  since @1 :Int64 $Bv.instant $Bv.doc("Only events at or after this time.");
+  before @2 :Int64 $Bv.instant $Bv.doc("Only events before this time.");
+  onlyMissed @3 :Bool $Bv.doc("Only events whose delivery was abandoned.");
 }
 
-struct State $Bv.doc("A webhook endpoint and how far it has come, without its secrets.")
+struct State $Bv.doc("A webhook endpoint and its delivery progress, without its secrets.")
     $Bv.route(method = "GET", path = "/api/webhooks/{id}") $Bv.scope("webhook:manage")
     $Bv.grants(role = "staff", scopes = ["webhook:read"]) {
   url @0 :Text;
   events @1 :List(Text);
   description @2 :Text;
-  tell @3 :Text $Bv.personal $Bv.doc("The e-mail address of who is told when it is disabled; may be empty.");
-  maker @4 :Text $Bv.doc("Who has last said where which events go.");
-  hears @5 :List(Text) $Bv.doc("The types of entities that he has named and might hear: no others are sent.");
+  tell @3 :Text $Bv.personal $Bv.doc("The e-mail address to notify when the endpoint is disabled; may be empty.");
+  maker @4 :Text $Bv.doc("The principal that last set the URL and event filter.");
+  hears @5 :List(Text) $Bv.doc("The entity types that this principal selected and was permitted to read. No others are sent.");
   createdAt @6 :Int64 $Bv.instant;
   status @7 :WebhookStatus;
-  disabledFor @8 :Text $Bv.doc("gone, failing or secret_erased, until something arrives again.");
+  disabledFor @8 :Text $Bv.doc("gone, failing or secret_erased. Cleared by the next successful delivery.");
   secret @9 :Text $Bv.personal $Bv.internal;
   formerSecret @10 :Text $Bv.personal $Bv.internal;
-  formerSecretUntil @11 :Int64 $Bv.instant $Bv.doc("Until then there are two signatures.");
+  formerSecretUntil @11 :Int64 $Bv.instant $Bv.doc("Until this time, deliveries carry two signatures.");
   live @12 :Progress;
-  replay @13 :Replay $Bv.optional $Bv.doc("While one runs.");
+  replay @13 :Replay $Bv.optional $Bv.doc("Present while a replay is running.");
   replayed @14 :Progress;
-  missed @15 :List(MissedEvent) $Bv.key("id") $Bv.doc("The last 1,000 that were given up and have not arrived since.");
+  missed @15 :List(MissedEvent) $Bv.key("id") $Bv.doc("The last 1,000 abandoned events that have not been delivered since.");
   delivered @16 :UInt64;
-  failed @17 :UInt64 $Bv.doc("Attempts.");
+  failed @17 :UInt64 $Bv.doc("Number of failed attempts.");
   failingSince @18 :Int64 $Bv.instant $Bv.doc("The first failure since the last success.");
   streakSince @19 :Int64 $Bv.instant $Bv.internal;
   lastFailureAt @20 :Int64 $Bv.instant;
-  quietUntil @21 :Int64 $Bv.instant $Bv.doc("As the receiver has asked with Retry-After.");
-  lastLoss @22 :Text $Bv.doc("What retention has dropped before it could be sent; empty: nothing.");
+  quietUntil @21 :Int64 $Bv.instant $Bv.doc("Delivery is paused until this time, as the receiver requested with Retry-After.");
+  lastLoss @22 :Text $Bv.doc("The events that retention last deleted before delivery, if any.");
   round @23 :UInt64 $Bv.internal;
   removed @24 :Bool $Bv.tombstone;
 }
@@ -79,12 +79,12 @@ struct State $Bv.doc("A webhook endpoint and how far it has come, without its se
 struct Create {
   url @0 :Text $Bv.maxLength(2000) $Bv.pattern("https?://[!-~]+") $Bv.example("\"https://partner.invalid/hooks\"");
   events @1 :List(Text) $Bv.minLength(1) $Bv.maxLength(100) $Bv.example("[\"product\"]")
-      $Bv.doc("As /api/events names them: order, order.paid, a full type, or any of them with *.");
+      $Bv.doc("Event filters as in /api/events: order, order.paid, a full type, or any of them with *.");
   secret @2 :Text $Bv.personal $Bv.minLength(38) $Bv.maxLength(94) $Bv.example("\"whsec_ZHJhdyB5b3VyIG93biBvZiAzMiBieXRlcw==\"")
-      $Bv.doc("whsec_ and 24 to 64 random bytes in base64. It is never shown again.");
+      $Bv.doc("whsec_ followed by 24 to 64 random bytes in base64. It is never shown again.");
   description @3 :Text $Bv.optional $Bv.maxLength(200);
   tell @4 :Text $Bv.optional $Bv.personal $Bv.maxLength(254) $Bv.pattern("([^@\\s]+@[^@\\s]+)?") $Bv.example("\"ops@partner.invalid\"")
-      $Bv.doc("The e-mail address of who is to be told when it is disabled, and when it has recovered.");
+      $Bv.doc("The e-mail address to notify when the endpoint is disabled or recovers.");
   hears @5 :List(Text) $Bv.internal;
 }
 struct Change {
@@ -96,20 +96,20 @@ struct Change {
 }
 struct Rotate {
   secret @0 :Text $Bv.personal $Bv.minLength(38) $Bv.maxLength(94) $Bv.example("\"whsec_YW5kIGFub3RoZXIgb25lIGZvciBsYXRlciBvbg==\"");
-  overlapSeconds @1 :UInt32 = 86400 $Bv.max(2592000) $Bv.doc("How long the one before signs as well.");
+  overlapSeconds @1 :UInt32 = 86400 $Bv.max(2592000) $Bv.doc("How long deliveries are also signed with the previous secret.");
 }
 struct Pause {}
 struct Resume {}
 struct Remove {}
 
-struct Report $Bv.doc("What the courier has done since its last report.") {
-  round @0 :UInt64 $Bv.doc("Of the state that it goes on from.");
+struct Report $Bv.doc("The delivery worker's progress since its last report.") {
+  round @0 :UInt64 $Bv.doc("The round of the state that this report is based on.");
   live @1 :Progress;
-  replayed @2 :Progress $Bv.optional $Bv.doc("Absent: no replay runs any more.");
+  replayed @2 :Progress $Bv.optional $Bv.doc("Absent if no replay is running.");
   attempts @3 :List(Attempt) $Bv.doc("The latest successes and the latest failures, oldest first.");
   delivered @4 :UInt64;
   failed @5 :UInt64;
-  arrived @6 :List(Text) $Bv.doc("Ids of missed events.");
+  arrived @6 :List(Text) $Bv.doc("IDs of missed events that have now been delivered.");
   givenUp @7 :List(MissedEvent);
   quietUntil @8 :Int64 $Bv.instant;
   loss @9 :Text;
@@ -117,38 +117,38 @@ struct Report $Bv.doc("What the courier has done since its last report.") {
   secretErased @11 :Bool;
 }
 
-const webhookExists :Bv.Rejection = (code = "webhook_exists", why = "There is or was one of this id.");
+const webhookExists :Bv.Rejection = (code = "webhook_exists", why = "An existing or removed endpoint has this ID.");
 const webhookUnknown :Bv.Rejection = (code = "webhook_unknown", why = "There is no such webhook endpoint.");
-const badUrl :Bv.Rejection = (code = "bad_url", why = "The URL has a user, a fragment, no host or a wrong port.");
+const badUrl :Bv.Rejection = (code = "bad_url", why = "The URL has user information, a fragment, no host or an invalid port.");
 const addressRefused :Bv.Rejection = (code = "address_refused", why = "The URL's address is neither public nor in an allowed network.");
-const insecureAddress :Bv.Rejection = (code = "insecure_address", why = "Outside the allowed networks it takes https.");
-const unknownEvent :Bv.Rejection = (code = "unknown_event", why = "One of the names means no event that can be sent.");
-const badSecret :Bv.Rejection = (code = "bad_secret", why = "The secret is not whsec_ and 24 to 64 bytes in base64.");
-const badCursor :Bv.Rejection = (code = "bad_cursor", why = "The cursor is none of this event log.");
-const replayUnbounded :Bv.Rejection = (code = "replay_unbounded", why = "None of after, since and onlyMissed says where the replay begins.");
+const insecureAddress :Bv.Rejection = (code = "insecure_address", why = "HTTPS is required outside the allowed networks.");
+const unknownEvent :Bv.Rejection = (code = "unknown_event", why = "An event filter matches no deliverable event.");
+const badSecret :Bv.Rejection = (code = "bad_secret", why = "The secret must be whsec_ followed by 24 to 64 bytes in base64.");
+const badCursor :Bv.Rejection = (code = "bad_cursor", why = "The cursor does not belong to this event log.");
+const replayUnbounded :Bv.Rejection = (code = "replay_unbounded", why = "A replay requires one of after, since and onlyMissed.");
 const windowEmpty :Bv.Rejection = (code = "window_empty", why = "The window ends before it begins.");
-const reportStale :Bv.Rejection = (code = "report_stale", why = "Another courier has reported, or the endpoint was told to begin anew.");
+const reportStale :Bv.Rejection = (code = "report_stale", why = "Another delivery worker has reported, or delivery was restarted.");
 
 struct Command {
   union {
     create @0 :Create $Bv.scope("webhook:manage")
-        $Bv.doc("Sends events to a URL from now on. You must be allowed to hear them, of everybody.")
+        $Bv.doc("Sends future events to a URL. Requires permission to read these events for all users.")
         $Bv.rejects([.webhookExists, .badUrl, .addressRefused, .insecureAddress, .unknownEvent, .badSecret])
         $Bv.route(method = "POST", path = "/api/webhooks", entity = generated, prefix = "wh-", success = 201, location = "/api/webhooks/{id}");
     change @1 :Change $Bv.scope("webhook:manage")
-        $Bv.doc("Says anew where which events go; it goes on where it is. You must be allowed to hear them, of everybody.")
+        $Bv.doc("Updates the URL and event filter. Delivery continues from the current position. Requires permission to read these events for all users.")
         $Bv.rejects([.webhookUnknown, .badUrl, .addressRefused, .insecureAddress, .unknownEvent])
         $Bv.route(method = "PUT", path = "/api/webhooks/{id}");
-    rotate @2 :Rotate $Bv.scope("webhook:manage") $Bv.doc("Signs with a new secret, and for a while with the one before as well.")
+    rotate @2 :Rotate $Bv.scope("webhook:manage") $Bv.doc("Rotates the signing secret. Both secrets sign deliveries during the overlap period.")
         $Bv.rejects([.webhookUnknown, .badSecret]) $Bv.route(method = "POST", path = "/api/webhooks/{id}/secrets");
-    pause @3 :Pause $Bv.scope("webhook:manage") $Bv.doc("Sends nothing until it is resumed; events wait in the journal.")
+    pause @3 :Pause $Bv.scope("webhook:manage") $Bv.doc("Pauses delivery. Events remain in the journal until it is resumed.")
         $Bv.rejects([.webhookUnknown]) $Bv.route(method = "POST", path = "/api/webhooks/{id}/pause");
-    resume @4 :Resume $Bv.scope("webhook:manage") $Bv.doc("Goes on where it was paused or disabled; what waits for a retry is tried now.")
+    resume @4 :Resume $Bv.scope("webhook:manage") $Bv.doc("Resumes a paused or disabled endpoint. Pending retries are attempted now.")
         $Bv.rejects([.webhookUnknown]) $Bv.route(method = "POST", path = "/api/webhooks/{id}/resume");
-    replay @5 :Replay $Bv.scope("webhook:manage") $Bv.doc("Sends past events again, beside the new ones, in place of any replay that still runs.")
+    replay @5 :Replay $Bv.scope("webhook:manage") $Bv.doc("Resends past events alongside new ones. Replaces any running replay.")
         $Bv.rejects([.webhookUnknown, .badCursor, .replayUnbounded, .windowEmpty])
         $Bv.route(method = "POST", path = "/api/webhooks/{id}/replays", success = 202);
-    remove @6 :Remove $Bv.scope("webhook:manage") $Bv.doc("Ends it for good.") $Bv.rejects([.webhookUnknown])
+    remove @6 :Remove $Bv.scope("webhook:manage") $Bv.doc("Permanently removes the endpoint.") $Bv.rejects([.webhookUnknown])
         $Bv.route(method = "DELETE", path = "/api/webhooks/{id}");
     report @7 :Report $Bv.internal $Bv.doc("Sent by the node that delivers.") $Bv.rejects([.webhookUnknown, .reportStale]);
   }
@@ -171,14 +171,14 @@ struct Removed {}
 struct Progressed { report @0 :Report; }
 struct Disabled {
   url @0 :Text;
-  tell @1 :Text $Bv.personal $Bv.doc("May be empty.");
+  tell @1 :Text $Bv.personal $Bv.doc("The e-mail address to notify; may be empty.");
   reason @2 :Text $Bv.doc("gone, failing or secret_erased.");
 }
-struct Recovered $Bv.doc("The first event has arrived since it was disabled.") {
+struct Recovered $Bv.doc("The first successful delivery since the endpoint was disabled.") {
   url @0 :Text;
   tell @1 :Text $Bv.personal;
 }
-struct EventsLost $Bv.doc("Retention has dropped events of a type that it is sent, before they were read for it.") {
+struct EventsLost $Bv.doc("Retention deleted events of a subscribed type before they were read for delivery.") {
   url @0 :Text;
   tell @1 :Text $Bv.personal;
   detail @2 :Text;

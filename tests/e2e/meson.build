@@ -37,6 +37,7 @@ foreach name, seconds : {
   'own_writes_test': 300,
   'payments_test': 180,
   'people_test': 300,
+  'read_models_test': 300,
   'record_test': 300,
   'released_test': 180,
   'repl_test': 120,

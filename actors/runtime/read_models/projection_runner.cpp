@@ -196,7 +196,9 @@ void projection_runner::fail(const error& why) {
   if (stopped_at_)
     message += " at event " + std::to_string(stopped_at_->version) + " of " + stopped_at_->entity + " (" +
                to_text(stopped_at_->position) + ")";
-  notes_({note_level::error, message + ": " + failed_ + "; see `bv admin read-models`"});
+  notes_({.level = note_level::error,
+          .message = message + ": " + failed_ + "; see `bv admin read-models`",
+          .user_fault = stopped_at_.has_value()});
   publish();
   tell_level();
 }

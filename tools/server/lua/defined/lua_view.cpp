@@ -48,7 +48,11 @@ class lua_query final : public runtime::query_handler {
     BV_ASSIGN(const auto asked, schema::to_json(contract().parameters(), parameters));
     BV_TRY(schema::to_message(contract().parameters(), asked));  // not every wire has checked the limits
     const auto status = table_->status();
-    if (!from.accepts_stale) BV_TRY(check_running(status));
+    if (auto running = check_running(status); !running && !from.accepts_stale) {
+      if (status.stopped_at->entity.starts_with(std::string(tenant) + "/"))
+        running.error().message += ". Cause: " + status.failed;
+      return failure(running.error());
+    }
     view_rows rows{.type = *of_->row, .tenant = tenant, .asked = table_.get()};
     bytes found;
     const auto done = of_->functions->run([&](lua_State* in) {

@@ -3,9 +3,9 @@
 
 #include "parts.hpp"
 
-int main(int count, char** words) {
+int main(int argc, char** argv) {
   using namespace my_project;
-  return bv::run(count, words, {"my_project", "0.1.0"},
+  return bv::run(argc, argv, {"my_project", "0.1.0"},
                  {bv::domain("my_project")
                       .aggregate(card_rules())
                       .view(holders())

@@ -1,4 +1,4 @@
-// What the files of this project make; main.cpp puts it together.
+// The components of this project. main.cpp registers them.
 #pragma once
 
 #include <bitvelocity/parts.hpp>

@@ -1,4 +1,4 @@
-# A loyalty card: points are earned, and can be given to another card. Its id is what is printed on it.
+# A loyalty card earns points and can give them to another card. The entity ID is the card number.
 @0xe7a1c0de00000001;
 
 using Cxx = import "/capnp/c++.capnp";
@@ -7,16 +7,16 @@ using Bv = import "/protocols/schema/bv.capnp";
 $Cxx.namespace("my_project::card::wire");
 $Bv.aggregate(name = "card", domain = "my_project");
 
-# --- What it knows ---
+# --- State ---
 
 struct Hold { giftId @0 :Text; points @1 :Int64; }
 
 struct State $Bv.route(method = "GET", path = "/api/cards/{id}") {
-  points @0 :Int64 $Bv.doc("Free to be given.");
-  holds @1 :List(Hold) $Bv.key("giftId") $Bv.doc("Points on their way to other cards.");
+  points @0 :Int64 $Bv.doc("Available points.");
+  holds @1 :List(Hold) $Bv.key("giftId") $Bv.doc("Points reserved for gifts in progress.");
 }
 
-# --- What it is asked ---
+# --- Commands ---
 
 struct Earn {
   points @0 :Int64 $Bv.min(1) $Bv.max(1000) $Bv.example("50");
@@ -29,19 +29,20 @@ struct Give {
 struct Release { giftId @0 :Text; }
 struct Settle { giftId @0 :Text; }
 
-const tooFewPoints :Bv.Rejection = (code = "too_few_points", why = "The card has not that many.");
+const tooFewPoints :Bv.Rejection = (code = "too_few_points", why = "The card does not have enough points.");
 
 struct Command {
   union {
     earn @0 :Earn $Bv.doc("Adds points.") $Bv.route(method = "POST", path = "/api/cards/{id}/points");
-    give @1 :Give $Bv.doc("Begins a gift to another card.") $Bv.route(method = "POST", path = "/api/cards/{id}/gifts", success = 202);
+    give @1 :Give $Bv.doc("Starts a gift to another card.")
+        $Bv.route(method = "POST", path = "/api/cards/{id}/gifts", success = 202);
     hold @2 :Hold $Bv.internal $Bv.rejects([.tooFewPoints]);
     release @3 :Release $Bv.internal;
     settle @4 :Settle $Bv.internal;
   }
 }
 
-# --- What has happened. These are stored for ever: add at the end, and take nothing away ---
+# --- Events. They are stored permanently: append new ones, and never remove or renumber any ---
 
 struct Earned { points @0 :Int64; }
 struct GiftAsked { giftId @0 :Text; from @1 :Text; to @2 :Text; points @3 :Int64; }
@@ -59,18 +60,18 @@ struct Event {
   }
 }
 
-# --- The read model ---
+# --- Read model ---
 
 struct Holder { id @0 :Text; points @1 :Int64; }
 
-struct ListHolders $Bv.doc("All cards, by their ids.") $Bv.route(method = "GET", path = "/api/cards") $Bv.scope("card:read") $Bv.everybodys
-    $Bv.answers("HoldersPage") {
+struct ListHolders $Bv.doc("Lists all cards, ordered by ID.") $Bv.route(method = "GET", path = "/api/cards")
+    $Bv.scope("card:read") $Bv.everybodys $Bv.answers("HoldersPage") {
   limit @0 :UInt32 = 50 $Bv.min(1) $Bv.max(200);
-  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before.");
+  cursor @1 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("The nextCursor of the previous page.");
 }
 
 struct HoldersPage {
   items @0 :List(Holder);
   nextCursor @1 :Text $Bv.optional;
-  lag @2 :UInt64 $Bv.doc("Events that the read model is behind.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has not applied yet.");
 }

@@ -11,6 +11,8 @@ foreach name : names
   contract_headers += contracts[-1][0]
 endforeach
 
-# Stands for the headers and never changes: so only what includes a contract is compiled again for it.
-contracts_made = custom_target(input: contract_headers, output: 'made.h', command: ['sh', '-c', 'test -e "$0" || : > "$0"', '@OUTPUT@'])
+# This stamp file orders compilation after header generation. It never changes, so editing a contract recompiles only
+# the files that include that contract.
+contracts_stamp = custom_target(input: contract_headers, output: 'made.h',
+  command: ['sh', '-c', 'test -e "$0" || : > "$0"', '@OUTPUT@'])
 contracts_lib = static_library('contracts', contracts, include_directories: '..', dependencies: bitvelocity)

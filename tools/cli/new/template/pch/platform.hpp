@@ -1,4 +1,4 @@
-// Compiled once, so that your own files are compiled quickly.
+// Precompiled header, which speeds up the compilation of your own files.
 #include <bitvelocity/aggregate.hpp>
 #include <bitvelocity/invariant.hpp>
 #include <bitvelocity/saga.hpp>

@@ -1,4 +1,4 @@
-// What a card decides, and what it remembers.
+// The command handlers (decide) and event handlers (evolve) of a card.
 #include "contracts/card.hpp"
 
 #include <bitvelocity/aggregate.hpp>
@@ -11,45 +11,46 @@ namespace {
 using decision = bv::decision<event>;
 using events = std::vector<event>;
 
-decision on(const state&, const earn& wish, const bv::context&) { return events{earned{wish.points}}; }
+decision handle(const state&, const earn& cmd, const bv::context&) { return events{earned{cmd.points}}; }
 
-decision on(const state&, const give& wish, const bv::context& about) {
-  return events{gift_asked{wish.gift_id, std::string(about.self.id()), wish.to, wish.points}};
+decision handle(const state&, const give& cmd, const bv::context& ctx) {
+  return events{gift_asked{cmd.gift_id, std::string(ctx.self.id()), cmd.to, cmd.points}};
 }
 
-decision on(const state& now, const hold& wish, const bv::context&) {
-  if (wish.points > now.points) return rejected("too_few_points", "the card has " + std::to_string(now.points));
-  return events{held{wish.gift_id, wish.points}};
+decision handle(const state& current, const hold& cmd, const bv::context&) {
+  if (cmd.points > current.points)
+    return rejected("too_few_points", "the card has " + std::to_string(current.points) + " points");
+  return events{held{cmd.gift_id, cmd.points}};
 }
 
-// What takes a step back must not mind if the step never happened.
-decision on(const state& now, const release& wish, const bv::context&) {
-  const auto* open = now.holds.find(wish.gift_id);
-  return open ? events{released{wish.gift_id, open->points}} : events{};
+// A compensation must also succeed if its step never ran.
+decision handle(const state& current, const release& cmd, const bv::context&) {
+  const auto* pending = current.holds.find(cmd.gift_id);
+  return pending ? events{released{cmd.gift_id, pending->points}} : events{};
 }
 
-decision on(const state&, const settle& wish, const bv::context&) { return events{settled{wish.gift_id}}; }
+decision handle(const state&, const settle& cmd, const bv::context&) { return events{settled{cmd.gift_id}}; }
 
-void remember(state& now, const earned& fact) { now.points += fact.points; }
-void remember(state&, const gift_asked&) {}  // the saga begins with it
-void remember(state& now, const held& fact) {
-  now.points -= fact.points;
-  now.holds.put({fact.gift_id, fact.points});
+void apply_event(state& current, const earned& evt) { current.points += evt.points; }
+void apply_event(state&, const gift_asked&) {}  // starts the gift saga
+void apply_event(state& current, const held& evt) {
+  current.points -= evt.points;
+  current.holds.put({evt.gift_id, evt.points});
 }
-void remember(state& now, const released& fact) {
-  now.points += fact.points;
-  now.holds.erase(fact.gift_id);
+void apply_event(state& current, const released& evt) {
+  current.points += evt.points;
+  current.holds.erase(evt.gift_id);
 }
-void remember(state& now, const settled& fact) { now.holds.erase(fact.gift_id); }
+void apply_event(state& current, const settled& evt) { current.holds.erase(evt.gift_id); }
 
 }  // namespace
 
-decision decide(const state& now, const command& asked, const bv::context& about) {
-  return std::visit([&](const auto& wish) { return on(now, wish, about); }, asked);
+decision decide(const state& current, const command& any_command, const bv::context& ctx) {
+  return std::visit([&](const auto& cmd) { return handle(current, cmd, ctx); }, any_command);
 }
 
-void evolve(state& now, const event& happened) {
-  std::visit([&](const auto& fact) { remember(now, fact); }, happened);
+void evolve(state& current, const event& any_event) {
+  std::visit([&](const auto& evt) { apply_event(current, evt); }, any_event);
 }
 
 }  // namespace my_project::card

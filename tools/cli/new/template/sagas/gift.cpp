@@ -1,4 +1,4 @@
-// A gift: the points leave one card and reach the other, or neither.
+// The gift saga moves points between two cards: either both cards change or neither does.
 #include <bitvelocity/saga.hpp>
 
 #include "contracts/card.hpp"
@@ -23,16 +23,17 @@ bv::saga_definition gift() {
       .step("hold")
       .call(hold)
       .or_else_undo(release)
-      .step("hand over")
+      .step("transfer")
       .point_of_no_return()
       .call(settle)
       .call(earn)
       .retry(bv::patiently);
 }
 
+// Clients may choose the gift ID, so the saga ID also contains the card.
 bv::reaction start_gift() {
   return bv::when<card::contract, gift_asked>(
-      "start-gift", [](const gift_asked& gift) { return bv::to_saga("gift", gift.gift_id, gift); });
+      "start-gift", [](const gift_asked& gift) { return bv::to_saga("gift", gift.from + "." + gift.gift_id, gift); });
 }
 
 }  // namespace my_project

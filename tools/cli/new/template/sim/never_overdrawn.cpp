@@ -1,4 +1,4 @@
-// What must hold whatever crashes. It counts by itself, and does not believe the rules.
+// An invariant that the simulator checks on every event. It computes the balance independently of evolve.
 #include <bitvelocity/invariant.hpp>
 
 #include "contracts/card.hpp"
@@ -10,11 +10,11 @@ namespace {
 struct balance {
   std::int64_t points = 0;
 
-  bv::complaint on(const card::event& happened) {
-    if (const auto* earned = std::get_if<card::earned>(&happened)) points += earned->points;
-    if (const auto* held = std::get_if<card::held>(&happened)) points -= held->points;
-    if (const auto* released = std::get_if<card::released>(&happened)) points += released->points;
-    if (points < 0) return "it has " + std::to_string(points) + " points";
+  bv::complaint on(const card::event& evt) {
+    if (const auto* earned = std::get_if<card::earned>(&evt)) points += earned->points;
+    if (const auto* held = std::get_if<card::held>(&evt)) points -= held->points;
+    if (const auto* released = std::get_if<card::released>(&evt)) points += released->points;
+    if (points < 0) return "the card has " + std::to_string(points) + " points";
     return std::nullopt;
   }
 };
@@ -22,7 +22,7 @@ struct balance {
 }  // namespace
 
 bv::invariant never_overdrawn() {
-  return bv::make_invariant<card::contract, balance>("never_overdrawn", "No card gives more than it has.");
+  return bv::make_invariant<card::contract, balance>("never_overdrawn", "No card has a negative balance.");
 }
 
 }  // namespace my_project

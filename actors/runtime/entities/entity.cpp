@@ -1,16 +1,18 @@
 #include "actors/runtime/entities/entity.hpp"
 
+#include "actors/runtime/user_code.hpp"
 #include "base/mutation.hpp"
+#include "protocols/schema/contract.hpp"
+#include "protocols/schema/message.hpp"
 #include "protocols/schema/runtime/stored.hpp"
+#include "protocols/schema/wire_layout.hpp"
 #include "storage/batch.hpp"
 
 namespace bv::runtime {
 namespace {
 
-result<void> restore_snapshot(recovered_entity& into, const storage::snapshot& taken, const aggregate_type& type,
-                              const limits& bounds) {
-  stored::entity_snapshot snapshot;
-  BV_TRY(stored::decode(taken.data, snapshot));
+result<void> restore_snapshot(recovered_entity& into, const storage::snapshot& taken, stored::entity_snapshot snapshot,
+                              const aggregate_type& type, const limits& bounds) {
   BV_ASSIGN(into.state, type.decode(snapshot.state));
   for (auto& entry : snapshot.commands)
     into.remembered.remember({.id = {entry.id_high, entry.id_low},
@@ -24,13 +26,15 @@ result<void> restore_snapshot(recovered_entity& into, const storage::snapshot& t
   return {};
 }
 
-/// Whatever was found before it is in it as well.
+/// Whatever was found before it is in it as well. Its revision does not matter: the events before it may be gone.
 result<void> take_state(recovered_entity& into, storage::log_index index, const storage::record_view& record,
                         const aggregate_type& type, const limits& bounds) {
   into.remembered = {};
   into.events_since_snapshot = 0;
   into.bytes_since_snapshot = 0;
-  return restore_snapshot(into, {record.version, index, bytes(record.state)}, type, bounds);
+  stored::entity_snapshot snapshot;
+  BV_TRY(stored::decode(record.state, snapshot));
+  return restore_snapshot(into, {record.version, index, bytes(record.state)}, std::move(snapshot), type, bounds);
 }
 
 /// The snapshot may hold a record's effect already. The version tells where there are events, else the command id.
@@ -40,14 +44,12 @@ bool known_already(const recovered_entity& found, const storage::record_view& re
   return same && same->at >= record.at;
 }
 
-result<void> replay_record(recovered_entity& into, storage::log_index index, const storage::record_view& record,
-                           const std::vector<storage::event_view>& events, const aggregate_type& type,
-                           const limits& bounds) {
+result<void> replay_record(recovered_entity& into, const entity_key& key, storage::log_index index,
+                           const storage::record_view& record, const std::vector<storage::event_view>& events,
+                           const aggregate_type& type, const limits& bounds) {
+  auto version = record.version - events.size();
   for (const auto& event : events) {
-    if (auto replayed = type.replay(*into.state, event.payload); !replayed)
-      return failure(error_kind::internal, "event_unreadable",
-                     "an event in the journal can't be read with today's contract: " + describe(replayed.error()),
-                     std::string(record.entity) + " version " + std::to_string(record.version));
+    BV_TRY(replay_event(type, key, ++version, *into.state, event.payload));
     into.bytes_since_snapshot += event.payload.size();
   }
   into.version = record.version;
@@ -69,9 +71,32 @@ result<void> replay_record(recovered_entity& into, storage::log_index index, con
 
 }  // namespace
 
+std::string describe_command(const schema::aggregate_contract& contract, const entity_key& key, bytes_view command) {
+  std::size_t ordinal = 0;
+  const auto read = schema::read_message(command, [&](capnp::MessageReader& message) {
+    ordinal = schema::read_discriminant(message.getRoot<capnp::AnyStruct>().getDataSection(), contract.command_root());
+  });
+  const bool known = read && ordinal < contract.commands().size();
+  return (known ? "command " + contract.commands()[ordinal].name : "a command") + " of " + key.text();
+}
+
+result<void> replay_event(const aggregate_type& type, const entity_key& key, std::uint64_t version, entity_state& state,
+                          bytes_view payload) {
+  const auto place = [&] { return key.text() + " version " + std::to_string(version); };
+  return run_user_code([&] { return "evolve of " + place(); },
+                       [&]() -> result<void> {
+                         const auto replayed = type.replay(state, payload);
+                         if (replayed) return {};
+                         return failure(error_kind::internal, "event_unreadable",
+                                        "the current rules cannot apply a stored event: " + describe(replayed.error()),
+                                        place());
+                       });
+}
+
 bytes encode_snapshot(const entity& of) {
   stored::entity_snapshot snapshot;
   snapshot.state = of.type->encode(*of.state);
+  snapshot.revision = of.type->revision();
   if (mutated("dedupe-missing-from-snapshot")) return stored::encode(snapshot);
   for (const auto& entry : of.remembered.oldest_first())
     if (entry.id != hash128_value{})
@@ -83,14 +108,17 @@ result<recovered_entity> recover_entity(storage::store& store, storage::shard_id
                                         const aggregate_type& type, const limits& bounds,
                                         const storage::batch_memory* memory) {
   recovered_entity found;
-  BV_ASSIGN(const auto row, store.derived->find(shard, key));
+  BV_ASSIGN(auto row, store.derived->find(shard, key));
   if (!row) {
     found.state = type.create();
     return found;
   }
   storage::log_index after;
+  stored::entity_snapshot snapshot;
+  if (row->newest_snapshot) BV_TRY(stored::decode(row->newest_snapshot->data, snapshot));
+  if (snapshot.revision != type.revision()) row->newest_snapshot.reset();
   if (row->newest_snapshot) {
-    BV_TRY(restore_snapshot(found, *row->newest_snapshot, type, bounds));
+    BV_TRY(restore_snapshot(found, *row->newest_snapshot, std::move(snapshot), type, bounds));
     // The batch of the snapshot may hold records that came after it: read that one again.
     after = storage::log_index{row->newest_snapshot->index.value - 1};
   } else {
@@ -99,24 +127,24 @@ result<recovered_entity> recover_entity(storage::store& store, storage::shard_id
   found.last = row->last;
   found.wake_registered = row->wake;
 
-  BV_ASSIGN(const auto history, storage::read_history(*store.log, shard, key, row->last, after, memory));
-  found.batches_since_snapshot = static_cast<std::uint32_t>(history.batches.size());
   storage::record_view record;
   std::vector<storage::event_view> events;
-  for (const auto& entry : history.batches) {
+  const auto replay_batch = [&](const storage::log_entry& entry) -> result<void> {
+    ++found.batches_since_snapshot;
     BV_ASSIGN(auto reader, storage::batch_reader::open(entry.data));
     while (true) {
       BV_ASSIGN(const bool more, reader.next(record, events));
-      if (!more) break;
+      if (!more) return {};
       if (record.entity != key.text()) continue;
       if (!record.state.empty() && (!row->newest_snapshot || entry.index > row->newest_snapshot->index)) {
         BV_TRY(take_state(found, entry.index, record, type, bounds));
         continue;
       }
       if (known_already(found, record)) continue;
-      BV_TRY(replay_record(found, entry.index, record, events, type, bounds));
+      BV_TRY(replay_record(found, key, entry.index, record, events, type, bounds));
     }
-  }
+  };
+  BV_TRY(storage::visit_history(*store.log, shard, key, row->last, after, replay_batch, memory));
   return found;
 }
 

@@ -8,6 +8,7 @@
 #include "actors/runtime/entities/aggregate.hpp"
 #include "actors/runtime/entities/companion.hpp"
 #include "actors/runtime/entities/remembered.hpp"
+#include "actors/runtime/entities/timer_brake.hpp"
 #include "actors/runtime/limits.hpp"
 #include "base/entity_key.hpp"
 #include "storage/store.hpp"
@@ -33,6 +34,11 @@ struct entity {
   bool snapshot_missed = false;  ///< by another node that may lead next: another is due with the next record
   std::uint32_t batches_since_snapshot = 0;  ///< with records of it: each is a read when it is recovered
 
+  std::optional<timestamp> wake_wanted;  ///< cached wake_at() of the state
+  storage::log_index wake_waits_for;     ///< the batch that a due timer waits for; 0 none
+  bool waking = false;                   ///< a timer command has not been answered yet
+  timer_brake brake;
+
   timestamp used_at;
   std::list<entity*>::iterator by_use;  ///< place in the shard's list, longest unused first
 
@@ -47,6 +53,19 @@ struct entity {
 /// What is remembered between two lives of an entity.
 bytes encode_snapshot(const entity& of);
 
+/// "command addItem of default/cart/ada", for logs and errors. `command` may be malformed.
+std::string describe_command(const schema::aggregate_contract& contract, const entity_key& key, bytes_view command);
+
+/// Removes the text of an exception from an error of run_user_code() before a client sees it.
+inline void hide_exception_text(error& why) {
+  if (why.code == "handler_failed") why.context.clear();
+}
+
+/// Evolves `state` by a stored event, which has the number `version`. Errors: `event_unreadable`; `handler_failed` if the
+/// rules throw.
+result<void> replay_event(const aggregate_type& type, const entity_key& key, std::uint64_t version, entity_state& state,
+                          bytes_view payload);
+
 /// A recovered entity, before it has a place in a shard.
 struct recovered_entity {
   std::unique_ptr<entity_state> state;
@@ -59,7 +78,8 @@ struct recovered_entity {
   std::uint64_t snapshot_size_bytes = 0;
 };
 
-/// Reads the newest snapshot and replays the journal after it. An entity without records comes
+/// Reads the newest snapshot, unless other rules produced it, and replays the journal after it.
+/// An entity without records comes
 /// back in its initial state with version 0. Touches the disk. Errors: `journal_corrupt`,
 /// `event_unreadable` (the contract can't decode what an older one wrote), and those of the
 /// store. `memory`: what of the log need not be read from the disk; may be null.

@@ -18,9 +18,14 @@ entity& live_entities::insert(std::unique_ptr<entity> made, timestamp now) {
   return placed;
 }
 
-void live_entities::erase(entity& gone) {
+std::unique_ptr<entity> live_entities::extract(entity& gone) {
   by_use_.erase(gone.by_use);
-  entities_.extract(gone.key.text());  // out of the map first, then destroyed: the map's key is part of it
+  return std::move(entities_.extract(gone.key.text()).mapped());
+}
+
+void live_entities::expire(entity& unused) {
+  unused.used_at = {};
+  by_use_.splice(by_use_.begin(), by_use_, unused.by_use);
 }
 
 void live_entities::clear() {

@@ -17,10 +17,13 @@ class live_entities {
   [[nodiscard]] entity* find(const entity_key& key);
   /// Takes the entity in as the most recently used one; there must be none with its key.
   entity& insert(std::unique_ptr<entity> made, timestamp now);
-  void erase(entity& gone);
+  /// Removes the entity and hands it over.
+  std::unique_ptr<entity> extract(entity& gone);
   void clear();
 
   void used(entity& by, timestamp now);
+  /// Makes it the longest unused one, so that it is passivated next.
+  void expire(entity& unused);
 
   /// Longest unused first.
   [[nodiscard]] const std::list<entity*>& by_use() const { return by_use_; }

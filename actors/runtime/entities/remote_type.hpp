@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/runtime/entities/aggregate.hpp"
+#include "actors/runtime/refusal.hpp"
 
 namespace bv::runtime {
 
@@ -76,5 +77,11 @@ class remote_type : public aggregate_type {
 
 /// Whether it is the handler's fault, and neither the node's nor the command's.
 inline bool is_of_handler(const error& why) { return why.code.starts_with("handler_"); }
+
+/// Whether the handler hangs on this one call and answers others. Such an error carries the call's own backoff, which
+/// is longer than the retry hint for a handler that is down.
+inline bool is_call_backoff(const error& why) {
+  return why.kind == error_kind::unavailable && why.retry_after_ms > passing_retry_after_ms;
+}
 
 }  // namespace bv::runtime

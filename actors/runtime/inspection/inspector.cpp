@@ -12,6 +12,7 @@
 #include "actors/runtime/random.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "actors/runtime/shard_of.hpp"
+#include "actors/runtime/user_code.hpp"
 #include "base/signature.hpp"
 
 namespace bv::runtime {
@@ -44,10 +45,7 @@ result<void> catch_up(const aggregate_type& type, const entity_key& who, std::ui
 result<bytes> evolve_by(const aggregate_type& type, const entity_key& who, std::span<const bytes> events,
                         std::uint64_t& version, entity_state& state) {
   for (const auto& event : events) {
-    if (const auto replayed = type.replay(state, event); !replayed)
-      return failure(error_kind::internal, "event_unreadable",
-                     "an event in the journal can't be read with today's contract: " + describe(replayed.error()),
-                     who.text() + " version " + std::to_string(version + 1));
+    BV_TRY(replay_event(type, who, version + 1, state, event));
     if (++version % events_a_question_max == 0) BV_TRY(catch_up(type, who, version, state));
   }
   BV_TRY(catch_up(type, who, version, state));
@@ -66,7 +64,9 @@ result<recovered_entity> present(const inspector::environment& around, const agg
 result<std::vector<encoded_event>> decide_anywhere(const aggregate_type& type, entity_state& state,
                                                    const bytes& command, const context& about) {
   const auto* const remote = dynamic_cast<const remote_type*>(&type);
-  if (!remote) return type.handle(state, command, about);
+  if (!remote)
+    return run_user_code([&] { return describe_command(type.contract(), about.self, command); },
+                         [&] { return type.handle(state, command, about); });
   BV_ASSIGN(auto said, ask_and_wait(*remote, remote_type::decision{.self = about.self,
                                                                    .version = about.version,
                                                                    .state = type.encode(state),
@@ -145,8 +145,10 @@ result<entity_view> inspector::state_of(const entity_key& who) const {
 result<state_change> inspector::state_at(const entity_key& who, std::uint64_t version) const {
   BV_ASSIGN(const auto* const type, type_of(who));
   const auto shard = shard_of(who, around_.log.shard_count());
-  auto past = read_past(around_.store, shard, who, version - std::min<std::uint64_t>(version, 1), version);
-  if (!past && past.error().code == "offset_dropped") past = read_past(around_.store, shard, who, version, version);
+  auto past =
+      read_past(around_.store, shard, who, type->revision(), version - std::min<std::uint64_t>(version, 1), version);
+  if (!past && past.error().code == "offset_dropped")
+    past = read_past(around_.store, shard, who, type->revision(), version, version);
   if (!past) return failure(past.error());
 
   auto state = type->create();

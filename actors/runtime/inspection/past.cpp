@@ -20,10 +20,11 @@ class way_back {
   way_back(const entity_key& who, std::uint64_t from, std::uint64_t through)
       : who_(who), from_(from), through_(through) {}
 
-  /// The way ends at this state at the latest.
-  result<void> begin_with(std::uint64_t version, bytes_view snapshot) {
+  /// The way ends at this state at the latest, unless it lacks the required revision.
+  result<void> begin_with(std::uint64_t version, bytes_view snapshot, std::optional<std::uint64_t> revision = {}) {
     stored::entity_snapshot whole;
     BV_TRY(stored::decode(snapshot, whole));
+    if (revision && whole.revision != *revision) return {};
     past_.version = version;
     past_.state = std::move(whole.state);
     return {};
@@ -88,8 +89,8 @@ class way_back {
 
 }  // namespace
 
-result<entity_past> read_past(storage::store& store, storage::shard_id shard, const entity_key& who, std::uint64_t from,
-                              std::uint64_t through) {
+result<entity_past> read_past(storage::store& store, storage::shard_id shard, const entity_key& who,
+                              std::uint64_t revision, std::uint64_t from, std::uint64_t through) {
   BV_ASSIGN(const auto row, store.derived->find(shard, who));
   if (!row || row->version < through || row->version == 0)
     return failure(error_kind::not_found, "version_unknown",
@@ -97,7 +98,7 @@ result<entity_past> read_past(storage::store& store, storage::shard_id shard, co
                    "version");
   way_back way(who, from, through);
   if (const auto& newest = row->newest_snapshot; newest && newest->version <= from)
-    BV_TRY(way.begin_with(newest->version, newest->data));
+    BV_TRY(way.begin_with(newest->version, newest->data, revision));
   BV_ASSIGN(const auto waypoint, store.derived->waypoint_at(shard, who, through));
   return std::move(way).walk(*store.log, shard, waypoint.value > 0 ? waypoint : row->last);
 }

@@ -20,8 +20,9 @@ struct entity_past {
 inline constexpr std::size_t past_events_max = 200'000, past_size_bytes_max = std::size_t{128} << 20;
 
 /// A state of version `from` or an earlier one, and the events from there up to the version `through`. Touches the disk.
+/// A snapshot is used only if the rules of that `revision` produced it.
 /// Errors: `version_unknown`, `offset_dropped`, `history_too_long`.
-result<entity_past> read_past(storage::store& store, storage::shard_id shard, const entity_key& who, std::uint64_t from,
-                              std::uint64_t through);
+result<entity_past> read_past(storage::store& store, storage::shard_id shard, const entity_key& who,
+                              std::uint64_t revision, std::uint64_t from, std::uint64_t through);
 
 }  // namespace bv::runtime

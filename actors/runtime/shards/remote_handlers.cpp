@@ -47,12 +47,14 @@ void remote_handlers::heard(const entity_key& about, result<remote_outcome>& sai
   }
   auto& why = said.error();
   const auto cause = why.code + ": " + (why.context.empty() ? why.message : why.context);
-  if (why.kind != error_kind::internal) {
+  if (is_call_backoff(why)) {
+    if (!why.context.empty())
+      faults_.write({note_level::error, "the handler " + name + " hangs: " + why.context, about.text()}, now);
+  } else if (why.kind != error_kind::internal) {
     its.away_at = now;
     if (!std::exchange(its.away, true)) notes_({note_level::warning, "the handler " + name + " is away: " + cause});
-  } else if (its.noted_at + pause <= now) {
-    its.noted_at = now;
-    notes_({note_level::error, "the handler " + name + " is at fault: " + cause, about.text()});
+  } else {
+    faults_.write({note_level::error, "the handler " + name + " is at fault: " + cause, about.text()}, now);
   }
   why.context.clear();
 }

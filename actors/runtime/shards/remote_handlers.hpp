@@ -6,7 +6,7 @@
 
 #include "actors/runtime/entities/remote_type.hpp"
 #include "actors/runtime/limits.hpp"
-#include "actors/runtime/note.hpp"
+#include "actors/runtime/note_limiter.hpp"
 
 namespace bv::runtime {
 
@@ -16,7 +16,7 @@ class remote_handlers {
  public:
   /// Of the shard's room one handler gets an eighth, and all together a half.
   static constexpr std::size_t one_gets_one_in = 8, all_get_one_in = 2;
-  /// After a handler's failure: until timers try it again, and until another failure is noted.
+  /// After a handler's failure: until timers try it again.
   static constexpr duration pause = std::chrono::seconds{1};
 
   remote_handlers(const limits& bounds, const note_handler& notes) : bounds_(bounds), notes_(notes) {}
@@ -39,13 +39,14 @@ class remote_handlers {
   struct standing {
     std::size_t taken = 0;
     bool away = false;
-    timestamp away_at, noted_at;
+    timestamp away_at;
   };
 
   const remote_type* find(const entity_key& who) const;
 
   const limits& bounds_;
   const note_handler& notes_;
+  note_limiter faults_{notes_};
   std::map<std::string, const remote_type*, std::less<>> types_;
   std::map<std::string, standing> handlers_;
   std::size_t taken_ = 0;

@@ -112,12 +112,17 @@ void shard::look_at_committed(admitted_view view) {
                  view.admitted);
   const auto* const type = type_of(key);
   BV_ASSERT(type, "an entity of an unknown type got past the router");
-  committed_reads_.read({key, type, view.request.deadline,
-                         [this, answer = std::move(view.answer), admitted = view.admitted](result<entity_view> seen) {
-                           if (seen) seen->stale = around_.log.how_stale();
-                           reply(answer, std::move(seen), admitted);
-                           stop_if_idle();
-                         }});
+  committed_reads_.read(
+      {key, type, view.request.deadline,
+       [this, key, answer = std::move(view.answer), admitted = view.admitted](result<entity_view> seen) {
+         if (seen) seen->stale = around_.log.how_stale();
+         if (!seen && seen.error().kind == error_kind::internal && !remote_.of(key)) {
+           note_failure(key, "recovery", seen.error());
+           hide_exception_text(seen.error());
+         }
+         reply(answer, std::move(seen), admitted);
+         stop_if_idle();
+       }});
 }
 
 void shard::stash(const entity_key& who, stashed what) {
@@ -132,13 +137,20 @@ void shard::stash(const entity_key& who, stashed what) {
   on_recovered(who, tenure_, std::move(fresh));
 }
 
-void shard::refuse(stashed& what, const error& why) {
+void shard::with_entity(const entity_key& who, entity_task task) {
+  if (auto* live = live_.find(who)) return task(live);
+  stash(who, std::move(task));
+}
+
+void shard::refuse(const entity_key& who, stashed& what, const error& why) {
   if (auto* command = std::get_if<admitted_command>(&what))
     reply(command->answer, failure(why), command->admitted);
   else if (auto* view = std::get_if<admitted_view>(&what))
     reply(view->answer, failure(why), view->admitted);
-  else if (auto* wish = std::get_if<state_wish>(&what))
-    wish->done(failure(why));
+  else if (auto* task = std::get_if<entity_task>(&what))
+    (*task)(failure(why));
+  else
+    wake_after_failure(who, why);
 }
 
 void shard::on_recovered(const entity_key& who, std::uint64_t tenure, result<recovered_entity> found) {
@@ -146,8 +158,9 @@ void shard::on_recovered(const entity_key& who, std::uint64_t tenure, result<rec
   auto waiting = recovering_.extract(who);
   BV_ASSERT(!waiting.empty(), "an entity was recovered that nobody waits for");
   if (!found) {
-    around_.notes({note_level::error, "recovery failed: " + describe(found.error()), who.text()});
-    for (auto& request : waiting.mapped()) refuse(request, found.error());
+    note_failure(who, "recovery", found.error());
+    hide_exception_text(found.error());
+    for (auto& request : waiting.mapped()) refuse(who, request, found.error());
     return stop_if_idle();
   }
   if (const auto* remote = remote_.of(who); remote && remote_type::behind(*found->state)) {
@@ -178,7 +191,9 @@ void shard::on_recovered(const entity_key& who, std::uint64_t tenure, result<rec
   const bool too_many = live_.size() > around_.bounds.live_entities_per_shard_max;
   for (auto& request : waiting.mapped()) {
     if (mutated("passivation-drops-pending-command") && too_many) break;
-    if (auto* command = std::get_if<admitted_command>(&request)) {
+    if (live.state->half_evolved) {
+      stash(who, std::move(request));  // an earlier request made the shard discard it
+    } else if (auto* command = std::get_if<admitted_command>(&request)) {
       // Not deliver(): what was accepted before a stop is finished. The deadline still counts.
       if (failed_)
         reply(command->answer, failure(*failed_), command->admitted);
@@ -188,8 +203,8 @@ void shard::on_recovered(const entity_key& who, std::uint64_t tenure, result<rec
         execute(live, std::move(*command));
     } else if (auto* view = std::get_if<admitted_view>(&request)) {
       execute(live, std::move(*view));
-    } else if (auto* wish = std::get_if<state_wish>(&request)) {
-      execute(live, *wish);
+    } else if (auto* task = std::get_if<entity_task>(&request)) {
+      (*task)(&live);
     } else {
       check_wake(live);
       // It may have been put off to a time that is nearer than what wake_due() knew of.
@@ -219,15 +234,15 @@ void shard::execute(entity& who, admitted_command command) {
   if (remote) return ask_to_decide(who, *remote, std::move(command));
 
   const noted_facts known(around_.known);
-  auto events = who.type->handle(*who.state, request.command,
-                                 context{.now = now,
-                                         .self = who.key,
-                                         .version = who.version,
-                                         .principal = signature::of(request.from.principal).principal,
-                                         .command_id = request.command_id,
-                                         .random = random_.next(),
-                                         .known = known,
-                                         .by_operator = request.from.is_operator});
+  auto events = run_rules(who, request,
+                          context{.now = now,
+                                  .self = who.key,
+                                  .version = who.version,
+                                  .principal = signature::of(request.from.principal).principal,
+                                  .command_id = request.command_id,
+                                  .random = random_.next(),
+                                  .known = known,
+                                  .by_operator = request.from.is_operator});
   note_decision(who, events, now);
   if (!events) {
     const bool rests_on_facts = known.looked_up() && is_refusal(events.error().kind);
@@ -330,7 +345,7 @@ bool shard::idle() const {
 }
 
 void shard::stop_if_idle() {
-  if (!stopping_ || !stopped_ || !idle() || !committed_reads_.idle()) return;
+  if (!stopping_ || !stopped_ || !idle() || !committed_reads_.idle() || scans_ > 0) return;
   live_.clear();
   std::exchange(stopped_, nullptr)();
 }

@@ -20,10 +20,12 @@
 #include "actors/runtime/log/recent_batches.hpp"
 #include "actors/runtime/metrics.hpp"
 #include "actors/runtime/note.hpp"
+#include "actors/runtime/note_limiter.hpp"
 #include "actors/runtime/random.hpp"
 #include "actors/runtime/shards/commit_pipeline.hpp"
 #include "actors/runtime/shards/committed_reads.hpp"
 #include "actors/runtime/shards/remote_handlers.hpp"
+#include "actors/runtime/shards/rule_revisions.hpp"
 #include "actors/runtime/shards/shard_log.hpp"
 #include "actors/runtime/shards/wake_schedule.hpp"
 #include "storage/store.hpp"
@@ -151,10 +153,10 @@ class shard {
 
  private:
   struct wake_check {};  ///< stashed while an entity that has a wake-up is recovered
-  struct state_wish {
-    std::function<void(result<void>)> done;
-  };
-  using stashed = std::variant<admitted_command, admitted_view, wake_check, state_wish>;
+  /// Gets the entity once it is in memory, or the reason why it cannot be loaded.
+  using entity_task = std::function<void(const result<entity*>&)>;
+  struct timer_sweep;
+  using stashed = std::variant<admitted_command, admitted_view, wake_check, entity_task>;
   /// What waits for a remote handler's answer about one entity.
   struct remote_line {
     std::uint64_t ticket = 0;                  ///< of the question
@@ -171,17 +173,18 @@ class shard {
   static constexpr duration vain_remote_wake_retry = wake_schedule::horizon / 3;
 
   static error stopping_error();
+  [[nodiscard]] bool serving() const { return !stopping_ && !failed_ && !not_serving_; }
 
   // Requests.
   void stash(const entity_key& who, stashed what);
-  void refuse(stashed& what, const error& why);
+  void refuse(const entity_key& who, stashed& what, const error& why);
   void execute(entity& who, admitted_command command);
   void accept(entity& who, admitted_command& command, hash128_value id, std::uint64_t body_hash,
               const std::vector<encoded_event>& events);
   void reject(entity& who, admitted_command& command, hash128_value id, std::uint64_t body_hash,
               result<receipt> answer);
   void execute(entity& who, admitted_view view);
-  void execute(entity& who, const state_wish& wish);
+  void with_entity(const entity_key& who, entity_task task);
   void look(admitted_view view);
   /// A committed state, from memory or from the store.
   void look_at_committed(admitted_view view);
@@ -197,8 +200,27 @@ class shard {
   // Records (shard_record.cpp).
   void record(entity& who, const admitted_command& command, hash128_value id, std::uint64_t body_hash,
               const std::vector<encoded_event>& events, const result<receipt>& answer);
-  timestamp wake_to_register(const entity& who, timestamp now) const;
+  /// A record that changes nothing.
+  [[nodiscard]] storage::record_view bare_record(const entity& who) const;
+  void write_state(entity& who);
+  static timestamp wake_to_register(entity& who, timestamp now);
   void take_snapshot(entity& who, timestamp now);
+
+  // Faults in the rules (shard_rules.cpp).
+  result<std::vector<encoded_event>> run_rules(entity& who, const command_request& request, const context& ctx);
+  static result<timestamp> wanted_wake(entity& who);
+  void note_failure(const entity_key& who, const std::string& what, const error& why, const caller& from = {});
+  void discard(entity& who);
+  void reload_discarded();
+
+  // Changed rules (shard_revisions.cpp).
+  void check_revisions();
+  void save_revisions();
+  void continue_sweep(const std::shared_ptr<timer_sweep>& sweep);
+  void scan_for_sweep(const std::shared_ptr<timer_sweep>& sweep);
+  void sweep_entity(const std::shared_ptr<timer_sweep>& sweep, const entity_key& key);
+  void refresh_timer(entity& who);
+  void finish_sweep();
 
   // What is asked again (shard_repeats.cpp).
   bool answered_before(entity& who, admitted_command& command, hash128_value id, std::uint64_t body_hash);
@@ -227,9 +249,6 @@ class shard {
   void on_evolved(const entity_key& who, remote_line line, result<remote_outcome> said);
   void turn_away(const entity_key& who, std::deque<stashed>& waiting, const error& why);
   void end_lines(const error& why);
-  /// False: its time has not come.
-  bool wake_remote(entity& who, const remote_type& type);
-  void wake_again(const entity_key& who, duration after);
 
   // What the flight recorder is told (shard_flight.cpp).
   void note_hand_over(const admitted_command& command, timestamp now) const;
@@ -253,6 +272,10 @@ class shard {
   void wake_due();
   void schedule_wake();
   void check_wake(entity& who);
+  void fire_timer(entity& who, timestamp now);
+  void on_timer_answered(const entity_key& key, timestamp fired_at, const result<receipt>& answer);
+  void wake_again(const entity_key& who, duration after);
+  void wake_after_failure(const entity_key& who, const error& why);
   void move_wake(entity& who, timestamp wake);
   void passivate_idle(timestamp now);
   void passivate(entity& gone);
@@ -263,6 +286,12 @@ class shard {
   commit_pipeline pipeline_;
   wake_schedule wakes_;
   live_entities live_;
+  std::vector<std::unique_ptr<entity>> discarded_;  ///< wait for their records to be committed, and are then reloaded
+  note_limiter limited_notes_{around_.notes};
+  rule_revisions revisions_;
+  entity revisions_entity_;  ///< stands for the records of revisions_ in the pipeline; has no type and no state
+  std::shared_ptr<timer_sweep> sweep_;
+  std::size_t scans_ = 0;  ///< of sweeps, running in the background
   remote_handlers remote_;
   std::map<entity_key, remote_line> lines_;
   std::uint64_t next_ticket_ = 0;

@@ -26,6 +26,7 @@ void shard::seal_when_idle() {
 void shard::on_durable(storage::log_index index) {
   if (failed_ || not_serving_) return;
   for (auto& batch : pipeline_.take_committed(index)) commit(batch);
+  reload_discarded();
   if (!pipeline_.open_is_empty()) pipeline_.seal(around_.time.now());
   stop_if_idle();
 }
@@ -65,6 +66,7 @@ void shard::commit(pipelined_batch& batch) {
 }
 
 void shard::tell_companion(entity& who) {
+  if (!who.state || who.state->half_evolved) return;
   if (!who.acting && !who.services) {
     who.services = make_services();
     who.acting = who.type->make_companion(who.key, *who.services);
@@ -85,6 +87,8 @@ void shard::on_failed(const error& why) {
 void shard::drop_uncommitted(const error& why) {
   for (auto& batch : pipeline_.take_all()) fail(batch, why);
   end_lines(why);
+  reload_discarded();
+  sweep_.reset();
   if (mutated("step-down-keeps-entities")) return;
   live_.clear();
   around_.measured.entities_live.set(0);
@@ -102,7 +106,7 @@ void shard::step_down(const error& why) {
   std::ranges::sort(waiting);  // so that the same run has the same answers
   for (const auto& who : waiting) {
     auto requests = recovering_.extract(who);
-    for (auto& request : requests.mapped()) refuse(request, why);
+    for (auto& request : requests.mapped()) refuse(who, request, why);
   }
   stop_if_idle();
 }

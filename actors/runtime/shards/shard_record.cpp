@@ -1,4 +1,5 @@
 // The part of the shard that writes: what was decided becomes a record of the log, now and then with a snapshot.
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -20,6 +21,7 @@ bool snapshot_is_due(const entity& who, const limits& bounds) {
 
 void shard::record(entity& who, const admitted_command& command, hash128_value id, std::uint64_t body_hash,
                    const std::vector<encoded_event>& events, const result<receipt>& answer) {
+  if (revisions_.unsaved()) save_revisions();
   const auto& request = command.request;
   const auto now = around_.time.now();
   const auto stored_reply = id == hash128_value{} ? bytes{} : encode_reply(answer);
@@ -58,6 +60,15 @@ void shard::record(entity& who, const admitted_command& command, hash128_value i
   seal_when_idle();
 }
 
+storage::record_view shard::bare_record(const entity& who) const {
+  storage::record_view entry;
+  entry.entity = who.key.text();
+  entry.version = who.version;
+  entry.at = around_.time.now();
+  entry.wake_before = entry.wake_after = who.wake_registered;
+  return entry;
+}
+
 void shard::take_snapshot(entity& who, timestamp now) {
   auto snapshot = encode_snapshot(who);
   who.events_since_snapshot = 0;
@@ -79,12 +90,13 @@ void shard::renew_snapshots(duration of_the_last) {
 
 /// A later wish keeps the earlier registration: it costs one needless wake-up then instead of two
 /// timer writes at every command (a cart's expiry moves with each item).
-timestamp shard::wake_to_register(const entity& who, timestamp now) const {
+timestamp shard::wake_to_register(entity& who, timestamp now) {
   if (who.type->active(*who.state)) return timestamp{1};  // due at once after every restart
-  const auto wish = who.type->wake_at(*who.state);
+  constexpr timestamp at_once{2};
+  const auto wish = wanted_wake(who).value_or(at_once);  // check_wake() reports the failure and tries again
   if (wish == timestamp{}) return {};
   const auto registered = who.wake_registered;
-  return registered > now && registered <= wish ? registered : wish;
+  return registered > now && registered <= wish ? registered : std::max(wish, at_once);
 }
 
 }  // namespace bv::runtime

@@ -86,7 +86,8 @@ void shard::ask_to_decide(entity& who, const remote_type& type, admitted_command
 
 void shard::on_decided(entity& who, std::deque<stashed> waiting, result<remote_outcome> said) {
   // The others would each wait as long for the same.
-  if (!said && is_of_handler(said.error()) && said.error().kind != error_kind::internal)
+  if (!said && is_of_handler(said.error()) && said.error().kind != error_kind::internal &&
+      !is_call_backoff(said.error()))
     return turn_away(who.key, waiting, said.error());
   auto command = std::get<admitted_command>(std::move(waiting.front()));
   waiting.pop_front();
@@ -97,6 +98,7 @@ void shard::on_decided(entity& who, std::deque<stashed> waiting, result<remote_o
     reply(command.answer, failure(decided_too_late()), command.admitted);
   } else if (said) {
     if (!said->events.empty()) remote_type::adopt(*who.state, *said);
+    who.wake_wanted.reset();
     accept(who, command, id, hash64(request.command), said->events);
   } else {
     reject(who, command, id, hash64(request.command), failure(said.error()));
@@ -136,55 +138,12 @@ void shard::on_evolved(const entity_key& who, remote_line line, result<remote_ou
 }
 
 void shard::turn_away(const entity_key& who, std::deque<stashed>& waiting, const error& why) {
-  for (auto& one : waiting) {
-    if (std::holds_alternative<wake_check>(one)) wake_again(who, remote_handlers::pause);
-    refuse(one, why);
-  }
+  for (auto& one : waiting) refuse(who, one, why);
 }
 
 void shard::end_lines(const error& why) {
   for (auto& [who, line] : std::exchange(lines_, {}))
-    for (auto& one : line.waiting) refuse(one, why);
-}
-
-/// It takes its turn among the commands, also while records are being written: else a busy entity would never be woken.
-bool shard::wake_remote(entity& who, const remote_type& type) {
-  const auto now = around_.time.now();
-  const auto wish = type.wake_at(*who.state);
-  if (wish == timestamp{} || wish > now) return false;
-  if (const auto line = lines_.find(who.key); line != lines_.end()) {
-    line->second.waiting.emplace_back(wake_check{});
-    return true;
-  }
-  around_.measured.in_flight.add(1);
-  admitted_command command{
-      .request = {.entity = who.key,
-                  .command = type.wake_command(*who.state),
-                  .command_id = {},
-                  .from = {.source = origin::timer},
-                  .deadline = now + around_.bounds.default_deadline,
-                  .expected_version = {}},
-      .answer =
-          [this, key = who.key, wish](const result<receipt>& answer) {
-            // A wish for another time is armed when its record is committed.
-            if (const auto* const still = live_.find(key); still && still->type->wake_at(*still->state) != wish) return;
-            const bool refused = !answer && is_refusal(answer.error().kind);
-            if (refused)
-              around_.notes({note_level::error, "a wake-up was refused: " + describe(answer.error()), key.text()});
-            const bool in_vain = refused || (answer && answer->events.empty());
-            wake_again(key, in_vain ? vain_remote_wake_retry : remote_handlers::pause);
-          },
-      .admitted = now};
-  if (!admit_remote(type, command)) return true;
-  around_.measured.wake_ups.add();
-  execute(who, std::move(command));
-  return true;
-}
-
-void shard::wake_again(const entity_key& who, duration after) {
-  if (stopping_ || failed_ || not_serving_) return;  // who serves next finds it in the journal
-  wakes_.arm(around_.time.now() + after, who);
-  schedule_wake();
+    for (auto& one : line.waiting) refuse(who, one, why);
 }
 
 }  // namespace bv::runtime

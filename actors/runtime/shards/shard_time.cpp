@@ -1,7 +1,9 @@
 // The half of the shard that runs when time passes: wake-ups, deadlines, passivation.
 #include <algorithm>
 
+#include "actors/runtime/refusal.hpp"
 #include "actors/runtime/shards/shard.hpp"
+#include "actors/runtime/user_code.hpp"
 #include "base/mutation.hpp"
 
 namespace bv::runtime {
@@ -13,6 +15,7 @@ result<void> shard::start() {
   pipeline_.resume();
   around_.committed.on_led(id_, true);
   BV_TRY(wakes_.refill(around_.time.now()));
+  check_revisions();
   around_.host.post([this] { wake_due(); });
   return {};
 }
@@ -34,9 +37,9 @@ void shard::tick() {
 
 void shard::wake_due() {
   wake_scheduled_ = {};
-  if (stopping_ || failed_ || not_serving_) return;
+  if (!serving()) return;
   const auto now = around_.time.now();
-  if (wakes_.next() <= now)
+  if (wakes_.needs_refill(now))
     if (auto read = wakes_.refill(now); !read)
       around_.notes({note_level::error, "wake-ups can't be read: " + describe(read.error())});
   for (std::size_t i = 0; i < wake_ups_per_turn_max; ++i) {
@@ -45,7 +48,7 @@ void shard::wake_due() {
     if (auto* live = live_.find(*who)) {
       check_wake(*live);
     } else if (const auto* remote = remote_.of(*who); remote && remote_.pauses(*remote, now)) {
-      wakes_.arm(now + remote_handlers::pause, *who);  // the disk is not read for a handler that is away
+      wakes_.retry(now + remote_handlers::pause, *who);  // the disk is not read for a handler that is away
     } else if (type_of(*who)) {
       stash(*who, wake_check{});
     } else {
@@ -65,38 +68,100 @@ void shard::schedule_wake() {
   });
 }
 
+/// Every path either finds that the entity has no timer, or leaves something behind that leads here again.
 void shard::check_wake(entity& who) {
-  if (const auto* remote = remote_.of(who.key); remote && wake_remote(who, *remote)) return;
-  // What is being written may change the wish: look again in a moment.
+  if (who.waking) return;
   const auto now = around_.time.now();
-  if (who.uncommitted > 0 && mutated("busy-entity-not-woken")) return;
-  if (who.uncommitted > 0) return wakes_.arm(now + wake_retry, who.key);
-  const auto wish = who.type->wake_at(*who.state);
-  if (wish != timestamp{} && wish <= now) {
-    around_.measured.wake_ups.add();
-    const auto key = who.key;
-    around_.measured.in_flight.add(1);
-    execute(
-        who,
-        {.request = {.entity = key,
-                     .command = who.type->wake_command(*who.state),
-                     .command_id = {},
-                     .from = {.source = origin::timer},
-                     .deadline = now + around_.bounds.default_deadline,
-                     .expected_version = {}},
-         .answer =
-             [this, key](result<receipt> answer) {
-               if (!answer && answer.error().kind != error_kind::unavailable)
-                 around_.notes({note_level::error, "a wake-up was refused: " + describe(answer.error()), key.text()});
-             },
-         .admitted = now});
-    if (auto* still = live_.find(key); still && still->uncommitted == 0)
-      wakes_.retry(now + refused_wake_retry, key);  // nothing was decided: don't spin
-    return;
+  const auto wanted = wanted_wake(who);
+  if (!wanted) {
+    note_failure(who.key, "the timer", wanted.error());
+    return wake_after_failure(who.key, wanted.error());
   }
+  const auto wish = *wanted;
+  const bool due = wish != timestamp{} && wish <= now;
+  if (due && now < who.brake.paused_until()) return wakes_.retry(who.brake.paused_until(), who.key);
+  if (who.uncommitted > 0) {
+    if (mutated("busy-entity-not-woken")) return;
+    // A due timer waits for the records before it, but not for later ones: a busy entity always has some.
+    if (who.wake_waits_for.value == 0) who.wake_waits_for = who.last;
+    const bool waited = pipeline_.committed(who.wake_waits_for) || who.brake.in_burst() || remote_.of(who.key);
+    if (!due || !waited) return wakes_.retry(now + wake_retry, who.key);
+  }
+  who.wake_waits_for = {};
+  if (due) return fire_timer(who, now);
+  who.brake = {};
+  wakes_.reset_backoff(who.key);
   if (wish != timestamp{} && !mutated("early-wake-up-forgotten")) wakes_.arm(wish, who.key);
   if (who.type->active(*who.state)) return;
   if (wish != who.wake_registered && (who.wake_registered <= now || wish == timestamp{})) move_wake(who, wish);
+}
+
+void shard::fire_timer(entity& who, timestamp now) {
+  // The commands that wait for a remote handler may change the timer.
+  if (const auto line = lines_.find(who.key); line != lines_.end()) return line->second.waiting.push_back(wake_check{});
+  auto encoded = run_user_code([&] { return "wake_up of " + who.key.text(); },
+                               [&]() -> result<bytes> { return who.type->wake_command(*who.state); });
+  if (!encoded) {
+    note_failure(who.key, "the timer", encoded.error());
+    return wake_after_failure(who.key, encoded.error());
+  }
+  admitted_command command{
+      .request = {.entity = who.key,
+                  .command = *std::move(encoded),
+                  .command_id = {},
+                  .from = {.source = origin::timer},
+                  .deadline = now + around_.bounds.default_deadline,
+                  .expected_version = {}},
+      .answer = [this, key = who.key, now](const result<receipt>& answer) { on_timer_answered(key, now, answer); },
+      .admitted = now};
+  who.waking = true;
+  around_.measured.in_flight.add(1);
+  if (const auto* remote = remote_.of(who.key); remote && !admit_remote(*remote, command)) return;
+  around_.measured.wake_ups.add();
+  execute(who, std::move(command));
+}
+
+void shard::on_timer_answered(const entity_key& key, timestamp fired_at, const result<receipt>& answer) {
+  auto* const who = live_.find(key);
+  if (who) who->waking = false;
+  if (!serving()) return;
+  if (!answer && !is_refusal(answer.error().kind)) return wake_after_failure(key, answer.error());
+  wakes_.reset_backoff(key);
+  const auto now = around_.time.now();
+  const auto next = who ? wanted_wake(*who).value_or(fired_at) : fired_at;
+  const auto report = [&](note_level level, const std::string& what, duration pause) {
+    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(pause).count();
+    limited_notes_.write({level, what + "; it fires again in " + std::to_string(seconds) + " s", key.text()}, now);
+  };
+  const bool still_due = next != timestamp{} && next <= fired_at;
+  if (answer && !answer->events.empty()) {
+    if (who && who->brake.on_fired(fired_at, next, now))
+      report(note_level::warning,
+             "the timer is still due after " + std::to_string(timer_brake::burst_size) + " firings in a row",
+             who->brake.paused_until() - now);
+    if (still_due && mutated("same-instant-timer-lost")) return;
+  } else if (still_due) {
+    const auto pause = remote_.of(key) ? vain_remote_wake_retry : refused_wake_retry;
+    if (answer)
+      report(note_level::warning, "the timer command produced no event, so the timer is still due", pause);
+    else
+      report(note_level::error, "the timer command was rejected: " + describe(answer.error()), pause);
+    return wake_again(key, pause);
+  }
+  // A registration that is still in the future was armed by its commit.
+  if (next != timestamp{} && (!who || who->wake_registered <= now)) wake_again(key, duration::zero());
+}
+
+void shard::wake_again(const entity_key& who, duration after) {
+  if (!serving()) return;  // the next leader finds the timer in the log
+  wakes_.retry(around_.time.now() + after, who);
+  schedule_wake();
+}
+
+/// An outage ends for all entities at once and is polled. A fault of this entity is retried less and less often.
+void shard::wake_after_failure(const entity_key& who, const error& why) {
+  const duration hint = std::chrono::milliseconds{why.retry_after_ms};
+  wake_again(who, why.kind == error_kind::internal ? wakes_.back_off(who) : std::max(hint, wake_schedule::backoff_min));
 }
 
 /// Corrects the timers index where a lazily kept registration has come too early. Not journaled: if
@@ -151,7 +216,7 @@ void shard::passivate(entity& gone) {
     around_.measured.snapshots_taken.add();
   }
   forgotten_told_ = std::max(forgotten_told_, gone.remembered.last_told());
-  live_.erase(gone);
+  live_.extract(gone);
   around_.measured.entities_passivated.add();
 }
 

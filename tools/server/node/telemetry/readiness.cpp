@@ -12,6 +12,16 @@ std::uint64_t committed_events(const runtime::event_log& log) {
   return sum;
 }
 
+result<void> check_hangs(runtime::hang_detector& detector) {
+  std::string calls;
+  for (const auto& name : detector.sample(std::chrono::steady_clock::now()))
+    calls.append(calls.empty() ? "" : "; ").append(name);
+  if (calls.empty()) return {};
+  return failure(error_kind::unavailable, "handler_stuck",
+                 "application code has not returned for " + std::to_string(runtime::hang_detector::threshold.count()) +
+                     " s or more: " + calls);
+}
+
 }  // namespace
 
 readiness::readiness(const runtime::event_log& log, views projections, std::function<result<void>()> health,
@@ -37,6 +47,7 @@ result<void> readiness::check() {
   {
     const std::lock_guard lock(mutex_);
     if (failed_) return failure(*failed_);
+    BV_TRY(check_hangs(hangs_));
   }
   BV_TRY(health_());
   if (caught_up_) return {};

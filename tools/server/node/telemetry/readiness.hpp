@@ -10,6 +10,7 @@
 
 #include "actors/runtime/log/event_log.hpp"
 #include "actors/runtime/log/projection.hpp"
+#include "actors/runtime/user_code.hpp"
 #include "base/result.hpp"
 
 namespace bv::tools {
@@ -17,7 +18,8 @@ namespace bv::tools {
 /// Says when a node may be sent requests: when its shards serve, and when each read model has seen everything that
 /// was committed before the start. Decisions look into read models, so until then a product that exists would be
 /// unknown. A node of a cluster must also have got what the others committed while it was away, or before it was
-/// there. Once it was ready, a read model that falls behind or stops does not make it unready. Threads: any.
+/// there. Once it was ready, a read model that falls behind or stops does not make it unready.
+/// Application code that does not return does, because it blocks a thread; only repeated checks find it. Threads: any.
 class readiness {
  public:
   using views = std::vector<std::shared_ptr<const runtime::projection_view>>;
@@ -46,6 +48,7 @@ class readiness {
   std::atomic<bool> caught_up_{false}, stopping_{false};
   std::mutex mutex_;
   std::optional<error> failed_;
+  runtime::hang_detector hangs_;
 };
 
 }  // namespace bv::tools

@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <array>
+#include <limits>
 #include <utility>
 
 #include "actors/runtime/refusal.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "protocols/schema/json/json_tape.hpp"
+#include "tools/server/remote/wide_integers.hpp"
 
 namespace bv::remote {
 namespace {
@@ -17,6 +19,9 @@ using runtime::remote_outcome;
 using schema::children_of;
 using schema::json_node;
 using json_type = json_node::type;
+
+/// Wide ids are odd and this far apart, so that a rounded one still tells its call.
+constexpr std::int64_t wide_id_step = 4;
 
 /// What a handler has said may be of any length; a log's line and a client's error are not.
 std::string cut(std::string_view text, std::size_t size_bytes_max = message_to_client_size_bytes_max) {
@@ -82,17 +87,34 @@ result<void> read_events(const handlers_contract& of, const json_node& events, r
   return {};
 }
 
+/// A time outside the range of timestamps is the first or the last one. Zero would mean "no timer".
+result<timestamp> parse_wake_time(std::string_view text) {
+  if (const auto moment = parse_rfc3339(text)) return std::max(*moment, timestamp{1});
+  const auto year = text.substr(0, 4);
+  const bool early = year <= "1678", late = year >= "2261";
+  if (year.find_first_not_of("0123456789") != year.npos || !(early || late) ||
+      !parse_rfc3339("2000" + std::string(text.substr(year.size()))))
+    return lie("wakeUp.at", "must be an RFC 3339 time such as 2026-11-21T08:00:00Z");
+  return timestamp{early ? 1 : std::numeric_limits<std::int64_t>::max()};
+}
+
+result<void> check_integers(const batch::asked& what, const schema::struct_type& type, const json_node* value,
+                            std::string_view where) {
+  const auto width = value ? widest_integer(type, *value) : integer_width::narrow;
+  if (width == integer_width::rounded)
+    return lie(where, "an integer of 2^53 or more is written as a floating-point number, so it may be rounded");
+  if (width == integer_width::wide && !what.wide)
+    return failure(error_kind::internal, std::string(needs_wide_id), "the handler may have rounded an integer");
+  return {};
+}
+
 result<void> read_wake_up(const handlers_contract& of, const json_node& wish, remote_outcome& into) {
   BV_ASSIGN(const auto members, members_of<2>(wish, "wakeUp", {"at", "command"}));
   const auto [at, command] = members;
-  const auto moment = parse_rfc3339(is_text(at) ? at->text : "");
-  // The first nanoseconds mean other things in the journal.
-  if (!moment || *moment < timestamp{} + std::chrono::seconds{1})
-    return lie("wakeUp.at", "must be a time after 1970, as 2026-11-21T08:00:00Z");
+  BV_ASSIGN(into.wake_at, parse_wake_time(is_text(at) ? at->text : ""));
   BV_ASSIGN(auto sent, member_of(*of.command, command, "wakeUp.command"));
   if (!of.sent_by_timer[sent.ordinal])
     return lie("wakeUp.command", of.command->fields()[sent.ordinal].name + " has no $Bv.timer in the contract");
-  into.wake_at = *moment;
   into.wake_command = std::move(sent.payload);
   return {};
 }
@@ -119,6 +141,9 @@ result<remote_outcome> read_answer(const batch::asked& what, const json_node& an
   BV_ASSIGN(const auto members,
             members_of<6>(answer, "the answer", {"id", "events", "state", "wakeUp", "rejected", "failed"}));
   const auto [id, events, state, wake_up, rejected, failed] = members;
+  if (what.wide && id->integer % wide_id_step != 1)
+    return lie("id",
+               "the handler rounds integers of 2^53 or more, and this call has one; parse them as BigInt or int64");
   if (failed)
     return failure(error_kind::internal, "handler_failed", "the handler has failed; nothing was done",
                    cut(failed->text));
@@ -136,6 +161,10 @@ result<remote_outcome> read_answer(const batch::asked& what, const json_node& an
   if (said.state.size() > state_size_bytes_max)
     return lie("state", fmt::format("has at most {} bytes", state_size_bytes_max));
   if (wake_up) BV_TRY(read_wake_up(*what.of, *wake_up, said));
+  BV_TRY(check_integers(what, *what.of->event, events, "events"));
+  BV_TRY(check_integers(what, *what.of->state, state, "state"));
+  if (wake_up)
+    BV_TRY(check_integers(what, *what.of->command, schema::find_member(*wake_up, "command"), "wakeUp.command"));
   return said;
 }
 
@@ -152,7 +181,8 @@ result<std::vector<const json_node*>> answers_by_call(const json_node& root, std
     for (const auto& member : children_of(one))
       if (member.key == "id" && member.of == json_type::integer) id = &member;
     if (!id) return lie("answers", "each must be an object with the id of its call");
-    const auto place = static_cast<std::uint64_t>(id->integer) - first_id;
+    const auto number = id->integer < wide_integer_min ? id->integer : (id->integer - wide_integer_min) / wide_id_step;
+    const auto place = static_cast<std::uint64_t>(number) - first_id;
     if (place >= count) return lie("answers", fmt::format("no call has the id {}", id->integer));
     if (found[place]) return lie("answers", fmt::format("two have the id {}", id->integer));
     found[place] = &one;
@@ -169,25 +199,35 @@ tl::unexpected<error> unreadable(const entity_key& self, const error& why) {
                  "what is in the journal can't be read with today's contract: " + describe(why), self.text());
 }
 
+/// Appends a stored message as JSON. Sets `wide` if it has a wide integer.
+result<void> add_message(std::string& call, const schema::struct_type& type, bytes_view message, const entity_key& self,
+                         bool& wide) {
+  const auto start = call.size();
+  if (const auto written = schema::append_json(call, type, message); !written) return unreadable(self, written.error());
+  wide = wide || has_wide_integer(type, std::string_view(call).substr(start));
+  return {};
+}
+
 }  // namespace
 
 result<std::string> batch::begin_call(const handlers_contract& of, std::string_view op, const entity_key& self,
-                                      std::uint64_t version, bytes_view state) const {
-  auto call = fmt::format(R"({{"id":{},"op":"{}","version":{})", first_id_ + asked_.size(), op, version);
+                                      std::uint64_t version, bytes_view state, bool& wide) {
+  auto call = fmt::format(R"(,"op":"{}","version":{})", op, version);
   add_text(call, "tenant", self.tenant());
   add_text(call, "type", self.type());
   add_text(call, "entity", self.id());
-  if (const auto written = schema::append_json(call += R"(,"state":)", *of.state, state); !written)
-    return unreadable(self, written.error());
+  BV_TRY(add_message(call += R"(,"state":)", *of.state, state, self, wide));
   return call;
 }
 
 void batch::end_call(const std::string& call, asked what) {
-  calls_.append(asked_.empty() ? "" : ",").append(call) += '}';
+  const auto number = first_id_ + asked_.size();
+  const auto id = what.wide ? wide_integer_min + number * wide_id_step + 1 : number;
+  calls_.append(asked_.empty() ? "" : ",").append(R"({"id":)").append(std::to_string(id)).append(call) += '}';
   asked_.push_back(what);
 }
 
-result<void> batch::add(const handlers_contract& of, const runtime::remote_type::decision& question) {
+result<void> batch::add(const handlers_contract& of, const runtime::remote_type::decision& question, bool wide) {
   // A command that came as a message has not been held against the limits yet.
   BV_ASSIGN(const auto command, schema::to_json(*of.command, question.command));
   BV_ASSIGN(const auto tape, schema::json_tape::parse(command));
@@ -196,26 +236,26 @@ result<void> batch::add(const handlers_contract& of, const runtime::remote_type:
   schema::message_draft draft(*member.structure);
   draft.set_body(chosen);
   BV_TRY(draft.finish());
+  wide = wide || widest_integer(*of.command, tape.root()) != integer_width::narrow;
 
-  BV_ASSIGN(auto call, begin_call(of, "decide", question.self, question.version, question.state));
+  BV_ASSIGN(auto call, begin_call(of, "decide", question.self, question.version, question.state, wide));
   call.append(R"(,"command":)").append(command);
   // Every language holds 53 bits in a number.
   call += fmt::format(R"(,"context":{{"random":{},"byOperator":{})", question.random >> 11, question.by_operator);
   add_text(call, "now", to_rfc3339(question.now));
   add_text(call, "principal", question.principal);
   add_text(call, "commandId", question.command_id);
-  end_call(call += '}', {&of, &of.whole->commands()[member.ordinal]});
+  end_call(call += '}', {&of, &of.whole->commands()[member.ordinal], wide});
   return {};
 }
 
 result<void> batch::add(const handlers_contract& of, const runtime::remote_type::evolution& question,
-                        std::size_t event_count) {
-  BV_ASSIGN(auto call, begin_call(of, "evolve", question.self, question.version, question.state));
+                        std::size_t event_count, bool wide) {
+  BV_ASSIGN(auto call, begin_call(of, "evolve", question.self, question.version, question.state, wide));
   call += R"(,"events":[)";
   for (std::size_t i = 0; i < event_count; ++i)
-    if (const auto written = schema::append_json(call += i > 0 ? "," : "", *of.event, question.events[i]); !written)
-      return unreadable(question.self, written.error());
-  end_call(call += ']', {&of, nullptr});
+    BV_TRY(add_message(call += i > 0 ? "," : "", *of.event, question.events[i], question.self, wide));
+  end_call(call += ']', {&of, nullptr, wide});
   return {};
 }
 

@@ -17,33 +17,40 @@ inline constexpr std::size_t events_size_bytes_max = std::size_t{1} << 20;  ///<
 inline constexpr std::size_t events_per_command_max = 1000;
 inline constexpr std::size_t message_to_client_size_bytes_max = 1024;
 
+/// Error code: the answer has a wide integer but the call had none. The call must be repeated with `wide`.
+inline constexpr std::string_view needs_wide_id = "handler_needs_wide_id";
+
 /// One request to a handler and the reading of its answer: all of the protocol (docs/develop/remote-handlers.md) but the socket. Nothing
 /// that a handler says gets past it unless the contract allows it. Contracts must outlive it.
+///
+/// A call with an integer of 2^53 or more gets an id that a double cannot hold. A handler that rounds integers rounds
+/// that id too, and its answer is rejected. `wide` asks for such an id in any case.
 class batch {
  public:
   /// `first_id`: of its first call; the others count on. No two calls to a handler should have one id.
   explicit batch(std::uint64_t first_id) : first_id_(first_id) {}
 
   /// After an error the batch is as it was. Errors: the command breaks the contract, as compiled rules would say it.
-  result<void> add(const handlers_contract& of, const runtime::remote_type::decision& question);
+  result<void> add(const handlers_contract& of, const runtime::remote_type::decision& question, bool wide = false);
   /// With the first `event_count` of its events. Error `event_unreadable`.
   result<void> add(const handlers_contract& of, const runtime::remote_type::evolution& question,
-                   std::size_t event_count);
+                   std::size_t event_count, bool wide = false);
 
   [[nodiscard]] std::size_t size_bytes() const { return calls_.size(); }
   [[nodiscard]] std::string request() const;
 
-  /// One for each call, in their order. Errors: a refusal; `handler_failed`, `handler_answer_invalid`.
+  /// One for each call, in their order. Errors: a refusal; `handler_failed`, `handler_answer_invalid`; needs_wide_id.
   [[nodiscard]] std::vector<result<runtime::remote_outcome>> read(std::string_view answer) const;
 
   struct asked {
     const handlers_contract* of;
     const schema::command_type* command;  ///< null: to evolve
+    bool wide;
   };
 
  private:
-  result<std::string> begin_call(const handlers_contract& of, std::string_view op, const entity_key& self,
-                                 std::uint64_t version, bytes_view state) const;
+  static result<std::string> begin_call(const handlers_contract& of, std::string_view op, const entity_key& self,
+                                        std::uint64_t version, bytes_view state, bool& wide);
   void end_call(const std::string& call, asked what);
 
   const std::uint64_t first_id_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/runtime/entities/entity.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "tools/server/remote/batch.hpp"
 
@@ -39,6 +40,21 @@ std::pair<std::size_t, std::size_t> page_of(const evolution& question) {
 
 std::size_t size_of(const evolution& question) { return question.state.size() + page_of(question).second; }
 
+/// See runtime::is_call_backoff().
+error call_hangs(std::string why, std::chrono::milliseconds pause) {
+  static_assert(hanging_calls::pause_min.count() > runtime::passing_retry_after_ms);
+  return {
+      error_kind::unavailable, "handler_unavailable",
+      "the handler does not answer this call for this entity; nothing was stored; retry later with the same command id",
+      std::move(why), static_cast<int>(std::max(pause, hanging_calls::pause_min).count())};
+}
+
+std::string name_of_call(const handler_link::call& what) {
+  if (const auto* const history = std::get_if<evolution>(&what.question)) return "evolve of " + history->self.text();
+  const auto& question = std::get<decision>(what.question);
+  return runtime::describe_command(*what.of->whole, question.self, question.command);
+}
+
 }  // namespace
 
 handler_link::~handler_link() {
@@ -46,70 +62,86 @@ handler_link::~handler_link() {
     const std::lock_guard lock(guard_);
     stopping_ = true;
   }
-  changed_.notify_all();
-  for (auto& thread : threads_) thread.join();
-  for (const auto& one : waiting_) one.what.done(failure(handler_away("the node is stopping")));
+  for (auto* const each : {&batched_, &isolated_}) each->changed.notify_all();
+  for (auto* const each : {&batched_, &isolated_})
+    for (auto& thread : each->threads) thread.join();
+  for (const auto* const each : {&batched_, &isolated_})
+    for (const auto& left : each->waiting) left.what.done(failure(handler_away("the node is stopping")));
 }
 
 void handler_link::send(call what) {
   const auto size_bytes = std::visit([](const auto& question) { return size_of(question); }, what.question);
+  submit({std::move(what), size_bytes, clock::now()});
+}
+
+void handler_link::submit(waiting_call next) {
   const auto now = clock::now();
   std::unique_lock lock(guard_);
+  const auto* const suspect = hanging_.empty() ? nullptr : hanging_.find(name_of_call(next.what));
+  auto& into = suspect ? isolated_ : batched_;
   std::optional<error> refused;
-  if (away_ && !under_way_.empty() && now - *under_way_.begin() > doubt_after)
+  if (suspect && now < suspect->blocked_until)
+    refused = call_hangs({}, std::chrono::ceil<std::chrono::milliseconds>(suspect->blocked_until - now));
+  else if (away_ && !under_way_.empty() && now - *under_way_.begin() > doubt_after)
     refused = away_;
-  else if (waiting_.size() >= waiting_max || waiting_size_bytes_ >= waiting_size_bytes_max)
+  else if (into.waiting.size() >= waiting_max || waiting_size_bytes_ >= waiting_size_bytes_max)
     refused = handler_busy();
   if (refused) {
     lock.unlock();
-    return what.done(failure(*std::move(refused)));
+    return next.what.done(failure(*std::move(refused)));
   }
-  waiting_.push_back({std::move(what), size_bytes, now});
-  waiting_size_bytes_ += size_bytes;
-  while (!stopping_ && threads_.size() < how_.connections) threads_.emplace_back([this] { work(); });
+  waiting_size_bytes_ += next.size_bytes;
+  // Calls that only shared a batch with a hanging one go before those that are known to hang.
+  const bool first = suspect && suspect->pause.count() == 0;
+  into.waiting.insert(first ? into.waiting.begin() : into.waiting.end(), std::move(next));
+  while (!stopping_ && into.threads.size() < how_.connections) into.threads.emplace_back([this, &into] { work(into); });
   lock.unlock();
-  changed_.notify_one();
+  into.changed.notify_one();
 }
 
-void handler_link::work() {
+void handler_link::work(lane& from) {
   http_client::connection line(
       to_.server, {.within = how_.timeout, .body_size_bytes_max = answer_size_bytes_max, .authority = how_.authority});
   bool line_is_old = false;
   std::unique_lock lock(guard_);
   while (true) {
-    changed_.wait(lock, [this] { return stopping_ || !waiting_.empty(); });
+    from.changed.wait(lock, [&] { return stopping_ || !from.waiting.empty(); });
     if (stopping_) return;
     lock.unlock();
-    const bool sent = send_batch(line, line_is_old);
+    const bool sent = send_batch(from, line, line_is_old);
     lock.lock();
     if (sent) line_is_old = !away_;
   }
 }
 
-std::optional<handler_link::waiting_call> handler_link::take() {
-  const std::lock_guard lock(guard_);
-  if (waiting_.empty()) return std::nullopt;
-  auto first = std::move(waiting_.front());
-  waiting_.pop_front();
-  waiting_size_bytes_ -= first.size_bytes;
-  return first;
+std::optional<handler_link::waiting_call> handler_link::take(lane& from) {
+  while (true) {
+    std::unique_lock lock(guard_);
+    if (from.waiting.empty()) return std::nullopt;
+    auto first = std::move(from.waiting.front());
+    from.waiting.pop_front();
+    waiting_size_bytes_ -= first.size_bytes;
+    if (clock::now() - first.since <= how_.timeout * (first.since < hung_at_ ? held_up_timeouts_max : 1)) return first;
+    lock.unlock();
+    first.what.done(failure(handler_busy()));
+  }
 }
 
-bool handler_link::send_batch(http_client::connection& line, bool line_is_old) {
+bool handler_link::send_batch(lane& from, http_client::connection& line, bool line_is_old) {
   batch calls([this] {
     const std::lock_guard lock(guard_);
     return std::exchange(next_id_, next_id_ + calls_per_batch_max);
   }());
   std::vector<waiting_call> sent;
-  while (sent.size() < calls_per_batch_max && calls.size_bytes() < batch_size_bytes_max) {
-    auto next = take();
+  const auto count_max = &from == &isolated_ ? 1 : calls_per_batch_max;
+  while (sent.size() < count_max && calls.size_bytes() < batch_size_bytes_max) {
+    auto next = take(from);
     if (!next) break;
     auto& what = next->what;
     const auto* const history = std::get_if<evolution>(&what.question);
     if (history) next->events_sent = page_of(*history).first;
-    const auto added = clock::now() - next->since > how_.timeout ? result<void>(failure(handler_busy()))
-                       : history                                 ? calls.add(*what.of, *history, next->events_sent)
-                                 : calls.add(*what.of, std::get<decision>(what.question));
+    const auto added = history ? calls.add(*what.of, *history, next->events_sent, next->wide)
+                               : calls.add(*what.of, std::get<decision>(what.question), next->wide);
     if (added)
       sent.push_back(*std::move(next));
     else
@@ -119,23 +151,63 @@ bool handler_link::send_batch(http_client::connection& line, bool line_is_old) {
 
   std::unique_lock lock(guard_);
   const auto began = under_way_.insert(clock::now());
+  const bool was_away = away_.has_value();
   lock.unlock();
   const auto answer = exchange(line, line_is_old, calls.request());
   lock.lock();
   under_way_.erase(began);
-  away_ = answer ? std::nullopt : std::optional(answer.error());
   if (!answer) {
-    // Those who have waited behind it would only wait as long again.
-    for (auto& one : std::exchange(waiting_, {})) sent.push_back(std::move(one));
-    waiting_size_bytes_ = 0;
     lock.unlock();
-    for (const auto& one : sent) one.what.done(failure(answer.error()));
+    on_no_answer(std::move(sent), answer.error(), was_away);
     return true;
   }
+  away_.reset();
+  if (!hanging_.empty())
+    for (const auto& answered : sent) hanging_.on_answered(name_of_call(answered.what));
   lock.unlock();
   auto outcomes = calls.read(*answer);
   for (std::size_t i = 0; i < sent.size(); ++i) go_on(std::move(sent[i]), std::move(outcomes[i]));
   return true;
+}
+
+bool handler_link::answers_probe() {
+  if (const std::lock_guard lock(guard_); stopping_) return false;
+  http_client::connection line(to_.server, {.within = std::min(how_.timeout, probe_timeout_max),
+                                            .body_size_bytes_max = answer_size_bytes_max,
+                                            .authority = how_.authority});
+  return exchange(line, false, batch(0).request()).has_value();
+}
+
+void handler_link::on_no_answer(std::vector<waiting_call> sent, const error& why, bool was_away) {
+  const bool timed_out = why.kind == error_kind::timeout;
+  const bool handler_up = timed_out && answers_probe();
+  const bool alone = sent.size() == 1;
+  const auto first = name_of_call(sent.front().what);
+  auto cause = why.message;
+  std::chrono::milliseconds pause{};
+
+  std::unique_lock lock(guard_);
+  // A handler with one thread answers no probe while it hangs, so the request that silenced it is suspected too.
+  if (handler_up || (timed_out && !was_away)) {
+    for (const auto& unanswered : sent) hanging_.suspect(name_of_call(unanswered.what));
+    if (alone) pause = hanging_.on_timeout(first, clock::now());
+    cause += "; the request held " + first + (alone ? "" : " and " + std::to_string(sent.size() - 1) + " more calls");
+  }
+  if (handler_up) {
+    away_.reset();
+    hung_at_ = clock::now();
+    lock.unlock();
+    if (alone) return sent.front().what.done(failure(call_hangs(cause, pause)));
+    for (auto& unanswered : sent) submit(std::move(unanswered));
+    return;
+  }
+  away_ = handler_away(cause);
+  // The calls that waited behind this request would only wait as long again.
+  for (auto* const each : {&batched_, &isolated_})
+    for (auto& behind : std::exchange(each->waiting, {})) sent.push_back(std::move(behind));
+  waiting_size_bytes_ = 0;
+  lock.unlock();
+  for (const auto& unanswered : sent) unanswered.what.done(failure(handler_away(cause)));
 }
 
 result<std::string> handler_link::exchange(http_client::connection& line, bool line_is_old, std::string request) {
@@ -143,12 +215,18 @@ result<std::string> handler_link::exchange(http_client::connection& line, bool l
   auto answer = line.ask(post);
   // Servers close connections that have rested. A handler keeps nothing, so it may be asked twice.
   if (!answer && answer.error().code == "no_answer" && line_is_old) answer = line.ask(post);
-  if (!answer) return failure(handler_away(answer.error().message));
-  if (answer->status != 200) return failure(handler_away("it answers with status " + std::to_string(answer->status)));
+  if (!answer) return failure(answer.error());
+  if (answer->status != 200)
+    return failure(error_kind::unavailable, "no_answer", "it answers with status " + std::to_string(answer->status));
   return std::move(answer->body);
 }
 
 void handler_link::go_on(waiting_call one, result<runtime::remote_outcome> said) {
+  if (!said && said.error().code == needs_wide_id && !one.wide) {
+    one.wide = true;
+    one.since = clock::now();
+    return submit(std::move(one));
+  }
   auto* const history = std::get_if<evolution>(&one.what.question);
   if (!said || !history || one.events_sent == history->events.size()) return one.what.done(std::move(said));
   auto& events = history->events;

@@ -15,6 +15,7 @@
 #include "actors/runtime/entities/remote_type.hpp"
 #include "protocols/http_client/connection.hpp"
 #include "tools/server/remote/handlers_contract.hpp"
+#include "tools/server/remote/hanging_calls.hpp"
 
 namespace bv::remote {
 
@@ -26,6 +27,9 @@ struct link_options {
 
 /// The way to one handler. Each connection has a thread, which takes all calls that have come meanwhile as one batch,
 /// and does all that takes time: JSON, waiting, checking. Threads: any.
+///
+/// After a timeout an empty request tells whether the handler is down or hangs on one of the calls. Those calls are
+/// then sent one by one on separate connections, so that the one that hangs is found and delays no batch again.
 class handler_link {
  public:
   static constexpr std::size_t calls_per_batch_max = 128;
@@ -36,6 +40,9 @@ class handler_link {
   static constexpr std::size_t waiting_max = 16'384, waiting_size_bytes_max = std::size_t{64} << 20;
   /// A handler that was away and takes this long over the next request still is: nobody else waits for it.
   static constexpr std::chrono::milliseconds doubt_after{100};
+  static constexpr std::chrono::milliseconds probe_timeout_max{500};
+  /// A call that was held up by a hanging one may wait for this many timeouts instead of one.
+  static constexpr int held_up_timeouts_max = 3;
 
   struct call {
     std::shared_ptr<const handlers_contract> of;
@@ -58,27 +65,38 @@ class handler_link {
     std::size_t size_bytes = 0;
     clock::time_point since;
     std::size_t events_sent = 0;  ///< of an evolution, in the present batch
+    bool wide = false;            ///< see batch
   };
 
-  void work();
-  /// Nothing if none waits.
-  std::optional<waiting_call> take();
+  /// A queue and the connections that serve it.
+  struct lane {
+    std::condition_variable changed;
+    std::deque<waiting_call> waiting;
+    std::vector<std::thread> threads;  ///< from the first call on
+  };
+
+  void submit(waiting_call next);
+  void work(lane& from);
+  /// Nothing if none waits. Fails the calls that have waited too long.
+  std::optional<waiting_call> take(lane& from);
   /// False: there was nothing to send.
-  bool send_batch(http_client::connection& line, bool line_is_old);
+  bool send_batch(lane& from, http_client::connection& line, bool line_is_old);
+  void on_no_answer(std::vector<waiting_call> sent, const error& why, bool was_away);
+  bool answers_probe();
   result<std::string> exchange(http_client::connection& line, bool line_is_old, std::string request);
   void go_on(waiting_call one, result<runtime::remote_outcome> said);
 
   const http_client::url to_;
   const link_options how_;
   std::mutex guard_;
-  std::condition_variable changed_;
-  std::deque<waiting_call> waiting_;
+  lane batched_, isolated_;
+  hanging_calls hanging_;
+  clock::time_point hung_at_;  ///< when a request last timed out while the handler was up
   std::size_t waiting_size_bytes_ = 0;
   std::multiset<clock::time_point> under_way_;  ///< since when
   std::optional<error> away_;                   ///< why the last request failed, if it did
   std::uint64_t next_id_ = 1;
   bool stopping_ = false;
-  std::vector<std::thread> threads_;  ///< from the first call on
 };
 
 }  // namespace bv::remote

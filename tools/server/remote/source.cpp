@@ -1,6 +1,7 @@
 #include "tools/server/remote/source.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <map>
 #include <utility>
 
@@ -16,6 +17,7 @@ constexpr std::string_view socket_scheme = "unix:";
 /// A line of `aggregates`.
 struct named_aggregate {
   std::string contract, handler;
+  std::uint64_t revision = 0;
   friend bool operator==(const named_aggregate&, const named_aggregate&) = default;
 };
 
@@ -36,14 +38,30 @@ result<http_client::url> url_of(const std::string& handler) {
                          " is no address of a handler: http://127.0.0.1:PORT, https://HOST:PORT/PATH or unix:PATH");
 }
 
+/// Removes a trailing " revision=N" from `line` and returns N, or 0 if there is none.
+result<std::uint64_t> take_revision(std::string& line) {
+  constexpr std::string_view option = " revision=";
+  std::uint64_t revision = 0;
+  const auto start = line.rfind(option);
+  if (start == line.npos) return revision;
+  const char* const end = line.data() + line.size();
+  const auto parsed = std::from_chars(line.data() + start + option.size(), end, revision);
+  if (parsed.ec != std::errc{} || parsed.ptr != end)
+    return config::refused(config::quoted(line) +
+                           ": the revision must be a whole number at the end, such as revision=2");
+  line.resize(line.find_last_not_of(' ', start) + 1);
+  return revision;
+}
+
 result<std::vector<named_aggregate>> parse_aggregates(const std::vector<std::string>& texts) {
   std::vector<named_aggregate> all;
-  for (const auto& text : texts) {
+  for (auto text : texts) {
+    BV_ASSIGN(const auto revision, take_revision(text));
     const auto space = text.rfind(' ');
     if (space == text.npos)
       return config::refused(config::quoted(text) +
                              " must name a contract and its handler, as \"show.capnp http://127.0.0.1:7100\"");
-    all.push_back({text.substr(0, text.find_last_not_of(' ', space) + 1), text.substr(space + 1)});
+    all.push_back({text.substr(0, text.find_last_not_of(' ', space) + 1), text.substr(space + 1), revision});
     BV_TRY(config::check_path(all.back().contract));
     BV_TRY(url_of(all.back().handler));
   }
@@ -52,12 +70,15 @@ result<std::vector<named_aggregate>> parse_aggregates(const std::vector<std::str
 
 class linked_type final : public runtime::remote_type {
  public:
-  linked_type(std::string handler, std::shared_ptr<const handlers_contract> of, std::shared_ptr<handler_link> link)
-      : remote_type(std::move(handler), of->initial_state, std::ranges::count(of->sent_by_timer, true) > 0),
+  linked_type(const named_aggregate& named, std::shared_ptr<const handlers_contract> of,
+              std::shared_ptr<handler_link> link)
+      : remote_type(named.handler, of->initial_state, std::ranges::count(of->sent_by_timer, true) > 0),
         of_(std::move(of)),
-        link_(std::move(link)) {}
+        link_(std::move(link)),
+        revision_(named.revision) {}
 
   const schema::aggregate_contract& contract() const override { return *of_->whole; }
+  std::uint64_t revision() const override { return revision_; }
   void ask(decision question, outcome_handler done) const override {
     link_->send({of_, std::move(question), std::move(done)});
   }
@@ -68,6 +89,7 @@ class linked_type final : public runtime::remote_type {
  private:
   const std::shared_ptr<const handlers_contract> of_;
   const std::shared_ptr<handler_link> link_;
+  const std::uint64_t revision_;
 };
 
 /// No handler is asked anything: a node starts without them.
@@ -83,8 +105,7 @@ result<std::vector<domain>> load_remote(const remote_settings& chosen) {
     if (!link)
       link = std::make_shared<handler_link>(std::move(url),
                                             link_options{chosen.timeout, chosen.connections, chosen.authority});
-    types.push_back(
-        std::make_shared<linked_type>(one.handler, std::make_shared<handlers_contract>(std::move(contract)), link));
+    types.push_back(std::make_shared<linked_type>(one, std::make_shared<handlers_contract>(std::move(contract)), link));
   }
   return all;
 }

@@ -2,6 +2,9 @@
 import { createServer, type Server } from "node:http";
 import { text } from "node:stream/consumers";
 
+/** An Int64 or UInt64 field: a number below 2^53 and a bigint from there on. Compute with `BigInt(value)`. */
+export type Int64 = number | bigint;
+
 export interface Context {
   tenant: string;
   entity: string;
@@ -34,10 +37,33 @@ export interface Rules<State, Command, Event> {
 
 type AnyRules = Rules<unknown, unknown, unknown>;
 
-type Call = { id: number; tenant: string; type: string; entity: string; version: number; state: unknown } & (
+type Call = { id: Int64; tenant: string; type: string; entity: string; version: number; state: unknown } & (
   | { op: "decide"; command: unknown; context: Omit<Context, "tenant" | "entity" | "version"> }
   | { op: "evolve"; events: unknown[] }
 );
+
+const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+
+/** Like JSON.parse, but an integer that a number would round becomes a bigint. */
+function parseExact(json: string): unknown {
+  // Every decision has a 16-digit `random`, which is below 2^53.
+  if (!/\d{17}|(?<!"random":)9\d{15}/.test(json)) return JSON.parse(json);
+  const marked = json.replace(stringOrNumber, (token) =>
+    /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `{"$exact":"${token}"}` : token,
+  );
+  return JSON.parse(marked, (_key, value) => (value?.$exact ? BigInt(value.$exact) : value));
+}
+
+/**
+ * Like JSON.stringify, but with bigints. A number of 2^53 or more may already be rounded. It is written with an
+ * exponent, which the node accepts for a Float64 field and rejects for an integer field.
+ */
+function stringifyExact(body: unknown): string {
+  return JSON.stringify(body, (_key, value) => {
+    if (typeof value === "bigint") return { $exact: String(value) };
+    return Number.isInteger(value) && !Number.isSafeInteger(value) ? { $exact: value.toExponential() } : value;
+  }).replace(/\{"\$exact":"([^"]+)"\}/g, "$1");
+}
 
 function after(rules: AnyRules, before: unknown, events: unknown[]): object {
   const state = events.reduce((now, event) => rules.evolve(now, event), before);
@@ -62,10 +88,10 @@ function answer(types: Record<string, AnyRules>, call: Call): object {
 export function serve(types: Record<string, AnyRules>, port: number): Server {
   return createServer(async (request, response) => {
     try {
-      const { protocol, calls } = JSON.parse(await text(request)) as { protocol: number; calls: Call[] };
+      const { protocol, calls } = parseExact(await text(request)) as { protocol: number; calls: Call[] };
       if (protocol !== 1) throw new Error(`protocol ${protocol} is not known`);
       response.setHeader("Content-Type", "application/json");
-      response.end(JSON.stringify({ answers: calls.map((call) => answer(types, call)) }));
+      response.end(stringifyExact({ answers: calls.map((call) => answer(types, call)) }));
     } catch (fault) {
       response.writeHead(400).end(String(fault));
     }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "tools/server/node/config/settings.hpp"
+#include "tools/server/node/data_folder/contract_rollback.hpp"
 #include "tools/server/node/open_files.hpp"
 #include "tools/server/node/running_node_parts.hpp"
 
@@ -42,6 +43,11 @@ result<void> running_node::stop() {
   parts_->measured.reset();
   parts_->node->stop_and_wait();
   parts_->between_goes.reset();  // its thread may be in the middle of asking
+  if (const auto settled =
+          settle_contracts(parts_->config.node.data_dir, *parts_->store.log, parts_->config.cluster.shards);
+      !settled)
+    parts_->log.write(log_level::warning, "node", "cannot restore the previous contracts; the next start tries again",
+                      {{"reason", describe(settled.error())}});
   const auto closed = parts_->store.close();
   parts_->run.reset();
   return closed;

@@ -3,6 +3,7 @@
 
 #include "sagas/processor/mock.hpp"
 #include "tools/server/node/config/settings.hpp"
+#include "tools/server/node/data_folder/contract_rollback.hpp"
 #include "tools/server/node/data_folder/exposure.hpp"
 #include "tools/server/node/data_folder/sample_data.hpp"
 #include "tools/server/node/operations/backup_operation.hpp"
@@ -36,7 +37,7 @@ std::vector<runtime::command_request> sample_data_of(const std::vector<domain>& 
   return commands;
 }
 
-result<storage::store_options> store_options_of(const node_config& config, commit_meter& commits, logger& log) {
+result<storage::store_options> store_options_of(const node_config& config, logger& log) {
   storage::store_options options;
   options.folder = config.node.data_dir;
   options.shards = config.cluster.shards;
@@ -44,10 +45,16 @@ result<storage::store_options> store_options_of(const node_config& config, commi
   BV_ASSIGN(options.cipher, storage::file_cipher::read_keys(config.storage.encryption_key_file));
   options.opens_corrupt = config.cluster.wanted();
   options.catches_up = !config.cluster.wanted();
-  options.on_commit = [&commits](const storage::commit_stats& seen) { commits.observe(seen); };
-  options.on_background = [&commits](const storage::background_work& done) { commits.observe(done); };
   options.on_note = [&log](const std::string& line) { log.write(log_level::warning, "storage", line); };
   return options;
+}
+
+/// Before the domains are loaded, because Lua files are checked against the stored contracts.
+result<void> settle_contracts_after_crash(storage::store_options options) {
+  if (!has_unsettled_contracts(options.folder)) return {};
+  options.catches_up = false;
+  BV_ASSIGN(const auto store, storage::open_rocks_store(options));
+  return settle_contracts(options.folder, *store.log, options.shards);
 }
 
 }  // namespace
@@ -150,15 +157,18 @@ running_node::running_node(std::unique_ptr<parts> made) : parts_(std::move(made)
 
 result<std::unique_ptr<running_node>> running_node::start(const node_config& config, const program& of, logger& log,
                                                           const std::function<bool()>& cancelled) {
+  BV_ASSIGN(auto on_disk, store_options_of(config, log));
+  const auto before = look_at_folder(config.node.data_dir);
+  BV_TRY(settle_contracts_after_crash(on_disk));
   BV_ASSIGN(auto whole, with_loaded_domains(of, config, notes_to(log, "domains")));
   auto made = std::make_unique<parts>(config, std::move(whole), log);
-  BV_ASSIGN(const auto on_disk, store_options_of(config, made->commits, log));
-  const auto before = look_at_folder(config.node.data_dir);
+  on_disk.on_commit = [&commits = made->commits](const storage::commit_stats& seen) { commits.observe(seen); };
+  on_disk.on_background = [&commits = made->commits](const storage::background_work& done) { commits.observe(done); };
   BV_ASSIGN(made->store, storage::open_rocks_store(on_disk));
   made->run.emplace(config.node.data_dir, before, log);
   note_exposure(config, of, log);
   const auto history = history_of(made->store, config.cluster.shards, made->contracts());
-  BV_TRY(keep_contracts(config.node.data_dir, made->contracts(), history.has_log));
+  BV_TRY(adopt_contracts(made->contracts(), history.has_log, on_disk, made->store));
   made->protocols.emplace(made->whole.protocols, made->surroundings(), log);
   if (config.cluster.wanted()) BV_TRY(made->find_seat(history, cancelled));
   BV_TRY(made->make_node());

@@ -65,8 +65,8 @@ result<void> refuse_if_misread(const schema::told::meanings& before, const schem
 
 }  // namespace
 
-std::string contracts_text(const std::string& folder) {
-  std::ifstream file(path_in(folder), std::ios::binary);
+std::string contracts_text(const std::string& folder, const char* name) {
+  std::ifstream file(std::filesystem::path(folder) / name, std::ios::binary);
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
@@ -77,7 +77,11 @@ std::vector<const schema::aggregate_contract*> own_contracts(const std::vector<d
 }
 
 result<std::optional<schema::told::meanings>> stored_meanings(const std::string& folder) {
-  BV_ASSIGN(const auto before, unpacked(contracts_text(folder), path_in(folder)));
+  return meanings_in_text(contracts_text(folder), path_in(folder));
+}
+
+result<std::optional<schema::told::meanings>> meanings_in_text(const std::string& text, const std::string& path) {
+  BV_ASSIGN(const auto before, unpacked(text, path));
   if (!before) return std::nullopt;
   return schema::meanings_of(before->aggregates());
 }

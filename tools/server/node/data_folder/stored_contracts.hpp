@@ -14,7 +14,7 @@ namespace bv::tools {
 inline constexpr const char* contracts_file = "contracts";
 
 /// That file as it is; empty if there is none.
-std::string contracts_text(const std::string& folder);
+std::string contracts_text(const std::string& folder, const char* name = contracts_file);
 
 /// Contracts of all that a program can host. They live as long as its domains.
 std::vector<const schema::aggregate_contract*> own_contracts(const std::vector<domain>& hosted);
@@ -22,6 +22,8 @@ std::vector<const schema::aggregate_contract*> own_contracts(const std::vector<d
 /// What a data folder's events and states, or a backup's, said to who stored them. Nothing if the folder does
 /// not tell: it is new, or no version since the first release has opened it. Error `contracts_corrupt`.
 result<std::optional<schema::told::meanings>> stored_meanings(const std::string& folder);
+/// The same for the content of such a file. Errors name `path`.
+result<std::optional<schema::told::meanings>> meanings_in_text(const std::string& text, const std::string& path);
 
 /// Error `contract_changed` if events or snapshots in the folder would mean something else under the
 /// contracts `now`; it names them. `contracts_corrupt`.

@@ -33,6 +33,8 @@ using runtime::wake_up_at;
 
 /// `for_now(rejected(…))` marks a rejection as temporary: a retry with the same command ID is evaluated again.
 using runtime::for_now;
+/// The same as `for_now`.
+using runtime::retryable;
 
 /// Builds an aggregate from the handlers. Call it after their definitions, in the same file.
 template <class Contract>

@@ -7,6 +7,7 @@
 
 #include "actors/runtime/entities/remembered.hpp"
 #include "actors/runtime/refusal.hpp"
+#include "actors/runtime/shards/rule_revisions.hpp"
 #include "storage/batch.hpp"
 
 namespace bv::sim {
@@ -41,6 +42,7 @@ result<std::vector<observed_record>> batch_records(std::span<const schema::aggre
       continue;
     }
     BV_ASSIGN(auto entity, entity_key::parse(record.entity));
+    if (entity == runtime::rule_revisions::key()) continue;
     const auto* const contract = find_contract(contracts, entity.type());
     if (!contract)
       return failure(error_kind::internal, "journal_corrupt", "a record of an unknown type", entity.text());

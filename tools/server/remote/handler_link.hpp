@@ -42,7 +42,7 @@ class handler_link {
   static constexpr std::chrono::milliseconds doubt_after{100};
   static constexpr std::chrono::milliseconds probe_timeout_max{500};
   /// A call that was held up by a hanging one may wait for this many timeouts instead of one.
-  static constexpr int held_up_timeouts_max = 3;
+  static constexpr int held_up_timeouts_max = 4;
 
   struct call {
     std::shared_ptr<const handlers_contract> of;

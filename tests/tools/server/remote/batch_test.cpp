@@ -135,7 +135,7 @@ TEST_CASE("batch: a lie about one call is named by its place, and costs that cal
       {R"("state":{},"events":[)" + many(sold_of(1), events_per_command_max + 1) + "]", "events: a command has at"},
       {R"("state":{},"events":[)" + many(sold_of(events_size_bytes_max / 2), 2) + "]", "events: those of a command"},
       {waking("\"soon\"", R"({"expire":{}})"), "wakeUp.at: "},
-      {waking("\"1970-01-01T00:00:00.000000001Z\"", R"({"expire":{}})"), "wakeUp.at: "},
+      {waking("\"9999-13-01T00:00:00Z\"", R"({"expire":{}})"), "wakeUp.at: "},
       {waking("\"2030-01-01T00:00:00Z\"", R"({"open":{"tickets":1}})"), "wakeUp.command: open has no $Bv.timer"},
       {R"("rejected":{"code":"leadership_lost"})", "rejected.code: "},
       {R"("rejected":{"code":"show_exists"})", "rejected.code: "},

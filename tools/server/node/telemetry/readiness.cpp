@@ -12,10 +12,9 @@ std::uint64_t committed_events(const runtime::event_log& log) {
   return sum;
 }
 
-result<void> check_hangs(runtime::hang_detector& detector) {
+result<void> check_hangs(runtime::hang_detector& detector, runtime::hang_detector::instant now) {
   std::string calls;
-  for (const auto& name : detector.sample(std::chrono::steady_clock::now()))
-    calls.append(calls.empty() ? "" : "; ").append(name);
+  for (const auto& name : detector.sample(now)) calls.append(calls.empty() ? "" : "; ").append(name);
   if (calls.empty()) return {};
   return failure(error_kind::unavailable, "handler_stuck",
                  "application code has not returned for " + std::to_string(runtime::hang_detector::threshold.count()) +
@@ -42,12 +41,12 @@ void readiness::recovery_failed(error why) {
   failed_ = std::move(why);
 }
 
-result<void> readiness::check() {
+result<void> readiness::check(runtime::hang_detector::instant now) {
   if (stopping_) return failure(error_kind::unavailable, "stopping", "the node is stopping");
   {
     const std::lock_guard lock(mutex_);
     if (failed_) return failure(*failed_);
-    BV_TRY(check_hangs(hangs_));
+    BV_TRY(check_hangs(hangs_, now));
   }
   BV_TRY(health_());
   if (caught_up_) return {};

@@ -35,7 +35,7 @@ class readiness {
   /// It is about to stop, and still serves.
   void on_stopping() { stopping_ = true; }
   /// Nothing, or the one reason why not.
-  result<void> check();
+  result<void> check(runtime::hang_detector::instant now = std::chrono::steady_clock::now());
 
  private:
   bool caught_up(const runtime::projection_view& view) const;

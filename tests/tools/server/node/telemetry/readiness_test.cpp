@@ -60,6 +60,21 @@ TEST_CASE("readiness: not before the shards serve") {
   CHECK(node.ready->check());
 }
 
+TEST_CASE("readiness: not while application code hangs") {
+  world node(0);
+  runtime::hang_detector::instant now;
+  const auto name = [] { return "command dock of default/dock/d1"; };
+  {
+    const runtime::user_code_scope hanging(name);
+    for (int second = 0; second < 5; ++second) CHECK(node.ready->check(now += std::chrono::seconds{1}));
+    const auto stuck = node.ready->check(now += std::chrono::seconds{1});
+    REQUIRE_FALSE(stuck);
+    CHECK(stuck.error().code == "handler_stuck");
+    CHECK(stuck.error().message.ends_with(name()));
+  }
+  CHECK(node.ready->check(now));
+}
+
 TEST_CASE("readiness: not before the read models have seen what was committed before the start") {
   world node(100);
   node.view->told.events_behind = 100;

@@ -9,6 +9,7 @@ import { Shown } from "../contracts/shown";
 import { usePolled } from "../pace";
 import { type Overview, overviewRequest } from "./cluster";
 import { type Metrics, readMetrics } from "./metrics";
+import { StoppedReadModels } from "./stopped_read_models";
 
 interface Seen {
   metrics: Metrics;
@@ -24,14 +25,14 @@ async function read(signal: AbortSignal): Promise<Outcome<Seen>> {
 }
 
 function State({ name, metrics, events }: Seen & { name: string }): JSX.Element {
-  if (metrics.of("bv_projection_failed", name)) return <div class="row"><Badge tone="bad">stopped</Badge>It can't get past an event. The node's log has the reason.</div>;
-  if (!metrics.of("bv_projection_rebuilding", name)) return metrics.of("bv_projection_lag_events", name) ? <Badge tone="info">catching up</Badge> : <Badge tone="good">level</Badge>;
+  if (metrics.of("bv_projection_failed", name)) return <Badge tone="bad">stopped</Badge>;
+  if (!metrics.of("bv_projection_rebuilding", name)) return metrics.of("bv_projection_lag_events", name) ? <Badge tone="info">catching up</Badge> : <Badge tone="good">up to date</Badge>;
   const passed = metrics.of("bv_projection_rebuilt_events", name);
   return (
     <div class="row">
       <Badge tone="warn">rebuilding</Badge>
       {events !== undefined && <progress aria-label={`Rebuild of ${name}`} value={passed} max={events} />}
-      {count(passed)}{events !== undefined && ` of ${count(events)}`} events. If it has a table from before, that serves meanwhile.
+      {count(passed)}{events !== undefined && ` of ${count(events)}`} events. The previous table, if there is one, serves queries meanwhile.
     </div>
   );
 }
@@ -40,6 +41,7 @@ function Tables(seen: Seen): JSX.Element {
   const { metrics } = seen, urgency = (name: string) => 2 * metrics.of("bv_projection_failed", name) + metrics.of("bv_projection_rebuilding", name);
   return (
     <>
+      {metrics.of("bv_projection_failed") > 0 && <StoppedReadModels />}
       <div class="list" style={{ "--caption-3": '"Behind "' }}>
         <Table label="Read models and their lag">
           <thead><tr><th>Read model</th><th>State</th><th class="number">Events behind</th></tr></thead>
@@ -51,10 +53,10 @@ function Tables(seen: Seen): JSX.Element {
         </Table>
       </div>
       <section class="stack">
-        <h2>Other followers of the log</h2>
-        <div class="list" style={{ "--caption-2": '"Again "', "--caption-3": '"Behind "' }}>
+        <h2>Other log consumers</h2>
+        <div class="list" style={{ "--caption-2": '"Retries "', "--caption-3": '"Behind "' }}>
           <Table label="Subscriptions">
-            <thead><tr><th>Subscription</th><th class="number">Handled again</th><th class="number">Events behind</th></tr></thead>
+            <thead><tr><th>Subscription</th><th class="number">Retries</th><th class="number">Events behind</th></tr></thead>
             <tbody>
               {metrics.each("bv_subscription_lag_events").map(([name, lag]) => (
                 <tr key={name}><th scope="row">{name}</th><td class="number">{count(metrics.of("bv_subscription_retries_total", name))}</td><td class="number">{count(lag)}</td></tr>
@@ -69,7 +71,7 @@ function Tables(seen: Seen): JSX.Element {
 }
 
 export const ReadModelsPage = (): JSX.Element => (
-  <Page title="Read models" about="This node's own copies. One is rebuilt from the first event when its rules have changed.">
+  <Page title="Read models" about="This node's read models. A read model is rebuilt from the first event when its handlers change.">
     <Loaded from={usePolled(read)}>{(seen) => <Tables {...seen} />}</Loaded>
   </Page>
 );

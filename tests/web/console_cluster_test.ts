@@ -20,21 +20,21 @@ test("three nodes bear the loss of one, and then the page says that they bear no
     const same = async (name: string) => String(await roles(name)) === String(shards.map((one) => (one.leader === name ? "leads" : "votes")));
     return shards.every((one) => one.leader) && (await Promise.all(["a", "b", "c"].map(same))).every(Boolean);
   });
-  for (const name of ["a", "b", "c"]) await card(name).getByText("All would go on").waitFor();
+  for (const name of ["a", "b", "c"]) await card(name).getByText("Service would continue").waitFor();
   await card("b").getByText("Drain it").click();
   await card("b").getByText("bv admin drain b").waitFor();
   await judge(page, "console-cluster");
 
   await c!.restart("SIGKILL", async () => {
-    await card("c").getByText("not reached").waitFor();
+    await card("c").getByText("unreachable").waitFor();
     await card("b").getByText("6 of 6 shards would have no majority").waitFor();
-    assert.equal(await card("c").getByText("If it died now").count(), 0);
+    assert.equal(await card("c").getByText("If it failed now").count(), 0);
     await eventually("others lead", async () => !(await roles("c")).includes("leads"));
     await judge(page, "console-cluster-short");
-    await goTo(page, "Now");
+    await goTo(page, "Overview");
     await page.getByText("Node c can't be reached.").waitFor();
   });
   await goTo(page, "Cluster");
-  await card("b").getByText("All would go on").waitFor();
+  await card("b").getByText("Service would continue").waitFor();
   await page.context().close();
 });

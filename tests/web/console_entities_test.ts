@@ -39,12 +39,12 @@ test("a domain from outside has docs, forms, history and a past", async () => {
   await card(page, "cinema").getByText("its seats are free, held for a while, or sold").waitFor();
   await judge(page, "entities-types");
   await page.getByRole("link", { name: "screening" }).click();
-  await page.getByText("There is none yet.").waitFor();
+  await page.getByText("No entities yet.").waitFor();
   await card(page, "Commands").getByText("hold", { exact: true }).click();
   await page.getByText("integer, 1 to 900").waitFor();
   await judge(page, "entities-type-empty");
 
-  await type(page, "Id, or how it begins", "late#1");
+  await type(page, "ID or ID prefix", "late#1");
   await page.keyboard.press("Enter");
   await page.getByText("It does not exist yet.").waitFor();
   assert.deepEqual(await page.getByLabel("Name").locator("option").allTextContents(), ["book", "hold", "release", "schedule"]);
@@ -71,7 +71,7 @@ test("a domain from outside has docs, forms, history and a past", async () => {
   await press(page, "Send");
   await card(page, "State").getByText("<b>Metropolis</b>").waitFor();
   await press(page, "Try");
-  await page.getByText("It would be refused: screening_exists").waitFor();
+  await page.getByText("It would be rejected: screening_exists").waitFor();
 
   await api(node, "ada", "POST", "/api/actors/screening/late%231/hold", { bookingId: "b1", seats: ["A2"], seconds: 900 });
   await card(page, "History").getByText("by ada").waitFor();
@@ -124,7 +124,7 @@ test("lists and histories come in pages, and a trace shows all entities of a che
   await page.getByRole("link", { name: "shopper34" }).waitFor();
   await press(page, "Next page");
   await page.getByRole("link", { name: "shopper35" }).waitFor();
-  await type(page, "Id, or how it begins", "shopper1");
+  await type(page, "ID or ID prefix", "shopper1");
   await page.getByRole("link", { name: "shopper10" }).waitFor();
   assert.equal(await page.locator("tbody tr").count(), 10);
   await judge(page, "entities-list");
@@ -143,8 +143,8 @@ test("lists and histories come in pages, and a trace shows all entities of a che
   await card(page, "History").getByText("by the platform").first().waitFor();
   await judge(page, "entities-sent");
   await page.getByRole("link", { name: "Follow its trace" }).click();
-  await page.getByRole("heading", { name: "Time line" }).waitFor();
-  const lanes = await card(page, "Time line").getByRole("link").allTextContents();
+  await page.getByRole("heading", { name: "Timeline" }).waitFor();
+  const lanes = await card(page, "Timeline").getByRole("link").allTextContents();
   assert.deepEqual(lanes.slice(0, 2), ["cart/shopper39", "saga/checkout-first"]);
   assert.ok(lanes.includes("order/first") && lanes.includes("inventory/MUG-1"), lanes.join());
   await judge(page, "entities-trace");

@@ -57,7 +57,7 @@ test("a saga that hangs is cancelled from its page", async () => {
   await press(page, "Cancel 1 saga");
   await page.getByText("1 of 1 accepted.").waitFor();
   await page.keyboard.press("Escape");
-  await page.getByText("somebody has cancelled it").waitFor();
+  await page.getByText("it was cancelled").waitFor();
   await comesTo("checkout-first:1", "cancelled");
 });
 
@@ -90,7 +90,7 @@ test("dead letters are grouped by their reason; one is redriven, then all that m
   await tell(node, "west", "open");
   await goTo(page, "Dead letters");
   await page.getByRole("link", { name: "24 more" }).click();
-  await page.getByText("Only the newest 25 were looked at.").waitFor();
+  await page.getByText("Only the newest 25 were searched.").waitFor();
   await press(page, "Redrive all that match");
   const confirm = page.getByRole("button", { name: "Redrive 29 sagas" });
   await confirm.waitFor();

@@ -15,7 +15,7 @@ function sim(code: number, ...words: string[]): string {
   return done.stdout;
 }
 
-const open = (page: Page, name: string) => page.getByLabel("Its file").setInputFiles(at(name));
+const open = (page: Page, name: string) => page.getByLabel("Trace file").setInputFiles(at(name));
 const card = (page: Page, name: string) => page.locator("section", { has: page.getByRole("heading", { name, exact: true }) });
 
 writeFileSync(at("wrong.toml"), `name = "wrong"
@@ -56,7 +56,7 @@ const verdict = sim(1, "run", at("wrong.toml"), "--no-shrink", "--trace", at("wr
 test("a failing run is stepped through, from its breach back to what led there", async () => {
   assert.ok(verdict.includes(`hash ${JSON.parse(readFileSync(at("wrong.json"), "utf8")).hash}`), "being watched changes nothing in a run");
   const page = await visit(node, "/console/simulator");
-  await page.getByLabel("Its file").waitFor();
+  await page.getByLabel("Trace file").waitFor();
   const sent: string[] = [];
   page.on("request", (one) => one.method() === "GET" || sent.push(one.url()));
   await open(page, "wrong.json");
@@ -83,11 +83,11 @@ test("a failing run is stepped through, from its breach back to what led there",
   await judge(page, "console-run");
 
   await press(page, "Next fault");
-  await page.getByRole("list", { name: "Faults in force" }).getByText("n3: disk slow").waitFor();
+  await page.getByRole("list", { name: "Active faults" }).getByText("n3: disk slow").waitFor();
   await simulated("n2").getByText("up").waitFor();
   await press(page, "Back");
-  await page.getByRole("list", { name: "Faults in force" }).waitFor({ state: "detached" });
-  await press(page, "Go to the breach");
+  await page.getByRole("list", { name: "Active faults" }).waitFor({ state: "detached" });
+  await press(page, "Go to the violation");
   await line("not 3");
   await page.waitForURL(/line=\d+/);
   assert.deepEqual(sent, []);
@@ -109,12 +109,12 @@ test("a failure that was recorded at the node is opened", async () => {
 test("a file that is no run is told what it is", async () => {
   const page = await visit(node, "/console/simulator"), whole = readFileSync(at("wrong.json"), "utf8");
   for (const [name, content, said] of [
-    ["page.html", "<!doctype html>", "is no run"],
-    ["null.json", "null", "is no run"],
+    ["page.html", "<!doctype html>", "is not a trace"],
+    ["null.json", "null", "is not a trace"],
     ["half.json", whole.slice(0, 2000), "is cut off"],
     ["later.json", '{"format":"bv-run/2"}', "was written by another version"],
     ["bands.json", JSON.stringify({ ...JSON.parse(whole), bands: [[0, 1e9]] }), 'is damaged in its field "bands"'],
-    ["huge.json", "", "has 101\u00a0MB; a run has 100\u00a0MB at most"],
+    ["huge.json", "", "is 101\u00a0MB; the limit for a trace is 100\u00a0MB"],
   ] as const) {
     writeFileSync(at(name), content);
     if (!content) truncateSync(at(name), 101e6);

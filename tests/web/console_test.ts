@@ -18,9 +18,9 @@ const knock = async (gate: string, times: number): Promise<void> => {
   assert.equal((await answer.text()).match(/"version":/g)?.length, times);
 };
 
-test("Now has the node's rates, and asks for nothing while it is hidden", async () => {
+test("Overview has the node's rates, and asks for nothing while it is hidden", async () => {
   const page = await visit(node, "/console"), looking = await visit(node, "/console");
-  const rate = page.getByRole("listitem").filter({ hasText: "Commands a second" }).locator("strong");
+  const rate = page.getByRole("listitem").filter({ hasText: "Commands per second" }).locator("strong");
   await rate.waitFor();
   await knock("busy", 100);
   await rate.filter({ hasText: /[1-9]/ }).waitFor();
@@ -71,7 +71,7 @@ test("live events are filtered by the address, have no gap after a pause, and sa
   const closed = () => page.waitForEvent("requestfailed", (one) => one.url().includes("/stream"));
   await Promise.all([closed(), press(page, "Pause")]);
   await tell(node, "south", "knock", "two");
-  await press(page, "Go on");
+  await press(page, "Continue");
   await events.getByText("errand two").waitFor();
   await Promise.all([closed(), hide(page, true)]);
   await tell(node, "south", "knock", "three");
@@ -83,7 +83,7 @@ test("live events are filtered by the address, have no gap after a pause, and sa
   await press(page, "Pause");
   await knock("south", 500);
   await knock("south", 500);
-  await press(page, "Go on");
+  await press(page, "Continue");
   await page.getByText("1,003 events so far").waitFor();
   await page.getByText(/This is a sample: \d+ were left out/).waitFor();
   assert.equal(await events.count(), 200);
@@ -95,22 +95,37 @@ test("live events are filtered by the address, have no gap after a pause, and sa
   await page.context().close();
 });
 
-test("a read model that has stopped comes first, before what is less bad", async () => {
+test("a read model that has stopped comes first, and can be retried and made to skip each failing event", async () => {
   await tell(node, "closed", "send", "waits");
-  const page = await visit(node, "/console"), verdict = page.getByRole("region", { name: "In one sentence" });
+  const page = await visit(node, "/console"), verdict = page.getByRole("region", { name: "Health summary" });
   await verdict.getByText("1 saga is parked.").waitFor();
   await tell(node, "closed", "jam");
   await verdict.getByRole("status").getByText("The read model gate_list has stopped.").waitFor();
   await judge(page, "console-now-troubled");
   await verdict.getByRole("link").first().click();
   await page.getByRole("row").nth(1).filter({ hasText: "gate_list" }).getByText("stopped").waitFor();
+  const stopped = page.getByRole("region", { name: "Stopped read model gate_list" });
+  await stopped.getByText("it is jammed").waitFor();
   await judge(page, "console-read-models");
+
+  await tell(node, "second", "jam");
+  await press(page, "Retry");
+  await page.getByText("Retrying gate_list.").waitFor();
+  for (const gate of ["closed", "second"]) {
+    await stopped.getByText(new RegExp(`^default/gate/${gate}, version \\d+$`)).waitFor();
+    await press(page, "Skip event");
+    await page.getByRole("dialog").getByText(`gate/${gate}`).waitFor();
+    if (gate === "second") await judge(page, "console-skip-event");
+    await press(page, "Skip");
+  }
+  await page.getByRole("row").filter({ hasText: "gate_list" }).getByText("up to date").waitFor();
+  await stopped.waitFor({ state: "detached" });
   await page.context().close();
 });
 
 test("with logins a customer is refused everywhere, and an admin sees that and why", async () => {
   const customer = await visitAs(guarded, "carla@example.org", [], "/console");
-  for (const [place, scope] of [["Now", "metrics:read"], ["Cluster", "cluster:read"], ["Sagas", "saga:read"], ["Dead letters", "saga:read"], ["Access", "audit:read"]] as const) {
+  for (const [place, scope] of [["Overview", "metrics:read"], ["Cluster", "cluster:read"], ["Sagas", "saga:read"], ["Dead letters", "saga:read"], ["Access", "audit:read"]] as const) {
     await goTo(customer, place);
     await customer.getByRole("heading", { level: 1, name: place }).waitFor();
     await customer.getByRole("alert").getByText(scope).waitFor();
@@ -121,14 +136,14 @@ test("with logins a customer is refused everywhere, and an admin sees that and w
   const admin = await visitAs(guarded, "adele@example.org", ["admin"], "/console");
   await admin.getByText("Free disk").waitFor();
   await goTo(admin, "Cluster");
-  await admin.getByText("Nothing would be served until it is started again").waitFor();
+  await admin.getByText("Service would stop until it restarts").waitFor();
   await goTo(admin, "Access");
   await admin.getByLabel("Outcome").selectOption("refusals");
   const refusal = admin.getByRole("row").filter({ hasText: "cart/bob" });
-  await eventually("the refusal is in the trail", async () => (await refusal.count()) > 0 || press(admin, "The newest"));
+  await eventually("the refusal is in the trail", async () => (await refusal.count()) > 0 || press(admin, "Show newest"));
   assert.equal(await admin.getByRole("cell", { name: "ok", exact: true }).count(), 0);
   await refusal.getByRole("link", { name: "Why?" }).click();
-  await admin.getByText("Refused: not_yours.").waitFor();
+  await admin.getByText("Denied: not_yours.").waitFor();
   await judge(admin, "console-access");
   await admin.getByLabel("With other roles").fill("staff");
   await press(admin, "Ask");

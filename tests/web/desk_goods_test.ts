@@ -37,10 +37,10 @@ test("a product begins as a draft, gets a camera's picture, and is published", a
   await page.getByRole("link", { name: "Drafts and planned" }).click();
   await row(page, "Draft").getByRole("link", { name: `Teapot ${markup}` }).click();
   await button(page, "Add picture").click();
-  await fill(dialog, { "What it shows": "A teapot" });
+  await fill(dialog, { "Alt text": "A teapot" });
   await dialog.getByLabel("File").setInputFiles({ name: "no.png", mimeType: "image/png", buffer: Buffer.from("no picture") });
   await button(dialog, "Upload").click();
-  await dialog.getByText("This is no JPEG").waitFor();
+  await dialog.getByText("This is not a readable JPEG").waitFor();
   await look(page, "add-picture");
   const large = await page.evaluate(() => {
     const canvas = Object.assign(document.createElement("canvas"), { width: 5000, height: 3500 });
@@ -73,7 +73,7 @@ test("saving a product that has everything changes nothing else, and one can be 
   await page.getByRole("link", { name: "Walden" }).click();
   await command(button(page, "Remove"));
   await page.getByRole("searchbox").fill("walden");
-  await page.getByText("There are no such products.").waitFor();
+  await page.getByText("No products match.").waitFor();
 });
 
 test("a German spreadsheet is tried, tells each line's fault, and is entered; its export is read again", async () => {
@@ -81,7 +81,7 @@ test("a German spreadsheet is tried, tells each line's fault, and is entered; it
   const sheet = ["Preisliste", "Artikelnummer;name;category;Preis;initialStock;Notiz", "KANNE-L;Kanne;Tee;<b>auf Anfrage</b>;1;-", "OHNE;;Tee;9,50;1;-", ...lines, ""].join("\r\n");
   await page.getByRole("link", { name: "Import" }).click();
   await page.getByLabel("CSV or NDJSON").setInputFiles({ name: "tee.csv", mimeType: "text/csv", buffer: Buffer.from(sheet, "latin1") });
-  await fill(page, { "Written in": "de", Currency: "EUR" });
+  await fill(page, { "Locale": "de", Currency: "EUR" });
   await button(page, "Check the file").click();
   await page.getByRole("alert").getByText("which heading stands for it").waitFor();
   await fill(page, { Artikelnummer: "sku", Preis: "price" });
@@ -104,7 +104,7 @@ test("a German spreadsheet is tried, tells each line's fault, and is entered; it
   await page.getByLabel("CSV or NDJSON").setInputFiles({ name: download.suggestedFilename(), mimeType: "text/plain", buffer });
   await button(page, "Check the file").click();
   await page.getByText(`Unchanged${exported.toLocaleString("en-US")}`).waitFor();
-  await page.getByText("No line is faulty.").waitFor();
+  await page.getByText("All lines are valid.").waitFor();
 });
 
 test("a count is corrected once, though the answer is lost and the form is sent again", async () => {
@@ -135,7 +135,7 @@ test("a coupon is made, changed and ended, and none is replaced by mistake", asy
   await goTo(page, "Coupons");
   await button(page, "New coupon").click();
   await dialog.getByText("Limits").click();
-  await fill(dialog, { Code: "WELCOME", Name: markup, Kind: "amount", Currency: "USD", "Amount (USD)": "5,5", "Least worth (USD)": "30", "Uses in all": "100", Until: "2100-01-01T01:00" });
+  await fill(dialog, { Code: "WELCOME", Name: markup, Kind: "amount", Currency: "USD", "Amount (USD)": "5,5", "Minimum order value (USD)": "30", "Total uses": "100", Until: "2100-01-01T01:00" });
   await button(dialog, "Create it").click();
   await dialog.getByText("There is a coupon WELCOME already.").waitFor();
   await look(page, "new-coupon");

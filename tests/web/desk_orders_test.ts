@@ -41,7 +41,7 @@ test("the terms are set up, and a colleague's change is not overwritten", async 
   await fill(page.getByRole("group", { name: "shipping rate 2" }), { "Price (USD)": "4,90" });
   await look(page, "terms");
   await button(page, "Save").click();
-  await page.getByText("The terms are saved.").waitFor();
+  await page.getByText("The store settings are saved.").waitFor();
   const { terms } = await api<Required<Shop.State>>(node, "mia", "GET", "/api/shops/main");
   assert.deepEqual([terms.taxIncluded, terms.taxRates[0]!.percent], [true, "7.5"]);
   assert.deepEqual(terms.shipping[0]!.rates.map((one) => [one.countries, one.goodsMinMinor, one.price.minor]), [[["DE", "AT"], 123450, 0], [[], 0, 490]]);
@@ -117,7 +117,7 @@ test("an order is found by an address that can be shared, and worked through", a
   await page.locator("main:focus").waitFor();
 
   await button(page, "Refund").click();
-  await fill(dialog, { "What goes back": "amount", "Amount (USD)": "2,500,0" });
+  await fill(dialog, { "What to refund": "amount", "Amount (USD)": "2,500,0" });
   await button(dialog, "Refund").click();
   await dialog.getByText("Type an amount").waitFor();
   await fill(dialog, { "Amount (USD)": "1.000,00" });
@@ -170,7 +170,7 @@ test("many orders are shipped at once, with a result for each", async () => {
   await look(page, "orders");
   await button(page, "Mark as shipped").click();
   await button(dialog, "Mark as shipped").click();
-  await dialog.getByText("3 done, 1 refused.").waitFor();
+  await dialog.getByText("3 done, 1 rejected.").waitFor();
   await dialog.getByText("An order that is cancelled can't become shipped.").waitFor();
   await look(page, "many");
   await button(dialog, "Done").click();
@@ -180,7 +180,7 @@ test("many orders are shipped at once, with a result for each", async () => {
 
 test("a refund that is asked for is declined; invoices open, and the report adds up", async () => {
   await api(node, "cem", "POST", "/api/orders/c/refund", {});
-  await row(page, "Refund asked for").getByRole("link").click();
+  await row(page, "Refund requested").getByRole("link").click();
   await command(button(page, "Decline refund"), { Reason: "It works." });
   assert.equal((await orderOf("c")).request, "none");
 
@@ -207,7 +207,7 @@ test("a day of many orders is summed up without being drawn, and its list has pa
   await page.goto("/healthz");
   for (let first = 0; first < more; first += atOnce) await Promise.all(Array.from({ length: atOnce }, (_, at) => place(`n${first + at}`, `n${first + at}`, { "NOTE-A5": 1 })));
   await page.goto("/desk");
-  await page.getByText("are not drawn by the hour").waitFor();
+  await page.getByText("have no hourly chart").waitFor();
   await figure("Orders", String(more + 4)).waitFor();
 
   await goTo(page, "Orders");

@@ -17,14 +17,14 @@ const admin = await visitAs(node, "boss@example.com", ["admin"], "/desk/staff");
 await admin.getByText("(you)").waitFor(); // the clerk comes after the list
 const clerk = await visitAs(node, "clerk@example.com", [], "/desk/orders");
 
-const placesOf = (page: Page): Promise<string[]> => page.getByRole("navigation", { name: "Desk" }).getByRole("link").allInnerTexts();
+const placesOf = (page: Page): Promise<string[]> => page.getByRole("navigation", { name: "Merchant admin" }).getByRole("link").allInnerTexts();
 const theClerk = async () => (await api<Directory.PeoplePage>(node, key, "GET", "/api/people")).items.find((one) => one.email === "clerk@example.com")!;
 
 test("a stranger is asked to log in, and a customer is told that the desk is not his", async () => {
   const stranger = await visit(node, "/desk/orders");
   assert.equal(await stranger.getByRole("main").getByRole("link", { name: "Log in" }).getAttribute("href"), "/auth/login?next=%2Fdesk%2Forders");
   await stranger.context().close();
-  await clerk.getByRole("heading", { name: "The desk is for the shop’s staff" }).waitFor();
+  await clerk.getByRole("heading", { name: "The merchant admin is for the shop’s staff" }).waitFor();
   assert.deepEqual(await placesOf(clerk), []);
   await look(clerk, "kept-out");
 });
@@ -89,7 +89,7 @@ test("a webhook's secret is shown once and signs; its attempts are listed, and i
   async function takeSecret(judged?: string): Promise<string> {
     const secret = await admin.getByLabel("Secret", { exact: true }).inputValue();
     if (judged) await look(admin, judged);
-    await button(admin, "I have kept it").click();
+    await button(admin, "I have saved it").click();
     await admin.getByRole("dialog").waitFor({ state: "detached" });
     return secret;
   }
@@ -125,8 +125,8 @@ test("a webhook's secret is shown once and signs; its attempts are listed, and i
 
 test("who is kept out can do nothing more", async () => {
   await goTo(admin, "Staff");
-  await command(button(admin, "Keep out clerk@example.com"));
+  await command(button(admin, "Suspend clerk@example.com"));
   assert.equal((await theClerk()).suspended, true);
   await goTo(clerk, "Orders");
-  await clerk.getByText("Log in to go on.").waitFor();
+  await clerk.getByText("Log in to continue.").waitFor();
 });

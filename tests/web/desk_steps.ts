@@ -8,7 +8,7 @@ export const markup = '<img src=x onerror="alert(1)"><b>&amp;';
 
 export const button = (within: Page | Locator, name: string | RegExp): Locator => within.getByRole("button", { name, exact: true });
 export const row = (page: Page, hasText: string | RegExp): Locator => page.getByRole("row").filter({ hasText });
-export const goTo = (page: Page, name: string): Promise<void> => page.getByRole("navigation", { name: "Desk" }).getByRole("link", { name, exact: true }).click();
+export const goTo = (page: Page, name: string): Promise<void> => page.getByRole("navigation", { name: "Merchant admin" }).getByRole("link", { name, exact: true }).click();
 
 /** By labels. A select takes the value of an option, a checkbox a truth. */
 export async function fill(within: Page | Locator, fields: Record<string, string | boolean>): Promise<void> {

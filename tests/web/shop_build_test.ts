@@ -31,7 +31,7 @@ function sources(): string[] {
 
 test("every text has its German, with the same blanks", () => {
   const said = new Set(sources().flatMap((code) => [...code.matchAll(/\bt\("([^"]+)"/g)].map(([, text]) => text!)));
-  assert.ok(said.has("Close") && said.has("Announce the return"), "the design system and late views are looked at");
+  assert.ok(said.has("Close") && said.has("Request the return"), "the design system and late views are looked at");
   assert.deepEqual([...said, ...Object.keys(english)].filter((text) => !Object.hasOwn(german, text)), []);
   const blanks = (text: string) => String(text.match(/\{\w+\}/g)?.sort());
   assert.deepEqual(Object.entries(german).filter(([text, its]) => blanks(text) !== blanks(its)), []);

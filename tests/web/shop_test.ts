@@ -68,7 +68,7 @@ test("categories, facets, prices and order narrow the list, and stand in its add
   await page.getByRole("searchbox").pressSequentially("note");
   await lists(page, ["Notebook A4", "Notebook A5"]);
   await page.keyboard.type("x");
-  await page.getByText("Nothing fits that.").waitFor();
+  await page.getByText("No products match.").waitFor();
   await judge(page, "shop-nothing");
 });
 
@@ -183,7 +183,7 @@ test("an order's status is live; it has an invoice, and goods can be returned", 
   await page.getByRole("group", { name: "Quantity of Stoneware mug" }).getByRole("button", { name: "One more" }).click();
   await page.getByLabel("Reason").fill("One has a crack");
   await judge(page, "shop-return");
-  await button(page, "Announce the return").click();
+  await button(page, "Request the return").click();
   await page.getByText("Announced", { exact: true }).waitFor();
   const { returns } = await api<{ returns: { id: string }[] }>(node, "ola", "GET", `/api/orders/${id}`);
   await api(node, "mia", "POST", `/api/orders/${id}/return-requests/${returns[0]!.id}/receive`, { restock: true });

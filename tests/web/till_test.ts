@@ -61,7 +61,7 @@ test("the till shows a code, a wallet pays it through its camera, and the till i
   await judge(till, "till-code");
 
   const camera = await fitCamera(wallet);
-  await told(wallet, "Hold the QR code into the frame");
+  await told(wallet, "Hold the QR code inside the frame");
   await judge(wallet, "wallet-pay");
   await camera.holdUp(code);
   await wallet.getByRole("definition").getByText("Corner Shop", { exact: true }).waitFor();
@@ -95,7 +95,7 @@ test("the browser's own reader scans a product; a withdrawn code leaves the sale
   });
   const kiosk = await openTill(till, "Kiosk am Fluß");
   await press(till, "Scan with the camera");
-  await told(till, "Hold the code into the frame.");
+  await told(till, "Hold the code inside the frame.");
   await judge(till, "till-camera");
   await till.evaluate(() => void Object.assign(window, { inSight: "MUG-2" }));
   await told(till, "Total $18.00");
@@ -115,7 +115,7 @@ test("the browser's own reader scans a product; a withdrawn code leaves the sale
 
 test("with logins: a merchant takes a customer's money, and a typed code costs no more than was confirmed", async () => {
   const stranger = await visit(checking, "/wallet/pay", phone);
-  await stranger.getByRole("link", { name: "Log in to go on" }).waitFor();
+  await stranger.getByRole("link", { name: "Log in to continue" }).waitFor();
   await judge(stranger, "wallet-log-in");
   await stranger.context().close();
   const till = await visitAs(checking, "till@example.org", ["merchant"], "/desk/till");

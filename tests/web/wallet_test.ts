@@ -73,7 +73,7 @@ test("a send during which the node is killed happens once", async (t) => {
   await page.route(sends, async (route) => {
     if (++attempts > 1) return route.continue();
     assert.ok((await route.fetch()).ok());
-    await node.restart("SIGKILL", () => route.abort().then(() => told(page, "No answer so far")));
+    await node.restart("SIGKILL", () => route.abort().then(() => told(page, "No response so far")));
   });
   await review(page, "cleo", "15");
   const repeated = page.waitForResponse((answer) => answer.url().endsWith("/send") && answer.ok());
@@ -95,17 +95,17 @@ test("a payment without an answer is called so, outlives a reload, and is paid o
   });
   await review(page, "dora", "10");
   await press(page, "Send $10.00");
-  await told(page, "It may have happened all the same");
+  await told(page, "may still have succeeded");
   await judge(page, "wallet-unsure");
   await page.goto("/wallet");
-  await page.getByRole("link", { name: "No answer came" }).waitFor();
+  await page.getByRole("link", { name: "No response" }).waitFor();
   await review(page, "dora", "10");
   await follow(page, "Look at it first");
   assert.equal(await balanceOf(node, "dan"), 40_00);
   passesOn = true;
   await press(page, "Try again");
   await eventually("dora has it", () => balanceOf(node, "dora"));
-  await told(page, "No answer came");
+  await told(page, "No response");
   await page.unrouteAll({ behavior: "wait" });
   await Promise.all([page.waitForResponse(sends), press(page, "Try again")]);
   await told(page, "Sent");
@@ -131,7 +131,7 @@ test("a large payment waits; its approval is seen, and so is a refusal while one
   await page.getByRole("link", { name: "Waiting for approval" }).waitFor();
   await judge(page, "wallet-home");
   await api(node, "boss", "POST", `/api/payment-intents/${second}/refusal`, { reason: "not known to us" });
-  await follow(page, "Refused");
+  await follow(page, "Rejected");
   await told(page, "Not known to us. No money has moved.");
   await follow(page, "Back to the wallet");
   await told(page, "$750.00");
@@ -153,7 +153,7 @@ test("one asks for money, and the other, who has no camera, types the code", asy
   await follow(pays, "Pay");
   await told(pays, "This page may not use the camera");
   await enter(pays, "Or type the code", digits.slice(0, -1));
-  await pays.getByText("That is no code for paying").waitFor();
+  await pays.getByText("That is not a payment code").waitFor();
   await enter(pays, "Or type the code", digits);
   await pays.getByText("This code leaves the amount to you.").waitFor();
   await judge(pays, "wallet-pay-amount");

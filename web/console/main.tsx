@@ -8,7 +8,7 @@ import "./console.css";
 import { SearchButton, SearchDialog } from "./search_button";
 
 const places: Place[] = [
-  { name: "Now", href: "/console", icon: "M3 12h4l3-7 4 14 3-7h4" },
+  { name: "Overview", href: "/console", icon: "M3 12h4l3-7 4 14 3-7h4" },
   { name: "Cluster", href: "/console/cluster", icon: "M4 4.5h16v6H4zM4 13.5h16v6H4zM7.5 7.5h.5M7.5 16.5h.5" },
   { name: "Entities", href: "/console/entities", alsoAt: "/console/traces", icon: "M12 3l8 4.5v9L12 21l-8-4.5v-9zM4 7.5l8 4.5 8-4.5M12 12v9" },
   { name: "Sagas", href: "/console/sagas", icon: "M4 6h7M8.5 12h8M14 18h6" },

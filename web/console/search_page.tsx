@@ -31,7 +31,7 @@ async function find(id: string, signal: AbortSignal): Promise<Outcome<Found>> {
   if (!contracts.ok) return contracts;
   const { types } = contracts.value, found: Found = { hits: [], forbidden: 0, unanswered: 0 };
   if (types.has(id)) found.hits.push({ name: id, href: entityAddress(id), about: "All entities of this type" });
-  if (/^[0-9a-f]{32}$/.test(id)) found.hits.push({ name: `trace ${id}`, href: traceAddress(id), about: "It has the form of a trace's id" });
+  if (/^[0-9a-f]{32}$/.test(id)) found.hits.push({ name: `trace ${id}`, href: traceAddress(id), about: "Open as a trace ID" });
   if (/(^|\/)\.{0,2}$/.test(id)) return { ok: true, value: found };
 
   const entities = id.includes("/") ? [id] : [...[...types.keys()].map((type) => `${type}/${id}`), ...(await sagasAbout(id, signal))];
@@ -54,14 +54,14 @@ export function SearchPage(): JSX.Element {
         {({ hits, forbidden, unanswered }) => (
           <>
             {unanswered > 0 && (
-              <p class="notice warn row apart">The node has not answered for {unanswered} of the types.<button type="button" class="small" onClick={found.again}>Try again</button></p>
+              <p class="notice warn row apart">The node did not respond for {unanswered} of the types.<button type="button" class="small" onClick={found.again}>Try again</button></p>
             )}
             {hits.length === 0 ? <Empty icon={lens}>Nothing was found under this id.</Empty> : (
               <ul class="card plain divided">
                 {hits.map((one) => <li key={one.href}><Link href={one.href}>{one.name}</Link><p class="small muted one-line">{one.about}</p></li>)}
               </ul>
             )}
-            {forbidden > 0 && <p class="small muted">You may not look into {forbidden} of the types.</p>}
+            {forbidden > 0 && <p class="small muted">You do not have permission to search {forbidden} of the types.</p>}
           </>
         )}
       </Loaded>

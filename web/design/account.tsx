@@ -21,10 +21,10 @@ export function Account(): JSX.Element {
       {choosing && (
         <Dialog title={t("Who are you?")} onClose={() => choose(false)}>
           <form class="stack" onSubmit={submitted((field) => become(field("name")))}>
-            <Field label={t("Name")} hint={t("This node runs without logins, and believes any name.")}>
+            <Field label={t("Name")} hint={t("This node runs without logins and accepts any name.")}>
               <input name="name" defaultValue={me} required maxLength={128} pattern="[A-Za-z0-9._:~@+\-]+" autocapitalize="off" autofocus />
             </Field>
-            <button class="primary">{t("Go on")}</button>
+            <button class="primary">{t("Continue")}</button>
           </form>
         </Dialog>
       )}

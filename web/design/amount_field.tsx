@@ -27,7 +27,7 @@ export function AmountField({ label, currency, minor, hint, ...rest }: AmountFie
   const typed = (units: number): string => typeAmount(units, decimalsOf(currency), locale.value);
   const [text, setText] = useState(minor === undefined ? "" : typed(minor)), [told, tell] = useState(false);
   const input = useRef<HTMLInputElement>(null);
-  const wrong = text.trim() && !amountOf(text, currency) ? t("Type an amount, as {example}.", { example: typed(1250) }) : "";
+  const wrong = text.trim() && !amountOf(text, currency) ? t("Type an amount, such as {example}.", { example: typed(1250) }) : "";
   useLayoutEffect(() => input.current?.setCustomValidity(wrong), [wrong]);
   return (
     <Field label={`${label} (${currency})`} hint={hint} wrong={told ? wrong : undefined}>

@@ -18,7 +18,7 @@ export const Empty = ({ icon, children }: { icon?: string; children: ComponentCh
 
 /** The node's own words, unless the dictionary has some for the code. */
 export function reasonOf(why: Problem<unknown>): string {
-  if (why.status === 0) return why.unsure ? t("No answer came. It may have happened all the same.") : t("There is no connection.");
+  if (why.status === 0) return why.unsure ? t("There was no response. The request may still have succeeded.") : t("There is no connection.");
   const code = String(why.code), known = t(code);
   return known === code ? sentence(why.detail) : known;
 }
@@ -26,7 +26,7 @@ export function reasonOf(why: Problem<unknown>): string {
 export function Refusal({ why, onAgain }: { why: Problem<unknown> | undefined; onAgain?: () => void }): JSX.Element | null {
   if (!why) return null;
   if (why.status === 401)
-    return <div class="notice info row apart" role="alert">{t("Log in to go on.")}<a class="button primary" href={loginAddress()}>{t("Log in")}</a></div>;
+    return <div class="notice info row apart" role="alert">{t("Log in to continue.")}<a class="button primary" href={loginAddress()}>{t("Log in")}</a></div>;
   const passes = why.status === 0 || why.status === 429 || why.status >= 500;
   return (
     <div class="notice bad row apart" role="alert">

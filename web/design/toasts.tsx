@@ -17,7 +17,7 @@ export function toast(text: string): void {
 export const Announcements = (): JSX.Element => (
   <>
     <a class="skip button" href="#main">{t("Skip to the content")}</a>
-    <div role="status">{!reachable.value && <p class="notice warn connection">{t("No connection. What you see may be old.")}</p>}</div>
+    <div role="status">{!reachable.value && <p class="notice warn connection">{t("No connection. This page may be out of date.")}</p>}</div>
     <div class="toasts" role="status">{toasts.value.map((one) => <p key={one}>{one.text}</p>)}</div>
   </>
 );

@@ -49,12 +49,12 @@ const departments: Department[] = [
   { name: "Invoices", href: "/desk/invoices", icon: icons.sheet, scope: "invoice:read:any", views: { "": Invoices } },
   { name: "Webhooks", href: "/desk/webhooks", icon: icons.plug, scope: "webhook:read", views: { "": Webhooks, "/:id": OneWebhook } },
   { name: "Staff", href: "/desk/staff", icon: person, scope: "person:read:any", views: { "": Staff } },
-  { name: "Terms", href: "/desk/terms", icon: icons.sliders, scope: "shop:write", views: { "": Terms } },
+  { name: "Store settings", href: "/desk/terms", icon: icons.sliders, scope: "shop:write", views: { "": Terms } },
 ];
 const mine = departments.filter((one) => may(one.scope));
 
 const KeptOut = (): JSX.Element => (
-  <Page title={mine.length ? "This is not among your rights" : "The desk is for the shop’s staff"}>
+  <Page title={mine.length ? "You do not have permission to view this page" : "The merchant admin is for the shop’s staff"}>
     <div class="card">
       <Empty icon={icons.lock}>
         {loggedIn ? <p>Your account has no role that allows it. An admin of the shop can give you one.</p> : <a class="button primary" href={loginAddress()}>Log in</a>}
@@ -73,7 +73,7 @@ const routes = departments.flatMap((one) =>
 
 workOffline();
 render(
-  <Workplace name="Desk" places={mine}>
+  <Workplace name="Merchant admin" places={mine}>
     <WithShop><Switch>{routes}<Route><NoSuchPage home="/desk" /></Route></Switch></WithShop>
   </Workplace>,
   document.getElementById("app")!,

@@ -32,7 +32,7 @@ const ofReturns = (): Record<Order.Comeback["status"], Standing> => ({
 /** Of an order or its row in a list. What its customer has asked for shows until it is done. */
 export function orderStanding({ status, request }: Pick<Order.State, "status" | "request">): Standing {
   if (request === "cancellation") return { words: t("Being cancelled"), tone: "warn" };
-  if (request === "refund") return { words: t("Refund asked for"), tone: "warn" };
+  if (request === "refund") return { words: t("Refund requested"), tone: "warn" };
   return ofOrders()[status];
 }
 

@@ -43,7 +43,7 @@ export function Frame({ children }: { children: ComponentChildren }): JSX.Elemen
             <span key={name} class={terms.value || terms.problem ? undefined : "unseen"}>{name}</span>
           </Link>
           <SearchBox />
-          <nav aria-label={t("Your things")}>
+          <nav aria-label={t("Your account and cart")}>
             <LanguageSwitch />
             <Link class="button quiet" href="/shop/orders"><Icon of={parcel} /><span>{t("Orders")}</span></Link>
             <Account />

@@ -23,7 +23,7 @@ export function Ask({ wallet: { id, currency } }: { wallet: LiveAccount }): JSX.
     <Page title="Ask for money">
       <div class="stack">
         <form class="card stack" onSubmit={make}>
-          <AmountField currency={currency} hint="Leave it empty, and whoever pays says how much." optional />
+          <AmountField currency={currency} hint="Leave it empty to let the payer choose the amount." optional />
           <Field label="What for (optional)"><input name="memo" maxLength={memoSizeMax} autocomplete="off" /></Field>
           <Refusal why={problem} />
           <button class="primary" aria-disabled={busy}>Show a code</button>

@@ -13,7 +13,7 @@ export function EarlierPayment(): JSX.Element | null {
   if (!earlier) return null;
   return (
     <p class="notice warn">
-      An earlier payment of {money(earlier.wish.fields.amount)} got no answer, and may have happened. This would be another one.{" "}
+      An earlier payment of {money(earlier.wish.fields.amount)} got no response and may have succeeded. This would be a second payment.{" "}
       <Link href={`/wallet/payments/${earlier.id}`}>Look at it first</Link>
     </p>
   );

@@ -23,7 +23,7 @@ export function Home({ wallet }: { wallet: LiveAccount }): JSX.Element {
           <Heading title="Your money" />
           <div role="status">
             <p class="sum">{money({ minor: available, currency })}</p>
-            {held > 0 && <p class="small">and {money({ minor: held, currency })} put aside for payments</p>}
+            {held > 0 && <p class="small">and {money({ minor: held, currency })} on hold for payments</p>}
           </div>
         </div>
         <div class="row">
@@ -35,7 +35,7 @@ export function Home({ wallet }: { wallet: LiveAccount }): JSX.Element {
         <OpenPayments wallet={wallet} />
         <section class="card stack" aria-labelledby="latest">
           <div class="row apart"><h2 id="latest">Latest</h2>{latest.value?.nextCursor && <Link href="/wallet/statement">See all</Link>}</div>
-          <Loaded from={latest}>{(page) => (page.items.length ? <Lines of={page} /> : <Empty icon={slip}>Nothing has moved yet. Top up, or ask somebody for money.</Empty>)}</Loaded>
+          <Loaded from={latest}>{(page) => (page.items.length ? <Lines of={page} /> : <Empty icon={slip}>No transactions yet. Top up, or ask somebody for money.</Empty>)}</Loaded>
         </section>
       </div>
     </div>

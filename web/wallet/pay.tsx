@@ -34,12 +34,12 @@ async function demandOf({ number, amount }: Code, signal: AbortSignal): Promise<
 /** The amount that was confirmed is always sent along: the node refuses a code that asks for another. */
 function Review({ wallet, code, demand }: { wallet: LiveAccount; code: Code; demand: Demand }): JSX.Element {
   const [amount, setAmount] = useState(demand.amount?.minor ? demand.amount : undefined), currency = demand.amount?.currency ?? wallet.currency;
-  const to = demand.account ? nameOf(demand.account) : `Whoever shows the code that begins ${beginningOf(code.number)}`;
+  const to = demand.account ? nameOf(demand.account) : `The owner of the code that begins ${beginningOf(code.number)}`;
   if (amount) return <Confirm wallet={wallet} wish={{ command: "payBarcode", fields: { code: code.text, amount } }} verb="Pay" facts={{ To: to, For: demand.memo ?? "" }} />;
   return (
     <form class="stack" onSubmit={submitted((field) => setAmount(amountOf(field("amount"), currency)))}>
       <AmountField currency={currency} hint={demand.amount ? "This code leaves the amount to you." : "The amount that is shown beside the code."} focused />
-      <button class="primary">Go on</button>
+      <button class="primary">Continue</button>
     </form>
   );
 }
@@ -63,12 +63,12 @@ export function Pay({ wallet }: { wallet: LiveAccount }): JSX.Element {
     <Page title="Pay a code">
       <div class="card stack">
         {filming ? <Camera onRead={(text) => take(text, "camera")} /> : <button type="button" onClick={() => setFilming(true)}>Use the camera again</button>}
-        {misread === "camera" && <p class="notice warn" role="alert">That is no code for paying.</p>}
+        {misread === "camera" && <p class="notice warn" role="alert">That is not a payment code.</p>}
         <form class="stack" onSubmit={submitted((field) => take(field("code"), "typed"))}>
-          <Field label="Or type the code" hint="The digits below it." wrong={misread === "typed" ? "That is no code for paying: one has 24 or 13 digits." : undefined}>
+          <Field label="Or type the code" hint="The digits below it." wrong={misread === "typed" ? "That is not a payment code: it must have 24 or 13 digits." : undefined}>
             <input name="code" inputMode="numeric" required maxLength={200} autocomplete="off" spellcheck={false} />
           </Field>
-          <button class="primary">Go on</button>
+          <button class="primary">Continue</button>
         </form>
       </div>
       {code && <Dialog title="Pay this?" onClose={() => setCode(undefined)}><Scanned wallet={wallet} code={code} /></Dialog>}

@@ -30,7 +30,7 @@ function Told({ amount, about, standing: { tone, icon, title, detail } }: { amou
 function about({ purpose, to, memo, askedAt, refunded, amount }: Intent.State): string[] {
   const when = askedAt ? moment(askedAt) : "";
   if (purpose === "topUp") return [when];
-  return [`to ${nameOf(to)}`, memo, when, refunded ? `${money({ ...amount, minor: refunded })} given back` : ""];
+  return [`to ${nameOf(to)}`, memo, when, refunded ? `${money({ ...amount, minor: refunded })} refunded` : ""];
 }
 
 function Unanswered({ payment }: { payment: Kept }): JSX.Element | null {
@@ -41,7 +41,7 @@ function Unanswered({ payment }: { payment: Kept }): JSX.Element | null {
       {!attempt?.unsure && <Refusal why={attempt} />}
       <button type="button" class="primary" onClick={() => send(payment, "again")}>Try again</button>
       <Link class="button" href="/wallet" onClick={() => forget(payment.id)}>Stop trying</Link>
-      <p class="small muted">To stop takes nothing back. If it has happened, your statement shows it.</p>
+      <p class="small muted">Stopping does not cancel the payment. If it succeeded, it appears in your statement.</p>
     </>
   );
 }

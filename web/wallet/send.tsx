@@ -22,7 +22,7 @@ export function Send({ wallet }: { wallet: LiveAccount }): JSX.Element {
         </Field>
         <AmountField currency={currency} hint={`You have ${money({ minor: wallet.available, currency })}.`} />
         <Field label="What for (optional)"><input name="memo" maxLength={memoSizeMax} autocomplete="off" /></Field>
-        <button class="primary">Go on</button>
+        <button class="primary">Continue</button>
       </form>
       {fields && (
         <Dialog title="Send this?" onClose={() => setFields(undefined)}>

@@ -15,7 +15,7 @@ export function TopUp({ wallet: { currency, available } }: { wallet: LiveAccount
     if (amount) pay({ command: "topUp", fields: { amount } });
   });
   return (
-    <Page title="Top up" about="The money comes by way of this node's payment processor.">
+    <Page title="Top up" about="The top-up is charged through this node's payment processor.">
       <form class="card stack" onSubmit={topUp}>
         <AmountField currency={currency} hint={`You have ${money({ minor: available, currency })}.`} />
         {!busy && <EarlierPayment />}

@@ -19,7 +19,7 @@ const Welcome = ({ title, children }: { title: string; children: ComponentChildr
   </div>
 );
 
-export const LogIn = (): JSX.Element => <Welcome title="Your wallet"><a class="button primary" href={loginAddress()}>Log in to go on</a></Welcome>;
+export const LogIn = (): JSX.Element => <Welcome title="Your wallet"><a class="button primary" href={loginAddress()}>Log in to continue</a></Welcome>;
 
 export function OpenWallet({ onOpened }: { onOpened: () => void }): JSX.Element {
   const { busy, problem, run } = useAct();

@@ -5,11 +5,11 @@ import { Trail } from "./trail";
 import { Why } from "./why";
 
 export const AccessPage = (): JSX.Element => (
-  <Page title="Access decisions" about="What was refused or took a privilege, and why.">
+  <Page title="Access decisions" about="Denied and privileged requests, with their reasons.">
     <Why />
     <section class="stack">
       <h2>Audit trail</h2>
-      {start.believesNames ? <p class="notice">This node believes any name, and so keeps no trail. It does in auth mode <code>jwt</code>.</p> : <Trail />}
+      {start.believesNames ? <p class="notice">This node accepts any user ID and keeps no audit trail. Auditing requires auth mode <code>jwt</code>.</p> : <Trail />}
     </section>
   </Page>
 );

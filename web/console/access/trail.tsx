@@ -76,16 +76,16 @@ export function Trail(): JSX.Element {
           <div class="filters">
             <Field label="Outcome">
               <select value={refusals ? "refusals" : ""} onChange={(chosen) => changeAddress({ only: chosen.currentTarget.value })}>
-                <option value="">any</option><option>refusals</option>
+                <option value="">any</option><option value="refusals">denied</option>
               </select>
             </Field>
             <Field label="Text"><input value={text} onInput={(typed) => setText(typed.currentTarget.value)} autocapitalize="off" /></Field>
-            <button type="button" onClick={() => (until ? changeAddress({ until: "" }, false) : stretch.again())}>The newest</button>
+            <button type="button" onClick={() => (until ? changeAddress({ until: "" }, false) : stretch.again())}>Show newest</button>
           </div>
           {entries.some(matches) ? <Entries entries={entries.filter(matches)} filter={{ only: refusals ? "refusals" : "", text, until: String(until || "") }} /> : <Empty>None of these entries matches.</Empty>}
           {entries.length > 0 && (
             <p class="row small muted">
-              Among the entries {count(entries.at(-1)!.number)} to {count(entries[0]!.number)}.
+              Showing matches among entries {count(entries.at(-1)!.number)} to {count(entries[0]!.number)}.
               {after > 0 && <button type="button" class="small" onClick={() => changeAddress({ until: String(after) }, false)}>Older</button>}
             </p>
           )}

@@ -23,7 +23,7 @@ function Ruled({ question }: { question: Question }): JSX.Element {
       <Loaded from={useAnswer((signal) => call<Ruling>(request, { signal }), [request])}>
         {(ruling) => (
           <div class={`notice stack tight anywhere ${ruling.allowed ? "good" : "bad"}`} role="status">
-            <p><strong>{ruling.allowed ? "Allowed." : `Refused: ${ruling.code}.`}</strong></p>
+            <p><strong>{ruling.allowed ? "Allowed." : `Denied: ${ruling.code}.`}</strong></p>
             {ruling.because && <p>{ruling.because}</p>}
             <p class="small">{ruling.rule && <>Decided by <code>{ruling.rule}</code> · </>}Roles: {ruling.roles.join(", ") || "none"}</p>
           </div>
@@ -44,7 +44,7 @@ export function Why(): JSX.Element {
   );
   return (
     <section class="card stack">
-      <div class="stack tight"><h2>Who may do what</h2><p class="small muted">The node says what it would answer, and by which rule. Nothing is done.</p></div>
+      <div class="stack tight"><h2>Check permissions</h2><p class="small muted">Shows whether a request would be allowed, and which rule decides. The request is not executed.</p></div>
       <form class="filters question" onSubmit={ask}>
         <Field label="Who">{input("who", "a principal, or an e-mail address")}</Field>
         <Field label="Entity">{input("entity", "TYPE/ID")}</Field>

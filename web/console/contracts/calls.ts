@@ -23,7 +23,7 @@ export async function call<Value>(asked: Call, { signal, key }: { signal?: Abort
     const text = await answer.text();
     if (answer.ok) return { ok: true, value: parseExactly(text) as Value, headers: answer.headers };
     if (answer.headers.get("Content-Type") === "application/problem+json") return { ok: false, ...(JSON.parse(text) as Omit<Problem, "ok">) };
-    return { ok: false, code: "bad_answer", status: answer.status, detail: `HTTP ${answer.status}, and not from the node` };
+    return { ok: false, code: "bad_answer", status: answer.status, detail: `HTTP ${answer.status} from something other than the node` };
   } catch (fault) {
     signal?.throwIfAborted();
     return { ok: false, code: "node_unreachable", status: 0, detail: String(fault), unsure: key !== undefined };

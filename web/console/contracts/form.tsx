@@ -36,7 +36,7 @@ function Single(props: InputProps): JSX.Element {
   const placeholder = shape.example === undefined ? undefined : String(shape.example);
   return (
     <Field label={label} hint={hintOf(shape, required)} wrong={faultAt(props)}>
-      {choices.length > 0 ? <select {...typed}><option value="">(not given)</option>{choices.map((one) => <option key={one}>{one}</option>)}</select>
+      {choices.length > 0 ? <select {...typed}><option value="">(not set)</option>{choices.map((one) => <option key={one}>{one}</option>)}</select>
         : shape.kind === "instant" ? <input type="datetime-local" step={1} {...typed} />
         : shape.kind === "text" && (shape.max ?? 0) > 500 ? <textarea rows={2} placeholder={placeholder} {...typed} />
         : <input placeholder={placeholder} autocomplete="off" autocapitalize="off" spellcheck={false} inputMode={shape.kind === "integer" && (shape.min ?? -1) >= 0 ? "numeric" : undefined} {...typed} />}
@@ -68,7 +68,7 @@ function OneMember({ shape, draft, onChange, wrong, path, label }: InputProps): 
   return (
     <>
       <select aria-label={`Kind of ${label}`} value={chosen?.name ?? ""} onInput={(event) => choose(event.currentTarget.value)}>
-        <option value="">(not given)</option>{shape.members.map((one) => <option key={one.name}>{one.name}</option>)}
+        <option value="">(not set)</option>{shape.members.map((one) => <option key={one.name}>{one.name}</option>)}
       </select>
       {chosen && <Fields shape={{ ...shape, members: [chosen] }} draft={draft} onChange={onChange} wrong={wrong} path={path} />}
     </>
@@ -81,7 +81,7 @@ function Struct(props: InputProps): JSX.Element {
     <>
       {given && <Fields {...props} />}
       {!(given && required) && (
-        <div><button type="button" class="small" onClick={() => onChange(given ? undefined : blank(shape))}><Icon of={given ? cross : plus} />{given ? "Leave out" : "Give"} {label}</button></div>
+        <div><button type="button" class="small" onClick={() => onChange(given ? undefined : blank(shape))}><Icon of={given ? cross : plus} />{given ? "Omit" : "Set"} {label}</button></div>
       )}
     </>
   );

@@ -19,7 +19,7 @@ export const asMe = (...words: string[]): string[] => (start.believesNames ? [..
 
 function Line({ what, text }: { what: string; text: string }): JSX.Element {
   // Pages that are neither of this machine nor under TLS have no clipboard.
-  const copy = () => navigator.clipboard.writeText(text).then(() => toast("Copied."), () => toast("The browser does not allow it."));
+  const copy = () => navigator.clipboard.writeText(text).then(() => toast("Copied."), () => toast("The browser denied access to the clipboard."));
   return (
     <div class="line">
       <pre>{text}</pre>

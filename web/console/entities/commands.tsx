@@ -82,14 +82,14 @@ export function Commands(props: CommandsProps): JSX.Element {
   return (
     <section class="card stack commands">
       <h2>Command</h2>
-      {!command ? <Empty>Only the platform itself sends it commands.</Empty> : (
+      {!command ? <Empty>This entity has only internal commands.</Empty> : (
         <>
           <Field label="Name" hint={command.doc}>
             <select value={command.name} onInput={(event) => changeAddress({ command: event.currentTarget.value })}>
               {offered.map(({ name }) => <option key={name}>{name}</option>)}
             </select>
           </Field>
-          {!may(command.scope) && <p class="notice warn small">It takes the scope <code>{command.scope}</code>, which your roles don't have.</p>}
+          {!may(command.scope) && <p class="notice warn small">Requires the scope <code>{command.scope}</code>, which your roles do not grant.</p>}
           <CommandForm key={command.name} {...props} command={command} />
         </>
       )}

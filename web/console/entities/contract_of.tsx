@@ -38,11 +38,11 @@ export const ContractOf = ({ type }: { type: EntityType }): JSX.Element => (
       {type.commands.map(({ name, doc, scope, fields, rejections }) => (
         <Entry key={name} name={name} doc={doc}>
           <Members of={fields} />
-          <p class="small">It takes the scope <code>{scope}</code>.</p>
+          <p class="small">Requires the scope <code>{scope}</code>.</p>
           {Object.entries(rejections).map(([code, why]) => <p key={code} class="small"><code class="refusal">{code}</code> {why}</p>)}
         </Entry>
       ))}
-      {type.commands.length === 0 && <p class="small muted">Only the platform itself sends it any.</p>}
+      {type.commands.length === 0 && <p class="small muted">All its commands are internal.</p>}
     </section>
     <section class="card stack tight">
       <h2>Events</h2>

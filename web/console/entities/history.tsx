@@ -68,7 +68,7 @@ function Events({ page, version, onPage, contracts }: HistoryProps & { page: New
 export const History = (props: HistoryProps): JSX.Element => (
   <section class="card stack">
     <h2>History</h2>
-    {props.from.problem?.code === "not_found" ? <Empty>Nothing has happened to it.</Empty> : <Loaded from={props.from}>{(page) => <Events {...props} page={page} />}</Loaded>}
+    {props.from.problem?.code === "not_found" ? <Empty>No events yet.</Empty> : <Loaded from={props.from}>{(page) => <Events {...props} page={page} />}</Loaded>}
     <Shown request={props.request} line={asMe("events", "--entity", props.entity)} />
   </section>
 );

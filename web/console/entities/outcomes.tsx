@@ -28,7 +28,7 @@ function changedMembers(before: unknown, after: unknown): [before: object, after
 }
 
 export function Tried({ trial, shape, contracts }: { trial: Trial; shape: Shape; contracts: Contracts }): JSX.Element {
-  if (!trial.accepted) return <p class="notice warn">It would be refused: <code>{trial.rejection.code}</code>. {sentence(trial.rejection.detail)}</p>;
+  if (!trial.accepted) return <p class="notice warn">It would be rejected: <code>{trial.rejection.code}</code>. {sentence(trial.rejection.detail)}</p>;
   const { events, version } = trial, [before, after] = changedMembers(trial.before, trial.state);
   return (
     <>
@@ -40,14 +40,14 @@ export function Tried({ trial, shape, contracts }: { trial: Trial; shape: Shape;
         </div>
       )}
       {!same(before, after) && <Value of={after} before={before} shape={shape} />}
-      {trial.state === undefined && <p class="small muted">You may not read the state that would follow.</p>}
+      {trial.state === undefined && <p class="small muted">You do not have permission to read the resulting state.</p>}
     </>
   );
 }
 
 export const Sent = ({ receipt, trace }: { receipt: Receipt; trace: string }): JSX.Element => (
   <p class="notice good">
-    {receipt.events.length === 0 ? "Accepted; it has changed nothing." : (
+    {receipt.events.length === 0 ? "Accepted, with no changes." : (
       <>Accepted: {[...new Set(receipt.events.map(eventName))].join(", ")}. It is at version {count(receipt.version)}. <Link href={traceAddress(trace)}>Follow its trace</Link></>
     )}
   </p>

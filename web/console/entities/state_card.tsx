@@ -32,7 +32,7 @@ function Past({ entity, shape, version }: { entity: string; shape: Shape; versio
         {({ version: shown, state, before }) => (
           <>
             <p class="small muted" role="status">
-              {shown === 0 ? "Before its first event." : `After event ${count(shown)}${before === undefined ? "" : same(before, state) ? ", which has changed nothing that is shown" : ", with what that has changed"}.`}
+              {shown === 0 ? "Before its first event." : `After event ${count(shown)}${before === undefined ? "" : same(before, state) ? ", which changed no visible field" : ", with its changes highlighted"}.`}
             </p>
             <Value of={state} before={before} shape={shape} />
           </>

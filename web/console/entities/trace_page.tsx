@@ -49,7 +49,7 @@ function Lanes({ items }: { items: Versioned[] }): JSX.Element {
   return (
     <section class="card stack">
       <div class="row apart">
-        <h2>Time line</h2>
+        <h2>Timeline</h2>
         <p class="small muted">{count(items.length)} {items.length === 1 ? "event" : "events"} of {count(lanes.size)} {lanes.size === 1 ? "entity" : "entities"}, from {exactly(items[0]!.event.occurredAt)}</p>
       </div>
       <ul class="plain lanes small">
@@ -64,7 +64,7 @@ function Lanes({ items }: { items: Versioned[] }): JSX.Element {
         ))}
         <li aria-hidden="true"><span /><div class="row apart muted"><span>0</span><span>{span(took)}</span></div></li>
       </ul>
-      {lanes.size > lanesMax && <p class="small muted">The first {lanesMax} entities are drawn.</p>}
+      {lanes.size > lanesMax && <p class="small muted">The first {lanesMax} entities are shown.</p>}
     </section>
   );
 }

@@ -57,14 +57,14 @@ export function TypePage({ type }: { type: EntityType }): JSX.Element {
     <Page title={type.name} about={type.doc} acts={<Link href="/console/entities">All types</Link>}>
       <section class="stack" aria-label="Search">
         <form class="entity-search" onSubmit={submitted((field) => go(entityAddress(`${type.name}/${field("id")}`)))}>
-          <Field label="Id, or how it begins">
+          <Field label="ID or ID prefix">
             <input type="search" name="id" value={typed} onInput={(event) => setTyped(event.currentTarget.value)} required autocomplete="off" autocapitalize="off" spellcheck={false} />
           </Field>
           <button>Open</button>
         </form>
         <Loaded from={page}>
           {({ items }) => items.length > 0 ? <Rows type={type} rows={items} /> : (
-            <div class="card"><Empty icon={lens}>{next ? "None on this page." : prefix ? `No id begins with ${prefix}.` : "There is none yet."} Open an id to send it its first command.</Empty></div>
+            <div class="card"><Empty icon={lens}>{next ? "None on this page." : prefix ? `No id begins with ${prefix}.` : "No entities yet."} Open an id to send it its first command.</Empty></div>
           )}
         </Loaded>
         {(after || next) && (

@@ -10,7 +10,7 @@ export function TypesPage({ contracts }: { contracts: Contracts }): JSX.Element 
   const types = [...contracts.types.values()].sort((a, b) => a.name.localeCompare(b.name));
   const domains = [...new Set(types.map((one) => one.domain))].sort();
   return (
-    <Page title="Entities" about="Each type that this node has a contract for.">
+    <Page title="Entities" about="All aggregate types that this node hosts.">
       {domains.map((domain) => (
         <section key={domain} class="stack">
           <h2>{domain}</h2>

@@ -65,9 +65,9 @@ export function spareVoters({ nodes }: Cluster, { voters }: Shard, without?: str
 }
 
 export function ifItDied(cluster: Cluster, name: string): { tone: "good" | "warn" | "bad"; text: string } {
-  if (cluster.alone) return { tone: "warn", text: "Nothing would be served until it is started again, and only a backup would replace its disk." };
+  if (cluster.alone) return { tone: "warn", text: "Service would stop until it restarts. A lost disk would require a backup." };
   const stopped = cluster.shards.filter((one) => spareVoters(cluster, one, name) < 0).length;
-  if (stopped > 0) return { tone: "bad", text: `${stopped} of ${counted(cluster.shards.length, "shard")} would have no majority, and take no commands.` };
+  if (stopped > 0) return { tone: "bad", text: `${stopped} of ${counted(cluster.shards.length, "shard")} would lose quorum and reject commands.` };
   const led = cluster.shards.filter((one) => one.leader === name).length;
-  return { tone: "good", text: led ? `All would go on, after an election in ${counted(led, "shard")}.` : "All would go on, without an election." };
+  return { tone: "good", text: led ? `Service would continue, after an election in ${counted(led, "shard")}.` : "Service would continue, without an election." };
 }

@@ -20,9 +20,9 @@ const Role = ({ role }: { role: keyof typeof roles }) => <span class={`role ${ro
 function Acts({ node: { id, reached, standing } }: { node: Member }): JSX.Element {
   return (
     <div>
-      {standing === "draining" ? <Shown label="Let it lead again" line={["admin", "resume", id]} /> : <Shown label="Drain it, for work on its machine" line={["admin", "drain", id]} />}
+      {standing === "draining" ? <Shown label="Resume it after a drain" line={["admin", "resume", id]} /> : <Shown label="Drain it for maintenance" line={["admin", "drain", id]} />}
       {!reached && <Shown label="Replace it, if its disk is lost" line={["admin", "replace", id]} />}
-      <Shown label="Remove it for ever" line={["admin", "remove", id]} />
+      <Shown label="Remove it permanently" line={["admin", "remove", id]} />
     </div>
   );
 }
@@ -34,12 +34,12 @@ function Node({ cluster, node }: { cluster: Cluster; node: Member }): JSX.Elemen
       <div class="stack tight">
         <div class="row apart">
           <h2 class="anywhere">{node.id}</h2>
-          {node.reached ? <Badge tone={node.standing === "active" ? "good" : "warn"}>{node.standing}</Badge> : <Badge tone="bad">not reached</Badge>}
+          {node.reached ? <Badge tone={node.standing === "active" ? "good" : "warn"}>{node.standing}</Badge> : <Badge tone="bad">unreachable</Badge>}
         </div>
-        <p class="small muted">{[node.address, node.self && "has served this page"].filter(Boolean).join(" · ")}</p>
+        <p class="small muted">{[node.address, node.self && "served this page"].filter(Boolean).join(" · ")}</p>
         <p>Leads {count(shards.filter((one) => one.leader === node.id).length)}, votes on {counted(shards.filter((one) => one.voters.includes(node.id)).length, "shard")}</p>
       </div>
-      {node.reached && <p class={`notice small ${outlook.tone}`}><strong>If it died now:</strong> {outlook.text}</p>}
+      {node.reached && <p class={`notice small ${outlook.tone}`}><strong>If it failed now:</strong> {outlook.text}</p>}
       {!cluster.alone && <Acts node={node} />}
     </li>
   );
@@ -73,17 +73,17 @@ function Seen({ cluster }: { cluster: Cluster }): JSX.Element {
   return (
     <>
       {stopped > 0 && <p class="notice bad" role="alert">{counted(stopped, "shard has", "shards have")} no leader with a majority, as seen from here.</p>}
-      {moving > 0 && <p class="notice info">{counted(moving, "shard is", "shards are")} getting other voters; those are shown already.</p>}
+      {moving > 0 && <p class="notice info">{counted(moving, "shard is", "shards are")} changing voters; the new voters are shown.</p>}
       <ul class="plain columns nodes">{cluster.nodes.map((one, at) => <Node key={at} cluster={cluster} node={one} />)}</ul>
       <Grid cluster={cluster} />
       <div>
         {!cluster.alone && (
           <>
-            <p class="small muted">A cluster is changed on a node's own machine, through its admin socket.</p>
-            <Shown label="Let a waiting node in" line={["admin", "join", "NAME"]} />
-            <Shown label="Spread votes and leaderships evenly" line={["admin", "rebalance"]} />
-            <Shown label="Let another voter lead a shard" line={["admin", "transfer", "SHARD", "NAME"]} />
-            <Shown label="See how far behind each node is, and who waits" line={["admin", "nodes"]} />
+            <p class="small muted">To change the cluster, run these commands on a node's machine. They use its admin socket.</p>
+            <Shown label="Admit a waiting node" line={["admin", "join", "NAME"]} />
+            <Shown label="Rebalance voters and leaders" line={["admin", "rebalance"]} />
+            <Shown label="Transfer the leadership of a shard" line={["admin", "transfer", "SHARD", "NAME"]} />
+            <Shown label="Show replication lag and waiting nodes" line={["admin", "nodes"]} />
           </>
         )}
         <Shown request={overviewRequest} line={cluster.alone ? undefined : ["admin", "shards"]} />
@@ -93,7 +93,7 @@ function Seen({ cluster }: { cluster: Cluster }): JSX.Element {
 }
 
 export const ClusterPage = (): JSX.Element => (
-  <Page title="Cluster" about="Who leads and who votes, as the node that has served this page sees it.">
+  <Page title="Cluster" about="Leaders and voters, as seen by the node that served this page.">
     <Loaded from={usePolled(readCluster)}>{(cluster) => <Seen cluster={cluster} />}</Loaded>
   </Page>
 );

@@ -21,21 +21,21 @@ export function troublesOf(metrics: Metrics, recent: Rates | undefined, parked: 
   const leaderless = metrics.of("bv_shards_without_leader"), mending = metrics.of("bv_shards_mending"), free = metrics.of("bv_disk_free_bytes");
 
   if (leaderless > 0) tell("bad", `${counted(leaderless, "shard has", "shards have")} no leader.`, "Start the nodes that are down, or look at the network.", cluster);
-  for (const reason of metrics.where("bv_not_ready", Boolean)) tell("bad", `This node does not serve: ${reason.replaceAll("_", " ")}.`, "/readyz says more.");
-  for (const name of metrics.where("bv_projection_failed", Boolean)) tell("bad", `The read model ${name} has stopped.`, "See how far behind it is; the node's log has the reason.", readModels);
+  for (const reason of metrics.where("bv_not_ready", Boolean)) tell("bad", `This node is not ready: ${reason.replaceAll("_", " ")}.`, "See /readyz for details.");
+  for (const name of metrics.where("bv_projection_failed", Boolean)) tell("bad", `The read model ${name} has stopped.`, "See the error, then retry or skip the event.", readModels);
   if (recent && recent.turnedAway > turnedAwayMax * recent.commands)
-    tell("bad", `${rounded((100 * recent.turnedAway) / recent.commands)} % of the commands find no room or time.`, "The node needs more CPU or a faster disk.");
+    tell("bad", `${rounded((100 * recent.turnedAway) / recent.commands)} % of commands fail with overload or a timeout.`, "The node needs more CPU or a faster disk.");
 
   for (const name of metrics.where("bv_member_reached", (reached) => !reached)) tell("warn", `Node ${name} can't be reached.`, "See what another loss would mean.", cluster);
-  if (free < diskFreeMin * metrics.of("bv_disk_size_bytes")) tell("warn", `The disk is nearly full: ${bytes(free)} are free.`, "Make room before writes are refused.");
-  if (mending > 0) tell("warn", `${counted(mending, "shard is", "shards are")} being repaired.`, "The other nodes have to be up for it.", cluster);
+  if (free < diskFreeMin * metrics.of("bv_disk_size_bytes")) tell("warn", `The disk is nearly full: ${bytes(free)} are free.`, "Free disk space before writes fail.");
+  if (mending > 0) tell("warn", `${counted(mending, "shard is", "shards are")} being repaired.`, "The repair needs the other nodes to be running.", cluster);
   if (parked) tell("warn", `${parked} parked.`, "Remove the cause, then redrive.", "/console/dead-letters");
-  for (const name of metrics.where("bv_service_breaker_state", Boolean)) tell("warn", `The service ${name} fails, and is left alone for now.`, "See the sagas that wait for it.", retrying);
-  if (recent?.failedAttempts) tell("warn", "Steps of sagas have failed within the last minute.", "See which are tried again.", retrying);
+  for (const name of metrics.where("bv_service_breaker_state", Boolean)) tell("warn", `The service ${name} is failing, and its circuit breaker is open.`, "See the sagas that wait for it.", retrying);
+  if (recent?.failedAttempts) tell("warn", "Saga steps failed within the last minute.", "See which sagas are retrying.", retrying);
   for (const name of metrics.where("bv_follower_lag_batches", (lag) => lag > behindMax)) tell("warn", `Node ${name} is far behind.`, "Its disk or its network is too slow.", cluster);
   const behind = metrics.where("bv_projection_lag_events", (lag) => lag > behindMax).length;
   if (behind > 0) tell("warn", `${counted(behind, "read model is", "read models are")} far behind.`, "See whether they catch up.", readModels);
-  if (metrics.of("bv_access_policies_refused")) tell("warn", "The files of the policies are wrong; those from before count.", "The node's log names the line.");
+  if (metrics.of("bv_access_policies_refused")) tell("warn", "The policy files are invalid; the previous policies still apply.", "The node's log names the line.");
   for (const name of metrics.where("bv_certificate_end_timestamp_seconds", (end) => end - Date.now() / 1000 < certificateSecondsMin))
     tell("warn", `The certificate "${name}" has less than 14 days left.`, "Renew it.");
   return all;

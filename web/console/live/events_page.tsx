@@ -41,8 +41,8 @@ export function EventsPage(): JSX.Element {
   const listening = flow.cursor !== undefined && !flow.problem;
   return (
     <Page
-      title="Live events" about={`What is committed from now on; the newest ${rowsMax} stay.`}
-      acts={<button type="button" onClick={() => pause(!paused)}>{paused ? "Go on" : "Pause"}</button>}
+      title="Live events" about={`Events as they are committed. The newest ${rowsMax} are kept.`}
+      acts={<button type="button" onClick={() => pause(!paused)}>{paused ? "Continue" : "Pause"}</button>}
     >
       <form class="filters" onSubmit={filter}>
         <Field label="Types"><input name="type" list="types" placeholder="all" key={type} defaultValue={type} autocapitalize="off" /></Field>
@@ -56,7 +56,7 @@ export function EventsPage(): JSX.Element {
         {(paused || listening) && (
           <p class="row small muted">
             <Badge tone={paused ? "neutral" : "good"}>{paused ? "paused" : "live"}</Badge>
-            {counted(flow.matched, "event")} so far · {paused ? "it goes on where it has stopped" : `${rounded(flow.perSecond)} a second`}
+            {counted(flow.matched, "event")} so far · {paused ? "resumes without a gap" : `${rounded(flow.perSecond)} per second`}
           </p>
         )}
         {flow.leftOut > 0 && <p class="notice warn small">This is a sample: {count(flow.leftOut)} were left out, because more than {shownPerSecond} came in a second. A narrower filter shows all.</p>}

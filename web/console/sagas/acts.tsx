@@ -16,13 +16,13 @@ import { sagaAddress } from "./addresses";
 import type { State } from "./matching";
 
 const acts = {
-  redrive: { verb: "Redrive", does: "It goes on where it has stopped.", fields: [] },
+  redrive: { verb: "Redrive", does: "The saga resumes at the step where it stopped.", fields: [] },
   discard: {
-    verb: "Discard", does: "It is given up for ever, and nothing is undone: somebody has put things right by hand.",
+    verb: "Discard", does: "The saga is abandoned permanently, without compensation. Use this after fixing its effects manually.",
     fields: [{ name: "reason", label: "Reason", required: true, maxLength: 200 }],
   },
   cancel: {
-    verb: "Cancel", does: "What it has done is undone, unless it is past its point of no return.",
+    verb: "Cancel", does: "Completed steps are compensated, unless the saga is past its point of no return.",
     fields: [{ name: "reason", label: "Reason", required: false, maxLength: 200 }],
   },
   receive: {

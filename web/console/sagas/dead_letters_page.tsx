@@ -51,12 +51,12 @@ export function DeadLettersPage(): JSX.Element {
   const parked = useAnswer((signal) => listSagas({ state: "parked", definition: "" }, listedMax, signal), []), [wish, setWish] = useState<Wish>();
   useEvents({ types: changes }, usePaced(parked.again));
   return (
-    <Page title="Dead letters" about="Sagas that can't go on, by their reason. Redrive one first: if the reason is still there, it comes back.">
+    <Page title="Dead letters" about="Parked sagas, grouped by error. Redrive one first: it is parked again if the cause remains.">
       <Loaded from={parked}>
         {({ rows, more }) => (
           <div class="stack">
             {more && <p class="notice warn">These are the newest {count(rows.length)}; there are more.</p>}
-            {rows.length === 0 && <Empty icon={tick}>No saga waits for a person.</Empty>}
+            {rows.length === 0 && <Empty icon={tick}>No sagas are parked.</Empty>}
             {grouped(rows.toReversed(), (one) => `${one.definition} ${one.step} ${errorOf(one)}`).map(([key, of]) => <Reason key={key} rows={of} onWish={setWish} />)}
           </div>
         )}

@@ -23,7 +23,7 @@ import { StateBadge } from "./state_badge";
 
 type Seen = Saga.State & { events: number };
 
-const causes = { none: "", failure: "a step has failed", deadline: "its deadline has passed", cancel: "somebody has cancelled it" };
+const causes = { none: "", failure: "a step has failed", deadline: "its deadline has passed", cancel: "it was cancelled" };
 
 async function read(id: string, signal: AbortSignal): Promise<Outcome<Seen>> {
   const told = await node.state(`saga/${id}`, { signal });
@@ -62,7 +62,7 @@ function Facts({ id, saga }: { id: string; saga: Seen }): JSX.Element {
       {saga.endedAt && <><dt>Ended</dt><dd>{exactly(saga.endedAt)}</dd></>}
       {saga.status === "running" && saga.deadlineAt && !saga.pointOfNoReturnPassed && <><dt>Deadline</dt><dd><When at={saga.deadlineAt} /></dd></>}
       {saga.pointOfNoReturnPassed && <><dt>Point of no return</dt><dd>passed</dd></>}
-      {saga.cause !== "none" && <><dt>Undone because</dt><dd>{causes[saga.cause]}</dd></>}
+      {saga.cause !== "none" && <><dt>Compensated because</dt><dd>{causes[saga.cause]}</dd></>}
       {saga.awaitedSignal && <><dt>Awaits</dt><dd>the signal <code>{saga.awaitedSignal}</code></dd></>}
       {saga.signals.length > 0 && <><dt>Unused signals</dt><dd>{saga.signals.map((one) => one.name).join(", ")}</dd></>}
       <dt>History</dt><dd><Link href={entityAddress(`saga/${id}`)}>{counted(saga.events, "event")}</Link></dd>
@@ -89,7 +89,7 @@ export function SagaPage(): JSX.Element {
           <>
             {fault && <p class={`notice anywhere ${seen.status === "parked" ? "bad" : isOpen(seen) ? "warn" : "neutral"}`}><code>{fault.code}</code> {sentence(fault.message)}</p>}
             <section class="card stack"><h2>Steps</h2><Steps saga={seen} /></section>
-            <section class="card stack"><h2>About it</h2><Facts id={id} saga={seen} /></section>
+            <section class="card stack"><h2>Details</h2><Facts id={id} saga={seen} /></section>
           </>
         )}
       </Loaded>

@@ -42,10 +42,10 @@ function Filters({ filter, definitions }: { filter: Filter; definitions: string[
 function Errors({ rows, filter }: { rows: Row[]; filter: Filter }): JSX.Element | null {
   const groups = grouped(rows, errorOf);
   if (filter.error)
-    return <p class="notice row apart anywhere">Only with {filter.error}<button type="button" class="small" onClick={() => changeAddress({ error: "" }, false)}>With any error or none</button></p>;
+    return <p class="notice row apart anywhere">Only with {filter.error}<button type="button" class="small" onClick={() => changeAddress({ error: "" }, false)}>Clear the error filter</button></p>;
   return groups.length === 0 ? null : (
     <section class="card stack">
-      <h2>Latest errors of these</h2>
+      <h2>Latest errors</h2>
       <ul class="plain divided small">
         {groups.slice(0, errorsShown).map(([error, of]) => <li key={error}><strong>{count(of.length)}×</strong> <Link href={`/console/sagas${queryOf({ ...filter, error })}`}>{error}</Link></li>)}
       </ul>
@@ -109,7 +109,7 @@ export function SagasPage(): JSX.Element {
   ));
 
   return (
-    <Page title="Sagas" about="Work of several steps, newest first." acts={acts}>
+    <Page title="Sagas" about="Multi-step workflows, newest first." acts={acts}>
       <Filters filter={filter} definitions={[...new Set(rows.map((one) => one.definition))]} />
       <Loaded from={listed}>
         {({ rows: seen, more }) => (
@@ -117,11 +117,11 @@ export function SagasPage(): JSX.Element {
             <Refusal why={learning.problem} onAgain={learning.again} />
             <Errors rows={rows} filter={filter} />
             {rows.length > 0 ? <Rows rows={rows} /> : unknown === 0 && <Empty>{more ? "None of the newest matches." : "No saga matches."}</Empty>}
-            {unknown > 0 && !learning.problem && <p class="loading small">Asking {counted(unknown, "saga")} about retries…</p>}
+            {unknown > 0 && !learning.problem && <p class="loading small">Checking {counted(unknown, "saga")} for retries…</p>}
             {more && (
               <p class="row small muted">
-                Only the newest {count(seen.length)} were looked at.
-                {level + 1 < depths.length && <button type="button" class="small" onClick={() => setLevel(level + 1)}>Look at more</button>}
+                Only the newest {count(seen.length)} were searched.
+                {level + 1 < depths.length && <button type="button" class="small" onClick={() => setLevel(level + 1)}>Search more</button>}
               </p>
             )}
           </>

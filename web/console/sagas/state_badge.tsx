@@ -13,7 +13,7 @@ export function StateBadge({ saga }: { saga: Pick<Row, "status" | "retry"> }): J
   return (
     <>
       <Badge tone={tones[state]}>{state}</Badge>
-      {retry && <span class="small muted"> {status === "compensating" && "to undo, "}{count(retry.failedAttempts)}×, next <When at={retry.retryAt} /></span>}
+      {retry && <span class="small muted"> {status === "compensating" && "compensation, "}{count(retry.failedAttempts)}×, next <When at={retry.retryAt} /></span>}
     </>
   );
 }

@@ -48,14 +48,14 @@ export function EntityCard(moment: Moment): JSX.Element {
   return (
     <section class="card stack">
       <h2>Entities</h2>
-      {cutOff && <p class="notice warn small">The file had no room for changes from here on: what is shown may be old.</p>}
+      {cutOff && <p class="notice warn small">The trace file reached its size limit here, so this state may be out of date.</p>}
       <Field label="Entity">
         <select value={chosen} onChange={(choice) => changeAddress({ entity: choice.currentTarget.value })}>
-          <option value="">whichever has changed last, of {count(known.length)}</option>
+          <option value="">most recently changed, of {count(known.length)}</option>
           {choices.map((one) => <option key={one}>{one}</option>)}
         </select>
       </Field>
-      {entity ? <Entity {...moment} entity={entity} /> : <Empty>There is none yet.</Empty>}
+      {entity ? <Entity {...moment} entity={entity} /> : <Empty>No entities yet.</Empty>}
     </section>
   );
 }

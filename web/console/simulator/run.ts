@@ -62,14 +62,14 @@ export function parsed(json: string, parse: (text: string) => unknown = JSON.par
 
 /** The run, or what is wrong with the file. */
 export async function openRun(file: File): Promise<Run | string> {
-  if (file.size > fileBytesMax) return `${file.name} has ${bytes(file.size)}; a run has ${bytes(fileBytesMax)} at most.`;
+  if (file.size > fileBytesMax) return `${file.name} is ${bytes(file.size)}; the limit for a trace is ${bytes(fileBytesMax)}.`;
   const content = await file.text().catch(() => undefined);
   if (content === undefined) return `${file.name} can't be read.`;
   const read = parsed(content) as Document | null | undefined;
   if (read?.format !== format) {
     if (String(read?.format).startsWith("bv-run/")) return `${file.name} was written by another version of bv. Run its scenario again.`;
     if (content.startsWith(`{"format":"${format}"`)) return `${file.name} is cut off or damaged.`;
-    return `${file.name} is no run. The name after --trace has to end with .json.`;
+    return `${file.name} is not a trace. The file name after --trace must end with .json.`;
   }
   const damage = damageOf(read);
   if (damage) return `${file.name} is damaged in its field "${damage}".`;

@@ -22,10 +22,10 @@ function Verdict({ world: { run, breaches }, goTo }: Moment): JSX.Element {
   if (run.violations.length === 0) return <p class="notice good">All invariants held.</p>;
   const lineOf = (violation: string) => breaches.find((at) => violation === `${run.lines[at]!.place}: ${run.lines[at]!.what}`);
   return (
-    <ul class="notice bad plain stack tight" aria-label="Broken invariants">
+    <ul class="notice bad plain stack tight" aria-label="Violated invariants">
       {run.violations.slice(0, breachesShown).map((one, place) => {
         const line = lineOf(one);
-        return <li key={place} class="row apart anywhere">{one}{line !== undefined && <button type="button" class="small" onClick={() => goTo(line)}>Go to the breach</button>}</li>;
+        return <li key={place} class="row apart anywhere">{one}{line !== undefined && <button type="button" class="small" onClick={() => goTo(line)}>Go to the violation</button>}</li>;
       })}
       {run.violations.length > breachesShown && <li>And {run.violations.length - breachesShown} more.</li>}
     </ul>
@@ -43,7 +43,7 @@ function Nodes({ world, at }: Moment): JSX.Element {
         ))}
       </ul>
       {faults.length > 0 && (
-        <ul class="notice warn plain small" aria-label="Faults in force">
+        <ul class="notice warn plain small" aria-label="Active faults">
           {faults.map(([first]) => <li key={first}>{lines[first]!.place}: {lines[first]!.what}, since {timeText(lines[first]!.us)}</li>)}
         </ul>
       )}
@@ -74,8 +74,8 @@ const About = ({ run }: { run: Run }): JSX.Element => (
     <summary>Run it again</summary>
     <div class="stack tight">
       <pre>{run.replay}</pre>
-      {run.shrunk && <><p>What is shown is the run of this smaller scenario, which fails as well:</p><pre>{run.shrunk}</pre></>}
-      <p class="muted anywhere">Hash of what is shown: {run.hash}</p>
+      {run.shrunk && <><p>This trace is from a smaller scenario that also fails:</p><pre>{run.shrunk}</pre></>}
+      <p class="muted anywhere">Trace hash: {run.hash}</p>
     </div>
   </details>
 );
@@ -88,7 +88,7 @@ function Stepper({ world }: { world: World }): JSX.Element {
   return (
     <div class="stack">
       <Verdict {...moment} />
-      {run.droppedLines > 0 && <p class="notice warn small">The run goes on for {counted(run.droppedLines, "line")} that were not kept.</p>}
+      {run.droppedLines > 0 && <p class="notice warn small">The run continues for {counted(run.droppedLines, "line")} that were not recorded.</p>}
       <TimeLine {...moment} />
       <div class="columns run">
         <div class="stack"><Nodes {...moment} /><Lines {...moment} /></div>
@@ -111,20 +111,20 @@ function Opener(): JSX.Element {
     <>
       <section class="card stack">
         <h2>Open a run</h2>
-        <Field label="Its file" hint="It is read in this browser, and sent nowhere.">
+        <Field label="Trace file" hint="The file is read in this browser and is not uploaded.">
           <input class="run-file" type="file" accept=".json,application/json" onChange={(chosen) => void open(chosen.currentTarget)} />
         </Field>
         {wrong && <p class="notice bad anywhere" role="alert">{wrong}</p>}
       </section>
       <div class="columns run">
         <section class="card stack">
-          <h2>Of a simulated world</h2>
+          <h2>From a scenario</h2>
           <p class="small muted">Nodes crash, disks fail and the network breaks, the same way each time for one seed.</p>
           <pre>{"bv sim list\nbv sim run SCENARIO --seed 1 --trace run.json"}</pre>
         </section>
         <section class="card stack">
-          <h2>Of a failure on this node</h2>
-          <p class="small muted">A saga that has happened becomes a scenario, which can be run and changed.</p>
+          <h2>From a failure on this node</h2>
+          <p class="small muted">Record a past saga as a scenario that you can edit and replay.</p>
           <pre>{`bv sim record --saga ID --connect ${location.origin} --out saga.toml\nbv sim run saga.toml --trace run.json`}</pre>
         </section>
       </div>

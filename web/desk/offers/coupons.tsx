@@ -19,7 +19,7 @@ import type { Typed } from "../parts/typed";
 import { periodOf, Phase } from "./period";
 
 type Offer = Promotion.Offer;
-const kinds: Record<Offer["kind"], string> = { percent: "Percent off", amount: "An amount off", takeAndPay: "Take more, pay for fewer", freeShipping: "Free shipping" };
+const kinds: Record<Offer["kind"], string> = { percent: "Percent off", amount: "An amount off", takeAndPay: "Buy more, pay for fewer", freeShipping: "Free shipping" };
 
 function inWords(offer: Offer): string {
   const gives = { percent: `${offer.percent}% off`, amount: offer.amount && `${money(offer.amount)} off`, takeAndPay: `${offer.take} for ${offer.pay}`, freeShipping: kinds.freeShipping };
@@ -32,13 +32,13 @@ function OfferFields({ of }: { of?: Offer }): JSX.Element {
     <>
       <div class="fields">
         {!of && <Input label="Code" name="code" hint="What customers type." pattern="[A-Za-z0-9][A-Za-z0-9._\-]*" maxLength={64} required autofocus />}
-        <Input label="Name" name="name" hint="As it stands on the bill." value={of?.name} maxLength={100} required />
+        <Input label="Name" name="name" hint="Shown on the invoice." value={of?.name} maxLength={100} required />
       </div>
       <div class="fields">
         <Select label="Kind" name="kind" options={kinds} value={kind} onChoose={setKind} />
         {kind === "percent" && <Whole label="Percent" name="percent" value={of?.percent} min={1} max={100} required />}
         {kind === "amount" && <AmountField label="Amount" name="amount" currency={currency} minor={of?.amount?.minor} required />}
-        {kind === "takeAndPay" && <Whole label="Take" name="take" value={of?.take || 3} min={2} max={1000} required />}
+        {kind === "takeAndPay" && <Whole label="Buy" name="take" value={of?.take || 3} min={2} max={1000} required />}
         {kind === "takeAndPay" && <Whole label="Pay for" name="pay" value={of?.pay || 2} min={1} max={1000} required />}
       </div>
       {/* The browser can point at a wrong field only while that is shown. */}
@@ -47,16 +47,16 @@ function OfferFields({ of }: { of?: Offer }): JSX.Element {
         <div class="fields">
           <When label="From" name="from" value={of?.from} />
           <When label="Until" name="until" value={of?.until} />
-          <AmountField label="Least worth" name="minimum" currency={currency} minor={of?.minimum?.minor} />
+          <AmountField label="Minimum order value" name="minimum" currency={currency} minor={of?.minimum?.minor} />
           <Select label="Currency" name="currency" options={currencies(currency)} value={currency} onChoose={setCurrency} />
-          <Whole label="Uses in all" name="usesMax" value={of?.usesMax} max={1_000_000} />
+          <Whole label="Total uses" name="usesMax" value={of?.usesMax} max={1_000_000} />
           <Whole label="Uses per customer" name="usesPerCustomerMax" value={of?.usesPerCustomerMax} max={1_000_000} />
-          <Input label="Only these SKUs" name="skus" hint="With commas between." value={of?.skus.join(", ")} />
-          <Input label="Only these categories" name="categories" hint="With commas between." value={of?.categories.join(", ")} />
+          <Input label="Only these SKUs" name="skus" hint="Separated by commas." value={of?.skus.join(", ")} />
+          <Input label="Only these categories" name="categories" hint="Separated by commas." value={of?.categories.join(", ")} />
         </div>
       </details>
       <div>
-        <Check label="Holds without its code" name="automatic" checked={of?.automatic} />
+        <Check label="Applies automatically, without a code" name="automatic" checked={of?.automatic} />
         <Check label="Combines with others, and with sales" name="combines" checked={of?.combines} />
       </div>
     </>
@@ -86,10 +86,10 @@ export function Coupons(): JSX.Element {
   useLive({ types: ["promotion"] }, 1, coupons.again);
   const make = writes && <CommandButton<unknown> label="New coupon" class="primary" title="New coupon" verb="Create it" says="The coupon is created." send={offerNew} onDone={onDone}><OfferFields /></CommandButton>;
   return (
-    <Page title="Coupons" about="Reductions with a code, and those that need none." acts={make}>
+    <Page title="Coupons" about="Coupon codes and automatic discounts." acts={make}>
       <Loaded from={coupons}>
         {(page) => (
-          <List label="Coupons" heads={["Code", "Gives", "Status", "#Used", "When", "_Acts"]} of={page} icon={tag} none="There are no coupons.">
+          <List label="Coupons" heads={["Code", "Discount", "Status", "#Used", "When", "_Acts"]} of={page} icon={tag} none="There are no coupons.">
             {({ id, offer: one, used }) => (
               <tr key={id}>
                 <th scope="row" class="whole">{id}{one.automatic && <p class="muted">automatic</p>}</th>
@@ -103,7 +103,7 @@ export function Coupons(): JSX.Element {
                       <CommandButton label="Change" of={id} class="small" title={`Change ${id}`} verb="Save" says="The coupon is saved." onDone={onDone}
                         send={(typed, how) => offer(id, typed, how, one)}><OfferFields of={one} /></CommandButton>
                       <CommandButton label="End" of={id} class="small" title={`End ${id}?`} verb="End it now" danger says="The coupon has ended." onDone={onDone}
-                        send={(_, how) => node.ask(`promotion/${id}`, "withdraw", {}, how)}><p class="muted">What has been promised to a cart holds until its time is over.</p></CommandButton>
+                        send={(_, how) => node.ask(`promotion/${id}`, "withdraw", {}, how)}><p class="muted">Discounts already promised to a cart remain valid until they expire.</p></CommandButton>
                     </div>
                   )}
                 </td>

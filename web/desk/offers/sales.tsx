@@ -26,7 +26,7 @@ function SaleFields(): JSX.Element {
         <PriceField label="Sale price" name="price" currency={currency} />
         <When label="From" name="from" hint="Empty: now." />
         <When label="Until" name="until" required />
-        <Whole label="Units at this price" name="quota" hint="Empty: all there are." max={1_000_000} />
+        <Whole label="Units at this price" name="quota" hint="Empty: all units." max={1_000_000} />
         <Whole label="Of these, per customer" name="perCustomerMax" hint="Empty: no limit." max={1000} />
       </div>
     </>
@@ -47,7 +47,7 @@ export function Sales(): JSX.Element {
     <Page title="Sales" about="A lower price for a time. With a number of units it is a flash sale." acts={plan}>
       <Loaded from={sales}>
         {(page) => (
-          <List label="Sales" heads={["SKU", "Status", "#Price", "#Sold", "When", "_Acts"]} of={page} icon={bolt} none="No sale runs or is planned.">
+          <List label="Sales" heads={["SKU", "Status", "#Price", "#Sold", "When", "_Acts"]} of={page} icon={bolt} none="No sales are running or planned.">
             {({ id, plan: one, sold }) => (
               <tr key={id}>
                 <th scope="row" class="whole">{one.sku}</th>
@@ -58,7 +58,7 @@ export function Sales(): JSX.Element {
                 <td class="buttons number">
                   {writes && !isOver(one) && (
                     <CommandButton label="End" of={`the sale of ${one.sku}`} class="small" title={`End the sale of ${one.sku}?`} verb="End it now" danger says="The sale has ended." onDone={sales.again}
-                      send={(_, how) => node.ask(`sale/${id}`, "withdraw", {}, how)}><p class="muted">Who has claimed units can still buy them.</p></CommandButton>
+                      send={(_, how) => node.ask(`sale/${id}`, "withdraw", {}, how)}><p class="muted">Customers who have claimed units can still buy them.</p></CommandButton>
                   )}
                 </td>
               </tr>

@@ -29,7 +29,7 @@ function Ship({ order, onDone }: About): JSX.Element {
   const send = (typed: Typed, how: AskOptions, lines = typedUnits(typed, order)) =>
     lines.length ? node.ask(entityOf(order), "sendParcel", { lines, ...typedTracking(typed) }, how) : noUnits();
   return (
-    <CommandButton label="Ship" class="primary" title="Send a parcel" verb="It has left" says="The parcel is noted." send={send} onDone={onDone}>
+    <CommandButton label="Ship" class="primary" title="Send a parcel" verb="Confirm shipment" says="The shipment is recorded." send={send} onDone={onDone}>
       <UnitFields legend="In the parcel" order={order} of={inTheHouse(order)} all />
       <TrackingFields />
     </CommandButton>
@@ -41,8 +41,8 @@ function CancelLines({ order, onDone }: About): JSX.Element {
     lines.length ? node.ask(entityOf(order), "cancelLines", { lines, reason: typed.maybe("reason") }, how) : noUnits();
   return (
     <CommandButton label="Cancel items" title="Cancel items" verb="Cancel and refund" danger says="The items are being refunded." send={send} onDone={onDone}>
-      <p class="muted">They are refunded at what was paid for them, and go back on the shelf.</p>
-      <UnitFields legend="Not to be sent" order={order} of={inTheHouse(order)} />
+      <p class="muted">The items are refunded at the price paid and returned to stock.</p>
+      <UnitFields legend="Items to cancel" order={order} of={inTheHouse(order)} />
       <Reason />
     </CommandButton>
   );
@@ -50,11 +50,11 @@ function CancelLines({ order, onDone }: About): JSX.Element {
 
 function RefundFields({ order }: { order: Order.State }): JSX.Element {
   const goods = refundable(order), left = money({ ...order.total, minor: order.total.minor - (order.refunded?.minor ?? 0) });
-  const ways: Record<string, string> = { ...(goods.length > 0 && { lines: "Items, at what was paid for them" }), amount: "An amount", everything: `All that is left: ${left}` };
+  const ways: Record<string, string> = { ...(goods.length > 0 && { lines: "Items, at the price paid" }), amount: "An amount", everything: `All that is left: ${left}` };
   const [way, choose] = useState(Object.keys(ways)[0]);
   return (
     <>
-      <Select label="What goes back" name="way" options={ways} value={way} onChoose={choose} />
+      <Select label="What to refund" name="way" options={ways} value={way} onChoose={choose} />
       {way === "lines" && <UnitFields legend="Items" order={order} of={goods} />}
       {way === "amount" && <AmountField label="Amount" name="amount" currency={order.total.currency} hint={`Up to ${left}.`} required />}
       {way !== "amount" && order.status !== "paid" && <Check label="The goods are back, and can be sold again" name="restock" />}
@@ -70,7 +70,7 @@ function Refund({ order, onDone }: About): JSX.Element {
     if (way === "lines" && !lines.length) return noUnits();
     return node.ask(entityOf(order), "acceptRefund", { ...what, restock: typed.checked("restock"), reason: typed.maybe("reason") }, how);
   };
-  return <CommandButton label="Refund" title="Give money back" danger says="The refund is being made." send={send} onDone={onDone}><RefundFields order={order} /></CommandButton>;
+  return <CommandButton label="Refund" title="Issue a refund" danger says="The refund is in progress." send={send} onDone={onDone}><RefundFields order={order} /></CommandButton>;
 }
 
 function NoteReturn({ order, onDone }: About): JSX.Element {
@@ -79,8 +79,8 @@ function NoteReturn({ order, onDone }: About): JSX.Element {
     return lines.length ? node.ask(entityOf(order), "askReturn", { lines, exchangeFor, reason: typed.maybe("reason") }, how) : noUnits();
   };
   return (
-    <CommandButton label="Return" title="Note a return" verb="Note it" says="The return is noted." send={send} onDone={onDone}>
-      <UnitFields legend="Coming back" order={order} of={returnable(order)} />
+    <CommandButton label="Return" title="Record a return" verb="Record return" says="The return is recorded." send={send} onDone={onDone}>
+      <UnitFields legend="Items to return" order={order} of={returnable(order)} />
       <Rows name="instead" noun="item in exchange" rows={[]} max={100}>
         {(prefix) => <><Input label="SKU in exchange" name={`${prefix}sku`} pattern={skuPattern} required /><Whole label="Units" name={`${prefix}quantity`} value={1} min={1} required /></>}
       </Rows>
@@ -105,7 +105,7 @@ export function Acts(about: About): JSX.Element {
       {toSend && <Ship {...about} />}
       {order.status === "shipped" && (
         <CommandButton label="Mark as delivered" class="primary" title="Has it arrived?" says="The order is delivered." onDone={onDone}
-          send={(_, how) => node.ask(entity, "deliver", {}, how)}><p class="muted">The time for returns begins now.</p></CommandButton>
+          send={(_, how) => node.ask(entity, "deliver", {}, how)}><p class="muted">The return period starts now.</p></CommandButton>
       )}
     </>
   );

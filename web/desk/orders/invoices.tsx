@@ -41,7 +41,7 @@ function PapersOf({ orderId }: { orderId: string }): JSX.Element {
           <ul class="plain ruled">
             {papers.toReversed().map((one) => <li key={one.number} class="row apart"><span>{kindOf(one)} <PaperLink of={one} /></span><span class="muted">{moment(one.issuedAt!)}</span></li>)}
           </ul>
-          {all && !papers.length && <p class="row apart">It is being written.<button type="button" class="small" onClick={found.again}>Look again</button></p>}
+          {all && !papers.length && <p class="row apart">The invoice is being created.<button type="button" class="small" onClick={found.again}>Check again</button></p>}
           {!all && <p class="notice">Its invoice is not among the newest {pagesMax * pageSize}. <Link href="/desk/invoices">The list of invoices</Link> has it.</p>}
         </>
       )}
@@ -67,7 +67,7 @@ export function Invoices(): JSX.Element {
     <Page title="Invoices" about="Each opens as a page to print.">
       <Loaded from={papers}>
         {(page) => (
-          <List label="Invoices" heads={["Number", "Kind", "Issued", "Order"]} of={page} icon={sheet} none="Once the shop has its terms, each paid order gets an invoice.">
+          <List label="Invoices" heads={["Number", "Kind", "Issued", "Order"]} of={page} icon={sheet} none="Once the store settings are saved, each paid order gets an invoice.">
             {(one) => (
               <tr key={one.number}>
                 <td class="whole"><PaperLink of={one} /></td>

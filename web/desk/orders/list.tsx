@@ -16,7 +16,7 @@ import { countryName, OrderLink, OrderStatus } from "./labels";
 import { Many } from "./many";
 
 const pageSize = 50;
-const piles = { all: "All", paid: "To ship", shipped: "Shipped", delivered: "Delivered", asked: "Refund asked for", refunded: "Refunded", cancelled: "Cancelled" };
+const piles = { all: "All", paid: "To ship", shipped: "Shipped", delivered: "Delivered", asked: "Refund requested", refunded: "Refunded", cancelled: "Cancelled" };
 
 /** The midnight so many days after this day begins, where the browser is. */
 function midnight(day: string, later: number): Date | undefined {
@@ -54,7 +54,7 @@ export function Orders(): JSX.Element {
         </div>
         <Loaded from={orders}>
           {(page) => (
-            <List label="Orders" heads={[all, "Order", "Status", "Placed", "Customer", "To", "#Total"]} of={page} icon={tray} none="There are no such orders.">
+            <List label="Orders" heads={[all, "Order", "Status", "Placed", "Customer", "To", "#Total"]} of={page} icon={tray} none="No orders match.">
               {(one) => (
                 <tr key={one.id}>
                   <td class="tick">

@@ -12,8 +12,8 @@ import { some } from "../parts/lists";
 type Row = OrdersByCustomer.OrderRow;
 
 const deeds = [
-  { verb: "Mark as shipped", about: "All that is left of each counts as sent, without a tracking code.", send: (id: string) => node.ask(`order/${id}`, "ship") },
-  { verb: "Mark as delivered", about: "The time for returns begins now.", send: (id: string) => node.ask(`order/${id}`, "deliver") },
+  { verb: "Mark as shipped", about: "All remaining items are marked as shipped, without a tracking code.", send: (id: string) => node.ask(`order/${id}`, "ship") },
+  { verb: "Mark as delivered", about: "The return period starts now.", send: (id: string) => node.ask(`order/${id}`, "deliver") },
 ];
 type Batch = { deed: (typeof deeds)[number]; orders: readonly Row[] };
 
@@ -34,13 +34,13 @@ function Run({ deed, orders, onClose }: Batch & { onClose: (left: string[]) => v
   }
   return (
     <Dialog title={`${deed.verb}: ${some(orders.length, "order")}`} onClose={close}>
-      <p role="status">{!results ? deed.about : over ? `${orders.length - refused} done, ${refused} refused.` : "Working…"}</p>
+      <p role="status">{!results ? deed.about : over ? `${orders.length - refused} done, ${refused} rejected.` : "Working…"}</p>
       {results && (
         <ul class="plain ruled">
           {results.map((told, at) => (
             <li key={at} class="row apart">
               <span class="order-number">{orderNumber(orders[at]!)}</span>
-              <Badge tone={told.ok ? "good" : "bad"}>{told.ok ? "Done" : "Refused"}</Badge>
+              <Badge tone={told.ok ? "good" : "bad"}>{told.ok ? "Done" : "Rejected"}</Badge>
               {!told.ok && <p class="small muted full">{reasonOf(told)}</p>}
             </li>
           ))}

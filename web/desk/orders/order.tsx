@@ -20,12 +20,12 @@ import { Comebacks } from "./returns";
 import { inWords } from "./units";
 
 const paymentWords: Record<Payment.State["status"], string> = {
-  unrequested: "Not asked for", requested: "Asked for", authorized: "Authorized", captured: "Taken", refunded: "Given back", declined: "Declined", voided: "Released", timedOut: "Timed out",
+  unrequested: "Not requested", requested: "Requested", authorized: "Authorized", captured: "Captured", refunded: "Refunded", declined: "Declined", voided: "Released", timedOut: "Timed out",
 };
 
 function PaymentFacts({ order }: { order: Order.State }): JSX.Element {
   const payment = useAnswer((signal) => node.state(`payment/${order.paymentId}`, { signal }), [order.paymentId, order.status], true);
-  if (payment.problem?.status === 404) return <p class="muted">No money was asked for.</p>;
+  if (payment.problem?.status === 404) return <p class="muted">No payment was requested.</p>;
   return (
     <Loaded from={payment}>
       {(known) => (
@@ -70,10 +70,10 @@ const Parcels = ({ order }: { order: Order.State }): JSX.Element => (
 
 function whatIsUp(order: Order.State): string | undefined {
   if (order.disputes.length) return "Its payment is disputed. Meanwhile nothing is sent or refunded.";
-  if (order.granted) return "A refund is being made.";
-  if (order.request === "refund") return "The customer asks for a refund.";
+  if (order.granted) return "A refund is in progress.";
+  if (order.request === "refund") return "The customer has requested a refund.";
   if (order.reason) return `Reason: ${order.reason}`;
-  return order.customer === me ? "This order is your own: somebody else decides about its refunds and returns." : undefined;
+  return order.customer === me ? "This order is your own: another staff member must decide on its refunds and returns." : undefined;
 }
 
 export function OneOrder(): JSX.Element {

@@ -20,7 +20,7 @@ export function Picking(): JSX.Element {
       <Loaded from={picking}>
         {({ picks, packets }) => (
           <>
-            <List label="From the shelves" heads={["_Picked", "#Units", "SKU", "Product"]} of={{ items: picks }} icon={list} none="Nothing is waiting to be sent.">
+            <List label="Items to pick" heads={["_Picked", "#Units", "SKU", "Product"]} of={{ items: picks }} icon={list} none="Nothing is waiting to be sent.">
               {(one) => (
                 <tr key={one.sku}>
                   <td class="tick"><input type="checkbox" aria-label={`Picked ${one.sku}`} /></td>

@@ -25,7 +25,7 @@ function Decisions({ order, onDone, comeback }: About & { comeback: Order.Comeba
   const entity = entityOf(order), { id: returnId, status } = comeback, common = { of: inWords(order, comeback.lines), onDone };
   if (status === "toSend")
     return (
-      <CommandButton {...common} label="Send exchange" class="small primary" title="Send the exchange" verb="It has left" says="The parcel is noted."
+      <CommandButton {...common} label="Send exchange" class="small primary" title="Send the exchange" verb="Confirm shipment" says="The shipment is recorded."
         send={(typed, how) => node.ask(entity, "sendParcel", { returnId, ...typedTracking(typed) }, how)}>
         <p>{inWords(order, comeback.exchangeFor)}</p><TrackingFields />
       </CommandButton>
@@ -39,9 +39,9 @@ function Decisions({ order, onDone, comeback }: About & { comeback: Order.Comeba
       <CommandButton {...common} label="Decline" class="small" title="Decline the return" danger says="The return is declined."
         send={(typed, how) => node.ask(entity, "declineReturn", { returnId, reason: typed.text("reason") }, how)}><Reason required /></CommandButton>
       <CommandButton {...common} label={arrives ? "Receive" : "Refund instead"} class="small primary" title={arrives ? "Receive the return" : "Refund the return"}
-        says={arrives ? "The return is received." : "The refund is being made."} send={receive}>
-        <p class="muted">{arrives && comeback.exchangeFor.length ? "If all has come it is exchanged; less is refunded." : "It is refunded at what was paid for it."}</p>
-        {arrives && <><UnitFields legend="What has come" order={order} of={comeback.lines} all /><Check label="It can be sold again" name="restock" checked /></>}
+        says={arrives ? "The return is received." : "The refund is in progress."} send={receive}>
+        <p class="muted">{arrives && comeback.exchangeFor.length ? "A complete return is exchanged; a partial return is refunded." : "The items are refunded at the price paid."}</p>
+        {arrives && <><UnitFields legend="Items received" order={order} of={comeback.lines} all /><Check label="It can be sold again" name="restock" checked /></>}
       </CommandButton>
     </div>
   );
@@ -78,7 +78,7 @@ export function Returns(): JSX.Element {
   const types = ["return_asked", "return_changed", "exchange_begun", "parcel_sent"].map((name) => `ecommerce.order.${name}.v1`);
   useLive({ types }, 1 + (open.value?.orders.length ?? 0), open.again);
   return (
-    <Page title="Returns" about="Goods that customers send back, and exchanges that are still to leave.">
+    <Page title="Returns" about="Returns from customers, and exchanges waiting to be shipped.">
       <Loaded from={open}>
         {({ orders, next }) => (
           <div class="stack">

@@ -18,7 +18,7 @@ export function useVersioned<State>(ask: (signal: AbortSignal) => Promise<{ ok: 
   }, [entity]);
   const change: Versioned<State>["change"] = async (send) => {
     const told = await send({ ifVersion: filledFrom.current!.version });
-    if (!told.ok) return told.code === "version_mismatch" ? { ...told, detail: "somebody else has changed it meanwhile. Load the page anew to see how" } : told;
+    if (!told.ok) return told.code === "version_mismatch" ? { ...told, detail: "somebody else has changed it meanwhile. Reload the page to see the changes" } : told;
     filledFrom.current = { entity, version: told.value.version };
     answer.again();
     return told;

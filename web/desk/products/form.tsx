@@ -12,12 +12,12 @@ export function ProductFields({ of }: { of?: Product.State }): JSX.Element {
   const { currency } = useShop(), details = of?.details;
   return (
     <>
-      <Card title="What it is">
+      <Card title="Basic information">
         <Input label="Name" name="name" value={of?.name} maxLength={200} required />
         <Field label="Description"><textarea name="description" rows={3} maxLength={4000} defaultValue={of?.description ?? ""} /></Field>
         <div class="fields">
           {!of && <Input label="SKU" name="sku" hint="Letters, digits and . _ -; it never changes." pattern={skuPattern} maxLength={64} required />}
-          <Input label="Category" name="category" value={of?.category} hint="A path, as Kitchen > Mugs." maxLength={200} required />
+          <Input label="Category" name="category" value={of?.category} hint="A path, such as Kitchen > Mugs." maxLength={200} required />
           {!of && <Whole label="Units in stock" name="initialStock" max={1_000_000} />}
         </div>
       </Card>
@@ -51,8 +51,8 @@ export function ProductFields({ of }: { of?: Product.State }): JSX.Element {
           {(prefix, row) => (
             <>
               <Input label="Language" name={`${prefix}language`} value={row?.language} placeholder="de" pattern="[a-z]{2,3}(-[A-Za-z0-9]{2,8})*" required />
-              <Input label="Its name" name={`${prefix}name`} value={row?.name} maxLength={200} />
-              <div class="across"><Field label="Its description"><textarea name={`${prefix}description`} rows={2} maxLength={4000} defaultValue={row?.description ?? ""} /></Field></div>
+              <Input label="Translated name" name={`${prefix}name`} value={row?.name} maxLength={200} />
+              <div class="across"><Field label="Translated description"><textarea name={`${prefix}description`} rows={2} maxLength={4000} defaultValue={row?.description ?? ""} /></Field></div>
             </>
           )}
         </Rows>

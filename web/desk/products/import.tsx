@@ -30,16 +30,16 @@ function Settings({ headings, onLocale }: { headings: string[]; onLocale: (local
   return (
     <>
       <div class="fields">
-        <Select label="Written in" name="locale" hint="Says what 1.234 and 1/3/2027 mean." options={{ "": "Not known", ...locales }} onChoose={onLocale} />
-        <Select label="Currency" name="currency" hint="Of prices that name none." options={currencies(currency)} value={currency} />
-        <Input label="Time zone" name="timeZone" hint="Of dates that name none." value={zone} proposals={Intl.supportedValuesOf("timeZone")} />
-        <Input label="Encoding" name="encoding" placeholder="Found out" proposals={["utf-8", "windows-1252", "Shift_JIS"]} />
+        <Select label="Locale" name="locale" hint="Determines how 1.234 and 1/3/2027 are read." options={{ "": "Not known", ...locales }} onChoose={onLocale} />
+        <Select label="Currency" name="currency" hint="For prices without a currency." options={currencies(currency)} value={currency} />
+        <Input label="Time zone" name="timeZone" hint="For dates without a time zone." value={zone} proposals={Intl.supportedValuesOf("timeZone")} />
+        <Input label="Encoding" name="encoding" placeholder="Detect automatically" proposals={["utf-8", "windows-1252", "Shift_JIS"]} />
       </div>
       {unknown.length > 0 && (
         <fieldset class="stack">
           <legend>What do these headings stand for?</legend>
-          <p class="small muted">A column such as sku, price, name:de or option:size. One that is left empty is passed over.</p>
-          <div class="fields">{unknown.map((one) => <Input key={one} label={one} name={`column.${one}`} placeholder="Passed over" proposals={columns} maxLength={60} />)}</div>
+          <p class="small muted">A column such as sku, price, name:de or option:size. Leave it empty to ignore the column.</p>
+          <div class="fields">{unknown.map((one) => <Input key={one} label={one} name={`column.${one}`} placeholder="Ignored" proposals={columns} maxLength={60} />)}</div>
         </fieldset>
       )}
     </>
@@ -62,7 +62,7 @@ function Findings({ id, enter }: { id: string; enter: ((good: number) => JSX.Ele
       {({ counts, file: { dryRun } }) => (
         <section class="stack">
           <div class="row apart">
-            <div role="status"><h2>{!done ? "Being entered…" : dryRun ? "Checked: nothing has changed yet" : "Imported"}</h2></div>
+            <div role="status"><h2>{!done ? "Importing…" : dryRun ? "Checked: nothing has changed yet" : "Imported"}</h2></div>
             {done && (dryRun ? counts.created + counts.changed > 0 && enter?.(counts.created + counts.changed) : <Link class="button" href="/desk/products">To the products</Link>)}
           </div>
           <dl class="columns counts">
@@ -70,7 +70,7 @@ function Findings({ id, enter }: { id: string; enter: ((good: number) => JSX.Ele
           </dl>
           <Loaded from={faults}>
             {(page) => (
-              <List label="Faulty lines" heads={["Line", "SKU", "Column", "What is wrong"]} of={page} icon={tick} none="No line is faulty.">
+              <List label="Invalid lines" heads={["Line", "SKU", "Column", "What is wrong"]} of={page} icon={tick} none="All lines are valid.">
                 {(one) => <tr key={one.line}><td>{one.line}</td><td class="clipped">{one.sku}</td><td>{one.column}</td><td class="roomy">{one.message}</td></tr>}
               </List>
             )}
@@ -107,7 +107,7 @@ export function Import(): JSX.Element {
     ? (good: number) => <button type="button" class="primary" aria-disabled={sending.busy} onClick={() => void send(`${tried.id}-entered`, tried.settings)}>Import {some(good, "product")}</button>
     : undefined;
   return (
-    <Page title="Import products" about="A line changes the product that has its SKU, or creates it. Faulty lines are left out, and nothing is removed.">
+    <Page title="Import products" about="Each line creates or updates the product with its SKU. Invalid lines are skipped, and nothing is removed.">
       <Card title="The file">
         <form class="stack" onSubmit={check} onInput={() => setTried(undefined)}>
           <Field label="CSV or NDJSON" hint="A new product needs sku, name, category and price.">

@@ -67,7 +67,7 @@ export function Products(): JSX.Element {
         </div>
         <Loaded from={products}>
           {(page) => (
-            <List label="Products" heads={["Product", "Category", "Status", "#Price"]} of={page} icon={box} none={drafts ? "There are no drafts." : "There are no such products."}>
+            <List label="Products" heads={["Product", "Category", "Status", "#Price"]} of={page} icon={box} none={drafts ? "There are no drafts." : "No products match."}>
               {(one) => <Line key={one.id} {...one} />}
             </List>
           )}

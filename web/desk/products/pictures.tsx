@@ -33,20 +33,20 @@ export function Pictures({ product, onChange }: { product: Product.State; onChan
   const pictures = product.details?.pictures ?? [], moving = useAct(), without = (id: string): string[] => pictures.filter((other) => other !== id);
   async function upload(typed: Typed): Promise<Outcome<unknown>> {
     const file = await fitting(typed.file("file")), id = `${product.sku}-${randomId()}`;
-    if (!file) return mistake("this is no JPEG, PNG or WebP that can be read");
+    if (!file) return mistake("this is not a readable JPEG, PNG or WebP file");
     const told = await node.ask(`picture/${id}`, "upload", { content: base64Of(new Uint8Array(await file.arrayBuffer())), text: typed.text("text") });
     return told.ok ? onChange([...pictures, id]) : told;
   }
   const add = pictures.length < picturesMax && (
     <CommandButton label="Add picture" class="small" title="Add a picture" verb="Upload" says="The picture is added." send={upload}>
       <Field label="File" hint="JPEG, PNG or WebP. A large one is made smaller."><input type="file" name="file" accept="image/jpeg,image/png,image/webp" required /></Field>
-      <Input label="What it shows" name="text" hint="For who can’t see it." maxLength={300} required />
+      <Input label="Alt text" name="text" hint="Describes the picture for screen readers." maxLength={300} required />
     </CommandButton>
   );
   return (
     <Card title="Pictures" acts={add}>
       <Refusal why={moving.problem} />
-      {!pictures.length && <p class="muted">It has none yet.</p>}
+      {!pictures.length && <p class="muted">No pictures yet.</p>}
       {pictures.length > 0 && (
         <ul class="plain gallery">
           {pictures.map((id, at) => (
@@ -54,7 +54,7 @@ export function Pictures({ product, onChange }: { product: Product.State; onChan
               <img src={pictureAddress(id, 480)} alt={`No. ${at + 1} of ${product.name}`} />
               <div class="row">
                 {at > 0 && <button type="button" class="small quiet" aria-label={`First: picture ${at + 1}`} onClick={() => void moving.run(() => onChange([id, ...without(id)]))}>First</button>}
-                <CommandButton label="Remove" of={`picture ${at + 1}`} class="small quiet" title="Take this picture off the product?" danger says="The picture is taken off." send={() => onChange(without(id))} />
+                <CommandButton label="Remove" of={`picture ${at + 1}`} class="small quiet" title="Remove this picture from the product?" danger says="The picture is removed." send={() => onChange(without(id))} />
               </div>
             </li>
           ))}

@@ -54,7 +54,7 @@ export function OneProduct(): JSX.Element {
   const entity = `product/${useIdInPath()}` as const, [, navigate] = useLocation();
   const { answer, change } = useVersioned((signal) => node.state(entity, { signal }), entity), product = answer.value;
   const remove = product && (
-    <CommandButton label="Remove" title="Remove this product?" verb="Remove for good" danger says="The product is removed." onDone={() => navigate("/desk/products", { replace: true })}
+    <CommandButton label="Remove" title="Remove this product?" verb="Remove permanently" danger says="The product is removed." onDone={() => navigate("/desk/products", { replace: true })}
       send={(_, how) => node.ask(entity, "remove", {}, how)}><p class="muted">That can’t be undone. To take it out of the shop for a while, make it a draft.</p></CommandButton>
   );
   return (

@@ -21,7 +21,7 @@ export function StockActs({ sku, onDone }: { sku: string; onDone: () => void }):
   if (!may("inventory:write")) return null;
   return (
     <>
-      <CommandButton {...common} label="Receive" title={`Goods have come: ${sku}`} says="They are on the shelf."
+      <CommandButton {...common} label="Receive" title={`Receive stock: ${sku}`} says="The stock is updated."
         send={(typed, how) => node.ask(entity, "receive", { quantity: typed.number("quantity"), reference: typed.maybe("reference") }, how)}>
         <div class="fields"><Whole label="Units" name="quantity" min={1} max={unitsMax} required autofocus /><Input label="Delivery note" name="reference" maxLength={200} /></div>
       </CommandButton>

@@ -10,12 +10,12 @@ function Shown({ secret, onClose }: { secret: string; onClose: () => void }): JS
   const [copied, setCopied] = useState(false);
   return (
     <Dialog title="Give this secret to the receiver" onClose={onClose}>
-      <Field label="Secret" hint="It is shown this once. With it the receiver checks that a request is yours.">
+      <Field label="Secret" hint="The secret is shown only once. The receiver uses it to verify the signature of each request.">
         <textarea class="secret" rows={2} readOnly value={secret} onFocus={(event) => event.currentTarget.select()} />
       </Field>
       <div class="row end">
         {isSecureContext && <button type="button" onClick={() => void navigator.clipboard.writeText(secret).then(() => setCopied(true), () => setCopied(false))}>{copied ? "Copied" : "Copy"}</button>}
-        <button type="button" class="primary" onClick={onClose}>I have kept it</button>
+        <button type="button" class="primary" onClick={onClose}>I have saved it</button>
       </div>
     </Dialog>
   );

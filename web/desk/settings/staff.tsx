@@ -12,7 +12,7 @@ import { Check, Input } from "../parts/fields";
 import { List, Search } from "../parts/lists";
 
 const pagesMax = 5;
-const roles = { staff: "Staff: orders, products, stock, offers and terms", merchant: "Merchant: takes payments at the till", approver: "Approver: approves of large payments", admin: "Admin: everything, rights too" };
+const roles = { staff: "Staff: orders, products, stock, offers and store settings", merchant: "Merchant: takes payments at the till", approver: "Approver: approves large payments", admin: "Admin: everything, including permissions" };
 
 type People = { items: Directory.PersonRow[]; nextCursor?: string | undefined };
 
@@ -32,16 +32,16 @@ function Acts({ of, onDone }: { of: Directory.PersonRow; onDone: () => void }): 
   const entity = `bv_person/${of.id}` as const, common = { of: of.email, class: "small", onDone };
   return (
     <div class="row end">
-      <CommandButton {...common} label="Roles" title="Roles" verb="Save" says="The roles count from now on."
+      <CommandButton {...common} label="Roles" title="Roles" verb="Save" says="The roles are updated."
         send={(typed, how) => node.ask(entity, "setRoles", { roles: [...new Set([...typed.all("role"), ...typed.list("others")])] }, how)}>
         <fieldset>
           <legend>{of.email}</legend>
           {Object.entries(roles).map(([role, label]) => <Check key={role} label={label} name="role" value={role} checked={of.roles.includes(role)} />)}
         </fieldset>
-        <Input label="Other roles" name="others" hint="Those of the node’s config, with commas between." value={of.roles.filter((role) => !Object.hasOwn(roles, role)).join(", ")} />
+        <Input label="Other roles" name="others" hint="Roles from the node’s configuration, separated by commas." value={of.roles.filter((role) => !Object.hasOwn(roles, role)).join(", ")} />
       </CommandButton>
-      <CommandButton {...common} label={of.suspended ? "Let in" : "Keep out"} title={of.suspended ? "Let in again?" : "Keep out?"} danger={!of.suspended} says="It counts from now on."
-        send={(_, how) => node.ask(entity, of.suspended ? "resume" : "suspend", {}, how)}><p>{of.email} {of.suspended ? "can log in again." : "can’t log in or use a key until let in again."}</p></CommandButton>
+      <CommandButton {...common} label={of.suspended ? "Reinstate" : "Suspend"} title={of.suspended ? "Reinstate this account?" : "Suspend this account?"} danger={!of.suspended} says="The account is updated."
+        send={(_, how) => node.ask(entity, of.suspended ? "resume" : "suspend", {}, how)}><p>{of.email} {of.suspended ? "can log in again." : "can’t log in or use an API key until reinstated."}</p></CommandButton>
     </div>
   );
 }
@@ -52,16 +52,16 @@ function Roster(): JSX.Element {
   const people = useAnswer((signal) => askPeople(cursor, signal), [cursor, text], true), decides = may("person:manage:any");
   const shown = (all: People["items"]) => all.filter((one) => (text ? one.email.toLowerCase().includes(text) : one.roles.length || one.suspended)).sort((one, other) => one.email.localeCompare(other.email));
   return (
-    <Page title="Staff" about={decides ? "A new colleague signs up as a customer does. Search for the address, and give the roles." : "Who has a role. An admin gives and takes them."}>
+    <Page title="Staff" about={decides ? "New colleagues sign up like customers. Search for their address, then assign roles." : "Users who have a role. Admins assign and revoke roles."}>
       <div class="stack">
         <Search label="Search everybody" placeholder="E-mail address of anybody with an account" />
         <Loaded from={people}>
           {({ items, nextCursor }) => (
-            <List label="People" heads={["Person", "Roles", "_Acts"]} of={{ items: shown(items), nextCursor }} icon={person} none="There is nobody of that address.">
+            <List label="People" heads={["Person", "Roles", "_Acts"]} of={{ items: shown(items), nextCursor }} icon={person} none="No account has that address.">
               {(one) => (
                 <tr key={one.id}>
                   <td class="roomy">{one.email} {one.id === me && <span class="muted">(you)</span>}</td>
-                  <td><div class="row badges">{one.suspended && <Badge tone="bad">Kept out</Badge>}{one.roles.map((role) => <Badge key={role} tone="info">{role}</Badge>)}{!one.roles.length && <Badge>customer</Badge>}</div></td>
+                  <td><div class="row badges">{one.suspended && <Badge tone="bad">Suspended</Badge>}{one.roles.map((role) => <Badge key={role} tone="info">{role}</Badge>)}{!one.roles.length && <Badge>customer</Badge>}</div></td>
                   {/* Not one's own: the last admin would lock everybody out. */}
                   <td class="buttons">{decides && one.id !== me && <Acts of={one} onDone={people.again} />}</td>
                 </tr>
@@ -78,7 +78,7 @@ export const Staff = (): JSX.Element => !start.believesNames ? <Roster /> : (
   <Page title="Staff">
     <div class="card">
       <Empty icon={person}>
-        <p>This node runs without logins: it believes any name, and everybody may do everything. So there are no accounts to give rights to.</p>
+        <p>This node runs without logins: it accepts any name, so there are no accounts to assign roles to.</p>
         <p>With <code>[auth] mode = "jwt"</code> people log in. <code>bv access invite ADDRESS --role admin</code> makes the first admin.</p>
       </Empty>
     </div>

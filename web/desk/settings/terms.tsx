@@ -21,7 +21,7 @@ const TaxRateFields = ({ prefix, of }: { prefix: string; of: Shop.TaxRate | unde
     <Input label="Region" name={`${prefix}region`} value={of?.region} placeholder="All" maxLength={60} />
     <Input label="Postal prefix" name={`${prefix}postalPrefix`} value={of?.postalPrefix} placeholder="All" maxLength={20} />
     <Input label="Tax class" name={`${prefix}taxClass`} value={of?.taxClass} placeholder="Standard" maxLength={32} />
-    <Input label="Called" name={`${prefix}name`} value={of?.name} maxLength={40} required />
+    <Input label="Label" name={`${prefix}name`} value={of?.name} maxLength={40} required />
     <Input label="Percent" name={`${prefix}percent`} value={of?.percent} inputMode="decimal" pattern="(0|[1-9][0-9]?)([.,][0-9]{1,4})?" required />
   </>
 );
@@ -30,7 +30,7 @@ function MethodFields({ prefix, of }: { prefix: string; of: Shop.ShippingMethod 
   const shop = useShop();
   return (
     <>
-      <Input label="Called" name={`${prefix}name`} value={of?.name} maxLength={100} required />
+      <Input label="Label" name={`${prefix}name`} value={of?.name} maxLength={100} required />
       <Input label="Id" name={`${prefix}id`} value={of?.id} pattern={skuPattern} maxLength={40} required />
       <Input label="Tax class" name={`${prefix}taxClass`} value={of?.taxClass} placeholder="Standard" maxLength={32} />
       <div class="across">
@@ -61,12 +61,12 @@ const TermsFields = ({ of }: { of: Shop.Terms | undefined }): JSX.Element => (
       <Field label="Address" hint="As it is printed on invoices."><textarea name="address" rows={3} maxLength={500} required defaultValue={of?.seller.address ?? ""} /></Field>
       <div class="fields">
         <Input label="Country" name="country" value={of?.seller.country} hint="Two letters, as DE or US." {...country} />
-        <Input label="Time zone" name="timeZone" value={of?.seller.timeZone} hint="Days of reports are counted in it." placeholder="UTC" proposals={Intl.supportedValuesOf("timeZone")} />
-        <Whole label="Days for returns" name="returnDays" value={of?.returnDays} hint="After delivery. Empty: for ever." max={3650} />
+        <Input label="Time zone" name="timeZone" value={of?.seller.timeZone} hint="Reports use this time zone for their days." placeholder="UTC" proposals={Intl.supportedValuesOf("timeZone")} />
+        <Whole label="Days for returns" name="returnDays" value={of?.returnDays} hint="After delivery. Empty: no limit." max={3650} />
       </div>
     </Card>
     <Card title="Taxes">
-      <p class="muted">Those of where an order goes. The rate that says most about the place counts; where there is none, nothing is taxed.</p>
+      <p class="muted">Taxes depend on the destination. The most specific matching rate applies; without one, no tax is charged.</p>
       <div class="fields">
         <Select label="Rounding" name="rounding" options={{ line: "Each line by itself", total: "Once for each rate" }} value={of?.rounding} />
         <div class="beside-field"><Check label="Prices include the taxes" name="taxIncluded" checked={of?.taxIncluded} /></div>
@@ -74,7 +74,7 @@ const TermsFields = ({ of }: { of: Shop.Terms | undefined }): JSX.Element => (
       <Rows name="taxRates" noun="tax rate" rows={of?.taxRates ?? []} max={1000}>{(prefix, rate) => <TaxRateFields prefix={prefix} of={rate} />}</Rows>
     </Card>
     <Card title="Shipping">
-      <p class="muted">Of a method’s rates the first that fits counts. “From” is what the goods must be worth; countries have commas between them.</p>
+      <p class="muted">The first matching rate of a method applies. “From” is the minimum order value. Separate countries with commas.</p>
       <Rows name="shipping" noun="shipping method" rows={of?.shipping ?? []} max={10}>{(prefix, method) => <MethodFields prefix={prefix} of={method} />}</Rows>
     </Card>
   </>
@@ -101,11 +101,11 @@ export function Terms(): JSX.Element {
     return !told.ok && told.status === 404 ? { ok: true, value: {}, version: 0 } : told;
   }, entity);
   return (
-    <Page title="Terms" about="Who sells, which taxes hold, and how goods are shipped. Orders keep the terms that they were made with.">
+    <Page title="Store settings" about="Seller details, taxes and shipping. Existing orders keep the settings that they were placed with.">
       <Loaded from={answer}>
         {({ terms }) => (
-          <CommandForm verb="Save" says="The terms are saved." onDone={shop.again} send={(typed, how) => change((same) => node.ask(entity, "setUp", typedTerms(typed), { ...how, ...same }))}>
-            {!terms && <p class="notice info">The shop has no terms yet: an order costs the sum of its lines, and has no invoice.</p>}
+          <CommandForm verb="Save" says="The store settings are saved." onDone={shop.again} send={(typed, how) => change((same) => node.ask(entity, "setUp", typedTerms(typed), { ...how, ...same }))}>
+            {!terms && <p class="notice info">There are no store settings yet: an order costs the sum of its lines and has no invoice.</p>}
             <TermsFields of={terms} />
           </CommandForm>
         )}

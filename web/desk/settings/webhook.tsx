@@ -44,16 +44,16 @@ function Acts({ hook, onDone }: { hook: Endpoints.WebhookRow; onDone: () => void
       <CommandButton label="Replay" title="Send past events again" says="They are being sent." onDone={onDone}
         send={(typed, how) => typed.text("since") || typed.checked("onlyMissed")
           ? node.ask(entity, "replay", { since: typed.instant("since"), before: typed.instant("before"), onlyMissed: typed.checked("onlyMissed") }, how)
-          : mistake("say since when, or take those that were given up")}>
+          : mistake("enter a start time, or select only abandoned deliveries")}>
         <div class="fields"><When label="Since" name="since" /><When label="Before" name="before" /></div>
-        <Check label="Only those that were given up" name="onlyMissed" />
+        <Check label="Only abandoned deliveries" name="onlyMissed" />
       </CommandButton>
       <CommandButton label="Change" title="Change the webhook" verb="Save" says="The webhook is saved." onDone={onDone}
         send={(typed, how) => node.ask(entity, "change", typedAim(typed), how)}><CurrentAim id={hook.id} /></CommandButton>
-      <CommandButton label="New secret" title="Sign with a new secret?" verb="Draw it" says="It has a new secret." onDone={secret.show}
-        send={(_, how) => node.ask(entity, "rotate", { secret: secret.next() }, how)}><p class="muted">For a day, requests have the signatures of both.</p></CommandButton>
-      <CommandButton label="Remove" title="Remove this webhook?" verb="Remove for good" danger says="The webhook is removed." onDone={() => navigate("/desk/webhooks", { replace: true })}
-        send={(_, how) => node.ask(entity, "remove", {}, how)}><p class="muted">What it has not been sent yet, it will not get.</p></CommandButton>
+      <CommandButton label="New secret" title="Sign with a new secret?" verb="Generate secret" says="It has a new secret." onDone={secret.show}
+        send={(_, how) => node.ask(entity, "rotate", { secret: secret.next() }, how)}><p class="muted">For one day, requests are signed with both secrets.</p></CommandButton>
+      <CommandButton label="Remove" title="Remove this webhook?" verb="Remove permanently" danger says="The webhook is removed." onDone={() => navigate("/desk/webhooks", { replace: true })}
+        send={(_, how) => node.ask(entity, "remove", {}, how)}><p class="muted">Pending events will not be delivered.</p></CommandButton>
       <Refusal why={switching.problem} />
       {secret.dialog}
     </>
@@ -78,7 +78,7 @@ export function OneWebhook(): JSX.Element {
             <Tabs label="Which attempts" name="show" options={piles} />
             <Loaded from={attempts}>
               {(page) => (
-                <List label="Attempts" heads={["Answer", "Event", "About", "When", "#Took"]} of={page} icon={plug} none={onlyFailed ? "None has failed." : "Nothing has been sent yet."}>
+                <List label="Attempts" heads={["Response", "Event", "About", "When", "#Took"]} of={page} icon={plug} none={onlyFailed ? "None has failed." : "Nothing has been sent yet."}>
                   {(one) => (
                     <tr key={`${one.event} ${one.at}`}>
                       <td><Badge tone={one.status >= 200 && one.status < 300 ? "good" : "bad"}>{one.status || "None"}</Badge> {one.problem}</td>

@@ -26,9 +26,9 @@ export function Health({ of }: { of: Endpoints.WebhookRow }): JSX.Element {
 export const AimFields = ({ of }: { of?: Endpoint.State }): JSX.Element => (
   <>
     <Input label="URL" name="url" type="url" value={of?.url} placeholder="https://" maxLength={2000} required autofocus />
-    <Input label="Events" name="events" value={of?.events.join(", ")} hint="With commas between, as order.paid, product." required />
+    <Input label="Events" name="events" value={of?.events.join(", ")} hint="Separated by commas, such as order.paid, product." required />
     <Input label="Description" name="description" value={of?.description} maxLength={200} />
-    <Input label="Who is told if it fails for good" name="tell" type="email" value={of?.tell} placeholder="E-mail address" maxLength={254} />
+    <Input label="Contact for permanent failures" name="tell" type="email" value={of?.tell} placeholder="E-mail address" maxLength={254} />
   </>
 );
 
@@ -43,7 +43,7 @@ export function Webhooks(): JSX.Element {
       send={(typed, how) => node.ask("bv_webhook", "create", { ...typedAim(typed), secret: secret.next() }, how)}><AimFields /></CommandButton>
   );
   return (
-    <Page title="Webhooks" about={`Other systems that are sent the shop’s events.${manages ? "" : " An admin makes and changes them."}`} acts={make}>
+    <Page title="Webhooks" about={`External systems that receive the shop’s events.${manages ? "" : " Only admins can create and change them."}`} acts={make}>
       <Loaded from={hooks}>
         {(page) => (
           <List label="Webhooks" heads={["Receiver", "Status", "Events", "#Delivered", "#Failed attempts"]} of={page} icon={plug} none="There are no webhooks.">

@@ -52,10 +52,10 @@ function Comparison({ today, before, now }: { today: Takings; before: Takings; n
       </dl>
       {curve && pastCurve ? (
         <Card title="Through the day">
-          <Chart title="Ordered until each hour" across="Until" labels={hours} format={amount}
+          <Chart title="Cumulative orders by hour" across="Until" labels={hours} format={amount}
             series={[{ name: "Today", values: curve.slice(0, hourOf(now, shop.zone) + 2) }, { name: "A week ago", values: pastCurve }]} />
         </Card>
-      ) : <p class="notice">Days with more than {ordersChartedMax} orders are not drawn by the hour. <Link href="/desk/reports">The reports</Link> draw them by the day.</p>}
+      ) : <p class="notice">Days with more than {ordersChartedMax} orders have no hourly chart. <Link href="/desk/reports">The reports</Link> show daily totals.</p>}
     </div>
   );
 }
@@ -68,7 +68,7 @@ async function askWork(signal: AbortSignal): Promise<Outcome<Work>> {
   const asked: [string, string, Promise<Outcome<Pile>>][] = [
     ["Orders to ship", "/desk/orders?show=paid", orders({ status: "paid" })],
     ["Returns to handle", "/desk/returns", orders({ returnsOpen: true })],
-    ["Refunds asked for", "/desk/orders?show=asked", orders({ request: "refund" })],
+    ["Refunds requested", "/desk/orders?show=asked", orders({ request: "refund" })],
   ];
   if (may("inventory:read")) asked.push(["Products running out", "/desk/stock?show=soon", node.query("RunningOut", { limit: countedMax + 1 }, { signal })]);
   const [newest, ...told] = await Promise.all([orders({ limit: newestShown }), ...asked.map((one) => one[2])]);
@@ -93,7 +93,7 @@ const Waiting = ({ piles, newest }: Work): JSX.Element => (
       </ul>
     </Card>
     <Card title="Newest orders">
-      {!newest.length && <p class="muted">The first one will appear here by itself.</p>}
+      {!newest.length && <p class="muted">New orders appear here automatically.</p>}
       <ul class="plain ruled">
         {newest.map((one) => <li key={one.id} class="row"><OrderLink of={one} /><OrderStatus of={one} /><span class="number last">{money(one.total)}</span></li>)}
       </ul>
@@ -111,7 +111,7 @@ export function Today(): JSX.Element {
   useLive({ types: ["order"] }, readsOfWork + (today.value?.reads ?? 1), () => { today.again(); work.again(); });
   const date = new Date(now).toLocaleDateString(locale.value, { weekday: "long", day: "numeric", month: "long", timeZone: zone });
   return (
-    <Page title="Today" about={`${date} (${zone}), beside the same hours of last week`}>
+    <Page title="Today" about={`${date} (${zone}), compared with the same hours last week`}>
       <div class="stack">
         <Loaded from={today}>{(takings) => <Loaded from={before}>{(past) => <Comparison today={takings} before={past} now={now} />}</Loaded>}</Loaded>
         <Loaded from={work}>{(known) => <Waiting {...known} />}</Loaded>

@@ -38,7 +38,7 @@ function Tiles({ list, page, wishes }: { list: List; page: Browse.SearchPage; wi
     if (list.current && (await list.more())) setTimeout(() => tiles.current?.children[page.items.length]?.querySelector("a")?.focus({ preventScroll: true }));
   }
   if (page.items.length === 0)
-    return <Empty icon={lens}>{String(wishes) ? <>{t("Nothing fits that.")}<Link class="button" href="/shop">{t("Show all products")}</Link></> : t("The shelves are still empty.")}</Empty>;
+    return <Empty icon={lens}>{String(wishes) ? <>{t("No products match.")}<Link class="button" href="/shop">{t("Show all products")}</Link></> : t("There are no products yet.")}</Empty>;
   return (
     <>
       <ul ref={tiles} class="tiles plain" aria-label={t("Products")} aria-busy={!list.current}>

@@ -103,7 +103,7 @@ function Content(): JSX.Element {
   if (!told.value) return <Loaded from={{ value: undefined, problem: unread.value, again: () => void readCart() }}>{() => null}</Loaded>;
   if (placing.busy && !begun.current) return <p class="notice info" role="status">{t("Placing your order…")}</p>;
   if (lines.value.length === 0 && !placing.busy) return <EmptyCart />;
-  if (!may("order:write")) return <p class="notice info row apart">{t("Log in to order. Your cart comes along.")}<a class="button primary" href={loginAddress()}>{t("Log in")}</a></p>;
+  if (!may("order:write")) return <p class="notice info row apart">{t("Log in to order. Your cart will be kept.")}<a class="button primary" href={loginAddress()}>{t("Log in")}</a></p>;
   begun.current = true;
   return <Loaded from={terms}>{(shop) => <Form terms={shop.terms} placing={placing} />}</Loaded>;
 }

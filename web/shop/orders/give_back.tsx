@@ -42,7 +42,7 @@ export function GiveBack({ way, order, onClose }: { way: Way; order: Order.State
   }
   async function send(reason: string): Promise<void> {
     if (lines.length === 0 || !(await act.run(() => ask(reason || undefined)))) return;
-    toast(way === "return" ? t("Your return is announced.") : t("We are cancelling that, and refund what you paid for it."));
+    toast(way === "return" ? t("Your return has been requested.") : t("We are cancelling that, and refund what you paid for it."));
     onClose();
   }
 
@@ -59,7 +59,7 @@ export function GiveBack({ way, order, onClose }: { way: Way; order: Order.State
         ))}
         <Field label={t("Reason (optional)")}><input name="reason" maxLength={200} /></Field>
         <Refusal why={act.problem} />
-        <button class="primary" aria-disabled={act.busy || lines.length === 0}>{way === "return" ? t("Announce the return") : whole ? t("Cancel the whole order") : t("Cancel these items")}</button>
+        <button class="primary" aria-disabled={act.busy || lines.length === 0}>{way === "return" ? t("Request the return") : whole ? t("Cancel the whole order") : t("Cancel these items")}</button>
       </form>
     </Dialog>
   );

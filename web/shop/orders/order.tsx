@@ -36,7 +36,7 @@ function Progress({ order }: Props): JSX.Element {
             <li key={step} class={place <= reached ? "reached" : undefined} aria-current={place === reached ? "step" : undefined}><span>{place <= reached && <Icon of={tick} />}</span>{step}</li>
           ))}
         </ol>
-      ) : <p class="muted">{order.refunded ? t("Your money has gone back the way it came.") : /^[a-z]+(_[a-z]+)+$/.test(order.reason) ? failureOf(order.reason) : t("This order is cancelled.")}</p>}
+      ) : <p class="muted">{order.refunded ? t("Your original payment method has been refunded.") : /^[a-z]+(_[a-z]+)+$/.test(order.reason) ? failureOf(order.reason) : t("This order is cancelled.")}</p>}
       {order.parcels.length === 0 && order.trackingCode && <p>{t("Tracking code")}: <b>{order.trackingCode}</b></p>}
       {order.parcels.map((one) => (
         <div key={one.id} class="entry">

@@ -13,7 +13,7 @@ const faults: Readonly<Record<string, string>> = {
 };
 
 function faultOf(why: unknown): string {
-  if (!isSecureContext) return "Browsers give the camera only to pages that come over HTTPS. Type the code.";
+  if (!isSecureContext) return "The camera requires HTTPS. Type the code.";
   return faults[(why as Error).name] ?? "The camera does not work. Type the code.";
 }
 
@@ -36,7 +36,7 @@ export function Camera({ onRead }: { onRead: (text: string) => void }): JSX.Elem
       if (!on) return;
       shown.srcObject = stream;
       const [reader] = await Promise.all([makeReader(), shown.play()]);
-      setAdvice(reader.readsBars ? "Hold the code into the frame." : "Hold the QR code into the frame. This browser reads no bars.");
+      setAdvice(reader.readsBars ? "Hold the code inside the frame." : "Hold the QR code inside the frame. This browser cannot read other barcodes.");
       while (on) {
         const text = shown.readyState >= shown.HAVE_CURRENT_DATA && (await reader.read(shown));
         if (text && on) latest.current(text);

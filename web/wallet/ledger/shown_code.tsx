@@ -65,7 +65,7 @@ function sentenceOf({ code, arrived }: Standing, over: boolean): string {
   if (arrived) return `Paid by ${nameOf(arrived.with)}`;
   if (code.status === "withdrawn") return "Withdrawn. Nobody can pay it any more.";
   if (code.status !== "live") return "Somebody is paying. The money is not here yet.";
-  return over ? "Its time is over. It was not paid." : "Waiting for the payment";
+  return over ? "The code expired without being paid." : "Waiting for the payment";
 }
 
 interface ShownCodeProps {

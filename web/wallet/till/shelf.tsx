@@ -31,7 +31,7 @@ function Tiles({ words, currency, onAdd }: { words: string; currency: string; on
   const found = useAnswer((signal) => node.query("SearchCatalogue", { text: text || undefined, currency, limit: tilesMax }, { signal }), [text, currency], true);
   return (
     <Loaded from={found}>
-      {({ items }) => !items.length ? <p class="muted">{text ? `No product fits “${text}”.` : `The catalogue has no products in ${currency}.`}</p> : (
+      {({ items }) => !items.length ? <p class="muted">{text ? `No product matches “${text}”.` : `The catalogue has no products in ${currency}.`}</p> : (
         <ul class="plain till-tiles" aria-label="Products">
           {items.map((one) => (
             <li key={one.sku}>

@@ -64,7 +64,7 @@ CALLS = [
      "walks through what a temporary owner may have destroyed: name the owner first", ["*"]),
 ]
 # The folders and who includes whom, as people see it.
-DRAWING = re.compile(r"^## The folders\n.*?```mermaid\n(.*?)```", re.S | re.M)
+DRAWING = re.compile(r"^## Layers\n.*?```mermaid\n(.*?)```", re.S | re.M)
 WORDS = re.compile(r"\b(TO" + r"DO|FIX" + r"ME|X" + r"XX)\b|^\s*#\s*if\s+0\b")
 LINES_MAX = 400
 FOLDER_FILES_MAX = 28  # about 25

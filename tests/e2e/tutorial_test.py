@@ -72,7 +72,7 @@ class tutorial_test(unittest.TestCase):
                                               node.request("GET", "/api/films/Metropolis/screenings").json["items"]] == [1])
         booked = node.request("POST", "/api/screenings/s1/bookings", {"seats": ["A2"]}, key="f")
         self.assertEqual(booked.status, 202, booked.body)
-        saga = f"/api/sagas/book-seats-{booked.json['bookingId']}"
+        saga = f"/api/sagas/book-seats-s1.{booked.json['bookingId']}"
         eventually("the booking is undone", lambda: node.request("GET", saga).json.get("status") == "compensated")
 
     def speak_as_redis_does(self, node):

@@ -121,7 +121,7 @@ class tidy_test(small_tree):
     def test_the_drawing_of_the_folders_is_true(self):
         self.header("storage/log.hpp", '"base/result.hpp"')
         self.header("base/result.hpp")
-        drawing = '## The folders\n```mermaid\nflowchart TB\n  storage["storage<br/>disk"]\n  base["base"]\n{}```\n'
+        drawing = '## Layers\n```mermaid\nflowchart TB\n  storage["storage<br/>disk"]\n  base["base"]\n{}```\n'
         self.write("docs/internals/architecture.md", drawing.format("  storage --> base\n"))
         self.assert_clean()
         self.write("docs/internals/architecture.md", drawing.format(""))

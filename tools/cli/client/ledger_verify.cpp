@@ -3,6 +3,7 @@
 #include <string>
 
 #include "actors/domains/payments/views/audit.hpp"
+#include "protocols/rpc/waiting.hpp"
 #include "tools/cli/client/ledger_commands.hpp"
 #include "tools/cli/client/log_reading.hpp"
 
@@ -34,7 +35,7 @@ class progress {
   std::chrono::steady_clock::time_point next_;
 };
 
-json::object summary_of(const payments::books& of) {
+json::object summary_of(const payments::books& of, const std::vector<std::string>& wrong) {
   json::array currencies;
   for (const auto& [currency, sum] : of.sums())
     currencies.push_back({{"currency", currency},
@@ -45,49 +46,79 @@ json::object summary_of(const payments::books& of) {
                           {"onItsWay", to_text(sum.on_its_way)},
                           {"difference", to_text(sum.difference())}});
   json::array problems;
-  for (const auto& one : of.problems()) problems.emplace_back(one);
+  for (const auto& one : wrong) problems.emplace_back(one);
   return {{"currencies", std::move(currencies)},
           {"transfersOnTheirWay", of.under_way()},
           {"problems", std::move(problems)}};
 }
 
-void print(const payments::books& of, const client_manner& how) {
-  const auto all = summary_of(of);
+void print(const payments::books& of, const std::vector<std::string>& wrong, const client_manner& how) {
+  const auto all = summary_of(of, wrong);
   if (how.on.json) return how.write(json::serialize(all) + "\n");
   how.write(repl::to_text(all.at("currencies"), how.on) + "\n");
-  for (const auto& one : of.problems()) how.write("WRONG: " + one + "\n");
-  if (of.problems().empty())
+  for (const auto& one : wrong) how.write("WRONG: " + one + "\n");
+  if (wrong.empty())
     how.write("The books balance: every transfer left one account and reached another, " +
               std::to_string(of.under_way()) +
               " are on their way.\n"
               "All money came by top-ups.\n");
 }
 
+/// The end of the log once the node has everything that its cluster had committed at the time of the call.
+result<runtime::log_cursor> caught_up_end(rpc::node_client& node, const entity_key& any_entity,
+                                          const client_manner& how) {
+  // Reading a history is linearizable: it waits for all shards.
+  BV_TRY(rpc::answer_to<std::vector<runtime::logged_event>>(
+      [&](auto answer) { node.history(any_entity, 0, 1, std::move(answer)); }, how.timeout));
+  return end_of_log(node, how);
+}
+
+std::vector<std::string> missing_offsets(const runtime::log_cursor& needed, const runtime::log_cursor& end) {
+  std::vector<std::string> problems;
+  for (std::size_t i = 0; i < std::min(needed.offsets.size(), end.offsets.size()); ++i)
+    if (needed.offsets[i] > end.offsets[i])
+      problems.push_back("an account has received offset " + std::to_string(needed.offsets[i].value) + " of shard " +
+                         std::to_string(i) + ", which ends at offset " + std::to_string(end.offsets[i].value) +
+                         "; was the log restored from an inconsistent backup?");
+  return problems;
+}
+
 }  // namespace
 
 result<void> run_ledger_verify(rpc::node_client& node, const client_manner& how) {
   BV_ASSIGN(auto end, end_of_log(node, how));
-  auto behind = runtime::to_text({std::vector<storage::event_offset>(end.offsets.size())});
-  payments::audit audit(std::move(end), how.tenant);
+  runtime::log_cursor position{std::vector<storage::event_offset>(end.offsets.size())};
+  payments::audit audit(end, how.tenant);
   progress so_far(how);
-  const auto read_until = [&](const auto& done) {
-    return read_log(node, {.wanted = payments::audited_events(), .after = behind},
+  entity_key last_entity;
+  const auto read_to_end = [&] {
+    return read_log(node, {.wanted = payments::audited_events(), .after = runtime::to_text(position)},
                     [&](const rpc::followed_events& seen) -> result<bool> {
-                      for (const auto& event : seen.events) BV_TRY(audit.add(event));
-                      behind = seen.cursor;
-                      BV_ASSIGN(const auto at, runtime::parse_cursor(behind));
-                      so_far.tell(at, audit.end());
-                      return !done(at);
+                      for (const auto& event : seen.events) {
+                        BV_TRY(audit.add(event));
+                        if (event.entity.tenant() == how.tenant) last_entity = event.entity;
+                      }
+                      BV_ASSIGN(position, runtime::parse_cursor(seen.cursor));
+                      so_far.tell(position, end);
+                      return !has_reached(position, end);
                     });
   };
-  BV_TRY(read_until([&](const runtime::log_cursor& at) { return has_reached(at, audit.end()); }));
+  BV_TRY(read_to_end());
+  // A cause is committed before its effect. If the log lacks it after catching up, it will never come.
+  std::vector<std::string> problems;
+  while (problems.empty() && !has_reached(position, audit.end())) {
+    BV_ASSIGN(end, caught_up_end(node, last_entity, how));
+    problems = missing_offsets(audit.end(), end);
+    BV_TRY(read_to_end());
+  }
   if (audit.wants_top_ups()) {
-    BV_ASSIGN(const auto by_now, end_of_log(node, how));
-    BV_TRY(read_until([&](const runtime::log_cursor& at) { return has_reached(at, by_now); }));
+    BV_ASSIGN(end, caught_up_end(node, last_entity, how));
+    BV_TRY(read_to_end());
   }
   audit.close();
-  print(audit.proven(), how);
-  const auto wrong = audit.proven().problems().size();
+  for (const auto& problem : audit.proven().problems()) problems.push_back(problem);
+  print(audit.proven(), problems, how);
+  const auto wrong = problems.size();
   if (wrong == 0) return {};
   return failure(error_kind::conflict, "ledger_wrong", std::to_string(wrong) + " things in the books don't add up");
 }

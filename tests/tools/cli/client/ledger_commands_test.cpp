@@ -85,6 +85,16 @@ TEST_CASE("bv ledger verify: money from nothing is told, and fails the command")
         std::string::npos);
 }
 
+TEST_CASE("bv ledger verify: a received offset beyond the end of the log is reported, not waited for") {
+  counting_house with;
+  with.alice_tops_up(500, 500);
+  with.log("alice", 3, account::received{0, {{99, "lost", "bob", 1, "USD", "", false}}, 501, {}});
+  const auto outcome = run_ledger_verify(with.node, with.how);
+  REQUIRE_FALSE(outcome);
+  CHECK(outcome.error().code == "ledger_wrong");
+  CHECK(with.out.find("offset 99 of shard 0, which ends at offset 6") != std::string::npos);
+}
+
 TEST_CASE("bv ledger sample: what comes too early goes again under another id, all else once") {
   counting_house with;
   std::size_t asked = 0;

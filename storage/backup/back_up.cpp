@@ -7,8 +7,10 @@
 #include <filesystem>
 
 #include "base/assert.hpp"
+#include "storage/backup/dropped_records.hpp"
 #include "storage/backup/files.hpp"
 #include "storage/backup/walk.hpp"
+#include "storage/log_rules.hpp"
 #include "storage/rocks/files/wal.hpp"
 #include "storage/rocks/rocks_journal.hpp"
 
@@ -31,6 +33,7 @@ class backup {
     made_.created_at = options_.created_at;
     made_.program = options_.program;
     made_.replicated = !options_.through.empty();
+    made_.cut = options_.cut;
     BV_ASSIGN(made_.store, log_.identity());
     BV_TRY(add_what_lies_beside());
     BV_TRY(sync_folder(files_folder()));
@@ -91,13 +94,20 @@ class backup {
     how.cipher = log_.access_to_files().cipher;
     BV_ASSIGN(const auto copied, log_db::open_to_read(how));
     at_.begin("check", size_of(made_));
+    dropped_records dropped;
+    std::vector<restored_shard> ends;
     for (std::uint16_t i = 0; i < shards; ++i) {
       const auto through = options_.through.empty() ? copied->bounds(shard_id{i}).last : options_.through.at(i);
-      BV_ASSIGN(const auto extent, walk_shard(*copied, shard_id{i}, through, at_, [](const batch_reader&) {}));
+      BV_ASSIGN(const auto extent, walk_shard(*copied, shard_id{i}, through, at_,
+                                              [&](const batch_reader& batch) { dropped.see(shard_id{i}, batch); }));
+      if (options_.cut && extent.last < options_.cut->last.at(i)) return missing_batch(shard_id{i}, extent.last.next());
+      ends.push_back({extent.last, extent.last_offset, extent.last_term});
       made_.shards.push_back(extent);
     }
     at_.end();
-    return {};
+    if (dropped.check(ends)) return {};
+    return failure(error_kind::unavailable, "events_dropped",
+                   "retention dropped events while the backup started; make the backup again");
   }
 
   result<void> add_what_lies_beside() {

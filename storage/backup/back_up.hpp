@@ -21,6 +21,7 @@ struct backup_options {
   /// By shard: the last batch that belongs to the backup, for a cluster where more may be on this disk than is
   /// committed. Empty: all that is durable when it begins, and maybe some of what comes while it runs.
   std::vector<log_index> through;
+  std::optional<backup_cut> cut;   ///< within `through`, and durable on this node
   std::vector<small_file> beside;  ///< is kept too, and restored
   backup_task task;
 };
@@ -32,7 +33,7 @@ struct backup_options {
 ///
 /// Any thread; blocks. The store must not be closed meanwhile. Errors: `backup_folder_not_empty` (kind conflict),
 /// `backup_unsupported` (the store has no files), `beginning_dropped` (retention took what a restore would need),
-/// `journal_corrupt`, `cancelled`, `disk_full`, `disk_failed`.
+/// `events_dropped` (retention overtook the backup), `journal_corrupt`, `cancelled`, `disk_full`, `disk_failed`.
 result<backup_manifest> back_up(const store& running, const std::string& folder, const backup_options& options);
 
 }  // namespace bv::storage

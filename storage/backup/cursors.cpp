@@ -58,7 +58,9 @@ void cursor_writer::write(const std::string& subscription, shard_id shard, event
   auto& saved_interval = saved_interval_[subscription].try_emplace(shard, -1).first->second;
   if (saved_interval != interval) {
     const auto name = std::string(history_prefix) + std::to_string(interval) + "/" + subscription;
-    const auto saved = log_.read_cursor(name, shard), before = log_.read_cursor(subscription, shard);
+    // In this order, because another writer may move the cursor in between.
+    const auto before = log_.read_cursor(subscription, shard);
+    const auto saved = log_.read_cursor(name, shard);
     if (!saved || !before) return;  // a cursor may lag; the next move tries again
     if (saved->value == 0) log_.write_cursor(name, shard, before->next());
     saved_interval = interval;
@@ -84,7 +86,14 @@ std::vector<stored_cursor> restored_cursors(std::vector<stored_cursor> cursors, 
   // A node that joined after that time began with empty cursors, which say nothing about the cluster's.
   if (dropped_from && !cursor_history_covers(cursors, *dropped_from))
     std::erase_if(earlier, [](const auto& entry) { return entry.second.value == 0; });
-  for (const auto& cursor : confirmed) earlier[{cursor.subscription, cursor.shard}] = cursor.offset;
+  for (const auto& cursor : confirmed) {
+    earlier[{cursor.subscription, cursor.shard}] = cursor.offset;
+    // A cursor becomes durable with the next commit, which the backup may not have.
+    const auto same = [&](const auto& other) {
+      return other.shard == cursor.shard && other.subscription == cursor.subscription;
+    };
+    if (std::ranges::none_of(cursors, same)) cursors.push_back(cursor);
+  }
 
   for (auto& [name, shard, offset] : cursors) {
     if (shard.value >= ends.size() || name.starts_with("deployed/") || name == history_since) continue;

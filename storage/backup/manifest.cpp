@@ -1,5 +1,6 @@
 #include "storage/backup/manifest.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <filesystem>
 
@@ -64,6 +65,23 @@ void put_files(std::string& out, const std::vector<backup_file>& files) {
   out += ']';
 }
 
+void put_cut(std::string& out, const backup_cut& cut) {
+  put(out += '{', "time", to_rfc3339(cut.time));
+  out += ",\"shards\":[";
+  for (std::size_t i = 0; i < cut.last.size(); ++i) {
+    put(out += i == 0 ? "{" : ",{", "last", cut.last[i].value);
+    out += '}';
+  }
+  out += "],\"cursors\":[";
+  for (const auto& cursor : cut.cursors) {
+    put(out += &cursor == &cut.cursors.front() ? "\n  {" : ",\n  {", "subscription", cursor.subscription);
+    put(out += ',', "shard", cursor.shard.value);
+    put(out += ',', "offset", cursor.offset.value);
+    out += '}';
+  }
+  out += "]}";
+}
+
 /// Takes members out of a JSON object; what is missing or of another kind turns `ok` off.
 struct members {
   const json_node& of;
@@ -114,6 +132,20 @@ struct members {
   }
 };
 
+backup_cut read_cut(const members& json, const std::vector<shard_extent>& shards) {
+  const auto time = parse_rfc3339(json.text("time"));
+  backup_cut cut{time.value_or(timestamp{}), {}};
+  json.each("shards", [&](const members& shard) { cut.last.emplace_back(shard.number("last")); });
+  json.each("cursors", [&](const members& cursor) {
+    const auto shard = cursor.number("shard");
+    if (shard >= shards.size()) json.ok = false;
+    cut.cursors.push_back({cursor.text("subscription"), shard_id{static_cast<std::uint16_t>(shard)},
+                           event_offset{cursor.number("offset")}});
+  });
+  if (!time || !std::ranges::equal(cut.last, shards, std::less_equal{}, {}, &shard_extent::last)) json.ok = false;
+  return cut;
+}
+
 }  // namespace
 
 std::string to_json(const backup_manifest& of) {
@@ -128,6 +160,7 @@ std::string to_json(const backup_manifest& of) {
   put_files(out += "],\n \"files\":", of.files);
   // Versions that do not know it pass it over, and restore the log.
   if (!of.beside.empty()) put_files(out += ",\n \"beside\":", of.beside);
+  if (of.cut) put_cut(out += ",\n \"cut\":", *of.cut);
   out += end_of(out);
   return out;
 }
@@ -166,6 +199,7 @@ result<backup_manifest> parse_manifest(std::string_view text) {
   };
   read_files("files", read.files, is_file_name);
   if (root.look("beside")) read_files("beside", read.beside, is_name_beside);
+  if (const auto* cut = root.look("cut")) read.cut = read_cut({*cut, ok}, read.shards);
   if (!ok || !created || read.shards.empty() || read.shards.size() > 0xffff)
     return damaged("the manifest lacks a member that this format has");
   return read;

@@ -1,12 +1,14 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/hash.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
+#include "storage/stored_cursor.hpp"
 #include "storage/types.hpp"
 
 namespace bv::storage {
@@ -29,6 +31,14 @@ struct backup_file {
   friend bool operator==(const backup_file&, const backup_file&) = default;
 };
 
+/// A consistent cut of a cluster's log: all batches with a stamp up to a closed time.
+struct backup_cut {
+  timestamp time;
+  std::vector<log_index> last;              ///< by shard
+  std::vector<stored_cursor> cursors = {};  ///< of subscriptions, read before the time was closed
+  friend bool operator==(const backup_cut&, const backup_cut&) = default;
+};
+
 /// What a backup says of itself, in `manifest.json`, which is written last: a folder without it is no backup. It may
 /// have batches beyond `shards`; a restore cuts there.
 struct backup_manifest {
@@ -39,6 +49,10 @@ struct backup_manifest {
   std::vector<shard_extent> shards;  ///< by number
   std::vector<backup_file> files;    ///< by name
   std::vector<backup_file> beside;   ///< what the data folder had beside the log; backups of before have nothing of it
+  /// Within `shards`. A single node needs none: its shards share one write-ahead log.
+  std::optional<backup_cut> cut;
+  /// Whether the way it was made rules out effects without causes.
+  [[nodiscard]] bool is_consistent_cut() const { return !replicated || cut.has_value(); }
   friend bool operator==(const backup_manifest&, const backup_manifest&) = default;
 };
 

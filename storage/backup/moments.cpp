@@ -20,19 +20,34 @@ result<std::optional<timestamp>> first_left_out(log_db& log, const std::vector<l
   return earliest;
 }
 
-result<restored_shard> last_before(log_db& log, shard_id shard, log_index from, timestamp moment) {
+result<std::optional<timestamp>> first_beyond(log_db& log, const std::vector<restored_shard>& ends) {
+  std::vector<left_out> tails;
+  for (std::uint16_t i = 0; i < log.shards(); ++i) tails.push_back({ends[i].last.next(), log.bounds(shard_id{i}).last});
+  return first_left_out(log, tails);
+}
+
+result<restored_shard> ending_at(log_db& log, shard_id shard, log_index last) {
+  if (last < log.bounds(shard).first) return restored_shard{};
   bytes data;
-  const auto first = log.bounds(shard).first;
-  auto last = from;
-  for (auto at = from; at >= first; at = log_index{at.value - 1}) {
-    BV_ASSIGN(const auto batch, log.batch_at(shard, at, data));
-    if (batch.is_control()) continue;
-    if (batch.written_at() < moment) break;
-    last = log_index{at.value - 1};
-  }
-  if (last < first) return restored_shard{};
   BV_ASSIGN(const auto batch, log.batch_at(shard, last, data));
   return restored_shard{last, event_offset{batch.next_offset().value - 1}, batch.term()};
+}
+
+result<void> cut_before(log_db& log, std::vector<restored_shard>& ends, timestamp time) {
+  bytes data;
+  for (std::uint16_t i = 0; i < log.shards(); ++i) {
+    const shard_id shard{i};
+    const auto first = log.bounds(shard).first;
+    auto last = ends[i].last;
+    for (auto at = last; at >= first; at = log_index{at.value - 1}) {
+      BV_ASSIGN(const auto batch, log.batch_at(shard, at, data));
+      if (batch.is_control()) continue;
+      if (batch.written_at() < time) break;
+      last = log_index{at.value - 1};
+    }
+    BV_ASSIGN(ends[i], ending_at(log, shard, last));
+  }
+  return {};
 }
 
 }  // namespace bv::storage

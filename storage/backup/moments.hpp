@@ -20,8 +20,13 @@ struct left_out {
 /// The earliest first_written() of all stretches, one for each shard; nothing if none has any.
 result<std::optional<timestamp>> first_left_out(log_db& log, const std::vector<left_out>& stretches);
 
-/// Where a shard ends if all at the end of its first `from` batches goes
-/// that was written at `moment` or later. Reads backwards, only what goes.
-result<restored_shard> last_before(log_db& log, shard_id shard, log_index from, timestamp moment);
+/// The same for everything that the log holds beyond `ends`.
+result<std::optional<timestamp>> first_beyond(log_db& log, const std::vector<restored_shard>& ends);
+
+/// The end of a shard whose last batch is `last`.
+result<restored_shard> ending_at(log_db& log, shard_id shard, log_index last);
+
+/// Moves each shard's end back past the batches that were written at `time` or later. Reads only those.
+result<void> cut_before(log_db& log, std::vector<restored_shard>& ends, timestamp time);
 
 }  // namespace bv::storage

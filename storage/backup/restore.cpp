@@ -1,11 +1,11 @@
 #include "storage/backup/restore.hpp"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
-#include <iterator>
-#include <map>
 
+#include "storage/backup/causes.hpp"
+#include "storage/backup/dropped_records.hpp"
+#include "storage/backup/epoch.hpp"
 #include "storage/backup/files.hpp"
 #include "storage/backup/moments.hpp"
 #include "storage/backup/verify.hpp"
@@ -15,9 +15,6 @@ namespace bv::storage {
 namespace {
 
 namespace fs = std::filesystem;
-
-/// Replication and retention keep their places in the log among the cursors; they count batches, not events.
-constexpr std::array<std::string_view, 2> of_batches{"replication/", "retention/"};
 
 result<void> check_through(const backup_manifest& backup, const std::vector<event_offset>& through) {
   if (through.size() != backup.shards.size())
@@ -40,41 +37,6 @@ result<void> check_until(const backup_manifest& backup, timestamp until) {
                  "the backup was made at " + to_rfc3339(backup.created_at) + ", before " + to_rfc3339(until) +
                      ": take a later one, or name no time to restore all of it");
 }
-
-/// What retention has dropped is known by states that were written later: a log must not end before them.
-class dropped_records {
- public:
-  void see(shard_id shard, batch_reader batch) {
-    if (!batch.knows_retention()) return;
-    record_view record;
-    std::vector<event_view> events;
-    auto& known = states_[shard];
-    while (const auto more = batch.next(record, events)) {
-      if (!*more) break;
-      if (record.dropped && (known.empty() || record.previous > known.back().state))
-        known.push_back({batch.index(), record.previous});
-    }
-  }
-
-  [[nodiscard]] result<void> check(const std::vector<restored_shard>& kept) const {
-    for (const auto& [shard, known] : states_) {
-      const auto last = kept.at(shard.value).last;
-      const auto behind = std::ranges::upper_bound(known, last, {}, &dropped::at);
-      if (behind == known.begin() || std::prev(behind)->state <= last) continue;
-      return failure(error_kind::invalid, "events_dropped",
-                     "when the backup was made, retention had dropped events that a node of that moment needs: restore "
-                     "to a later moment, or from an earlier backup",
-                     "shard " + std::to_string(shard.value));
-    }
-    return {};
-  }
-
- private:
-  struct dropped {
-    log_index at, state;
-  };
-  std::map<shard_id, std::vector<dropped>> states_;  ///< both ascending
-};
 
 /// Finds where each shard is cut while the backup is verified.
 class cutter {
@@ -141,56 +103,56 @@ result<void> copy_files(const std::string& backup, const backup_manifest& of, co
   return sync_folder(to + "/log");
 }
 
-result<void> cut_shard(log_db& log, shard_id shard, const restored_shard& to) {
-  if (to.last < log.bounds(shard).last) log.erase_from(shard, to.last.next());
-  BV_ASSIGN(const auto state, log.read_hard_state(shard));
-  if (state != hard_state{}) log.put_hard_state(shard, {std::max(state.term, to.last_term), 0});
+result<void> cut_shards(log_db& log, const restore_plan& plan, timestamp now) {
+  term_number highest;
+  for (std::uint16_t i = 0; i < log.shards(); ++i) {
+    BV_ASSIGN(const auto state, log.read_hard_state(shard_id{i}));
+    highest = std::max({highest, state.term, log.bounds(shard_id{i}).last_term});
+  }
+  for (std::uint16_t i = 0; i < log.shards(); ++i) {
+    const shard_id shard{i};
+    if (plan.shards[i].last < log.bounds(shard).last) log.erase_from(shard, plan.shards[i].last.next());
+    log.put_hard_state(shard, {term_after_restore(highest, now), 0});
+  }
   return {};
 }
 
-/// By shard: how far a subscription may say that it has come.
-result<std::vector<event_offset>> subscriptions_through(log_db& log, const restore_plan& plan) {
-  std::vector<event_offset> through;
-  std::vector<left_out> gone;
-  for (std::uint16_t i = 0; i < plan.shards.size(); ++i) {
-    through.push_back(plan.shards[i].last_offset);
-    gone.push_back({plan.shards[i].last.next(), log.bounds(shard_id{i}).last});
+result<void> cut_cursors(log_db& log, const restore_plan& plan) {
+  const auto& cut = plan.backup.cut;
+  BV_ASSIGN(auto dropped_from, first_beyond(log, plan.shards));
+  if (plan.backup.replicated) {
+    // A node of a cluster may hear of a cursor before it has the batches with the effects.
+    const auto end = cut ? cut->time + duration{1} : plan.backup.created_at;
+    dropped_from = std::min(dropped_from.value_or(end), end);
   }
-  BV_ASSIGN(auto moment, first_left_out(log, gone));
-  // A node of a cluster hears of cursors before it has what they stand for.
-  if (!moment && plan.backup.replicated) moment = plan.backup.created_at;
-  if (!moment) return through;
-  for (std::uint16_t i = 0; i < through.size(); ++i) {
-    BV_ASSIGN(const auto before, last_before(log, shard_id{i}, plan.shards[i].last, *moment - subscriptions_set_back));
-    through[i] = before.last_offset;
+  BV_ASSIGN(const auto cursors, log.cursors([&](auto name) { return affects_restore(name, dropped_from); }));
+  const bool has_whole_cut =
+      cut && std::ranges::equal(cut->last, plan.shards, std::less_equal{}, {}, &restored_shard::last);
+  const auto confirmed = has_whole_cut ? cut->cursors : std::vector<stored_cursor>{};
+  auto limits = plan.shards;
+  if (dropped_from && confirmed.empty() &&
+      !(plan.backup.is_consistent_cut() && cursor_history_covers(cursors, *dropped_from))) {
+    auto earlier = plan.shards;
+    BV_TRY(cut_before(log, earlier, *dropped_from - subscriptions_set_back));
+    for (std::size_t i = 0; i < limits.size(); ++i) limits[i].last_offset = earlier[i].last_offset;
   }
-  return through;
-}
-
-void cut_cursor(log_db& log, const stored_cursor& cursor, const restored_shard& to, event_offset through) {
-  if (std::ranges::any_of(of_batches, [&](auto prefix) { return cursor.subscription.starts_with(prefix); })) {
-    if (cursor.offset.value > to.last.value) log.erase_cursor(cursor.subscription, cursor.shard);
-  } else if (cursor.offset > through) {
-    log.put_cursor(cursor.subscription, cursor.shard, through);
-  }
+  for (const auto& [name, shard, offset] : restored_cursors(cursors, limits, dropped_from, confirmed))
+    offset.value == 0 ? log.erase_cursor(name, shard) : log.put_cursor(name, shard, offset);
+  return {};
 }
 
 /// Makes the copied log end where the plan says.
-result<void> cut_log(const std::string& folder, const restore_plan& plan, const backup_task& task) {
+result<void> cut_log(const std::string& folder, const restore_plan& plan, const restore_options& options) {
   store_options how;
   how.folder = folder;
   how.shards = static_cast<std::uint16_t>(plan.shards.size());
-  how.seam = task.seam;
-  how.cipher = task.cipher;
+  how.seam = options.task.seam;
+  how.cipher = options.task.cipher;
   {
     BV_ASSIGN(const auto log, log_db::open(how));
-    BV_ASSIGN(const auto through, subscriptions_through(*log, plan));
     log->begin();
-    for (std::uint16_t i = 0; i < how.shards; ++i) BV_TRY(cut_shard(*log, shard_id{i}, plan.shards[i]));
-    BV_ASSIGN(const auto cursors, log->cursors());
-    for (const auto& cursor : cursors)
-      if (cursor.shard.value < how.shards)
-        cut_cursor(*log, cursor, plan.shards[cursor.shard.value], through[cursor.shard.value]);
+    BV_TRY(cut_cursors(*log, plan));
+    BV_TRY(cut_shards(*log, plan, options.now));
     BV_TRY(log->write(true));
     BV_TRY(log->flush());
   }
@@ -206,22 +168,39 @@ result<void> cut_log(const std::string& folder, const restore_plan& plan, const 
   return {};
 }
 
-/// Of what is left out, the batch that was written first says when all shards end.
-result<void> cut_to_a_moment(const std::string& backup, restore_plan& plan,
-                             const std::shared_ptr<const file_cipher>& cipher) {
+result<void> check_causes(log_db& log, restore_plan plan, const restore_options& options) {
+  BV_ASSIGN(const auto orphans, find_orphans(log, plan.shards, options));
+  if (orphans.empty()) return {};
+  const auto requested = plan.events();
+  BV_ASSIGN(plan.shards, latest_consistent_cut(log, plan.shards, options));
+  return failure(error_kind::conflict, "backup_inconsistent",
+                 "the backup holds an effect without its cause: " + orphans.front().description +
+                     ". `bv admin restore --consistent` restores the latest consistent cut, which has " +
+                     std::to_string(plan.events()) + " of these " + std::to_string(requested) + " events",
+                 "shard " + std::to_string(orphans.front().shard.value));
+}
+
+/// Moves the requested ends of the shards back to a consistent cut, as far as the policy allows.
+result<void> make_consistent(const std::string& backup, restore_plan& plan, const restore_options& options) {
   store_options how;
   how.folder = backup;
   how.shards = static_cast<std::uint16_t>(plan.shards.size());
-  how.cipher = cipher;
+  how.cipher = options.task.cipher;
   BV_ASSIGN(const auto log, log_db::open_to_read(how));
-  std::vector<left_out> gone;
-  for (std::uint16_t i = 0; i < how.shards; ++i)
-    gone.push_back({plan.shards[i].last.next(), plan.backup.shards[i].last});
-  BV_ASSIGN(const auto moment, first_left_out(*log, gone));
-  if (!moment) return {};
+  const bool as_is = options.policy == cut_policy::as_is;
+  std::vector<left_out> unwanted;
   for (std::uint16_t i = 0; i < how.shards; ++i) {
-    BV_ASSIGN(plan.shards[i], last_before(*log, shard_id{i}, plan.shards[i].last, *moment));
+    const auto last = plan.backup.cut && !as_is ? plan.backup.cut->last[i] : plan.backup.shards[i].last;
+    BV_ASSIGN(plan.shards[i], ending_at(*log, shard_id{i}, std::min(plan.shards[i].last, last)));
+    unwanted.push_back({plan.shards[i].last.next(), last});
   }
+  // An effect has a later stamp than its cause, so all shards end before the earliest batch that is left out.
+  BV_ASSIGN(const auto time, first_left_out(*log, unwanted));
+  if (time) BV_TRY(cut_before(*log, plan.shards, *time));
+  // An earlier point is checked in any backup: it may lie among batches that were stamped by plain wall clocks.
+  if (as_is || (!time && plan.backup.is_consistent_cut())) return {};
+  if (options.policy == cut_policy::check) return check_causes(*log, plan, options);
+  BV_ASSIGN(plan.shards, latest_consistent_cut(*log, plan.shards, options));
   return {};
 }
 
@@ -267,7 +246,7 @@ result<restore_plan> plan_restore(const std::string& backup, const restore_optio
               dropped.see(shard, batch);
             }));
   plan.shards = cuts.shards(plan.backup);
-  BV_TRY(cut_to_a_moment(backup, plan, options.task.cipher));
+  BV_TRY(make_consistent(backup, plan, options));
   BV_TRY(dropped.check(plan.shards));
   if (options.until && plan.events() == 0 && plan.events_left_out() > 0)
     return failure(
@@ -287,7 +266,7 @@ result<restore_plan> restore(const std::string& backup, const std::string& data_
   BV_TRY(clear(half_done, plan.backup));
   BV_TRY(make_folder(half_done + "/log"));
   BV_TRY(copy_files(backup, plan.backup, half_done, options.task));
-  BV_TRY(cut_log(half_done, plan, options.task));
+  BV_TRY(cut_log(half_done, plan, options));
   BV_TRY(sync_folder(half_done + "/log"));
   BV_TRY(sync_folder(half_done));
   BV_TRY(rename_durably(half_done, target.string()));

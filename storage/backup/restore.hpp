@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -9,6 +10,19 @@
 #include "storage/backup/task.hpp"
 
 namespace bv::storage {
+
+/// The event of another entity that an event is the effect of.
+struct event_cause {
+  shard_id shard;
+  event_offset offset;
+};
+using cause_finder = std::function<result<std::optional<event_cause>>(bytes_view entity, bytes_view payload)>;
+
+enum class cut_policy : std::uint8_t {
+  check,              ///< end at the backup's cut; without one, fail if an effect lacks its cause
+  latest_consistent,  ///< leave out as much as it takes instead of failing
+  as_is               ///< restore everything, also beyond the cut, and check nothing
+};
 
 /// Up to where. Nothing: all that the backup has.
 ///
@@ -21,11 +35,14 @@ struct restore_options {
   std::optional<std::vector<event_offset>> through;
   /// No batch that was written later comes back.
   std::optional<timestamp> until;
+  cut_policy policy = cut_policy::check;
+  cause_finder cause_of;  ///< may be empty
+  timestamp now;          ///< determines the restore epoch
   backup_task task;
 };
 
-/// More than any subscription is behind, and a fraction of the
-/// time for which command ids are remembered (24 hours or more).
+/// How far subscriptions go back where no cursor history says it exactly: more than a subscription usually lags, and
+/// much less than command ids are remembered.
 constexpr duration subscriptions_set_back = std::chrono::minutes{10};
 
 struct restore_plan {
@@ -37,7 +54,8 @@ struct restore_plan {
 
 /// Verifies a backup and says what restore() would bring back. Errors: as verify_backup's; `beyond_backup` (kind
 /// invalid: `through` or `until` asks for events that the backup does not have), `events_dropped` (they name a
-/// moment that retention leaves no way back to), `shards_changed` (`through` is of another number of shards).
+/// moment that retention leaves no way back to), `shards_changed` (`through` is of another number of shards),
+/// `backup_inconsistent` (kind conflict: an effect lacks its cause).
 result<restore_plan> plan_restore(const std::string& backup, const restore_options& options);
 
 /// Makes the data folder of a node from a backup, which stays as it is and shares nothing with it.
@@ -45,11 +63,8 @@ result<restore_plan> plan_restore(const std::string& backup, const restore_optio
 /// its final name at the end: what is broken off is no data folder, and the next restore begins anew.
 ///
 /// The log founds a new history: it has an identity of its own, so that nothing that was derived from
-/// the old one is taken for its own. Votes are forgotten and terms kept, for the servers that they
-/// name are not this one's any more. Replication's cursors that lie beyond the end are removed. If
-/// anything of the copied log is left out, or it was replicated, the cursors of subscriptions are set
-/// back by `subscriptions_set_back` before that moment: what they caused may be among it, so they do
-/// it again; what comes twice is recognized by its command id, which entities remember far longer.
+/// the old one is taken for its own. Votes are forgotten, a new epoch begins (epoch.hpp), and no
+/// subscription cursor stays ahead of its effects (cursors.hpp).
 ///
 /// Errors: as plan_restore's; `data_dir_not_empty` (kind conflict), `data_dir_is_mount_point`,
 /// `data_dir_locked` (another restore is at it), `disk_full`, `disk_failed`.

@@ -203,7 +203,6 @@ class backup_test(unittest.TestCase):
             self.check_orders(client, early, early_settled)
             events, _ = all_events(client)
             there = {event["eventId"]: event for event in events}
-            # What is sold from here on has the ids of what is left out, but not its content.
             self.assertEqual(sum(there.get(event["eventId"]) == event for event in early_events), restored["events"])
             self.assertLessEqual({last[order] for order in self.check_books(node, shop, client)}, come_by_point)
             unknown = next(order for order, user in last.items() if user not in come_by_point)

@@ -1,6 +1,7 @@
 // covers: storage/backup/moments.cpp
 #include "storage/backup/restore.hpp"
 
+#include "storage/backup/epoch.hpp"
 #include "storage/rocks/files/folder_lock.hpp"
 #include "storage/rocks/log_db.hpp"
 #include "tests/storage/backup/backups.hpp"
@@ -176,7 +177,7 @@ TEST_CASE("restore: nothing comes back that was written when something left out 
   CHECK(batch_reader::open(n.whole(node::other)[others.size()].data)->written_at() > first_out);
 }
 
-TEST_CASE("restore: terms are kept, votes are not; what subscriptions caused may be gone, so they are set back") {
+TEST_CASE("restore: a new term begins without votes; subscriptions without a cursor history are set back") {
   backed_up n;
   n.step_ns = 60'000'000'000;
   n.write_some(40);
@@ -196,9 +197,8 @@ TEST_CASE("restore: terms are kept, votes are not; what subscriptions caused may
   REQUIRE(plan.shards[1].last == log_index{7});
   r.open();
   auto& log = *r.now.log;
-  CHECK(*log.read_hard_state(node::shard) == hard_state{term_number{9}, 0});
-  CHECK(*log.read_hard_state(node::other) == hard_state{plan.shards[2].last_term, 0});
-  CHECK(*log.read_hard_state(shard_id{0}) == hard_state{});
+  for (const auto shard : {node::shard, node::other, shard_id{0}})
+    CHECK(*log.read_hard_state(shard) == hard_state{term_after_restore(term_number{9}, how.now), 0});
   CHECK(*log.read_cursor("mails", node::shard) == event_offset{2});
   CHECK(*log.read_cursor("early", node::shard) == event_offset{2});
   CHECK(*log.read_cursor("slow", node::shard) == event_offset{1});
@@ -247,16 +247,17 @@ TEST_CASE("restore: of a replicated log subscriptions are set back even if all c
   CHECK(*r.now.log->read_cursor("mails", node::shard) == event_offset{before});
 }
 
-TEST_CASE("restore: a term that only batches know is kept too") {
+TEST_CASE("restore: the new term is above one that only batches know") {
   backed_up n;
-  n.now.log->append(node::shard, log_index{1}, timed_batch(1, 1, 1, 1, 8));
+  const auto term = term_after_restore({}, n.options().created_at);
+  n.now.log->append(node::shard, log_index{1}, timed_batch(1, 1, 1, 1, term.value));
   REQUIRE(n.heard.wait_for(node::shard, log_index{1}));
   REQUIRE(n.now.log->write_hard_state(node::shard, {term_number{2}, 3}));
-  CHECK(n.must_back_up().shards[1].last_term == term_number{8});
+  CHECK(n.must_back_up().shards[1].last_term == term);
   restored r;
   must_restore(n, r);
   r.open();
-  CHECK(*r.now.log->read_hard_state(node::shard) == hard_state{term_number{8}, 0});
+  CHECK(epoch_of(r.now.log->read_hard_state(node::shard)->term) > epoch_of(term));
 }
 
 TEST_CASE("restore: the new log has a name of its own, so that nothing derived from the old one is used") {

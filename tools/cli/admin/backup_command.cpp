@@ -7,8 +7,9 @@
 #include <filesystem>
 
 #include "actors/runtime/log/event_log.hpp"
+#include "sagas/engine/domain.hpp"
+#include "storage/backup/epoch.hpp"
 #include "storage/backup/restore.hpp"
-#include "storage/backup/verify.hpp"
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/progress_line.hpp"
 #include "tools/cli/common/exit_codes.hpp"
@@ -52,8 +53,39 @@ result<void> check_readable(const std::string& backup, const domain_list& hosted
   return fits || fits.error().code == "contracts_corrupt" ? result<void>{} : fits;
 }
 
+/// Asks the deliveries of the hosted domains which event an event is the effect of.
+storage::cause_finder delivery_causes(domain_list hosted) {
+  return [hosted = std::move(hosted)](bytes_view entity,
+                                      bytes_view payload) -> result<std::optional<storage::event_cause>> {
+    const auto type_and_id = entity.substr(entity.find('/') + 1);
+    const auto type = type_and_id.substr(0, type_and_id.find('/'));
+    for (const auto& domain : *hosted)
+      for (const auto& delivery : domain.deliveries) {
+        if (!delivery.last_delivered || delivery.receiver_type != type) continue;
+        BV_ASSIGN(const auto position, delivery.last_delivered(payload));
+        if (position) return storage::event_cause{position->shard, position->offset};
+      }
+    return std::nullopt;
+  };
+}
+
+/// Explains a summary that does not promise a consistent cut of all its events.
+void print_cut_notice(const storage::restore_plan& plan) {
+  if (!plan.backup.is_consistent_cut())
+    std::puts(
+        "note: this backup of a cluster records no consistent cut. No effect without its cause was found, but not all "
+        "of them can be detected; `bv admin restore --consistent` also leaves out the last events that are in doubt");
+  else if (plan.events_left_out() > 0)
+    std::printf("note: %llu events lie beyond the consistent cut; only `bv admin restore --as-is` restores them\n",
+                static_cast<unsigned long long>(plan.events_left_out()));
+}
+
 result<storage::restore_options> point_of(const restore_command_options& asked) {
   storage::restore_options point;
+  point.now = runtime::system_clock().now();
+  point.cause_of = delivery_causes(asked.hosted);
+  if (asked.consistent) point.policy = storage::cut_policy::latest_consistent;
+  if (asked.as_is) point.policy = storage::cut_policy::as_is;
   if (!asked.until.empty()) {
     BV_ASSIGN(auto moment, parse_rfc3339(asked.until));
     // Events tell their time to the millisecond, the rest cut off: who gives the time of one means that one, too.
@@ -74,6 +106,7 @@ json::object plan_summary(const storage::restore_plan& plan) {
   json::array shards;
   for (const auto& shard : plan.shards) {
     end.offsets.push_back(shard.last_offset);
+    end.epoch = std::max(end.epoch, storage::epoch_of(shard.last_term));
     shards.push_back(json::object{{"last", shard.last.value}, {"last_offset", shard.last_offset.value}});
   }
   return {{"backup", summary_of(plan.backup)},
@@ -137,22 +170,26 @@ int run_restore_command(const restore_command_options& options) {
   }();
   if (!made) return give_up("restore", made.error());
   print_restored(options, plan_summary(*made));
+  if (!options.json && point->policy == storage::cut_policy::check && !point->until && !point->through)
+    print_cut_notice(*made);
   return exit_done;
 }
 
 int run_verify_command(const verify_command_options& options) {
-  const auto seen = [&]() -> result<storage::backup_manifest> {
+  const auto seen = [&]() -> result<storage::restore_plan> {
     progress_line line(stderr, ::isatty(STDERR_FILENO) != 0);
-    BV_ASSIGN(const auto task, task_shown_on(line, options.json, options.encryption_key_file));
-    BV_ASSIGN(auto sound, storage::verify_backup(options.from, task));
+    storage::restore_options whole;
+    whole.cause_of = delivery_causes(options.hosted);
+    BV_ASSIGN(whole.task, task_shown_on(line, options.json, options.encryption_key_file));
     BV_TRY(check_readable(options.from, options.hosted));
-    return sound;
+    return storage::plan_restore(options.from, whole);
   }();
   if (!seen) return give_up("verify", seen.error());
   if (options.json)
-    print_json(summary_of(*seen));
+    print_json(summary_of(seen->backup));
   else
-    std::printf("sound: %s\n", text_of(summary_of(*seen)).c_str());
+    std::printf("sound: %s\n", text_of(summary_of(seen->backup)).c_str());
+  if (!options.json) print_cut_notice(*seen);
   return exit_done;
 }
 

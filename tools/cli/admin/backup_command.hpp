@@ -20,6 +20,8 @@ struct restore_command_options {
   std::string from, data_dir;
   std::string through;              ///< a cursor of the event log; empty: all
   std::string until;                ///< RFC 3339; empty: all
+  bool consistent = false;          ///< restore the latest consistent cut of an inconsistent backup
+  bool as_is = false;               ///< restore everything, consistent or not
   bool verify_only = false;         ///< write nothing: then no data_dir is needed
   std::string encryption_key_file;  ///< of an encrypted backup
   bool json = false;

@@ -61,9 +61,7 @@ edge::environment running_node::parts::surroundings() {
 std::vector<std::unique_ptr<admin::operation>> running_node::parts::operations() {
   std::vector<std::unique_ptr<admin::operation>> all;
   std::optional<replicated_log> replicated;
-  if (seat.links)
-    replicated = {.shards = config.cluster.shards,
-                  .level = [this](duration at_most, auto done) { node->level(at_most, std::move(done)); }};
+  if (seat.links) replicated = replicated_log_of(*node);
   all.push_back(make_reload_operation(reload));
   all.push_back(make_flight_operation(*flight));
   all.push_back(make_backup_operation(store, config.node.data_dir, std::move(replicated), time));

@@ -23,13 +23,23 @@ result<bytes> issue_all(std::span<const runtime::logged_event> events) {
   return invoice_book::contract::encode(invoice_book::command(std::move(all)));
 }
 
+result<std::optional<sagas::event_position>> last_issued(bytes_view payload) {
+  invoice_book::event event;
+  BV_TRY(invoice_book::contract::decode(payload, event));
+  const auto* fact = std::get_if<invoice_book::issued>(&event);
+  if (!fact) return std::nullopt;
+  return sagas::event_position{storage::shard_id{fact->shard}, storage::event_offset{fact->until}};
+}
+
 }  // namespace
 
 sagas::delivery invoices_to_number() {
   return {.name = "invoices",
           .of = {{"order", {schema::ordinal_of<order::event, order::invoice_due>()}}},
           .receiver = the_book,
-          .command = issue_all};
+          .command = issue_all,
+          .receiver_type = "invoice_book",
+          .last_delivered = last_issued};
 }
 
 }  // namespace bv::commerce_sagas

@@ -35,10 +35,25 @@ result<bytes> receive(std::span<const runtime::logged_event> events) {
   return account::contract::encode(account::command(std::move(all)));
 }
 
+result<std::optional<sagas::event_position>> last_received(bytes_view payload) {
+  account::event event;
+  BV_TRY(account::contract::decode(payload, event));
+  if (const auto* fact = std::get_if<account::received>(&event); fact && !fact->entries.empty())
+    return sagas::event_position{storage::shard_id{fact->shard}, storage::event_offset{fact->entries.back().offset}};
+  if (const auto* fact = std::get_if<account::refused>(&event))
+    return sagas::event_position{storage::shard_id{fact->shard}, storage::event_offset{fact->offset}};
+  return std::nullopt;
+}
+
 }  // namespace
 
 sagas::delivery money_on_its_way() {
-  return {.name = "money", .of = {{"account", {sent, refused}}}, .receiver = receiver, .command = receive};
+  return {.name = "money",
+          .of = {{"account", {sent, refused}}},
+          .receiver = receiver,
+          .command = receive,
+          .receiver_type = "account",
+          .last_delivered = last_received};
 }
 
 }  // namespace bv::payments_sagas

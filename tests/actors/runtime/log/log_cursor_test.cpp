@@ -33,3 +33,10 @@ TEST_CASE("log cursor: a text that is no cursor is refused and harms nobody") {
   CHECK(parse_cursor("not a cursor!", 3).error().code == "bad_cursor");
   CHECK(parse_cursor("", 3).error().code == "bad_cursor");
 }
+
+TEST_CASE("log cursor: the restore epoch is part of the text, and is not counted as a shard") {
+  const log_cursor cursor{{storage::event_offset{1}, storage::event_offset{300}}, 1'798'425'684'000};
+  CHECK(parse_cursor(to_text(cursor), 2) == cursor);
+  CHECK_FALSE(parse_cursor(to_text(cursor), 3));
+  CHECK(to_text(log_cursor{cursor.offsets}) == "AgGsAg");
+}

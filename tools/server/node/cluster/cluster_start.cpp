@@ -7,6 +7,7 @@
 
 #include "actors/runtime/cluster/features.hpp"
 #include "protocols/schema/evolution/stored_meaning.hpp"
+#include "storage/backup/epoch.hpp"
 #include "tools/server/node/data_folder/identity.hpp"
 
 namespace bv::tools {
@@ -91,7 +92,9 @@ result<runtime::found_cluster> find_cluster(const node_config& config, const fol
 
 folder_history history_of(const storage::store& store, std::uint16_t shards,
                           const std::vector<const schema::aggregate_contract*>& contracts) {
-  folder_history of{.has_log = false, .meanings = schema::encoded_meanings(contracts)};
+  // Even a restored log without batches has an epoch to pass on.
+  const bool restored = storage::epoch_of(storage::stored_term(*store.log, storage::shard_id{0})) != 0;
+  folder_history of{.has_log = restored, .meanings = schema::encoded_meanings(contracts)};
   for (std::uint16_t i = 0; i < shards; ++i)
     of.has_log = of.has_log || store.log->bounds(storage::shard_id{i}).last.value > 0;
   return of;

@@ -1,13 +1,17 @@
 #include "tools/server/node/operations/backup_operation.hpp"
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <chrono>
 #include <filesystem>
 #include <future>
+#include <thread>
 
 #include "actors/runtime/log/event_log.hpp"
+#include "actors/runtime/node/node.hpp"
 #include "base/version.hpp"
 #include "storage/backup/back_up.hpp"
+#include "storage/backup/epoch.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
 #include "tools/server/node/operations/bad_arguments.hpp"
 
@@ -54,16 +58,21 @@ result<void> check_apart(const std::string& to, const std::string& data_dir) {
                  "the backup would be lost with the data folder that it lies in", to);
 }
 
-/// Blocks until the node is level with its cluster. Errors: as runtime::node's; `cancelled`.
-result<void> become_level(const replicated_log& log, const std::stop_token& stop) {
-  constexpr std::chrono::milliseconds between_looks{100};
+tl::unexpected<error> backup_cancelled() {
+  return failure(error_kind::unavailable, "cancelled", "the backup was cancelled");
+}
+
+/// Calls `start` with a handler and blocks until that is called. Errors: the handler's; `cancelled`.
+template <class T, class Start>
+result<T> wait_unless_stopped(const std::stop_token& stop, const Start& start) {
+  constexpr std::chrono::milliseconds poll_interval{100};
   // The answer may come when nobody waits for it any more.
-  const auto answer = std::make_shared<std::promise<result<void>>>();
-  auto level = answer->get_future();
-  log.level(level_in, [answer](result<void> outcome) { answer->set_value(std::move(outcome)); });
-  while (level.wait_for(between_looks) != std::future_status::ready)
-    if (stop.stop_requested()) return failure(error_kind::unavailable, "cancelled", "the backup was broken off");
-  return level.get();
+  const auto promise = std::make_shared<std::promise<result<T>>>();
+  auto answer = promise->get_future();
+  start([promise](result<T> outcome) { promise->set_value(std::move(outcome)); });
+  while (answer.wait_for(poll_interval) != std::future_status::ready)
+    if (stop.stop_requested()) return backup_cancelled();
+  return answer.get();
 }
 
 class backup_operation final : public admin::operation {
@@ -81,10 +90,8 @@ class backup_operation final : public admin::operation {
     storage::backup_options how;
     how.created_at = time_.now();
     how.program = BV_VERSION;
-    if (replicated_ && !read.as_is) BV_TRY(become_level(*replicated_, now.stop));
-    // What is derived comes of committed batches only.
-    for (std::uint16_t i = 0; replicated_ && i < replicated_->shards; ++i)
-      how.through.push_back(store_.derived->through(storage::shard_id{i}));
+    if (replicated_) BV_TRY(read.as_is ? end_at_committed(how) : end_at_closed_time(how, now.stop));
+    BV_TRY(wait_until_durable(how.through, now.stop));
     if (auto text = contracts_text(data_dir_); !text.empty()) how.beside.push_back({contracts_file, std::move(text)});
     how.task.bytes_per_s_max = read.bytes_per_s_max;
     how.task.stop = now.stop;
@@ -98,6 +105,47 @@ class backup_operation final : public admin::operation {
   }
 
  private:
+  result<void> end_at_closed_time(storage::backup_options& backup, const std::stop_token& stop) const {
+    BV_TRY(wait_unless_stopped<void>(stop, [&](auto done) { replicated_->level(level_in, std::move(done)); }));
+    // Cursors first: the effects that they stand for are acknowledged, so the cut includes them.
+    std::vector<storage::stored_cursor> cursors;
+    for (const auto& name : replicated_->subscriptions())
+      for (std::uint16_t i = 0; i < replicated_->shards; ++i) {
+        BV_ASSIGN(const auto offset, store_.log->read_cursor(name, storage::shard_id{i}));
+        cursors.push_back({name, storage::shard_id{i}, offset});
+      }
+    BV_ASSIGN(const auto cut, wait_unless_stopped<runtime::log_cut>(stop, replicated_->close_time));
+    backup.through = cut.last;
+    if (cut.causal) backup.cut = {cut.time, cut.last, std::move(cursors)};
+    return {};
+  }
+
+  result<void> end_at_committed(storage::backup_options& backup) const {
+    if (auto cut = replicated_->closed_cut(); cut.causal && cut.time != timestamp{})
+      backup.cut = {cut.time, std::move(cut.last)};
+    for (std::uint16_t i = 0; i < replicated_->shards; ++i) {
+      // The derived store applies committed batches only.
+      const auto applied = store_.derived->through(storage::shard_id{i});
+      backup.through.push_back(backup.cut ? std::max(applied, backup.cut->last.at(i)) : applied);
+    }
+    return {};
+  }
+
+  /// A batch is committed once a majority has it, which need not include this node's disk.
+  result<void> wait_until_durable(const std::vector<storage::log_index>& last, const std::stop_token& stop) const {
+    const auto deadline = std::chrono::steady_clock::now() + level_in;
+    for (storage::shard_id shard; shard.value < last.size(); shard = shard.next())
+      while (store_.log->bounds(shard).last < last[shard.value]) {
+        if (stop.stop_requested()) return backup_cancelled();
+        if (std::chrono::steady_clock::now() > deadline)
+          return failure(error_kind::unavailable, "not_level",
+                         "this node has not written all committed batches to its disk",
+                         "shard " + std::to_string(shard.value));
+        std::this_thread::sleep_for(std::chrono::milliseconds{5});  // tidy-allow: sleep: only shards are notified
+      }
+    return {};
+  }
+
   const storage::store& store_;
   const std::string data_dir_;
   const std::optional<replicated_log> replicated_;
@@ -105,6 +153,19 @@ class backup_operation final : public admin::operation {
 };
 
 }  // namespace
+
+replicated_log replicated_log_of(runtime::node& node) {
+  const auto subscriptions = [&node] {
+    std::vector<std::string> names;
+    for (const auto& subscription : node.metrics().subscriptions) names.push_back(subscription.name);
+    return names;
+  };
+  return {.shards = node.events().shard_count(),
+          .level = [&node](duration timeout, auto done) { node.level(timeout, std::move(done)); },
+          .close_time = [&node](auto done) { node.close_time(std::move(done), level_in); },
+          .closed_cut = [&node] { return node.closed_cut(); },
+          .subscriptions = subscriptions};
+}
 
 std::unique_ptr<admin::operation> make_backup_operation(const storage::store& store, std::string data_dir,
                                                         std::optional<replicated_log> replicated,
@@ -118,12 +179,14 @@ json::object summary_of(const storage::backup_manifest& backup) {
   for (const auto& shard : backup.shards) {
     events += shard.last_offset.value - (shard.first_offset.value - 1);
     end.offsets.push_back(shard.last_offset);
+    end.epoch = std::max(end.epoch, storage::epoch_of(shard.last_term));
   }
   return {{"created_at", to_rfc3339(backup.created_at)},
           {"program", backup.program},
           {"shards", backup.shards.size()},
           {"events", events},
           {"size_bytes", storage::size_of(backup)},
+          {"consistent_cut", backup.is_consistent_cut()},
           {"cursor", runtime::to_text(end)}};
 }
 

@@ -5,11 +5,17 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "actors/runtime/clock.hpp"
+#include "actors/runtime/log/log_cut.hpp"
 #include "protocols/admin/operation.hpp"
 #include "storage/backup/manifest.hpp"
 #include "storage/store.hpp"
+
+namespace bv::runtime {
+class node;
+}
 
 namespace bv::tools {
 
@@ -18,7 +24,14 @@ struct replicated_log {
   std::uint16_t shards = 0;
   /// As runtime::node's.
   std::function<void(duration at_most, std::function<void(result<void>)> done)> level;
+  std::function<void(std::function<void(result<runtime::log_cut>)> done)> close_time;
+  std::function<runtime::log_cut()> closed_cut;
+  /// The names of the node's subscriptions.
+  std::function<std::vector<std::string>()> subscriptions;
 };
+
+/// The node must outlive the result.
+replicated_log replicated_log_of(runtime::node& node);
 
 /// How long a backup waits until its node has everything that the cluster had committed when it was asked for.
 constexpr duration level_in = std::chrono::seconds{60};
@@ -26,9 +39,9 @@ constexpr duration level_in = std::chrono::seconds{60};
 /// `backup`: {"to": "/an/absolute/folder", "rate_mb": 50, "as_is": true}. The rate, in 10^6 bytes a second, may be left out. Progress:
 /// {"doing", "done_bytes", "total_bytes"}; the result is summary_of() with the folder. Everything must outlive it.
 ///
-/// Of a node of a cluster the backup has all that any of its nodes had acknowledged when it was
-/// asked for: first it waits until this node has it. With `as_is` it has what this node knows to
-/// be committed, without asking anybody: for when the others are lost. Errors: `bad_arguments`,
+/// In a cluster the backup is a consistent cut with everything that any node had acknowledged when it was requested.
+/// With `as_is`, for a node without a quorum, it has everything that this node knows to be committed, and records the
+/// latest cut that the node knows. Errors: `bad_arguments`,
 /// `backup_inside_data_dir` (invalid), `not_level` (unavailable), and those of storage::back_up().
 std::unique_ptr<admin::operation> make_backup_operation(const storage::store& store, std::string data_dir,
                                                         std::optional<replicated_log> replicated,

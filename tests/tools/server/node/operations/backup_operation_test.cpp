@@ -31,9 +31,26 @@ struct fixture {
   }
   [[nodiscard]] std::unique_ptr<admin::operation> of_a_cluster(
       std::function<void(duration, std::function<void(result<void>)>)> level) {
-    return make_backup_operation(node.now, node.folder.path, replicated_log{.shards = 4, .level = std::move(level)},
+    const auto close_time = [this](const auto& done) {
+      while_closing();
+      done(cut.value_or(cut_at(node.now.derived->through(storage::node::shard).value)));
+    };
+    return make_backup_operation(node.now, node.folder.path,
+                                 replicated_log{.shards = 4,
+                                                .level = std::move(level),
+                                                .close_time = close_time,
+                                                .closed_cut = [this] { return cut.value_or(runtime::log_cut{}); },
+                                                .subscriptions = [] { return std::vector<std::string>{"money"}; }},
                                  time);
   }
+  storage::backup_manifest cluster_backup(bool as_is = false) {
+    const auto operation = of_a_cluster([](duration, const auto& done) { done({}); });
+    REQUIRE(operation->run({{"to", to}, {"as_is", as_is}}, {{}, [](const json::object&) {}}));
+    return *storage::read_manifest(to);
+  }
+  static runtime::log_cut cut_at(std::uint64_t last) { return {timestamp{77}, {{}, storage::log_index{last}, {}, {}}}; }
+  std::optional<runtime::log_cut> cut;
+  std::function<void()> while_closing = [] {};
   storage::node node;
   storage::scratch_folder place;
   const std::string to = place.path + "/backup";
@@ -139,4 +156,35 @@ TEST_CASE("backup operation: one that waits for its node can be stopped") {
   const auto said = waits->run({{"to", f.to}}, {stop.get_token(), [](const json::object&) {}});
   REQUIRE_FALSE(said);
   CHECK(said.error().code == "cancelled");
+}
+
+TEST_CASE("backup operation: ends at the closed cut, with the cursors from before it was closed") {
+  fixture f;
+  const auto shard = storage::node::shard;
+  f.node.now.derived->apply(shard, storage::log_index{9}, {});
+  f.node.now.log->write_cursor("money", shard, storage::event_offset{2});
+  f.while_closing = [&] { f.node.now.log->write_cursor("money", shard, storage::event_offset{4}); };
+  f.cut = fixture::cut_at(5);
+  const auto manifest = f.cluster_backup();
+  CHECK(manifest.shards[shard.value].last.value == 5);
+  REQUIRE(manifest.cut);
+  CHECK(manifest.cut->time == f.cut->time);
+  CHECK(manifest.cut->cursors.at(shard.value).offset.value == 2);
+}
+
+TEST_CASE("backup operation: records no cut while the cluster has nodes without causal stamps") {
+  fixture f;
+  f.cut = fixture::cut_at(5);
+  f.cut->causal = false;
+  CHECK_FALSE(f.cluster_backup().is_consistent_cut());
+}
+
+TEST_CASE("backup operation: without a quorum it keeps all committed batches and the last known cut") {
+  fixture f;
+  f.node.now.derived->apply(storage::node::shard, storage::log_index{9}, {});
+  f.cut = fixture::cut_at(5);
+  const auto manifest = f.cluster_backup(true);
+  CHECK(manifest.shards[storage::node::shard.value].last.value == 9);
+  REQUIRE(manifest.cut);
+  CHECK(manifest.cut->last == f.cut->last);
 }

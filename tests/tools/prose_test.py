@@ -35,7 +35,7 @@ class prose_test(unittest.TestCase):
     def test_terms_are_reported_in_prose_and_messages_only(self):
         self.assertEqual(findings({
             "a.md": "The `door` serves /desk and this page.\nHe waits.\n",
-            "a.cpp": '// "what he may do"\nauto door = "shelf";\nfail("send it anew");',
+            "a.cpp": '// "what he may do"\nauto door = saga.step("fill the shelf");\nfail("send it anew");',
             "a.capnp": '# what he may do\n$Bv.doc("What he may do")',
             "a.tsx": "const text = `${shelf} is empty`;\n<p>Ask him again</p>",
             "tests/a.cpp": 'TEST_CASE("what he may do")',

@@ -15,7 +15,7 @@ def follow_page(node: Node, name: str) -> int:
         assert shell.stdin and shell.stdout
         for code, expected in blocks:
             eventually("everything has come to rest", lambda: nothing_is_behind(node))
-            shell.stdin.write(code.replace("127.0.0.1:8080", f"127.0.0.1:{node.port}") + "\necho '--- end'\n")
+            shell.stdin.write(code.replace("127.0.0.1:8080", f"127.0.0.1:{node.port}") + "\necho; echo '--- end'\n")
             shell.stdin.flush()
             printed = "".join(iter(shell.stdout.readline, "--- end\n"))
             for part in expected.splitlines():

@@ -7,13 +7,16 @@ e2e_environment = environment({'BV_BINARY': bv.full_path(), 'BV_EARLIER_BINARY':
 # through the node that others take as well.
 extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], 'contracts_test': ['answers'], 'shop_test': ['answers'], 'trade_test': ['answers'], 'week_of_a_shop_test': ['answers'],
   'bench_test': ['bench'], 'sim_test': ['one-thread'], 'record_test': ['one-thread'],
+  'backup_cut_rounds': ['rounds'], 'manual_test': ['answers'], 'rest_guide_test': ['answers'],
   'crash_rounds': ['rounds'], 'transfer_rounds': ['rounds'], 'chaos_test': ['rounds', 'long-rounds'],
   'cluster_backup_test': ['rounds', 'long-rounds'], 'year_of_a_cluster_test': ['rounds', 'long-rounds']}
 # With the seconds that each may take.
 foreach name, seconds : {
+  'backup_cut_rounds': 600,
   'backup_test': 600,
   'bench_test': 600,
   'ca_test': 60,
+  'changed_rules_test': 300,
   'chaos_test': 600,
   'client_test': 120,
   'cluster_backup_test': 600,
@@ -31,6 +34,7 @@ foreach name, seconds : {
   'kept_test': 300,
   'listeners_test': 180,
   'lua_domain_test': 400,
+  'manual_test': 300,
   'members_test': 480,
   'metrics_test': 180,
   'node_test': 300,
@@ -41,8 +45,10 @@ foreach name, seconds : {
   'record_test': 300,
   'released_test': 180,
   'repl_test': 120,
+  'rest_guide_test': 120,
   'retention_test': 180,
   'rules_test': 300,
+  'saga_faults_test': 300,
   'shop_test': 180,
   'sim_test': 600,
   'terminal_test': 120,

@@ -66,7 +66,7 @@ class lua_domain_test(unittest.TestCase):
         return str(node.log)
 
     def ended(self, node: Node, booking: str, status: str) -> Any:
-        path = f"/api/sagas/book_seats-{booking}"
+        path = f"/api/sagas/book_seats-s1.{booking}"
         eventually(f"{booking} is {status}", lambda: get(node, path).get("status") == status, 60)
         return get(node, path)
 
@@ -96,7 +96,7 @@ class lua_domain_test(unittest.TestCase):
         return get(node, "/api/events?type=cinema.screening.hold_expired.v1")["items"]
 
     def test_a_booking_is_paid_or_undone_and_a_parked_one_goes_on_with_a_corrected_file(self) -> None:
-        self.edit('memo = "cinema"', "memo = of.mem")
+        self.edit('memo = "cinema"', "memo = input.mem")
         node = self.node()
         for who in ("ada", "bob", "odeon"):
             self.assertTrue(node.request("POST", "/api/wallets", {"currency": "USD"}, user=who).ok)
@@ -108,11 +108,11 @@ class lua_domain_test(unittest.TestCase):
         self.assertEqual((seats(node), get(node, "/api/actors/screening/s1/events")["items"][-1]["eventType"]), (["free"] * 3, "cinema.screening.released.v1"))
 
         self.assertTrue(ask(node, "book", {"bookingId": "b2", "seats": ["A1"]}).ok)
-        line = self.cinema.read_text().partition("of.mem")[0].count("\n") + 1
+        line = self.cinema.read_text().partition("input.mem")[0].count("\n") + 1
         self.assertIn(f"cinema.lua:{line}: Input has no field 'mem'", self.ended(node, "b2", "parked")["fault"]["message"])
-        self.edit("memo = of.mem", 'memo = "cinema"')
+        self.edit("memo = input.mem", 'memo = "cinema"')
         self.restart(node)
-        self.assertTrue(node.request("POST", "/api/sagas/book_seats-b2/redrive", {}, user="boss").ok)
+        self.assertTrue(node.request("POST", "/api/sagas/book_seats-s1.b2/redrive", {}, user="boss").ok)
         self.ended(node, "b2", "completed")
         eventually("the cinema has the money", lambda: get(node, "/api/accounts/odeon", "odeon")["balance"] == 1200, 60)
         self.assertEqual((get(node, "/api/accounts/ada")["balance"], seats(node), free_seats(node)), (800, ["sold", "free", "free"], [2]))
@@ -176,13 +176,13 @@ class lua_domain_test(unittest.TestCase):
         tried = """
             screening("s1"):schedule{film = "Metropolis", seats = {"A1", "A2"}, price = usd(12), account = "odeon"}
             screening("s1"):book{booking_id = "b1", seats = {"A1"}}
-            await(saga("book_seats-b1"), function(run) return run.status == "compensated" end, 60)
+            await(saga("book_seats-s1.b1"), function(run) return run.status == "compensated" end, 60)
             print(screenings{film = "Metropolis"}.items[1].free)"""
         kept = ("repl", "--embedded", "--data-dir", "tried")
         for done in (self.bv(*kept, "-", text=self.cinema.read_text() + tried), self.bv("repl", "--embedded", "--lua", "cinema.lua", "-", text=tried)):
             self.assertEqual((done.returncode, done.stdout), (0, "2\n"), done.stderr)
         again = self.bv(*kept, "-", text='screening("s1"):book{booking_id = "b2", seats = {"A9"}}\n'
-                        'return await(saga("book_seats-b2"), function(run) return run.status == "compensated" end, 60).fault.code')
+                        'return await(saga("book_seats-s1.b2"), function(run) return run.status == "compensated" end, 60).fault.code')
         self.assertEqual(again.stdout, "seat_taken\n", again.stderr)
 
         # Neither a route that is taken nor a read model that fails keeps the folder from being opened.

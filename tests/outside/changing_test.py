@@ -46,7 +46,7 @@ class changing_test(AuthorTest):
                 self.ask("POST", f"/api/cards/{giver}/points", {"points": points}, f"earn-{key}")
                 self.earned.append((giver, points))
                 self.ask("POST", f"/api/cards/{giver}/gifts", {"giftId": key, "to": taker, "points": points + 5}, f"give-{key}")
-                self.gifts.append((key, giver, taker, points + 5))
+                self.gifts.append((f"{giver}.{key}", giver, taker, points + 5))
                 assert giver in [row["id"] for row in self.ask("GET", "/api/cards")["items"]], "a read model that is half rebuilt was shown"
         except BaseException as fault:
             self.failures.append(fault)

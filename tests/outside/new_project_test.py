@@ -51,7 +51,7 @@ class new_project_test(AuthorTest):
         self.assertEqual(node.request("POST", "/api/cards/ada/points", {"points": 50}).json["events"], ["corner_shop.card.earned.v1"])
         for points, end in ((20, "completed"), (31, "compensated")):
             gift = node.request("POST", "/api/cards/ada/gifts", {"to": "bob", "points": points}).json["giftId"]
-            eventually(end, lambda: node.request("GET", f"/api/sagas/gift-{gift}").json.get("status") == end)
+            eventually(end, lambda: node.request("GET", f"/api/sagas/gift-ada.{gift}").json.get("status") == end)
         first = node.request("GET", "/api/cards?limit=1").json
         second = node.request("GET", f"/api/cards?limit=1&cursor={first['nextCursor']}").json
         self.assertEqual(first["items"] + second["items"], [{"id": "ada", "points": 30}, {"id": "bob", "points": 20}])
@@ -68,7 +68,7 @@ class new_project_test(AuthorTest):
             self.assertEqual(said.split(), ["2"], place)
 
     def test_a_forgotten_field_of_an_event_is_named(self) -> None:
-        with self.changed("rules/card.cpp", "held{wish.gift_id, wish.points}", "held{wish.gift_id}"):
+        with self.changed("rules/card.cpp", "held{cmd.gift_id, cmd.points}", "held{cmd.gift_id}"):
             self.assertRegex(self.refused("ninja -C build"), r"rules/card.cpp:\d+:\d+: error: missing initializer for member .corner_shop::card::held::points")
 
     def test_a_changed_contract_is_compiled_with_what_includes_it_and_the_platform_is_not(self) -> None:

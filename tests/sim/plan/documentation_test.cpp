@@ -59,7 +59,7 @@ std::string everything() {
 }
 
 std::string heading_of(const std::string& table) {
-  if (table == "a scenario") return "## The head";
+  if (table == "a scenario") return "## Top-level keys";
   if (table == "a step") return "## `[[client]]`";
   if (table.starts_with("[[fault]]") || table == "\"when\"") return "## `[[fault]]`";
   return "## `" + table + "`";

@@ -18,6 +18,8 @@ std::vector<mutant> saga_mutants() {
       {"parked-letter-lost", "A saga that can't go on is discarded instead of parked for an operator.", "sagas_end"},
       {"retry-not-armed", "Nothing wakes a saga when the pause before its next attempt is over.", "sagas_end"},
       {"follower-not-told-again", "A saga that could not tell another of its end notes that it has.", "sagas_end"},
+      {"restart-taken-for-deployment", "Reactions skip the pending events from before every start, not only the first.",
+       "sagas_end"},
       {"breaker-never-half-opens", "A circuit breaker that has opened stays open.", "sagas_end"},
       {"service-without-deadline", "Nobody stops waiting for a service that hangs.", "sagas_end"},
   };

@@ -8,19 +8,19 @@
 namespace bv::runtime {
 
 subscription_runner::subscription_runner(caf::actor_config& config, std::shared_ptr<event_handler> handler,
-                                         const limits& bounds, storage::journal& log_store, event_log& log,
-                                         gateway& entities, subscription_metrics& measured, cursor_teller tell,
-                                         const note_handler& notes)
+                                         const limits& bounds, deployments deployed, gateway& entities,
+                                         subscription_metrics& measured)
     : yielding_actor(config),
       handler_(std::move(handler)),
       wanted_(handler_->interests()),
       bounds_(bounds),
-      log_store_(log_store),
-      log_(log),
+      deployed_(std::move(deployed)),
+      log_store_(deployed_.journal),
+      log_(deployed_.log),
       entities_(entities),
       measured_(measured),
-      notes_(notes),
-      tell_(std::move(tell)) {}
+      notes_(deployed_.notes),
+      tell_(deployed_.broadcast) {}
 
 caf::behavior subscription_runner::make_behavior() {
   for (std::uint16_t i = 0; i < log_.shard_count(); ++i) {
@@ -47,6 +47,7 @@ bool subscription_runner::step(followed_shard& of) {
 
 /// What is in the journal is what this node dealt with, or heard of another that did.
 result<void> subscription_runner::take_over(followed_shard& of) {
+  BV_ASSIGN(of.history, deployed_.history_of(*handler_, of.id));
   BV_ASSIGN(of.told, log_store_.read_cursor(handler_->name(), of.id));
   of.events.begin(of.told);
   handler_->begin(of.id);
@@ -68,6 +69,7 @@ result<void> subscription_runner::read_and_hand_over(followed_shard& of) {
       give_way();
       waker_->again();
     }
+    std::erase_if(page.events, [&](const logged_event& event) { return of.history.contains(event); });
     of.events.add(std::move(page));
     if (of.events.empty()) move_cursor(of);
   }

@@ -9,6 +9,7 @@
 
 #include "actors/runtime/gateway.hpp"
 #include "actors/runtime/limits.hpp"
+#include "actors/runtime/log/deployments.hpp"
 #include "actors/runtime/log/event_window.hpp"
 #include "actors/runtime/log/log_waker.hpp"
 #include "actors/runtime/log/subscription.hpp"
@@ -26,9 +27,6 @@ struct subscription_metrics {
   counter retries;
 };
 
-/// Tells the other nodes how far a subscription is; they take over where it stops.
-using cursor_teller = std::function<void(storage::shard_id, const std::string& subscription, storage::event_offset)>;
-
 /// Brings the log's events to one handler. Each shard that this node leads is followed on its own: its events
 /// are handed over in order, a few at a time; the cursor moves past an event when it and all before it are done.
 ///
@@ -39,8 +37,7 @@ using cursor_teller = std::function<void(storage::shard_id, const std::string& s
 class subscription_runner final : public yielding_actor {
  public:
   subscription_runner(caf::actor_config& config, std::shared_ptr<event_handler> handler, const limits& bounds,
-                      storage::journal& log_store, event_log& log, gateway& entities, subscription_metrics& measured,
-                      cursor_teller tell, const note_handler& notes);
+                      deployments deployed, gateway& entities, subscription_metrics& measured);
   caf::behavior make_behavior() override;
   void on_exit() override { waker_.reset(); }
 
@@ -55,6 +52,7 @@ class subscription_runner final : public yielding_actor {
     event_window events;
     bool led = false;
     storage::event_offset told = {};  ///< the other nodes
+    skipped_history history = {};
   };
 
   void step();
@@ -71,6 +69,7 @@ class subscription_runner final : public yielding_actor {
   std::shared_ptr<event_handler> handler_;
   const std::vector<event_interest> wanted_;
   const limits& bounds_;
+  const deployments deployed_;
   storage::journal& log_store_;
   event_log& log_;
   gateway& entities_;

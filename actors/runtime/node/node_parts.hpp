@@ -73,6 +73,7 @@ struct node::parts {
   [[nodiscard]] result<void> health() const;
   /// None if the node is alone.
   [[nodiscard]] cursor_teller cursor_teller_of();
+  [[nodiscard]] deployments deployments_of();
   /// Error `node_stopping`.
   result<void> spawn_followers();
   [[nodiscard]] std::vector<caf::actor> all_followers() const;

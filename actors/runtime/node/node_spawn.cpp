@@ -12,6 +12,7 @@
 #include "actors/runtime/node/time_closer.hpp"
 #include "actors/runtime/random.hpp"
 #include "actors/runtime/read_models/projection_runner.hpp"
+#include "actors/runtime/replicas/cursor_announcer.hpp"
 #include "actors/runtime/replicas/facts_watch.hpp"
 
 namespace bv::runtime {
@@ -53,6 +54,11 @@ cursor_teller node::parts::cursor_teller_of() {
   };
 }
 
+deployments node::parts::deployments_of() {
+  const bool joins = options.cluster && !founded_by(options.cluster->founded, options.cluster->self.node);
+  return {*store.log, log, options.handlers, options.notes, time.now(), cursor_teller_of(), joins};
+}
+
 void node::parts::spawn_shards() {
   if (options.cluster) {
     who.emplace(options.cluster->founded, options.cluster->members);
@@ -78,6 +84,8 @@ void node::parts::spawn_shards() {
   if (!links) return;
   ways.watch(links->stood_still());
   links->connect(mailer.shards);
+  followers.push_back(system.spawn<cursor_announcer>(deployments_of(), *links));
+  links->watch(followers.back());
   who->follow([this](const membership::view_ptr& now) {
     for (const auto& shard : mailer.shards) caf::anon_send(shard, members_changed{now});
   });
@@ -146,6 +154,8 @@ result<void> node::parts::spawn_followers() {
   const auto close = [this](timestamp stamp, bool urgent) {
     if (links) caf::anon_send(closer, want_closed{stamp, urgent});
   };
+  const auto deployed = deployments_of();
+  BV_TRY(deployed.record());
   for (const auto& rules : options.projections)
     projection_runners.emplace(
         rules->name(),
@@ -154,8 +164,8 @@ result<void> node::parts::spawn_followers() {
                                                                        log.stamps(), close, options.notes, *flight}));
   for (const auto& handler : options.handlers) {
     subscriptions.push_back(std::make_unique<subscription_metrics>(options.shards));
-    followers.push_back(system.spawn<subscription_runner>(handler, options.bounds, *store.log, log, ways,
-                                                          *subscriptions.back(), cursor_teller_of(), options.notes));
+    followers.push_back(
+        system.spawn<subscription_runner>(handler, options.bounds, deployed, ways, *subscriptions.back()));
   }
   if (!options.retention.rules.empty()) {
     recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));  // no shard's: it is busy for long

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/runtime/log/deployments.hpp"
 #include "actors/runtime/random.hpp"
 #include "base/mutation.hpp"
 #include "base/overloaded.hpp"
@@ -220,7 +221,7 @@ void shard_member::on_content(node_id from, frames::answer what) { elsewhere_.on
 
 void shard_member::on_content(node_id, frames::cursor what) {
   // From who led before, and late: what is done here is further.
-  if (replica_.serving()) return;
+  if (replica_.serving() && !what.subscription.starts_with(deployment_cursor_prefix)) return;
   const auto known = around_.store.log->read_cursor(what.subscription, shard_);
   if (known && known->value < what.offset)
     around_.store.log->write_cursor(what.subscription, shard_, storage::event_offset{what.offset});

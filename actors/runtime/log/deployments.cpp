@@ -1,0 +1,121 @@
+#include "actors/runtime/log/deployments.hpp"
+
+#include <algorithm>
+
+#include "actors/runtime/limits.hpp"
+#include "base/mutation.hpp"
+
+namespace bv::runtime {
+namespace {
+
+std::string deployment_cursor(const std::string& suffix) { return std::string(deployment_cursor_prefix) + suffix; }
+std::string time_cursor(const event_handler& handler) { return deployment_cursor("at/" + handler.name()); }
+std::string tracked_cursor() { return deployment_cursor("tracked"); }
+
+std::uint64_t encode_time(timestamp time) { return ~static_cast<std::uint64_t>(time.ns); }
+/// A value that the restore of an earlier version has cut down like an offset gives a time before all events.
+timestamp decode_time(storage::event_offset stored) { return {static_cast<std::int64_t>(~stored.value)}; }
+
+result<std::uint64_t> greatest_cursor(const deployments& node, const std::string& name) {
+  std::uint64_t greatest = 0;
+  for (std::uint16_t shard = 0; shard < node.log.shard_count(); ++shard) {
+    BV_ASSIGN(const auto cursor, node.journal.read_cursor(name, storage::shard_id{shard}));
+    greatest = std::max(greatest, cursor.value);
+  }
+  return greatest;
+}
+
+result<void> raise_cursors(const deployments& node, const std::string& name, std::uint64_t value) {
+  for (storage::shard_id shard{0}; shard.value < node.log.shard_count(); ++shard.value) {
+    BV_ASSIGN(const auto cursor, node.journal.read_cursor(name, shard));
+    if (cursor.value >= value) continue;
+    node.journal.write_cursor(name, shard, storage::event_offset{value});
+    if (node.broadcast) node.broadcast(shard, name, storage::event_offset{value});
+  }
+  return {};
+}
+
+/// For a log of a version that recorded no deployments. A subscription without cursors may have been stuck on its first
+/// events. It is new only if another one has passed a page that could not have stopped it.
+bool never_ran(const deployments& node, const event_handler& handler) {
+  if (node.broadcast) return false;  // its cursors may be on another node
+  const auto interests = handler.interests();
+  for (storage::shard_id shard{0}; shard.value < node.log.shard_count(); ++shard.value) {
+    const auto has_cursor = [&](const auto& other) {
+      return node.journal.read_cursor(other->name(), shard).value_or(storage::event_offset{}).value > 0;
+    };
+    if (std::ranges::none_of(node.handlers, has_cursor)) continue;
+    const auto page = node.log.read_kept(shard, {}, limits{}.log_page_size_bytes_max, interests);
+    if (page && page->events.empty()) return true;
+  }
+  return false;
+}
+
+bool log_is_empty(const deployments& node) { return total_of(ends_of(node.log)) == 0; }
+
+result<timestamp> deployment_time(const deployments& node, const event_handler& handler, bool tracked) {
+  BV_ASSIGN(const auto progress, greatest_cursor(node, handler.name()));
+  if (handler.replays_history() || progress > 0 || log_is_empty(node)) return timestamp{};
+  const bool is_new = tracked || never_ran(node, handler);
+  node.notes(
+      {note_level::info, "subscription " + handler.name() +
+                             (is_new ? " is new and skips the events stored before " + to_rfc3339(node.started_at)
+                                     : " has no stored progress and starts at the first event")});
+  return is_new ? node.started_at : timestamp{};
+}
+
+/// `tracked` is read first and written last, here and in announce(): it implies that the times are there.
+result<void> record_times(const deployments& node) {
+  BV_ASSIGN(const auto tracked, greatest_cursor(node, tracked_cursor()));
+  for (const auto& handler : node.handlers) {
+    BV_ASSIGN(auto stored, greatest_cursor(node, time_cursor(*handler)));
+    if (stored == 0) {
+      BV_ASSIGN(const auto time, deployment_time(node, *handler, tracked != 0));
+      stored = encode_time(time);
+    }
+    BV_TRY(raise_cursors(node, time_cursor(*handler), stored));
+  }
+  return raise_cursors(node, tracked_cursor(), 1);
+}
+
+}  // namespace
+
+result<void> deployments::record() const {
+  BV_ASSIGN(const auto tracked, greatest_cursor(*this, tracked_cursor()));
+  // A node that joins first hears what the others have recorded; history_of() records the rest.
+  if (joins_cluster && (tracked == 0 || log_is_empty(*this))) return {};
+  return record_times(*this);
+}
+
+result<skipped_history> deployments::history_of(const event_handler& handler, storage::shard_id shard) const {
+  if (handler.replays_history()) return skipped_history{};
+  if (mutated("restart-taken-for-deployment")) return skipped_history{started_at, log.end(shard)};
+  BV_ASSIGN(auto stored, journal.read_cursor(time_cursor(handler), shard));
+  if (stored.value == 0) {
+    BV_TRY(record_times(*this));
+    BV_ASSIGN(stored, journal.read_cursor(time_cursor(handler), shard));
+  }
+  if (decode_time(stored) <= timestamp{}) return skipped_history{};
+  const auto end_cursor = deployment_cursor("end/" + handler.name());
+  BV_ASSIGN(auto end, journal.read_cursor(end_cursor, shard));
+  if (const auto now = log.end(shard).next(); end.value == 0 || now < end) {  // a restore may have shortened the log
+    end = now;
+    journal.write_cursor(end_cursor, shard, end);
+  }
+  return skipped_history{decode_time(stored), storage::event_offset{end.value - 1}};
+}
+
+result<void> deployments::announce(const cursor_teller& send) const {
+  BV_ASSIGN(const auto tracked, greatest_cursor(*this, tracked_cursor()));
+  std::vector<std::string> names;
+  for (const auto& handler : handlers) names.insert(names.end(), {time_cursor(*handler), handler->name()});
+  if (tracked != 0) names.push_back(tracked_cursor());
+  for (const auto& name : names)
+    for (storage::shard_id shard{0}; shard.value < log.shard_count(); ++shard.value) {
+      BV_ASSIGN(const auto cursor, journal.read_cursor(name, shard));
+      if (cursor.value > 0) send(shard, name, cursor);
+    }
+  return {};
+}
+
+}  // namespace bv::runtime

@@ -29,6 +29,7 @@ struct declared_query {
 struct view_parts {
   std::string name;
   std::uint32_t revision = 0;
+  runtime::event_order order = runtime::event_order::causal;
   schema::contract_set types;
   const schema::struct_type* row = nullptr;
   std::vector<followed_event> on;
@@ -103,6 +104,7 @@ class lua_view final : public runtime::projection {
 
   std::string name() const override { return of_->name; }
   std::uint32_t revision() const override { return of_->revision; }
+  runtime::event_order order() const override { return of_->order; }
 
   std::vector<runtime::event_interest> interests() const override {
     std::map<std::string, std::vector<std::uint16_t>> by_type;
@@ -221,9 +223,13 @@ result<domain_view> make_lua_view(const actor_definition& what, const contracts_
   if (!is_name(what.name) || what.name.size() > name_size_max ||
       std::ranges::any_of(what.name, [](char c) { return c >= 'A' && c <= 'Z'; }))
     return bad_declaration("name", "a view's name takes up to 48 small letters, digits and _");
-  BV_TRY(only_known(what.declaration, {"row", "on", "queries"}, "a view"));
+  BV_TRY(only_known(what.declaration, {"row", "order", "on", "queries"}, "a view"));
   const auto made = std::make_shared<view_parts>();
   made->name = what.name;
+  if (const auto* order = what.declaration.if_contains("order"); order && *order != "causal") {
+    if (*order != "entity") return bad_declaration("order", R"(it is "causal" or "entity")");
+    made->order = runtime::event_order::per_entity;
+  }
   BV_ASSIGN(const auto on, table_in(what.declaration, "on", "a view"));
   BV_ASSIGN(made->on, followed_events(on, aggregates, "on"));
   if (made->on.empty()) return bad_declaration("on", "a view follows at least one event");

@@ -140,3 +140,36 @@ TEST_CASE("lua files: a command that breaks its limits is refused, however it ca
   on.here.run();
   CHECK(code == "above_max");
 }
+
+TEST_CASE("lua files: an aggregate's revision depends on evolve and its locals, not on decide or on lines") {
+  const auto revision = [](const std::string& locals, const std::string& decide) {
+    return scripted_node::checked(domains_of_script(locals +
+                                                    "\naggregate('a', {state = {n = 'integer'}, commands = {go = {}}, "
+                                                    "events = {went = {}},\ndecide = function() " +
+                                                    decide + " end,\nevolve = function(s) s.n = s.n + by end})"))
+        .front()
+        .aggregates.front()
+        ->revision();
+  };
+  CHECK(revision("local by = 1", "") == revision("\nlocal other, by = {'went'}, 1", "return other"));
+  CHECK(revision("local by = 1", "") != revision("local by = 2", ""));
+}
+
+TEST_CASE("lua files: a wrong invariant is reported with its line") {
+  CHECK_HAS(fault_of_script(tally + "invariant('i', {aggregate = 'taly', check = function() end})"),
+            "rules.lua:2: invariant i: there is no aggregate 'taly'");
+  CHECK_HAS(fault_of_script(tally + "invariant('i', {aggregate = 'tally'})"), "needs `check`");
+}
+
+TEST_CASE("lua files: a read model needs causal order unless it declares entity order") {
+  const auto script = [](const std::string& option) {
+    return tally + "view('v', {" + option +
+           "row = {n = 'integer'}, on = {['tally.added'] = function() end}, queries = {}})";
+  };
+  const auto order = [&](const std::string& option) {
+    return scripted_node::checked(domains_of_script(script(option))).front().views.front().rules->order();
+  };
+  CHECK(order("") == runtime::event_order::causal);
+  CHECK(order("order = 'entity', ") == runtime::event_order::per_entity);
+  CHECK_HAS(fault_of_script(script("order = true, ")), R"("causal" or "entity")");
+}

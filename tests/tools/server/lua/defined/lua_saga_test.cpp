@@ -75,18 +75,28 @@ TEST_CASE("lua sagas: new runs are of the newest version") {
   CHECK(run.here.application.engine().known.find("relay", 1));
 }
 
-TEST_CASE("lua sagas: a step whose script fails is undone, and tells why") {
-  for (const auto& [body, told] : {std::pair{"error('oh')", "rules.lua:4: oh"},
-                                   {"while true do end", "script_limit"},
-                                   {"return add(100)", "above_max"},
+TEST_CASE("lua sagas: a step with an invalid id or value is compensated like a rejected one") {
+  for (const auto& [body, told] : {std::pair{"return add(100)", "above_max"},
                                    {"return to('tally', 'no id', {'add'})", "rules.lua:4:"},
-                                   {"return to('taly', 'a', {'add'})", "did you mean 'tally'?"},
-                                   {"return {[5000] = add(1)}", "a list of at most 1000"},
-                                   {"return {'add'}", "a step returns to("}}) {
+                                   {"reject('no_way', '')", "no_way"}}) {
     relay_run run(relay(first_step + step(body, "return {add(50), add(51)}")));
     CHECK_HAS(run.saga(), R"("status":"compensated")");
     CHECK_HAS(run.saga(), told);
     CHECK(run.out() == R"({"seen":[1,-1]})");
+  }
+}
+
+TEST_CASE("lua sagas: a bug in a step parks the saga with the reason") {
+  for (const auto& [body, told] : {std::pair{"error('oh')", "rules.lua:4: oh"},
+                                   {"while true do end", "script_limit"},
+                                   {"return add(2), add(3)", "rules.lua:4: too many results"},
+                                   {"return to('taly', 'a', {'add'})", "did you mean 'tally'?"},
+                                   {"return {[5000] = add(1)}", "a list of at most 1000"},
+                                   {"return {'add'}", "a step returns to("}}) {
+    relay_run run(relay(first_step + step(body, "return {add(50), add(51)}")));
+    CHECK_HAS(run.saga(), R"("status":"parked")");
+    CHECK_HAS(run.saga(), told);
+    CHECK(run.out() == R"({"seen":[1]})");
   }
 }
 
@@ -100,9 +110,9 @@ TEST_CASE("lua sagas: an undo that fails, or does not fit its calls, parks it") 
   }
 }
 
-TEST_CASE("lua sagas: a start that fails is a run that tells why, and holds up no other") {
+TEST_CASE("lua sagas: a start that fails is a dead letter, and holds up no other") {
   relay_run run(relay(first_step, "", "return 'r' .. e.n, {n = 6 // (e.n - 1)}"));
-  CHECK_HAS(run.state("saga/relay-tally.in.1"), "rules.lua:3: attempt to divide by zero");
+  CHECK_HAS(run.state("saga/reaction.lua_relay.start-relay-tally.in.1.all"), "rules.lua:3: attempt to divide by zero");
   run.add("in", 3);
   run.here.advance(1s);
   CHECK(run.out() == R"({"seen":[3]})");

@@ -35,7 +35,8 @@ inline const std::string tally =
 
 /// A node that hosts a script, and is asked in JSON. An error is answered as one line.
 struct scripted_node {
-  explicit scripted_node(const std::string& text) : hosted(checked(domains_of_script(text))), here(hosted) {}
+  explicit scripted_node(const std::string& text) : scripted_node(checked(domains_of_script(text))) {}
+  explicit scripted_node(std::vector<domain> domains) : hosted(std::move(domains)), here(hosted) {}
 
   static std::vector<domain> checked(result<std::vector<domain>> made) {
     const auto said = made ? std::string() : describe(made.error());

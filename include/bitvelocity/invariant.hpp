@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "base/result.hpp"
 #include "protocols/schema/contract.hpp"
 
 namespace bv {
@@ -47,5 +48,16 @@ invariant make_invariant(std::string name, std::string says) {
 
 /// Registers invariants with a domain: `.simulated(bv::holding({sold_once()}))`.
 std::shared_ptr<const sim::playbook> holding(std::vector<invariant> all);
+
+/// Replaces an external service in the simulator, which never calls the real one.
+struct service_double {
+  std::string service;
+  /// Must be deterministic. `script` is the `body` of the scenario's `[[service]]` table, or empty. Each run works on
+  /// its own copy, so state that is captured by value starts fresh.
+  std::function<result<bytes>(bytes_view request, std::string_view script)> respond;
+};
+
+/// For a domain with external services: `.simulated(bv::holding({sold_once()}, {{"locks", open_lock}}))`.
+std::shared_ptr<const sim::playbook> holding(std::vector<invariant> all, std::vector<service_double> doubles);
 
 }  // namespace bv

@@ -17,6 +17,10 @@ class judge : public checker {
   static constexpr std::size_t reports_max = 20;
 
   [[nodiscard]] std::string_view name() const final { return name_; }
+  void on_breach(std::string_view invariant, const std::string& what, timestamp at,
+                 std::vector<violation>& found) override {
+    if (invariant == name_) report(found, at, what);
+  }
 
  protected:
   explicit judge(std::string_view name) : name_(name) {}

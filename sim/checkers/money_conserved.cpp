@@ -22,9 +22,15 @@ class money_conserved_checker final : public judge {
       if (!told.take(record)) report(found, record.committed_at, place_of(record) + ": an event can't be read");
     std::int64_t kept = 0, unsettled = 0, may_be_held = 0;
     for (const auto& book : told.all()) kept += book->money_kept();
-    for (const auto& [_, sagas] : told.sagas().systems())
-      for (const auto& [_, saga] : sagas) {
-        if (saga.now.over() && saga.now.status != sagas::run::status::discarded) continue;
+    for (const auto& [_, minor] : all.rolled_back_sagas) {
+      unsettled += minor;
+      may_be_held += minor;
+    }
+    for (const auto& [system, sagas] : told.sagas().systems())
+      for (const auto& [id, saga] : sagas) {
+        if (saga.now.over() && saga.now.status != sagas::run::status::discarded &&
+            !all.rolled_back_sagas.contains({system.first, id}))
+          continue;
         for (const auto& book : told.all()) {
           const auto asked = book->money_of(saga.now);
           unsettled += asked.minor;

@@ -32,6 +32,14 @@ inline std::string place_of(const observed_record& record) {
          std::to_string(record.version);
 }
 
+/// Keys and values may be any bytes; people read the letters.
+inline std::string printable(bytes_view from) {
+  constexpr std::size_t shown_max = 80;
+  std::string text;
+  for (const char one : from.substr(0, shown_max)) text += one >= ' ' && one <= '~' ? one : '.';
+  return from.size() > shown_max ? text + "..." : text;
+}
+
 /// An entity of one of the systems that a run has.
 using node_entity = std::pair<std::uint16_t, std::string>;
 inline node_entity entity_of(const observed_record& record) { return {record.node, record.entity.text()}; }

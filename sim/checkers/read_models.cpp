@@ -8,14 +8,6 @@
 namespace bv::sim {
 namespace {
 
-/// Keys and values may be any bytes; people read the letters.
-std::string printable(bytes_view from) {
-  constexpr std::size_t shown_max = 80;
-  std::string text;
-  for (const char one : from.substr(0, shown_max)) text += one >= ' ' && one <= '~' ? one : '.';
-  return from.size() > shown_max ? text + "..." : text;
-}
-
 class read_models_checker final : public judge {
  public:
   static constexpr std::string_view invariant_name = "read_models_follow";

@@ -10,10 +10,6 @@ template <const std::string_view& Name>
 std::unique_ptr<checker> make(const plan&) {
   struct named final : public judge {
     named() : judge(Name) {}
-    void on_breach(std::string_view invariant, const std::string& what, timestamp at,
-                   std::vector<violation>& found) override {
-      if (invariant == name()) report(found, at, what);
-    }
   };
   return std::make_unique<named>();
 }

@@ -133,6 +133,18 @@ bool default_limit(plan& p, std::size_t field) {
   }
 }
 
+std::size_t each_response(const plan& p) { return p.responses.size(); }
+/// A service keeps one response: without any, the plan might be refused.
+bool drop_response(plan& p, std::size_t place) {
+  auto& responses = p.responses;
+  if (place >= responses.size() ||
+      std::ranges::count(responses, responses[place].service, &service_response::service) < 2)
+    return false;
+  responses.erase(responses.begin() + static_cast<std::ptrdiff_t>(place));
+  return true;
+}
+bool prompt_response(plan& p, std::size_t place) { return set_to(p.responses[place].answer_after, span{}); }
+
 bool endless_logs(plan& p, std::size_t) { return set_to(p.ends, short_log{}); }
 
 bool default_patience(plan& p, std::size_t) {
@@ -185,6 +197,8 @@ constexpr std::array condition_simplifications{
     simplification{"clock whole seconds ahead", each_clock, whole_seconds_ahead, false},
     simplification{"friendly processor", once, all_fields<processor_fields, better_processor>, false},
     simplification{"better processor", each_field<processor_fields>, better_processor, false},
+    simplification{"one service response fewer", each_response, drop_response, true},
+    simplification{"service responds at once", each_response, prompt_response, false},
     simplification{"default limits", once, all_fields<limit_fields, default_limit>, false},
     simplification{"default limit", each_field<limit_fields>, default_limit, false},
     simplification{"endless logs", once, endless_logs, false},

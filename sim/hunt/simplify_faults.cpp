@@ -24,7 +24,7 @@ duration* length_of(fault_action& action) {
   return std::visit(
       [](auto& of) -> duration* {
         using kind = std::decay_t<decltype(of)>;
-        if constexpr (std::is_same_v<kind, crash_fault> || std::is_same_v<kind, stop_fault>)
+        if constexpr (requires { of.down; })
           return &of.down;
         else if constexpr (std::is_same_v<kind, disk_error_fault>)
           return &of.restart_after;
@@ -59,6 +59,7 @@ bool no_drift(clock_fault& of) { return set_to<std::int64_t>(of.to.drift_ppm, 0)
 bool half_ahead(clock_fault& of) {
   return (of.to.ahead_by > 2s || of.to.ahead_by < -2s) && go_halfway(of.to.ahead_by, duration{});
 }
+bool fails_fast(outage_fault& outage) { return set_to(outage.hangs, false); }
 bool one_copy(command_fault& of) { return set_to(of.what.copies, 1U); }
 
 /// "The first such event" and "the first write" read best.
@@ -118,6 +119,7 @@ constexpr std::array fault_simplifications{
     simplification{"slow writes take the same time", each_fault, if_a<slow_disk_fault, writes_alike>, false},
     simplification{"clock does not drift", each_fault, if_a<clock_fault, no_drift>, false},
     simplification{"clock half as far off", each_fault, if_a<clock_fault, half_ahead>, false},
+    simplification{"service fails instead of hanging", each_fault, if_a<outage_fault, fails_fast>, false},
     simplification{"command sent once", each_fault, if_a<command_fault, one_copy>, false},
     simplification{"whatever the event's field", each_fault, any_value, false},
     simplification{"whatever the event's entity", each_fault, any_entity, false},

@@ -12,4 +12,9 @@ inline constexpr std::string_view promises_kept = "promises_kept";
 inline constexpr std::string_view one_leader_a_term = "one_leader_a_term";
 inline constexpr std::string_view served_when_level = "served_when_level";
 
+// Found by the runner, or in what a node logs.
+inline constexpr std::string_view handlers_succeed = "handlers_succeed";
+inline constexpr std::string_view timers_fire = "timers_fire";
+inline constexpr std::string_view read_models_follow = "read_models_follow";
+
 }  // namespace bv::sim::breach

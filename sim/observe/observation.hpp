@@ -40,6 +40,9 @@ struct observed_record {
   std::string principal;
   bool refused_for_now = false;
   std::vector<observed_event> events;
+  timestamp stamp = {};     ///< of its batch, by the hybrid logical clock
+  std::uint64_t epoch = 0;  ///< the restore epoch
+  std::string trace = {}, correlation = {};
 };
 
 /// One thing that a client asked, over all its attempts.
@@ -71,6 +74,7 @@ struct operation {
   };
   struct unknown {};  ///< gave up, or the run ended: may have happened
   std::variant<unknown, accepted, seen, refused> outcome;
+  bool rolled_back = false;  ///< a restore may have undone it, so it is not checked
 };
 
 /// What a node says of itself while it runs.
@@ -96,6 +100,9 @@ struct observations {
   std::vector<observed_record> records;  ///< in the order of `committed_at`; within a shard in that of the log
   std::vector<node_load> loads;          ///< now and then while it ran, in that order
   processor_books processor;
+  /// Sagas that lost records in a restore, by system and id, with the amount that each may have moved. The payment
+  /// processor is not restored, so its books may differ by that much.
+  std::map<std::pair<std::uint16_t, std::string>, std::int64_t> rolled_back_sagas;
   /// The state of every entity that has one, as the node says at the very end, by node and key.
   struct last_state {
     std::uint16_t node = 0;

@@ -219,8 +219,27 @@ struct command_fault {
   friend bool operator==(const command_fault&, const command_fault&) = default;
 };
 
+/// Takes a backup on the node, and retries until that succeeds.
+struct backup_fault {
+  friend bool operator==(const backup_fault&, const backup_fault&) = default;
+};
+/// The node, or its whole cluster, loses its disks and continues from its latest backup.
+struct restore_fault {
+  duration down = std::chrono::seconds{1};
+  friend bool operator==(const restore_fault&, const restore_fault&) = default;
+};
+/// Unlike other faults, an outage is not cut short by the end of the chaos phase: it extends that phase.
+struct outage_fault {
+  static constexpr std::string_view one_node = "node", all_nodes = "all_nodes", processor_name = "processor";
+  std::string target{one_node};  ///< one of the above, or the name of a service
+  duration lasts = std::chrono::hours{1};
+  bool hangs = false;  ///< a service ignores requests instead of failing them
+  friend bool operator==(const outage_fault&, const outage_fault&) = default;
+};
+
 using fault_action = std::variant<crash_fault, pause_fault, disk_full_fault, disk_error_fault, slow_disk_fault,
-                                  bit_rot_fault, clock_fault, link_fault, processor_fault, command_fault, stop_fault>;
+                                  bit_rot_fault, clock_fault, link_fault, processor_fault, command_fault, stop_fault,
+                                  backup_fault, restore_fault, outage_fault>;
 
 /// Instead of a node's number: whoever leads, when the fault strikes, the shard of the event that it waited
 /// for, else the first one. Of a link "leader" is that node, and "others" are all nodes but the other end.
@@ -247,6 +266,17 @@ struct short_log {
   duration keep = std::chrono::minutes{1}, way_back = std::chrono::seconds{10};
   duration rest = std::chrono::seconds{5};  ///< between two looks at what has come of age
   friend bool operator==(const short_log&, const short_log&) = default;
+};
+
+/// A scripted response of an external service. A service's responses are used in order, and the last one repeats.
+struct service_response {
+  std::string service;
+  processor::response behaviour{};
+  std::string body;               ///< of an approval
+  std::string code = "declined";  ///< of a rejection
+  span answer_after{};
+  std::uint32_t times = 1;
+  friend bool operator==(const service_response&, const service_response&) = default;
 };
 
 /// Something that must be true of a state at the end.
@@ -281,6 +311,7 @@ struct plan {
   link_conditions network;
   std::vector<clock_setting> clocks;  ///< by node; missing ones are exact
   bv::processor::mock_options processor;
+  std::vector<service_response> responses;
   patience clients_patience;
   std::vector<prop> props;
   std::vector<client_script> clients;

@@ -57,6 +57,31 @@ std::vector<const schema::aggregate_contract*> hosted_contracts(const domain_lis
   return contracts;
 }
 
+std::vector<std::string_view> service_names(const domain_list& hosted) {
+  std::vector<std::string_view> names;
+  for (const auto& domain : all_of(hosted))
+    for (const auto& service : domain.services) names.emplace_back(service->name());
+  return names;
+}
+
+service_responder find_service_double(const domain_list& hosted, std::string_view service) {
+  for (const auto* book : playbooks_of(hosted))
+    if (const auto found = book->service_doubles.find(service); found != book->service_doubles.end())
+      return found->second;
+  return {};
+}
+
+result<void> check_service_doubles(const plan& what) {
+  for (const auto name : service_names(what.hosted))
+    if (std::ranges::count(what.responses, name, &service_response::service) == 0 &&
+        !find_service_double(what.hosted, name))
+      return failure(error_kind::invalid, "service_without_double",
+                     "the simulator never calls a real service, and \"" + std::string(name) +
+                         "\" has no test double: add a [[service]] table with that name to the scenario, or pass a "
+                         "double to bv::holding()");
+  return {};
+}
+
 std::vector<std::string> saga_names(const domain_list& hosted) {
   std::vector<std::string> all;
   for (const auto& one : all_of(hosted))

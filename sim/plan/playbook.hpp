@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -71,7 +72,12 @@ struct mutant_hint {
   std::vector<std::string_view> scenarios;
 };
 
+/// Computes the approvals of a simulated service. `script` is the `body` of the scenario's response, or empty.
+using service_responder = std::function<result<bytes>(bytes_view request, std::string_view script)>;
+
 struct playbook {
+  /// By service name. Each run works on its own copy.
+  std::map<std::string, service_responder, std::less<>> service_doubles;
   std::vector<prop_kind> props;
   /// Reads tables of the domain's own, as [workload], and adds the clients that they stand for.
   void (*read_players)(table_reader& root, plan& drawn, std::uint64_t seed) = nullptr;
@@ -108,6 +114,13 @@ std::vector<error> check_by_domains(const plan& what);
 
 /// The contracts of all that a simulated node hosts. They live as long as the list.
 std::vector<const schema::aggregate_contract*> hosted_contracts(const domain_list& hosted);
+
+/// The external services of the domains. The payment processor is not among them.
+std::vector<std::string_view> service_names(const domain_list& hosted);
+/// Empty if no domain supplies one.
+service_responder find_service_double(const domain_list& hosted, std::string_view service);
+/// Error `service_without_double` unless each service has a double or a scripted response.
+result<void> check_service_doubles(const plan& what);
 
 /// The names of all sagas.
 std::vector<std::string> saga_names(const domain_list& hosted);

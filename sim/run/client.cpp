@@ -245,6 +245,7 @@ void client::heard(const shared_conversation& about, std::uint32_t attempt, resu
 /// Another copy, or an answer that was given up too early: one command has one answer.
 void client::compare(const shared_conversation& about, const result<decltype(operation::outcome)>& said) {
   const auto& first = around_.history[about->operation];
+  if (first.rolled_back) return;
   const auto* const accepted = std::get_if<operation::accepted>(&first.outcome);
   const auto* const refused = std::get_if<operation::refused>(&first.outcome);
   // Before or after a refusal for now another answer is right, in its time: the checker of the log knows when.

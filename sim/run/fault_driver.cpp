@@ -147,6 +147,7 @@ void fault_driver::strike_links(const link_fault& how, storage::shard_id shard) 
 }
 
 void fault_driver::start(sim_node& one) {
+  if (around_.in.time().now() < down_until_[one.number()]) return;
   if (const auto started = one.start(); !started) around_.start_failed(one.name(), started.error());
 }
 

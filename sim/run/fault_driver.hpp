@@ -2,6 +2,8 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,6 +25,9 @@ class fault_driver {
     std::function<void(const ask_step&)> send;  ///< an operator's command
     std::function<void(const std::string& node, const error&)> start_failed;
     std::function<void(const std::string& node, const std::string& request)> unanswered;  ///< by a node that stops
+    /// A system was reset to a backup that was begun at that time. Its nodes are still down.
+    std::function<void(std::uint16_t system, const backup_image&, timestamp begun)> restored = {};
+    std::function<void(std::string why)> restore_failed = {};
   };
   explicit fault_driver(environment around) : around_(std::move(around)), matched_(around_.what.faults.size(), 0) {}
 
@@ -31,6 +36,11 @@ class fault_driver {
   /// Chaos is over: nothing strikes any more, links, disks, clocks and
   /// the processor are as they should be, and whoever is down comes back.
   void heal();
+
+  /// When the last outage that has begun is over.
+  [[nodiscard]] timestamp outages_end() const { return outages_end_; }
+  /// Whether a backup or a restore has begun and is not complete. Healing cancels neither.
+  [[nodiscard]] bool busy() const;
 
   void on_record(const observed_record& record);
   void on_write(std::uint16_t node, std::uint64_t number);
@@ -56,6 +66,12 @@ class fault_driver {
   void begin(const link_fault& how, sim_node& at);
   void begin(const processor_fault& how, sim_node& at);
   void begin(const command_fault& how, sim_node& at);
+  void begin(const backup_fault& backup, sim_node& node);
+  void begin(const restore_fault& restore, sim_node& node);
+  void begin(const outage_fault& outage, sim_node& node);
+  void attempt_backup(sim_node& node);
+  /// Crashes the node. No other fault restarts it during `down`.
+  void keep_down(sim_node& node, duration down);
   void start(sim_node& one);
   void restart(sim_node& one);
   void restart_after(duration down, sim_node& one);
@@ -71,6 +87,17 @@ class fault_driver {
   std::vector<std::uint32_t> matched_;                        ///< by fault: events that its trigger has matched so far
   std::vector<std::uint64_t> writes_before_;                  ///< by node: journal writes before the beginning
   bool armed_ = false;
+
+  struct backup_state {
+    std::optional<backup_image> latest;
+    timestamp begun;  ///< of the attempt that produced `latest`
+    bool running = false;
+    std::uint64_t attempt = 0;
+    std::function<void()> waiting_restore;
+  };
+  std::map<std::uint16_t, backup_state> backups_;  ///< by system
+  std::map<std::uint16_t, timestamp> down_until_;  ///< by node
+  timestamp outages_end_;
 };
 
 }  // namespace bv::sim

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/hash.hpp"
+#include "base/mutation.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "sim/run/json_field.hpp"
 #include "sim/run/runner.hpp"
@@ -63,7 +64,7 @@ void runner::look_at_all() {
 /// Timers go on while a run is judged, and what they get committed is news to the other nodes of a cluster for a while.
 /// At rest all have heard of it: what was told, the disks and the processor's books say the same then.
 void runner::read_disks() {
-  come_to_rest("when the disks are read");
+  if (!mutated("disks-read-while-busy")) come_to_rest("when the disks are read");
   for (const auto& node : world_.nodes()) {
     if (!node->up() || !world_.belongs(*node)) continue;
     auto records = node->read_disk();
@@ -149,6 +150,7 @@ void runner::check_expectations() {
 
 void runner::judge() {
   if (!observed_) end_observations();
+  std::erase_if(seen_.history, [](const operation& request) { return request.rolled_back; });
   check_undisturbed();
   check_expectations();
   for (const auto& one : checkers_) one->at_end(seen_, outcome_.violations);

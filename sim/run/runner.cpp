@@ -25,11 +25,7 @@ runner::runner(const plan& what, const run_options& options)
       world_(what, outcome_.what_happened, options.folder,
              {.committed = [this](observed_record record) { committed(std::move(record)); },
               .write_begun = [this](std::uint16_t node, std::uint64_t number) { faults_.on_write(node, number); },
-              .disagreed =
-                  [this](std::string_view invariant, const std::string& what) {
-                    for (const auto& one : checkers_) one->on_breach(invariant, what, now(), outcome_.violations);
-                    tell_violations();
-                  }}),
+              .disagreed = [this](std::string_view invariant, const std::string& what) { breached(invariant, what); }}),
       faults_({.what = what,
                .in = world_,
                .log = outcome_.what_happened,
@@ -42,7 +38,10 @@ runner::runner(const plan& what, const run_options& options)
                .unanswered =
                    [this](const std::string& node, const std::string& request) {
                      broken("answered", node + " stops and does not answer " + request);
-                   }}) {}
+                   },
+               .restored = [this](std::uint16_t system, const backup_image& backup,
+                                  timestamp begun) { roll_back(system, backup, begun); },
+               .restore_failed = [this](std::string why) { broken("restores", std::move(why)); }}) {}
 
 void runner::broken(std::string invariant, std::string what) {
   outcome_.violations.push_back({std::move(invariant), std::move(what), now()});
@@ -60,6 +59,7 @@ void runner::committed(observed_record record) {
   if (on_record) on_record(record);
   if (observed_) return;
   for (const auto& one : checkers_) one->on_record(record, outcome_.violations);
+  records_.push_back(std::move(record));
   tell_violations();
 }
 
@@ -99,7 +99,7 @@ void runner::advance_to(timestamp limit) {
 
 bool runner::at_rest() {
   return std::ranges::all_of(clients_, [](const auto& one) { return one->done(); }) &&
-         board_.sagas_under_way().empty() && world_.at_rest();
+         board_.sagas_under_way().empty() && !faults_.busy() && world_.at_rest();
 }
 
 std::string runner::restless() {
@@ -110,10 +110,12 @@ std::string runner::restless() {
     if (!clients_[i]->done() && i < what_.clients.size()) add("client " + what_.clients[i].name);
   for (const auto& one : world_.nodes())
     if (world_.belongs(*one) && !one->at_rest()) add(one->name());
+  if (faults_.busy()) add("a backup");
   return who;
 }
 
 result<void> runner::prepare() {
+  BV_TRY(check_service_doubles(what_));
   BV_ASSIGN(checkers_, make_checkers(what_));
   for (const auto& script : what_.clients) {
     BV_ASSIGN(auto made, client::make(script, clients_world()));
@@ -164,18 +166,19 @@ void runner::let_loose() {
   loose_ = true;
 }
 
-void runner::settle() {
+bool runner::settle() {
   const auto rest = [this] { return at_rest(); };
   bool rests = advance_until(now() + what_.time.settle_max, rest);
   if (rests && what_.time.linger > duration::zero()) {
     advance_to(now() + what_.time.linger);
     rests = advance_until(now() + what_.time.settle_max, rest);
   }
-  if (rests) return;
+  if (rests) return true;
   // Who is not answered is why, if anybody is.
   for (const auto& node : world_.nodes())
     for (const auto& one : node->unanswered_for(answer_max)) broken("answered", node->name() + " never answers " + one);
   broken("settles", "still not at rest: " + restless());
+  return false;
 }
 
 void runner::send_by_hand(const ask_step& step) {
@@ -195,10 +198,15 @@ result<bool> runner::begin() {
 
 run_outcome runner::end() {
   if (loose_) {
+    while (!runaway_ && now() < faults_.outages_end()) advance_to(faults_.outages_end());
     for (std::size_t i = 0; i < world_.nodes().size(); ++i)
       outcome_.journal_writes[i] = world_.nodes()[i]->disk().writes() - outcome_.journal_writes[i];
     faults_.heal();
-    settle();
+    const auto healthy_since = struck_ || !what_.faults.empty() ? now() : began_;
+    if (settle()) {
+      audit_timers(std::max(healthy_since, faults_.outages_end()));
+      audit_read_models();
+    }
     restart_all();
     look_at_all();
     read_disks();

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -46,7 +47,13 @@ class runner {
   result<void> prepare();
   bool put_props();
   void let_loose();
-  void settle();
+  /// Whether everything came to rest.
+  bool settle();
+  void audit_timers(timestamp healthy_since);
+  void audit_read_models();
+  void roll_back(std::uint16_t system, const backup_image& backup, timestamp begun);
+  /// Reports a violation if the plan checks that invariant.
+  void breached(std::string_view invariant, const std::string& what);
   void come_to_rest(const std::string& when);
   void restart_all();
   /// Who answers for a system: its node, or any member of the cluster.
@@ -83,6 +90,8 @@ class runner {
   std::vector<std::unique_ptr<client>> clients_;
   observations seen_;
   scoreboard board_;
+  std::vector<observed_record> records_;  ///< in commit order, without those that a restore discarded
+  std::set<std::string> handler_failures_;
   timestamp began_;
   std::uint64_t next_sample_ = 0;
   std::size_t told_ = 0;  ///< violations that are in the trace

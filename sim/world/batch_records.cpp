@@ -8,6 +8,7 @@
 #include "actors/runtime/entities/remembered.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "actors/runtime/shards/rule_revisions.hpp"
+#include "storage/backup/epoch.hpp"
 #include "storage/batch.hpp"
 
 namespace bv::sim {
@@ -59,7 +60,11 @@ result<std::vector<observed_record>> batch_records(std::span<const schema::aggre
                          .command_id = record.command_id,
                          .principal = std::string(record.principal),
                          .refused_for_now = refused_for_now(record),
-                         .events = {}};
+                         .events = {},
+                         .stamp = batch.written_at(),
+                         .epoch = storage::epoch_of(batch.term()),
+                         .trace = std::string(record.trace),
+                         .correlation = std::string(record.correlation)};
     for (const auto& event : events) {
       const auto* const type = contract->find_event(event.ordinal);
       if (!type)

@@ -34,6 +34,17 @@ void network::send(const std::string& from, const std::string& to, const std::st
   time_.after(draw(link.delay, lots_), std::move(arrive));
 }
 
+void network::set_suspended(bool suspended) {
+  suspended_ = suspended;
+  if (suspended) return;
+  resumed_at_ = time_.now();
+  for (auto& action : std::exchange(held_back_, {})) time_.after({}, std::move(action));
+}
+
+void network::when_running(std::function<void()> action) {
+  suspended_ ? held_back_.push_back(std::move(action)) : action();
+}
+
 void network::stream(const std::string& from, const std::string& to, timestamp& last_arrives,
                      std::function<void()> arrive) {
   const auto& link = between(from, to);

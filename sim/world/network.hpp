@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "actors/runtime/random.hpp"
 #include "sim/plan/plan.hpp"
@@ -32,6 +33,12 @@ class network {
   /// All links are as they usually are.
   void heal();
 
+  /// While all nodes are suspended, the timers of their connections are held back.
+  void set_suspended(bool suspended);
+  /// Runs `action` now, or when the suspension ends.
+  void when_running(std::function<void()> action);
+  [[nodiscard]] timestamp resumed_at() const { return resumed_at_; }
+
  private:
   [[nodiscard]] const link_conditions& between(const std::string& from, const std::string& to) const;
   [[nodiscard]] bool happens(std::uint32_t percent) { return percent > 0 && lots_.below(100) < percent; }
@@ -41,6 +48,9 @@ class network {
   runtime::random_source lots_;
   const link_conditions usual_;
   std::map<std::pair<std::string, std::string>, link_conditions> links_;
+  bool suspended_ = false;
+  timestamp resumed_at_;
+  std::vector<std::function<void()>> held_back_;
 };
 
 /// A delay of the span, drawn.

@@ -1,5 +1,6 @@
 #include "sim/world/node_disk.hpp"
 
+#include <filesystem>
 #include <utility>
 
 #include "sim/world/disk/exact_derived.hpp"
@@ -23,17 +24,17 @@ node_disk::node_disk(event_heap& time, settings chosen, written_hook written, wr
       lots_(chosen_.seed),
       damage_(runtime::derive_seed(chosen_.seed, "damage")),
       write_time_(chosen_.write_time),
-      memory_(chosen_.shards) {}
+      memory_(std::in_place, chosen_.shards) {}
 
 node_disk::~node_disk() = default;
 
-result<storage::store> node_disk::open() {
+result<storage::store> node_disk::open_store() {
   ++process_;
   failing_.reset();
   files_.set_judge({});
   storage::store opened;
   if (chosen_.tier == storage_tier::memory) {
-    BV_ASSIGN(opened, storage::open_memory_store(memory_, {.on_commit = {}, .catches_up = !chosen_.replicated}));
+    BV_ASSIGN(opened, storage::open_memory_store(*memory_, {.on_commit = {}, .catches_up = !chosen_.replicated}));
   } else {
     BV_ASSIGN(opened, storage::open_rocks_store({.folder = chosen_.folder,
                                                  .shards = chosen_.shards,
@@ -45,10 +46,32 @@ result<storage::store> node_disk::open() {
                                                  .seam = &files_}));
     opened.derived = make_exact_derived(std::move(opened.derived));
   }
+  return opened;
+}
+
+result<void> node_disk::replace(const backup_image* backup) {
+  memory_.emplace(chosen_.shards);
+  std::error_code problem;
+  if (chosen_.tier == storage_tier::rocks) std::filesystem::remove_all(chosen_.folder, problem);
+  if (problem) return failure(error_kind::unavailable, "disk_failed", problem.message(), chosen_.folder);
+  files_.start();
+  if (backup == nullptr) return {};
+  for (const auto& cursor : backup->cursors) cursor_keys_.emplace(cursor.subscription, cursor.shard);
+  BV_ASSIGN(auto store, open_store());
+  BV_TRY(backup->restore_into(*store.log, time_.now()));
+  return store.close();
+}
+
+result<storage::store> node_disk::open() {
+  BV_ASSIGN(auto opened, open_store());
+  const auto noted = [this](std::string_view cursor, storage::shard_id shard, storage::event_offset offset) {
+    cursor_keys_.emplace(cursor, shard);
+    if (noted_) noted_(cursor, shard, offset);
+  };
   auto paced = std::make_unique<paced_journal>(
       std::move(opened.log),
       paced_journal::hooks{
-          .begin_write = [this] { begin_write(); }, .written = written_, .noted = noted_, .truncated = truncated_});
+          .begin_write = [this] { begin_write(); }, .written = written_, .noted = noted, .truncated = truncated_});
   journal_ = paced.get();
   derived_ = opened.derived.get();
   opened.log = std::move(paced);
@@ -82,7 +105,7 @@ void node_disk::crash(unsynced what) {
   }
   journal_->abandon();
   release();
-  memory_.crash();
+  memory_->crash();
   files_.stop();
 }
 
@@ -113,7 +136,7 @@ void node_disk::fail_writes(const error& why) {
   if (!journal_) return;
   failing_ = why;
   journal_->blame(why);
-  if (chosen_.tier == storage_tier::memory) return memory_.fail(why);
+  if (chosen_.tier == storage_tier::memory) return memory_->fail(why);
   const bool full = why.code == "disk_full";
   files_.set_judge([full](const fault_disk::event& about) -> fault_disk::verdict {
     if (!is_log(about.path) || about.what != (full ? fault_disk::step::write : fault_disk::step::sync)) return {};
@@ -129,7 +152,7 @@ bool node_disk::corrupt() {
     if (bounds.last < bounds.first) continue;
     if (chosen_.tier == storage_tier::rocks) return rots_ = true;
     const storage::log_index index{bounds.first.value + lots_.below(bounds.last.value - bounds.first.value + 1)};
-    const bool flipped = memory_.tamper(shard, index, [&](bytes& batch) { batch[lots_.below(batch.size())] ^= 0x10; });
+    const bool flipped = memory_->tamper(shard, index, [&](bytes& batch) { batch[lots_.below(batch.size())] ^= 0x10; });
     if (flipped) return true;
   }
   return false;

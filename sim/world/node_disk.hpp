@@ -10,6 +10,7 @@
 
 #include "actors/runtime/random.hpp"
 #include "sim/plan/plan.hpp"
+#include "sim/world/disk/backup_image.hpp"
 #include "sim/world/disk/fault_disk.hpp"
 #include "sim/world/disk/paced_journal.hpp"
 #include "sim/world/event_heap.hpp"
@@ -55,6 +56,10 @@ class node_disk {
   void release();
   /// After crash(), once the store is gone: what the power took from the files is taken.
   void settle_after_crash();
+  /// Replaces the disk by one that holds `backup`, or nothing if that is null. No store may be open.
+  result<void> replace(const backup_image* backup);
+  /// Every cursor that was ever written.
+  [[nodiscard]] const std::set<backup_image::cursor_key>& cursor_keys() const { return cursor_keys_; }
 
   /// From now on until it is opened again every write fails so.
   void fail_writes(const error& why);
@@ -70,6 +75,7 @@ class node_disk {
   [[nodiscard]] bool writing() const { return journal_ && journal_->writing(); }
 
  private:
+  result<storage::store> open_store();
   void begin_write();
   void finish_write();
   void tear_next_write();
@@ -86,7 +92,8 @@ class node_disk {
   std::uint64_t writes_ = 0;
   std::uint64_t process_ = 0;  ///< counts opens: a write of an earlier process is over
 
-  storage::memory_disk memory_;
+  std::set<backup_image::cursor_key> cursor_keys_;
+  std::optional<storage::memory_disk> memory_;  ///< never empty
   fault_disk files_;
   paced_journal* journal_ = nullptr;  ///< of the open store
   storage::derived_store* derived_ = nullptr;

@@ -17,15 +17,14 @@ using storage::log_index;
 using storage::shard_id;
 using storage::term_number;
 
-std::string name_of(std::uint64_t node) { return "n" + std::to_string(node); }
+std::string name_of(std::uint64_t node) { return "n" + std::to_string(node % node_ids_per_restore); }
 std::string text_of(shard_id shard, log_index index) {
   return "batch " + std::to_string(index.value) + " of shard " + std::to_string(shard.value);
 }
 std::string text_of(const std::pair<shard_id, std::uint64_t>& in) {
   return "term " + std::to_string(in.second) + " of shard " + std::to_string(in.first.value);
 }
-/// Founders write it each by itself, and its term without a vote.
-constexpr log_index bootstrap_entry{1};
+/// Founders enter it without a vote.
 constexpr std::uint64_t bootstrap_term = 1;
 
 }  // namespace
@@ -65,7 +64,8 @@ bool replica_book::add(std::uint64_t node, shard_id shard, log_index index, byte
     return false;
   }
   ends_[shard] = index;
-  if (index <= bootstrap_entry) return true;
+  // A cluster's first entry is committed without a majority.
+  if (index <= restored_through_[shard].next()) return true;
   const auto before = committed_.find({shard, log_index{index.value - 1}});
   if (before == committed_.end())
     broken_(breach::replicas_agree, name_of(node) + " has committed " + what + ", and nobody the one before");
@@ -78,6 +78,16 @@ bool replica_book::add(std::uint64_t node, shard_id shard, log_index index, byte
     broken_(breach::commits_are_safe, name_of(node) + " holds " + what + " to be committed, and it is on " +
                                           std::to_string(count) + " disks; a majority is " + std::to_string(majority_));
   return true;
+}
+
+void replica_book::restored(const std::vector<log_index>& cut) {
+  std::erase_if(committed_, [&](const auto& entry) { return entry.first.second > cut.at(entry.first.first.value); });
+  for (auto& [shard, end] : ends_) end = cut.at(shard.value);
+  restored_through_ = ends_;
+  held_.clear();
+  votes_.clear();
+  leaders_.clear();
+  told_.clear();
 }
 
 void replica_book::started(std::uint64_t node) { ends_at_start_[node] = ends_; }

@@ -17,6 +17,9 @@
 
 namespace bv::sim {
 
+/// A restored cluster has new node ids: each restore adds this much.
+inline constexpr std::uint64_t node_ids_per_restore = 1000;
+
 /// What the replicas of a cluster's shards tell one another and commit,
 /// held against what is on their disks. Nodes go by their ids. One thread.
 class replica_book {
@@ -37,6 +40,9 @@ class replica_book {
   }
   /// A node, which is in `now`, is the first to hold everything up to `index` to be committed.
   void first_to_commit(std::uint64_t node, storage::shard_id shard, storage::log_index index, storage::term_number now);
+
+  /// A new cluster continues the logs after `cut`, by shard. Everything else is forgotten.
+  void restored(const std::vector<storage::log_index>& cut);
 
   /// A process of the node begins.
   void started(std::uint64_t node);
@@ -66,6 +72,7 @@ class replica_book {
   const std::size_t majority_;
   const complaint broken_;
   std::map<place, batch> committed_;
+  std::map<storage::shard_id, storage::log_index> restored_through_;
   std::map<storage::shard_id, storage::log_index> ends_;                                    ///< of what is committed
   std::map<std::uint64_t, std::map<storage::shard_id, storage::log_index>> ends_at_start_;  ///< by node
   std::map<place, std::map<std::uint64_t, std::uint64_t>> held_;  ///< on disks: hashes by node

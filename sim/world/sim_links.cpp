@@ -32,9 +32,10 @@ void sim_links::stop() {
 }
 
 void sim_links::later(duration delay, std::function<void()> action) {
-  time_.after(delay, [alive = std::weak_ptr(alive_), action = std::move(action)] {
+  std::function<void()> guarded = [alive = std::weak_ptr(alive_), action = std::move(action)] {
     if (!alive.expired()) action();
-  });
+  };
+  time_.after(delay, [&net = net_, guarded = std::move(guarded)]() mutable { net.when_running(std::move(guarded)); });
 }
 
 void sim_links::connect(std::vector<std::string> addresses) {
@@ -73,7 +74,7 @@ void sim_links::dial(const std::string& address) {
 void sim_links::ping(const std::string& address, std::uint64_t number) {
   auto& mine = links_.at(address);
   if (!mine.up || mine.number != number) return;
-  if (time_.now() - mine.heard > silence_max) return lose(mine);
+  if (time_.now() - std::max(mine.heard, net_.resumed_at()) > silence_max) return lose(mine);
   net_.stream(name_, address, mine.last_arrives,
               [this, &board = board_, &net = net_, address, number, me = name_, life = mine.life,
                alive = std::weak_ptr(alive_)] {

@@ -5,7 +5,10 @@
 
 #include "actors/replication/log_start.hpp"
 #include "actors/runtime/cluster/features.hpp"
+#include "actors/runtime/read_models/projection_runner.hpp"
 #include "base/assert.hpp"
+#include "base/mutation.hpp"
+#include "sim/observe/breach.hpp"
 #include "sim/world/sim_node_process.hpp"
 
 namespace bv::sim {
@@ -43,13 +46,8 @@ sim_node::sim_node(std::uint16_t number, environment around)
           },
           [this](std::uint64_t number_of_write) { around_.write_begun(number_, number_of_write); }) {
   if (number < around_.what.clocks.size()) clock_.set(around_.what.clocks[number]);
-  if (const auto& where = around_.what.where; where.clustered() && number < where.bootstrap_nodes()) {
-    seat_.emplace(
-        runtime::found_cluster{{.cluster = 1, .shards = where.shards, .replicas = where.replicas, .founders = {}}, {}});
-    for (std::uint16_t i = 0; i < where.bootstrap_nodes(); ++i)
-      seat_->founded.founders.push_back({i + std::uint64_t{1}, node_name_of(i), node_name_of(i)});
-  }
   if (!around_.what.where.clustered()) return;
+  take_founding_seat({});
   disk_.on_note([this](std::string_view cursor, storage::shard_id shard, storage::event_offset at) {
     if (cursor == replication::committed_cursor) see_committed(shard, storage::log_index{at.value});
   });
@@ -61,6 +59,26 @@ sim_node::sim_node(std::uint16_t number, environment around)
 
 sim_node::~sim_node() {
   if (process_) crash(unsynced::lost);
+}
+
+/// Nodes that join later keep their ids, because scenarios name them.
+runtime::node_id sim_node::id_of(std::uint16_t number) const {
+  const bool founder = number < around_.what.where.bootstrap_nodes();
+  return runtime::node_id{number + std::uint64_t{1} + (founder ? restores_ * node_ids_per_restore : 0)};
+}
+
+void sim_node::take_founding_seat(runtime::node_id history) {
+  const auto& where = around_.what.where;
+  seat_.reset();
+  if (number_ >= where.bootstrap_nodes()) return;
+  auto& charter = seat_.emplace().founded;
+  charter = {.cluster = 1 + restores_,
+             .shards = where.shards,
+             .replicas = where.replicas,
+             .founders = {},
+             .history = history.value};
+  for (std::uint16_t i = 0; i < where.bootstrap_nodes(); ++i)
+    charter.founders.push_back({id_of(i).value, node_name_of(i), node_name_of(i)});
 }
 
 result<void> sim_node::start() {
@@ -174,6 +192,7 @@ std::optional<runtime::cluster_options> sim_node::place_in_cluster() const {
 
 void sim_node::stop(std::function<void()> stopped) {
   stopping_ = true;
+  ++requests_;
   stop_began_ = around_.time.now();
   process_->actors->stop([this, mine = starts_, stopped = std::move(stopped)] {
     if (mine == starts_) stopped();
@@ -193,6 +212,7 @@ bool sim_node::serving() const { return process_ && process_->recovered && proce
 
 /// What comes to a process that stands still waits in its sockets. One that stops closes them.
 void sim_node::when_read(std::uint64_t number, std::function<void()> request) {
+  ++requests_;
   const auto now = around_.time.now();
   if (paused_until_ <= now) {
     process_->unanswered[number].read = true;
@@ -210,7 +230,7 @@ void sim_node::read_after_pause(std::uint64_t number) {
 }
 
 void sim_node::pause_until(timestamp until) {
-  if (until >= std::exchange(paused_until_, until) || !process_) return;
+  if (until >= std::exchange(paused_until_, until) || !process_ || mutated("paused-requests-overtaken")) return;
   // It goes on sooner than was planned: what comes from now on must not overtake what has waited.
   for (const auto& [number, request] : process_->unread) read_after_pause(number);
 }
@@ -334,8 +354,12 @@ runtime::note_handler sim_node::notes_of_process() {
 
 void sim_node::note(const runtime::note& said) {
   if (said.level == runtime::note_level::info) return;
-  around_.log.add(around_.time.now(), trace_kind::node, name_,
-                  std::string(said.message) + (said.entity.empty() ? "" : " (" + std::string(said.entity) + ")"));
+  const auto text = std::string(said.message) + (said.entity.empty() ? "" : " (" + std::string(said.entity) + ")");
+  around_.log.add(around_.time.now(), trace_kind::node, name_, text);
+  if (!around_.violated) return;
+  if (said.user_fault) around_.violated(breach::handlers_succeed, name_ + ": " + text);
+  if (said.message.ends_with(runtime::misordered_note))
+    around_.violated(breach::read_models_follow, name_ + ": " + text);
 }
 
 }  // namespace bv::sim

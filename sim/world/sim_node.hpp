@@ -28,10 +28,12 @@ class sim_node {
     event_heap& time;
     trace& log;
     processor_endpoint& processor;
+    scripted_services& services;
     std::function<void(observed_record)> committed;  ///< each record once, in the order of its shard's log
     std::function<void(std::uint16_t node, std::uint64_t number)> write_begun;
-    std::string folder;      ///< tier rocks
-    network* net = nullptr;  ///< these three only in a cluster
+    replica_book::complaint violated;  ///< the node has logged a violation; may be empty
+    std::string folder;                ///< tier rocks
+    network* net = nullptr;            ///< these three only in a cluster
     switchboard* board = nullptr;
     replica_book* replicas = nullptr;
   };
@@ -40,7 +42,7 @@ class sim_node {
 
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] std::uint16_t number() const { return number_; }
-  [[nodiscard]] runtime::node_id id() const { return runtime::node_id{number_ + std::uint64_t{1}}; }
+  [[nodiscard]] runtime::node_id id() const { return id_of(number_); }
   /// In a cluster: whether it takes itself for the shard's leader.
   [[nodiscard]] bool leads(storage::shard_id shard) const;
   /// Starts a process on what the disk holds. Error: the store does not open.
@@ -55,6 +57,12 @@ class sim_node {
   [[nodiscard]] std::vector<std::string> left_unanswered() const;
   /// After stop(): closes the store.
   result<void> close();
+
+  /// Takes a backup of the running node. `done` is called between turns, and never if the process ends first.
+  void back_up(std::function<void(result<backup_image>)> done);
+  /// Replaces the disk of a node that is down. Node number `seed` gets the backup; the other nodes of its cluster get
+  /// empty disks, and together they create a new cluster.
+  result<void> restore(const backup_image& backup, std::uint16_t seed);
 
   [[nodiscard]] bool up() const { return process_ != nullptr; }
   /// In a cluster: it knows that it is one of its nodes, or was. Else it waits to be let in: it is not up, and asks.
@@ -84,6 +92,8 @@ class sim_node {
   std::optional<std::uint64_t> run_one() { return turns_->run_one(); }
   [[nodiscard]] std::optional<timestamp> next_due() const;
   void pass_to(timestamp now);
+  /// Grows with each start, crash, stop and request.
+  [[nodiscard]] std::uint64_t activity() const { return starts_ + requests_; }
 
   [[nodiscard]] node_load load() const;
   /// Nothing is under way: no request, no write, every follower has seen the whole log.
@@ -105,6 +115,9 @@ class sim_node {
  private:
   struct process;
   result<void> wait_to_be_let_in();
+  [[nodiscard]] runtime::node_id id_of(std::uint16_t number) const;
+  /// `history`: the node that has a restored log, if any.
+  void take_founding_seat(runtime::node_id history);
   void note(const runtime::note& said);
   /// For the process that is being started: once it is dead it says nothing.
   runtime::note_handler notes_of_process();
@@ -129,7 +142,7 @@ class sim_node {
   const environment around_;
   node_clock clock_;
   node_disk disk_;
-  std::uint64_t starts_ = 0;
+  std::uint64_t starts_ = 0, requests_ = 0, restores_ = 0;
   bool stopping_ = false;
   timestamp paused_until_, stop_began_;
   std::map<std::uint16_t, storage::log_index> seen_;  ///< by shard: records up to there were handed on

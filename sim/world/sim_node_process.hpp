@@ -16,9 +16,15 @@ namespace bv::sim {
 struct sim_node::process {
   process(sim_node& of) : later(of.around_.time), hosted(hosted_by(of), {processor_for(of)}, of.notes_of_process()) {}
 
-  static const std::vector<domain>& hosted_by(const sim_node& of) {
-    static const std::vector<domain> none;
-    return of.around_.what.hosted ? *of.around_.what.hosted : none;
+  /// The plan's domains, with a test double in the place of each real service.
+  std::vector<domain> hosted_by(sim_node& node) {
+    auto domains = node.around_.what.hosted ? *node.around_.what.hosted : std::vector<domain>{};
+    for (auto& domain : domains)
+      for (auto& service : domain.services)
+        service = std::make_shared<sagas::downstream>(
+            service->name(), node.around_.services.at(service->name()).reached_from(node.name_, alive),
+            service->policy(), node.clock_, later, service->fallback());
+    return domains;
   }
 
   std::shared_ptr<sagas::downstream> processor_for(sim_node& of) {

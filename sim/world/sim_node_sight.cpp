@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/runtime/log/log_cut.hpp"
 #include "actors/runtime/replicas/facts_watch.hpp"
 #include "base/assert.hpp"
 #include "protocols/schema/cluster/frames.hpp"
@@ -142,6 +143,34 @@ result<std::vector<observed_record>> sim_node::read_disk() {
     }
   }
   return all;
+}
+
+void sim_node::back_up(std::function<void(result<backup_image>)> done) {
+  ++requests_;
+  const auto confirmed = backup_image::read_cursors(*process_->store.log, disk_.cursor_keys());
+  if (!confirmed) return done(failure(confirmed.error()));
+  const auto copy_logs = [this, confirmed](const runtime::log_cut& cut) {
+    return backup_image::take(*process_->store.log, cut, disk_.cursor_keys(), *confirmed);
+  };
+  process_->actors->close_time(
+      [this, alive = std::weak_ptr(process_->alive), copy_logs, done = std::move(done)](result<runtime::log_cut> cut) {
+        around_.time.after({}, [alive, copy_logs, done, cut = std::move(cut)] {
+          if (!alive.expired()) done(cut.and_then(copy_logs));
+        });
+      });
+}
+
+result<void> sim_node::restore(const backup_image& backup, std::uint16_t seed) {
+  BV_ASSERT(!process_, "a node is restored while it runs");
+  ++restores_;
+  newcomer_.reset();
+  if (around_.what.where.clustered()) {
+    take_founding_seat(id_of(seed));
+    seen_.clear();
+  }
+  for (auto& [shard, seen] : seen_) seen = backup.last(storage::shard_id{shard});
+  std::erase_if(whole_, [&](const auto& batch) { return batch.first.second > backup.last(batch.first.first); });
+  return disk_.replace(number_ == seed ? &backup : nullptr);
 }
 
 }  // namespace bv::sim

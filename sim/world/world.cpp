@@ -13,15 +13,24 @@ world::world(const plan& what, trace& log, const std::string& folder, hooks with
       time_(worlds_begin),
       net_(time_, log, runtime::derive_seed(what.seed, "network"), what.network),
       processor_(time_, log, net_, what),
-      replicas_(std::min(what.where.replicas, what.where.nodes), std::move(with.disagreed)) {
+      replicas_(std::min(what.where.replicas, what.where.nodes), with.disagreed) {
+  for (const auto name : service_names(what.hosted))
+    services_.try_emplace(std::string(name), std::string(name), time_, log, net_, what);
+  const auto committed = [this, next = std::move(with.committed)](observed_record record) {
+    ++records_;
+    skipper_.wake_at(record.wake_after);
+    next(std::move(record));
+  };
   for (std::uint16_t i = 0; i < what.where.nodes; ++i)
     nodes_.push_back(std::make_unique<sim_node>(
         i, sim_node::environment{.what = what,
                                  .time = time_,
                                  .log = log,
                                  .processor = processor_,
-                                 .committed = with.committed,
+                                 .services = services_,
+                                 .committed = committed,
                                  .write_begun = with.write_begun,
+                                 .violated = with.disagreed,
                                  .folder = folder.empty() ? folder : folder + "/n" + std::to_string(i + 1),
                                  .net = &net_,
                                  .board = &board_,
@@ -83,7 +92,34 @@ sim_node* world::next_to_move() {
   return chosen;
 }
 
+service_endpoint& world::service(const std::string& name) {
+  if (const auto found = services_.find(name); found != services_.end()) return found->second;
+  return processor_;
+}
+
+std::optional<timestamp> world::update_suspension() {
+  const auto now = time_.now();
+  auto resume_at = now;
+  if (skipper_.allowed(now)) {
+    auto activity = records_;
+    for (const auto& node : nodes_) activity += node->activity();
+    resume_at = skipper_.resume_at(now, activity);
+  }
+  if (suspended_ != (resume_at > now)) {
+    suspended_ = !suspended_;
+    net_.set_suspended(suspended_);
+    for (const auto& node : nodes_) node->pass_to(now);
+  }
+  return suspended_ ? std::optional(resume_at) : std::nullopt;
+}
+
 bool world::step(timestamp limit) {
+  if (const auto resume_at = update_suspension()) {
+    if (time_.run_one()) return true;
+    const auto next = std::min(time_.next().value_or(*resume_at), *resume_at);
+    time_.pass_to(std::max(time_.now(), std::min(next, limit)));
+    return next <= limit;
+  }
   if (auto* const node = next_to_move()) {
     const auto actor = node->run_one();
     ++turns_;

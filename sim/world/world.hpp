@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/world/network.hpp"
+#include "sim/world/outage/idle_skipper.hpp"
 #include "sim/world/processor_endpoint.hpp"
 #include "sim/world/replica_book.hpp"
 #include "sim/world/sim_links.hpp"
@@ -20,7 +21,7 @@ class world {
   struct hooks {
     std::function<void(observed_record)> committed;
     std::function<void(std::uint16_t node, std::uint64_t number)> write_begun;
-    replica_book::complaint disagreed;  ///< the nodes of a cluster break an invariant of theirs
+    replica_book::complaint disagreed;  ///< a node violates an invariant (sim/observe/breach.hpp)
   };
   /// `what` and `log` must outlive it.
   world(const plan& what, trace& log, const std::string& folder, hooks with);
@@ -30,6 +31,11 @@ class world {
   [[nodiscard]] network& net() { return net_; }
   [[nodiscard]] processor_endpoint& processor() { return processor_; }
   [[nodiscard]] std::vector<std::unique_ptr<sim_node>>& nodes() { return nodes_; }
+  /// "processor", or a service of a hosted domain.
+  [[nodiscard]] service_endpoint& service(const std::string& name);
+  [[nodiscard]] replica_book& replicas() { return replicas_; }
+  /// Suspends the nodes whenever they are idle in that period (idle_skipper.hpp).
+  void skip_idle_time(timestamp from, timestamp until) { skipper_.allow(from, until); }
 
   /// One turn of an actor, or one event, or time passes to the next: but not beyond
   /// `limit`. False if nothing is left to happen until then; it is then `limit`.
@@ -52,6 +58,8 @@ class world {
 
  private:
   sim_node* next_to_move();
+  /// Suspends or resumes the nodes. Returns when the suspension ends, if there is one.
+  std::optional<timestamp> update_suspension();
   /// Who belongs to the cluster, as the node knows that knows most; null if none runs, or there is no cluster.
   [[nodiscard]] runtime::membership::view_ptr newest_members() const;
 
@@ -60,6 +68,10 @@ class world {
   event_heap time_;
   network net_;
   processor_endpoint processor_;
+  scripted_services services_;
+  idle_skipper skipper_;
+  bool suspended_ = false;
+  std::uint64_t records_ = 0;
   switchboard board_;
   replica_book replicas_;
   std::vector<std::unique_ptr<sim_node>> nodes_;

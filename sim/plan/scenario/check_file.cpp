@@ -32,9 +32,11 @@ result<void> check_file(const scenario& from) {
   std::vector<problem> problems;
   // Of many clients of one table, or many seeds, the first is told.
   std::set<std::tuple<std::uint32_t, std::uint32_t, std::string>> told;
+  result<void> doubles;
   const auto last = std::min(from.seeds.last, from.seeds.first + seeds_looked_at_max - 1);
   for (auto seed = from.seeds.first; seed <= last; ++seed) {
     const auto read = read_plan(root, seed, from.hosted);
+    if (doubles) doubles = check_service_doubles(read.drawn);
     auto found = check_scenario(read.drawn);
     std::ranges::move(check_by_domains(read.drawn), std::back_inserter(found));
     for (const auto& each : found) {
@@ -44,7 +46,7 @@ result<void> check_file(const scenario& from) {
     }
     if (read.drawn.clients.size() > clients_of_a_crowd) break;
   }
-  if (problems.empty()) return {};
+  if (problems.empty()) return doubles;
   std::ranges::stable_sort(problems, {},
                            [](const problem& one) { return std::pair(one.where.line, one.where.column); });
   return invalid_scenario(problems, from.file);

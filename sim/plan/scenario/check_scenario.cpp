@@ -1,5 +1,6 @@
 #include "sim/plan/scenario/check_scenario.hpp"
 
+#include <algorithm>
 #include <limits>
 #include <set>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/scenario/format.hpp"
 #include "sim/plan/scenario/part_names.hpp"
+#include "sim/plan/table_reader.hpp"
 
 namespace bv::sim {
 namespace {
@@ -21,6 +23,10 @@ class check {
     check_world();
     check_props();
     check_clients();
+    for (std::size_t i = 0; i < what_.responses.size(); ++i) {
+      at_ = part::response(i);
+      check_service(what_.responses[i].service, {});
+    }
     for (std::size_t i = 0; i < what_.faults.size(); ++i) {
       at_ = part::fault(i, format::fault_kinds[what_.faults[i].what.index()]);
       check_fault(what_.faults[i]);
@@ -154,6 +160,18 @@ class check {
                "a link ends at clients, at the processor or at a node that there is, not at \"" + name + "\"");
   }
 
+  void check_service(const std::string& name, std::vector<std::string_view> known) {
+    for (const auto service : service_names(what_.hosted)) known.push_back(service);
+    if (std::ranges::count(known, name) == 0)
+      complain("plan_service",
+               "no domain has a service " + in_quotes(name) + (known.empty() ? "" : "; " + suggestion(name, known)));
+  }
+
+  void check_outage(const outage_fault& outage) {
+    check_service(outage.target, {outage_fault::one_node, outage_fault::all_nodes, outage_fault::processor_name});
+    if (outage.lasts > std::chrono::days{3650}) complain("plan_value", "an outage lasts at most 3650d");
+  }
+
   void check_fault(const fault& each) {
     check_trigger(each.when);
     each.node == the_leader ? check_cluster() : check_node(each.node);
@@ -166,6 +184,7 @@ class check {
         complain("plan_node", "\"others\" are all nodes but the one at the other end, which must be a node");
     }
     if (const auto* command = std::get_if<command_fault>(&each.what)) check_ask(command->what, true);
+    if (const auto* outage = std::get_if<outage_fault>(&each.what)) check_outage(*outage);
   }
 
   const plan& what_;

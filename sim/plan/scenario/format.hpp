@@ -17,9 +17,9 @@ inline constexpr std::array<std::string_view, 3> write_moments{"before", "torn",
 inline constexpr std::array<std::string_view, 4> unsynced_fates{"lost", "torn", "kept", "drawn"};
 inline constexpr std::array<std::string_view, 4> behaviours{"approve", "decline", "fail", "hang"};
 /// What `do` may say: the kinds in the order of fault_action, and "any", for another one each time (any_fault.hpp).
-inline constexpr std::array<std::string_view, 12> fault_words{"crash",     "pause",   "disk_full", "disk_error",
-                                                              "slow_disk", "bit_rot", "clock",     "link",
-                                                              "processor", "command", "stop",      "any"};
+inline constexpr std::array<std::string_view, 15> fault_words{
+    "crash",     "pause",   "disk_full", "disk_error", "slow_disk", "bit_rot", "clock", "link",
+    "processor", "command", "stop",      "backup",     "restore",   "outage",  "any"};
 inline constexpr std::size_t any_kind = fault_words.size() - 1;
 inline constexpr std::span<const std::string_view, any_kind> fault_kinds(fault_words.data(), any_kind);
 static_assert(fault_kinds.size() == std::variant_size_v<fault_action>);
@@ -97,6 +97,17 @@ void describe(Fields& f, processor::mock_options& p) {
   f.time("slow_answer_after", p.slow_answer_after);
   f.number("failures_before_answer", p.failures_before_answer, 0, count_max);
   f.flag("cents_decide", p.cents_decide);
+}
+
+/// [[service]]
+template <class Fields>
+void describe(Fields& f, service_response& r) {
+  f.text("name", r.service);
+  f.choice("behaviour", r.behaviour, behaviours);
+  f.text("body", r.body);
+  f.text("code", r.code);
+  f.between("answer_after", r.answer_after);
+  f.number("times", r.times, 1, count_max);
 }
 
 /// [retention]
@@ -257,6 +268,18 @@ void describe(Fields& f, processor_fault& x) {
 template <class Fields>
 void describe(Fields& f, command_fault& x) {
   describe_ask(f, x.what, "entity");
+}
+template <class Fields>
+void describe(Fields&, backup_fault&) {}
+template <class Fields>
+void describe(Fields& f, restore_fault& x) {
+  f.time("down", x.down);
+}
+template <class Fields>
+void describe(Fields& f, outage_fault& x) {
+  f.text("of", x.target);
+  f.time("lasts", x.lasts);
+  f.flag("hangs", x.hangs);
 }
 
 }  // namespace bv::sim::format

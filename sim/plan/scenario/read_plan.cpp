@@ -33,6 +33,7 @@ void read_head(table_reader& root, scenario& head, plan& drawn) {
       root.complain(root.place_of("seeds"), seeds.error().message);
   }
   head.expected.violation = root.literal("expect_violation").value_or("");
+  head.mutant = root.literal("mutant").value_or("");
   root.texts("invariants", drawn.invariants);
 }
 
@@ -198,6 +199,15 @@ void read_faults(table_reader& root, plan& drawn) {
   }
 }
 
+void read_responses(table_reader& root, plan& drawn) {
+  for (auto& block : root.blocks("service")) {
+    require(block, "name", "[[service]]");
+    root.note(part::response(drawn.responses.size()), block.where());
+    format::describe(block, drawn.responses.emplace_back());
+    block.finish("[[service]]");
+  }
+}
+
 void read_expectations(table_reader& root, plan& drawn) {
   for (auto& block : root.blocks("expect")) {
     for (const auto key : {"entity", "path", "in"}) require(block, key, "[[expect]]");
@@ -236,6 +246,7 @@ read_file read_plan(const table& keys, std::uint64_t seed, const domain_list& ho
   read_section(root, "patience", [&](auto& table) { format::describe(table, drawn.clients_patience); });
   read_section(root, "phases", [&](auto& table) { format::describe(table, drawn.time); });
   read_clocks(root, drawn);
+  read_responses(root, drawn);
   const auto playbooks = playbooks_of(hosted);
   for (const auto* book : playbooks)
     for (const auto& kind : book->props) read_props(root, kind, drawn);

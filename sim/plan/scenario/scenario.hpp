@@ -32,6 +32,7 @@ struct scenario {
   std::string file, name, about;
   seed_range seeds;  ///< the budget: what is run if nobody asks for other seeds
   expected_verdict expected;
+  std::string mutant;  ///< of a regression scenario: the mutant under which it must fail
   /// Not empty: each seed is one run for every journal write of every node and
   /// each of these moments, with a crash there, beside a first one without.
   std::vector<trigger::write_moment> crash_at_every_write;

@@ -148,6 +148,7 @@ std::string write_scenario(plan what, const file_head& head) {
   text += section("[patience]", lines_of(what.clients_patience));
   text += section("[phases]", lines_of(what.time));
   text += clock_blocks(what);
+  for (auto& response : what.responses) text += block("[[service]]", lines_of(response));
   for (auto& each : what.props) {
     const auto* kind = find_prop_kind(what.hosted, each.kind);
     const auto describe = [&](auto& fields, auto& of) { format::describe(fields, of, *kind); };

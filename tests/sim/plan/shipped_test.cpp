@@ -34,7 +34,7 @@ TEST_CASE("shipped: the contracts have nothing against any draw of any scenario"
   }
 }
 
-TEST_CASE("shipped: the swarm has every kind of fault but bit rot and commands by hand, and each only sometimes") {
+TEST_CASE("shipped: the swarm has every short fault but bit rot and commands by hand, and each only sometimes") {
   const auto all = shipped_scenarios(hosted());
   const auto swarm = std::ranges::find(all, "swarm", &shipped_scenario::name);
   REQUIRE(swarm != all.end());
@@ -49,7 +49,8 @@ TEST_CASE("shipped: the swarm has every kind of fault but bit rot and commands b
   for (std::size_t kind = 0; kind < runs_with.size(); ++kind) {
     CAPTURE(kind);
     const auto what = fault_action{command_fault{}}.index();
-    const bool wanted = kind != what && kind != fault_action{bit_rot_fault{}}.index();
+    const bool wanted =
+        kind != what && kind != fault_action{bit_rot_fault{}}.index() && kind < fault_action{backup_fault{}}.index();
     CHECK((runs_with[kind] > 0) == wanted);
     CHECK(runs_with[kind] < 190);
   }

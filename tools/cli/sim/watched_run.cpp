@@ -86,10 +86,17 @@ class state_fold {
     const auto found = types_.find(record.entity.type());
     if (found == types_.end()) return {};
     const auto& type = *found->second;
-    auto& state = states_[{std::string(record.entity.tenant()), name}];
-    if (!state) state = type.create();
-    for (const auto& event : record.events)
-      if (!type.replay(*state, event.payload)) return {};
+    auto& [state, payloads] = states_[{std::string(record.entity.tenant()), name}];
+    auto applied = payloads.size();
+    // After a restore, an entity continues from an earlier version.
+    payloads.resize(record.version - record.events.size());
+    if (!state || payloads.size() < applied) {
+      state = type.create();
+      applied = 0;
+    }
+    for (const auto& event : record.events) payloads.push_back(event.payload);
+    while (applied < payloads.size())
+      if (!type.replay(*state, payloads[applied++])) return {};
     return schema::to_json(type.contract().state(), type.encode(*state), shown).value_or("");
   }
 
@@ -97,8 +104,11 @@ class state_fold {
   const sim::topology where_;
   const std::vector<const schema::aggregate_contract*> contracts_;
   std::map<std::string, std::shared_ptr<const runtime::aggregate_type>, std::less<>> types_;
-  std::map<std::pair<std::string, std::string>, std::unique_ptr<runtime::entity_state>>
-      states_;  ///< by tenant and name
+  struct folded {
+    std::unique_ptr<runtime::entity_state> state;
+    std::vector<bytes> payloads;
+  };
+  std::map<std::pair<std::string, std::string>, folded> states_;  ///< by tenant and name
 };
 
 }  // namespace

@@ -26,7 +26,7 @@ constexpr std::size_t place_of = fault_action(Kind{}).index();
 
 }  // namespace
 
-TEST_CASE("any fault: one word gives all kinds, again and again, but rot and commands") {
+TEST_CASE("any fault: one word gives all kinds, again and again, but rot, commands, backups, restores and outages") {
   for (const std::string world : {"", "[world]\nnodes = 3\nreplicas = 3\n"}) {
     std::array<std::size_t, std::variant_size_v<fault_action>> seen{};
     std::size_t fewest = 1000;
@@ -38,7 +38,8 @@ TEST_CASE("any fault: one word gives all kinds, again and again, but rot and com
     CHECK(fewest >= 3);
     for (std::size_t kind = 0; kind < seen.size(); ++kind) {
       CAPTURE(kind);
-      CHECK((seen[kind] == 0) == (kind == place_of<bit_rot_fault> || kind == place_of<command_fault>));
+      CHECK((seen[kind] == 0) ==
+            (kind == place_of<bit_rot_fault> || kind == place_of<command_fault> || kind >= place_of<backup_fault>));
     }
     CHECK(seen[place_of<pause_fault>] > 50);
     CHECK(seen[place_of<clock_fault>] > 50);

@@ -1,0 +1,95 @@
+// Checks that need the live nodes, because the final restart would re-arm a lost timer and repair a read model; and
+// what the checkers must forget when a backup is restored.
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <utility>
+
+#include "sagas/engine/saga_list.hpp"
+#include "sim/checkers/invariant.hpp"
+#include "sim/checkers/saga_book.hpp"
+#include "sim/observe/breach.hpp"
+#include "sim/run/read_model_audit.hpp"
+#include "sim/run/runner.hpp"
+#include "sim/run/timer_audit.hpp"
+
+namespace bv::sim {
+
+void runner::breached(std::string_view invariant, const std::string& what) {
+  // This one has no checker, so that a scenario's `invariants` list cannot hide a bug in application code.
+  if (invariant == breach::handlers_succeed && handler_failures_.size() < sim::judge::reports_max &&
+      handler_failures_.insert(what).second)
+    return broken(std::string(invariant), what);
+  for (const auto& checker : checkers_) checker->on_breach(invariant, what, now(), outcome_.violations);
+  tell_violations();
+}
+
+void runner::audit_timers(timestamp healthy_since) {
+  duration clock_lag{};
+  for (const auto& node : world_.nodes()) clock_lag = std::max(clock_lag, now() - node->clock().now());
+  for (const auto& clock : what_.clocks) clock_lag = std::max(clock_lag, -clock.ahead_by);
+  timer_audit audit(what_.hosted, healthy_since, clock_lag);
+  const auto due_by = now();
+  for (std::size_t added = 0; !runaway_; advance_to(now() + std::chrono::seconds{1})) {
+    while (added < records_.size()) audit.add(records_[added++]);
+    const auto late = audit.late(now());
+    for (const auto& message : late) breached(breach::timers_fire, message);
+    if (!late.empty() || !audit.pending(due_by)) return;
+  }
+}
+
+void runner::audit_read_models() {
+  come_to_rest("before the read models are checked");
+  if (restless_) return;
+  std::vector models{sagas::saga_view().rules};
+  if (what_.hosted)
+    for (const auto& domain : *what_.hosted)
+      for (const auto& view : domain.views) models.push_back(view.rules);
+  std::map<std::pair<std::uint16_t, std::string>, read_model_audit> audits;
+  for (const auto& node : world_.nodes()) {
+    if (!world_.belongs(*node)) continue;
+    const auto live = node->read_models();
+    if (!live) continue;  // rebuild_read_models() reports it
+    const auto system = what_.where.system_of(node->number());
+    for (const auto& model : models) {
+      const auto [audit, is_new] = audits.try_emplace({system, model->name()}, *model, records_, system);
+      auto problem = is_new ? audit->second.check_order_claim(what_.seed) : std::string();
+      if (problem.empty()) problem = audit->second.compare(live->at(model->name()));
+      if (!problem.empty()) breached(breach::read_models_follow, node->name() + " " + model->name() + ": " + problem);
+    }
+  }
+}
+
+/// Fresh checkers see the records of the backup as if nothing else had ever been committed.
+void runner::roll_back(std::uint16_t system, const backup_image& backup, timestamp begun) {
+  const auto lost = [&](const observed_record& record) {
+    return record.node == system && record.index > backup.last(record.shard);
+  };
+  books before(what_);
+  std::set<entity_key> lost_sagas;
+  for (const auto& record : records_) {
+    before.take(record);
+    if (lost(record) && record.entity.type() == "saga") lost_sagas.insert(record.entity);
+  }
+  for (const auto& key : lost_sagas) {
+    const auto& sagas = before.sagas().of(system_of(system, key));
+    if (const auto saga = sagas.find(key.id()); saga != sagas.end())
+      for (const auto& book : before.all())
+        seen_.rolled_back_sagas[{system, saga->first}] += book->money_of(saga->second.now).minor;
+  }
+  // Whatever was acknowledged before the backup began must be in it.
+  for (auto& request : seen_.history)
+    if (request.node == system && (request.returned == timestamp{} || request.returned >= begun))
+      request.rolled_back = true;
+
+  std::erase_if(records_, lost);
+  board_ = {};
+  checkers_ = make_checkers(what_).value();
+  for (const auto& record : records_) {
+    board_.add(record);
+    for (const auto& checker : checkers_) checker->on_record(record, outcome_.violations);
+  }
+  tell_violations();
+}
+
+}  // namespace bv::sim

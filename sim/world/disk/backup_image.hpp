@@ -1,0 +1,37 @@
+#pragma once
+
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "actors/runtime/log/log_cut.hpp"
+#include "storage/journal.hpp"
+#include "storage/stored_cursor.hpp"
+
+namespace bv::sim {
+
+/// The content of a backup, in memory, so that it works in both storage tiers. The files of a real backup
+/// (storage/backup) are not simulated; the cut, the cursors and the new term follow the production code.
+struct backup_image {
+  using cursor_key = std::pair<std::string, storage::shard_id>;
+
+  std::vector<std::vector<storage::log_entry>> logs;  ///< by shard, from the first batch
+  std::vector<storage::stored_cursor> cursors;        ///< as a restore writes them
+  storage::term_number highest_term;
+
+  static result<std::vector<storage::stored_cursor>> read_cursors(storage::journal& journal,
+                                                                  const std::set<cursor_key>& keys);
+  /// `confirmed`: the cursors from before the cut was requested.
+  static result<backup_image> take(storage::journal& journal, const runtime::log_cut& cut,
+                                   const std::set<cursor_key>& keys,
+                                   const std::vector<storage::stored_cursor>& confirmed);
+  /// Fills an empty journal and closes it.
+  result<void> restore_into(storage::journal& journal, timestamp now) const;
+
+  [[nodiscard]] storage::log_index last(storage::shard_id shard) const {
+    return storage::log_index{logs.at(shard.value).size()};
+  }
+};
+
+}  // namespace bv::sim

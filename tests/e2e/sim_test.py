@@ -61,6 +61,8 @@ steps = [
   { await = "order/o-ada", path = "status", in = ["paid"], required = true } ]
 """
 
+DOCK = (REGRESSIONS / "same_instant_timer.lua").read_text()
+
 
 def sim(*arguments, code=0, timeout=600):
     done = subprocess.run([binary(), "sim", *arguments], capture_output=True, text=True, timeout=timeout)
@@ -112,7 +114,20 @@ class sim_test(unittest.TestCase):
         self.assertGreaterEqual(len(found), 5)
         for scenario in found:
             with self.subTest(scenario.stem):
-                sim("run", str(scenario), "--no-shrink")
+                lua = scenario.with_suffix(".lua")
+                sim("run", str(scenario), "--no-shrink", *(["--lua", str(lua)] if lua.exists() else []))
+
+    def run_dock(self, rules):
+        with tempfile.TemporaryDirectory(prefix="bv-sim-") as folder:
+            lua, scenario = Path(folder, "dock.lua"), REGRESSIONS / "same_instant_timer.toml"
+            lua.write_text(rules)
+            return sim("run", str(scenario), "--lua", str(lua), "--no-shrink", code=1).stdout
+
+    def test_a_lua_error_fails_the_run(self):
+        self.assertRegex(self.run_dock(DOCK.replace("<= 3", "<= 1")), r"handlers_succeed: .*overfull")
+
+    def test_a_lua_timer_that_stays_due_fails_the_run(self):
+        self.assertIn("timers_fire: n1 dock/main", self.run_dock(DOCK.replace('return {"expired"}', "")))
 
     def test_the_last_line_of_a_run_is_its_verdict(self):
         said = sim("run", "happy_path", "--seed", "7").stdout.splitlines()

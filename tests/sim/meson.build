@@ -8,4 +8,6 @@ subdir('hunt')
 
 if get_option('mutants')
   test('sim mutants', bv, args: ['sim', 'mutants'], suite: 'mutants', is_parallel: false, timeout: 7200)
+  test('sim regressions', import('python').find_installation('python3'), args: files('regressions_test.py'),
+    env: {'BV_BINARY': bv.full_path()}, depends: bv, suite: 'mutants', timeout: 1200)
 endif

@@ -14,6 +14,7 @@
 #include "actors/runtime/read_models/projection_runner.hpp"
 #include "actors/runtime/replicas/cursor_announcer.hpp"
 #include "actors/runtime/replicas/facts_watch.hpp"
+#include "base/mutation.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -150,7 +151,8 @@ void node::parts::spawn_facts_rounds() {
 
 result<void> node::parts::spawn_followers() {
   const std::lock_guard lock(beginning_or_end);
-  if (stopping) return failure(error_kind::unavailable, "node_stopping", "the node was told to stop while it started");
+  if (stopping && !mutated("followers-start-after-stop"))
+    return failure(error_kind::unavailable, "node_stopping", "the node was told to stop while it started");
   const auto close = [this](timestamp stamp, bool urgent) {
     if (links) caf::anon_send(closer, want_closed{stamp, urgent});
   };

@@ -154,7 +154,7 @@ result<projection_track::outcome> projection_runner::advance() {
   }
   if (serving_->misordered() && closed != end_of_time && !building_) {
     notes_({misorder_expected_ ? note_level::info : note_level::error,
-            "the read model " + rules_->name() + " was not computed in causal order"});
+            "the read model " + rules_->name() + misordered_note});
     BV_TRY(rebuild());
   }
   if (!building_) return served;

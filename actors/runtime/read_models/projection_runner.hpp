@@ -18,6 +18,9 @@
 
 namespace bv::runtime {
 
+/// Ends the note about a batch that arrived after its time was closed. The simulator fails a run that logs it.
+inline constexpr const char* misordered_note = " was not computed in causal order";
+
 /// Keeps one projection up to date, and rebuilds it beside the served table when its revision has changed
 /// or its table is not in causal order. The rebuilt table is served from the moment that it has caught up; until then the
 /// old one is kept up to date too, unless the rules that filled it are gone with their revision.

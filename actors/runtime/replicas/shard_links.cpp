@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "base/mutation.hpp"
+
 namespace bv::runtime {
 
 shard_links::shard_links(node_hello self, membership& all, interconnect& net, const clock& time,
@@ -336,6 +338,7 @@ void shard_links::on_frame(node_id from, bytes data) {
   }
   // Who reads the log from its start passes through the members of long ago, and may have forgotten the very leader
   // that sends it the rest. When the link is made anew, admit() sees who knows more.
+  if (mutated("forgotten-leader-ignored") && !speaks_with(from)) return;
   if (!speaks_with(from)) return net_.disconnect(from);
   if (stamps_) stamps_->observe(timestamp{arrived.stamp_ns});
   if (std::holds_alternative<frames::ask_closed>(arrived.content) ||

@@ -67,7 +67,7 @@ void shard_replica::append(shared_bytes batch, storage::event_offset) {
   const auto index = group_->next_index();
   auto proposed = group_->propose(std::move(batch));
   if (proposed || mutated("refused-proposal-ignored")) return;
-  refused_next_ = index.next();
+  if (!mutated("refused-batch-replaced")) refused_next_ = index.next();
   // What the entities have decided since will not be in the log. Not at once: the shard is in the middle of it.
   around_.host.post([this] {
     if (role_ == role::following) return;

@@ -56,7 +56,10 @@ void shard::deliver(admitted_command command) {
   const auto now = around_.time.now();
   note_hand_over(command, now);
   if (stopping_) return reply(command.answer, failure(stopping_error()), command.admitted);
-  if (not_serving_) return reply(command.answer, failure(*not_serving_), command.admitted);
+  if (mutated("served-while-starting") && not_serving_ && around_.log.alone())
+    command.facts_current = true;
+  else if (not_serving_)
+    return reply(command.answer, failure(*not_serving_), command.admitted);
   if (failed_) return reply(command.answer, failure(*failed_), command.admitted);
   if (request.deadline <= now) return reply(command.answer, failure(deadline_error()), command.admitted);
   if (const auto* remote = remote_.of(request.entity); remote && !admit_remote(*remote, command)) return;

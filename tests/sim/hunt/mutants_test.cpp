@@ -4,8 +4,14 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
 #include <set>
 #include <string>
+
+#include "sim/plan/scenario/scenario.hpp"
+#include "tests/roots.hpp"
 #include "tests/sim/shop.hpp"
 
 using namespace bv;
@@ -19,7 +25,7 @@ const std::set<std::string_view> invariants{
     "commits_are_safe", "promises_kept", "one_leader_a_term", "served_when_level", "stale_is_committed", "facts_known",
     "books_agree", "limits_hold", "books_balance", "one_state_a_version", "one_successor",
     // of a run itself, not of a checker
-    "settles", "crashes", "answered"};
+    "settles", "crashes", "answered", "handlers_succeed"};
 
 }  // namespace
 
@@ -46,6 +52,23 @@ TEST_CASE("mutants: each says what it does, what it breaks and where that can be
 
 TEST_CASE("mutants: at least twenty can be seen in the tier that is exact to the bit") {
   CHECK(std::ranges::count(all_mutants(hosted()), false, &mutant::needs_files) >= 20);
+}
+
+TEST_CASE("mutants: each regression scenario names a mutant, and each regression mutant has a scenario") {
+  std::set<std::string> named;
+  for (const auto& entry :
+       std::filesystem::directory_iterator(std::string(test::source_root()) + "/tests/sim/regressions")) {
+    if (entry.path().extension() != ".toml") continue;
+    std::ifstream file(entry.path());
+    const auto read = read_scenario(std::string(std::istreambuf_iterator<char>(file), {}), entry.path(), hosted());
+    if (!read) FAIL(read.error().message);
+    CHECK_MESSAGE(!read->mutant.empty(), read->file);
+    named.insert(read->mutant);
+  }
+  for (const auto& mutant : regression_mutants())
+    CHECK_MESSAGE(named.erase(std::string(mutant.name)) == 1, mutant.name);
+  for (const auto& mutant : all_mutants(hosted())) named.erase(std::string(mutant.name));
+  for (const auto& name : named) FAIL_CHECK("unknown mutant ", name);
 }
 
 #ifdef BV_MUTANTS

@@ -184,7 +184,7 @@ result<bytes_view> record_at(bytes_view data, std::size_t at) {
   decoder in(data.substr(at));
   const auto size = in.fixed<std::uint32_t>();
   const auto checksum = in.fixed<std::uint64_t>();
-  if (!in.ok || size > in.rest.size()) return corrupt("a record at byte " + std::to_string(at) + " is cut short");
+  if (!in.ok || size > in.rest.size()) return corrupt("a record at byte " + std::to_string(at) + " is truncated");
   const auto body = in.rest.substr(0, size);
   if (hash64(body) != checksum)
     return corrupt("the checksum of the record at byte " + std::to_string(at) + " does not match");
@@ -256,18 +256,18 @@ result<batch_reader> batch_reader::open(bytes_view data) {
   if (in.fixed<std::uint64_t>() != hash64(data.substr(0, header_hashed_size)))
     return corrupt("the checksum of a batch's header does not match");
   if (in.rest.size() != body_size)
-    return corrupt("a batch has " + std::to_string(in.rest.size()) + " bytes after its header, which says " +
-                   std::to_string(body_size));
+    return corrupt("a batch has " + std::to_string(in.rest.size()) +
+                   " bytes after its header, but the header specifies " + std::to_string(body_size));
   return reader;
 }
 
 result<control_view> batch_reader::control() const {
-  if (!control_) return corrupt("a batch of records stands where a control batch should");
+  if (!control_) return corrupt("found a batch of records where a control batch was expected");
   decoder in(data_.substr(header_size));
   control_view content{.kind = in.fixed<std::uint8_t>(), .body = {}};
   const auto checksum = in.fixed<std::uint64_t>();
   content.body = in.rest;
-  if (!in.ok || records_ != 0 || events_ != 0) return corrupt("a control batch is cut short or counts records");
+  if (!in.ok || records_ != 0 || events_ != 0) return corrupt("a control batch is truncated or has a record count");
   if (control_checksum(content) != checksum) return corrupt("the checksum of a control batch does not match");
   return content;
 }
@@ -278,7 +278,7 @@ result<bool> batch_reader::next(record_view& record, std::vector<event_view>& ev
     return false;
   }
   if (read_ == records_) {
-    if (at_ != data_.size()) return corrupt("a batch goes on after its last record");
+    if (at_ != data_.size()) return corrupt("a batch has trailing data after its last record");
     return false;
   }
   BV_ASSIGN(const auto body, record_at(data_, at_));
@@ -300,7 +300,7 @@ result<void> verify_batch(bytes_view data) {
     BV_ASSIGN(const auto body, record_at(data, at));
     at += record_head_size + body.size();
   }
-  if (at != data.size()) return corrupt("a batch goes on after its last record");
+  if (at != data.size()) return corrupt("a batch has trailing data after its last record");
   return {};
 }
 

@@ -32,10 +32,11 @@ result<log_index> previous_of(const log_entry& entry, shard_id shard, const enti
   }
   // Not where an entity is led: there the state that stands for it is known.
   if (reader->knows_retention())
-    return failure(error_kind::unavailable, "catching_up",
-                   "older records of " + entity.text() +
-                       " are dropped, and this node has not yet got to the state that stands for them; ask again",
-                   entity.text());
+    return failure(
+        error_kind::unavailable, "catching_up",
+        "older records of " + entity.text() +
+            " were dropped, and this node has not yet reached the snapshot that replaces them; retry shortly",
+        entity.text());
   return corrupt_at(shard, entry.index,
                     {error_kind::internal, "journal_corrupt",
                      "the batch should hold a record of " + entity.text() + " that follows an earlier one"});

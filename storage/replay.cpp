@@ -35,7 +35,7 @@ result<void> replay_log(journal& log, shard_id shard, log_index after,
   const auto bounds = log.bounds(shard);
   if (after.next() < bounds.first)
     return failure(error_kind::internal, "derived_lost",
-                   "what was derived ends at batch " + std::to_string(after.value) + ", but the log begins at " +
+                   "the derived store ends at batch " + std::to_string(after.value) + ", but the log begins at " +
                        std::to_string(bounds.first.value) + "; restore derived/ from a backup",
                    "shard " + std::to_string(shard.value));
   auto next = after.next();

@@ -18,7 +18,7 @@ result<void> check_table_name(std::string_view name) {
 }
 
 tl::unexpected<error> table_dropped(std::string_view name) {
-  return failure(error_kind::not_found, "table_dropped", "the table was dropped; open it anew", std::string(name));
+  return failure(error_kind::not_found, "table_dropped", "the table was dropped; open it again", std::string(name));
 }
 
 }  // namespace bv::storage

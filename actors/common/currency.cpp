@@ -43,8 +43,8 @@ std::optional<currency> find_currency(std::string_view code) {
 result<currency> require_currency(std::string_view code, std::string where) {
   if (const auto found = find_currency(code)) return *found;
   const auto capitals = in_capitals(code);
-  const auto meant = find_currency(capitals) ? "; it is written " + capitals
-                                             : std::string("; a currency is named by its ISO 4217 code, as USD");
+  const auto meant =
+      find_currency(capitals) ? "; it is written " + capitals : std::string("; use an ISO 4217 code, such as USD");
   return malformed("currency_unknown", "there is no currency \"" + std::string(code) + "\"" + meant, std::move(where));
 }
 

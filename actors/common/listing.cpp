@@ -12,7 +12,7 @@ constexpr std::size_t chunk_entries_min = 64;
 constexpr std::string_view digits = "0123456789abcdef";
 
 auto bad_cursor() {
-  return malformed("cursor_invalid", "the cursor is not one that this list has given, in this order", "cursor");
+  return malformed("cursor_invalid", "the cursor was not returned by this list with this sort order", "cursor");
 }
 
 }  // namespace

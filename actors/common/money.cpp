@@ -30,8 +30,7 @@ result<money> times(const money& each, std::uint32_t count) {
 
 result<void> require_same_currency(const money& left, const money& right) {
   if (left.currency == right.currency) return {};
-  return rejected("currency_mixed",
-                  "amounts in " + left.currency + " and " + right.currency + " can't be put together");
+  return rejected("currency_mixed", "amounts in " + left.currency + " and " + right.currency + " cannot be combined");
 }
 
 result<money> plus(const money& left, const money& right) {
@@ -68,7 +67,8 @@ std::string to_text(const money& amount) {
 result<std::int64_t> parse_amount(std::string_view text, std::string_view currency) {
   const auto decimals = decimals_of(currency);
   const auto bad = [&](const std::string& why) {
-    return malformed("bad_money", "'" + std::string(text) + "' is no amount of " + std::string(currency) + ": " + why);
+    return malformed("bad_money",
+                     "'" + std::string(text) + "' is not a valid amount of " + std::string(currency) + ": " + why);
   };
   const bool negative = text.starts_with('-');
   const auto digits = text.substr(negative ? 1 : 0);
@@ -79,7 +79,7 @@ result<std::int64_t> parse_amount(std::string_view text, std::string_view curren
     const auto sample = to_text({1250, std::string(currency)});
     return bad("write it as " + sample.substr(0, sample.find(' ')));
   }
-  if (part.size() > decimals) return bad("it has " + std::to_string(decimals) + " decimals");
+  if (part.size() > decimals) return bad("the currency has " + std::to_string(decimals) + " decimals");
   std::string all = (negative ? "-" : "") + std::string(whole) + std::string(part);
   all.append(decimals - part.size(), '0');
   std::int64_t minor = 0;
@@ -90,7 +90,7 @@ result<std::int64_t> parse_amount(std::string_view text, std::string_view curren
 result<money> parse_money(std::string_view text) {
   const auto space = text.find(' ');
   if (space == text.npos)
-    return malformed("bad_money", "'" + std::string(text) + "' is no amount of money: write it as 12.50 USD");
+    return malformed("bad_money", "'" + std::string(text) + "' is not a valid amount of money: write it as 12.50 USD");
   BV_ASSIGN(const auto of, require_currency(text.substr(space + 1)));
   BV_ASSIGN(const auto minor, parse_amount(text.substr(0, space), of.code));
   return money{minor, std::string(of.code)};

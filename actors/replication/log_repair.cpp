@@ -64,8 +64,8 @@ void log_repair::tick() {
   if (now_ms < tell_at_ms_) return;
   tell_at_ms_ = now_ms + between_words_ms;
   around_.tell(name() +
-               " waits for a node that has sound batches in the place of its corrupt ones; if the others are lost, "
-               "restore a backup, and if only this node can't be repaired, replace it");
+               " is waiting for a node with intact copies of its corrupt batches; if the other nodes are lost, restore "
+               "a backup; if only this node cannot be repaired, replace it");
 }
 
 // --- What is corrupt ------------------------------------------------------------------------------------------------
@@ -94,8 +94,8 @@ void log_repair::look_at_holes() {
     if (!around_.log.bounds(shard_).sound) return put({}, last);
     return end(0);
   }
-  around_.tell(name() + ": " + std::to_string(corrupt_.size()) + " batches do not check out, the first is " +
-               std::to_string(corrupt_.front().value) + "; they are fetched from other nodes");
+  around_.tell(name() + ": " + std::to_string(corrupt_.size()) + " batches are corrupt, starting at " +
+               std::to_string(corrupt_.front().value) + "; fetching them from other nodes");
   if (mutated("corrupt-log-cut-off")) {
     const auto cut = around_.log.truncate_suffix(shard_, corrupt_.front());
     return end(cut.map([this] { return std::uint64_t{corrupt_.size()}; }));
@@ -169,8 +169,9 @@ void log_repair::take_tail(const mend_answer& what) {
     gathered_.push_back(std::move(one));
   }
   if (gathered_bytes_ > tail_bytes_max)
-    return end(failure(error_kind::internal, "tail_too_long",
-                       name() + " has too much that is not known to be committed, and corrupt: replace this node"));
+    return end(
+        failure(error_kind::internal, "tail_too_long",
+                name() + " is corrupt and has too many entries that are not known to be committed; replace this node"));
   const log_index through{tail.from.value + gathered_.size() - 1};
   if (through < tail.through) {
     const auto hard = around_.log.read_hard_state(shard_);

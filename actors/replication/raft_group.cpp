@@ -45,11 +45,12 @@ result<void> raft_group::start(const std::optional<configuration>& founders) {
 
 result<void> raft_group::found(const configuration& founders, log_start from) {
   if (!from.bare)
-    return failure(error_kind::conflict, "not_bare", "the log names its servers already: start without founders");
+    return failure(error_kind::conflict, "not_bare",
+                   "the log already has a membership configuration; start without founders");
   const auto last = around_.log.bounds(shard_).last;
   if (last.value > 0 && (founders.servers.size() != 1 || !votes(founders, self_)))
     return failure(error_kind::conflict, "founder_not_alone",
-                   "a log with entries makes its own server the only founder; the others are added to it");
+                   "a server with a non-empty log must be the only founder; add the others afterwards");
   return write_first(founders, std::move(from));
 }
 
@@ -57,7 +58,7 @@ result<bool> raft_group::start_with_history(const configuration& founders) {
   BV_ASSERT(phase_ == phase::idle, "a group starts once");
   if (!votes(founders, self_))
     return failure(error_kind::conflict, "founder_has_no_vote",
-                   "who brings the group its log must vote: nobody else could lead");
+                   "the founder with the existing log must be a voter, because no other server could lead");
   BV_ASSIGN(const bool begun, names(around_.log, shard_, self_));
   if (begun) return start().map([] { return false; });
   BV_ASSIGN(auto from, read_log_end(around_.log, shard_));
@@ -202,9 +203,9 @@ result<void> raft_group::propose(shared_bytes batch) {
   const auto now = consensus_->view();
   if (!now.serving) return not_leader();
   if (now.transferring)
-    return failure(error_kind::unavailable, "leadership_moves", "another server is taking over; try again there");
+    return failure(error_kind::unavailable, "leadership_moves", "leadership is moving to another server; retry there");
   if (now.last.value - now.committed.value >= options_.uncommitted_max)
-    return failure(error_kind::overloaded, "overloaded", "too much is not committed yet");
+    return failure(error_kind::overloaded, "overloaded", "too many uncommitted entries; retry shortly");
   BV_ASSIGN(const auto sealed, storage::batch_reader::open(*batch));
   if (sealed.term() != now.term) return not_leader();
   BV_ASSERT(sealed.index() == now.last.next() && sealed.first_offset() == next_offset_ && !sealed.is_control(),
@@ -221,7 +222,8 @@ void raft_group::read_barrier(read_handler done) {
   if (!working()) return done(stopped());
   if (consensus_->view().is != standing::leader) return done(not_leader());
   if (reads_.size() >= options_.reads_max)
-    return done(failure(error_kind::overloaded, "overloaded", "too many reads wait for a majority"));
+    return done(
+        failure(error_kind::overloaded, "overloaded", "too many reads are waiting for a quorum; retry shortly"));
   wake();
   reads_.ask(std::move(done));
   settle();
@@ -233,7 +235,7 @@ void raft_group::change(change_handler done, std::optional<server_id> learner,
                         const std::function<result<void>()>& ask) {
   if (!working()) return done(stopped());
   if (!consensus_->view().serving) return done(not_leader());
-  if (change_) return done(failure(error_kind::conflict, "change_pending", "another change of the group is under way"));
+  if (change_) return done(failure(error_kind::conflict, "change_pending", "another membership change is in progress"));
   wake();
   around_.listener.on_control_entry();
   if (auto asked = ask(); !asked) return done(std::move(asked));
@@ -260,7 +262,7 @@ void raft_group::transfer(server_id to, change_handler done) {
   if (!working()) return done(stopped());
   if (!consensus_->view().serving) return done(not_leader());
   if (transfer_ || change_)
-    return done(failure(error_kind::conflict, "change_pending", "another change of the group is under way"));
+    return done(failure(error_kind::conflict, "change_pending", "another membership change is in progress"));
   wake();
   around_.listener.on_control_entry();
   if (auto asked = consensus_->transfer(to); !asked) return done(std::move(asked));

@@ -16,8 +16,9 @@ result<entry> open_entry(shared_bytes data) {
   BV_ASSIGN(const auto content, batch.control());
   found.kind = static_cast<entry_kind>(content.kind);
   if (found.kind != entry_kind::barrier && found.kind != entry_kind::configuration)
-    return failure(error_kind::internal, "entry_kind_unknown",
-                   "a control batch has kind " + std::to_string(content.kind) + ", this program knows 1 and 2");
+    return failure(
+        error_kind::internal, "entry_kind_unknown",
+        "a control batch has kind " + std::to_string(content.kind) + ", but this version supports only 1 and 2");
   return found;
 }
 

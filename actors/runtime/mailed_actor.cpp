@@ -26,13 +26,13 @@ std::string reason_of(const std::exception_ptr& thrown) {
   } catch (const std::exception& why) {
     return readable(typeid(why)) + ": " + why.what();
   } catch (...) {
-    return "what is no std::exception";
+    return "an exception not derived from std::exception";
   }
 }
 
 /// Types only: what the message says may be somebody's own business.
 std::string types_in(const caf::mailbox_element* mail) {
-  if (!mail) return "its beginning";
+  if (!mail) return "startup";
   std::string types;
   const auto& content = mail->content();
   for (std::size_t i = 0; i < content.size(); ++i) {

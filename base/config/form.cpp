@@ -15,7 +15,7 @@ form<std::int64_t> integer(std::int64_t low, std::int64_t high, std::string acce
           }};
 }
 
-form<listen_address> address() { return text("HOST:PORT; port 0 takes any free one", parse_address); }
+form<listen_address> address() { return text("HOST:PORT; port 0 selects a free port", parse_address); }
 
 form<std::string> file(std::string accepts) {
   return {kind::text, std::move(accepts), [](const value& said) -> result<std::string> {

@@ -23,10 +23,10 @@ std::string to_text(const listen_address& address) {
 
 result<listen_address> parse_address(std::string_view text) {
   const auto wrong = [&](std::string_view why) {
-    return refused(quoted(text) + " is no address; " + std::string(why) +
-                   "it must be HOST:PORT, as 127.0.0.1:8080 or [::1]:8080");
+    return refused(quoted(text) + " is not a valid address; " + std::string(why) +
+                   "it must be HOST:PORT, such as 127.0.0.1:8080 or [::1]:8080");
   };
-  if (text.find("://") != text.npos) return wrong("leave out what is before the host: ");
+  if (text.find("://") != text.npos) return wrong("omit the scheme: ");
   const auto colon = text.rfind(':');
   if (colon == text.npos && !text.empty()) return wrong("the port is missing: ");
   if (colon == text.npos || colon == 0) return wrong("");

@@ -38,9 +38,9 @@ std::string printable(std::string_view text) {
 result<void> check_text(std::string_view text) {
   if (text.empty()) return {};
   if (text.ends_with('\r'))
-    return refused(quoted(text) + " ends with a carriage return: save the file that it is from with Unix line ends");
+    return refused(quoted(text) + " ends with a carriage return: save its source file with Unix line endings");
   if (std::ranges::any_of(text, is_control)) return refused(quoted(text) + " has a control character in it");
-  if (text.front() == ' ' || text.back() == ' ') return refused(quoted(text) + " has a space around it");
+  if (text.front() == ' ' || text.back() == ' ') return refused(quoted(text) + " has a leading or trailing space");
   constexpr std::string_view quotes = "\"'";
   if (quotes.find(text.front()) != quotes.npos || quotes.find(text.back()) != quotes.npos)
     return refused(std::string(text) + " has quotes as a part of the value; write it without them");
@@ -49,8 +49,8 @@ result<void> check_text(std::string_view text) {
 
 result<void> check_path(std::string_view text) {
   if (text.starts_with('~') || text.starts_with('$'))
-    return refused(quoted(text) + " is not expanded here: write the whole path, as /home/ann/bv, or ./" +
-                   printable(text) + " if it is called so");
+    return refused(quoted(text) + " is not expanded here: write the full path, such as /home/ann/bv, or ./" +
+                   printable(text) + " if that is its literal name");
   return {};
 }
 
@@ -62,7 +62,7 @@ result<duration> parse_age(std::string_view text) {
   const auto unit = std::ranges::find(units, text.empty() ? '\0' : text.back(), &std::pair<char, int>::first);
   if (code != std::errc() || end + 1 != text.data() + text.size() || unit == units.end() || count < 1 ||
       count > years_100_s / unit->second)
-    return refused(quoted(text) + " is no age; it must be as \"90d\", \"36h\", \"15m\" or \"10s\"");
+    return refused(quoted(text) + " is not a duration; use a value such as \"90d\", \"36h\", \"15m\" or \"10s\"");
   return std::chrono::seconds{count * unit->second};
 }
 

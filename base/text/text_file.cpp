@@ -17,7 +17,8 @@ result<std::string> read_text_file(const std::string& file, std::size_t size_byt
     return failure(error_kind::invalid, "file_too_large",
                    "it has more than " + std::to_string(size_bytes_max) + " bytes", file);
   if (!in.eof() || in.bad())
-    return failure(error_kind::invalid, "file_unreadable", "it can't be read (is it there, and readable?)", file);
+    return failure(error_kind::invalid, "file_unreadable", "it cannot be read; check that it exists and is readable",
+                   file);
   if (is_utf16(text)) return failure(error_kind::invalid, "not_utf8", "the text is UTF-16: save it as UTF-8", file);
   text = with_line_feeds(without_mark(text));
   std::erase(text, '\r');

@@ -42,12 +42,12 @@ class checked_node::careful_gateway final : public runtime::gateway {
   void ask(runtime::command_request request, runtime::receipt_handler answer) override {
     if (wrong_key_file)
       return answer(failure(error_kind::unavailable, "wrong_key_file",
-                            "this node's [access] key_file is not the one of this data; nothing was done"));
+                            "this node's [access] key_file does not match the data; nothing was done"));
     if (!upgraded_) upgraded_ = cluster_().feature_level >= level_of(runtime::feature::access);
     if (upgraded_) return behind_.ask(std::move(request), std::move(answer));
     answer(failure({error_kind::unavailable,
                     "cluster_upgrading",
-                    "auth mode jwt takes commands once every node of the cluster understands it; nothing was done",
+                    "auth mode jwt accepts commands only after every node is upgraded; nothing was done",
                     {},
                     1000}));
   }
@@ -70,18 +70,20 @@ result<std::shared_ptr<checked_node>> checked_node::make(const edge::environment
                                                          const role_book& roles) {
   const auto my_keys =
       std::ranges::find(node.queries, "MyKeys", [](const auto& one) { return one->contract().name(); });
-  if (my_keys == node.queries.end()) return config::refused("auth mode jwt needs a program with the domain identity");
+  if (my_keys == node.queries.end())
+    return config::refused("auth mode jwt needs a program that includes the identity domain");
   const auto& path = around.config.of<settings>().key_file;
   BV_ASSIGN(const auto belongs_to, key_file_of(node.events));
   if (std::error_code absent; !std::filesystem::exists(path, absent)) {
     if (!belongs_to.empty())
       return failure(error_kind::invalid, "wrong_key_file",
-                     "this data needs its key file: bring it back from where it is kept", path);
+                     "the key file for this data is missing; restore it from your copy", path);
     if (node.others)
       return failure(error_kind::invalid, "key_file_unreadable",
-                     "the nodes of a cluster have copies of one key file: `bv access init FILE` makes it", path);
+                     "all nodes of a cluster need a copy of the same key file; create it with `bv access init FILE`",
+                     path);
     BV_TRY(key_file::create(path));
-    around.warn("a key file was made; keep a copy apart from the backups: without it no account can be read",
+    around.warn("a key file was created; keep a copy separate from the backups: without it no account can be read",
                 {{"file", path}});
   }
   BV_ASSIGN(auto file, key_file::open(path));
@@ -125,7 +127,7 @@ checked_node::checked_node(const edge::environment& around, const edge::node_beh
               [this](smtp::letter what) {
                 return mailing_.run([this, what = std::move(what)] {
                   if (const auto sent = mailer_->send(what); !sent)
-                    warn_("a mail was not sent", {{"why", sent.error().message}});
+                    warn_("an e-mail could not be sent", {{"why", sent.error().message}});
                 });
               }},
       verifier_(around_, issuers_, waiting_),
@@ -134,7 +136,7 @@ checked_node::checked_node(const edge::environment& around, const edge::node_beh
       mailing_(1, mails_waiting_max) {
   for (const auto& one : chosen_.issuers)
     issuers_.emplace_back(one, chosen_, [this, name = one.name](const error& why) {
-      warn_("an issuer's keys can't be had", {{"issuer", name}, {"why", describe(why)}});
+      warn_("cannot fetch an issuer's keys", {{"issuer", name}, {"why", describe(why)}});
     });
   if (others_) others_->listen([limits = limits_](bytes_view news) { limits->hear(news); });
 }
@@ -181,7 +183,7 @@ void checked_node::look_after_keys() {
   const auto done = ready.and_then([this] { return follow_issuer(); });
   if (!done && done.error().code == "wrong_key_file") careful_->wrong_key_file = true;
   if (ready && !done && done.error().code != "cluster_upgrading")
-    warn_("the keys are not as the log says", {{"why", describe(done.error())}});
+    warn_("cannot synchronize the keys with the log", {{"why", describe(done.error())}});
   keys_due_at_ = edge::machine_time() + (done ? between_looks_at_keys : ready ? after_failed_look : duration{});
   looking_after_keys_ = false;
 }
@@ -202,9 +204,9 @@ bool checked_node::tick() {
 }
 
 void checked_node::measure(edge::metrics& page) const {
-  page.gauge("access_credentials_kept", "Tokens, keys and cookies that need not be checked again.",
+  page.gauge("access_credentials_kept", "Verified tokens, API keys and cookies in the credential cache.",
              static_cast<double>(verifier_.kept()));
-  page.counter("access_audit_lost_total", "Entries of the audit trail for which there was no room.",
+  page.counter("access_audit_lost_total", "Audit entries dropped because the buffer was full.",
                static_cast<double>(audit_->lost()));
 }
 

@@ -28,7 +28,7 @@ class service final : public edge::service {
     BV_ASSIGN(roles_, role_book::make(known, chosen));
     if (!chosen.policies.empty()) BV_TRY(tell(policies_.emplace(chosen.policies, std::move(known)).load()));
     if (around_.config.of<edge::auth_settings>().believes()) {
-      around_.log("auth mode dev: whoever comes is believed, and has every scope", {});
+      around_.log("auth mode dev: callers are not authenticated and have every scope", {});
     } else {
       BV_ASSIGN(checked_, checked_node::make(around_, node, roles_));
       how.guarded.with = checked_node::checks_of(checked_);
@@ -63,8 +63,8 @@ class service final : public edge::service {
   void measure(edge::metrics& page) const override {
     if (!door_) return;
     if (policies_)
-      page.gauge("access_policies_refused", "1 while the files of policies are wrong, and those from before count.",
-                 refused_);
+      page.gauge("access_policies_refused",
+                 "1 while the policy files are invalid and the previous policies still apply.", refused_);
     if (checked_) checked_->measure(page);
   }
 
@@ -86,7 +86,7 @@ class service final : public edge::service {
       files_due_at_ = now + between_ticks;
       if (const auto loaded = policies_->load_if_changed()) {
         if (!tell(*loaded))
-          around_.warn("the policies from before stay in force",
+          around_.warn("the previous policies stay in force",
                        {{"place", loaded->error().context}, {"why", loaded->error().message}});
         if (checked_)
           checked_->around().audit(

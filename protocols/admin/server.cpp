@@ -30,7 +30,7 @@ result<boost::json::object> arguments_in(std::string_view body) {
   boost::system::error_code wrong;
   auto read = boost::json::parse({body.data(), body.size()}, wrong);
   if (wrong || !read.is_object())
-    return failure(error_kind::invalid, "malformed_json", "the arguments of an operation are a JSON object");
+    return failure(error_kind::invalid, "malformed_json", "the arguments of an operation must be a JSON object");
   return std::move(read.as_object());
 }
 
@@ -111,8 +111,8 @@ void server::parts::start(operation& what, boost::json::object arguments, const 
   });
   if (!taken) {
     end(*begun);
-    return answer.send(
-        http::problem({error_kind::overloaded, "too_many_operations", "too many operations are under way", {}, 1000}));
+    return answer.send(http::problem(
+        {error_kind::overloaded, "too_many_operations", "too many operations are in progress", {}, 1000}));
   }
   http::response made;
   made.add("Content-Type", "application/x-ndjson");
@@ -124,7 +124,7 @@ result<std::list<server::parts::work>::iterator> server::parts::begin(operation&
   const std::lock_guard lock(guard);
   if (stopping) return failure(error_kind::unavailable, "stopping", "the node is stopping");
   if (what.alone() && std::ranges::any_of(under_way, [&](const auto& one) { return &one.what == &what; }))
-    return failure(error_kind::conflict, "already_running", "this operation is under way already",
+    return failure(error_kind::conflict, "already_running", "this operation is already in progress",
                    std::string(what.name()));
   return under_way.insert(under_way.end(), {what, {}});
 }

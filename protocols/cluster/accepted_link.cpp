@@ -45,7 +45,7 @@ void accepted_link::begin() {
 void accepted_link::on_frame(frame_kind kind, bytes payload) {
   const bool before_begin = kind == frame_kind::hello || kind == frame_kind::refusal || kind == frame_kind::begin;
   if (!begun_ && !before_begin)
-    return channel_.refuse({error_kind::invalid, "protocol_broken", "frames come before begin"});
+    return channel_.refuse({error_kind::invalid, "protocol_broken", "frames arrived before begin"});
   switch (kind) {
     case frame_kind::hello: return on_hello(payload);
     case frame_kind::begin: return begin();

@@ -16,7 +16,7 @@ result<host_port> parse_address(std::string_view text) {
   if (!number || host.empty() || host.find_first_of("[]") != host.npos || (host.find(':') != host.npos) != bracketed)
     return failure(
         error_kind::invalid, "bad_address",
-        "'" + std::string(text) + "' is not of the form HOST:PORT, as 127.0.0.1:9100, [::1]:9100 or node-a:9100",
+        "'" + std::string(text) + "' is not of the form HOST:PORT, such as 127.0.0.1:9100, [::1]:9100 or node-a:9100",
         std::string(text));
   return host_port{std::string(host), port};
 }

@@ -6,10 +6,10 @@ void certificate_watch::look(instant now, milliseconds at_least) {
   if (!world_.proofs) return;
   const auto refreshed = world_.proofs->refresh(now, at_least);
   if (!refreshed) {
-    world_.log.say(runtime::note_level::error, "new certificates are not taken up: " + describe(refreshed.error()));
+    world_.log.say(runtime::note_level::error, "cannot load the new certificates: " + describe(refreshed.error()));
   } else if (*refreshed) {
     world_.log.say(runtime::note_level::info,
-                   "a new certificate was taken up; it ends at " + to_rfc3339(world_.proofs->own().not_after));
+                   "a new certificate was loaded; it expires at " + to_rfc3339(world_.proofs->own().not_after));
     renewed_ = true;
     warned_ = {};
   }
@@ -22,7 +22,7 @@ void certificate_watch::warn(instant now) {
   if (ends - today > warned_before) return;
   warned_ = now;
   world_.log.say(runtime::note_level::warning,
-                 "certificate_expires_soon: this node's certificate ends at " + to_rfc3339(ends));
+                 "certificate_expires_soon: this node's certificate expires at " + to_rfc3339(ends));
 }
 
 void certificate_watch::tick(instant now, const std::vector<std::shared_ptr<dialed_link>>& dialed) {

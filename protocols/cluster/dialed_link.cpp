@@ -104,7 +104,7 @@ void tcp_dialed_link::resolve(const host_port& where) {
       where.host, std::to_string(where.port), of_this_attempt([](auto& self, const error_code& why, const auto& found) {
         if (why)
           return self.failed(
-              {error_kind::unavailable, "name_not_resolved", "no address for the name: " + why.message()});
+              {error_kind::unavailable, "name_not_resolved", "cannot resolve the host name: " + why.message()});
         std::vector<tcp::endpoint> places;
         for (const auto& one : found) places.push_back(one.endpoint());
         self.connect(std::move(places));
@@ -167,7 +167,7 @@ void tcp_dialed_link::on_frame(frame_kind kind, bytes payload) {
   if (kind == frame_kind::hello) return on_hello(payload);
   if (kind == frame_kind::pong) return;  // that it came is all
   if (kind != frame_kind::refusal)
-    return hang_up({error_kind::invalid, "protocol_broken", "only answers come over this link"});
+    return hang_up({error_kind::invalid, "protocol_broken", "only responses are allowed on this link"});
   const auto why = decode_refusal(payload);
   world_.listener->on_refused(why);
   hang_up(why);
@@ -241,7 +241,7 @@ void tcp_dialed_link::list(bool wanted) {
 
 void tcp_dialed_link::disconnect(runtime::node_id node) {
   if (status_.state == dial_state::up && other_.node == node)
-    hang_up({error_kind::unavailable, "disconnected", "this node ends the link"});
+    hang_up({error_kind::unavailable, "disconnected", "this node closed the link"});
 }
 
 void tcp_dialed_link::parted(runtime::node_id node) {
@@ -256,7 +256,7 @@ void tcp_dialed_link::hurry() {
 void tcp_dialed_link::remake() {
   if (status_.state != dial_state::up) return;
   remaking_ = true;
-  const error why{error_kind::unavailable, "certificate_renewed", "the link is made anew with the new certificate"};
+  const error why{error_kind::unavailable, "certificate_renewed", "reconnecting with the new certificate"};
   part(why);
   channel_->finish(why);
 }

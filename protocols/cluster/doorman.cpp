@@ -57,8 +57,10 @@ result<void> tcp_doorman::listen(const std::string& where) {
     // The others know a node by what it listens on: by a name they find it again when all addresses have changed.
     const auto found = tcp::resolver(acceptor_.get_executor()).resolve(at.host, "", tcp::resolver::flags{}, why);
     if (why || found.empty())
-      return failure(error_kind::invalid, "bad_address",
-                     "'" + where + "': a node listens on an IP address, or on a name of one: " + why.message(), where);
+      return failure(
+          error_kind::invalid, "bad_address",
+          "'" + where + "': the listen address must be an IP address or a resolvable host name: " + why.message(),
+          where);
     number = found.begin()->endpoint().address();
     for (const auto& one : found)
       if (!number.is_v4() && one.endpoint().address().is_v4()) number = one.endpoint().address();
@@ -119,9 +121,8 @@ void tcp_doorman::make_room() {
   world_->place.counts.connections_turned_away.fetch_add(1, relaxed);
   auto longest = std::ranges::find_if(in_, [](const auto& one) { return one->stranger() && !one->other(); });
   if (longest == in_.end()) longest = std::ranges::find_if(in_, [](const auto& one) { return one->stranger(); });
-  (*longest)->close(
-      {error_kind::overloaded, "too_many_strangers",
-       "more than " + std::to_string(world_->options().handshakes_max) + " connections were to introduce themselves"});
+  (*longest)->close({error_kind::overloaded, "too_many_strangers",
+                     "more than " + std::to_string(world_->options().handshakes_max) + " handshakes were pending"});
   sweep();
 }
 
@@ -129,7 +130,7 @@ void tcp_doorman::make_room() {
 void tcp_doorman::begun(accepted_link& newer) {
   for (const auto& one : in_) {
     if (one.get() == &newer || one->stranger() || one->other()->hello.node != newer.other()->hello.node) continue;
-    one->close({error_kind::unavailable, "link_superseded", "the node has made another link"});
+    one->close({error_kind::unavailable, "link_superseded", "the node opened a newer link"});
   }
 }
 
@@ -142,7 +143,7 @@ void tcp_doorman::tick(instant now) {
 void tcp_doorman::disconnect(runtime::node_id node) {
   for (const auto& one : in_)
     if (one->other() && one->other()->hello.node == node)
-      one->close({error_kind::unavailable, "disconnected", "this node ends the link"});
+      one->close({error_kind::unavailable, "disconnected", "this node closed the link"});
 }
 
 void tcp_doorman::close() {

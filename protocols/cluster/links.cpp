@@ -126,9 +126,11 @@ links::~links() { stop(); }
 
 result<std::unique_ptr<links>> links::open(const link_options& options, runtime::note_handler notes) {
   if (!options.certificates && !options.insecure)
-    return failure(error_kind::invalid, "certificates_missing", "links need certificates, or leave to be insecure");
+    return failure(error_kind::invalid, "certificates_missing",
+                   "cluster links need certificates, unless they are configured as insecure");
   if (options.certificates && options.insecure)
-    return failure(error_kind::invalid, "certificates_needless", "links are either insecure or have certificates");
+    return failure(error_kind::invalid, "certificates_needless",
+                   "cluster links cannot both be insecure and have certificates");
   std::optional<credentials> proofs;
   if (options.certificates) {
     BV_ASSIGN(proofs, credentials::load(*options.certificates));
@@ -148,8 +150,8 @@ result<void> links::start(const runtime::node_hello& self, runtime::interconnect
   p.started = true;
   p.world.listener = &to;
   if (p.options.insecure)
-    p.world.log.say(runtime::note_level::warning, "links between nodes are insecure: whoever reaches port " +
-                                                      std::to_string(port()) + " can be any node");
+    p.world.log.say(runtime::note_level::warning, "links between nodes are insecure: any client that can reach port " +
+                                                      std::to_string(port()) + " can impersonate a node");
   announce(self);
   asio::post(p.io, [&p] {
     p.door->open(p.world);

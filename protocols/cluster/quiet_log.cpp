@@ -17,7 +17,7 @@ void quiet_log::say(runtime::note_level level, const std::string& peer, const er
       return;
     }
     if (found->second.kept_quiet > 0)
-      more = " (and " + std::to_string(found->second.kept_quiet) + " more times since it was last said)";
+      more = " (and " + std::to_string(found->second.kept_quiet) + " more times since it was last logged)";
     found->second = {now};
   } else {
     make_room();

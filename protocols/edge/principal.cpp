@@ -12,9 +12,10 @@ std::vector<std::string> usual_operators() { return {"boss", "dev"}; }
 
 result<std::string> believed_principal(std::string_view said, std::string_view where) {
   if (!entity_key::make(entity_key::default_tenant, "user", said))
-    return failure(error_kind::invalid, "bad_user_id",
-                   std::string(where) + " takes 1 to 128 letters, digits and . _ : ~ - @ + | ' & = #, once",
-                   std::string(where));
+    return failure(
+        error_kind::invalid, "bad_user_id",
+        std::string(where) + " must be given once, with 1 to 128 letters, digits and . _ : ~ - @ + | ' & = #",
+        std::string(where));
   return std::string(said);
 }
 
@@ -36,7 +37,7 @@ bool is_correlation(std::string_view said) {
 result<void> check_correlation(std::string_view said, std::string_view where) {
   if (is_correlation(said)) return {};
   return failure(error_kind::invalid, "bad_correlation_id",
-                 std::string(where) + " takes 1 to 128 visible ASCII characters", std::string(where));
+                 std::string(where) + " must be 1 to 128 visible ASCII characters", std::string(where));
 }
 
 }  // namespace bv::edge

@@ -80,7 +80,7 @@ class graphql_endpoint final : public http::endpoint {
     const auto as = form_for(asked.headers.joined("Accept"), false);
     if (!as)
       return refuse(call, form::plain_json, 406, "not_acceptable",
-                    "the answer is " + std::string(graphql_json_type) + " or application/json");
+                    "Accept must allow " + std::string(graphql_json_type) + " or application/json");
     if (posted && !http::is_json(asked.headers.get("Content-Type")))
       return refuse(call, *as, 415, "unsupported_media_type", "the body must be application/json");
     const auto said = posted ? read_request(asked.body) : read_request(asked.where);
@@ -101,7 +101,7 @@ class graphql_endpoint final : public http::endpoint {
   void run(const http::call& call, form as, const std::shared_ptr<const plan>& whole, asker by) const {
     const auto& asked = call.asked;
     if (whole->is == purpose::mutation && asked.verb != http::method::post)
-      return refuse(call, as, 405, "method_not_allowed", "a mutation is sent by POST");
+      return refuse(call, as, 405, "method_not_allowed", "a mutation must be sent with POST");
     if (whole->is != purpose::subscription)
       return execute(whole, std::move(by),
                      [as, to = whole->is == purpose::mutation ? call.answer.as_command()
@@ -109,7 +109,8 @@ class graphql_endpoint final : public http::endpoint {
                        to.send([as, write = std::move(write)] { return result_in(as, write()); });
                      });
     if (!form_for(asked.headers.joined("Accept"), true))
-      return refuse(call, as, 406, "not_acceptable", "a subscription takes Accept: text/event-stream, or a WebSocket");
+      return refuse(call, as, 406, "not_acceptable",
+                    "a subscription requires Accept: text/event-stream, or a WebSocket");
     const auto last = asked.headers.get("Last-Event-ID");
     stream_events(whole, by, last.empty() ? std::nullopt : std::optional(last), stream_buffer_bytes_max_, call.answer);
   }

@@ -51,11 +51,11 @@ checked<shelf::kept> engine::document_of(const request& asked, const edge::calle
     return refused(not_persisted());
   }
   if (!asked.hash.empty() && to_hex(sha256(*asked.query)) != asked.hash)
-    return refused(invalid("wrong_hash", "sha256Hash is not that of the query"));
+    return refused(invalid("wrong_hash", "sha256Hash does not match the query"));
   if (const auto known = persisted_by_text_.find(*asked.query); known != persisted_by_text_.end()) return known->second;
   if (how_.persisted_only)
     return refused(
-        {{error_kind::forbidden, "persisted_only", "this node runs only the documents that its config names"}});
+        {{error_kind::forbidden, "persisted_only", "this node runs only the persisted documents in its config"}});
   checked<shelf::kept> found = by_text_.find(*asked.query);
   if (!*found) {
     found = read(*asked.query, door.entities().allows(who, edge::element::description(), nullptr).has_value());

@@ -13,15 +13,15 @@ result<persisted_documents> read_persisted(const std::string& file) {
     return failure(error_kind::invalid, "persisted_invalid", tape.error().message + ", at " + tape.error().context,
                    file);
   const auto wrong = [&](const std::string& what) {
-    return failure(error_kind::invalid, "persisted_invalid", what + R"(; it takes one object, {"ID": "query …"})",
+    return failure(error_kind::invalid, "persisted_invalid", what + R"(; expected one object, {"ID": "query …"})",
                    file);
   };
   if (tape->root().of != schema::json_node::type::object)
     return wrong("it has " + std::string(describe(tape->root().of)));
   persisted_documents all;
   for (const auto& one : schema::children_of(tape->root())) {
-    if (one.of != schema::json_node::type::text) return wrong("'" + std::string(one.key) + "' is no document");
-    if (!all.emplace(one.key, one.text).second) return wrong("'" + std::string(one.key) + "' is there twice");
+    if (one.of != schema::json_node::type::text) return wrong("'" + std::string(one.key) + "' is not a document");
+    if (!all.emplace(one.key, one.text).second) return wrong("'" + std::string(one.key) + "' is defined twice");
   }
   return all;
 }

@@ -28,7 +28,7 @@ result<std::optional<std::string_view>> text_in(const schema::json_node* object,
 result<request> read_request(std::shared_ptr<const schema::json_tape> tape, const schema::json_node& said) {
   if (said.of != shape::object)
     return failure(error_kind::invalid, "bad_request",
-                   R"(a request is one object, {"query": "…"}; there are no batches)");
+                   R"(a request must be one object, {"query": "…"}; batches are not supported)");
   request made{.operation = {.said = std::move(tape)}};
   BV_ASSIGN(made.query, text_in(&said, "query"));
   BV_ASSIGN(const auto id, text_in(&said, "documentId"));
@@ -43,7 +43,7 @@ result<request> read_request(std::shared_ptr<const schema::json_tape> tape, cons
   made.hash = hash.value_or("");
   made.operation.name = name.value_or("");
   if (made.query || !made.document_id.empty() || !made.hash.empty()) return made;
-  return failure(error_kind::invalid, "bad_request", "a request has a query; /graphiql is a page to try some", "query");
+  return failure(error_kind::invalid, "bad_request", "the request has no query; try one at /graphiql", "query");
 }
 
 result<request> read_request(std::string_view json) {

@@ -36,8 +36,8 @@ class service final : public edge::service {
 
   void measure(edge::metrics& page) const override {
     if (!node_) return;
-    page.counter("graphql_requests_total", "Requests of GraphQL.", static_cast<double>(node_->requests));
-    page.counter("graphql_requests_refused_total", "Those that did not run: wrong, or beyond a limit.",
+    page.counter("graphql_requests_total", "GraphQL requests.", static_cast<double>(node_->requests));
+    page.counter("graphql_requests_refused_total", "GraphQL requests rejected as invalid or over a limit.",
                  static_cast<double>(node_->requests_refused));
     node_->served().counts.measure(page, "graphql");
   }

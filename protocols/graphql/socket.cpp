@@ -86,19 +86,19 @@ class socket final : public websocket::conversation {
   void on_message(std::string_view message, websocket::opcode) override {
     auto parsed = schema::json_tape::parse(message);
     if (!parsed || parsed->root().of != schema::json_node::type::object)
-      return to_->close(close_code::bad_request, "a message is a JSON object");
+      return to_->close(close_code::bad_request, "a message must be a JSON object");
     const auto tape = std::make_shared<const schema::json_tape>(*std::move(parsed));
     const auto type = text_member(tape->root(), "type"), id = text_member(tape->root(), "id");
     const auto* payload = find_member(tape->root(), "payload");
     if (payload && payload->of == schema::json_node::type::null) payload = nullptr;
     const bool named = !id.empty() && id.size() <= id_size_bytes_max;
     if (payload && payload->of != schema::json_node::type::object)
-      return to_->close(close_code::bad_request, "a payload is an object");
+      return to_->close(close_code::bad_request, "a payload must be an object");
     if (type == "connection_init") return init(payload);
     if (type == "ping") return to_->send(R"({"type":"pong"})");
     if (type == "subscribe" && named && payload) return subscribe(id, read_request(tape, *payload));
     if (type == "complete" && named) return complete(id);
-    if (type != "pong") to_->close(close_code::bad_request, "there is no such message");
+    if (type != "pong") to_->close(close_code::bad_request, "unknown message type");
   }
 
   bool busy() const override { return phase_ == phase::looked_up || under_way_ >= under_way_max; }
@@ -118,7 +118,7 @@ class socket final : public websocket::conversation {
 
   void leave() override {
     leaving_ = true;
-    if (under_way_ == 0) to_->close(close_code::going_away, "the node stops");
+    if (under_way_ == 0) to_->close(close_code::going_away, "the node is stopping");
   }
 
  private:
@@ -167,7 +167,7 @@ class socket final : public websocket::conversation {
       return made->fail({{{error_kind::unavailable, "stopping", "the node is stopping; nothing was done"}}});
     if (operations_.size() == subscriptions_max)
       return made->fail(
-          {beyond("too_many_subscriptions", subscriptions_max, "operations of a connection go on at a time")});
+          {beyond("too_many_subscriptions", subscriptions_max, "concurrent operations are allowed per connection")});
     const auto whole = node_.prepare(*asked, *he_.who);
     if (!whole) return made->fail(whole.error());
     operations_.emplace(id, made);

@@ -32,7 +32,7 @@ result<void> health::check(const call& it, std::string_view message) {
     return failure(error_kind::not_found, "unknown_service", "there is no service '" + std::string(name) + "'");
   const bool taken =
       blocking_.run([this, it] { it.send([how = ask_node()] { return call::outcome{health_message(how)}; }); });
-  return taken ? result<void>() : failure(error_kind::overloaded, "overloaded", "too many questions wait");
+  return taken ? result<void>() : failure(error_kind::overloaded, "overloaded", "too many health checks are queued");
 }
 
 result<void> health::watch(const call& it, std::string_view message) {

@@ -36,8 +36,8 @@ http::manual::operation entry_of(const offer& what) {
 
 http::manual manual_of(const described_services& described) {
   http::manual all{"gRPC",
-                   "Each method has an example, and below it the message that it reads from its input. `bv proto DIR` "
-                   "writes the .proto files."};
+                   "Each method has an example command, followed by the request message that the command reads from "
+                   "standard input. `bv proto DIR` writes the .proto files."};
   const auto subject = [](const proto_file& file) { return file.package.substr(0, file.package.rfind('.')); };
   for (const auto& one : described.offers)
     all.about(subject(*described.files.file_of(one.name.substr(0, one.name.find('/')))))

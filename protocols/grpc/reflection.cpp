@@ -44,7 +44,7 @@ void put_reflected(std::string& out, const entry& asked, const proto_files& file
         for (const auto& one : files.all())
           if (one.service) put_message(out, 1, [&] { put_text(out, 1, one.package + '.' + one.service->name); });
       });
-    default: return put_problem(out, code::invalid_argument, "nothing is asked");
+    default: return put_problem(out, code::invalid_argument, "the request is empty");
   }
 }
 

@@ -18,11 +18,11 @@ void answer_from_worker(edge::worker_pool& blocking, const reply& answer, std::f
       auto made = make();
       made ? answer.send(*std::move(made)) : answer.fail(made.error());
     } catch (const std::exception&) {
-      answer.fail({error_kind::internal, "internal", "the answer could not be made", {}});
+      answer.fail({error_kind::internal, "internal", "the response could not be created", {}});
     }
   });
   if (!taken)
-    answer.fail({error_kind::overloaded, "too_many_queries", "too many queries wait for an answer", {}, 1000});
+    answer.fail({error_kind::overloaded, "too_many_queries", "too many queries are queued; retry shortly", {}, 1000});
 }
 
 }  // namespace bv::http

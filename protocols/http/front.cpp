@@ -154,31 +154,28 @@ void front::serve(const request& asked, const way& found, const reply& answer) c
         501, {error_kind::invalid, "unknown_method", "no route has the method " + std::string(asked.method_name), {}});
   const auto& [there, values] = found;
   if (!there)
-    return answer.fail(
-        {error_kind::not_found,
-         "no_such_route",
-         "there is nothing at " + std::string(asked.where.path()) + "; /openapi.json lists what there is",
-         {}});
+    return answer.fail({error_kind::not_found,
+                        "no_such_route",
+                        "there is nothing at " + std::string(asked.where.path()) + "; /openapi.json lists the routes",
+                        {}});
   if (asked.verb == method::options) return describe(asked, *there, answer);
 
   const auto* endpoint = there->find(asked.verb);
   if (!endpoint) {
     const error why{error_kind::invalid,
                     "method_not_allowed",
-                    std::string(asked.method_name) + " is not among " + there->allowed(),
+                    std::string(asked.method_name) + " is not allowed; use " + there->allowed(),
                     {}};
     return answer.send(with_allow(problem(405, why, answer.from().correlation), there->allowed()));
   }
   const auto accept = asked.headers.joined("Accept");
   if (!endpoint->media_type().empty() && !accepts(accept, endpoint->media_type()) && !accepts(accept, problem_type))
-    return answer.fail(
-        406, {error_kind::invalid, "not_acceptable", "the answer is " + std::string(endpoint->media_type()), "Accept"});
+    return answer.fail(406, {error_kind::invalid, "not_acceptable",
+                             "Accept must allow " + std::string(endpoint->media_type()), "Accept"});
   // `DELETE /api/cart/`, or an id that a client has lost? Only reading and adding are done all the same.
   if (asked.verb == method::remove && asked.where.segments().back().empty())
-    return answer.fail({error_kind::not_found,
-                        "no_such_route",
-                        "a DELETE of a path that ends with '/' names nothing; an id may be missing",
-                        {}});
+    return answer.fail(
+        {error_kind::not_found, "no_such_route", "a DELETE path must not end with '/'; an id may be missing", {}});
   if (content_coding(asked).empty()) return endpoint->serve({asked, values, answer});
   serve_unpacked(*endpoint, {asked, values, answer});
 }

@@ -67,8 +67,10 @@ result<void> check_origin(const request& asked, const edge::caller& who) {
   if (shown != edge::proof::cookie && shown != edge::proof::certificate) return {};
   const bool must_say = shown == edge::proof::cookie && asked.routed_verb() != method::get;
   if (is_from_own_origin(asked) && (!must_say || asked.headers.find("Origin"))) return {};
-  return failure(error_kind::forbidden, "origin_not_allowed",
-                 "cookies and certificates count for this host's own pages only; others show a token", "Origin");
+  return failure(
+      error_kind::forbidden, "origin_not_allowed",
+      "cookies and certificates are accepted only from this host's own pages; other origins must send a token",
+      "Origin");
 }
 
 result<edge::credential> credential_of(const request& asked, const edge::credentials& callers, std::string& cookies) {
@@ -96,8 +98,8 @@ std::string_view bearer_token(std::string_view authorization, const edge::creden
 result<std::string_view> required_principal(const edge::caller& who) {
   if (who.principal() == edge::anonymous)
     return who.is().shown == edge::proof::nothing
-               ? failure(error_kind::unauthenticated, "login_required", "show a token or a key, or log in")
-               : failure(error_kind::unauthenticated, "user_required", "say who you are in the X-User-Id header",
+               ? failure(error_kind::unauthenticated, "login_required", "send a bearer token or API key, or log in")
+               : failure(error_kind::unauthenticated, "user_required", "send your user id in the X-User-Id header",
                          "X-User-Id");
   return std::string_view(who.principal());
 }
@@ -106,7 +108,7 @@ result<runtime::consistency> consistency_named(std::optional<std::string_view> s
   if (!said || *said == "linearizable") return runtime::consistency::linearizable;
   if (*said == "stale") return runtime::consistency::stale;
   return failure(error_kind::invalid, "consistency_unknown",
-                 "consistency is linearizable, the default, or stale; not '" + std::string(*said) + "'",
+                 "consistency must be linearizable (the default) or stale, not '" + std::string(*said) + "'",
                  std::string(where));
 }
 
@@ -123,7 +125,8 @@ std::optional<std::string> idempotency_key_of(const request& asked) {
 result<std::string> command_id_for(std::string_view key, std::string_view principal, std::string_view where) {
   if (key.empty() || key.size() > idempotency_key_size_max || !is_visible_ascii(key))
     return failure(error_kind::invalid, "bad_idempotency_key",
-                   std::string(where) + " takes 1 to 200 visible ASCII characters, once", std::string(where));
+                   std::string(where) + " must be given once, with 1 to 200 visible ASCII characters",
+                   std::string(where));
   if (key.size() > key_kept_size_max)
     return std::string("http#/").append(principal).append("/" + edge::derived_hex(key, ""));
   return std::string("http/").append(principal).append("/").append(key);

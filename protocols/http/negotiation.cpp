@@ -162,7 +162,7 @@ result<named_versions> parse_versions(std::string_view text, bool strong, std::s
   if (unquoted.empty() && !only_weak) return named;
   std::string bare(unquoted.empty() ? weak_one : unquoted);
   std::erase(bare, '"');
-  return failure(error_kind::invalid, "bad_version_tag", "a version stands in quotes: write it as \"" + bare + "\"",
+  return failure(error_kind::invalid, "bad_version_tag", "a version must be quoted: write it as \"" + bare + "\"",
                  std::string(field));
 }
 

@@ -49,7 +49,7 @@ std::string node::allowed() const {
 
 result<void> route_table::add(method verb, std::string_view path, std::unique_ptr<endpoint> what) {
   if (!path.starts_with('/') || verb == method::other)
-    return failure(error_kind::invalid, "bad_route", "a route has a method and a path that starts with '/'",
+    return failure(error_kind::invalid, "bad_route", "a route needs a method and a path that starts with '/'",
                    std::string(path));
   auto* at = &root_;
   for (auto rest = path;;) {

@@ -24,8 +24,8 @@ result<std::shared_ptr<tls::server_certificate>> certificate_of(const edge::envi
   const auto& files = around.config.of<tls::settings>();
   if (files.certificate.empty()) return nullptr;
   const auto tell = [log = around.log](const result<void>& renewed) {
-    if (renewed) return log("a new certificate was taken up", {});
-    log("the new certificate is not taken up", {{"why", describe(renewed.error())}});
+    if (renewed) return log("a new certificate was loaded", {});
+    log("cannot load the new certificate", {{"why", describe(renewed.error())}});
   };
   return tls::server_certificate::open(files, {protocols_spoken, tell});
 }
@@ -164,19 +164,21 @@ void server::measure(edge::metrics& page) const {
   page.gauge("http_streams_open", "Open event streams.", number(seen->streams_open));
   page.gauge("http_bodies_buffered_bytes", "Large request bodies in memory.", number(seen->bodies_buffered_bytes));
   page.counter("http_connections_total", "Connections accepted.", number(seen->connections_accepted));
-  page.counter("http_connections_refused_total", "Connections over the cap.", number(seen->connections_refused));
-  page.counter("http_accept_failures_total", "Connections turned away for want of file descriptors.",
+  page.counter("http_connections_refused_total", "Connections rejected at the connection limit.",
+               number(seen->connections_refused));
+  page.counter("http_accept_failures_total", "Connections rejected because no file descriptor was available.",
                number(seen->accept_failures));
   page.counter("http_requests_total", "Requests.", number(seen->requests));
   page.counter("http_requests_refused_total", "Requests that were malformed or over a limit.",
                number(seen->requests_refused));
-  page.counter("http_requests_timed_out_total", "Requests answered 408 or 504.", number(seen->requests_timed_out));
-  page.counter("http_clients_cut_off_total", "Clients that took their bytes too slowly.",
+  page.counter("http_requests_timed_out_total", "Requests that ended with status 408 or 504.",
+               number(seen->requests_timed_out));
+  page.counter("http_clients_cut_off_total", "Clients disconnected for reading too slowly.",
                number(seen->clients_cut_off));
   edge::metrics::labelled classes;
   for (std::size_t i = 1; i < seen->answers_by_class.size(); ++i)
     classes.emplace_back(std::to_string(i) + "xx", number(seen->answers_by_class[i]));
-  page.counters("http_answers_total", "Answers by class of status.", "class", classes);
+  page.counters("http_answers_total", "Responses by status class.", "class", classes);
 }
 
 }  // namespace bv::http

@@ -29,7 +29,7 @@ result<std::vector<edge::network>> parse_networks(const std::vector<std::string>
   std::vector<edge::network> networks;
   for (const auto& one : said) {
     const auto read = edge::network::parse(one);
-    if (!read) return config::refused(config::quoted(one) + " is no IP address, and no network as 10.0.0.0/8");
+    if (!read) return config::refused(config::quoted(one) + " is not an IP address or a network such as 10.0.0.0/8");
     networks.push_back(*read);
   }
   return networks;
@@ -39,18 +39,19 @@ result<std::vector<edge::network>> parse_networks(const std::vector<std::string>
 
 result<std::string> parse_origin(std::string_view text) {
   const auto wrong = [&](std::string_view why) {
-    return config::refused(config::quoted(text) + " is no origin; " + std::string(why));
+    return config::refused(config::quoted(text) + " is not a valid origin; " + std::string(why));
   };
   auto origin = as_browsers_write(text);
   if (origin == "*") return origin;
-  if (origin.find('*') != origin.npos) return wrong("a star stands for all origins, alone: name each one");
+  if (origin.find('*') != origin.npos)
+    return wrong("partial wildcards are not supported: list each origin, or use * alone");
   const auto scheme = origin.find("://");
   const auto host = scheme == origin.npos ? std::string() : origin.substr(scheme + 3);
   // An address needs a port; an origin has one only if it is not the usual one.
   const bool has_port = host.rfind(':') != host.npos && !host.ends_with(']');
   const bool of_a_page = origin.starts_with("http://") || origin.starts_with("https://");
   if (!of_a_page || !config::parse_address(has_port ? host : host + ":1"))
-    return wrong("it must be \"*\" or as https://shop.example:8443, without a path");
+    return wrong("it must be \"*\" or of the form https://shop.example:8443, without a path");
   return origin;
 }
 

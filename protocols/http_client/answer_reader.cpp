@@ -132,7 +132,7 @@ result<void> answer_reader::end() {
   if (p.broken) return failure(*p.broken);
   if (p.at == parts::stage::endless_body) p.at = parts::stage::whole;
   if (whole()) return {};
-  return no_http("the connection ended before the answer did");
+  return no_http("the connection closed before the response was complete");
 }
 
 bool answer_reader::whole() const { return parts_->at == parts::stage::whole; }

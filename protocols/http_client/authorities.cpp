@@ -16,7 +16,7 @@ result<openssl::session> authorities::session_with(const std::string& host) {
     if ((file_.empty() ? SSL_CTX_set_default_verify_paths(made.get())
                        : SSL_CTX_load_verify_file(made.get(), file_.c_str())) != 1)
       return failure(error_kind::unavailable, "tls_failed",
-                     "no authority can be read from " + file_ + ": " + openssl::last_words());
+                     "cannot read a CA certificate from " + file_ + ": " + openssl::last_words());
     context_ = std::move(made);
   }
   openssl::session made(SSL_new(context_.get()));
@@ -27,7 +27,7 @@ result<openssl::session> authorities::session_with(const std::string& host) {
   if (!host.empty() && SSL_set1_host(made.get(), host.c_str()) == 1 &&
       SSL_set_tlsext_host_name(made.get(), host.c_str()) == 1)
     return made;
-  return failure(error_kind::unavailable, "tls_failed", "no certificate can be for \"" + host + "\"");
+  return failure(error_kind::unavailable, "tls_failed", "cannot verify a certificate for the host \"" + host + "\"");
 }
 
 }  // namespace bv::http_client

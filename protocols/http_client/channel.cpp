@@ -54,7 +54,9 @@ result<std::string> bytes_of(const request& what, const address& to) {
   if (!what.json.empty()) add_line("Content-Type: " + what.media_type);
   if (!what.json.empty() || what.method.starts_with('P'))
     add_line("Content-Length: " + std::to_string(what.json.size()));
-  if (!sound) return failure(error_kind::invalid, "bad_request", "a line end or a blank is where none may be");
+  if (!sound)
+    return failure(error_kind::invalid, "bad_request",
+                   "the request contains a line break or space where none is allowed");
   return text.append("\r\n").append(what.json);
 }
 
@@ -104,7 +106,7 @@ class asio_channel final : public channel, public std::enable_shared_from_this<a
   }
 
   void cancel() override {
-    if (done_) end(failure(error_kind::unavailable, "cancelled", "nobody waits for " + name_of(to_) + " any more"));
+    if (done_) end(failure(error_kind::unavailable, "cancelled", "the request to " + name_of(to_) + " was cancelled"));
   }
   [[nodiscard]] bool is_open() const override { return line_ != nullptr; }
 
@@ -114,7 +116,7 @@ class asio_channel final : public channel, public std::enable_shared_from_this<a
     timer_.async_wait([self = shared_from_this(), patience](const error_code& cancelled) {
       if (cancelled || !self->done_ || self->timer_.expiry() > clock::now()) return;
       self->end(failure(error_kind::timeout, "timeout",
-                        name_of(self->to_) + " did not answer within " + std::to_string(patience.count()) + " ms"));
+                        name_of(self->to_) + " did not respond within " + std::to_string(patience.count()) + " ms"));
     });
   }
 
@@ -160,7 +162,7 @@ class asio_channel final : public channel, public std::enable_shared_from_this<a
     secured.async_handshake(asio::ssl::stream_base::client, step([this, &secured](const error_code& why) {
                               if (!why) return write();
                               const auto verdict = SSL_get_verify_result(secured.native_handle());
-                              fail("tls_failed", "no TLS with " + name_of(to_),
+                              fail("tls_failed", "TLS failed with " + name_of(to_),
                                    verdict == X509_V_OK ? why.message() : X509_verify_cert_error_string(verdict));
                             }));
   }
@@ -204,7 +206,7 @@ class asio_channel final : public channel, public std::enable_shared_from_this<a
       drop_line();
       return end(std::move(head));
     }
-    fail("no_answer", name_of(to_) + " gives no HTTP answer at " + target_, why);
+    fail("no_answer", name_of(to_) + " sent no valid HTTP response for " + target_, why);
   }
   void fail(const char* code, const std::string& what, const std::string& why) {
     end(failure(error_kind::unavailable, code, what + ": " + why));

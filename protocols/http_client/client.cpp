@@ -11,7 +11,7 @@ namespace {
 
 tl::unexpected<error> bad(const std::string& text) {
   return failure(error_kind::invalid, "bad_address",
-                 "\"" + text + "\" is no address of a node; one is http://HOST:PORT, as \"http://localhost:8080\"");
+                 "\"" + text + "\" is not a node address; use http://HOST:PORT, such as \"http://localhost:8080\"");
 }
 
 request alone(std::string method, const std::string& target, const std::string& json) {
@@ -52,7 +52,7 @@ result<url> parse_trusted_url(const std::string& text) {
   const auto path = std::min(text.find('/', text.find("//") + 2), text.size());
   BV_ASSIGN(auto server, parse_address(text.substr(0, path)));
   if (!server.tls && server.host != "localhost" && server.host != "127.0.0.1" && server.host != "::1")
-    return failure(error_kind::invalid, "insecure_address", text + " has to be https, for it is not of this machine");
+    return failure(error_kind::invalid, "insecure_address", text + " must use https because it is not local");
   return url{std::move(server), path == text.size() ? "/" : text.substr(path)};
 }
 

@@ -36,10 +36,10 @@ dispatcher::~dispatcher() {
 
 void dispatcher::send(address to, request what, std::function<void(result<answer>)> done) {
   boost::asio::post(parts_->loop, [&p = *parts_, to = std::move(to), what = std::move(what), done = std::move(done)] {
-    if (p.stopping) return done(failure(error_kind::unavailable, "cancelled", "nothing is sent any more"));
+    if (p.stopping) return done(failure(error_kind::unavailable, "cancelled", "the client has stopped"));
     if (p.under_way.size() >= p.under_way_max)
       return done(
-          failure(error_kind::overloaded, "too_many_requests", "too many requests are under way; nothing was sent"));
+          failure(error_kind::overloaded, "too_many_requests", "too many requests are in flight; nothing was sent"));
     const auto made = make_channel(p.loop, to, p.how, p.trusted);
     p.under_way.insert(made);
     made->ask(what, {}, [&p, made, done](result<answer> outcome) {

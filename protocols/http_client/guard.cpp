@@ -50,19 +50,19 @@ bool lies_in_any(const auto& networks, std::string_view address) {
 }
 
 tl::unexpected<error> bad_url(const std::string& why) {
-  return failure(error_kind::invalid, "bad_url", "the URL " + why + "; one is https://example.com/path");
+  return failure(error_kind::invalid, "bad_url", "the URL " + why + "; use the form https://example.com/path");
 }
 
 }  // namespace
 
 result<url> parse_foreign_url(std::string_view text) {
-  if (!text.starts_with("http://") && !text.starts_with("https://")) return bad_url("begins with no https://");
+  if (!text.starts_with("http://") && !text.starts_with("https://")) return bad_url("does not start with https://");
   if (std::ranges::any_of(text, [](unsigned char c) { return c <= ' ' || c >= 0x7f || c == '#' || c == '\\'; }))
-    return bad_url("has a blank, a #, a backslash or something that is not ASCII");
+    return bad_url("contains a space, a #, a backslash or a non-ASCII character");
   const auto path = std::min(text.find_first_of("/?", text.find("//") + 2), text.size());
   auto server = parse_address(std::string(text.substr(0, path)));
   const auto port = server ? std::stoi(server->port) : 0;
-  if (port < 1 || port > 65535) return bad_url("has no host, a user before it, or a wrong port");
+  if (port < 1 || port > 65535) return bad_url("has no host, has user information, or has an invalid port");
   const std::string target(text.substr(path));
   return url{*std::move(server), target.starts_with('/') ? target : "/" + target};
 }
@@ -108,7 +108,7 @@ result<std::vector<std::string>> checked_addresses(const address& server, const 
                    server.host + " has an address that is neither public nor in [outbound] allowed_networks");
   if (!server.tls && !others.empty())
     return failure(error_kind::invalid, "insecure_address",
-                   server.host + " takes https, for it is not in [outbound] allowed_networks");
+                   server.host + " must use https because it is not in [outbound] allowed_networks");
   return all;
 }
 

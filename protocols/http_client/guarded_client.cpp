@@ -54,7 +54,7 @@ struct guarded_client::parts {
 
   /// All who want a name share one look-up: so a name that takes its time has one of the threads, not all.
   void look_up(errand one) {
-    if (stopping) return one.done(failure(error_kind::unavailable, "cancelled", "nothing is sent any more"));
+    if (stopping) return one.done(failure(error_kind::unavailable, "cancelled", "the client has stopped"));
     const auto server = one.to;
     auto& same = waiting[origin_of(server)];
     same.push_back(std::move(one));
@@ -67,7 +67,7 @@ struct guarded_client::parts {
     });
     if (!taken)
       connect(origin_of(server),
-              failure(error_kind::overloaded, "too_many_requests", "too many names wait to be looked up"));
+              failure(error_kind::overloaded, "too_many_requests", "too many DNS lookups are pending"));
   }
 
   void connect(const std::string& origin, const result<std::vector<std::string>>& found) {

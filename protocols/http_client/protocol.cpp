@@ -11,7 +11,7 @@ result<std::vector<edge::network>> parse_networks(const std::vector<std::string>
   std::vector<edge::network> all;
   for (const auto& one : texts) {
     const auto read = edge::network::parse(one);
-    if (!read) return config::refused(config::quoted(one) + " is no network; one is \"10.0.0.0/8\"");
+    if (!read) return config::refused(config::quoted(one) + " is not a network such as \"10.0.0.0/8\"");
     all.push_back(*read);
   }
   return all;
@@ -29,7 +29,7 @@ config::problems unreadable(const outbound_settings& chosen) {
 edge::protocol protocol() {
   return {.name = "outbound",
           .settings = config::table_of<outbound_settings>("outbound")
-                          .key("allowed_networks", config::list("networks, as \"10.0.0.0/8\"", parse_networks),
+                          .key("allowed_networks", config::list("networks, such as \"10.0.0.0/8\"", parse_networks),
                                &outbound_settings::allowed_networks)
                           .key("authority", config::file(), &outbound_settings::authority)
                           .files(unreadable),

@@ -21,7 +21,8 @@ result<socket_path> socket_path::of(const std::string& path) {
   const int folder = ::open(whole.parent_path().c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC);
   if (folder < 0)
     return failure(error_kind::not_found, "no_such_folder",
-                   "can't open the socket's folder: " + std::error_code(errno, std::system_category()).message(), path);
+                   "cannot open the socket's directory: " + std::error_code(errno, std::system_category()).message(),
+                   path);
   socket_path found(folder, "/proc/self/fd/" + std::to_string(folder) + "/" + whole.filename().string());
   if (found.name_.size() > name_size_max)
     return failure(error_kind::invalid, "bad_socket_path", "the socket's name is too long", path);

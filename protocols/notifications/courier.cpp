@@ -38,7 +38,7 @@ std::string notification_of(const letter::state& it, const std::string& tag) {
 }
 
 delivery mailed(smtp::letter mail, bool wanted, smtp::mailer& by) {
-  if (!wanted) return {by_mail, outcome::skipped, "the recipient wants no mail about this topic"};
+  if (!wanted) return {by_mail, outcome::skipped, "the recipient has disabled e-mail for this topic"};
   if (mail.to.empty()) return {by_mail, outcome::skipped, "there is no e-mail address"};
   const auto address = smtp::parse_email(mail.to);
   if (!address) return {by_mail, outcome::refused, address.error().message};

@@ -39,7 +39,7 @@ result<bytes> shared_with(bytes_view point, EVP_PKEY* ours) {
       EVP_PKEY_derive(exchange.get(), writable(shared), &size) == 1)
     return shared;
   ERR_clear_error();  // TLS on this thread would take it for its own
-  return failure(error_kind::invalid, "bad_push_key", "the subscription's p256dh is no point of P-256");
+  return failure(error_kind::invalid, "bad_push_key", "the subscription's p256dh is not a P-256 point");
 }
 
 /// RFC 5869, for at most 32 bytes.
@@ -65,7 +65,7 @@ bytes aes_gcm(bytes_view key, bytes_view nonce, bytes_view plain) {
 
 result<bytes> encrypt_push(bytes_view message, const push_keys& to, const push_chance& drawn) {
   if (message.size() > push_size_bytes_max)
-    return failure(error_kind::too_large, "push_too_large", "the notification is longer than push services take");
+    return failure(error_kind::too_large, "push_too_large", "the notification exceeds the size limit of push services");
   const auto* der = raw(drawn.private_key);
   const curve_key ours(d2i_AutoPrivateKey(nullptr, &der, static_cast<long>(drawn.private_key.size())));
   BV_ASSERT(ours != nullptr, "the key was drawn here");

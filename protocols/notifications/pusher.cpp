@@ -21,7 +21,7 @@ constexpr std::size_t salt_size = 16;
 
 result<std::string> parse_contact(std::string_view text) {
   if (schema::pattern("(mailto:[!-~]+@|https://)[!-~]+").matches(text)) return std::string(text);
-  return config::refused("it must be where a push service can reach you, as mailto:ops@shop.example");
+  return config::refused("it must be a contact address for push services, such as mailto:ops@shop.example");
 }
 
 config::problems check_push(const push_settings& chosen) {
@@ -57,7 +57,7 @@ letter::delivery judged(const std::string& device, const result<http_client::ans
   }
   const auto status = told->status;
   if (status / 100 == 2) return {device, outcome::accepted, {}};
-  const auto why = "the push service answered " + std::to_string(status);
+  const auto why = "the push service responded with " + std::to_string(status);
   if (status == 404 || status == 410) return {device, outcome::gone, why};
   return {device, status == 408 || status == 429 || status >= 500 ? outcome::deferred : outcome::refused, why};
 }
@@ -81,9 +81,10 @@ result<access::signature_key> pusher::read_key(const std::string& file) {
   if (auto* at = access::writable(der); !der.empty()) i2d_PrivateKey(read.get(), &at);
   ERR_clear_error();
   if (auto key = access::signature_key::from_private_der(der); key && key->algorithm() == "ES256") return key;
-  return failure(error_kind::invalid, "config_value",
-                 file + " has no private key of P-256; `openssl ecparam -name prime256v1 -genkey -noout` makes one",
-                 "key");
+  return failure(
+      error_kind::invalid, "config_value",
+      file + " contains no P-256 private key; create one with `openssl ecparam -name prime256v1 -genkey -noout`",
+      "key");
 }
 
 pusher::pusher(access::signature_key key, std::string contact, http_client::outbound_settings outbound)

@@ -91,7 +91,7 @@ void sender::send(const entity_key& which) {
   const auto& deliveries = (*made)->deliveries;
   const auto setback = std::ranges::find_if(deliveries, is_setback);
   if (setback != deliveries.end())
-    around_.warn("a letter was not delivered", {{"letter", which.text()}, {"why", setback->why}});
+    around_.warn("a notification was not delivered", {{"letter", which.text()}, {"why", setback->why}});
   {
     const std::lock_guard lock(guard_);
     ++(setback == deliveries.end() ? attempts_ : setbacks_);
@@ -135,7 +135,7 @@ void sender::rest() {
 
 void sender::measure(edge::metrics& page) const {
   const std::lock_guard lock(guard_);
-  page.counters("post_attempts_total", "Attempts at letters, by whether a channel has failed.", "outcome",
+  page.counters("post_attempts_total", "Notification delivery attempts, by whether a channel failed.", "outcome",
                 {{"ok", static_cast<double>(attempts_)}, {"failed", static_cast<double>(setbacks_)}});
 }
 

@@ -37,7 +37,7 @@ struct command_line {
 result<command_line> members_of(const schema::json_node& line) {
   using type = schema::json_node::type;
   if (line.of != type::object)
-    return failure(error_kind::invalid, "wrong_type", "a line is an object with entity, command, id and body");
+    return failure(error_kind::invalid, "wrong_type", "a line must be an object with entity, command, id and body");
   command_line found;
   for (const auto& member : schema::children_of(line)) {
     if (member.of == type::null) continue;  // as if it were not there
@@ -50,10 +50,10 @@ result<command_line> members_of(const schema::json_node& line) {
                        : member.key == "id"      ? &found.id
                                                  : nullptr;
     if (!into)
-      return failure(error_kind::invalid, "unknown_field", "a line has entity, command, id and body",
+      return failure(error_kind::invalid, "unknown_field", "a line may have only entity, command, id and body",
                      std::string(member.key));
     if (member.of != type::text || member.text.empty())
-      return failure(error_kind::invalid, "wrong_type", "must be a text, and not empty", std::string(member.key));
+      return failure(error_kind::invalid, "wrong_type", "must be a non-empty string", std::string(member.key));
     *into = member.text;
   }
   if (found.entity.empty() || found.command.empty())
@@ -71,7 +71,8 @@ result<edge::taken_command> read_line(std::string_view text, schema::text_start 
   auto tape = schema::json_tape::parse(text, at);
   if (!tape) {
     if (lines_were_joined(text, tape.error()))
-      tape.error().message += "; one command a line: with curl use --data-binary, for -d takes the line ends out";
+      tape.error().message +=
+          "; send one command per line: with curl use --data-binary, because -d removes line breaks";
     return failure(tape.error());
   }
   BV_ASSIGN(const auto line, members_of(tape->root()));
@@ -107,7 +108,7 @@ class batch : public std::enable_shared_from_this<batch> {
     }
     if (commands_.empty())
       return failure(error_kind::invalid, "missing_field",
-                     "there is no command: each is a line with entity, command, id and body");
+                     "the batch is empty: send one line per command, with entity, command, id and body");
     answers_.resize(commands_.size());
     unanswered_ = commands_.size();
     return {};
@@ -178,16 +179,17 @@ class batch_endpoint final : public endpoint {
   void serve(const call& asked) const override {
     const auto type = asked.asked.headers.get("Content-Type");
     if (!http::same_token(type.substr(0, type.find(';')), lines_type))
-      return asked.answer.fail(415,
-                               {error_kind::invalid, "unsupported_media_type",
-                                "the body must be " + std::string(lines_type) + ", a command a line", "Content-Type"});
+      return asked.answer.fail(
+          415, {error_kind::invalid, "unsupported_media_type",
+                "the body must be " + std::string(lines_type) + ", with one command per line", "Content-Type"});
     const bool taken = around_.blocking.run([this, body = with_line_feeds(asked.asked.body), answer = asked.answer] {
       const auto made = std::make_shared<batch>(around_, answer);
       if (const auto read = made->read(body); !read) return answer.fail(read.error());
       made->permit(batch_under_way_max);
     });
     if (!taken)
-      asked.answer.fail({error_kind::overloaded, "too_many_queries", "too many requests wait to be read", {}, 1000});
+      asked.answer.fail(
+          {error_kind::overloaded, "too_many_queries", "too many requests are queued; retry shortly", {}, 1000});
   }
 
  private:

@@ -114,10 +114,10 @@ void ask_if_version_fits(const shared_exchange& about) {
     const auto version = std::to_string(seen->version);
     if (about->only_at && !about->only_at->contain(seen->version))
       return about->answer.fail({error_kind::precondition_failed, "version_mismatch",
-                                 "If-Match does not name the current version, " + version, "If-Match"});
+                                 "If-Match does not match the current version, " + version, "If-Match"});
     if (about->not_at && about->not_at->contain(seen->version))
       return about->answer.fail({error_kind::precondition_failed, "version_mismatch",
-                                 "If-None-Match names the current version, " + version, "If-None-Match"});
+                                 "If-None-Match matches the current version, " + version, "If-None-Match"});
     about->request.expected_version = seen->version;
     ask(about);
   });

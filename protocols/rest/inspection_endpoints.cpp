@@ -61,7 +61,7 @@ result<std::string> id_parameter(const request& asked, std::string_view name) {
   const auto text = given.value_or("");
   if (text.empty() || entity_key::make(entity_key::default_tenant, "id", text)) return std::string(text);
   return failure(error_kind::invalid, "bad_parameter",
-                 std::string(name) + " takes what an id has: up to 128 letters, digits and . _ : ~ - @ + | ' & = #",
+                 std::string(name) + " must be up to 128 letters, digits and . _ : ~ - @ + | ' & = #",
                  std::string(name));
 }
 
@@ -72,7 +72,8 @@ result<void> serve_list(const inspecting& now, const call& asked) {
   BV_ASSIGN(question.after, id_parameter(asked.asked, "after"));
   BV_ASSIGN(question.count_max, limit_in(asked.asked));
   BV_ASSIGN(const auto with, asked.asked.where.one("with"));
-  if (with && *with != "state") return failure(error_kind::invalid, "bad_parameter", "with can only be state", "with");
+  if (with && *with != "state")
+    return failure(error_kind::invalid, "bad_parameter", "the parameter 'with' must be state", "with");
   question.with_states = with.has_value();
   const auto write = [contract](const inspecting& it, const auto& found, json_text& out) -> result<void> {
     out.open('[', "items");
@@ -144,11 +145,11 @@ result<void> serve_trace(const inspecting& now, const call& asked) {
   constexpr std::size_t trace_id_size = 32;
   const auto id = asked.values[0];
   if (id.size() != trace_id_size || id.find_first_not_of("0123456789abcdef") != id.npos)
-    return failure(error_kind::invalid, "bad_parameter", "a trace id has 32 digits of 0 to 9 and a to f", "id");
+    return failure(error_kind::invalid, "bad_parameter", "a trace id must be 32 lowercase hexadecimal digits", "id");
   BV_ASSIGN(const auto given, asked.asked.where.one("near"));
   const auto near = given ? parse_rfc3339(*given) : edge::machine_time();
   if (!near || near->ns < 0)
-    return failure(error_kind::invalid, "bad_parameter", "near takes a time after 1970, as 2031-05-04T12:00:00Z",
+    return failure(error_kind::invalid, "bad_parameter", "near must be a time after 1970, such as 2031-05-04T12:00:00Z",
                    "near");
   BV_ASSIGN(auto cleared, now.door.clear(now.answer.who(), {}));
   const auto write = [](const inspecting& it, const runtime::trace_found& found, json_text& out) {

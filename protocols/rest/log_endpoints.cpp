@@ -116,7 +116,8 @@ result<bool> wants_names(const target& where) {
   const auto said = given.value_or("named");
   if (said == "named" || said == "message") return said == "named";
   return failure(error_kind::invalid, "bad_parameter",
-                 "as is message, for EventSource.onmessage, or named, the default, for addEventListener(type); not '" +
+                 "the parameter 'as' must be message (for EventSource.onmessage) or named (the default, for "
+                 "addEventListener(type)), not '" +
                      std::string(said) + "'",
                  "as");
 }

@@ -11,7 +11,7 @@ result<std::uint64_t> number_named(std::string_view name, std::string_view text,
   const auto read = std::from_chars(text.data(), text.data() + text.size(), value);
   if (read.ec == std::errc() && read.ptr == text.data() + text.size() && value >= min && value <= max) return value;
   std::string message(name);
-  http::append_number(message += " takes a number from ", min);
+  http::append_number(message += " must be a number from ", min);
   http::append_number(message += " to ", max);
   return failure(error_kind::invalid, "bad_parameter", std::move(message), std::string(name));
 }

@@ -150,7 +150,7 @@ result<schema::instants> times_in(const target& where) {
   if (!said || *said == "milliseconds") return schema::instants::milliseconds;
   if (*said == "exact") return schema::instants::exact;
   return failure(error_kind::invalid, "bad_parameter",
-                 "times is milliseconds, the default, or exact; not '" + std::string(*said) + "'", "times");
+                 "times must be milliseconds (the default) or exact, not '" + std::string(*said) + "'", "times");
 }
 
 result<runtime::consistency> consistency_in(const target& where) { return wanted_consistency(where); }

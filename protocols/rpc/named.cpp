@@ -22,7 +22,8 @@ std::string suggestion(std::string_view name, const std::vector<std::string_view
 result<named_entity> find_entity(const node_client& node, std::string_view tenant, std::string_view text) {
   const auto slash = text.find('/');
   if (slash == text.npos || slash == 0 || slash + 1 == text.size())
-    return failure(error_kind::invalid, "bad_entity", "name it as TYPE/ID, like cart/alice", std::string(text));
+    return failure(error_kind::invalid, "bad_entity", "specify the entity as TYPE/ID, such as cart/alice",
+                   std::string(text));
   const auto type = text.substr(0, slash);
   std::vector<std::string_view> known;
   const schema::aggregate_contract* found = nullptr;
@@ -44,7 +45,7 @@ result<const schema::command_type*> find_command(const schema::aggregate_contrac
     const bool meant = schema::snake_case(command.name) == schema::snake_case(name);
     if (meant && command.internal)
       return failure(error_kind::invalid, "unknown_command",
-                     of.name() + " is sent '" + command.name + "' by timers and sagas only", std::string(name));
+                     of.name() + " accepts '" + command.name + "' from timers and sagas only", std::string(name));
     if (meant) return &command;
     if (!command.internal) known.push_back(command.name);
   }

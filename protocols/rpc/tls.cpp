@@ -47,7 +47,7 @@ result<void> check_pair(const std::string& certificate, const std::string& chain
   const bool pair = own && key && X509_check_private_key(own.get(), key.get()) == 1;
   ERR_clear_error();
   if (pair) return {};
-  return failure(error_kind::invalid, "bad_certificate", "the key is not this certificate's", certificate);
+  return failure(error_kind::invalid, "bad_certificate", "the key does not match the certificate", certificate);
 }
 
 }  // namespace

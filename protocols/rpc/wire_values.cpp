@@ -10,8 +10,7 @@ constexpr std::uint64_t answer_size_words_max = (std::uint64_t{256} << 20) / siz
 
 /// What a newer node answers and this version can't read.
 error unknown_answer() {
-  return {
-      error_kind::internal, "rpc_answer_unknown", "the node's answer is of a kind that this version does not know", {}};
+  return {error_kind::internal, "rpc_answer_unknown", "this version does not support the node's response type", {}};
 }
 
 std::vector<std::uint16_t> ordinals_of(capnp::List<std::uint16_t>::Reader from) {

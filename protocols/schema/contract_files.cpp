@@ -72,7 +72,7 @@ void refuse_cycles(const struct_type& type, std::map<const struct_type*, bool>& 
   if (const auto [seen, is_new] = finished.try_emplace(&type, false); !is_new) {
     if (!seen->second)
       throw kj::Exception(kj::Exception::Type::FAILED, __FILE__, __LINE__,
-                          kj::str(type.name().c_str(), ": a struct that holds itself is not supported"));
+                          kj::str(type.name().c_str(), ": recursive structs are not supported"));
     return;
   }
   for (const auto& one : type.fields())

@@ -28,24 +28,24 @@ std::string element(std::string_view list, std::size_t index) {
 }
 
 tl::unexpected<error> below_min(std::string_view field, std::int64_t min, std::string found) {
-  return breach("below_min", "must be at least " + std::to_string(min) + ", it is " + found, field);
+  return breach("below_min", "must be at least " + std::to_string(min) + ", but is " + found, field);
 }
 
 tl::unexpected<error> above_max(std::string_view field, std::int64_t max, std::string found) {
-  return breach("above_max", "must be at most " + std::to_string(max) + ", it is " + found, field);
+  return breach("above_max", "must be at most " + std::to_string(max) + ", but is " + found, field);
 }
 
 tl::unexpected<error> too_short(std::string_view field, std::uint32_t min, std::size_t found, std::string_view unit) {
   return breach(
       "too_short",
-      "must have at least " + std::to_string(min) + " " + std::string(unit) + ", it has " + std::to_string(found),
+      "must have at least " + std::to_string(min) + " " + std::string(unit) + ", but has " + std::to_string(found),
       field);
 }
 
 tl::unexpected<error> too_long(std::string_view field, std::uint32_t max, std::size_t found, std::string_view unit) {
   return breach(
       "too_long",
-      "must have at most " + std::to_string(max) + " " + std::string(unit) + ", it has " + std::to_string(found),
+      "must have at most " + std::to_string(max) + " " + std::string(unit) + ", but has " + std::to_string(found),
       field);
 }
 

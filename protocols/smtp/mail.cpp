@@ -85,7 +85,7 @@ class smtp_mailer final : public mailer {
     curl_easy_getinfo(line.get(), CURLINFO_RESPONSE_CODE, &reply);
     if (reply < 400) return mail_failed(chosen_.smtp + ": " + curl_easy_strerror(outcome));
     // RFC 5321, 4.2.3. Other replies of 5xx are about TLS and the login, which an operator can put right.
-    const auto why = chosen_.smtp + " answered " + std::to_string(reply);
+    const auto why = chosen_.smtp + " responded with " + std::to_string(reply);
     return reply >= 550 && reply <= 554 ? failure(error_kind::conflict, "mail_refused", why) : mail_failed(why);
   }
 
@@ -111,12 +111,13 @@ result<std::string> parse_email(std::string_view text) {
   std::ranges::transform(small, small.begin(),
                          [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
   if (small.size() <= email_size_max && address.matches(small)) return small;
-  return config::refused("this is no e-mail address as ada@example.com; letters with accents are not taken");
+  return config::refused("expected an ASCII e-mail address such as ada@example.com");
 }
 
 result<std::string> parse_smtp_url(std::string_view text) {
   if (schema::pattern(R"(smtps?://[A-Za-z0-9.-]+(:\d+)?)").matches(text)) return std::string(text);
-  return config::refused("it must be smtp://HOST:PORT or smtps://HOST:PORT; user and password have keys of their own");
+  return config::refused(
+      "it must be smtp://HOST:PORT or smtps://HOST:PORT; set user and password with their own config keys");
 }
 
 std::unique_ptr<mailer> make_mailer(mail_settings chosen, std::string authority, secret_reader passwords) {

@@ -41,7 +41,7 @@ scale scale_of(std::string_view code) {
 result<std::int64_t> to_stripe(const common::money& amount) {
   const auto by = scale_of(amount.currency);
   if (amount.minor <= 0 || amount.minor > amount_max || amount.minor % by.ours != 0)
-    return failure(error_kind::conflict, "amount_not_payable", "Stripe can't move " + to_text(amount));
+    return failure(error_kind::conflict, "amount_not_payable", "Stripe does not support the amount " + to_text(amount));
   return amount.minor / by.ours * by.theirs;
 }
 

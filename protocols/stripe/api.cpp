@@ -31,9 +31,9 @@ error error_of(unsigned status, const std::optional<object>& body) {
   const auto* const told = body ? access::object_in(*body, "error") : nullptr;
   auto code = told ? access::text_in(*told, told->contains("code") ? "code" : "type") : "";
   code = code.substr(0, std::min(code_size_max, code.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_")));
-  const auto message = "Stripe answers " + std::to_string(status) + (code.empty() ? "" : " " + code);
+  const auto message = "Stripe responded with " + std::to_string(status) + (code.empty() ? "" : " " + code);
   if (status == 401 || status == 403)
-    return {error_kind::unavailable, "provider_key_refused", message + ": see to [stripe] key", code};
+    return {error_kind::unavailable, "provider_key_refused", message + ": check [stripe] key", code};
   if (status == 409 || status == 429) return {error_kind::overloaded, "provider_busy", message, code, busy_for_ms};
   if (told && (status == 400 || status == 402 || status == 404))
     return {error_kind::conflict, "provider_refused", message, code};
@@ -80,7 +80,7 @@ result<object> api::ask(http_client::request what) {
   BV_ASSIGN(auto line, take_line());
   const auto answer = line->ask(what);
   if (!answer)
-    return failure(error_kind::unavailable, "provider_unreachable", "no answer from Stripe: " + answer.error().code);
+    return failure(error_kind::unavailable, "provider_unreachable", "no response from Stripe: " + answer.error().code);
   {
     const std::lock_guard lock(guard_);
     idle_.push_back({std::move(line), std::chrono::steady_clock::now()});
@@ -88,13 +88,13 @@ result<object> api::ask(http_client::request what) {
   auto body = access::parse_object(answer->body);
   if (answer->status != 200) return failure(error_of(answer->status, body));
   if (!body || !body->contains("object"))
-    return failure(error_kind::unavailable, "provider_unreadable", "the answer is none of Stripe's objects");
+    return failure(error_kind::unavailable, "provider_unreadable", "the response is not a Stripe object");
   return *std::move(body);
 }
 
 result<void> session::require_time() const {
   if (!is_late_()) return {};
-  return failure(error_kind::timeout, "provider_slow", "the time for it is over: Stripe is not asked any more");
+  return failure(error_kind::timeout, "provider_slow", "the deadline has passed; no further request is sent to Stripe");
 }
 
 result<object> session::get(const std::string& path, const fields& query) {

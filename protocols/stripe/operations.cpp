@@ -45,8 +45,7 @@ result<intent> read_payment(const errand& to) {
 result<bool> is_refundable(const errand& to, const intent& paid) {
   BV_ASSIGN(const auto disputes, read_disputes(to.stripe, paid));
   if (paid.refunded + disputes.lost >= paid.taken) return false;
-  if (disputes.open)
-    return refusal("payment_disputed", "Stripe refunds nothing of " + paid.id + " while it is disputed");
+  if (disputes.open) return refusal("payment_disputed", "Stripe cannot refund " + paid.id + " while it is disputed");
   return true;
 }
 
@@ -72,8 +71,7 @@ result<std::optional<object>> find_refund(const errand& to, const intent& paid) 
               if (notes && access::text_in(*notes, reference_field) == to.asked.reference) found = one;
               return !found;
             }));
-  if (!found && !read_all)
-    return refusal("refund_failed", paid.id + " has too many refunds to tell whether this is one of them");
+  if (!found && !read_all) return refusal("refund_failed", paid.id + " has too many refunds to check for a duplicate");
   return found;
 }
 
@@ -97,7 +95,7 @@ result<std::string> authorize(const errand& to) {
   const auto declined = [](const std::string& why) {
     return refusal("payment_declined", "the processor declined: " + why);
   };
-  if (to.asked.token.empty()) return declined("no card is named");
+  if (to.asked.token.empty()) return declined("no card was specified");
   const auto id = to.intents.make(to.stripe, to.name, to.asked.amount);
   if (!id) return is_refusal(id.error()) ? declined(id.error().message) : failure(id.error());
 
@@ -136,7 +134,7 @@ result<void> refund(const errand& to) {
   if (common::is_charge_back(to.asked.reference)) return {};
   BV_ASSIGN(const auto units, to_stripe(to.asked.amount));
   BV_ASSIGN(const auto now, read_payment(to));
-  if (now.at != stage::taken) return refusal("payment_not_captured", "no money was taken by " + now.id);
+  if (now.at != stage::taken) return refusal("payment_not_captured", "no money was captured by " + now.id);
   BV_ASSIGN(const auto earlier, find_refund(to, now));
   if (earlier) return check_refund(*earlier);
   BV_ASSIGN(const bool left, is_refundable(to, now));

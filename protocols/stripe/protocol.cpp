@@ -39,7 +39,7 @@ class service final : public edge::service {
                                            signature = std::string(came.asked.headers.get("Stripe-Signature"))] {
         of.take_in(signature, body, answer);
       });
-      if (!taken) came.answer.fail({error_kind::overloaded, "too_many_events", "too many of Stripe's events wait"});
+      if (!taken) came.answer.fail({error_kind::overloaded, "too_many_events", "too many Stripe events are queued"});
     }
     service& of_;
   };

@@ -24,7 +24,7 @@ result<bytes> carry_out(const errand& to) {
     case processor::operation::statement:
       return read_statement(to).map([](const processor::statement& page) { return encode(page); });
   }
-  return failure(error_kind::invalid, "operation_unknown", "Stripe can't be asked for that");
+  return failure(error_kind::invalid, "operation_unknown", "the Stripe provider does not support this operation");
 }
 
 }  // namespace
@@ -58,7 +58,7 @@ class provider::entrance final : public sagas::external_service {
 
   void call(const sagas::service_request& request, sagas::service_handler answer) override {
     if (of_.workers.run([&of = of_, request, answer] { answer(of.answer(request)); })) return;
-    answer(failure(error_kind::overloaded, "service_busy", "too many calls wait for Stripe"));
+    answer(failure(error_kind::overloaded, "service_busy", "too many calls to Stripe are queued"));
   }
 
  private:

@@ -11,20 +11,20 @@ namespace {
 result<std::string> parse_server(std::string_view text) {
   const auto read = http_client::parse_trusted_url(std::string(text));
   if (!read) return config::refused(read.error().message);
-  if (read->target != "/") return config::refused("say the server alone, without a path");
+  if (read->target != "/") return config::refused("specify only the server, without a path");
   return std::string(text);
 }
 
 result<std::string> parse_shop(std::string_view text) {
   if (schema::pattern("[a-z0-9-]{1,40}").matches(text)) return std::string(text);
-  return config::refused("it must have 1 to 40 small letters, digits and hyphens");
+  return config::refused("it must have 1 to 40 lowercase letters, digits and hyphens");
 }
 
 config::problems check_secrets_are_named(const settings& chosen) {
   config::problems found;
   if (chosen.enabled && (chosen.key.empty() || chosen.webhook_secret.empty()))
-    found.push_back({error_kind::invalid, "config_value", "Stripe needs a key and a webhook_secret: say where they are",
-                     "[stripe] enabled"});
+    found.push_back({error_kind::invalid, "config_value",
+                     "Stripe needs a key and a webhook_secret: specify their locations", "[stripe] enabled"});
   return found;
 }
 
@@ -37,7 +37,7 @@ config::table table() {
       .key("url", config::text("https://HOST:PORT", parse_server), &settings::url)
       .key("key", secret, &settings::key)
       .key("webhook_secret", secret, &settings::webhook_secret)
-      .key("shop", config::text("small letters, digits and hyphens", parse_shop), &settings::shop)
+      .key("shop", config::text("lowercase letters, digits and hyphens", parse_shop), &settings::shop)
       .key("answer_within_ms", config::span<std::chrono::milliseconds>(100, 60'000), &settings::answer_within)
       .check(check_secrets_are_named);
 }

@@ -16,7 +16,7 @@ result<std::string> dispute_named_in(std::string_view body) {
   const auto event = access::parse_object(body);
   const auto* const data = event ? access::object_in(*event, "data") : nullptr;
   const auto* const about = data ? access::object_in(*data, "object") : nullptr;
-  if (!about) return failure(error_kind::invalid, "event_unreadable", "it is none of Stripe's events");
+  if (!about) return failure(error_kind::invalid, "event_unreadable", "the body is not a Stripe event");
   return access::text_in(*event, "type").starts_with("charge.dispute.") ? access::text_in(*about, "id") : "";
 }
 

@@ -9,7 +9,7 @@ config::problems check(const settings& chosen) {
   if (chosen.certificate.empty() && !chosen.client_authority.empty())
     return {config::refused("client_authority needs certificate and key").value()};
   if (chosen.certificate.empty() == chosen.key.empty()) return {};
-  return {config::refused("certificate and key belong together; only one of them is given").value()};
+  return {config::refused("certificate and key must be set together; only one of them is given").value()};
 }
 
 config::problems check_files(const settings& chosen) {

@@ -47,7 +47,7 @@ result<files> read_files(const std::string& folder) {
     const auto name = at->path().lexically_relative(folder).generic_string();
     size_bytes += at->file_size(wrong);
     if (all.size() == files_max || size_bytes > all_size_bytes_max)
-      return unusable(folder, "it has more than 4,096 files or 64 MiB; name what the build has made, not its sources");
+      return unusable(folder, "it has more than 4,096 files or 64 MiB; specify the build output, not the sources");
     std::ifstream in(at->path(), std::ios::binary);
     if (!in) return unusable(folder, name + " can't be read");
     all.emplace(name, document_of(name, http::make_document({}, {std::istreambuf_iterator<char>(in), {}})));

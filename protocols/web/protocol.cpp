@@ -73,7 +73,7 @@ edge::protocol protocol() {
   return {.name = "web",
           .settings = config::table_of<settings>("web")
                           .key("enabled", config::boolean(), &settings::enabled)
-                          .key("folder", config::file("a folder"), &settings::folder),
+                          .key("folder", config::file("a directory"), &settings::folder),
           .make = [](const edge::environment& around) -> std::unique_ptr<edge::service> {
             if (!around.http || !around.config.of<settings>().enabled) return nullptr;
             return std::make_unique<service>(around);

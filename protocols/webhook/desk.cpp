@@ -84,7 +84,7 @@ void desk::hand_in(const endpoint::report& news) {
         courier_->reported(told.has_value());
         if (!told || loss.empty()) return;
         ++at_.counted.losses;
-        warn("retention has dropped events before an endpoint was sent them", loss);
+        warn("retention dropped events before their delivery to an endpoint", loss);
       }));
 }
 

@@ -105,15 +105,15 @@ void office::measure(edge::metrics& page) const {
   const auto number = [](std::uint64_t count) { return static_cast<double>(count); };
   page.counters("webhook_attempts_total", "Requests to endpoints.", "outcome",
                 {{"delivered", number(now.counted.delivered)}, {"failed", number(now.counted.failed)}});
-  page.counter("webhook_given_up_total", "Events whose last try has failed.", number(now.counted.given_up));
-  page.counter("webhook_losses_total", "Times that retention had dropped events before an endpoint was sent them.",
+  page.counter("webhook_given_up_total", "Events abandoned after their last delivery attempt failed.",
+               number(now.counted.given_up));
+  page.counter("webhook_losses_total", "Times that retention dropped events before they were delivered to an endpoint.",
                number(now.counted.losses));
   page.gauges(
-      "webhook_endpoints", "Endpoints that this node sends for.", "status",
+      "webhook_endpoints", "Endpoints that this node delivers to.", "status",
       {{"active", now.endpoints[active]}, {"paused", now.endpoints[paused]}, {"disabled", now.endpoints[disabled]}});
-  page.gauge("webhook_retrying", "Entities whose events wait behind one that has failed.", number(now.retrying));
-  page.gauge("webhook_events_behind", "Events of the log behind the cursor of the active endpoint that trails most.",
-             number(now.behind_max));
+  page.gauge("webhook_retrying", "Entities whose events are queued behind a failed delivery.", number(now.retrying));
+  page.gauge("webhook_events_behind", "Lag of the slowest active endpoint, in log events.", number(now.behind_max));
 }
 
 void office::wind_up() {

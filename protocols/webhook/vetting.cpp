@@ -26,8 +26,10 @@ result<void> check_url(const std::string& text, const http_client::outbound_sett
 
 result<void> check_secret(const std::string& secret) {
   if (key_of(secret)) return {};
-  return failure(error_kind::invalid, "bad_secret",
-                 "a secret is whsec_ and 24 to 64 random bytes in base64: whsec_$(openssl rand -base64 32)", "secret");
+  return failure(
+      error_kind::invalid, "bad_secret",
+      "a secret must be whsec_ followed by 24 to 64 random bytes in base64: whsec_$(openssl rand -base64 32)",
+      "secret");
 }
 
 result<std::vector<std::string>> types_heard(const edge::door& in, const edge::caller& who,
@@ -43,7 +45,7 @@ result<std::vector<std::string>> types_heard(const edge::door& in, const edge::c
     // The door also clears who may hear his own.
     const auto what = edge::element::events_of(*one.of);
     if (in.entities().allows(who, what, nullptr) != edge::verdict::granted)
-      return failure(edge::not_yours(who, what.scope, "every " + one.of->name()));
+      return failure(edge::not_yours(who, what.scope, "the stream of every " + one.of->name()));
     BV_TRY(edge::authorize_withheld(who, *one.of));  // an endpoint is sent every event of its types
     types.push_back(one.of->name());
   }

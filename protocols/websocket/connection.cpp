@@ -110,7 +110,7 @@ void web_socket::take_messages() {
   // Lets go of the last message.
   if (unread_.empty()) reader_.next(unread_);
   if (account(reader_.held_bytes() > counted_bytes_min ? reader_.held_bytes() : 0)) return;
-  out_->close(close_code::try_again_later, "too many large messages are on their way to this server");
+  out_->close(close_code::try_again_later, "this server is receiving too many large messages");
   enter(phase::ending);
 }
 

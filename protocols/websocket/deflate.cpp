@@ -69,10 +69,10 @@ result<std::string> unpack(std::string_view packed, std::size_t size_bytes_max) 
       const int state = inflate(&work, Z_SYNC_FLUSH);
       plain.resize(plain.size() - work.avail_out);
       if (plain.size() > size_bytes_max)
-        return failure(error_kind::too_large, "message_too_large", "it unpacks to too much");
+        return failure(error_kind::too_large, "message_too_large", "the decompressed message is too large");
       if (state == Z_STREAM_END) return plain;  // a block may say that it is the last (section 7.2.3.4)
       if (state != Z_OK && state != Z_BUF_ERROR)
-        return failure(error_kind::invalid, "malformed_deflate", "it is no DEFLATE");
+        return failure(error_kind::invalid, "malformed_deflate", "the data is not valid DEFLATE");
     } while (work.avail_in > 0 || work.avail_out == 0);
   }
   return plain;

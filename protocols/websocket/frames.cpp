@@ -27,8 +27,8 @@ incoming violation(close_code code, std::string_view why) {
   return {incoming::kind::violation, opcode::close, why, code};
 }
 incoming against_the_rules(std::string_view why) { return violation(close_code::protocol_error, why); }
-incoming no_utf8() { return violation(close_code::not_utf8, "a text is UTF-8"); }
-incoming too_big() { return violation(close_code::too_big, "the message is larger than this server takes"); }
+incoming no_utf8() { return violation(close_code::not_utf8, "text must be valid UTF-8"); }
+incoming too_big() { return violation(close_code::too_big, "the message exceeds this server's size limit"); }
 
 bool is_control(opcode of) { return of >= opcode::close; }
 std::size_t size_of_length(unsigned said) { return said == length_in_2 ? 2 : said == length_in_8 ? 8 : 0; }
@@ -96,7 +96,7 @@ bool frame_reader::take_head(std::span<char>& input) {
 incoming frame_reader::begin_frame() {
   const auto of = opcode(head_[0] & opcode_bits);
   const bool packed = (head_[0] & packed_bit) != 0, begins_message = of == opcode::text || of == opcode::binary;
-  if ((head_[1] & masked_bit) == 0) return against_the_rules("a client masks its frames");
+  if ((head_[1] & masked_bit) == 0) return against_the_rules("a client must mask its frames");
   if ((head_[0] & unused_bits) != 0 || (packed && !(deflate_ && begins_message)))
     return against_the_rules("a reserved bit is set");
   if ((of > opcode::binary && of < opcode::close) || of > opcode::pong)
@@ -106,16 +106,16 @@ incoming frame_reader::begin_frame() {
   for (std::size_t i = 0; i < size_of_length(said); ++i) left_ = left_ << 8 | head_[2 + i];
   if (left_ >> 63 != 0 || (said == length_in_2 && left_ <= short_length_max) ||
       (said == length_in_8 && left_ <= UINT16_MAX))
-    return against_the_rules("a length takes as few bytes as it can, and at most 63 bits");
+    return against_the_rules("a length must use the shortest encoding and at most 63 bits");
   unmasked_ = 0;
   in_payload_ = true;
   if (is_control(of)) {
     control_.clear();
     if ((head_[0] & last_bit) != 0 && left_ <= short_length_max) return {};
-    return against_the_rules("a control frame is one piece of at most 125 bytes");
+    return against_the_rules("a control frame must be unfragmented and at most 125 bytes");
   }
   if (begins_message != (message_is_ == opcode::continuation))
-    return against_the_rules(begins_message ? "the message before has not ended" : "there is no message to continue");
+    return against_the_rules(begins_message ? "the previous message is incomplete" : "there is no message to continue");
   if (begins_message) message_is_ = of, packed_ = packed, checked_ = 0;
   return left_ > size_max_ - message_.size() ? too_big() : incoming{};
 }
@@ -142,7 +142,7 @@ std::string_view frame_reader::unmask(std::span<char>& input) {
 incoming frame_reader::end_control() const {
   const auto of = opcode(head_[0] & opcode_bits);
   if (of != opcode::close || control_.empty()) return {incoming::kind::whole, of, control_};
-  if (control_.size() == 1) return against_the_rules("a close code has two bytes");
+  if (control_.size() == 1) return against_the_rules("a close code must have two bytes");
   const unsigned code = static_cast<unsigned char>(control_[0]) * 256u + static_cast<unsigned char>(control_[1]);
   if (!may_be_sent(code)) return against_the_rules("there is no such close code");
   const auto reason = std::string_view(control_).substr(2);
@@ -154,7 +154,7 @@ incoming frame_reader::end_message(std::string_view message) {
   if (packed_) {
     auto plain = unpack(message, size_max_);
     if (!plain && plain.error().kind == error_kind::too_large) return too_big();
-    if (!plain) return violation(close_code::not_utf8, "the message can't be unpacked");
+    if (!plain) return violation(close_code::not_utf8, "the message cannot be decompressed");
     message = message_ = *std::move(plain);
   }
   if (of == opcode::text && !schema::is_utf8(message.substr(checked_))) return no_utf8();

@@ -87,13 +87,15 @@ void agree_on_packing(const http::request& asked, handshake& made) {
 result<handshake> shake_hands(const http::request& asked, bool deflate) {
   if (asked.verb != http::method::get || !asked.upgradable || !lists(asked, "Upgrade", "websocket") ||
       !lists(asked, "Connection", "Upgrade"))
-    return failure(error_kind::invalid, "upgrade_required", "this is a WebSocket: open it as one, over HTTP/1.1");
+    return failure(error_kind::invalid, "upgrade_required", "this endpoint requires a WebSocket upgrade over HTTP/1.1");
   if (asked.headers.joined("Sec-WebSocket-Version") != version_spoken)
-    return failure(error_kind::invalid, "websocket_version_unsupported", "the version is 13", "Sec-WebSocket-Version");
+    return failure(error_kind::invalid, "websocket_version_unsupported", "the WebSocket version must be 13",
+                   "Sec-WebSocket-Version");
   constexpr std::size_t key_size_bytes = 16;
   const auto key = asked.headers.joined("Sec-WebSocket-Key");
   if (bytes drawn; !schema::from_base64(key, drawn) || drawn.size() != key_size_bytes)
-    return failure(error_kind::invalid, "bad_handshake", "the key is 16 bytes in base64, once", "Sec-WebSocket-Key");
+    return failure(error_kind::invalid, "bad_handshake", "the key must be given once, as 16 bytes in base64",
+                   "Sec-WebSocket-Key");
   handshake made{.subprotocols = listed(asked, "Sec-WebSocket-Protocol")};
   made.accepted.status = 101;
   made.accepted.add("Upgrade", "websocket").add("Connection", "Upgrade").add("Sec-WebSocket-Accept", proof_for(key));

@@ -54,7 +54,7 @@ result<void> require(bool fits, const schema::json_node& member, std::string_vie
 result<void> read_id(const schema::json_node& said, std::string& into) {
   if (said.of == json_type::integer) into = std::to_string(said.integer);
   if (said.of == json_type::text && said.text.size() <= id_size_max) schema::append_json_string(into, said.text);
-  return require(!into.empty(), said, "a whole number, or a text of at most 128 bytes");
+  return require(!into.empty(), said, "an integer, or a string of at most 128 bytes");
 }
 
 result<void> read_member(const schema::json_node& said, client_message& into) {
@@ -62,11 +62,11 @@ result<void> read_member(const schema::json_node& said, client_message& into) {
   if (const auto text = std::ranges::find(text_members, said.key, [](const auto& one) { return one.first; });
       text != text_members.end()) {
     into.*text->second = said.text;
-    return require(is_text && (!said.text.empty() || said.key == "data"), said, "a text, and not empty");
+    return require(is_text && (!said.text.empty() || said.key == "data"), said, "a non-empty string");
   }
   if (said.key == "command") {
     into.command = &said;
-    return require(is_object && said.children == 1, said, R"(an object with one command, as {"addItem":{…}})");
+    return require(is_object && said.children == 1, said, R"(an object with one command, such as {"addItem":{…}})");
   }
   if (said.key == "parameters") return into.parameters = &said, require(is_object, said, "an object");
   if (said.key == "after") return into.after = said.text, require(is_text, said, "a cursor");
@@ -74,11 +74,11 @@ result<void> read_member(const schema::json_node& said, client_message& into) {
     return into.stale = said.truth, require(said.of == json_type::boolean, said, "true or false");
   if (said.key == "version") {
     into.version = said.integer;
-    return require(said.of == json_type::integer && said.integer >= 0, said, "a whole number from 0 on");
+    return require(said.of == json_type::integer && said.integer >= 0, said, "a non-negative integer");
   }
-  BV_TRY(require(said.of == json_type::array, said, "a list of texts"));
+  BV_TRY(require(said.of == json_type::array, said, "a list of strings"));
   for (const auto& one : schema::children_of(said)) {
-    BV_TRY(require(one.of == json_type::text && !one.text.empty(), said, "a list of texts"));
+    BV_TRY(require(one.of == json_type::text && !one.text.empty(), said, "a list of strings"));
     into.types.append(one.text) += ',';
   }
   return {};
@@ -88,13 +88,13 @@ result<void> read_member(const schema::json_node& said, client_message& into) {
 
 result<void> read_message(const schema::json_node& root, client_message& into) {
   if (root.of != json_type::object)
-    return failure(error_kind::invalid, "wrong_type", "a message is an object with a type");
+    return failure(error_kind::invalid, "wrong_type", "a message must be an object with a type");
   if (const auto* const id = find_member(root, "id")) BV_TRY(read_id(*id, into.id));
   const auto* const type = find_member(root, "type");
   const auto form = std::ranges::find(forms, type ? type->text : "", &message_form::type);
   if (form == forms.end())
     return failure(error_kind::invalid, "unknown_message",
-                   "the type is hello, command, get, query, subscribe, unsubscribe, notify or ping", "type");
+                   "the type must be hello, command, get, query, subscribe, unsubscribe, notify or ping", "type");
   into.is = form->is;
   into.type = form->type;
   for (const auto& member : schema::children_of(root)) {

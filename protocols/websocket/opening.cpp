@@ -16,11 +16,10 @@ result<edge::credential> shown_in(const http::call& call, const edge::credential
                                   const std::vector<std::string_view>& offered, std::string& cookies) {
   if (!is_from_own_origin(call.asked) && !call.answer.origin_allowed())
     return failure(error_kind::forbidden, "origin_not_allowed",
-                   "pages of this origin may not come in; the node's config names those that may: [http] cors_origins",
-                   "Origin");
+                   "this origin is not allowed; add it to [http] cors_origins", "Origin");
   if (!offered.empty() && std::ranges::count(offered, spoken.name) == 0)
-    return failure(error_kind::invalid, "subprotocol_unknown", "what is spoken here is " + std::string(spoken.name),
-                   "Sec-WebSocket-Protocol");
+    return failure(error_kind::invalid, "subprotocol_unknown",
+                   "the supported subprotocol is " + std::string(spoken.name), "Sec-WebSocket-Protocol");
   BV_ASSIGN(auto shown, http::credential_of(call.asked, callers, cookies));
   shown.wire = spoken.wire;
   shown.address = call.answer.address();

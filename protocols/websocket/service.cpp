@@ -39,8 +39,8 @@ class service final : public edge::service {
     const auto& seen = node_->counted;
     page.gauge("websocket_connections_open", "Open connections.", static_cast<double>(seen.connections_open));
     page.counter("websocket_connections_total", "Connections accepted.", static_cast<double>(seen.connections));
-    page.counter("websocket_messages_total", "Messages of clients.", static_cast<double>(seen.messages));
-    page.counter("websocket_messages_refused_total", "Those that were answered with an error.",
+    page.counter("websocket_messages_total", "Messages received from clients.", static_cast<double>(seen.messages));
+    page.counter("websocket_messages_refused_total", "Client messages that were rejected with an error.",
                  static_cast<double>(seen.messages_refused));
   }
 

@@ -37,7 +37,7 @@ class session final : public conversation {
   ~session() override { --node_.counted.connections_open; }
 
   void on_message(std::string_view message, opcode of) override {
-    if (of != opcode::text) return to_->close(close_code::unsupported_data, "messages of bv.v1 are text");
+    if (of != opcode::text) return to_->close(close_code::unsupported_data, "bv.v1 messages must be text");
     node_.counted.messages.fetch_add(1, std::memory_order_relaxed);
     client_message said;
     const auto tape = schema::json_tape::parse(message);
@@ -53,7 +53,7 @@ class session final : public conversation {
   }
 
   void tick(http::time_point now) override {
-    if (!who_ && !greeting_ && now >= hello_by_) to_->close(close_code::no_hello, "say hello first");
+    if (!who_ && !greeting_ && now >= hello_by_) to_->close(close_code::no_hello, "send hello first");
     if (who_ && under_way_ == 0 && !door_.callers().check_time(*who_))
       to_->close(close_code::unauthenticated, "the token has expired");
   }
@@ -64,7 +64,7 @@ class session final : public conversation {
     const auto within = static_cast<std::uint64_t>(node_.how.return_within.count());
     to_->send(message_head("bye", {}) + R"(,"returnAfterMs":)" +
               std::to_string(hash64(traced_by_.trace) % (within + 1)) + '}');
-    to_->close(close_code::going_away, "the node stops");
+    to_->close(close_code::going_away, "the node is stopping");
   }
 
  private:
@@ -73,7 +73,7 @@ class session final : public conversation {
     if (leaving_) return failure(error_kind::unavailable, "stopping", "the node is stopping; nothing was done");
     if (!who_ && said.is != kind::hello && said.is != kind::ping)
       return failure(error_kind::unauthenticated, "hello_required",
-                     R"(say {"type":"hello"} first, with a token or a user)");
+                     R"(send {"type":"hello"} first, with a token or a user)");
     switch (said.is) {
       case kind::hello: return hello(said);
       case kind::command: return command(said);
@@ -140,7 +140,7 @@ class session final : public conversation {
     BV_ASSIGN(auto next, std::move(found));
     if (who_ && (next.principal() != who_->principal() || next.tenant() != who_->tenant()))
       return failure(error_kind::forbidden, "other_principal",
-                     "this connection is " + who_->principal() + "'s; open another");
+                     "this connection belongs to " + who_->principal() + "; open another for a different user");
     if (who_ && !next.covers(*who_))
       for (const auto& [name, ended] : std::exchange(subscriptions_, {})) {
         ended->end();
@@ -215,7 +215,8 @@ class session final : public conversation {
   result<void> subscribe(const client_message& said) {
     std::erase_if(subscriptions_, [](const auto& one) { return one.second->ended(); });
     if (subscriptions_.contains(said.id))
-      return failure(error_kind::conflict, "id_in_use", "there is a subscription of this id; it goes on", "id");
+      return failure(error_kind::conflict, "id_in_use",
+                     "a subscription with this id is already active; choose another id", "id");
     if (subscriptions_.size() == subscriptions_max)
       return failure(error_kind::overloaded, "too_many_subscriptions",
                      "a connection has at most " + std::to_string(subscriptions_max) + " subscriptions");
@@ -238,7 +239,7 @@ class session final : public conversation {
   result<void> notify(const client_message& said) {
     BV_ASSIGN(const auto entity, door_.contracts().entity(said.entity, who_->tenant()));
     if (said.name.size() + said.data.size() > notice_size_bytes_max)
-      return failure(error_kind::too_large, "notice_too_large", "name and data have at most 1,024 bytes");
+      return failure(error_kind::too_large, "notice_too_large", "name and data must not exceed 1,024 bytes");
     std::string rest;
     schema::append_json_string(rest += R"(,"from":)", who_->principal());
     schema::append_json_string(rest += R"(,"name":)", said.name);

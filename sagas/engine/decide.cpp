@@ -99,9 +99,10 @@ decision on(const definitions& known, run::state& now, const run::start& wish, c
   if (now.status != run::status::unstarted) {
     const bool same = now.definition == wish.definition && now.input == wish.input &&
                       (wish.version == 0 || wish.version == now.version);
-    if (!same) return rejected("saga_exists", "this id is another saga already");
+    if (!same) return rejected("saga_exists", "another saga already has this id");
     if (wish.follower && !follows(now, *wish.follower)) {
-      if (now.followers.size() >= followers_max) return rejected("saga_too_many_followers", "nobody else can join");
+      if (now.followers.size() >= followers_max)
+        return rejected("saga_too_many_followers", "the maximum number of sagas have joined this saga");
       out.happened(run::joined{*wish.follower});
     }
     return out.take();
@@ -157,9 +158,9 @@ decision on(const definitions& known, run::state& now, const run::advance& found
 
 decision on(const definitions&, run::state& now, const run::receive& wish, const runtime::context& about) {
   if (now.status == run::status::unstarted) return unknown_saga();
-  if (is_over(now.status)) return rejected("saga_over", "it has ended");
+  if (is_over(now.status)) return rejected("saga_over", "the saga has ended");
   if (now.signals.size() >= signals_max)
-    return rejected("saga_too_many_signals", "at most " + std::to_string(signals_max) + " signals wait to be used");
+    return rejected("saga_too_many_signals", "at most " + std::to_string(signals_max) + " signals can be pending");
   unfolding out(now);
   out.happened(run::signalled{{wish.name, wish.payload, about.now}});
   return out.take();
@@ -169,12 +170,13 @@ decision on(const definitions& known, run::state& now, const run::cancel& wish, 
   switch (now.status) {
     case run::status::unstarted: return unknown_saga();
     case run::status::compensating: return nothing();
-    case run::status::parked: return rejected("saga_parked", "it is parked: redrive or discard it");
+    case run::status::parked: return rejected("saga_parked", "the saga is parked: redrive or discard it");
     case run::status::running: break;
-    default: return rejected("saga_over", "it has ended");
+    default: return rejected("saga_over", "the saga has ended");
   }
   if (now.point_of_no_return_passed)
-    return rejected("saga_past_point_of_no_return", "it can only go forward since '" + name_of_step(now) + "'");
+    return rejected("saga_past_point_of_no_return",
+                    "the saga is past its point of no return, at step '" + name_of_step(now) + "'");
   unfolding out(now);
   undo_all(known.find(now.definition, now.version), now, out, run::cause::cancel,
            fault_of(error_kind::conflict, "cancelled", wish.reason, name_of_step(now)), about.now);
@@ -203,10 +205,10 @@ decision on(const definitions& known, run::state& now, const run::wake&, const r
   unfolding out(now);
   const bool late = due == now.deadline_at;
   const bool unsignalled = !now.awaited_signal.empty();
-  auto fault = late ? fault_of(error_kind::timeout, "saga_deadline", "not done inside its deadline")
-               : unsignalled
-                   ? fault_of(error_kind::timeout, "signal_timeout", "'" + now.awaited_signal + "' did not come")
-                   : fault_of(error_kind::timeout, "step_timeout", "the step was not done in its time");
+  auto fault = late ? fault_of(error_kind::timeout, "saga_deadline", "the saga did not finish before its deadline")
+               : unsignalled ? fault_of(error_kind::timeout, "signal_timeout",
+                                        "the signal '" + now.awaited_signal + "' did not arrive in time")
+                             : fault_of(error_kind::timeout, "step_timeout", "the step timed out");
   fault.step = name_of_step(now);
   undo_all(known.find(now.definition, now.version), now, out, late ? run::cause::deadline : run::cause::failure,
            std::move(fault), about.now);
@@ -217,7 +219,8 @@ decision on(const definitions& known, run::state& now, const run::join& wish, co
   if (now.status == run::status::unstarted) return unknown_saga();
   unfolding out(now);
   if (!follows(now, wish.follower)) {
-    if (now.followers.size() >= followers_max) return rejected("saga_too_many_followers", "nobody else can join");
+    if (now.followers.size() >= followers_max)
+      return rejected("saga_too_many_followers", "the maximum number of sagas have joined this saga");
     out.happened(run::joined{wish.follower});
   }
   const bool stands = now.point_of_no_return_passed && !mutated("cancel-races-confirm");

@@ -149,7 +149,7 @@ result<bytes> from_cursor(std::string_view text) {
     place += static_cast<char>(high << 4 | low);
   }
   if (place.size() * 2 != text.size() || place.size() <= time_size_bytes)
-    return failure(error_kind::invalid, "cursor_invalid", "the cursor is not one that this list has given", "cursor");
+    return failure(error_kind::invalid, "cursor_invalid", "the cursor was not returned by this list", "cursor");
   return place;
 }
 

@@ -120,7 +120,7 @@ void supervisor::ask_service(const branch& one) {
   auto deliver = services_.on_shard([this, epoch = epoch_, number = one.number](result<bytes> answer) {
     if (answer && answer->size() > answer_size_bytes_max)
       answer = failure(error_kind::too_large, "answer_too_large",
-                       "a service answers at most " + std::to_string(answer_size_bytes_max) + " bytes");
+                       "a service response must not exceed " + std::to_string(answer_size_bytes_max) + " bytes");
     answered(epoch, number, std::move(answer));
   });
   const auto service = engine_->services.find(one.asked.name);

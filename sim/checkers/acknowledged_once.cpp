@@ -77,13 +77,13 @@ class acknowledged_once_checker final : public judge {
     const auto first = std::ranges::find_if(records->second, [&](const auto* one) { return same(*one, said); });
     if (first == records->second.end())
       return report(found, asked.returned,
-                    about(asked) + " was accepted as " + told(said) + ", the log has version " +
+                    about(asked) + " was accepted as " + told(said) + ", but the log has version " +
                         std::to_string(records->second.front()->version) + " with " +
                         std::to_string(records->second.front()->events.size()) + " events");
     if (const auto committed_at = commits_.of(**first); committed_at > asked.returned)
       report(found, asked.returned,
-             about(asked) + " was told " + told(said) + " at " + to_rfc3339(asked.returned) + ", it was committed at " +
-                 to_rfc3339(committed_at));
+             about(asked) + " was acknowledged as " + told(said) + " at " + to_rfc3339(asked.returned) +
+                 ", but it was committed at " + to_rfc3339(committed_at));
   }
 
   /// A reused id is refused because of the command that had it first: that one may have events.
@@ -95,7 +95,7 @@ class acknowledged_once_checker final : public judge {
     for (const auto* record : records->second)
       if (!record->events.empty() && !asked_anew(asked, *records->second.front()))
         return report(found, asked.returned,
-                      about(asked) + " was refused with " + said.why.code + ", and has left " +
+                      about(asked) + " was rejected with " + said.why.code + ", but produced " +
                           std::to_string(record->events.size()) + " events: " + place_of(*record));
   }
 
@@ -112,11 +112,11 @@ class acknowledged_once_checker final : public judge {
     if (mark == log.versions.end() || mark->version != said.version)
       return report(
           found, asked.returned,
-          about(asked) + " showed version " + std::to_string(said.version) + ", which no record of the log leaves");
+          about(asked) + " showed version " + std::to_string(said.version) + ", which no log record produces");
     if (mark->committed_at > asked.returned)
       report(found, asked.returned,
              about(asked) + " showed version " + std::to_string(said.version) + " at " + to_rfc3339(asked.returned) +
-                 ", it was committed at " + to_rfc3339(mark->committed_at));
+                 ", but it was committed at " + to_rfc3339(mark->committed_at));
   }
 
   /// An id may act again only when a refusal for now is over, or when it
@@ -153,7 +153,8 @@ class acknowledged_once_checker final : public judge {
 
 invariant acknowledged_once() {
   return {{acknowledged_once_checker::invariant_name,
-           "What a client was told is in the log, once and before it was told; what was refused left nothing."},
+           "Every acknowledged command is in the log exactly once, before its acknowledgement; rejected commands "
+           "produce no events."},
           [](const plan& of) -> std::unique_ptr<checker> {
             return std::make_unique<acknowledged_once_checker>(of.bounds);
           }};

@@ -76,12 +76,12 @@ class bounded_memory_checker final : public judge {
       report(found, at,
              node_name(load.node) + " has " + std::to_string(load.entities_live) +
                  " entities in memory; the limit is " + std::to_string(load.entities_live_max) + ", and " +
-                 std::to_string(live_max - load.entities_live_max) + " more could not be sent away");
+                 std::to_string(live_max - load.entities_live_max) + " more could not be passivated");
     const auto in_flight_max = load.in_flight_max + static_cast<std::int64_t>(wakers);
     if (load.in_flight > in_flight_max)
       report(found, at,
              node_name(load.node) + " has " + std::to_string(load.in_flight) + " requests in flight; the limit is " +
-                 std::to_string(load.in_flight_max) + ", and " + std::to_string(wakers) + " wake-ups");
+                 std::to_string(load.in_flight_max) + ", plus " + std::to_string(wakers) + " timers");
   }
 
   const duration window_;

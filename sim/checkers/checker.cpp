@@ -30,7 +30,7 @@ result<void> check_names(const plan& of) {
     return failure(
         error_kind::invalid, "invariant_unknown",
         "there is no invariant '" + wanted + "'" +
-            (near.empty() ? "; `bv sim list` names those there are" : "; is '" + std::string(near) + "' meant?"),
+            (near.empty() ? "; `bv sim list` shows all invariants" : "; did you mean '" + std::string(near) + "'?"),
         "invariants");
   }
   return {};

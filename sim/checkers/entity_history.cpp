@@ -11,7 +11,7 @@ std::string text_of(const operation& asked) {
     text += ", accepted as version " + std::to_string(said->version);
   if (const auto* said = std::get_if<operation::seen>(&asked.outcome))
     text += " of version " + std::to_string(said->version);
-  if (const auto* said = std::get_if<operation::refused>(&asked.outcome)) text += ", refused with " + said->why.code;
+  if (const auto* said = std::get_if<operation::refused>(&asked.outcome)) text += ", rejected with " + said->why.code;
   return text + ", between " + to_rfc3339(asked.invoked) + " and " + to_rfc3339(asked.returned);
 }
 

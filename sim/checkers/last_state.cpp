@@ -45,7 +45,7 @@ class last_state_checker final : public judge {
     }
     for (const auto& [entity, version] : versions)
       if (version > 0 && shown_by.contains(entity.first))
-        report(found, all.now, node_name(entity.first) + " shows nothing of " + entity.second);
+        report(found, all.now, node_name(entity.first) + " shows no state for " + entity.second);
   }
 
  private:
@@ -66,8 +66,7 @@ class last_state_checker final : public judge {
 }  // namespace
 
 invariant last_state_is_the_log() {
-  return {{last_state_checker::invariant_name,
-           "The state that a node shows at the end is what the events of its log add up to."},
+  return {{last_state_checker::invariant_name, "A node's final state equals the result of replaying its log."},
           [](const plan& of) -> std::unique_ptr<checker> { return std::make_unique<last_state_checker>(of); }};
 }
 

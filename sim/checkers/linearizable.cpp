@@ -58,8 +58,8 @@ class linearizable_checker final : public judge {
       undecided += verdict.says == linearization::verdict::undecided ? 1 : 0;
       if (verdict.says == linearization::verdict::violated)
         report(found, all.now,
-               node_name(first.node) + " " + std::string(first.entity.type_and_id()) + ": in no order of its " +
-                   std::to_string(verdict.operations) + " operations can this have happened: " + verdict.stuck);
+               node_name(first.node) + " " + std::string(first.entity.type_and_id()) + ": no ordering of its " +
+                   std::to_string(verdict.operations) + " operations explains this: " + verdict.stuck);
     }
     if (undecided > 0)
       report(found, all.now,
@@ -77,8 +77,7 @@ class linearizable_checker final : public judge {
 
 invariant linearizable() {
   return {
-      {linearizable_checker::invariant_name,
-       "What clients saw of each entity could have happened one thing after the other, each while its client waited."},
+      {linearizable_checker::invariant_name, "The operations that clients observed on each entity are linearizable."},
       [](const plan& of) -> std::unique_ptr<checker> { return std::make_unique<linearizable_checker>(of); }};
 }
 

@@ -58,8 +58,8 @@ class log_sound_checker final : public judge {
       const auto& told = told_[log];
       if (place < told.size() && told[place] != fingerprint(record))
         report(found, all.now,
-               place_of(record) + ": the disk says something else in batch " + std::to_string(record.index.value) +
-                   " than when it was committed");
+               place_of(record) + ": batch " + std::to_string(record.index.value) +
+                   " on disk differs from what was committed");
     }
     for (const auto& [log, told] : told_) {
       const auto kept = read[log];
@@ -87,7 +87,7 @@ class log_sound_checker final : public judge {
     if (!record.events.empty() && record.first_offset.value != end.next_offset)
       report(found, record.committed_at,
              place_of(record) + ": its first event has offset " + std::to_string(record.first_offset.value) +
-                 ", the next one was " + std::to_string(end.next_offset));
+                 ", but the expected offset was " + std::to_string(end.next_offset));
     end.index = record.index.value;
     if (!record.events.empty()) end.next_offset = record.first_offset.value + record.events.size();
   }

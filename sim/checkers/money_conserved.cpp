@@ -40,12 +40,13 @@ class money_conserved_checker final : public judge {
     const auto& processor = all.processor;
     if (std::abs(processor.taken - processor.given_back - kept) > unsettled)
       report(found, all.now,
-             "the processor has taken " + std::to_string(processor.taken) + " and given back " +
-                 std::to_string(processor.given_back) + ", the books say " + std::to_string(kept) + but_for(unsettled));
+             "the processor captured " + std::to_string(processor.taken) + " and refunded " +
+                 std::to_string(processor.given_back) + ", but the books show " + std::to_string(kept) +
+                 but_for(unsettled));
     if (processor.held < 0 || processor.held > may_be_held)
-      report(
-          found, all.now,
-          "the processor holds " + std::to_string(processor.held) + " for sagas that are over" + but_for(may_be_held));
+      report(found, all.now,
+             "the processor holds " + std::to_string(processor.held) + " for sagas that have ended" +
+                 but_for(may_be_held));
   }
 
  private:
@@ -60,7 +61,7 @@ class money_conserved_checker final : public judge {
 
 invariant money_conserved() {
   return {{money_conserved_checker::invariant_name,
-           "What the processor took and gave back is what the books of the domains say; nothing is paid twice."},
+           "The processor's captures and refunds match the books of the domains; nothing is paid twice."},
           [](const plan& of) -> std::unique_ptr<checker> { return std::make_unique<money_conserved_checker>(of); }};
 }
 

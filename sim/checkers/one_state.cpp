@@ -43,7 +43,7 @@ class one_state_checker final : public judge {
     timestamp at;
   };
   static std::string text_of(const shown& what) {
-    return "shown to " + (what.to == nullptr ? std::string("everybody after a last restart") : *what.to) + " at " +
+    return "shown to " + (what.to == nullptr ? std::string("all clients after the final restart") : *what.to) + " at " +
            to_rfc3339(what.at);
   }
 };
@@ -51,8 +51,7 @@ class one_state_checker final : public judge {
 }  // namespace
 
 invariant one_state_a_version() {
-  return {{one_state_checker::invariant_name,
-           "Whoever is shown a version of an entity, of whatever type, is shown the same state."},
+  return {{one_state_checker::invariant_name, "All readers of the same version of an entity see the same state."},
           [](const plan&) -> std::unique_ptr<checker> { return std::make_unique<one_state_checker>(); }};
 }
 

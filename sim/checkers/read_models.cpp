@@ -24,7 +24,7 @@ class read_models_checker final : public judge {
         if (kept == model.kept.end())
           say(key, "is missing");
         else if (kept->second != value)
-          say(key, "is not what its events give");
+          say(key, "does not match its events");
       }
       for (const auto& [key, _] : model.kept)
         if (!model.anew.contains(key)) say(key, "should not be there");
@@ -36,7 +36,7 @@ class read_models_checker final : public judge {
 
 invariant read_models_follow() {
   return {{read_models_checker::invariant_name,
-           "A read model as it was kept up to date is what it is when it is computed anew from the first event."},
+           "An incrementally updated read model equals one rebuilt from the first event."},
           [](const plan&) -> std::unique_ptr<checker> { return std::make_unique<read_models_checker>(); }};
 }
 

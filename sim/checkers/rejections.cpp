@@ -33,7 +33,7 @@ class rejections_checker final : public judge {
       if (!command || std::ranges::count(codes_of_all, code) > 0) continue;
       if (std::ranges::count(command->rejections, code, &schema::rejection::code) == 0)
         report(found, asked.returned,
-               std::string(asked.entity.type_and_id()) + " has refused " + asked.command + " with " + code +
+               std::string(asked.entity.type_and_id()) + " rejected " + asked.command + " with " + code +
                    ", which is not among the command's $Bv.rejects");
     }
   }
@@ -45,7 +45,7 @@ class rejections_checker final : public judge {
 }  // namespace
 
 invariant rejections_declared() {
-  return {{rejections_checker::invariant_name, "A command is refused only with what its contract declares for it."},
+  return {{rejections_checker::invariant_name, "A command is rejected only with codes that its contract declares."},
           [](const plan& of) -> std::unique_ptr<checker> { return std::make_unique<rejections_checker>(of); }};
 }
 

@@ -18,28 +18,27 @@ std::unique_ptr<checker> make(const plan&) {
 
 invariant replicas_agree() {
   return {{breach::replicas_agree,
-           "What is committed in a cluster is the same on all nodes, without gaps, and its terms never fall."},
+           "The committed log is identical on all nodes, has no gaps, and its terms never decrease."},
           make<breach::replicas_agree>};
 }
 invariant commits_are_safe() {
   return {{breach::commits_are_safe,
-           "What is committed is on a majority's disks, and a leader counts only what is of its own term."},
+           "Committed batches are durable on a quorum, and a leader counts replicas only for batches of its own term."},
           make<breach::commits_are_safe>};
 }
 invariant promises_kept() {
   return {{breach::promises_kept,
-           "A node tells the others of a term, a vote or a batch when it is on its disk, keeps a batch while the term "
-           "lasts, and votes once in a term."},
+           "A node persists a term, vote or batch before announcing it, keeps acknowledged batches during the term, "
+           "and votes once per term."},
           make<breach::promises_kept>};
 }
 invariant one_leader_a_term() {
-  return {{breach::one_leader_a_term, "A term has one leader, for whom a majority has voted."},
+  return {{breach::one_leader_a_term, "Each term has at most one leader, elected by a quorum."},
           make<breach::one_leader_a_term>};
 }
 
 invariant served_when_level() {
-  return {{breach::served_when_level,
-           "A node that was away leads a shard only when it has what was committed in all of them meanwhile."},
+  return {{breach::served_when_level, "A returning node leads a shard only after it has caught up on all shards."},
           make<breach::served_when_level>};
 }
 

@@ -25,21 +25,21 @@ class reader {
     return {};
   }
   std::string operator()(const sagas::run::step_done& fact) {
-    const auto wrong = in(sagas::run::status::running, "does step " + name_of(fact.step), fact.step);
+    const auto wrong = in(sagas::run::status::running, "runs step " + name_of(fact.step), fact.step);
     if (fact.step >= now_.steps.size()) return wrong;
     now_.current = fact.step + 1u;
     begin(fact.next);
-    return ++now_.times_done[fact.step] > 1 ? "does step " + name_of(fact.step) + " twice" : wrong;
+    return ++now_.times_done[fact.step] > 1 ? "runs step " + name_of(fact.step) + " twice" : wrong;
   }
   std::string operator()(const sagas::run::step_undone& fact) {
-    const auto wrong = in(sagas::run::status::compensating, "undoes step " + name_of(fact.step), fact.step);
+    const auto wrong = in(sagas::run::status::compensating, "compensates step " + name_of(fact.step), fact.step);
     if (fact.step >= now_.steps.size()) return wrong;
     if (fact.step > 0) now_.current = fact.step - 1u;
-    return ++now_.times_undone[fact.step] > 1 ? "undoes step " + name_of(fact.step) + " twice" : wrong;
+    return ++now_.times_undone[fact.step] > 1 ? "compensates step " + name_of(fact.step) + " twice" : wrong;
   }
   std::string operator()(const sagas::run::compensation_began& fact) {
-    auto wrong = in(sagas::run::status::running, "is undone", now_.current);
-    if (now_.point_of_no_return_passed) wrong = "is undone after its point of no return";
+    auto wrong = in(sagas::run::status::running, "starts compensating", now_.current);
+    if (now_.point_of_no_return_passed) wrong = "starts compensating after its point of no return";
     now_.status = sagas::run::status::compensating;
     now_.current = fact.from;
     begin({});
@@ -52,7 +52,7 @@ class reader {
   std::string operator()(const sagas::run::compensated& fact) {
     auto wrong = in(sagas::run::status::compensating, "is compensated", now_.current);
     if (!now_.times_undone.empty() && now_.times_undone.front() == 0)
-      wrong = "is compensated before its first step is undone";
+      wrong = "finishes compensating before its first step is compensated";
     return end(
         fact.cause == sagas::run::cause::cancel ? sagas::run::status::cancelled : sagas::run::status::compensated,
         wrong);
@@ -79,10 +79,10 @@ class reader {
     return "fails at step " + name_of(fact.step) + " while it is " + status_name();
   }
   std::string operator()(const sagas::run::signalled&) { return alive("is signalled"); }
-  std::string operator()(const sagas::run::member_ended&) { return alive("hears of a member's end"); }
+  std::string operator()(const sagas::run::member_ended&) { return alive("is notified of a member's end"); }
   std::string operator()(const sagas::run::joined&) { return {}; }
   std::string operator()(const sagas::run::followers_informed&) {
-    return now_.over() ? std::string() : "tells its followers of its end while it is " + status_name();
+    return now_.over() ? std::string() : "notifies its followers of its end while it is " + status_name();
   }
 
  private:

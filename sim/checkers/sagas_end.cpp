@@ -75,7 +75,7 @@ class sagas_end_checker final : public judge {
     }
     say("saga/" + id + " is " + std::string(to_string(saga.now.status)) + " at step " +
         (saga.now.current < saga.now.steps.size() ? "'" + saga.now.steps[saga.now.current] + "'" : "none") +
-        ", all should have come to its end");
+        ", but should have ended");
   }
 
   const plan& plan_;
@@ -85,7 +85,7 @@ class sagas_end_checker final : public judge {
 
 invariant sagas_end() {
   return {{sagas_end_checker::invariant_name,
-           "Every saga that was to start did, has ended, did no step twice, and the world is as its end says."},
+           "Every expected saga started and ended, ran no step twice, and left state that matches its outcome."},
           [](const plan& of) -> std::unique_ptr<checker> { return std::make_unique<sagas_end_checker>(of); }};
 }
 

@@ -54,7 +54,7 @@ class timers_fire_checker final : public judge {
       book->each_due([&](std::uint16_t node, const std::string& entity, timestamp due) {
         if (due == timestamp{} || due >= late_after || !serves(all, node)) return;
         report(found, all.now,
-               node_name(node) + " " + entity + " was to be woken at " + to_rfc3339(due) + ", and still sleeps");
+               node_name(node) + " " + entity + " had a timer due at " + to_rfc3339(due) + " that has not fired");
       });
   }
 
@@ -67,18 +67,19 @@ class timers_fire_checker final : public judge {
   void check_firings(const domain_book& book, const observed_record& record, std::vector<violation>& found) {
     for (const auto& one : book.fired(record))
       if (one.at < one.due)
-        report(
-            found, record.committed_at,
-            place_of(record) + ": its timer fired at " + to_rfc3339(one.at) + ", it was to at " + to_rfc3339(one.due));
+        report(found, record.committed_at,
+               place_of(record) + ": its timer fired at " + to_rfc3339(one.at) + ", but was due at " +
+                   to_rfc3339(one.due));
     for (const auto& wrong : book.untimely(record)) report(found, record.committed_at, place_of(record) + ": " + wrong);
   }
 
   void check_registered(const observed_record& record, timestamp due, std::vector<violation>& found) {
     if (due == timestamp{} || (record.wake_after != timestamp{} && record.wake_after <= due)) return;
-    report(found, record.committed_at,
-           place_of(record) + " has to be woken at " + to_rfc3339(due) +
-               (record.wake_after == timestamp{} ? ", and no wake-up is registered"
-                                                 : ", the wake-up is registered for " + to_rfc3339(record.wake_after)));
+    report(
+        found, record.committed_at,
+        place_of(record) + " needs a timer at " + to_rfc3339(due) +
+            (record.wake_after == timestamp{} ? ", but none is registered"
+                                              : ", but the timer is registered for " + to_rfc3339(record.wake_after)));
   }
 
   const plan& plan_;
@@ -88,7 +89,7 @@ class timers_fire_checker final : public judge {
 
 invariant timers_fire() {
   return {{timers_fire_checker::invariant_name,
-           "Whoever is to be woken has a wake-up registered in the same write, is not woken early, and is woken."},
+           "Every timer is registered in the same write as its cause, never fires early, and eventually fires."},
           [](const plan& of) -> std::unique_ptr<checker> { return std::make_unique<timers_fire_checker>(of); }};
 }
 

@@ -82,7 +82,7 @@ result<seed_outcome> outcome_of(std::uint64_t seed, const child_end& end) {
   }
   if (problem) return failure(*std::move(problem));
   if (end.out_of_time)
-    sum.violations = {{"ends", "the run used " + std::to_string(end.cpu_seconds) + " s of CPU without an end", {}}};
+    sum.violations = {{"ends", "the run used " + std::to_string(end.cpu_seconds) + " s of CPU without finishing", {}}};
   else if (end.signal != 0)
     sum.violations = {{"crashes", "the run died (signal " + std::to_string(end.signal) + "): " + end.errors, {}}};
   return sum;
@@ -113,7 +113,8 @@ class seed_runner {
     if (what.where.tier == storage_tier::rocks) {
       if (!folder_.empty()) folder.emplace(folder_);
       if (!folder || folder->path().empty())
-        return complain({error_kind::internal, "no_folder", "can't make a folder for a run's files", options_.folder});
+        return complain(
+            {error_kind::internal, "no_folder", "cannot create a directory for the run's files", options_.folder});
     }
     say({{"begins", to_json(one)}});
     auto outcome = run(apply(std::move(what), one), {.tracing = {}, .folder = folder ? folder->path() : ""});

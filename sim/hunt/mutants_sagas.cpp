@@ -7,21 +7,22 @@ std::vector<mutant> saga_mutants() {
   return {
       {"unknown-outcome-under-new-id",
        "Every attempt of a saga's call has a command id of its own, so a retry is a second effect.", "sagas_end"},
-      {"unknown-outcome-is-refusal", "A call that timed out is taken for one that had no effect, and is not undone.",
+      {"unknown-outcome-is-refusal", "A call that timed out is assumed to have had no effect and is not compensated.",
        "money_conserved"},
       {"undo-from-journaled-step",
-       "A saga that is stopped undoes the steps in the journal, not those that ran ahead of it.", "money_conserved"},
+       "A stopped saga compensates only its journaled steps, not those that ran ahead of the journal.",
+       "money_conserved"},
       {"deadline-not-persisted", "A saga that is read back from the journal has no deadline any more.", "timers_fire"},
-      {"deadline-past-point-of-no-return", "The deadline strikes a saga that is past its point of no return.",
+      {"deadline-past-point-of-no-return", "The deadline aborts a saga that is past its point of no return.",
        "sagas_end"},
-      {"cancel-races-confirm", "A cancel undoes a saga that is past its point of no return.", "sagas_end"},
+      {"cancel-races-confirm", "Cancellation compensates a saga that is past its point of no return.", "sagas_end"},
       {"parked-letter-lost", "A saga that can't go on is discarded instead of parked for an operator.", "sagas_end"},
       {"retry-not-armed", "Nothing wakes a saga when the pause before its next attempt is over.", "sagas_end"},
       {"follower-not-told-again", "A saga that could not tell another of its end notes that it has.", "sagas_end"},
       {"restart-taken-for-deployment", "Reactions skip the pending events from before every start, not only the first.",
        "sagas_end"},
       {"breaker-never-half-opens", "A circuit breaker that has opened stays open.", "sagas_end"},
-      {"service-without-deadline", "Nobody stops waiting for a service that hangs.", "sagas_end"},
+      {"service-without-deadline", "Calls to a hanging service never time out.", "sagas_end"},
   };
 }
 

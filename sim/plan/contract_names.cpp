@@ -42,7 +42,7 @@ result<const schema::aggregate_contract*> find_aggregate(std::string_view name, 
 result<named_entity> find_entity(std::string_view text, contract_list contracts) {
   const auto slash = text.find('/');
   if (slash == std::string_view::npos)
-    return wrong("plan_entity", in_quotes(text) + " names no entity; one is type/id, as \"cart/ada\"");
+    return wrong("plan_entity", in_quotes(text) + " is not an entity; use type/id, such as \"cart/ada\"");
   named_entity found;
   BV_ASSIGN(found.type, find_aggregate(text.substr(0, slash), contracts, "plan_entity"));
   auto key = entity_key::make(entity_key::default_tenant, text.substr(0, slash), text.substr(slash + 1));
@@ -54,7 +54,7 @@ result<named_entity> find_entity(std::string_view text, contract_list contracts)
 result<const schema::event_type*> find_event(std::string_view text, contract_list contracts) {
   const auto dot = text.find('.');
   if (dot == std::string_view::npos)
-    return wrong("plan_event", in_quotes(text) + " names no event; one is aggregate.event, as \"order.placed\"");
+    return wrong("plan_event", in_quotes(text) + " is not an event; use aggregate.event, such as \"order.placed\"");
   BV_ASSIGN(const auto* type, find_aggregate(text.substr(0, dot), contracts, "plan_event"));
   const auto name = text.substr(dot + 1);
   for (const auto& each : type->events())
@@ -85,13 +85,14 @@ result<named_field> find_field(const schema::struct_type& in, std::string_view p
     if (rest.empty()) return named_field{schema::kind::list, nullptr};
     const auto next = rest.find('.');
     if (!is_number(rest.substr(0, next)))
-      return wrong("plan_path", in_quotes(name) + " is a list; say which element, as \"" + std::string(name) + ".0\"");
+      return wrong("plan_path",
+                   in_quotes(name) + " is a list; specify an element, such as \"" + std::string(name) + ".0\"");
     rest = next == std::string_view::npos ? std::string_view() : rest.substr(next + 1);
     of = field->element;
   }
   if (of == schema::kind::structure) {
     if (!rest.empty()) return find_field(*field->structure, rest);
-    return wrong("plan_path", in_quotes(name) + " is made of fields; say which, as \"" + std::string(path) + "." +
+    return wrong("plan_path", in_quotes(name) + " is a struct; specify a field, such as \"" + std::string(path) + "." +
                                   field->structure->fields().front().name + "\"");
   }
   if (!rest.empty()) return wrong("plan_path", in_quotes(name) + " has no fields in it");
@@ -107,11 +108,11 @@ result<void> check_value(const named_field& field, std::string_view value) {
                  field.enumeration->name + " has no value " + in_quotes(value) + "; " + suggestion(value, known));
   }
   if (field.of == schema::kind::list && value != "[]")
-    return wrong("plan_value", "of a whole list only \"[]\", that it is empty, can be said; name an element's field");
+    return wrong("plan_value", "a whole list can only be compared with \"[]\" (empty); specify an element's field");
   if (field.of == schema::kind::boolean && value != "true" && value != "false")
     return wrong("plan_value", in_quotes(value) + " is neither true nor false");
   if (schema::is_integer(field.of) && !is_number(value.starts_with("-") ? value.substr(1) : value))
-    return wrong("plan_value", in_quotes(value) + " is no whole number");
+    return wrong("plan_value", in_quotes(value) + " is not an integer");
   return {};
 }
 

@@ -29,7 +29,7 @@ value to_value(const toml::node& node, std::vector<problem>& problems) {
       made.members.push_back({std::string(key.str()), place_of(key.source()), to_value(each, problems)});
     return {std::move(made), where};
   }
-  problems.push_back({where, "dates and times have no meaning here; durations are text, as \"5s\""});
+  problems.push_back({where, "dates and times are not supported; write a duration as a string, such as \"5s\""});
   return {std::string(), where};
 }
 

@@ -82,7 +82,7 @@ std::optional<T> table_reader::option(std::string_view key, const Read& read) {
   const auto* list = std::get_if<std::vector<value>>(&found->is);
   if (list == nullptr) return read(*found);
   if (list->empty()) {
-    complain(found->where, in_quotes(key) + " is an empty list; give what it may be");
+    complain(found->where, in_quotes(key) + " is an empty list; give at least one value");
     return std::nullopt;
   }
   std::vector<std::optional<T>> options;
@@ -98,7 +98,7 @@ std::optional<std::int64_t> table_reader::drawn(std::string_view key,
     if (range == nullptr) return read(from);
     const auto *least = range->find("min"), *most = range->find("max");
     if (least == nullptr || most == nullptr || range->members.size() != 2) {
-      complain(from.where, in_quotes(key) + " as a range is { min = …, max = … }");
+      complain(from.where, in_quotes(key) + " as a range must be { min = …, max = … }");
       return std::nullopt;
     }
     const auto min = read(least->what), max = read(most->what);
@@ -172,7 +172,7 @@ void table_reader::texts(std::string_view key, std::vector<std::string>& into) {
   into.clear();
   const auto take = [&](const value& from) {
     if (auto text = scalar_text(from)) return into.push_back(std::move(*text));
-    complain(from.where, in_quotes(key) + " holds texts, whole numbers, true and false");
+    complain(from.where, in_quotes(key) + " may contain only strings, integers and booleans");
   };
   if (const auto* list = std::get_if<std::vector<value>>(&found->is))
     for (const auto& each : *list) take(each);
@@ -238,7 +238,7 @@ std::optional<std::string> table_reader::end_in(const value& from, std::string_v
   if (*text == "clients" || *text == "processor" || *text == leader_name || *text == others_name || node_number(*text))
     return text;
   complain(from.where,
-           "an end of a link is \"clients\", \"processor\", a node (\"n1\", \"n2\" …), \"leader\", \"others\", or "
+           "an end of a link must be \"clients\", \"processor\", a node (\"n1\", \"n2\" …), \"leader\", \"others\", or "
            "\"any\" for one of the nodes");
   return std::nullopt;
 }
@@ -248,7 +248,7 @@ void table_reader::ends(std::string_view key, std::string& a, std::string& b) {
   const auto* list = found == nullptr ? nullptr : std::get_if<std::vector<value>>(&found->is);
   if (list == nullptr || list->size() != 2)
     return complain(found == nullptr ? where_ : found->where,
-                    in_quotes(key) + " must name the two ends of a link, as [\"clients\", \"n1\"]");
+                    in_quotes(key) + " must name the two ends of a link, such as [\"clients\", \"n1\"]");
   if (auto first = end_in(list->front(), "a")) a = std::move(*first);
   if (auto second = end_in(list->back(), "b")) b = std::move(*second);
   // Of any two nodes the second is any but the first.
@@ -265,7 +265,7 @@ void table_reader::field_is(std::string_view key, std::string& field, std::strin
   const auto* fields = std::get_if<table>(&found->is);
   const auto* only = fields != nullptr && fields->members.size() == 1 ? &fields->members.front() : nullptr;
   auto text = only == nullptr ? std::nullopt : scalar_text(only->what);
-  if (!text) return complain(found->where, in_quotes(key) + " must be one field and its value, as { step = 0 }");
+  if (!text) return complain(found->where, in_quotes(key) + " must be one field and its value, such as { step = 0 }");
   field = only->key;
   expected = std::move(*text);
 }

@@ -23,7 +23,7 @@ constexpr std::array<unit, 7> units{{{"d", 86'400'000'000'000},
 tl::unexpected<error> bad(std::string_view text) {
   return failure(error_kind::invalid, "bad_duration",
                  "\"" + std::string(text) +
-                     "\" is no duration; one is a whole number and a unit (ns, us, ms, s, m, h, d), as \"300ms\"");
+                     "\" is not a duration; use an integer and a unit (ns, us, ms, s, m, h, d), such as \"300ms\"");
 }
 
 }  // namespace

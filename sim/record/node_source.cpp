@@ -18,7 +18,7 @@ constexpr std::uint64_t page_events = 1000;  // what the API gives at most
 constexpr int sagas_asked_for = 100;
 
 tl::unexpected<error> not_a_node(const std::string& what) {
-  return failure(error_kind::invalid, "not_a_node", "that is no node of this program: " + what);
+  return failure(error_kind::invalid, "not_a_node", "the server is not a compatible node: " + what);
 }
 
 /// A node's refusal in its own words, as far as it is a problem document.
@@ -32,13 +32,13 @@ tl::unexpected<error> refused(const std::string& target, const node_answer& said
         words += (words.empty() ? ": " : ", ") + std::string(text->as_string());
   if (words.find("history_too_long") != words.npos) words += "; or stop the node and record with --data-dir";
   return failure(error_kind::unavailable, "node_refused",
-                 "the node answers " + std::to_string(said.status) + " to GET " + target + words);
+                 "the node responded with " + std::to_string(said.status) + " to GET " + target + words);
 }
 
 result<json::object> parse(const std::string& target, const std::string& body) {
   boost::system::error_code fault;
   auto whole = json::parse(body, fault);
-  if (fault || !whole.is_object()) return not_a_node("its answer to GET " + target + " is no JSON object");
+  if (fault || !whole.is_object()) return not_a_node("its response to GET " + target + " is not a JSON object");
   return std::move(whole.as_object());
 }
 
@@ -62,7 +62,7 @@ class node_source final : public event_source {
       if (said.status != ok) return refused(target, said);
       BV_ASSIGN(const auto page, parse(target, said.body));
       const auto* items = page.if_contains("items");
-      if (!items || !items->is_array()) return not_a_node("its answer to GET " + target + " has no items");
+      if (!items || !items->is_array()) return not_a_node("its response to GET " + target + " has no items");
       for (const auto& item : items->as_array()) {
         BV_ASSIGN(auto event, read_event(of, item));
         event.version = ++after;
@@ -81,7 +81,7 @@ class node_source final : public event_source {
     if (digits == said.etag.npos ||
         std::from_chars(said.etag.data() + digits, said.etag.data() + said.etag.size(), found.version).ec !=
             std::errc{})
-      return not_a_node("its answer to GET " + path_of(of) + " has no version as ETag");
+      return not_a_node("its response to GET " + path_of(of) + " has no version as ETag");
     BV_ASSIGN(found.state, schema::to_message(find_contract(contracts_, of.type())->state(), said.body));
     return found;
   }
@@ -132,7 +132,7 @@ result<std::unique_ptr<event_source>> open_node_source(node_getter get,
   if (said.status == not_found) return not_a_node("it has no " + target);
   if (said.status != ok) return refused(target, said);
   BV_ASSIGN(const auto whole, parse(target, said.body));
-  if (!whole.contains("shards")) return not_a_node("its answer to GET " + target + " names no shards");
+  if (!whole.contains("shards")) return not_a_node("its response to GET " + target + " names no shards");
   return std::make_unique<node_source>(std::move(get), std::move(contracts));
 }
 

@@ -11,7 +11,7 @@ result<recording> record_saga(event_source& from, const std::string& saga_id, co
     if (made || made.error().code != "saga_not_recordable") return made;
   }
   return failure(error_kind::invalid, "saga_not_recordable",
-                 "saga \"" + saga_id + "\" can't be recorded: its domain does not know how", saga_id);
+                 "saga \"" + saga_id + "\" can't be recorded: its domain does not support recording", saga_id);
 }
 
 }  // namespace bv::sim

@@ -96,17 +96,18 @@ result<std::unique_ptr<event_source>> open_store_source(const std::string& folde
   std::error_code ignored;
   if (!fs::is_directory(folder, ignored))
     return failure(error_kind::not_found, "data_dir_missing",
-                   "there is no folder \"" + folder + "\"; name the node's [node] data_dir", folder);
+                   "there is no directory \"" + folder + "\"; specify the node's [node] data_dir", folder);
   // Opening a store makes one where there is none: that must not happen to a folder that was named by mistake.
   if (!fs::exists(fs::path(folder) / "log" / "CURRENT", ignored))
     return failure(error_kind::invalid, "data_dir_unknown",
-                   "\"" + folder + "\" holds no node's data (no log/CURRENT); name the node's [node] data_dir", folder);
+                   "\"" + folder + "\" contains no node data (no log/CURRENT); specify the node's [node] data_dir",
+                   folder);
   auto opened = storage::open_rocks_store(
       {.folder = folder, .shards = shards, .on_commit = {}, .on_note = {}, .cipher = std::move(cipher)});
   if (!opened) {
     auto why = std::move(opened).error();
     if (why.code == "data_dir_locked") why.message += ", or record from the running node with --connect";
-    if (why.code == "shards_changed") why.message += "; say how many with --shards";
+    if (why.code == "shards_changed") why.message += "; specify the number with --shards";
     return failure(std::move(why));
   }
   return std::make_unique<store_source>(*std::move(opened), shards);

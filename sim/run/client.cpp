@@ -25,7 +25,7 @@ result<std::pair<const schema::aggregate_contract*, entity_key>> address(
   const auto* const contract = find_contract(contracts, text.substr(0, slash));
   if (slash == std::string::npos || !contract)
     return failure(error_kind::invalid, "plan_entity_unknown",
-                   "\"" + text + "\" is not type/id of an aggregate that is hosted");
+                   "\"" + text + "\" is not the type/id of a hosted aggregate");
   BV_ASSIGN(auto key, entity_key::make(entity_key::default_tenant, contract->name(), text.substr(slash + 1)));
   return std::pair{contract, std::move(key)};
 }
@@ -55,7 +55,7 @@ result<std::unique_ptr<client>> client::make(const client_script& script, const 
   std::unique_ptr<client> made(new client(script, around));
   if (script.node >= around.what.where.nodes)
     return failure(error_kind::invalid, "plan_node_unknown",
-                   "client " + script.name + " talks to a node that is not there");
+                   "client " + script.name + " uses a node that does not exist");
   BV_TRY(made->prepare());
   return made;
 }
@@ -103,7 +103,7 @@ void client::give_up(const std::string& why) {
   if (missed != script_.steps.end())
     around_.violations.push_back({"awaited",
                                   "client " + script_.name + " ended at step " + std::to_string(step_) + " (it " + why +
-                                      ") and never came to step " + std::to_string(missed - script_.steps.begin() + 1) +
+                                      ") and never reached step " + std::to_string(missed - script_.steps.begin() + 1) +
                                       ", which is required",
                                   around_.in.time().now()});
   end();
@@ -114,14 +114,14 @@ void client::perform(const ask_step& step, const prepared& with) {
   if (!body) {
     tell("can't ask " + step.command + ": " + describe(body.error()));
     if (step.optional) return next();
-    return give_up("could not ask: " + describe(body.error()));
+    return give_up("could not send its command: " + describe(body.error()));
   }
   const auto place = around_.history.size();
   attempt(converse(with, {step.command, *std::move(body), step.copies}, [this, place, optional = step.optional] {
     const auto& outcome = around_.history[place].outcome;
     if (std::holds_alternative<operation::accepted>(outcome) || optional) return next();
     const auto* const refused = std::get_if<operation::refused>(&outcome);
-    give_up(refused ? "was refused: " + describe(refused->why) : "got no answer");
+    give_up(refused ? "was rejected: " + describe(refused->why) : "got no response");
   }));
 }
 
@@ -144,10 +144,10 @@ void client::look(const await_step& step, const prepared& with, timestamp since)
     const auto now = around_.in.time().now();
     if (now - since >= step.within) {
       tell("gives up waiting for " + step.entity + " " + step.path);
-      if (!step.required) return give_up("waited for " + step.entity + " " + step.path + " in vain");
+      if (!step.required) return give_up("waited for " + step.entity + " " + step.path + " and timed out");
       around_.violations.push_back({"awaited",
                                     "client " + script_.name + " waited for " + step.entity + " " + step.path +
-                                        " to be " + step.values.front() + " in vain",
+                                        " to be " + step.values.front() + " and timed out",
                                     now});
       return end();
     }
@@ -261,7 +261,7 @@ void client::compare(const shared_conversation& about, const result<decltype(ope
   if (!same)
     around_.violations.push_back(
         {"acknowledged_once",
-         "command " + first.command_id + " of " + first.entity.text() + " got two different answers",
+         "command " + first.command_id + " of " + first.entity.text() + " got two different responses",
          around_.in.time().now()});
 }
 

@@ -115,7 +115,7 @@ bool fault_driver::matches(const trigger::event_match& wanted, const observed_re
 void fault_driver::strike(const fault& one, storage::shard_id shard) {
   if (const auto* const link = std::get_if<link_fault>(&one.what)) return strike_links(*link, shard);
   auto* const at = one.node == the_leader ? leader_of(shard) : around_.in.nodes().at(one.node).get();
-  if (!at) return tell("world", "nobody leads, and nothing goes wrong");
+  if (!at) return tell("world", "no leader, so the fault is skipped");
   std::visit([&](const auto& how) { begin(how, *at); }, one.what);
 }
 
@@ -213,7 +213,7 @@ void fault_driver::begin(const slow_disk_fault& how, sim_node& at) {
 
 void fault_driver::begin(const bit_rot_fault&, sim_node& at) {
   if (!at.up() || !at.disk().corrupt()) return;
-  tell(at.name(), "a byte of the journal rots");
+  tell(at.name(), "a byte of the journal is corrupted");
   at.crash(unsynced::lost);
   restart_after(std::chrono::seconds{1}, at);
 }

@@ -20,7 +20,7 @@ using namespace std::chrono_literals;
 void runner::come_to_rest(const std::string& when) {
   if (restless_) return;
   restless_ = !advance_until(now() + undisturbed_max, [&] { return at_rest(); });
-  if (restless_) broken("settles", "not at rest " + when + ": " + restless());
+  if (restless_) broken("settles", "not settled " + when + ": " + restless());
 }
 
 void runner::restart_all() {
@@ -29,7 +29,7 @@ void runner::restart_all() {
     if (const auto started = node->start(); !started)
       broken("node_starts", node->name() + " does not start again: " + describe(started.error()));
   }
-  come_to_rest("after a last restart");
+  come_to_rest("after the final restart");
 }
 
 /// Between nodes of a cluster the lead may still move: then it asks again.
@@ -39,7 +39,7 @@ void runner::look_at(std::uint16_t number, const entity_key& entity, const std::
         if (!got && what_.where.clustered() && got.error().kind == error_kind::unavailable)
           return world_.time().after(100ms, [this, seen, number, entity] { look_at(number, entity, seen); });
         *seen = true;
-        if (!got) return broken("answered", entity.text() + " can't be looked at: " + describe(got.error()));
+        if (!got) return broken("answered", entity.text() + " cannot be read: " + describe(got.error()));
         seen_.states.push_back({number, entity, got->version, std::move(got->state), asked_at});
       });
 }
@@ -54,7 +54,7 @@ void runner::look_at_all() {
     const auto seen = std::make_shared<bool>(false);
     look_at(number, entity, seen);
     if (!advance_until(now() + undisturbed_max, [&] { return *seen; }))
-      return broken("answered", "nobody says what " + entity.text() + " is");
+      return broken("answered", "no response to a read of " + entity.text() + " at the end");
   }
   std::ranges::sort(seen_.states, [](const auto& a, const auto& b) {
     return std::tie(a.node, a.entity) < std::tie(b.node, b.entity);
@@ -95,12 +95,12 @@ void runner::rebuild_read_models() {
   for (std::uint16_t number = 0; number < world_.nodes().size(); ++number) {
     auto& node = *world_.nodes()[number];
     if (!node.serving() || !world_.belongs(node)) continue;
-    come_to_rest("when read models are computed anew");
+    come_to_rest("when read models are rebuilt");
     const auto first = seen_.read_models.size();
     read(number, [&](const auto& name, const auto& rows) { seen_.read_models.push_back({number, name, rows, {}}); });
     node.rebuild_read_models();
     if (!advance_until(now() + undisturbed_max, [&] { return !node.rebuilding() && node.at_rest(); }))
-      return broken("read_models_follow", node.name() + " does not get to the end of computing its read models anew");
+      return broken("read_models_follow", node.name() + " does not finish rebuilding its read models");
     auto next = seen_.read_models.begin() + static_cast<std::ptrdiff_t>(first);
     read(number, [&](const auto&, const auto& rows) { (next++)->anew = rows; });
   }
@@ -129,8 +129,8 @@ void runner::check_undisturbed() {
     return;
   const auto slow = std::ranges::find_if(seen_.history, [](const operation& one) { return one.attempts > 1; });
   if (slow != seen_.history.end())
-    broken("undisturbed", "nothing went wrong, and yet " + slow->client + " had to ask " + slow->entity.text() + " " +
-                              std::to_string(slow->attempts) + " times");
+    broken("undisturbed", "no fault was injected, but " + slow->client + " had to send its request to " +
+                              slow->entity.text() + " " + std::to_string(slow->attempts) + " times");
 }
 
 void runner::check_expectations() {

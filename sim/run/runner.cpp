@@ -123,7 +123,7 @@ result<void> runner::prepare() {
   }
   for (const auto& fault : what_.faults) {
     if (fault.node >= what_.where.nodes && fault.node != the_leader)
-      return failure(error_kind::invalid, "plan_node_unknown", "a fault strikes a node that is not there");
+      return failure(error_kind::invalid, "plan_node_unknown", "a fault targets a node that does not exist");
     if (const auto* by_hand = std::get_if<command_fault>(&fault.what))
       BV_TRY(client::make({.name = "operator", .user = {}, .steps = {by_hand->what}, .is_operator = true},
                           clients_world()));
@@ -152,7 +152,7 @@ bool runner::put_props() {
         return std::ranges::all_of(stockists, [](const auto& one) { return one->done(); }) && world_.at_rest();
       });
   for (auto& one : stockists) clients_.push_back(std::move(one));
-  if (!filled) broken("settles", "the props can't be put in place: " + restless());
+  if (!filled) broken("settles", "the scenario's initial data could not be set up: " + restless());
   return filled;
 }
 

@@ -46,9 +46,9 @@ void replica_book::truncated(std::uint64_t node, shard_id shard, log_index from,
   }
   const auto found = told_.find({shard, node});
   if (found == told_.end() || found->second.term != now.value || found->second.last < from.value) return;
-  broken_(breach::promises_kept, name_of(node) + " drops " + text_of(shard, from) +
-                                     " and what comes after it, and told the leader of " + text_of({shard, now.value}) +
-                                     " that it has all up to " + std::to_string(found->second.last));
+  broken_(breach::promises_kept,
+          name_of(node) + " drops " + text_of(shard, from) + " and later batches, but acknowledged to the leader of " +
+              text_of({shard, now.value}) + " all batches up to " + std::to_string(found->second.last));
 }
 
 bool replica_book::add(std::uint64_t node, shard_id shard, log_index index, bytes_view data) {
@@ -60,7 +60,7 @@ bool replica_book::add(std::uint64_t node, shard_id shard, log_index index, byte
   if (!is_new) {
     // Retention may have been at it, here or where it came from.
     const bool same = at->second.hash == told.hash || (opened->knows_retention() && says_less(data, at->second.data));
-    if (!same) broken_(breach::replicas_agree, name_of(node) + " has something else committed as " + what);
+    if (!same) broken_(breach::replicas_agree, name_of(node) + " committed different contents as " + what);
     return false;
   }
   ends_[shard] = index;
@@ -68,15 +68,16 @@ bool replica_book::add(std::uint64_t node, shard_id shard, log_index index, byte
   if (index <= restored_through_[shard].next()) return true;
   const auto before = committed_.find({shard, log_index{index.value - 1}});
   if (before == committed_.end())
-    broken_(breach::replicas_agree, name_of(node) + " has committed " + what + ", and nobody the one before");
+    broken_(breach::replicas_agree,
+            name_of(node) + " has committed " + what + ", but no node has committed the previous batch");
   else if (told.term < before->second.term)
     broken_(breach::replicas_agree,
-            what + " is of term " + std::to_string(told.term.value) + ", and the one before of a later one");
+            what + " has term " + std::to_string(told.term.value) + ", but the previous batch has a later term");
   const auto& holders = held_[{shard, index}];
   const auto count = std::ranges::count_if(holders, [&](const auto& one) { return one.second == told.hash; });
   if (static_cast<std::size_t>(count) < majority_)
-    broken_(breach::commits_are_safe, name_of(node) + " holds " + what + " to be committed, and it is on " +
-                                          std::to_string(count) + " disks; a majority is " + std::to_string(majority_));
+    broken_(breach::commits_are_safe, name_of(node) + " considers " + what + " committed, but it is on " +
+                                          std::to_string(count) + " disks; a quorum is " + std::to_string(majority_));
   return true;
 }
 
@@ -138,7 +139,7 @@ void replica_book::sent(std::uint64_t from, std::uint64_t to, shard_id shard, co
     // What was said in an earlier term and is on its way since then was true: nobody can ask for more of a message.
     const bool moved_on = disk.hard.term.value > term;
     if (!term_kept || (!kept && !moved_on))
-      broken_(breach::promises_kept, name_of(from) + " tells " + name_of(to) + " what is not on its disk, in " +
+      broken_(breach::promises_kept, name_of(from) + " sent " + name_of(to) + " state that is not on its disk, in " +
                                          text_of({shard, term}) + ": " + (term_kept ? what : "the term"));
   };
   if (const auto* const asks = std::get_if<replication::vote_request>(&what); asks && !asks->pre_vote) {

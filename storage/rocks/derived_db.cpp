@@ -55,7 +55,7 @@ class derived_db::listener final : public rocksdb::EventListener {
     owner_.flushed(info.largest_seqno);
   }
   void OnBackgroundError(rocksdb::BackgroundErrorReason, rocksdb::Status* status) override {
-    owner_.failed(to_error(*status, "can't write what is derived"));
+    owner_.failed(to_error(*status, "can't write the derived store"));
   }
 
  private:
@@ -81,11 +81,11 @@ result<std::unique_ptr<derived_db>> derived_db::open(const std::string& folder, 
   if (status.IsCorruption())
     return failure(
         error_kind::internal, "derived_corrupt",
-        "what was derived from the log is damaged: " + status.ToString() + "; remove the folder and it is built anew",
+        "the derived store is damaged: " + status.ToString() + "; remove its directory to rebuild it from the log",
         folder);
   if (!status.ok())
     return failure(error_kind::unavailable, status.IsNoSpace() ? "disk_full" : "data_dir_unusable",
-                   "can't open what was derived from the log: " + status.ToString(), folder);
+                   "can't open the derived store: " + status.ToString(), folder);
   opened->db_.reset(db);
   BV_TRY(opened->load_marks());
   return opened;
@@ -122,7 +122,7 @@ result<void> derived_db::write(rocksdb::WriteBatch& batch) {
 result<void> derived_db::write_ahead(rocksdb::WriteBatch& batch) { return write(batch, {}); }
 
 result<void> derived_db::write(rocksdb::WriteBatch& batch, const rocksdb::WriteOptions& how) {
-  auto written = checked(db_->Write(how, &batch), "can't write what is derived");
+  auto written = checked(db_->Write(how, &batch), "can't write the derived store");
   if (written) return written;
   stuck_ = true;
   failed(written.error());
@@ -131,7 +131,7 @@ result<void> derived_db::write(rocksdb::WriteBatch& batch, const rocksdb::WriteO
 
 result<void> derived_db::go_on() {
   if (!stuck_.exchange(false)) return {};
-  auto resumed = checked(db_->Resume(), "can't write what is derived");
+  auto resumed = checked(db_->Resume(), "can't write the derived store");
   if (!resumed) stuck_ = true;
   return resumed;
 }
@@ -176,7 +176,7 @@ result<void> derived_db::flush(bool wait) {
   options.wait = wait;
   options.allow_write_stall = true;
   const auto written = db_->GetLatestSequenceNumber();
-  BV_TRY(checked(db_->Flush(options), "can't flush what is derived"));
+  BV_TRY(checked(db_->Flush(options), "can't flush the derived store"));
   // RocksDB may return before its listener has heard of the flush.
   if (wait) flushed(written);
   return {};

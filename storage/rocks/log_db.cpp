@@ -44,7 +44,7 @@ result<batch_reader> check_batch(shard_id shard, log_index index, bytes_view dat
   if (batch->index() != index)
     return corrupt_at(shard, index,
                       {error_kind::internal, "journal_corrupt",
-                       "the batch says that it is number " + std::to_string(batch->index().value)});
+                       "the batch has the unexpected index " + std::to_string(batch->index().value)});
   return batch;
 }
 
@@ -128,8 +128,8 @@ result<void> log_db::check_settings(std::uint16_t shards, access wanted) {
   const auto found = decoder(value).fixed<std::uint16_t>();
   if (found != shards)
     return failure(error_kind::invalid, "shards_changed",
-                   "the data folder was made with " + std::to_string(found) + " shards and can't be opened with " +
-                       std::to_string(shards),
+                   "the data directory was created with " + std::to_string(found) +
+                       " shards and can't be opened with " + std::to_string(shards),
                    folder_);
   return {};
 }
@@ -181,8 +181,7 @@ rocksdb::Status log_db::look_at(shard_id shard, log_index index) const {
 result<void> log_db::check_end(shard_id shard, log_index next) const {
   const auto status = look_at(shard, next);
   if (status.IsNotFound()) return {};
-  return failed_read(shard, next,
-                     status.ok() ? rocksdb::Status::Corruption("some of what is around it can't be read") : status);
+  return failed_read(shard, next, status.ok() ? rocksdb::Status::Corruption("adjacent data cannot be read") : status);
 }
 
 log_index log_db::last_in_place(shard_id shard, log_index first) const {

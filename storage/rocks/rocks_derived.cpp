@@ -74,8 +74,7 @@ void put_timer(rocksdb::WriteBatch& batch, shard_id shard, const entity_update& 
 
 tl::unexpected<error> malformed(const entity_key& entity) {
   return failure(error_kind::internal, "derived_corrupt",
-                 "a row of the derived store is malformed; remove the folder derived/ and it is built anew",
-                 entity.text());
+                 "a row of the derived store is malformed; remove the directory derived/ to rebuild it", entity.text());
 }
 
 /// What it adds to a stage, at most.

@@ -215,7 +215,7 @@ void rocks_journal::fail(const error& why) {
     failed_ = why;
     writer_waits_ = false;
   }
-  if (on_note_) on_note_("journal: takes no write any more before the next start: " + describe(why));
+  if (on_note_) on_note_("journal: rejecting all writes until the next restart: " + describe(why));
   wake_writer_.notify_one();
 }
 

@@ -109,7 +109,7 @@ class kubernetes_test(unittest.TestCase):
             self.addCleanup(node.close)
             started.append(node)
             if name == names[0]:  # alone it must be neither ended nor sent requests
-                eventually("the first pod waits, or has ended", lambda: "waits for the seeds" in node.log or node.process.poll() is not None, 120)
+                eventually("the first pod waits, or has ended", lambda: "waiting for the seeds" in node.log or node.process.poll() is not None, 120)
                 self.assertIsNone(node.process.poll(), node.log)
                 self.assertEqual([node.request("GET", main[probe]["httpGet"]["path"]).status for probe in ("startupProbe", "livenessProbe", "readinessProbe")],
                                  [200, 200, 503])

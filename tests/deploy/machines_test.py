@@ -113,8 +113,8 @@ class machines_test(unittest.TestCase):
         self.addCleanup(shoppers.stop)
         upgrade = ["upgrade", "--previous", old, "--watch-s", 1, "--package"]
 
-        refuses = self.package("3", binary(), '[ "$1" != contracts ] || { echo "cart.Event.added is gone"; exit 1; }')
-        self.roll(1, "cart.Event.added is gone; nothing was changed", *upgrade, refuses)
+        refuses = self.package("3", binary(), '[ "$1" != contracts ] || { echo "cart.Event.added was removed"; exit 1; }')
+        self.roll(1, "cart.Event.added was removed; nothing was changed", *upgrade, refuses)
         self.assertEqual(self.stands(), [("1", 0)] * 3)
 
         crash = f"pid={self.folder}/{{host}}/pid; kill -KILL $(cat $pid); while [ -e $pid ]; do sleep 0.05; done"

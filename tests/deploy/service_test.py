@@ -88,7 +88,7 @@ class service_test(unittest.TestCase):
             self.assertNotIn("STATUS=serves", told.heard)
             return told
 
-        told = starts_alone("not ready: waits for its seeds")
+        told = starts_alone("not ready: waiting for the seeds")
         cluster.nodes["b"].spawn()
         cluster.nodes["c"].spawn()
         told.wait_for("STATUS=serves", alone.process)

@@ -52,7 +52,7 @@ class access_test(unittest.TestCase):
     def test_each_protocol_is_walked(self) -> None:
         listed = re.findall(r"^  '(\w+)',$", (Path(__file__).parents[2] / "protocols/meson.build").read_text(), re.M)
         self.assertEqual(set(listed), set(WAYS), "a protocol's ways in are named in wires.py")
-        self.assertEqual(self.node.log.count("without a $Bv.scope"), 0)
+        self.assertEqual(self.node.log.count("have no $Bv.scope"), 0)
 
     def test_without_its_scope_nothing_is_done_or_shown(self) -> None:
         before = self.events()

@@ -44,7 +44,7 @@ class client_test(unittest.TestCase):
     def test_a_command_with_an_id_has_its_effect_once(self):
         add = ("ask", "cart/carol", "addItem", '{"sku":"MUG-1"}', "--id", "mine")
         self.bv(*add)
-        self.assertIn("when the command came first", self.bv(*add))
+        self.assertIn("result of the original command", self.bv(*add))
         self.assertEqual(self.objects("get", "cart/carol")[0]["lines"][0]["quantity"], 1)
         self.assertIn("version_mismatch", self.bv("ask", "cart/carol", "clear", "--if-version", "7", code=1))
 
@@ -59,7 +59,7 @@ class client_test(unittest.TestCase):
         made = self.objects(*checkout)[0]
         self.assertEqual((made["orderId"], made["location"]), ("o-gus", "/api/orders/o-gus"))
         self.assertEqual(self.objects("get", "order/o-gus")[0]["customer"], "gus")
-        self.assertIn("when the command came first", self.bv(*checkout))
+        self.assertIn("result of the original command", self.bv(*checkout))
         self.bv("ask", "cart/hal", "addItem", '{"sku":"MUG-1"}')
         self.assertIn("order_exists", self.bv("ask", "cart/hal", "checkout", '{"orderId":"o-gus"}', code=1))
 
@@ -69,10 +69,10 @@ class client_test(unittest.TestCase):
         self.assertIn("product_unknown", self.bv("ask", "cart/alice", "addItem", '{"sku":"NONE"}', code=1))
         self.assertEqual(json.loads(self.bv("get", "cart/nobody", "--json", code=1))["error"]["code"], "not_found")
         self.assertIn("node_unreachable", self.bv("get", "cart/alice", "--connect", "127.0.0.1:1", code=1))
-        self.assertIn("leave out what is before the host", self.bv("get", "cart/alice", "--connect", "http://127.0.0.1:8080", code=2))
+        self.assertIn("omit the scheme", self.bv("get", "cart/alice", "--connect", "http://127.0.0.1:8080", code=2))
         self.assertIn("the port is missing", self.bv("get", "cart/alice", "--connect", "127.0.0.1", code=2))
-        self.assertIn("leave out what is behind the port", self.bv("get", "cart/alice", "--connect", "127.0.0.1:8080/", code=2))
-        self.assertIn("a number of seconds, as 5\n", self.bv("get", "cart/alice", "--timeout", "5s", code=2))
+        self.assertIn("remove everything after the port", self.bv("get", "cart/alice", "--connect", "127.0.0.1:8080/", code=2))
+        self.assertIn("a number of seconds, such as 5\n", self.bv("get", "cart/alice", "--timeout", "5s", code=2))
 
     def test_a_place_in_the_environment_that_is_none_is_told(self):
         done = subprocess.run([binary(), "get", "cart/alice"], capture_output=True, text=True, timeout=TIMEOUT_S,

@@ -109,7 +109,7 @@ class cluster_test(unittest.TestCase):
         data[-60] ^= 1
         blobs[-1].write_bytes(data)
         self.cluster.revive("c")
-        eventually("its logs are whole", lambda: "takes part again" in self.nodes["c"].log)
+        eventually("its logs are whole", lambda: "has rejoined its group" in self.nodes["c"].log)
         self.finish(shoppers)
         self.assertIn("bv_shards_mending 0", self.nodes["c"].request("GET", "/metrics").body.decode())
         backup = [binary(), "admin", "--data-dir", self.nodes["c"].folder / "data", "backup", "--to", self.nodes["c"].folder / "backup"]

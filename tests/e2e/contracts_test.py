@@ -38,14 +38,14 @@ class contracts_test(unittest.TestCase):
         self.data, self.backup = self.node.folder / "data", self.folder / "backup"
 
     def test_a_folder_and_its_backup_are_compared_before_a_program_takes_them(self) -> None:
-        self.assertIn("reads all that is stored", bv("contracts", "check", self.data))
+        self.assertIn("can read all stored data", bv("contracts", "check", self.data))
         bv("admin", "--data-dir", self.data, "backup", "--to", self.backup)
         self.assertEqual(self.node.stop(), 0)
         self.assertEqual((self.backup / "contracts").read_bytes(), (self.data / "contracts").read_bytes())
         bv("admin", "verify", "--from", self.backup)
         bv("admin", "restore", "--from", self.backup, "--data-dir", self.folder / "again")
         self.assertEqual((self.folder / "again" / "contracts").read_bytes(), (self.data / "contracts").read_bytes())
-        self.assertIn("reads all that is stored", bv("contracts", "check", self.backup))
+        self.assertIn("can read all stored data", bv("contracts", "check", self.backup))
 
         renumber(self.data)
         told = bv("contracts", "check", self.data, code=1)
@@ -75,7 +75,7 @@ class contracts_test(unittest.TestCase):
     def test_a_folder_of_a_version_that_kept_no_contracts_is_fine_and_what_is_no_folder_is_not(self) -> None:
         self.assertEqual(self.node.stop(), 0)
         (self.data / "contracts").unlink()
-        self.assertIn("does not say", bv("contracts", "check", self.data))
+        self.assertIn("has no record of its contracts", bv("contracts", "check", self.data))
         self.assertIn("no_data_folder", bv("contracts", "check", self.folder, code=2))
         bv("contracts", "check", code=2)
 

@@ -95,9 +95,9 @@ class kept_test(unittest.TestCase):
         self.assertIn("entry 2 is missing", verified(lines[:2] + lines[3:]))
         self.assertIn("entry 1 is missing or out of order", verified([lines[0], lines[2], lines[1], *lines[3:]]))
         self.assertIn("is missing", verified(lines[:-2] + lines[-1:]))
-        self.assertIn("cut off", verified(lines[:-1]))
+        self.assertIn("truncated", verified(lines[:-1]))
         shortened = [*lines[:2], json.dumps({"end": 1, "hash": json.loads(lines[1])["hash"]})]
-        self.assertIn("was noted is not in it", verified(shortened, "--hash", noted))
+        self.assertIn("given hash is not in the trail", verified(shortened, "--hash", noted))
 
     def test_secrets_are_renewed_without_a_restart_and_written_nowhere(self) -> None:
         planted = {"token": "planted-vault-token", "smtp": "planted-smtp-password", "billing": "planted-client-secret"}
@@ -123,9 +123,9 @@ class kept_test(unittest.TestCase):
 
         smtp.secrets = {name: value + "-2" for name, value in planted.items()}
         Browser(node).go("/auth/mail", {"email": "bob@example.com"})
-        eventually("the old password is refused", lambda: node.log_line("a mail was not sent"))
+        eventually("the old password is refused", lambda: node.log_line("an e-mail could not be sent"))
         vault.secrets = smtp.secrets
-        eventually("the old token is refused", lambda: gets_token("billing", planted["billing"]) and "bv/shop#billing can't be had" in node.log)
+        eventually("the old token is refused", lambda: gets_token("billing", planted["billing"]) and "bv/shop#billing is unavailable" in node.log)
         token_file.write_text(vault.secrets["token"])
         eventually("the new secret counts", lambda: gets_token("billing", vault.secrets["billing"]))
         self.assertFalse(gets_token("billing", planted["billing"]))

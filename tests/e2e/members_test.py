@@ -123,7 +123,7 @@ class members_test(unittest.TestCase):
         other = self.elsewhere("other", of="b")
         other.spawn()
         eventually("another b waits to be let in", lambda: "b" in self.waiting("a"))
-        eventually("it is told that b is alive", lambda: "the cluster's node b is alive at" in other.log)
+        eventually("it is told that b is alive", lambda: "cluster node b is alive at" in other.log)
         self.assertIn("node_alive", self.ask("a", "replace", "b", code=1))
         self.assertEqual(self.nodes["b"].request("GET", "/readyz").status, 200)
         replaced = self.names(self.ask("a", "replace", "b", "--alive"))

@@ -158,7 +158,7 @@ class remote_test(unittest.TestCase):
         node.kill()
         shutil.rmtree(node.folder / "data" / "derived")
         node.start()
-        eventually("the timer has missed the handler", lambda: "is away" in node.log or lapsed())
+        eventually("the timer has missed the handler", lambda: "is unavailable" in node.log or lapsed())
         self.assert_refused(ask(node, "GET", "/api/shows/s1"), 503, "handler_unavailable")
         handler.start()
         eventually("the hold lapses", lapsed)
@@ -216,7 +216,7 @@ class remote_test(unittest.TestCase):
         handler.process.send_signal(signal.SIGSTOP)
         for order in ("given-up", "o1"):
             self.assert_refused(sell(node, "s1", order), 503, "handler_unavailable")
-        self.assertIn("did not answer within 500 ms", node.log)
+        self.assertIn("did not respond within 500 ms", node.log)
         self.assertEqual(node.request("GET", "/readyz").status, 200)
         handler.process.send_signal(signal.SIGCONT)
         eventually("the same key is decided anew", lambda: sell(node, "s1", "o1").ok)
@@ -325,7 +325,7 @@ class remote_test(unittest.TestCase):
         (self.folder / "cart.capnp").write_text(CONTRACT.read_text().replace('name = "show"', 'name = "cart"'))
         for line, words in {
             "show.capnp": "node.toml:2: [remote] aggregates: \"show.capnp\" must name a contract and its handler",
-            "show.capnp 7100": "is no address of a handler",
+            "show.capnp 7100": "is not a handler address",
             "absent.capnp unix:handler": "absent.capnp",
             "broken.capnp unix:handler": "broken.capnp:9",
             "cart.capnp unix:handler": "two contracts have an aggregate 'cart': actors/domains/commerce/contracts/cart.capnp and cart.capnp",

@@ -114,7 +114,7 @@ class repl_test(unittest.TestCase):
         again = repl("--embedded", "--data-dir", data, "--json", "-", text='coupon("A").state, coupon("A").version')
         self.assertEqual((again.returncode, again.stdout), (0, '{"percent":10,"usesLeft":3}\n1\n'), again.stderr)
         taken = repl("--embedded", self.script(define.replace('"coupon"', '"cart"')))
-        self.assertIn("the program has an aggregate 'cart' of its own", taken.stderr)
+        self.assertIn("the program already has an aggregate 'cart'", taken.stderr)
         done = subprocess.run([binary(), "repl", "export", "coupon", "--data-dir", data, "--out", self.folder], capture_output=True, text=True)
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn("struct Issue {", (self.folder / "coupon.capnp").read_text())

@@ -51,7 +51,7 @@ class rules_test(unittest.TestCase):
         self.assertIn("not_yours", node.bv("access", "why", "alice", "cart/bob", "clear").stdout)
 
         file.write_text('// shared\npermit (principal == User::"alice", action, resource == cart::"bob")\n  when { resource.chekingOut == "" };')
-        refused = eventually("the fault is told", lambda: node.log_line("the policies from before stay in force"))
+        refused = eventually("the fault is told", lambda: node.log_line("the previous policies stay in force"))
         self.assertEqual((refused["place"], refused["why"].split("; ")[1], add(1)), (f"{file}:3", "did you mean checkingOut?", "policy_forbids"))
         file.write_text(file.read_text().replace("cheking", "checking"))
         eventually("she may", lambda: node.request("POST", "/api/actors/cart/bob/clear", {}, headers=alice).ok)

@@ -87,7 +87,7 @@ class shop_test(unittest.TestCase):
                 self.sell(f"ONE-{currency}", minor, currency)
                 if currency == "JPY":
                     self.ask("POST", "/api/cart/items", "low", {"sku": f"ONE-{currency}", "quantity": 1})
-                    self.assertIn(f"this one is {least}", self.refusal("POST", "/api/orders", "low", {})["detail"])
+                    self.assertIn(f"this order totals {least}", self.refusal("POST", "/api/orders", "low", {})["detail"])
 
     def test_a_product_is_in_the_cart_of_the_next_request(self):
         for number in range(50):

@@ -79,7 +79,7 @@ class terminal_test(unittest.TestCase):
         screen = self.repl("--embedded", width=160)
         scenario = f"{self.folder}/mine.toml"
         screen.enter(f":record --scenario {scenario}")
-        screen.wait_for("becomes a scenario")
+        screen.wait_for("recording a scenario")
         screen.enter('cart("alice"):add_item{sku = "MUG-1", quantity = 2}')
         screen.wait_for("itemAdded")
         screen.prompt()
@@ -87,11 +87,11 @@ class terminal_test(unittest.TestCase):
         screen.wait_for("\npaid")
         screen.prompt()
         screen.enter(":record off")
-        screen.wait_for("is whole")
+        screen.wait_for("is complete")
         text = Path(scenario).read_text()
         self.assertIn('command = "checkout"', text)
         self.assertIn('in = ["paid"]', text)
-        self.assertNotIn("not expected", screen.text())
+        self.assertNotIn("omitted from the expectations", screen.text())
         replay = subprocess.run([binary(), "sim", "run", scenario, "--out", self.folder], capture_output=True, text=True, timeout=60)
         self.assertEqual(replay.returncode, 0, replay.stdout + replay.stderr)
 
@@ -106,7 +106,7 @@ class terminal_test(unittest.TestCase):
         screen.wait_for("no connection to")
         screen.enter('cart("alice").version')  # it waits for the node
         node.start()
-        screen.wait_for("connected again")
+        screen.wait_for("reconnected")
         screen.prompt()
         screen.enter("mine")
         screen.wait_for("\n42")

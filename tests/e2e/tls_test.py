@@ -139,7 +139,7 @@ class tls_test(unittest.TestCase):
 
     def test_check_looks_into_the_files(self) -> None:
         config = self.folder / "wrong.toml"
-        for key, why in (("", "belong together"), (f'key = "{self.folder}/other.key"', "is not the key of")):
+        for key, why in (("", "must be set together"), (f'key = "{self.folder}/other.key"', "is not the key of")):
             config.write_text(f'[tls]\ncertificate = "{self.folder}/shown.crt"\n{key}\n')
             done = run(binary(), "node", "--config", config, "--check")
             self.assertEqual(done.returncode, 2)

@@ -143,7 +143,7 @@ class year_of_a_cluster_test(unittest.TestCase):
             self.admin("ca", "renew", "--ca", self.cluster.folder / "ca", "--certificate", renewed / certificate.name)
             os.replace(renewed / certificate.name, certificate)
             shutil.rmtree(renewed)
-            eventually(f"{name} takes it up", lambda: "a new certificate was taken up" in node.log)
+            eventually(f"{name} takes it up", lambda: "a new certificate was loaded" in node.log)
 
     def replace(self, name: str) -> None:
         """With an empty folder it is another node, which the cluster lets in instead of the one before."""

@@ -82,7 +82,7 @@ class new_project_test(AuthorTest):
     def test_a_timer_whose_function_is_misspelled_is_told(self) -> None:
         with self.changed("contracts/card.capnp", "settle @4 :Settle $Bv.internal;", "settle @4 :Settle $Bv.internal $Bv.timer;"), \
                 self.changed("rules/card.cpp", "void evolve(", "std::optional<bv::wake_up_at<command>> wakeup(const state&) { return {}; }\nvoid evolve("):
-            self.assertIn("the entity's timer sends ($timer): its rules need", self.refused("ninja -C build libparts.a.p/rules_card.cpp.o"))
+            self.assertIn("has a $timer command, so the aggregate must define", self.refused("ninja -C build libparts.a.p/rules_card.cpp.o"))
 
     def test_a_file_that_no_build_file_names_is_told(self) -> None:
         for name, lists in (("rules/coupon.cpp", "meson.build"), ("contracts/coupon.capnp", "contracts/meson.build"), ("sim/rush.toml", "meson.build")):
@@ -100,7 +100,7 @@ class new_project_test(AuthorTest):
     def test_a_renamed_field_is_told_once_there_is_a_release(self) -> None:
         self.typed("ninja -C build corner-shop && cp -r contracts ../as-released", "corner-shop")
         compare = "build/corner-shop contracts compare ../as-released contracts"
-        self.assertIn("go on working", self.typed(compare, "corner-shop"))
+        self.assertIn("compatible with the stored data", self.typed(compare, "corner-shop"))
         self.typed("cp -r contracts ../renamed && sed -i 's/struct Earned { points/struct Earned { amount/' ../renamed/card.capnp", "corner-shop")
         told = json.loads(self.refused("build/corner-shop contracts compare ../as-released ../renamed --json"))
         self.assertEqual(told, {"where": "card.Event.earned.points", "what": "is now called amount, and clients know it by its old name"})

@@ -122,7 +122,7 @@ TEST_CASE("file cipher: a file of keys may have remarks; what is no key is named
   spill(folder.path + "/keys", "# as old Macs wrote it\r" + key_one + "\r");
   REQUIRE(file_cipher::read_keys(folder.path + "/keys"));
   CHECK(refusal_of_keys("").code == "key_file_unusable");
-  CHECK(refusal_of_keys("# none\n").message.find("there is no key") != std::string::npos);
+  CHECK(refusal_of_keys("# none\n").message.find("contains no key") != std::string::npos);
   CHECK(refusal_of_keys(key_one + "\n" + key_one.substr(1) + "\n").message.find("line 2") != std::string::npos);
   CHECK(refusal_of_keys(key_one + "00\n").message.find("line 1") != std::string::npos);
   CHECK(refusal_of_keys(std::string(64, 'x')).message.find("64 hexadecimal digits") != std::string::npos);

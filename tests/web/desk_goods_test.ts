@@ -83,7 +83,7 @@ test("a German spreadsheet is tried, tells each line's fault, and is entered; it
   await page.getByLabel("CSV or NDJSON").setInputFiles({ name: "tee.csv", mimeType: "text/csv", buffer: Buffer.from(sheet, "latin1") });
   await fill(page, { "Locale": "de", Currency: "EUR" });
   await button(page, "Check the file").click();
-  await page.getByRole("alert").getByText("which heading stands for it").waitFor();
+  await page.getByRole("alert").getByText("map a heading to sku").waitFor();
   await fill(page, { Artikelnummer: "sku", Preis: "price" });
   await button(page, "Check the file").click();
   await button(page, "Import 1,200 products").waitFor();

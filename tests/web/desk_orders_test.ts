@@ -122,7 +122,7 @@ test("an order is found by an address that can be shared, and worked through", a
   await dialog.getByText("Type an amount").waitFor();
   await fill(dialog, { "Amount (USD)": "1.000,00" });
   await button(dialog, "Refund").click();
-  await dialog.getByRole("alert").getByText("can't go back").waitFor();
+  await dialog.getByRole("alert").getByText("cannot be refunded").waitFor();
   await look(page, "refund");
   await fill(dialog, { "Amount (USD)": "2,50" });
   await submit(dialog);

@@ -135,7 +135,7 @@ test("with logins: a merchant takes a customer's money, and a typed code costs n
   await enter(wallet, "Or type the code", digits);
   await enter(wallet, "Amount in USD", "2.50");
   await press(wallet, "Pay $2.50");
-  await told(wallet, /asks for 12\.50/);
+  await told(wallet, /fixed amount of 12\.50/);
   await press(wallet, "Close");
   await camera.holdUp(await photographCode(till));
   await press(wallet, "Use the camera again");

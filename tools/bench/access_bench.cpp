@@ -63,17 +63,17 @@ result<bench_result> run_access_http(const bench_options& options) {
                   (with_tokens ? tokens : names)[connection * clients_a_connection + count % clients_a_connection],
                   connection, count);
             }));
-    if (outcome.failed > 0)
-      return check_failed(std::to_string(outcome.failed) + " requests were not answered with 2xx");
+    if (outcome.failed > 0) return check_failed(std::to_string(outcome.failed) + " requests did not return 2xx");
     if (with_tokens) fill_in(said, outcome, access_connections);
     rates[with_tokens] += outcome.per_second() / turns;
   }
-  if (ask_once(checked->http_port(), fill_cart(names[0], 0, 0))) return check_failed("the node believes a name");
+  if (ask_once(checked->http_port(), fill_cart(names[0], 0, 0)))
+    return check_failed("the node accepted a user ID without a token");
   said.unit = "requests/s";
   said.value = rates[1];
   said.reference_value = rates[0];
   said.ratio = rates[1] / rates[0];
-  said.checks = {"every request was answered with 2xx", "one without a token was refused"};
+  said.checks = {"every request returned 2xx", "a request without a token was rejected"};
   return said;
 }
 
@@ -101,7 +101,7 @@ result<bench_result> run_access_token(const bench_options& options) {
   said.unit = "tokens/s";
   said.reference_value = signed_count / took.count();
   said.ratio = said.value / *said.reference_value;
-  said.checks = {"every request was answered with a token"};
+  said.checks = {"every request returned a token"};
   return said;
 }
 

@@ -88,7 +88,7 @@ result<bench_result> run_checkout_http(const bench_options& options) {
                                               std::bind_front(&shoppers::next, &run), only_200()));
   const auto done = static_cast<double>(run.ordered);
   if (outcome.failed + bare.failed > 0)
-    return check_failed(std::to_string(outcome.failed + bare.failed) + " requests were not answered with 200");
+    return check_failed(std::to_string(outcome.failed + bare.failed) + " requests did not return 200");
   said.cpu_us_per_op = (cpu_seconds() - cpu_before) * 1e6 / done;
   said.value = done / outcome.seconds;
   said.reference_value = bare.per_second();
@@ -98,7 +98,7 @@ result<bench_result> run_checkout_http(const bench_options& options) {
   said.in_flight = options.clients;
   BV_ASSIGN(const auto paid, audit_orders(*shop, run.ordered));
   said.checks = {
-      "each of " + std::to_string(run.ordered) + " orders was told its end, " + std::to_string(paid) + " are paid",
+      "each of " + std::to_string(run.ordered) + " orders returned its outcome, " + std::to_string(paid) + " are paid",
       "every order is paid by its payment or cancelled", "available + sold is what was received, nothing is reserved"};
   return said;
 }

@@ -71,7 +71,7 @@ result<float> kill_once(bench_nodes& world, std::size_t which, failover_writers&
   for (add(seen, writers); !std::ranges::all_of(led, answered_again); add(seen, writers)) {
     if (wall_seconds() > killed_at + gap_seconds_max) {
       BV_TRY(writers.stop());  // it may be they who stopped
-      return check_failed("a shard was not answered for within " + std::to_string(gap_seconds_max) +
+      return check_failed("a shard did not respond within " + std::to_string(gap_seconds_max) +
                           " s of the kill of its leader");
     }
     let_pass(between_looks);
@@ -118,13 +118,13 @@ result<bench_result> run_cluster_failover(const bench_options& options) {
   // What was under way at the end may have happened or not: one command a writer.
   const auto events = after - before;
   if (events < answered || events > answered + 2ULL * cluster_shards)
-    return check_failed(std::to_string(answered) + " commands were answered and " + std::to_string(events) +
+    return check_failed(std::to_string(answered) + " commands were acknowledged and " + std::to_string(events) +
                         " events are in the log");
   said.p50_ms = quantile(gaps, 0.5);
   said.p99_ms = quantile(gaps, 0.99);
   said.value = *said.p50_ms;
-  said.checks = {std::to_string(kills) + " kills, each followed by answers of every shard that was led there",
-                 "one event in the log for each command that was answered, on every node"};
+  said.checks = {std::to_string(kills) + " kills, after each of which every affected shard responded",
+                 "one event in the log for each acknowledged command, on every node"};
   BV_TRY(world->stop());
   return said;
 }

@@ -27,7 +27,7 @@ result<loop_outcome> load(const bench_options& options, std::size_t count, std::
   BV_ASSIGN(const auto cpu_after, world->cpu_seconds());
   BV_ASSIGN(const auto events_after, world->events_at_rest());
   if (outcome.failed + warm.failed > 0)
-    return check_failed(std::to_string(outcome.failed + warm.failed) + " requests were not answered with 2xx");
+    return check_failed(std::to_string(outcome.failed + warm.failed) + " requests did not return 2xx");
   if (events_after - events_before != outcome.accepted)
     return check_failed(std::to_string(outcome.accepted) + " requests were answered and " +
                         std::to_string(events_after - events_before) + " events are in the log");
@@ -36,8 +36,7 @@ result<loop_outcome> load(const bench_options& options, std::size_t count, std::
   return outcome;
 }
 
-const std::vector<std::string> checked{"every request was answered with 2xx",
-                                       "one event in the log for each, on every node",
+const std::vector<std::string> checked{"every request returned 2xx", "one event in the log for each, on every node",
                                        "all nodes ended with exit code 0"};
 
 }  // namespace

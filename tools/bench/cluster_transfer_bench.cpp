@@ -51,7 +51,7 @@ result<void> fill(bench_nodes& world, double bytes_wanted) {
     BV_ASSIGN(const auto done,
               run_http_load(world.ports(), filling_connections, fill_slice_seconds,
                             [&](auto connection, auto count) { return product(connection, first + count); }));
-    if (done.failed > 0) return check_failed(std::to_string(done.failed) + " goods were refused");
+    if (done.failed > 0) return check_failed(std::to_string(done.failed) + " products were rejected");
     sent += done.accepted;
   }
   return {};
@@ -75,7 +75,7 @@ result<void> add_load(bench_nodes& world, const std::vector<std::uint16_t>& port
               return cart_request(world.skus(), connection, count + number);
             }));
   count += seen.accepted;
-  if (seen.failed > 0) return check_failed(std::to_string(seen.failed) + " requests were not answered with 2xx");
+  if (seen.failed > 0) return check_failed(std::to_string(seen.failed) + " requests did not return 2xx");
   to.latencies_ms.insert(to.latencies_ms.end(), seen.latencies_ms.begin(), seen.latencies_ms.end());
   to.seconds += seen.seconds;
   return {};
@@ -136,7 +136,7 @@ result<bench_result> run_cluster_transfer(const bench_options& options) {
   said.checks = {std::to_string(static_cast<std::uint64_t>(moved_bytes / 1e6)) + " MB of log came back within " +
                      std::to_string(static_cast<std::uint64_t>(transfer_took + 0.5)) +
                      " s, and all nodes have the same events",
-                 "every request was answered with 2xx"};
+                 "every request returned 2xx"};
   BV_TRY(world->stop());
   return said;
 }

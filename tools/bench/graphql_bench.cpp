@@ -76,13 +76,13 @@ result<bench_result> run_page(const bench_options& options, std::string name, pa
   BV_ASSIGN(const auto ours, run_http_load(
                                  {shop->http_port()}, visitors, options.seconds / 2,
                                  [&](std::uint32_t, std::uint64_t) { return by_graphql; }, without_errors()));
-  if (ours.failed + theirs.failed > 0) return check_failed("an answer has an error, or lacks something");
+  if (ours.failed + theirs.failed > 0) return check_failed("a response has an error or is incomplete");
   bench_result said{.name = std::move(name),
                     .reference = fmt::format("the same page by {} requests of REST", by_rest.size()),
                     .reference_value = theirs.per_second() / static_cast<double>(by_rest.size()),
                     .durability = "fsync",
                     .seed = options.seed,
-                    .checks = {"no answer has an error or a null"}};
+                    .checks = {"no response has an error or a null"}};
   fill_in(said, ours, visitors);
   said.unit = "pages/s";
   said.ratio = said.value / *said.reference_value;

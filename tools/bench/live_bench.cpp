@@ -22,7 +22,7 @@ result<void> hear(live_socket& from, std::string_view words) {
   std::array<char, 4096> piece;
   for (boost::system::error_code why; heard.find(words) == heard.npos;) {
     if (pollfd ready{from.native_handle(), POLLIN, 0}; why || ::poll(&ready, 1, patience_ms) != 1)
-      return check_failed("a listener did not hear '" + std::string(words) + "' but: " + heard);
+      return check_failed("a listener did not receive '" + std::string(words) + "' but: " + heard);
     heard.append(piece.data(), from.read_some(boost::asio::buffer(piece), why));
   }
   return {};
@@ -47,7 +47,7 @@ result<double> load_at_even_pace(bench_nodes& world, std::uint32_t shopper, doub
         return cart_request(world.skus(), shopper, count);
       }));
   BV_ASSIGN(const auto after, world.cpu_seconds());
-  if (outcome.failed > 0) return check_failed("a command was not answered with 2xx");
+  if (outcome.failed > 0) return check_failed("a command did not return 2xx");
   // The kernel counts in hundredths of a second: less than one is not nothing.
   return std::max(1.0, (after[0] - before[0]) * 100) / (wall_seconds() - began);
 }
@@ -77,7 +77,7 @@ result<bench_result> run_live(const bench_options& options) {
   BV_TRY(hear(listeners.front(), "item_added"));
   listeners.clear();
   BV_TRY(world->stop());
-  said.checks = {"every command was answered with 2xx", "the first listener heard of his own cart afterwards"};
+  said.checks = {"every command returned 2xx", "the first listener received its own cart's event afterwards"};
   return said;
 }
 

@@ -66,11 +66,11 @@ result<bench_result> run_memory(const bench_options& options) {
   BV_ASSIGN(said.value, heap_per_cart(options, options.folder + "/live", options.scale * 2, live));
   BV_ASSIGN(const auto passivated, heap_per_cart(options, options.folder + "/passivated", live_after, left));
   if (live < static_cast<std::int64_t>(options.scale))
-    return check_failed("not all carts were live when they were weighed");
-  said.checks = {std::to_string(live) + " carts were live when they were weighed",
+    return check_failed("not all carts were live when memory was measured");
+  said.checks = {std::to_string(live) + " carts were live when memory was measured",
                  "with " + std::to_string(left) + " of them live the heap grew by " +
                      std::to_string(static_cast<long long>(passivated)) + " bytes a cart"};
-  if (said.value > live_bytes_max) said.checks.push_back("ABOVE the aim of 2048 bytes a live cart");
+  if (said.value > live_bytes_max) said.checks.push_back("ABOVE the target of 2048 bytes per live cart");
   return said;
 }
 

@@ -74,7 +74,7 @@ result<bench_result> run_recovery_hot(const bench_options& options) {
   };
   for (std::uint32_t i = 0; i < carts; ++i) BV_TRY(ask_once(port, change("cold-", i, 0)));
   BV_ASSIGN(const auto load, run_http_load({port}, carts, options.seconds, std::bind_front(change, "hot-")));
-  if (load.failed > 0) return check_failed(std::to_string(load.failed) + " requests were not answered with 2xx");
+  if (load.failed > 0) return check_failed(std::to_string(load.failed) + " requests did not return 2xx");
   auto& node = world->nodes()[0];
   node.kill();
   BV_TRY(node.start());

@@ -79,12 +79,13 @@ result<bench_result> run_sim(const bench_options& options) {
   said.reference_value = idle_events_per_second();
   said.ratio = said.value / *said.reference_value;
   said.cpu_us_per_op = 1e6 / said.value;
-  said.checks = {whole(static_cast<double>(shop.runs)) + " runs of swarm and " +
-                     whole(static_cast<double>(checkout.runs)) + " of happy_path kept all invariants",
-                 "happy_path passes " + whole(checkout.virtual_seconds_per_second) + " virtual seconds in one of CPU"};
-  if (said.value < events_per_second_min) said.checks.push_back("BELOW the aim of 50000 events/s");
+  said.checks = {
+      whole(static_cast<double>(shop.runs)) + " runs of swarm and " + whole(static_cast<double>(checkout.runs)) +
+          " of happy_path kept all invariants",
+      "happy_path simulates " + whole(checkout.virtual_seconds_per_second) + " virtual seconds per CPU second"};
+  if (said.value < events_per_second_min) said.checks.push_back("BELOW the target of 50000 events/s");
   if (checkout.virtual_seconds_per_second < virtual_seconds_min)
-    said.checks.push_back("BELOW the aim of 2000 virtual seconds in a second of CPU");
+    said.checks.push_back("BELOW the target of 2000 virtual seconds per CPU second");
   return said;
 }
 

@@ -37,7 +37,7 @@ result<std::vector<runtime::flight_entry>> trace_last(
     const auto began = flight.now();
     BV_TRY(send_one(in, command(round)));
     if (end.wait_for(traced_within) != std::future_status::ready)
-      return failure(error_kind::timeout, "not_ended", "it has not come to its end");
+      return failure(error_kind::timeout, "not_ended", "it has not finished");
     entries = flight.since(began);
     std::erase_if(entries,
                   [began, until = end.get()](const auto& one) { return one.began < began || one.began > until; });

@@ -105,7 +105,7 @@ result<bench_result> measure_memory(const bench_options& options, std::string na
                       .in_flight = count,
                       .durability = "fsync",
                       .seed = options.seed,
-                      .checks = {"each was told that he has subscribed"}};
+                      .checks = {"each subscription was confirmed"}};
 }
 
 }  // namespace
@@ -175,7 +175,7 @@ result<bench_result> run_websocket_fan_out(const bench_options& options) {
   said.p99_ms = quantile(delays_ms, 0.99);
   BV_ASSIGN(said.reference_value, bare_write_us(count / 2 + 1, size_bytes));  // both ends are here, and files are few
   said.ratio = said.value / *said.reference_value;
-  said.checks = {"each listener heard each event, in their order"};
+  said.checks = {"each listener received each event, in order"};
   return said;
 }
 

@@ -35,7 +35,7 @@ result<network_kind> network_of(const chaos_command_options& options) {
   if (options.network.empty()) return root ? network_kind::namespaces : network_kind::loopback;
   if (options.network == "loopback") return network_kind::loopback;
   if (options.network != "namespaces")
-    return usage("--network is loopback or namespaces, not \"" + options.network + "\"");
+    return usage("--network must be loopback or namespaces, not \"" + options.network + "\"");
   if (!root) return usage("--network namespaces needs root; run it as root, or with --network loopback");
   return network_kind::namespaces;
 }
@@ -81,7 +81,7 @@ result<chaos_options> understand(const chaos_command_options& asked) {
   BV_ASSIGN(made.network, network_of(asked));
   BV_ASSIGN(made.kinds, kinds_of(asked, made.network));
   const bool counted = asked.kills + asked.partitions > 0;
-  if (counted && asked.seconds > 0) return usage("either --seconds, or --kills and --partitions");
+  if (counted && asked.seconds > 0) return usage("use either --seconds, or --kills and --partitions");
   if (asked.partitions > 0 && made.network == network_kind::loopback)
     return usage("--partitions needs --network namespaces, and that needs root");
   made.lasts = std::chrono::seconds(asked.seconds > 0 ? asked.seconds : seconds_by_default);
@@ -108,11 +108,11 @@ class run_folder {
   result<void> make() {
     std::error_code failed;
     fs::create_directories(path_, failed);
-    if (failed) return usage("can't make the folder " + path_.string() + ": " + failed.message());
+    if (failed) return usage("cannot create the directory " + path_.string() + ": " + failed.message());
     kept_ = named_;
     if (fs::is_empty(path_, failed)) return {};
     kept_ = true;
-    return usage("the folder " + path_.string() + " is not empty: name another one");
+    return usage("the directory " + path_.string() + " is not empty: choose another");
   }
   void keep() { kept_ = true; }
   [[nodiscard]] std::string path() const { return path_.string(); }

@@ -60,15 +60,15 @@ std::string line_of(const struck_fault& fault, timestamp began, const felt* of_i
   auto text =
       fmt::format("{:8.1f} s  {:<9} {}", seconds(fault.struck - began), name_of(fault.planned.kind), fault.victim);
   if (fault.planned.kind == fault_kind::one_way)
-    text += fault.planned.inbound ? ", which hears nothing" : ", which nobody hears";
+    text += fault.planned.inbound ? ", inbound traffic blocked" : ", outbound traffic blocked";
   if (!fault.led.empty()) text += fmt::format(", leader of {} shards", fault.led.size());
-  if (fault.undone == timestamp{}) return text + "; not undone";
+  if (fault.undone == timestamp{}) return text + "; not healed";
   text += fmt::format(", for {:.1f} s", seconds(fault.undone - fault.struck));
   if (fault.well != timestamp{}) text += fmt::format("; all serve {:.1f} s later", seconds(fault.well - fault.undone));
   if (of_it == nullptr) return text;
   text += fmt::format("; a client waited {:.0f} ms", of_it->client_ms);
   if (!of_it->shards_ms.empty())
-    text += fmt::format(", a shard of his was silent for {:.0f} ms", of_it->worst_shard_ms());
+    text += fmt::format(", one of its shards was unavailable for {:.0f} ms", of_it->worst_shard_ms());
   return text;
 }
 
@@ -80,9 +80,8 @@ std::string to_text(const chaos_report& of) {
     if (const auto way = felt == nullptr ? std::string() : way_of(of, *felt); !way.empty())
       text += "              " + way + "\n";
   }
-  text += fmt::format(
-      "\n{} commands and {} views in {:.1f} s, of which {} were asked more than once; answers to attempts:\n{}",
-      of.commands, of.views, of.under_faults_s, of.repeated, answers_of(of));
+  text += fmt::format("\n{} commands and {} views in {:.1f} s, of which {} were retried; responses to attempts:\n{}",
+                      of.commands, of.views, of.under_faults_s, of.repeated, answers_of(of));
   text += fmt::format("\nlatency, retries included: {}\n", three(of.seen.latencies_ms));
   for (std::size_t kind = 0; kind < fault_names.size(); ++kind) {
     const auto all = measure(of, static_cast<fault_kind>(kind));
@@ -90,20 +89,21 @@ std::string to_text(const chaos_report& of) {
     text += fmt::format("{}, {} times: longest that a client waited: {}\n", fault_names[kind], all.count,
                         three(all.client_ms));
     if (static_cast<fault_kind>(kind) != fault_kind::kill) continue;
-    text += fmt::format("  longest silence of each of {} shards that the victims led: {}\n", all.shard_ms.size(),
-                        three(all.shard_ms));
+    text += fmt::format("  longest unavailability of each of {} shards that the killed nodes led: {}\n",
+                        all.shard_ms.size(), three(all.shard_ms));
     text += fmt::format("  of the slowest such shard of each kill: {}\n", three(all.worst_shard_ms));
   }
   text += "\njudged:";
   for (const auto& one : of.invariants) text += " " + one;
   text += fmt::format("; {} records on each node's disk\n", of.records);
   for (const auto& one : of.violations) text += fmt::format("BROKEN {}: {}\n", one.invariant, one.what);
-  if (of.interrupted) text += "It was interrupted: what had happened until then was judged.\n";
+  if (of.interrupted) text += "The run was interrupted; the history up to that point was checked.\n";
   if (!of.folder.empty()) text += "Logs and data: " + of.folder + "\n";
-  text += "The same faults and clients again: " + of.replay + "\n";
-  return text + (of.passed()
-                     ? "PASSED: nothing acknowledged was lost, nothing was applied twice, all nodes have the same.\n"
-                     : fmt::format("FAILED: {} times\n", of.violations.size()));
+  text += "To repeat with the same faults and clients: " + of.replay + "\n";
+  return text +
+         (of.passed()
+              ? "PASSED: nothing acknowledged was lost, nothing was applied twice, all nodes have the same data.\n"
+              : fmt::format("FAILED: {} times\n", of.violations.size()));
 }
 
 std::string to_json(const chaos_report& of) {

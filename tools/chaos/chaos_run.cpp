@@ -153,7 +153,7 @@ bool chaos_run::one_fault(fault_injector& injector, const planned_fault& planned
   if (well) struck->well = wall_now();
   report_.faults.push_back(*struck);
   const auto line = number + line_of(*struck, report_.began, nullptr);
-  tell_(line + "; " + std::to_string(load_->answered()) + " answers so far");
+  tell_(line + "; " + std::to_string(load_->answered()) + " responses so far");
   keep_flights(line, began);
   if (!well) broken("recovers", well.error());
   return well.has_value();
@@ -194,7 +194,8 @@ std::string chaos_run::unlike() {
       boost::system::error_code failed;
       const auto page = boost::json::parse(sagas->body, failed);
       const auto* const items = failed || !page.is_object() ? nullptr : page.get_object().if_contains("items");
-      if (items == nullptr || !items->is_array()) return "node " + node.name() + " says of its sagas " + sagas->body;
+      if (items == nullptr || !items->is_array())
+        return "node " + node.name() + " returned an unexpected saga list: " + sagas->body;
       if (!items->get_array().empty()) return "node " + node.name() + " has sagas that are " + status;
     }
   }
@@ -208,7 +209,7 @@ void chaos_run::wait_until_level() {
   for (int agreed = 0; agreed < 2;) {
     why = unlike();
     agreed = why.empty() ? agreed + 1 : 0;
-    if (steady_clock::now() > deadline) return broken("settles", "the nodes are not level: " + why);
+    if (steady_clock::now() > deadline) return broken("settles", "the nodes have not caught up: " + why);
     interruption::pause(look_again_after);
   }
   level_ = true;
@@ -216,7 +217,7 @@ void chaos_run::wait_until_level() {
 
 void chaos_run::look() {
   if (!level_) return;
-  tell_("healed, level; every entity is looked at through every node");
+  tell_("healed and caught up; reading every entity through every node");
   if (const auto seen = load_->look_at_all(looked_at_within); !seen) broken("answered", seen.error());
 }
 
@@ -236,9 +237,9 @@ void chaos_run::judge_all() {
     unanswered += std::holds_alternative<sim::operation::unknown>(one.outcome);
   }
   if (unanswered > 0)
-    broken("answered", std::to_string(unanswered) + " requests had no answer a minute after the last fault");
+    broken("answered", std::to_string(unanswered) + " requests had no response a minute after the last fault");
   report_.what_was_felt = felt_of(report_.faults, all.history, options_.shards);
-  tell_("stopped; reading the disks, and judging " + std::to_string(report_.commands + report_.views) + " operations");
+  tell_("stopped; reading the disks and checking " + std::to_string(report_.commands + report_.views) + " operations");
 
   std::vector<std::string> folders;
   for (std::size_t i = 0; i < nodes_->size(); ++i) folders.push_back((*nodes_)[i].data_dir());

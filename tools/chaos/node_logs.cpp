@@ -100,7 +100,7 @@ class log_reader {
     for (std::size_t i = 0; i < common; ++i) {
       const bool same = here[i].index == there[i].index && here[i].hash == there[i].hash;
       if (!same && !(here[i].holds.empty() && there[i].holds.empty()))
-        return say(here[i].holds.empty() ? there[i] : here[i], "is another one than n1's");
+        return say(here[i].holds.empty() ? there[i] : here[i], "differs from n1's");
     }
     if (!level_) return;
     for (auto i = common; i < here.size(); ++i)

@@ -14,7 +14,7 @@ config::problems check_books_are_kept(const config::values& all) {
   for (const auto& rule : all.of<runtime::retention_options>().rules)
     if (runtime::wanted(audited_events(), rule.type))
       found.push_back({error_kind::invalid, "config_value",
-                       "events of \"" + rule.type + "\" must be kept for ever: the books are proven from them",
+                       "events of \"" + rule.type + "\" must be kept forever: ledger verification needs them",
                        "[retention] keep"});
   return found;
 }

@@ -48,15 +48,15 @@ error refused(int code, std::string_view what) {
     case RAFT_NOTLEADER:
     case RAFT_LEADERSHIPLOST:
       return {error_kind::unavailable, "not_leader",
-              std::string(what) + " is for the leader, which this server is not"};
-    case RAFT_CANTCHANGE: return {error_kind::conflict, "change_pending", "another change of the group is under way"};
+              std::string(what) + " requires the leader, but this server is not the leader"};
+    case RAFT_CANTCHANGE: return {error_kind::conflict, "change_pending", "another membership change is in progress"};
     case RAFT_DUPLICATEID: return {error_kind::conflict, "already_member", "the server is a member already"};
     case RAFT_BADROLE: return {error_kind::conflict, "same_role", "the server has that role already"};
     case RAFT_NOTFOUND:
     case RAFT_BADID:
       return {error_kind::not_found, "no_such_server", std::string(what) + ": the group has no such server"};
     case RAFT_NOCONNECTION:
-      return {error_kind::timeout, "catch_up_timeout", "the server did not come level with the log in time"};
+      return {error_kind::timeout, "catch_up_timeout", "the server did not catch up with the log in time"};
     default: return {error_kind::internal, "consensus_failed", std::string(what) + ": " + raft_strerror(code)};
   }
 }

@@ -17,7 +17,7 @@ namespace {
 using storage::log_index;
 
 void change_done(raft_change* request, int code) {
-  static_cast<libraft_consensus*>(request->data)->on_changed(outcome_of(code, "a change of the group"));
+  static_cast<libraft_consensus*>(request->data)->on_changed(outcome_of(code, "a membership change"));
 }
 
 }  // namespace

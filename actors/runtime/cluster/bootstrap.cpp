@@ -53,11 +53,11 @@ void bootstrap::look() {
 void bootstrap::refuse_other_history() {
   const auto elder = std::ranges::find_if(met_, [](const auto& one) { return one.second.has_log; });
   if (elder == met_.end()) return;
-  outcome_ = failure(
-      error_kind::conflict, "histories_differ",
-      "this node has a log and so has node " + elder->first +
-          ", but a cluster begins with one: restore the backup on one node, and empty the data folders of the others",
-      "[node] data_dir");
+  outcome_ = failure(error_kind::conflict, "histories_differ",
+                     "both this node and node " + elder->first +
+                         " have a log, but a cluster can start from only one: restore the backup on one node, and "
+                         "empty the data directories of the others",
+                     "[node] data_dir");
 }
 
 /// All seeds are there, and none belongs to a cluster.
@@ -90,37 +90,38 @@ std::optional<result<found_cluster>> bootstrap::accept(frames::welcome given) {
   if (cluster.shards != wanted_.shards || cluster.replicas != wanted_.replicas)
     return failure(error_kind::conflict, "cluster_mismatch",
                    "the cluster has " + std::to_string(cluster.shards) + " shards and " +
-                       std::to_string(cluster.replicas) + " replicas, this node's config says " +
+                       std::to_string(cluster.replicas) + " replicas, but this node's config specifies " +
                        std::to_string(wanted_.shards) + " and " + std::to_string(wanted_.replicas),
                    "[cluster]");
   if (founded_by(cluster, self_.node)) {
     if (self_.has_log && cluster.history != self_.node.value)
       return failure(error_kind::conflict, "log_not_empty",
-                     "this node has a log of its own, and the cluster began without it: empty the data folder",
+                     "this node has its own log, but the cluster was founded without it; empty the data directory",
                      "[node] data_dir");
     return found_cluster{std::move(given.charter), {}};
   }
   if (self_.has_log)
     return failure(
         error_kind::conflict, "not_a_member",
-        "the seeds form a cluster, and this data folder with its log is none of its nodes: if a backup was restored "
-        "into it, stop the old cluster for good, and empty the other seeds' data folders, before it is started",
+        "the seeds already form a cluster, and this data directory is not a member: to start from a restored backup, "
+        "first stop the old cluster permanently and empty the other seeds' data directories",
         "[node] data_dir");
   if (given.admitted) return found_cluster{std::move(given.charter), std::move(given.members)};
   // Nodes may see it differently, and are asked again and again.
   if (const auto [way, is_new] = ways_told_.insert(way_in(given)); is_new)
-    notes_({note_level::warning, "this data folder is none of the cluster's nodes and waits to be let in: " + *way});
+    notes_({note_level::warning, "this node is not a cluster member and is waiting to be admitted: " + *way});
   return std::nullopt;
 }
 
 std::string bootstrap::way_in(const frames::welcome& given) const {
   const auto known = std::ranges::find(given.members, self_.name, &founder::name);
-  if (known == given.members.end()) return "at a node of the cluster, `bv admin join " + self_.name + "`";
+  if (known == given.members.end()) return "on a cluster node, run `bv admin join " + self_.name + "`";
   if (std::ranges::find(given.reached, known->node) == given.reached.end())
-    return "at a node of the cluster, `bv admin replace " + self_.name + "`: its folder was lost and made anew";
-  return "the cluster's node " + self_.name + " is alive at " + known->address +
-         ", so give this one another [node] id. Only if it is to take that one's place: at a node of the "
-         "cluster, `bv admin replace " +
+    return "on a cluster node, run `bv admin replace " + self_.name +
+           "`, because its data directory was lost and recreated";
+  return "cluster node " + self_.name + " is alive at " + known->address +
+         ", so give this node a different [node] id. To replace the live node instead, run on a cluster node: `bv "
+         "admin replace " +
          self_.name + " --alive`";
 }
 
@@ -145,13 +146,12 @@ std::vector<std::string> bootstrap::missing(std::vector<std::string> addresses) 
 
 std::string bootstrap::waits_for() const {
   const std::lock_guard lock(mutex_);
-  if (!ways_told_.empty())
-    return "waits to be let in by an operator: bv admin join or replace, at a node of the cluster";
-  if (wanted_.seeds == 0) return "waits for a node of the cluster that it is to join";
+  if (!ways_told_.empty()) return "waiting for an operator to run bv admin join or replace on a cluster node";
+  if (wanted_.seeds == 0) return "waiting for a node of the cluster to join";
   std::string met;
   for (const auto& [name, other] : met_) met += (met.empty() ? "" : ", ") + name;
-  return "waits for the seeds: " + std::to_string(met_.size()) + " of " +
-         std::to_string(std::max<std::size_t>(wanted_.seeds, 1) - 1) + " are there" +
+  return "waiting for the seeds: " + std::to_string(met_.size()) + " of " +
+         std::to_string(std::max<std::size_t>(wanted_.seeds, 1) - 1) + " reached" +
          (met.empty() ? "" : " (" + met + ")");
 }
 

@@ -37,16 +37,16 @@ result<void> feature_gate::raise(std::uint32_t level) {
   }
   if (level <= own_) return {};
   return failure(error_kind::conflict, "feature_level_too_low",
-                 "the cluster works at feature level " + std::to_string(level) + ", and this version understands " +
-                     std::to_string(own_) + ": start a newer version on this data folder");
+                 "the cluster is at feature level " + std::to_string(level) + ", but this version supports " +
+                     std::to_string(own_) + ": start a newer version on this data directory");
 }
 
 result<void> feature_gate::admit(const node_hello& other) const {
   if (const auto now = level(); other.feature_level < now)
     return failure(error_kind::forbidden, "feature_level_too_low",
-                   "the cluster works at feature level " + std::to_string(now) + ", and node " + other.name +
-                       " understands " + std::to_string(other.feature_level) +
-                       ": start a newer version on its data folder");
+                   "the cluster is at feature level " + std::to_string(now) + ", but node " + other.name +
+                       " supports " + std::to_string(other.feature_level) +
+                       ": start a newer version on its data directory");
   return {};
 }
 

@@ -8,17 +8,19 @@ namespace bv::runtime {
 namespace {
 
 error not_level(storage::shard_id shard, bool known) {
-  return {error_kind::unavailable, "not_level",
-          known ? "this node has not got everything in time that its cluster has committed"
-                : "nobody could say in time how far the shard is committed: is a majority of its voters there?",
-          "shard " + std::to_string(shard.value), 1000};
+  return {
+      error_kind::unavailable, "not_level",
+      known ? "this node did not catch up with the cluster in time"
+            : "the shard's commit index could not be confirmed in time; check that a quorum of its voters is reachable",
+      "shard " + std::to_string(shard.value), 1000};
 }
 
 }  // namespace
 
 void level_watch::wait(std::uint64_t now_ms, std::uint64_t until_ms, level_handler done) {
   if (waiting_.size() >= waiting_max)
-    return done(failure(error_kind::overloaded, "overloaded", "too many wait until the shard is level"));
+    return done(
+        failure(error_kind::overloaded, "overloaded", "too many requests are waiting for the shard to catch up"));
   waiting_.push_back({next_number_++, until_ms, now_ms + ask_again_after_ms, {}, false, std::move(done)});
   around_.ask(waiting_.back().number);
 }

@@ -101,7 +101,8 @@ void let_in(story& of, const identity& who) {
 
 result<void> check_newcomer(const state& now, const identity& who, std::uint64_t in_place_of) {
   if (std::ranges::find(now.removed, who.id) != now.removed.end())
-    return rejected("node_removed", "node " + who.name + " was removed for ever: give it an empty data folder");
+    return rejected("node_removed",
+                    "node " + who.name + " was permanently removed; restart it with an empty data directory");
   for (const auto& one : now.nodes)
     if (one.name == who.name && one.id != who.id && one.id != in_place_of)
       return rejected("name_taken", "the cluster has a node " + who.name + " already: replace it, or change [node] id");
@@ -142,7 +143,7 @@ decision on(const state& now, const drain& wish, const context& about) {
   BV_ASSIGN(const auto* const who, member_that_stays(now, wish.name));
   if (who->standing == standing::draining) return std::vector<event>{};
   if (count_standing(now, standing::active) == (who->standing == standing::active ? 1U : 0U))
-    return rejected("too_few_nodes", "no other node could lead what " + wish.name + " leads");
+    return rejected("too_few_nodes", "no other node can take over the shards that " + wish.name + " leads");
   story of(now, about.now);
   of.add(stood{who->id, standing::draining, about.now});
   return std::move(of).end();
@@ -165,9 +166,9 @@ decision on(const state& now, const remove& wish, const context& about) {
   if (left == 0 || (left < now.replicas && !wish.fewer_replicas))
     return rejected("too_few_nodes", "without " + wish.name + " there are " + std::to_string(left) + " nodes for " +
                                          std::to_string(now.replicas) +
-                                         " replicas of each shard: replace it, or say that fewer will do");
+                                         " replicas of each shard: replace it, or pass --fewer-replicas");
   if (who->standing == standing::active && count_standing(now, standing::active) == 1)
-    return rejected("too_few_nodes", "no other node could lead what " + wish.name + " leads");
+    return rejected("too_few_nodes", "no other node can take over the shards that " + wish.name + " leads");
   story of(now, about.now);
   of.add(stood{who->id, standing::leaving, about.now});
   return std::move(of).end();
@@ -181,14 +182,15 @@ decision on(const state& now, const rebalance&, const context& about) {
 
 decision on(const state& now, const prefer& wish, const context& about) {
   if (wish.shard >= now.shards.size())
-    return unknown("unknown_shard", "there are shards 0 to " + std::to_string(now.shards.size() - 1), "shard");
+    return unknown("unknown_shard", "the shard must be between 0 and " + std::to_string(now.shards.size() - 1),
+                   "shard");
   BV_ASSIGN(const auto* const who, member_that_stays(now, wish.name));
   auto voters = now.shards[wish.shard].voters;
   const auto at = std::ranges::find(voters, who->id);
   if (at == voters.end())
-    return rejected("not_a_voter", "node " + wish.name + " has no vote on shard " + std::to_string(wish.shard));
+    return rejected("not_a_voter", "node " + wish.name + " is not a voter of shard " + std::to_string(wish.shard));
   if (who->standing != standing::active)
-    return rejected("node_not_active", "node " + wish.name + " is to lead nothing now");
+    return rejected("node_not_active", "node " + wish.name + " is not active and cannot lead a shard");
   if (at == voters.begin()) return std::vector<event>{};
   std::rotate(voters.begin(), at, at + 1);
   return std::vector<event>{placed{wish.shard, std::move(voters), about.now}};
@@ -295,7 +297,7 @@ void apply(state& to, const removed& fact) {
 decision decide(const state& now, const command& asked, const context& about) {
   if (now.nodes.empty() && !std::holds_alternative<found>(asked))
     return failure(error_kind::unavailable, "not_founded",
-                   "the cluster's founders have not said yet how it begins");  // they are about to
+                   "the cluster has not been founded yet; retry shortly");  // they are about to
   return std::visit([&](const auto& wish) { return on(now, wish, about); }, asked);
 }
 

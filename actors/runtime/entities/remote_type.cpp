@@ -48,7 +48,7 @@ std::unique_ptr<entity_state> remote_type::create() const {
 }
 
 result<std::vector<encoded_event>> remote_type::handle(entity_state&, bytes_view, const context&) const {
-  return failure(error_kind::unavailable, "handler_unavailable", "only a node can ask a remote handler");
+  return failure(error_kind::unavailable, "handler_unavailable", "only a node can call a remote handler");
 }
 
 result<void> remote_type::replay(entity_state& state, bytes_view payload) const {

@@ -29,7 +29,8 @@ result<remote_outcome> ask_and_wait(const remote_type& type, Question question) 
   auto heard = said->get_future();
   type.ask(std::move(question), [said](result<remote_outcome> outcome) { said->set_value(std::move(outcome)); });
   if (heard.wait_for(handler_patience) == std::future_status::ready) return heard.get();
-  return failure(error_kind::unavailable, "handler_unavailable", "the handler " + type.handler() + " does not answer");
+  return failure(error_kind::unavailable, "handler_unavailable",
+                 "the handler " + type.handler() + " is not responding");
 }
 
 /// A remote type only notes events: its handler has to evolve by them before the state can be used.

@@ -42,8 +42,8 @@ class way_back {
       batches += history->batches.size();
       if (batches > batches_walked_max || past_.events.size() > past_events_max || size_bytes_ > past_size_bytes_max)
         return failure(error_kind::too_large, "history_too_long",
-                       "that version is too far behind the nearest state that is kept: at most " +
-                           std::to_string(past_events_max) + " events are replayed");
+                       "that version is too far from the nearest snapshot: at most " + std::to_string(past_events_max) +
+                           " events are replayed");
     }
     std::ranges::reverse(past_.events);
     return std::move(past_);

@@ -40,20 +40,20 @@ result<log_cursor> parse_cursor(std::string_view text) {
     return failure(error_kind::invalid, "bad_cursor", "not a cursor of this event log: " + std::move(why), "after");
   };
   std::string data;
-  if (!from_base64url(text, data)) return bad("it holds characters that no cursor has");
+  if (!from_base64url(text, data)) return bad("it contains invalid characters");
   std::string_view rest = data;
   std::uint64_t count = 0;
-  if (!take_varint(rest, count)) return bad("it is cut short");
+  if (!take_varint(rest, count)) return bad("it is truncated");
   log_cursor cursor;
   for (std::uint64_t i = 0; i < count; ++i) {
     std::uint64_t offset = 0;
-    if (!take_varint(rest, offset)) return bad("it is cut short");
+    if (!take_varint(rest, offset)) return bad("it is truncated");
     if (i > 0 && i + 1 == count && (offset & ~epoch_mask) == epoch_tag)
       cursor.epoch = offset & epoch_mask;
     else
       cursor.offsets.emplace_back(offset);
   }
-  if (!rest.empty()) return bad("something follows its end");
+  if (!rest.empty()) return bad("it has trailing data");
   return cursor;
 }
 
@@ -61,8 +61,8 @@ result<log_cursor> parse_cursor(std::string_view text, std::size_t shard_count) 
   BV_ASSIGN(auto cursor, parse_cursor(text));
   if (cursor.offsets.size() == shard_count) return cursor;
   return failure(error_kind::invalid, "bad_cursor",
-                 "not a cursor of this event log: it is of a node with " + std::to_string(cursor.offsets.size()) +
-                     " shards, this one has " + std::to_string(shard_count),
+                 "not a cursor of this event log: it is from a node with " + std::to_string(cursor.offsets.size()) +
+                     " shards, but this one has " + std::to_string(shard_count),
                  "after");
 }
 

@@ -57,8 +57,8 @@ result<void> check_retention(std::span<const retention_rule> rules,
     for (const auto& one : projections)
       if (wanted(one->interests(), rule.type))
         return failure(error_kind::invalid, "retention_impossible",
-                       "events of '" + rule.type + "' must be kept for ever: the read model '" + one->name() +
-                           "' is computed from them, from the first on, whenever its rules change",
+                       "events of '" + rule.type + "' must be kept forever: the read model '" + one->name() +
+                           "' is rebuilt from all of them whenever its definition changes",
                        "[retention] keep");
   }
   return {};

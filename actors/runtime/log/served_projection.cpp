@@ -21,7 +21,7 @@ result<std::shared_ptr<storage::table>> served_projection::table() const {
   std::lock_guard lock(mutex_);
   if (table_) return table_;
   return failure(error_kind::unavailable, "projection_not_ready",
-                 "the projection '" + name_ + "' is not open yet; ask again");
+                 "the projection '" + name_ + "' is not ready yet; retry shortly");
 }
 
 result<std::optional<bytes>> served_projection::get(bytes_view key) const {

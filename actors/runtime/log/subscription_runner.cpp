@@ -99,7 +99,7 @@ void subscription_runner::try_later(event_window::entry& what, const event_windo
   measured_.retries.add();
   if (what.pause > duration::zero())
     notes_({note_level::warning,
-            "the subscription " + handler_->name() + " failed on an event and tries again: " + describe(why),
+            "the subscription " + handler_->name() + " failed on an event and will retry: " + describe(why),
             what.event.entity.text(), what.event.trace, what.event.correlation});
   what.pause = std::clamp(what.pause * 2, first_pause, longest_pause);
   caf::delayed_anon_send(caf::actor_cast<caf::actor>(this), what.pause, run_action{[this, at] {

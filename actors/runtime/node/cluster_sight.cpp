@@ -27,7 +27,7 @@ result<void> cluster_sight::check_members() const {
   if (links_.expelled())
     return failure(
         error_kind::unavailable, "not_a_member",
-        "the cluster has removed this node, for ever: to have it back, empty its data folder and join it anew");
+        "this node was permanently removed from the cluster; to add it again, empty its data directory and rejoin");
   if (leaderless_for({}).empty()) return {};
   const auto members = membership_.now();
   const auto self = links_.self().node;
@@ -41,7 +41,7 @@ result<void> cluster_sight::check_members() const {
   }
   if (2 * heard > members->state.nodes.size()) return {};
   return failure(error_kind::unavailable, "no_majority",
-                 "this node and those that it hears are no majority of the cluster; missing: " + missing);
+                 "this node cannot reach a quorum of the cluster; missing: " + missing);
 }
 
 result<void> cluster_sight::check_leaders() const {
@@ -49,8 +49,7 @@ result<void> cluster_sight::check_leaders() const {
   if (shards.empty()) return {};
   return failure(error_kind::unavailable, "no_leader",
                  std::to_string(shards.size()) + " of " + std::to_string(shards_.size()) +
-                     " shards have no leader that can be reached from here; shard " + std::to_string(shards.front()) +
-                     " is one");
+                     " shards have no reachable leader; shard " + std::to_string(shards.front()) + " is one of them");
 }
 
 }  // namespace bv::runtime

@@ -53,9 +53,10 @@ result<void> append_events(std::vector<logged_event>& to, storage::shard_id shar
 }
 
 error kept_from(const entity_key& entity, std::uint64_t version) {
-  return {error_kind::not_found, "offset_dropped",
-          "events of this entity are kept from version " + std::to_string(version) + " on; what was before is dropped",
-          std::string(entity.type_and_id())};
+  return {
+      error_kind::not_found, "offset_dropped",
+      "events of this entity are retained from version " + std::to_string(version) + "; earlier events were dropped",
+      std::string(entity.type_and_id())};
 }
 
 }  // namespace
@@ -94,8 +95,8 @@ error committed_log::gone(storage::shard_id shard, std::string_view type, storag
       if (const auto batch = storage::batch_reader::open(next->front().data))
         first = std::max(first, batch->first_offset());
   return {error_kind::not_found, "offset_dropped",
-          "shard " + std::to_string(shard.value) + " keeps events of '" + std::string(type) + "' from offset " +
-              std::to_string(first.value) + " on; what was before is dropped",
+          "shard " + std::to_string(shard.value) + " retains events of '" + std::string(type) + "' from offset " +
+              std::to_string(first.value) + "; earlier events were dropped",
           "shard " + std::to_string(shard.value)};
 }
 

@@ -13,7 +13,7 @@ namespace {
 error models_behind() {
   return {error_kind::unavailable,
           "read_models_behind",
-          "the read models of this node have not got in time what was committed before; nothing was done: ask again",
+          "this node's read models did not catch up in time; nothing was done, so retry",
           {},
           1000};
 }
@@ -30,8 +30,8 @@ caf::behavior facts_rounds::make_behavior() {
       },
       [this](ask_current& mail) {
         if (waiting_.size() >= waiting_max)
-          return mail.done(
-              failure(error{error_kind::overloaded, "overloaded", "too many wait for the read models", {}, 100}));
+          return mail.done(failure(error{
+              error_kind::overloaded, "overloaded", "too many requests are waiting for the read models", {}, 100}));
         waiting_.push_back({clock().now() + mail.at_most, std::move(mail.done)});
         begin();
         keep_time();

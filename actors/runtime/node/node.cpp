@@ -54,7 +54,7 @@ result<void> node::parts::health() const {
   if (sight) BV_TRY(sight->check_members());
   if (!ready) return failure(error_kind::unavailable, "recovering", "the shards are recovering");
   if (sight) BV_TRY(sight->check_leaders());
-  if (!knows_facts) return failure(error_kind::unavailable, "recovering", "what decisions look up is brought level");
+  if (!knows_facts) return failure(error_kind::unavailable, "recovering", "read models are catching up; retry shortly");
   return {};
 }
 

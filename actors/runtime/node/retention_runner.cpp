@@ -56,7 +56,7 @@ void retention_runner::next() {
 
 /// What can't be read is looked at again in the next round; in a cluster it may be repaired by then.
 void retention_runner::stumble(const error& why) {
-  around_.notes({note_level::warning, "retention of '" + place().rule.type + "' stands still in shard " +
+  around_.notes({note_level::warning, "retention of '" + place().rule.type + "' is stalled in shard " +
                                           std::to_string(place().shard.value) + ": " + describe(why)});
   next();
 }
@@ -106,8 +106,8 @@ void retention_runner::on_dropped(outcome done) {
 void retention_runner::end_round() {
   unclaimed_bytes_ += dropped_bytes_;
   if (dropped_bytes_ > 0)
-    around_.notes({note_level::info,
-                   "retention dropped " + std::to_string(dropped_bytes_) + " bytes of events that have come of age"});
+    around_.notes(
+        {note_level::info, "retention dropped " + std::to_string(dropped_bytes_) + " bytes of expired events"});
   if (unclaimed_bytes_ < unclaimed_bytes_max) return rest();
   unclaimed_bytes_ = 0;
   reclaim(0);
@@ -119,7 +119,7 @@ void retention_runner::reclaim(std::uint16_t shard) {
     const auto done = around_.store.log->reclaim(storage::shard_id{shard});
     if (!done)
       around_.notes(
-          {note_level::warning, "the space of dropped events is not given back yet: " + describe(done.error())});
+          {note_level::warning, "the space of dropped events has not been reclaimed yet: " + describe(done.error())});
     caf::anon_send(caf::actor_cast<caf::actor>(this),
                    run_action{[this, shard] { reclaim(static_cast<std::uint16_t>(shard + 1)); }});
   });

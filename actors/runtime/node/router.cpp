@@ -39,7 +39,7 @@ result<void> router::admit(storage::shard_id shard) const {
 void router::ask(command_request request, receipt_handler answer) {
   if (request.from.principal.empty() && request.from.source < origin::saga)
     return answer(failure(error_kind::unauthenticated, "caller_unknown",
-                          "a command says who sends it: somebody by his name, a saga, a timer or the node"));
+                          "a command must identify its sender: a principal, a saga, a timer or the node"));
   if (auto known = check(request.entity); !known) return answer(failure(known.error()));
   if (request.command.size() > bounds_.command_size_bytes_max)
     return answer(failure(error_kind::too_large, "command_too_large",

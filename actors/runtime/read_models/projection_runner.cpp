@@ -112,7 +112,7 @@ result<void> projection_runner::rebuild() {
   if (building_) return {};
   failed_.clear();
   stopped_at_.reset();
-  notes_({note_level::info, "the read model " + rules_->name() + " is rebuilt from the first event"});
+  notes_({note_level::info, "the read model " + rules_->name() + " is being rebuilt from the first event"});
   BV_ASSIGN(building_, open_track(generation_ + 1));
   build_target_ = ends_of(log_);
   return {};
@@ -125,7 +125,7 @@ result<void> projection_runner::switch_over() {
   served_revision_ = rules_->revision();
   BV_TRY(save_catalogue());
   served_->serve(serving_->table());
-  notes_({note_level::info, "the read model " + rules_->name() + " is rebuilt and served"});
+  notes_({note_level::info, "the read model " + rules_->name() + " has been rebuilt and is serving queries"});
   return tables_.drop(old);
 }
 
@@ -134,7 +134,7 @@ void projection_runner::stumble(const error& why) {
   if (!storage::is_corruption(why)) return fail(why);
   if (stumbled_ != describe(why))
     notes_({note_level::error,
-            "the read model " + rules_->name() + " can't read the log, and tries again: " + describe(why)});
+            "the read model " + rules_->name() + " cannot read the log and will retry: " + describe(why)});
   stumbled_ = describe(why);
   publish();
   if (std::exchange(retries_, true)) return;

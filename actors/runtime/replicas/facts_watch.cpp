@@ -37,9 +37,9 @@ void facts_watch::look() {
 void facts_watch::over(const result<void>& outcome) {
   looking_ = false;
   if (!outcome && outcome.error().code != "stopping")
-    around_.notes(
-        {note_level::warning, "what decisions look up may be behind the cluster, and the node serves nevertheless: " +
-                                  describe(outcome.error())});
+    around_.notes({note_level::warning,
+                   "the node is serving requests, but the read models used by commands may lag behind the cluster: " +
+                       describe(outcome.error())});
   around_.on_level({told_});
   if (again_) look();
 }

@@ -13,14 +13,14 @@ namespace {
 error link_lost() {
   return {error_kind::timeout,
           "link_lost",
-          "the node that leads the shard went away; it may or may not have happened: ask again, with a command id",
+          "the connection to the shard leader was lost and the outcome is unknown; retry with a command id",
           {},
           100};
 }
 
 error late() {
   return {error_kind::timeout, "deadline_passed",
-          "no answer inside the deadline; asking again with the same command id is safe"};
+          "no response before the deadline; retrying with the same command id is safe"};
 }
 
 std::uint32_t remaining_ms(timestamp deadline, timestamp now) {
@@ -42,7 +42,7 @@ request_forwarder::request_forwarder(node_id self, std::uint64_t first_number, e
 error request_forwarder::no_leader() {
   return {error_kind::unavailable,
           "no_leader",
-          "no node leads the shard now, or it can't be reached from here; ask again, with the same command id",
+          "the shard has no reachable leader; retry with the same command id",
           {},
           1000};
 }
@@ -169,8 +169,7 @@ void request_forwarder::refuse(request what, const error& why) { reply(std::move
 
 void request_forwarder::reply(request what, result<frames::answer> answer) {
   around_.measured.in_flight.add(-1);
-  const error malformed{error_kind::internal, "answer_malformed",
-                        "the node that leads the shard answered something else"};
+  const error malformed{error_kind::internal, "answer_malformed", "the shard leader sent an unexpected response"};
   const auto why = [&] {
     if (!answer) return answer.error();
     const auto* const refused = std::get_if<frames::failure>(&answer->outcome);

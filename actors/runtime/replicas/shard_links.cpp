@@ -59,9 +59,9 @@ result<void> shard_links::admit(const node_hello& other) {
   BV_TRY(features_.admit(other));
   if (const auto* const member = members::find(known->state, other.node.value)) {
     if (member->name != other.name)
-      return failure(
-          error_kind::forbidden, "name_changed",
-          "the cluster knows node " + other.name + " as " + member->name + ": a name stays with its data folder");
+      return failure(error_kind::forbidden, "name_changed",
+                     "the cluster knows node " + other.name + " as " + member->name +
+                         ": the node name of a data directory cannot change");
     BV_TRY(admit_one_process(other, *member));
     // It has moved. The members learn a new address from whoever reaches it there.
     member->address != other.address ? dial_too(other) : dial_nowhere_else(other.node);
@@ -71,8 +71,9 @@ result<void> shard_links::admit(const node_hello& other) {
     dial_too(other);
     return {};
   }
-  return failure(error_kind::forbidden, "not_a_member",
-                 "node " + other.name + " is no member of the cluster (any more), as node " + self().name + " knows");
+  return failure(
+      error_kind::forbidden, "not_a_member",
+      "node " + other.name + " is not a cluster member, according to node " + self().name + "'s membership list");
 }
 
 /// Whoever knows less of the membership than this node lets it in. So
@@ -115,8 +116,8 @@ result<void> shard_links::admit_one_process(const node_hello& other, const membe
     return {};
   }
   return failure(error_kind::conflict, proven ? "data_folder_copied" : "node_id_taken",
-                 "node " + other.name + " is alive at " + reached_at + ", and the one at " + other.address +
-                     " says it is the same: its data folder is a copy");
+                 "node " + other.name + " is alive at " + reached_at + ", but the node at " + other.address +
+                     " claims the same identity: its data directory is a copy");
 }
 
 void shard_links::dial_too(const node_hello& stranger) {

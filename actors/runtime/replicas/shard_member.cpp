@@ -16,16 +16,16 @@ error not_leader() {
   return {error_kind::unavailable, "not_leader", "this node does not lead the shard; nothing was done", {}, 100};
 }
 
-error starting() { return {error_kind::unavailable, "starting", "the node is starting; ask again", {}, 1000}; }
+error starting() { return {error_kind::unavailable, "starting", "the node is starting; retry shortly", {}, 1000}; }
 
 error stopping() {
-  return {error_kind::unavailable, "stopping", "the node is stopping; ask again, with the same command id", {}, 1000};
+  return {error_kind::unavailable, "stopping", "the node is stopping; retry with the same command id", {}, 1000};
 }
 
 error not_for_all_yet() {
   return {error_kind::unavailable,
           "cluster_upgrading",
-          "ids with @ + | ' & = # are taken once every node of the cluster understands them; nothing was done",
+          "ids with @ + | ' & = # are accepted only after every node is upgraded; nothing was done",
           {},
           1000};
 }
@@ -63,7 +63,7 @@ shard_member::shard_member(storage::shard_id shard, std::uint64_t seed, const cl
           .failed =
               [this](const error& why) {
                 around_.notes({note_level::warning, "shard " + std::to_string(shard_.value) +
-                                                        ": its group is not changed now: " + describe(why)});
+                                                        ": the membership change is postponed: " + describe(why)});
               }}),
       elsewhere_(
           place.self, mutated("request-numbers-start-over") ? 1 : random_source(seed).next(),

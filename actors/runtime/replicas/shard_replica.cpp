@@ -119,8 +119,8 @@ void shard_replica::on_control_entry() {
 }
 
 void shard_replica::on_feed_failed(replication::server_id follower, const error& why) {
-  around_.notes({note_level::error,
-                 name() + ": node " + std::to_string(follower.value) + " can't be brought level: " + describe(why)});
+  around_.notes(
+      {note_level::error, name() + ": node " + std::to_string(follower.value) + " cannot catch up: " + describe(why)});
 }
 
 void shard_replica::on_failed(const error& why) {
@@ -174,7 +174,7 @@ void shard_replica::fail(const error& why) {
   leads_ = false;
   repair_.reset();
   if (group_) group_->on_journal_failed(why);  // whoever can't apply the log must not lead it
-  around_.notes({note_level::error, name() + " takes no part any more: " + describe(why)});
+  around_.notes({note_level::error, name() + " has left its Raft group: " + describe(why)});
   stop_serving(leadership_lost());  // not why, which would say that nothing was done: the others may have it
   publish();
   around_.moved();

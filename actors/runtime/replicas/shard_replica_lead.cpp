@@ -40,8 +40,7 @@ void shard_replica::serve_when_level() {
 error shard_replica::leadership_lost() {
   return {error_kind::timeout,
           "leadership_lost",
-          "this node does not lead the shard any more; it may or may not have happened: ask again, with the same "
-          "command id",
+          "this node lost leadership of the shard and the outcome is unknown; retry with the same command id",
           {},
           100};
 }
@@ -113,7 +112,7 @@ void shard_replica::go_on_draining() {
       if (heir_ == to) heir_ = {};
       if (!outcome)
         around_.notes({note_level::warning, name() + ": node " + std::to_string(to.value) +
-                                                " does not take over: " + describe(outcome.error())});
+                                                " did not take over leadership: " + describe(outcome.error())});
       take_in();
     });
   });

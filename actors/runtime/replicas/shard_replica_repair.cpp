@@ -18,7 +18,7 @@ error unsound(std::string_view what) { return {error_kind::internal, "journal_co
 
 void shard_replica::begin() {
   auto began = around_.store.log->bounds(shard_).sound ? begin_group()
-                                                       : failure(unsound("an end of the log does not check out"));
+                                                       : failure(unsound("the start or end of the log is corrupt"));
   if (!began && storage::is_corruption(began.error()) && !repaired_nothing_) return repair(began.error());
   if (!began) return fail(began.error());
   if (started_) level_at_ = committed_;
@@ -81,8 +81,8 @@ void shard_replica::on_repaired(const result<std::uint64_t>& outcome) {
   if (!outcome) return fail(outcome.error());
   repair_.reset();
   repaired_nothing_ = *outcome == 0;
-  around_.notes(
-      {note_level::warning, name() + " takes part again: " + std::to_string(*outcome) + " batches are repaired"});
+  around_.notes({note_level::warning,
+                 name() + " has rejoined its group: " + std::to_string(*outcome) + " batches were repaired"});
   make_group();
   begin();
 }
@@ -121,7 +121,7 @@ void shard_replica::look_at_log() {
       look_from_ = (*seen)->at_end ? log_index{} : (*seen)->next;
       if ((*seen)->at_end) repaired_nothing_ = false;
       if (!(*seen)->corrupt.empty())
-        on_corruption((*seen)->corrupt.front(), unsound("a look at the log found a batch that does not check out"));
+        on_corruption((*seen)->corrupt.front(), unsound("a log scan found a corrupt batch"));
     });
   });
 }

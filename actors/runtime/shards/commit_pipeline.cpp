@@ -17,7 +17,7 @@ commit_pipeline::commit_pipeline(shard_log& log, const limits& bounds, shard_met
     : log_(log), bounds_(bounds), measured_(measured), stamp_(std::move(stamp)), committed_(log.committed()) {}
 
 void commit_pipeline::resume() {
-  BV_ASSERT(idle(), "what is under way belongs to an earlier tenure");
+  BV_ASSERT(idle(), "batches in flight belong to an earlier leadership term");
   committed_ = log_.committed();
 }
 
@@ -59,7 +59,7 @@ void commit_pipeline::attach_snapshot(const entity& who, bytes data) {
 pipelined_batch& commit_pipeline::batch_at(storage::log_index index) {
   if (open_ && open_->waiting.written.index == index) return open_->waiting;
   const auto found = std::ranges::lower_bound(in_flight_, index, {}, [](const auto& one) { return one.written.index; });
-  BV_ASSERT(found != in_flight_.end() && found->written.index == index, "nothing is under way at this index");
+  BV_ASSERT(found != in_flight_.end() && found->written.index == index, "no batch is in flight at this index");
   return *found;
 }
 

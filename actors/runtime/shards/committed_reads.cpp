@@ -35,7 +35,7 @@ void committed_reads::go_on() {
     const auto next = std::make_shared<const question>(std::move(waiting_.front()));
     waiting_.pop_front();
     if (next->deadline <= around_.time.now()) {
-      next->then(failure(error_kind::timeout, "deadline_passed", "the disk did not get to it inside the deadline"));
+      next->then(failure(error_kind::timeout, "deadline_passed", "the disk read did not finish before the deadline"));
       continue;
     }
     ++under_way_;

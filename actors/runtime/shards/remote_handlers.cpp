@@ -25,7 +25,7 @@ result<void> remote_handlers::take(const remote_type& type) {
   if (its.taken >= share(one_gets_one_in) || taken_ >= share(all_get_one_in))
     return failure({error_kind::overloaded,
                     "handler_busy",
-                    "too many requests wait for the handler of this type; nothing was done",
+                    "too many requests are waiting for this type's handler; nothing was done",
                     {},
                     bounds_.overloaded_retry_after_ms});
   ++its.taken;
@@ -42,7 +42,7 @@ void remote_handlers::heard(const entity_key& about, result<remote_outcome>& sai
   const auto& name = find(about)->handler();
   auto& its = handlers_.at(name);
   if (said || !is_of_handler(said.error())) {
-    if (std::exchange(its.away, false)) notes_({note_level::info, "the handler " + name + " answers again"});
+    if (std::exchange(its.away, false)) notes_({note_level::info, "the handler " + name + " is responding again"});
     return;
   }
   auto& why = said.error();
@@ -52,9 +52,10 @@ void remote_handlers::heard(const entity_key& about, result<remote_outcome>& sai
       faults_.write({note_level::error, "the handler " + name + " hangs: " + why.context, about.text()}, now);
   } else if (why.kind != error_kind::internal) {
     its.away_at = now;
-    if (!std::exchange(its.away, true)) notes_({note_level::warning, "the handler " + name + " is away: " + cause});
+    if (!std::exchange(its.away, true))
+      notes_({note_level::warning, "the handler " + name + " is unavailable: " + cause});
   } else {
-    faults_.write({note_level::error, "the handler " + name + " is at fault: " + cause, about.text()}, now);
+    faults_.write({note_level::error, "the handler " + name + " failed: " + cause, about.text()}, now);
   }
   why.context.clear();
 }

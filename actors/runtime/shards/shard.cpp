@@ -13,18 +13,18 @@ namespace bv::runtime {
 namespace {
 
 error starting_error() {
-  return {error_kind::unavailable, "starting", "the node is starting; ask again, with the same command id", {}, 1000};
+  return {error_kind::unavailable, "starting", "the node is starting; retry with the same command id", {}, 1000};
 }
 
 error deadline_error() {
   return {error_kind::timeout, "deadline_passed",
-          "no answer inside the deadline; asking again with the same command id is safe"};
+          "no response before the deadline; retrying with the same command id is safe"};
 }
 
 }  // namespace
 
 error shard::stopping_error() {
-  return {error_kind::unavailable, "stopping", "the node is stopping; ask again, with the same command id", {}, 1000};
+  return {error_kind::unavailable, "stopping", "the node is stopping; retry with the same command id", {}, 1000};
 }
 
 shard::shard(storage::shard_id id, std::uint64_t seed, environment around)

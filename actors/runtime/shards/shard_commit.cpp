@@ -78,7 +78,7 @@ void shard::on_failed(const error& why) {
   if (failed_) return;
   failed_ = why;
   around_.committed.on_write_failed(id_);
-  around_.notes({note_level::error, "shard " + std::to_string(id_.value) + " refuses writes: " + describe(why)});
+  around_.notes({note_level::error, "shard " + std::to_string(id_.value) + " rejects writes: " + describe(why)});
   drop_uncommitted(why);  // what is on disk is recovered at the next view
   stop_if_idle();
 }
@@ -156,7 +156,7 @@ void shard::fail(pipelined_batch& batch, const error& why) {
 
 void shard::time_out_withheld(timestamp now) {
   const error late{mutated("late-answer-is-refusal") ? error_kind::conflict : error_kind::timeout, "deadline_passed",
-                   "not written inside the deadline; asking again with the same command id is safe"};
+                   "not written before the deadline; retrying with the same command id is safe"};
   pipeline_.for_each([&](pipelined_batch& batch) {
     for (auto& waiting : batch.receipts)
       if (waiting.handler && waiting.deadline <= now) {

@@ -36,7 +36,7 @@ void shard::note_hand_over(const admitted_view& view, timestamp now) const {
 
 void shard::note_decision(const entity& who, const result<std::vector<encoded_event>>& events, timestamp began) const {
   around_.flight.note(flight_kind::decision, began, around_.time.now(), [&] {
-    if (!events) return flight_subject{id_, who.key.text() + " refuses: " + events.error().code};
+    if (!events) return flight_subject{id_, who.key.text() + " rejects: " + events.error().code};
     flight_subject told{id_, who.key.text() + ": " + names_of_events(*who.type, *events)};
     for (const auto& event : *events) told.size_bytes += event.payload.size();
     return told;

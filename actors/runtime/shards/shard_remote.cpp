@@ -19,7 +19,7 @@ namespace {
 
 error decided_too_late() {
   return {error_kind::timeout, "deadline_passed",
-          "the handler did not get to it inside the deadline; asking again with the same command id is safe"};
+          "the handler did not respond before the deadline; retrying with the same command id is safe"};
 }
 
 template <class Handler>

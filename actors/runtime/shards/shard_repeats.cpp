@@ -55,9 +55,9 @@ void shard::void_other(entity& who, const admitted_command& command) {
   const auto& other = command.request.voids;
   if (other.empty()) return;
   if (const auto* first = who.remembered.find(hash128(other)); first && stands(*first, command)) return;
-  record(who, command, hash128(other), any_body, {},
-         failure(error_kind::conflict, "command_voided",
-                 "what takes this command back came first: it does not act any more"));
+  record(
+      who, command, hash128(other), any_body, {},
+      failure(error_kind::conflict, "command_voided", "this command was voided by a compensation that arrived first"));
 }
 
 }  // namespace bv::runtime

@@ -8,7 +8,8 @@
 namespace bv::runtime {
 
 void shard::record_state(const entity_key& who, std::function<void(result<void>)> done) {
-  if (!serving()) return done(failure(error_kind::unavailable, "not_leader", "the shard does not serve here now"));
+  if (!serving())
+    return done(failure(error_kind::unavailable, "not_leader", "this node is not currently serving the shard"));
   with_entity(who, [this, done = std::move(done)](const result<entity*>& loaded) {
     if (!loaded) return done(failure(loaded.error()));
     if (failed_) return done(failure(*failed_));

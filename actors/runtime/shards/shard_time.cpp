@@ -41,7 +41,7 @@ void shard::wake_due() {
   const auto now = around_.time.now();
   if (wakes_.needs_refill(now))
     if (auto read = wakes_.refill(now); !read)
-      around_.notes({note_level::error, "wake-ups can't be read: " + describe(read.error())});
+      around_.notes({note_level::error, "cannot read timers: " + describe(read.error())});
   for (std::size_t i = 0; i < wake_ups_per_turn_max; ++i) {
     const auto who = wakes_.pop_due(now);
     if (!who) break;
@@ -52,7 +52,7 @@ void shard::wake_due() {
     } else if (type_of(*who)) {
       stash(*who, wake_check{});
     } else {
-      around_.notes({note_level::warning, "a wake-up is due for a type that this node does not know", who->text()});
+      around_.notes({note_level::warning, "a timer is due for a type that this node does not know", who->text()});
     }
   }
   schedule_wake();

@@ -57,9 +57,10 @@ void shard::time_out_awaited(timestamp now) {
   for (auto at = awaited_.begin(); at != awaited_.end();) {
     std::erase_if(at->second, [&](const admitted_view& one) {
       if (one.request.deadline > now) return false;
-      reply(one.answer,
-            failure(error_kind::timeout, "deadline_passed", "the entity has not got that version inside the deadline"),
-            one.admitted);
+      reply(
+          one.answer,
+          failure(error_kind::timeout, "deadline_passed", "the entity did not reach that version before the deadline"),
+          one.admitted);
       return true;
     });
     for (const auto& one : at->second) next = std::min(next.value_or(one.request.deadline), one.request.deadline);

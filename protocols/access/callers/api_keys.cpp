@@ -16,7 +16,7 @@ result<json::object> make_api_key(const environment& around, const key_wish& wis
   BV_TRY(around.roles.check_scopes(wish.scopes));
   BV_TRY(around.roles.check_roles(wish.roles));
   if (!(wish.days > 0 && wish.days <= days_max))
-    return failure(error_kind::invalid, "bad_days", "a key lasts up to 3650 days", "days");
+    return failure(error_kind::invalid, "bad_days", "a key can be valid for at most 3650 days", "days");
   const auto until = edge::machine_time() + std::chrono::duration_cast<duration>(wish.days * std::chrono::days{1});
   const auto id = edge::random_hex(8),
              key = std::string(api_key_prefix) + wish.tenant + "_" + id + "_" + edge::random_hex(32);
@@ -29,15 +29,14 @@ result<json::object> make_api_key(const environment& around, const key_wish& wis
 
 result<edge::bearer> check_api_key(const environment& around, std::string_view key) {
   const auto parts = split(key, '_');
-  if (parts.size() != 4 || !around.chosen.has_tenant(parts[1])) return bad_token("is no API key that is known here");
+  if (parts.size() != 4 || !around.chosen.has_tenant(parts[1])) return bad_token("is not a known API key");
   const auto &tenant = parts[1], &id = parts[2];
   grounds on;
   BV_ASSIGN(const auto kept, look_and_watch<apikey::contract>(around, tenant, id, on));
-  if (!same_secret(kept.hash, to_hex(sha256(key)))) return bad_token("is no API key that is known here");
+  if (!same_secret(kept.hash, to_hex(sha256(key)))) return bad_token("is not a known API key");
   if (kept.revoked) return bad_token("was revoked");
   if (kept.expires_at <= edge::machine_time())
-    return failure(error_kind::unauthenticated, "token_expired",
-                   "the key was good until " + to_rfc3339(kept.expires_at));
+    return failure(error_kind::unauthenticated, "token_expired", "the key expired at " + to_rfc3339(kept.expires_at));
   BV_ASSIGN(auto roles, kept.roles.empty() ? active_person(around, tenant, kept.owner, on).map(roles_of) : kept.roles);
   static_cast<void>(
       around.kept.tell<apikey::contract>(tenant, id, apikey::note_use{}, ""));  // a full disk keeps nobody from reading

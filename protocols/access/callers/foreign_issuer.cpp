@@ -22,7 +22,7 @@ const json::value* find_claim(const json::object& claims, std::string_view name)
 
 result<std::string> principal_of(const json::object& claims, const issuer_settings& from, const settings& chosen) {
   const auto subject = text_of(find_claim(claims, from.subject_claim));
-  if (subject.empty()) return bad_token("names nobody in " + from.subject_claim);
+  if (subject.empty()) return bad_token("has no subject in the claim " + from.subject_claim);
   if (from.subject_claim == "email" && !truth_in(claims, "email_verified"))
     return bad_token("has an e-mail address that is not verified");
   auto principal = from.prefix + subject;
@@ -33,7 +33,8 @@ result<std::string> principal_of(const json::object& claims, const issuer_settin
   for (const auto prefix : {person_prefix, guest_prefix, client_prefix}) anothers |= principal.starts_with(prefix);
   for (const auto& other : chosen.issuers)
     anothers |= other.url != from.url && !other.prefix.empty() && principal.starts_with(other.prefix);
-  if (anothers || !edge::believed_principal(principal, "")) return bad_token("names somebody who is not its issuer's");
+  if (anothers || !edge::believed_principal(principal, ""))
+    return bad_token("has a subject that does not belong to its issuer");
   return principal;
 }
 
@@ -94,7 +95,8 @@ void foreign_issuer::serve(waiter one) {
   if (asks || (missing && fetching_)) {
     if (waiting_.size() == waiting_for_keys_max) {
       lock.unlock();
-      return one.then(failure({error_kind::overloaded, "overloaded", "too many wait for the issuer's keys", {}, 1000}));
+      return one.then(failure(
+          {error_kind::overloaded, "overloaded", "too many requests are waiting for the issuer's keys", {}, 1000}));
     }
     waiting_.push_back(std::move(one));
     if (asks && known) may_ask_at_ = now + refetch_;
@@ -106,7 +108,7 @@ void foreign_issuer::serve(waiter one) {
   known
       ? one.then(known)
       : one.then(failure(
-            {error_kind::unavailable, "issuer_unreachable", "the keys of the token's issuer can't be had", {}, 2000}));
+            {error_kind::unavailable, "issuer_unreachable", "cannot fetch the keys of the token's issuer", {}, 2000}));
 }
 
 void foreign_issuer::keep_fresh() {
@@ -122,9 +124,9 @@ void foreign_issuer::get(const std::string& url, std::function<result<void>(cons
   if (!where) return fetched(failure(where.error()));
   auto then = [this, url, read = std::move(read)](const result<http_client::answer>& answer) {
     const auto done = answer.and_then([&](const http_client::answer& it) {
-      return it.status == 200
-                 ? read(it.body)
-                 : failure(error_kind::unavailable, "no_answer", "it answers " + std::to_string(it.status));
+      return it.status == 200 ? read(it.body)
+                              : failure(error_kind::unavailable, "no_answer",
+                                        "it responded with status " + std::to_string(it.status));
     });
     if (!done) fetched(failure(error_kind::unavailable, done.error().code, done.error().message, url));
   };
@@ -148,7 +150,7 @@ void foreign_issuer::fetch() {
         if (text_in(said, "issuer") != is_.url)
           return failure(
               error_kind::unavailable, "other_issuer",
-              "it calls itself " + config::quoted(text_in(said, "issuer").substr(0, 200)) + ", not " + is_.url);
+              "it identifies itself as " + config::quoted(text_in(said, "issuer").substr(0, 200)) + ", not " + is_.url);
         get(text_in(said, "jwks_uri"), read_keys);
         return {};
       });

@@ -28,10 +28,10 @@ result<known_client> find_client(const environment& around, std::string_view ten
                                  grounds& on) {
   known_client found{
       std::string(tenant), std::string(name), {.name = "The command line", .scopes = {"*:any"}, .device = true}, {}};
-  if (!around.chosen.has_tenant(tenant) || !is_name(name)) return bad_token("is of no client that is known here");
+  if (!around.chosen.has_tenant(tenant) || !is_name(name)) return bad_token("belongs to an unknown client");
   if (name == command_line_client) return found;
   BV_ASSIGN(auto kept, look_and_watch<client::contract>(around, tenant, name, on));
-  if (kept.since == timestamp{}) return bad_token("is of no client that is known here");
+  if (kept.since == timestamp{}) return bad_token("belongs to an unknown client");
   found.is = std::move(kept.registration);
   found.since = kept.since;
   return found;
@@ -49,7 +49,7 @@ result<person::state> active_person(const environment& around, std::string_view 
   BV_ASSIGN(person::state he, look_and_watch<person::contract>(around, tenant, id, on));
   // In a backup from before he was erased he is active, and nothing of him can be read.
   if (he.status != person::status::active || he.email.empty() || !around.chosen.has_tenant(tenant))
-    return bad_token("is of somebody who is suspended, or has no account any more");
+    return bad_token("belongs to a suspended or deleted account");
   return he;
 }
 
@@ -75,7 +75,7 @@ result<standing> standing_of(const environment& around, std::string_view tenant,
   const auto& by = found.granted.approval;
   if (!is_live(found.granted)) return bad_token("was revoked, or has expired");
   BV_ASSIGN(found.he, active_person(around, tenant, by.person, found.on));
-  if (found.he.epoch != by.epoch) return bad_token("is of somebody who has logged out everywhere");
+  if (found.he.epoch != by.epoch) return bad_token("belongs to a user that has logged out everywhere");
   if (found.granted.kind == grant::kind::session) return found;
 
   BV_ASSIGN(found.client, find_client(around, tenant, found.granted.terms.client, found.on));
@@ -84,7 +84,7 @@ result<standing> standing_of(const environment& around, std::string_view tenant,
     return bad_token("was revoked");
   if (by.session.empty()) return found;
   BV_ASSIGN(const auto session, look_and_watch<grant::contract>(around, tenant, by.session, found.on));
-  if (!is_live(session)) return bad_token("is of somebody who has logged out");
+  if (!is_live(session)) return bad_token("belongs to a session that has ended");
   return found;
 }
 

@@ -85,7 +85,7 @@ void verifier::check_token(const std::string& token, const answer_handler& answe
   const auto says = text_in(read->claims, "iss");
   if (around_.chosen.provider && says == around_.chosen.url) return answer(keep(hash, check_own_token(around_, *read)));
   const auto issuer = std::ranges::find(issuers_, says, [](const foreign_issuer& one) { return one.is().url; });
-  if (issuer == issuers_.end()) return answer(bad_token("is of an issuer that is not known here"));
+  if (issuer == issuers_.end()) return answer(bad_token("is from an unknown issuer"));
   const auto shared = std::make_shared<const jws>(*std::move(read));
   issuer->keys_for(shared, [=, this, &from = issuer->is()](const result<foreign_issuer::keys>& keys) {
     answer(keep(hash, keys.and_then([&](const auto& all) { return shared->check_signature(*all); }).and_then([&] {

@@ -14,7 +14,7 @@ constexpr std::size_t secret_size_bytes_max = 64 * 1024;
 constexpr std::chrono::seconds vault_answers_within{5};
 
 tl::unexpected<error> unavailable_at(const std::string& place, const std::string& why) {
-  return failure(error_kind::unavailable, "secret_unavailable", "the secret at " + place + " can't be had: " + why);
+  return failure(error_kind::unavailable, "secret_unavailable", "the secret at " + place + " is unavailable: " + why);
 }
 
 }  // namespace
@@ -22,7 +22,7 @@ tl::unexpected<error> unavailable_at(const std::string& place, const std::string
 result<std::string> parse_secret_place(std::string_view text) {
   const schema::pattern place("file:.+|env:[A-Za-z_][A-Za-z0-9_]*|vault:[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)+#.+");
   if (place.matches(text)) return std::string(text);
-  return config::refused("say where the secret is, not what it is: file:PATH, env:NAME or vault:MOUNT/PATH#FIELD");
+  return config::refused("specify the secret's location, not its value: file:PATH, env:NAME or vault:MOUNT/PATH#FIELD");
 }
 
 result<std::string> secrets::ask_vault(const std::string& place) {
@@ -37,7 +37,8 @@ result<std::string> secrets::ask_vault(const std::string& place) {
           {.within = vault_answers_within, .body_size_bytes_max = 16 * secret_size_bytes_max, .authority = authority_})
           .ask({"GET", vault.target + (vault.target.ends_with('/') ? "" : "/") + path, {{"X-Vault-Token", token}}});
   if (!answer) return unavailable_at(place, answer.error().code);
-  if (answer->status != 200) return unavailable_at(place, "the vault answers " + std::to_string(answer->status));
+  if (answer->status != 200)
+    return unavailable_at(place, "the vault responded with status " + std::to_string(answer->status));
   const auto said = parse_object(answer->body);
   const auto* const version = said ? object_in(*said, "data") : nullptr;
   const auto* const fields = version ? object_in(*version, "data") : nullptr;
@@ -68,7 +69,7 @@ result<std::string> secrets::read(const std::string& place) {
     }
   }
   auto fresh = fetch(place);
-  if (fresh && fresh->empty()) fresh = unavailable_at(place, "nothing is there");
+  if (fresh && fresh->empty()) fresh = unavailable_at(place, "it is missing or empty");
   if (!fresh) warn_(fresh.error());
   const std::lock_guard lock(guard_);
   auto& known = kept_.try_emplace(place, kept{fresh, until}).first->second;

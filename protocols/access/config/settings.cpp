@@ -22,7 +22,8 @@ using texts = std::vector<std::string>;
 
 result<void> check_name(std::string_view text) {
   return is_name(text) ? result<void>()
-                       : refused(config::quoted(text) + " is no name: 1 to 32 small letters, digits and hyphens");
+                       : refused(config::quoted(text) +
+                                 " is not a valid name: use 1 to 32 lowercase letters, digits and hyphens");
 }
 
 result<std::string> parse_url(std::string_view text) {
@@ -47,14 +48,15 @@ result<void> read_options(std::span<const std::string> words, const std::map<std
     }
     texts known;
     for (const auto& [key, where] : places) known.push_back(key + "=");
-    return refused(config::quoted(word) + " is none of " + join(known, " "));
+    return refused(config::quoted(word) + " is not one of " + join(known, " "));
   }
   return {};
 }
 
 result<issuer_settings> parse_issuer(const std::string& line) {
   const auto words = split(line, ' ');
-  if (words.size() < 2) return refused(config::quoted(line) + " must be as \"corp https://id.example audience=shop\"");
+  if (words.size() < 2)
+    return refused(config::quoted(line) + " must have the form \"corp https://id.example audience=shop\"");
   issuer_settings made{.name = words[0], .url = words[1], .prefix = words[0] + ":"};
   std::string role = "customer", scopes = "limit", type = "at+jwt";
   BV_TRY(read_options(std::span(words).subspan(2), {{"audience", &made.audience},
@@ -72,14 +74,14 @@ result<issuer_settings> parse_issuer(const std::string& line) {
   BV_TRY(parse_url(made.url));
   if (!made.keys_url.empty()) BV_TRY(parse_url(made.keys_url));
   if (made.audience.empty())
-    return refused(made.name + " needs audience=: else its tokens for any other service would count here");
+    return refused(made.name + " needs audience=: otherwise its tokens for other services would be accepted here");
   if (!made.prefix.empty()) BV_TRY(edge::believed_principal(made.prefix, "prefix="));
-  if (type != "at+jwt" && type != "JWT") return refused("typ= is at+jwt or JWT");
+  if (type != "at+jwt" && type != "JWT") return refused("typ= must be at+jwt or JWT");
   if (std::ranges::count(texts{"RS256", "RS384", "RS512", "PS256", "PS384", "PS512"}, made.of_rsa) == 0)
-    return refused("rsa= is an algorithm of RSA, as PS256");
+    return refused("rsa= must be an RSA algorithm, such as PS256");
   const texts ways{"limit", "grant", "ignore"};
   const auto way = std::ranges::find(ways, scopes);
-  if (way == ways.end()) return refused("scopes= is limit, grant or ignore");
+  if (way == ways.end()) return refused("scopes= must be limit, grant or ignore");
   made.scopes = static_cast<issuer_settings::scope_claim>(way - ways.begin());
   made.typed = type == "at+jwt";
   made.roles = split(role, '+');
@@ -94,7 +96,7 @@ result<std::vector<issuer_settings>> parse_issuers(const texts& lines) {
       if (other.url == next.url || (!other.prefix.empty() && next.prefix.starts_with(other.prefix)) ||
           (!next.prefix.empty() && other.prefix.starts_with(next.prefix)) || other.prefix == next.prefix)
         return refused(other.name + " and " + next.name +
-                       " need addresses and prefixes of their own: else one can name the other's people");
+                       " need distinct URLs and prefixes: otherwise one could impersonate the other's users");
     all.push_back(std::move(next));
   }
   return all;
@@ -104,7 +106,7 @@ result<std::vector<certified_settings>> parse_certificates(const texts& lines) {
   std::vector<certified_settings> all;
   for (const auto& line : lines) {
     const auto words = split(line, ' ');
-    if (words.size() < 2) return refused(config::quoted(line) + " must be as \"billing role=staff\"");
+    if (words.size() < 2) return refused(config::quoted(line) + " must have the form \"billing role=staff\"");
     auto& made = all.emplace_back(certified_settings{words[0]});
     std::string role;
     BV_TRY(edge::believed_principal(std::string(client_prefix) + made.name, "a certificate's name"));
@@ -136,7 +138,7 @@ result<std::map<std::string, std::uint32_t>> parse_role_limits(const texts& line
     const auto words = split(line, ' ');
     const auto* const end = words.size() == 2 ? words[1].data() + words[1].size() : nullptr;
     if (!end || std::from_chars(words[1].data(), end, all[words[0]]) != std::from_chars_result{end, std::errc{}})
-      return refused(config::quoted(line) + " must be a role and a number, as \"staff 1000\"");
+      return refused(config::quoted(line) + " must be a role and a number, such as \"staff 1000\"");
   }
   return all;
 }
@@ -149,24 +151,25 @@ config::problems check_access(const config::values& all) {
   };
   if (all.of<edge::auth_settings>().believes()) {
     if (!own.url.empty() || !own.key_file.empty() || !own.issuers.empty() || !own.certificates.empty())
-      wrong("", "nobody would be checked: url, key_file, issuers and certificates count with [auth] mode = \"jwt\"");
+      wrong(
+          "",
+          "callers would not be authenticated: url, key_file, issuers and certificates require [auth] mode = \"jwt\"");
     return found;
   }
   if (own.key_file.empty())
-    wrong("", "auth mode jwt needs key_file, outside of the data folder; a node that is alone makes it");
+    wrong("", "auth mode jwt needs key_file, outside the data directory; a single node creates the file itself");
   if (own.provider && own.url.empty())
-    wrong(
-        "",
-        "the provider needs url, at which people reach the node, as \"https://shop.example\"; or say provider = false");
+    wrong("",
+          "the provider needs url, the node's public URL, such as \"https://shop.example\"; or set provider = false");
   if (!own.certificates.empty() && all.of<tls::settings>().client_authority.empty())
-    wrong("certificates", "they need [tls] client_authority");
+    wrong("certificates", "client certificates need [tls] client_authority");
   for (const auto& one : own.issuers)
-    if (!own.has_tenant(one.tenant)) wrong("issuers", "tenants does not name " + one.tenant);
+    if (!own.has_tenant(one.tenant)) wrong("issuers", "tenants does not include " + one.tenant);
   for (const auto& one : own.certificates)
-    if (!own.has_tenant(one.tenant)) wrong("certificates", "tenants does not name " + one.tenant);
+    if (!own.has_tenant(one.tenant)) wrong("certificates", "tenants does not include " + one.tenant);
   for (const auto& rule : all.of<runtime::retention_options>().rules)
     if (rule.type == "bv_audit" || rule.type == "bv_issuer")
-      wrong("[retention] keep", "events of \"" + rule.type + "\" must be kept for ever");
+      wrong("[retention] keep", "events of \"" + rule.type + "\" must be kept forever");
   return found;
 }
 
@@ -213,11 +216,11 @@ config::table table() {
           .key("provider", config::boolean(), &settings::provider)
           .key("sign_up", config::boolean(), &settings::sign_up)
           .key("guests", config::boolean(), &settings::guests)
-          .key("issuers", config::list("a list, as [\"corp https://id.example audience=shop\"]", parse_issuers),
+          .key("issuers", config::list("a list, such as [\"corp https://id.example audience=shop\"]", parse_issuers),
                &settings::issuers)
           .key("issuer_refetch_s", config::span<seconds>(1, 3600), &settings::issuer_refetch)
           .key("authority", config::file(), &settings::authority)
-          .key("certificates", config::list("a list, as [\"billing role=staff\"]", parse_certificates),
+          .key("certificates", config::list("a list, such as [\"billing role=staff\"]", parse_certificates),
                &settings::certificates)
           .key("tenants", config::list("a list of names, each with its hosts", parse_word_lists), &settings::tenants)
           .key("roles", config::list("a list of names, each with its scopes", parse_word_lists), &settings::roles)
@@ -236,7 +239,7 @@ config::table table() {
 
 std::vector<config::table> more_tables() {
   using edge::rate_limits;
-  const auto a_minute = config::integer(0, 1'000'000'000, "so many a minute; 0: no limit");
+  const auto a_minute = config::integer(0, 1'000'000'000, "a count per minute; 0: no limit");
   const auto secret = config::text("file:PATH, env:NAME or vault:MOUNT/PATH#FIELD", parse_secret_place);
   config::table vault = config::table_of<vault_settings>("vault")
                             .key("url", config::text("https://HOST:PORT", parse_url), &vault_settings::url)
@@ -255,12 +258,12 @@ std::vector<config::table> more_tables() {
           .live()
           .key("logins_per_address", a_minute, &rate_limits::logins_per_address)
           .live()
-          .key("roles", config::list("a list, as [\"staff 1000\"]", parse_role_limits), &rate_limits::roles)
+          .key("roles", config::list("a list, such as [\"staff 1000\"]", parse_role_limits), &rate_limits::roles)
           .live(),
       config::table_of<smtp::mail_settings>("mail")
           .key("smtp", config::text("smtp://HOST:PORT or smtps://HOST:PORT", smtp::parse_smtp_url),
                &smtp::mail_settings::smtp)
-          .key("folder", config::file("a folder"), &smtp::mail_settings::folder)
+          .key("folder", config::file("a directory"), &smtp::mail_settings::folder)
           .key("from", config::text("an e-mail address", smtp::parse_email), &smtp::mail_settings::from)
           .key("user", config::text<std::string>("a name", [](std::string_view it) { return result<std::string>(it); }),
                &smtp::mail_settings::user)

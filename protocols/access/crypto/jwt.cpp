@@ -35,10 +35,10 @@ result<jws> jws::read(std::string_view token) {
   const auto head = strict_base64url(token.substr(0, first)),
              body = strict_base64url(token.substr(first + 1, last - first - 1)),
              signature = strict_base64url(token.substr(last + 1));
-  if (!head || !body || !signature) return bad_token("is not base64url between its dots");
+  if (!head || !body || !signature) return bad_token("has a segment that is not base64url");
   auto header = parse_object(*head);
-  if (!header) return bad_token("has no JSON object for a header");
-  if (header->contains("crit")) return bad_token("has a critical extension, and none is known here");
+  if (!header) return bad_token("has a header that is not a JSON object");
+  if (header->contains("crit")) return bad_token("has an unsupported critical extension");
   return jws{*std::move(header), *body, bytes(token.substr(0, last)), *signature,
              parse_object(*body).value_or(json::object())};
 }
@@ -54,29 +54,30 @@ result<void> jws::check_signature(const std::vector<signature_key>& keys) const 
   for (const auto& key : keys) {
     if (!may_be_of(key)) continue;
     if (key.algorithm() == said && key.verifies(signed_part, signature)) return {};
-    why = key.algorithm() == said ? "has a wrong signature"
-                                  : "names another algorithm than its key's, " + std::string(key.algorithm());
+    why = key.algorithm() == said
+              ? "has an invalid signature"
+              : "specifies an algorithm that differs from its key's, " + std::string(key.algorithm());
   }
   return bad_token(why);
 }
 
 result<timestamp> check_access_token(const jws& token, const token_terms& wanted, timestamp now) {
   const auto& claims = token.claims;
-  if (!has_type(token.header, wanted.typed)) return bad_token("is no access token: its typ is not at+jwt");
-  if (text_in(claims, "iss") != wanted.issuer) return bad_token("is of another issuer");
+  if (!has_type(token.header, wanted.typed)) return bad_token("is not an access token: its typ is not at+jwt");
+  if (text_in(claims, "iss") != wanted.issuer) return bad_token("is from a different issuer");
   const auto* const audience = claims.if_contains("aud");
   if (audience && audience->is_array() ? std::ranges::count(words_of(audience), wanted.audience) == 0
                                        : text_of(audience) != wanted.audience)
-    return bad_token("is for another audience than " + std::string(wanted.audience));
-  if (claims.contains("cnf")) return bad_token("is bound to a key of its client, which is not checked here");
+    return bad_token("is not for the audience " + std::string(wanted.audience));
+  if (claims.contains("cnf")) return bad_token("is bound to a client key, which is not supported");
   const auto end = number_in(claims, "exp");
-  if (!end) return bad_token("says no end in exp");
+  if (!end) return bad_token("has no valid exp claim");
   if (claims.contains("nbf") &&
       number_in(claims, "nbf").value_or(last_second) > static_cast<double>(seconds_of(now)) + clock_ahead_s_max)
-    return bad_token("is not good yet");
+    return bad_token("is not valid yet");
   const auto until = timestamp{} + std::chrono::seconds{static_cast<std::int64_t>(std::clamp(*end, 0.0, last_second))};
   if (until <= now)
-    return failure(error_kind::unauthenticated, "token_expired", "the token was good until " + to_rfc3339(until));
+    return failure(error_kind::unauthenticated, "token_expired", "the token expired at " + to_rfc3339(until));
   return until;
 }
 
@@ -90,7 +91,7 @@ result<std::vector<signature_key>> read_key_set(std::string_view text, std::stri
   const auto set = parse_object(text);
   const auto* const listed = set ? set->if_contains("keys") : nullptr;
   if (!listed || !listed->is_array() || listed->get_array().size() > keys_in_a_set_max)
-    return failure(error_kind::invalid, "bad_key", "it is no JSON object with at most 100 keys");
+    return failure(error_kind::invalid, "bad_key", "expected a JSON object with at most 100 keys");
   std::vector<signature_key> keys;
   for (const auto& one : listed->get_array())
     if (auto key = signature_key::from_jwk(one.is_object() ? one.get_object() : json::object(), of_rsa))

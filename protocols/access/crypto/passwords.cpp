@@ -42,9 +42,9 @@ std::string argon2id(const std::string& password) {
 result<std::string> hash_password(std::string_view password, std::string_view email) {
   const auto weak = [](const std::string& why) { return failure(error_kind::invalid, "weak_password", why); };
   if (password.size() > password_size_bytes_max || !schema::is_utf8(password))
-    return weak("a password is a text of at most 1,024 bytes");
+    return weak("a password must be text of at most 1,024 bytes");
   if (schema::characters(password) < password_length_min)
-    return weak("a password has at least " + std::to_string(password_length_min) + " characters");
+    return weak("a password must have at least " + std::to_string(password_length_min) + " characters");
   if (password == email || std::set(password.begin(), password.end()).size() < different_bytes_min)
     return weak("this password is too easy to guess");
   return argon2id(normalised(password));

@@ -107,21 +107,21 @@ digest_context begin_signature(EVP_PKEY* key, const signature_algorithm& by, boo
 }  // namespace
 
 result<signature_key> signature_key::adopt(EVP_PKEY* key, std::string_view algorithm, std::string_view of_rsa) {
-  if (!key) return bad_key("it is no key of RSA, P-256, P-384, P-521 or Ed25519");
+  if (!key) return bad_key("it is not an RSA, P-256, P-384, P-521 or Ed25519 key");
   signature_key made;
   made.key_.reset(key, EVP_PKEY_free);
   char group[32] = "";
   if (EVP_PKEY_is_a(key, "EC")) EVP_PKEY_get_group_name(key, group, sizeof group, nullptr);
   if (EVP_PKEY_is_a(key, "RSA")) {
     if (EVP_PKEY_get_bits(key) < rsa_bits_min || EVP_PKEY_get_bits(key) > rsa_bits_max)
-      return bad_key("an RSA key has 2048 to 8192 bits");
+      return bad_key("an RSA key must have 2048 to 8192 bits");
     if (algorithm.empty()) algorithm = of_rsa;
   }
   for (const auto& one : signature_algorithms)
     if (EVP_PKEY_is_a(key, one.type) && one.group == group &&
         (algorithm.empty() || algorithm == one.name || (algorithm == one.curve && !one.digest)))
       made.algorithm_ = &one;
-  if (!made.algorithm_) return bad_key("it is not for an algorithm of signatures that is known here");
+  if (!made.algorithm_) return bad_key("its signature algorithm is not supported");
   return made;
 }
 

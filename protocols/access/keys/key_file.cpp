@@ -80,7 +80,7 @@ result<std::unique_ptr<key_file>> key_file::open(const std::string& path) {
   std::unique_ptr<key_file> made(new key_file(file, path));
   if (::flock(file, LOCK_EX | LOCK_NB) != 0)
     return failure(error_kind::invalid, "key_file_in_use",
-                   "another node has this key file; each needs a copy of its own", path);
+                   "another node is using this key file; each node needs its own copy", path);
   BV_TRY(made->read());
   return made;
 }
@@ -88,8 +88,9 @@ result<std::unique_ptr<key_file>> key_file::open(const std::string& path) {
 key_file::~key_file() { ::close(file_); }
 
 result<void> key_file::read() {
-  const auto damaged = failure(error_kind::invalid, "key_file_damaged",
-                               "this is no key file, or it is damaged; take another node's, or its backup", path_);
+  const auto damaged =
+      failure(error_kind::invalid, "key_file_damaged",
+              "the key file is invalid or damaged; copy it from another node or restore its backup", path_);
   for (bytes slot(slot_size, '\0');; ++slots_) {
     const auto got = ::pread(file_, slot.data(), slot_size, static_cast<off_t>(slots_ * slot_size));
     if (got < 0) return failed_file("key_file_unreadable", path_);

@@ -42,7 +42,7 @@ result<std::string> keyring::seal(std::string_view tenant, std::string_view pers
   const auto key = file_->key(number);
   if (!key)
     return failure(error_kind::conflict, "person_erased",
-                   std::string(person) + " is erased: nothing personal can be kept of him");
+                   std::string(person) + " has been erased; personal data can no longer be stored for this user");
   return std::string(sealed_prefix) + to_base64url(as_bytes(number) + encrypt(*key, text));
 }
 

@@ -40,7 +40,7 @@ result<std::shared_ptr<const signing_keys::key_set>> signing_keys::take_up(const
     const auto der = keys_.fields_of("signing key", one.sealed, {});
     if (!der)
       return failure(error_kind::unavailable, "wrong_key_file",
-                     "this node's [access] key_file is not the one of this data");
+                     "this node's [access] key_file does not match the data");
     BV_ASSIGN(auto key, signature_key::from_private_der(der->front()));
     // Making, committing and hearing of a key take their time, which must not come out of the notice.
     const auto from = before ? std::max(one.signs_from, edge::machine_time() + notice_) : one.signs_from;
@@ -83,7 +83,7 @@ result<edge::revocation> signing_keys::check_signature(const jws& token) {
       if (one.key.id() == text_in(token.header, "kid"))
         return token.check_signature({one.key}).map([&] { return edge::revocation(one.dropped); });
   }
-  return bad_token("is signed with a key that is not this node's, or not any more");
+  return bad_token("is signed with an unknown or retired key");
 }
 
 result<json::object> signing_keys::published() {

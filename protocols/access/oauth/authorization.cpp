@@ -30,19 +30,21 @@ bool is_registered(const known_client& of, const std::string& redirect) {
 }
 
 result<void> check_request(const form_fields& said) {
-  if (!said["request"].empty()) return oauth_error("request_not_supported", "say it in parameters");
-  if (!said["request_uri"].empty()) return oauth_error("request_uri_not_supported", "say it in parameters");
+  if (!said["request"].empty())
+    return oauth_error("request_not_supported", "request objects are not supported; use request parameters");
+  if (!said["request_uri"].empty())
+    return oauth_error("request_uri_not_supported", "request objects are not supported; use request parameters");
   if (said["response_type"] != "code")
     return oauth_error(said["response_type"].empty() ? "invalid_request" : "unsupported_response_type",
-                       "response_type is code");
+                       "response_type must be code");
   if (!said["response_mode"].empty() && said["response_mode"] != "query")
-    return oauth_error("invalid_request", "response_mode is query");
+    return oauth_error("invalid_request", "response_mode must be query");
   if (said["code_challenge_method"] != "S256" || strict_base64url(said["code_challenge"]).value_or("").size() != 32)
     return oauth_error("invalid_request", "PKCE is needed: code_challenge, with code_challenge_method S256");
   if (said["nonce"].size() > nonce_size_max || !schema::is_utf8(said["nonce"]))
-    return oauth_error("invalid_request", "nonce is a text of at most 512 bytes");
+    return oauth_error("invalid_request", "nonce must be text of at most 512 bytes");
   if (const auto prompt = split(said["prompt"], ' '); prompt.size() > 1 && has_word(prompt, "none"))
-    return oauth_error("invalid_request", "prompt none stands alone");
+    return oauth_error("invalid_request", "prompt=none cannot be combined with other values");
   return {};
 }
 
@@ -57,7 +59,7 @@ result<bool> is_recent_enough(const environment& around, const form_fields& said
   const auto& age = said["max_age"];
   std::uint32_t age_s_max = 0;
   if (!age.empty() && std::from_chars(age.data(), age.data() + age.size(), age_s_max).ptr != age.data() + age.size())
-    return oauth_error("invalid_request", "max_age is a number of seconds");
+    return oauth_error("invalid_request", "max_age must be a number of seconds");
   return age.empty() || now - logged_in_at <= std::chrono::seconds{age_s_max};
 }
 
@@ -81,15 +83,15 @@ result<response> go_on_with(const visit& at, const form_fields& said, const know
   BV_ASSIGN(const auto session, at.session());
   BV_ASSIGN(const bool logged_in,
             session && session->tenant == to.tenant ? is_recent_enough(around, said, *session) : false);
-  if (!logged_in && has_word(prompt, "none")) return oauth_error("login_required", "nobody is logged in");
+  if (!logged_in && has_word(prompt, "none")) return oauth_error("login_required", "the user is not logged in");
   if (const auto now = edge::machine_time(); !logged_in)
     return to_login(to.tenant, with_query("/oauth/authorize?" + said.text("asked_at"),
                                           {{"asked_at", around.keys.ticket("asked at", {std::to_string(now.ns)},
                                                                            now + std::chrono::hours{1})}}));
 
-  if (answer == "no") return oauth_error("access_denied", "the person has not agreed");
+  if (answer == "no") return oauth_error("access_denied", "the user denied the request");
   if (answer != "yes" && !to.is.trusted && (has_word(prompt, "consent") || !has_consented(*session, to, scopes))) {
-    if (has_word(prompt, "none")) return oauth_error("consent_required", "the person has to be asked");
+    if (has_word(prompt, "none")) return oauth_error("consent_required", "the user's consent is required");
     return page("Allow this?", consent_text(around, to, scopes, *session) +
                                    yes_or_no("/auth/consent", hidden("request", said.text())));
   }
@@ -107,10 +109,10 @@ result<response> authorize_with(const visit& at, const form_fields& said, std::s
   const auto to = find_client(at.around, said["client_id"], unused);
   if (!to)
     return to.error().kind == error_kind::unauthenticated
-               ? oauth_error("invalid_client", "the app that has sent you here is not known")
+               ? oauth_error("invalid_client", "the app that sent you here is not registered")
                : failure(to.error());
   if (!is_registered(*to, said["redirect_uri"]))
-    return oauth_error("invalid_request", "the app wants you sent to a redirect_uri that it has not registered");
+    return oauth_error("invalid_request", "the app requested a redirect_uri that it has not registered");
   auto told = go_on_with(at, said, *to, answer);
   if (told || told.error().kind != error_kind::invalid) return told;
   return back_to_client(at.around, said, {{"error", told.error().code}, {"error_description", told.error().message}});

@@ -11,10 +11,10 @@ namespace {
 
 constexpr std::size_t scopes_asked_max = 100;
 constexpr std::pair<std::string_view, std::string_view> scopes_of_openid[] = {
-    {"openid", "Know that it is you."},
+    {"openid", "Confirm your identity."},
     {"profile", "See your name."},
     {"email", "See your e-mail address."},
-    {"offline_access", "Go on after you have logged out."},
+    {"offline_access", "Keep access after you log out."},
 };
 
 bool is_of_openid(std::string_view scope) {
@@ -38,7 +38,8 @@ result<bool> is_its_secret(const environment& around, const known_client& it, co
   if (!it.has_secret()) return shown.empty();
   if (it.is.secret_from.empty()) return same_secret(to_hex(sha256(shown)), it.is.secret_hash);
   const auto kept = around.secret.read(it.is.secret_from);
-  if (!kept) return failure(error_kind::unavailable, "secret_unavailable", "the client's secret can't be had now");
+  if (!kept)
+    return failure(error_kind::unavailable, "secret_unavailable", "the client's secret is currently unavailable");
   return same_secret(sha256(shown), sha256(*kept));
 }
 
@@ -56,7 +57,7 @@ result<known_client> authenticate_client(const visit& at) {
   const auto& said = basic ? *basic : at.field;
   if (basic && (!at.field["client_secret"].empty() ||
                 (!at.field["client_id"].empty() && at.field["client_id"] != said["client_id"])))
-    return oauth_error("invalid_request", "a client says who it is in one way");
+    return oauth_error("invalid_request", "use only one client authentication method");
   grounds unused;
   const auto found = find_client(at.around, said["client_id"], unused);
   if (!found && found.error().kind != error_kind::unauthenticated) return found;
@@ -64,7 +65,7 @@ result<known_client> authenticate_client(const visit& at) {
   if (right) return found;
   at.audit(found ? std::string_view(found->tenant) : entity_key::default_tenant,
            found ? std::string(client_prefix) + found->name : "anonymous", "login", "invalid_client");
-  return failure(error_kind::unauthenticated, "invalid_client", "there is no such client, or its secret is another",
+  return failure(error_kind::unauthenticated, "invalid_client", "unknown client or wrong client secret",
                  header.empty() ? "" : "Authorization");
 }
 
@@ -93,7 +94,7 @@ html consent_text(const environment& around, const known_client& to, const words
     html lines;
     for (const auto& doc : docs) lines += html::of("<li>{}</li>", {doc});
     items += html::of("<li><code>{}</code>{}<ul>{}</ul></li>",
-                      {scope, whose == edge::reach::any ? " for everybody's" : "", lines});
+                      {scope, whose == edge::reach::any ? " for all users" : "", lines});
   }
   return html::of("<p><strong>{}</strong> wants to act as {}:</p><ul>{}</ul>",
                   {to.is.name.empty() ? to.name : to.is.name, session.he.email, items});

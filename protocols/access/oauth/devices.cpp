@@ -50,7 +50,8 @@ result<response> begin_on_device(const visit& at) {
 response ask_for_code(const visit& at, const std::string& tenant, const std::string& wrong = {}) {
   const auto fields = hidden("tenant", tenant) +
                       input("The code that the device shows", "user_code", "text", "off", at.field["user_code"]);
-  return page("Log a device in", complaint(wrong) + form("/auth/device", fields, "Go on"), wrong.empty() ? 200 : 400);
+  return page("Log a device in", complaint(wrong) + form("/auth/device", fields, "Continue"),
+              wrong.empty() ? 200 : 400);
 }
 
 result<response> decide_on_device(const visit& at, const standing& session) {
@@ -59,18 +60,18 @@ result<response> decide_on_device(const visit& at, const standing& session) {
   BV_TRY(around.limits.take("device codes " + person, codes_typed_max));
   BV_ASSIGN(const auto waiting, around.kept.look<grant::contract>(session.tenant, id));
   if (waiting.status != grant::status::pending || waiting.expires_at <= edge::machine_time())
-    return ask_for_code(at, session.tenant, "this code is wrong, or too old");
+    return ask_for_code(at, session.tenant, "this code is wrong or has expired");
   around.limits.give_back("device codes " + person, codes_typed_max);
   grounds unused;
   BV_ASSIGN(const auto to, find_client(around, session.tenant, waiting.terms.client, unused));
   if (at.field["answer"] == "no") {
     BV_TRY(around.kept.tell<grant::contract>(session.tenant, id, grant::revoke{"access_denied"}, person));
-    return page("Refused", html::of("<p>The device is not logged in.</p>"));
+    return page("Denied", html::of("<p>The device is not logged in.</p>"));
   }
   if (at.field["answer"] != "yes")
     return page(
         "Allow this?",
-        html::of("<p>Go on only if you have begun this yourself, and your device shows <code>{}</code>.</p>",
+        html::of("<p>Continue only if you started this login yourself and your device shows <code>{}</code>.</p>",
                  {at.field["user_code"]}) +
             consent_text(around, to, waiting.terms.scopes, session) +
             yes_or_no("/auth/device", hidden("tenant", session.tenant) + hidden("user_code", at.field["user_code"])));

@@ -22,7 +22,7 @@ result<json::object> signed_here(const environment& around, std::string_view tok
 result<response> introspect(const visit& at) {
   BV_ASSIGN(const auto asker, authenticate_client(at));
   if (!asker.has_secret())
-    return failure(error_kind::unauthenticated, "invalid_client", "only a client with a secret may ask");
+    return failure(error_kind::unauthenticated, "invalid_client", "only a client with a secret may use this endpoint");
   if (at.field["token"].empty()) return oauth_error("invalid_request", "token is missing");
   const auto inactive = private_json({{"active", false}});
   if (const auto said = at.around.keys.fields_of("refresh", at.field["token"], edge::machine_time())) {
@@ -57,7 +57,7 @@ result<response> revoke(const visit& at) {
     BV_ASSIGN(const auto seen, at.around.kept.look<grant::contract>(said->at(0), id));
     its_own = said->at(0) == asker.tenant && seen.terms.client == asker.name;
   }
-  if (!id.empty() && !its_own) return oauth_error("invalid_grant", "it is another client's");
+  if (!id.empty() && !its_own) return oauth_error("invalid_grant", "it was issued to another client");
   if (!id.empty())
     BV_TRY(at.around.kept.tell<grant::contract>(asker.tenant, id, grant::revoke{"revoked"},
                                                 std::string(client_prefix) + asker.name));
@@ -73,7 +73,7 @@ result<response> tell_userinfo(const visit& at) {
   if (!live) return failure(error_kind::unauthenticated, "invalid_token", is.error().message);
   const auto scopes = words_in(token->claims, "scope");
   if (!has_word(scopes, "openid") || !token->claims.contains("grant"))
-    return failure(error_kind::forbidden, "insufficient_scope", "it takes a person's token with the scope openid");
+    return failure(error_kind::forbidden, "insufficient_scope", "a user token with the scope openid is required");
   BV_ASSIGN(const auto it, standing_of(at.around, is->tenant, text_in(token->claims, "grant")));
   return private_json(claims_about(it, scopes));
 }
@@ -85,13 +85,12 @@ result<response> log_out(const visit& at) {
   const auto client_id = hint.empty() ? at.field["client_id"] : text_in(hint, "aud");
   if (hint.empty() != at.field["id_token_hint"].empty() ||
       (!at.field["client_id"].empty() && at.field["client_id"] != client_id))
-    return oauth_error("invalid_request", "id_token_hint is not the app's, or too old");
+    return oauth_error("invalid_request", "id_token_hint was not issued to this app, or is too old");
   const auto& afterwards = at.field["post_logout_redirect_uri"];
   if (grounds unused;
       !afterwards.empty() &&
       !has_word(find_client(around, client_id, unused).value_or(known_client{}).is.redirects, afterwards))
-    return oauth_error("invalid_request",
-                       "the app wants you sent to a post_logout_redirect_uri that it has not registered");
+    return oauth_error("invalid_request", "the app requested a post_logout_redirect_uri that it has not registered");
 
   BV_ASSIGN(const auto session, at.session());
   const bool agreed = at.asked.where.path() == "/auth/logout";

@@ -58,13 +58,14 @@ result<words> read_ticket(const visit& at, const known_client& of, const char* p
   if (at.field[parameter].empty()) return oauth_error("invalid_request", std::string(parameter) + " is missing");
   auto said = at.around.keys.fields_of(purpose, at.field[parameter], edge::machine_time());
   if (!said || said->at(0) != of.tenant)
-    return oauth_error("invalid_grant", std::string(parameter) + " is none of this provider's");
+    return oauth_error("invalid_grant", std::string(parameter) + " was not issued by this provider");
   return *std::move(said);
 }
 
 result<standing> grant_of(const environment& around, const known_client& of, const std::string& id) {
   auto found = or_else_say(standing_of(around, of.tenant, id), "invalid_grant");
-  if (found && found->granted.terms.client != of.name) return oauth_error("invalid_grant", "it is another client's");
+  if (found && found->granted.terms.client != of.name)
+    return oauth_error("invalid_grant", "it was issued to another client");
   return found;
 }
 
@@ -74,7 +75,7 @@ result<void> use_grant(const environment& around, const standing& it, grant::com
                         "invalid_grant"));
   if (std::ranges::count(told.events, schema::ordinal_of<grant::event, grant::ended>()) == 0) return {};
   return oauth_error("invalid_grant",
-                     "it was used before, so somebody else may have it: all tokens of its grant have ended");
+                     "it was used before and may be stolen; all tokens of its grant have been revoked");
 }
 
 result<response> by_code(const visit& at, const known_client& of) {
@@ -82,10 +83,10 @@ result<response> by_code(const visit& at, const known_client& of) {
   BV_ASSIGN(const auto it, grant_of(at.around, of, said[1]));
   const auto& verifier = at.field["code_verifier"];
   if (at.field["redirect_uri"] != it.granted.terms.redirect)
-    return oauth_error("invalid_grant", "redirect_uri is not that of the request");
+    return oauth_error("invalid_grant", "redirect_uri does not match the authorization request");
   if (verifier.size() < 43 || verifier.size() > 128 ||
       !same_secret(to_base64url(sha256(verifier)), it.granted.terms.challenge))
-    return oauth_error("invalid_grant", "code_verifier is not that of the request");
+    return oauth_error("invalid_grant", "code_verifier does not match the authorization request");
   BV_TRY(use_grant(at.around, it, grant::redeem{refresh_life_s}));
   return tokens_of(at.around, it, it.granted.terms.scopes, 0);
 }
@@ -93,13 +94,14 @@ result<response> by_code(const visit& at, const known_client& of) {
 result<response> by_device(const visit& at, const known_client& of) {
   BV_ASSIGN(const auto said, read_ticket(at, of, "device", "device_code"));
   BV_ASSIGN(const auto seen, at.around.kept.look<grant::contract>(of.tenant, said[1]));
-  if (seen.terms.client != of.name) return oauth_error("invalid_grant", "it is another client's");
-  if (seen.reason == "access_denied") return oauth_error("access_denied", "the person has not agreed");
-  if (seen.expires_at <= edge::machine_time()) return oauth_error("expired_token", "nobody has agreed in time");
+  if (seen.terms.client != of.name) return oauth_error("invalid_grant", "it was issued to another client");
+  if (seen.reason == "access_denied") return oauth_error("access_denied", "the user denied the request");
+  if (seen.expires_at <= edge::machine_time())
+    return oauth_error("expired_token", "the request was not approved in time");
   if (seen.status == grant::status::pending)
     return at.around.limits.take("polls " + of.tenant + said[1], polls_max)
-               ? oauth_error("authorization_pending", "nobody has agreed yet")
-               : oauth_error("slow_down", "keep to the interval");
+               ? oauth_error("authorization_pending", "the request has not been approved yet")
+               : oauth_error("slow_down", "polling too fast; wait for the interval");
   BV_ASSIGN(const auto it, grant_of(at.around, of, said[1]));
   BV_TRY(use_grant(at.around, it, grant::redeem{refresh_life_s}));
   return tokens_of(at.around, it, it.granted.terms.scopes, 0);
@@ -110,7 +112,8 @@ result<response> by_refresh(const visit& at, const known_client& of) {
   BV_ASSIGN(const auto it, grant_of(at.around, of, said[1]));
   const auto& granted = it.granted.terms.scopes;
   BV_ASSIGN(const auto scopes, at.field["scope"].empty() ? granted : scopes_asked(at.around, of, at.field["scope"]));
-  if (!edge::covers(granted, scopes)) return oauth_error("invalid_scope", "that is more than was granted");
+  if (!edge::covers(granted, scopes))
+    return oauth_error("invalid_scope", "the requested scope exceeds the granted scope");
   const auto generation = static_cast<std::uint32_t>(std::stoul(said[2]));
   BV_TRY(use_grant(at.around, it, grant::refresh{generation, refresh_life_s}));
   return tokens_of(at.around, it, scopes, generation + 1);
@@ -118,7 +121,8 @@ result<response> by_refresh(const visit& at, const known_client& of) {
 
 result<response> for_itself(const visit& at, const known_client& of) {
   if (!of.has_secret() || of.is.roles.empty())
-    return oauth_error("unauthorized_client", "for tokens of its own a client needs a secret and a role");
+    return oauth_error("unauthorized_client",
+                       "the client credentials grant requires a client with a secret and a role");
   BV_ASSIGN(const auto scopes, scopes_asked(at.around, of, at.field["scope"]));
   const auto principal = std::string(client_prefix) + of.name;
   BV_ASSIGN(const auto told,
@@ -135,7 +139,7 @@ result<response> give_tokens(const visit& at) {
   if (type == "client_credentials") return for_itself(at, of);
   if (type == device_grant_type) return by_device(at, of);
   return oauth_error(type.empty() ? "invalid_request" : "unsupported_grant_type",
-                     "the discovery document lists what grant_type may be");
+                     "unsupported grant_type; see the discovery document");
 }
 
 }  // namespace

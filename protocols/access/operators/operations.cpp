@@ -40,7 +40,7 @@ result<subject> subject_of(const task& it) {
     // Another issuer's principal may look like an address.
     if (!truth_in(it.said, "principal"))
       return failure(error_kind::not_found, "person_unknown",
-                     "nobody logs in with this address; if it is a principal, say --principal");
+                     "no user has this e-mail address; for a principal, use --principal");
   }
   BV_TRY(edge::believed_principal(who, "who"));
   return subject{it.tenant, who};
@@ -74,7 +74,7 @@ result<json::object> register_client(const task& it) {
   BV_TRY(need_provider(it));
   known_client made{it.tenant, text_in(it.said, "id"), {}, {}};
   if (!is_name(made.name) || made.name == command_line_client)
-    return bad_argument("a client's id is 1 to 32 small letters, digits and hyphens, and not bv", "id");
+    return bad_argument("a client id must be 1 to 32 lowercase letters, digits and hyphens, and must not be bv", "id");
   made.is = {text_in(it.said, "name"),
              words_in(it.said, "redirects"),
              words_in(it.said, "scopes"),
@@ -87,11 +87,10 @@ result<json::object> register_client(const task& it) {
   BV_TRY(it.around.roles.check_roles(made.is.roles));
   for (const auto& one : made.is.redirects)
     if (!can_redirect_to(one))
-      return bad_argument(
-          one + " is neither https, nor of the person's own machine, nor an app's; or it has a fragment", "redirects");
+      return bad_argument(one + " must be an https, loopback or app URI without a fragment", "redirects");
   const bool is_public = truth_in(it.said, "public");
   if (is_public && (!made.is.roles.empty() || !made.is.secret_from.empty()))
-    return bad_argument("a public client has neither a secret nor roles", "public");
+    return bad_argument("a public client cannot have a secret or roles", "public");
   if (!made.is.secret_from.empty())
     BV_TRY(parse_secret_place(made.is.secret_from).and_then([&](const std::string& place) {
       return it.around.secret.read(place);
@@ -109,7 +108,7 @@ result<json::object> make_key(const task& it) {
   key_wish wish{it.tenant, {}, text_in(it.said, "name"), words_in(it.said, "scopes"), words_in(it.said, "roles")};
   BV_ASSIGN(wish.owner, subject_of(it).map(&subject::principal));
   if (wish.owner == edge::anonymous || wish.owner.starts_with(person_prefix) != wish.roles.empty())
-    return bad_argument("a program's key needs a name and a role; a person's has his roles", "roles");
+    return bad_argument("a service key needs a name and a role; a user's key always uses the user's roles", "roles");
   if (grounds unused; wish.roles.empty()) BV_TRY(active_person(it.around, it.tenant, wish.owner, unused));
   if (wish.scopes.empty()) wish.scopes = {"*:any"};
   wish.days = number_in(it.said, "days").value_or(wish.days);
@@ -144,7 +143,8 @@ class access_operation final : public admin::operation {
   result<json::object> run(const json::object& arguments, const admin::running& now) override {
     const auto tenant =
         arguments.contains("tenant") ? text_in(arguments, "tenant") : std::string(entity_key::default_tenant);
-    if (!around_.chosen.has_tenant(tenant)) return bad_argument("[access] tenants does not name " + tenant, "tenant");
+    if (!around_.chosen.has_tenant(tenant))
+      return bad_argument("[access] tenants does not include " + tenant, "tenant");
     return does_({around_, arguments, tenant, entities_, door_, now});
   }
 

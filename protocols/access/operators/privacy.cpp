@@ -22,8 +22,7 @@ result<std::set<entity_key>> mentions_of(const subject& he, const edge::door& do
   std::set<entity_key> found;
   for (std::uint16_t shard = 0; shard < log.shard_count(); ++shard)
     for (runtime::event_page page; !page.at_end;) {
-      if (now.stop.stop_requested())
-        return failure(error_kind::unavailable, "cancelled", "nobody waits for it any more");
+      if (now.stop.stop_requested()) return failure(error_kind::unavailable, "cancelled", "the request was cancelled");
       BV_ASSIGN(page, log.read_kept(storage::shard_id{shard}, page.through, export_page_bytes, owned));
       for (const auto& one : page.events)
         if (one.entity.tenant() == he.tenant && (one.entity.id() == he.principal || one.principal == he.principal ||

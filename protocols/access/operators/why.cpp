@@ -82,8 +82,8 @@ result<bytes> why_query::answer(bytes_view parameters, const runtime::asking&, s
   const bool his_own = what.of && what.of->owned() && edge::reach_of(he.scopes, what.scope) == edge::reach::own;
   made.because = !told.said           ? told.said.error().message
                  : !told.rule.empty() ? "a policy permits it, and none forbids it"
-                 : his_own            ? "a role of his has the scope for his own, and no policy forbids it"
-                                      : "a role of his has the scope, and no policy forbids it";
+                 : his_own ? "a role grants the scope for the caller's own entities, and no policy forbids it"
+                           : "a role grants the scope, and no policy forbids it";
   return encode(made);
 }
 

@@ -30,18 +30,17 @@ result<html> keys_section(const environment& around, const std::string& tenant, 
     rows += row(html::of("<span>{}: <code>{}</code>, until {}, last used {}</span>",
                          {one.name, join(one.scopes, " "), day_of(one.expires_at), day_of(one.last_used_at)}),
                 "/auth/account/revoke-key", one.id, "Revoke");
-  return section(
-      "API keys", rows,
-      form("/auth/keys",
-           input("What it is for", "name", "text", "off") + input("Its scopes", "scopes", "text", "off", "order:read"),
-           "Make a key for 90 days"));
+  return section("API keys", rows,
+                 form("/auth/keys",
+                      input("Key name", "name", "text", "off") + input("Scopes", "scopes", "text", "off", "order:read"),
+                      "Create a key for 90 days"));
 }
 
 result<response> show_account(const visit& at, const standing& session) {
   const account his{session.granted.approval.person, session.he};
   html passkeys, apps;
   for (const auto& one : his.he.passkeys)
-    passkeys += row("Made on " + day_of(one.added_at), "/auth/account/remove-passkey", one.id, "Remove");
+    passkeys += row("Created on " + day_of(one.added_at), "/auth/account/remove-passkey", one.id, "Remove");
   for (const auto& one : his.he.consents)
     apps += row(html::of("<span>{}: <code>{}</code></span>", {one.client, join(one.scopes, " ")}),
                 "/auth/account/withdraw", one.client, "Withdraw");
@@ -54,7 +53,7 @@ result<response> show_account(const visit& at, const standing& session) {
                                 {with_query("/auth/mail", {{"tenant", session.tenant}})});
   BV_ASSIGN(const auto keys, keys_section(at.around, session.tenant, his.id));
   return page("Your account",
-              html::of("<p>You are {}.</p>", {his.he.email}) + form("/auth/logout", {}, "Log out") +
+              html::of("<p>You are logged in as {}.</p>", {his.he.email}) + form("/auth/logout", {}, "Log out") +
                   form("/auth/account/end-sessions", {}, "Log out everywhere") +
                   section("Passkeys", passkeys,
                           new_passkey_form(at.around, "/auth/account/add-passkey", {}, session.tenant, his)) +

@@ -9,8 +9,7 @@ namespace {
 
 result<key_wish> read_key_wish(const http::request& asked, const edge::caller& who) {
   if (!who.principal().starts_with(person_prefix) || who.acts_for_another() || who.is().shown == edge::proof::key)
-    return failure(error_kind::forbidden, "forbidden",
-                   "a key is made by a person who has logged in here himself, or by `bv access key`");
+    return failure(error_kind::forbidden, "forbidden", "to create a key, log in here directly or use `bv access key`");
   key_wish wish{who.tenant(), who.principal(), {}, {}};
   if (!http::is_json(asked.headers.get("Content-Type"))) {
     BV_ASSIGN(const auto said, form_fields::parse(asked.body));
@@ -22,10 +21,12 @@ result<key_wish> read_key_wish(const http::request& asked, const edge::caller& w
     wish.scopes = words_in(*said, "scopes");
     if (said->contains("days")) wish.days = number_in(*said, "days").value_or(0);
   } else {
-    return failure(error_kind::invalid, "malformed_json", R"(say {"name": "…", "scopes": ["order:read"], "days": 90})");
+    return failure(error_kind::invalid, "malformed_json",
+                   R"(send {"name": "…", "scopes": ["order:read"], "days": 90})");
   }
   if (!edge::covers(who.scopes(), wish.scopes))
-    return failure(error_kind::forbidden, "scope_missing", "a key has no scope that its maker has not", "scopes");
+    return failure(error_kind::forbidden, "scope_missing", "a key cannot have a scope that its creator lacks",
+                   "scopes");
   return wish;
 }
 
@@ -46,8 +47,9 @@ class key_endpoint final : public http::endpoint {
           if (!by_form) return made.map([](const json::object& it) { return private_json(it, 201); });
           const auto back = html::of(R"(<p><a href="/auth/account">Go back</a></p>)");
           if (!made) return page("That did not work", complaint(made.error().message) + back, 400);
-          return page("Your key",
-                      html::of("<p>It is not shown again.</p><p><code>{}</code></p>", {text_in(*made, "key")}) + back);
+          return page("Your key", html::of("<p>Copy it now. It will not be shown again.</p><p><code>{}</code></p>",
+                                           {text_in(*made, "key")}) +
+                                      back);
         });
   }
 

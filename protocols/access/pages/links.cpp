@@ -34,11 +34,13 @@ result<response> send_link(const visit& at) {
                       around.chosen.host();
     if (!around.post({*email, what,
                       what + ":\n\n" + url +
-                          "\n\nThe link is good for an hour, and once. If you have not asked for it, do nothing.\n"}))
+                          "\n\nThe link can be used once and expires in an hour. If you did not request it, ignore "
+                          "this message.\n"}))
       return failure(
-          {error_kind::overloaded, "overloaded", "too many mails wait to be sent; try again later", {}, 60'000});
+          {error_kind::overloaded, "overloaded", "too many e-mails are queued; try again later", {}, 60'000});
   }
-  return page("Look into your mail", html::of("<p>If {} can log in here, a link is on its way there.</p>", {*email}))
+  return page("Check your e-mail",
+              html::of("<p>If {} can log in here, we have sent a link to that address.</p>", {*email}))
       .add("Set-Cookie",
            cookie_line(around.chosen, next_cookie, around.keys.ticket("next", {at.next()}), std::chrono::hours{1}));
 }
@@ -50,7 +52,7 @@ struct followed {
 
 result<followed> follow(const visit& at) {
   const auto used =
-      failure(error_kind::forbidden, "link_used", "this link is too old, or was used already; ask for another");
+      failure(error_kind::forbidden, "link_used", "this link has expired or was already used; request a new one");
   const auto it = read_link(at.around, at.field["ticket"]);
   if (!it) return used;
   BV_ASSIGN(auto found, find_account(at.around, it->tenant, it->email));

@@ -56,7 +56,7 @@ result<response> by_password(const visit& at) {
   const auto tries = tries_of(at, login_id(around, tenant, *email));
   for (const auto& [key, allowed] : tries)
     if (const auto taken = around.limits.take(key, allowed); !taken)
-      return login_page(at, tenant, "there were too many tries; wait a while, or ask for a link by mail", 429)
+      return login_page(at, tenant, "too many attempts; try again later, or request a link by e-mail", 429)
           .add("Retry-After", std::to_string(taken.error().retry_after_ms / 1000 + 1));
   BV_ASSIGN(const auto found, find_account(around, tenant, *email));
   if (!is_password(at.field["password"], found.he.password)) {
@@ -71,7 +71,7 @@ result<response> by_password(const visit& at) {
 
 result<response> by_second_factor(const visit& at) {
   const auto pending = at.around.keys.fields_of("pending", at.field["pending"], edge::machine_time());
-  const auto too_late = failure(error_kind::forbidden, "too_late", "that has taken too long; log in again");
+  const auto too_late = failure(error_kind::forbidden, "too_late", "the login timed out; log in again");
   if (!pending) return too_late;
   const auto& tenant = pending->at(0);
   account found{pending->at(1)};

@@ -35,7 +35,7 @@ struct sent_answer {
 result<sent_answer> read_answer(const visit& at, const std::string& whose) {
   const auto asked = at.around.keys.fields_of("challenge", at.field["challenge"], edge::machine_time());
   if (!asked || asked->at(0) != whose)
-    return failure(error_kind::unauthenticated, "bad_passkey", "that has taken too long; try again");
+    return failure(error_kind::unauthenticated, "bad_passkey", "the request timed out; try again");
   const auto sent = [&](const char* name) { return strict_base64url(at.field[name]).value_or(""); };
   return sent_answer{
       {sent("credential"), sent("client_data"), sent("authenticator_data"), sent("public_key"), sent("signature")},
@@ -59,7 +59,7 @@ html new_passkey_form(const environment& around, std::string_view action, const 
                        {"pubKeyCredParams", std::move(algorithms)},
                        {"excludeCredentials", std::move(known)},
                        {"authenticatorSelection", {{"residentKey", "required"}, {"userVerification", "required"}}}},
-                      "Make a passkey");
+                      "Create a passkey");
 }
 
 html passkey_login_form(const environment& around, const html& fields) {

@@ -57,8 +57,7 @@ response setup_page(const visit& at, const standing& session, const bytes& secre
           html::of(R"(<p>Scan this, <a href="{}">open it in the app</a>, or type <code id="secret">{}</code>.</p>)",
                    {uri, to_base32(secret)}) +
           form("/auth/codes",
-               hidden("secret", kept) + input("The code that the app then shows", "code", "text", "one-time-code"),
-               "Switch it on"),
+               hidden("secret", kept) + input("The code shown by the app", "code", "text", "one-time-code"), "Enable"),
       wrong.empty() ? 200 : 400);
 }
 
@@ -71,8 +70,7 @@ result<response> take_up_codes(const visit& at, const standing& session) {
   const auto kept = at.around.keys.fields_of("new codes", at.field["secret"], now);
   if (!kept || kept->at(0) != session.id) return offer_codes(at, session);
   const auto step = totp_step(kept->at(1), plain_code(at.field["code"]), now);
-  if (!step)
-    return setup_page(at, session, kept->at(1), "this is not the app's code; the time of your phone may be wrong");
+  if (!step) return setup_page(at, session, kept->at(1), "the code is wrong; check the clock of your phone");
   const auto& id = session.granted.approval.person;
   person::set_codes wish{to_base64url(kept->at(1)), *step, {}};
   html shown;
@@ -85,7 +83,7 @@ result<response> take_up_codes(const visit& at, const standing& session) {
   return page(
       "Keep these codes",
       html::of(
-          R"(<p>Each stands in for the app once. They are not shown again.</p><ul>{}</ul><p><a href="/auth/account">Go on</a></p>)",
+          R"(<p>Each code can be used once instead of the app. They are not shown again.</p><ul>{}</ul><p><a href="/auth/account">Continue</a></p>)",
           {shown}));
 }
 

@@ -13,7 +13,7 @@ result<form_fields> form_fields::parse(std::string_view text) {
   if (!read.parse(whole)) return refused("the form is not URL-encoded");
   form_fields made;
   for (const auto& [name, value] : read.query())
-    if (!made.all_.emplace(name, value).second) return refused("a parameter is there twice");
+    if (!made.all_.emplace(name, value).second) return refused("a parameter is given twice");
   return made;
 }
 

@@ -20,7 +20,7 @@ html form(std::string_view action, const html& fields, std::string_view button) 
 
 html yes_or_no(std::string_view action, const html& fields) {
   return html::of(R"(<form method="post" action="{}">{}<button name="answer" value="yes">Allow</button> )"
-                  R"(<button name="answer" value="no" class="quiet">Refuse</button></form>)",
+                  R"(<button name="answer" value="no" class="quiet">Deny</button></form>)",
                   {action, fields});
 }
 

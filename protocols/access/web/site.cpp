@@ -30,7 +30,7 @@ response as_oauth_error(const error& why) {
 }
 
 response as_error_page(const error& why) {
-  const auto said = why.code == "rate_limited" ? "there were too many tries; wait a while" : why.message;
+  const auto said = why.code == "rate_limited" ? "too many attempts; try again later" : why.message;
   const auto status = http::status_of(why);
   return with_advice(page("That did not work", complaint(said) + html::of(R"(<p><a href="/auth/login">Log in</a></p>)"),
                           status == 401 ? 403 : status),
@@ -83,7 +83,7 @@ class site::endpoint final : public http::endpoint {
     if (!asked.body.empty() &&
         (!posted || !asked.headers.get("Content-Type").starts_with("application/x-www-form-urlencoded")))
       return failure(error_kind::invalid, "invalid_request",
-                     "a body is that of a POST, and application/x-www-form-urlencoded");
+                     "a body requires POST and application/x-www-form-urlencoded");
     const auto target = asked.where.text();
     return form_fields::parse(posted                            ? asked.body
                               : target.find('?') == target.npos ? ""

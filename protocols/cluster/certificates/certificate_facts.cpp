@@ -91,7 +91,7 @@ result<std::vector<certificate_facts>> read_certificate_facts(const std::string&
     all.push_back(facts_of(*next));
   const auto why = openssl::last_words();
   if (all.empty())
-    return failure(error_kind::invalid, "certificate_unreadable", file + " holds no certificate in PEM: " + why, file);
+    return failure(error_kind::invalid, "certificate_unreadable", file + " contains no PEM certificate: " + why, file);
   return all;
 }
 

@@ -56,7 +56,7 @@ result<void> make_folder(const std::string& folder) {
   std::error_code why;
   std::filesystem::create_directories(folder, why);
   if (why)
-    return failure(error_kind::internal, "write_failed", "can't make the folder " + folder + ": " + why.message(),
+    return failure(error_kind::internal, "write_failed", "cannot create the directory " + folder + ": " + why.message(),
                    folder);
   return {};
 }
@@ -150,7 +150,7 @@ result<authority> open_authority(const std::string& folder, timestamp now) {
   }
   const auto facts = facts_of(*opened.itself);
   if (facts.role != authority_role)
-    return failure(error_kind::invalid, "bad_role", file + " is no certificate of an authority", file);
+    return failure(error_kind::invalid, "bad_role", file + " is not a CA certificate", file);
   if (facts.not_after <= now)
     return failure(error_kind::invalid, "authority_expired", file + " has expired at " + to_rfc3339(facts.not_after),
                    file);
@@ -209,7 +209,7 @@ result<issued_certificate> write_both(issued_certificate to, const certificate& 
 result<issued_certificate> make_authority(const authority_request& asked, timestamp now) {
   BV_TRY(check_days(asked.days));
   if (asked.name.empty() || asked.name.size() > name_bytes_max)
-    return failure(error_kind::invalid, "bad_name", "the name of an authority has 1 to 64 bytes");
+    return failure(error_kind::invalid, "bad_name", "the name of a certificate authority must have 1 to 64 bytes");
   BV_ASSIGN(const auto its_key, make_key());
   BV_ASSIGN(const auto made, sign_itself(asked.name, its_key.get(), asked.days, now));
   BV_TRY(make_folder(asked.folder));
@@ -221,9 +221,11 @@ result<issued_certificate> issue_certificate(const certificate_request& asked, t
   BV_TRY(check_days(asked.days));
   if (!plain(asked.node, name_bytes_max) || asked.node.starts_with('.'))
     return failure(error_kind::invalid, "bad_name",
-                   "'" + asked.node + "' is no node's name: 1 to 64 of letters, digits, '.', '_', '-'", asked.node);
+                   "'" + asked.node + "' is not a valid node name: use 1 to 64 letters, digits, '.', '_' and '-'",
+                   asked.node);
   if (asked.role != node_role && asked.role != client_role)
-    return failure(error_kind::invalid, "bad_role", "'" + asked.role + "' is no role: node or client", asked.role);
+    return failure(error_kind::invalid, "bad_role", "'" + asked.role + "' is not a valid role: use node or client",
+                   asked.role);
   certificate_facts what;
   what.subject = asked.node;
   what.names = {asked.node};
@@ -231,8 +233,7 @@ result<issued_certificate> issue_certificate(const certificate_request& asked, t
   for (const auto& host : asked.hosts) {
     const bool is_address = !ip_bytes(host).empty();
     if (!is_address && !plain(host, host_bytes_max))
-      return failure(error_kind::invalid, "bad_name", "'" + host + "' is neither a host's name nor an IP address",
-                     host);
+      return failure(error_kind::invalid, "bad_name", "'" + host + "' is neither a host name nor an IP address", host);
     auto& to = is_address ? what.addresses : what.names;
     if (std::ranges::find(to, host) == to.end()) to.push_back(host);
   }
@@ -255,7 +256,7 @@ result<issued_certificate> renew_certificate(const renewal_request& asked, times
   }
   const auto facts = facts_of(*old);
   if (facts.role != node_role && facts.role != client_role)
-    return failure(error_kind::invalid, "bad_role", asked.certificate + " was issued for no role of a cluster",
+    return failure(error_kind::invalid, "bad_role", asked.certificate + " was not issued for a cluster role",
                    asked.certificate);
   if (asked.new_key) {
     BV_ASSIGN(const auto its_key, make_key());

@@ -41,7 +41,7 @@ void channel::on_ready() {
 void channel::send(frame_kind kind, bytes_view payload) {
   if (phase_ == phase::leaving || phase_ == phase::ended) return;
   if (control_.size() > control_bytes_max)
-    return end({error_kind::overloaded, "link_overloaded", "the other end asks and does not read the answers"});
+    return end({error_kind::overloaded, "link_overloaded", "the peer sends requests but does not read the responses"});
   append_frame(control_, kind, payload);
   pump();
 }
@@ -157,13 +157,13 @@ void channel::tick(instant now) {
   } else if (phase_ == phase::strangers) {
     if (now >= deadline_)
       end({error_kind::timeout, "handshake_timeout",
-           "the other end did not introduce itself within " + std::to_string(how.handshake_timeout.count()) + " ms"});
+           "the peer did not complete the handshake within " + std::to_string(how.handshake_timeout.count()) + " ms"});
   } else if (now - heard_ >= how.link_timeout) {
     end({error_kind::timeout, "link_silent",
-         "nothing was heard for " + std::to_string(how.link_timeout.count()) + " ms"});
+         "nothing was received for " + std::to_string(how.link_timeout.count()) + " ms"});
   } else if (peer() && peer()->not_after < wall_now()) {
     refuse({error_kind::unauthenticated, "certificate_expired",
-            "the certificate of '" + peer()->subject + "' has expired meanwhile"});
+            "the certificate of '" + peer()->subject + "' has expired"});
   }
 }
 

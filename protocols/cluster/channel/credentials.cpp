@@ -68,7 +68,7 @@ error certificate_problem(long verify_error) {
 result<void> check_certificate(const certificate_facts& facts, const std::string& name) {
   if (facts.role != node_role)
     return failure(error_kind::unauthenticated, "certificate_role_mismatch",
-                   "the certificate is for role '" + facts.role + "', and only one for role 'node' makes a node");
+                   "the certificate is for role '" + facts.role + "', but a node needs the role 'node'");
   if (!facts.names_node(name))
     return failure(error_kind::unauthenticated, "certificate_name_mismatch",
                    "the certificate of '" + facts.subject + "' is not for a node called '" + name + "'");

@@ -28,8 +28,8 @@ std::uint32_t check_of(const char* header) { return static_cast<std::uint32_t>(h
 tl::unexpected<error> not_this_protocol(char first) {
   if (first == tls_handshake || first == tls_alert)
     return failure(error_kind::invalid, "tls_unexpected",
-                   "the other end speaks TLS, and this node's links are insecure");
-  return failure(error_kind::invalid, "protocol_unknown", "the other end does not speak the protocol of nodes");
+                   "the peer uses TLS, but this node's links are configured as insecure");
+  return failure(error_kind::invalid, "protocol_unknown", "the peer does not use the cluster protocol");
 }
 
 }  // namespace
@@ -55,7 +55,7 @@ result<void> frame_reader::read_preamble(bytes_view& came) {
     if (came[i] == opening[preamble_seen_]) continue;
     if (preamble_seen_ < magic_bytes) return not_this_protocol(came[i]);
     return failure(error_kind::invalid, "protocol_version_unknown",
-                   "the other end speaks another version of the protocol of nodes; this node speaks version " +
+                   "the peer uses a different version of the cluster protocol; this node uses version " +
                        std::to_string(protocol_version));
   }
   came.remove_prefix(size);
@@ -81,9 +81,9 @@ result<void> frame_reader::read_header(bytes_view& came) {
                     : kind_ == frame_kind::payload ? payload_bytes_max_
                                                    : 0;
   if (size_ > most)
-    return failure(
-        error_kind::too_large, "frame_too_large",
-        "a frame claims " + std::to_string(size_) + " bytes; at most " + std::to_string(most) + " are taken now");
+    return failure(error_kind::too_large, "frame_too_large",
+                   "a frame declares " + std::to_string(size_) + " bytes; at most " + std::to_string(most) +
+                       " are currently accepted");
   return {};
 }
 

@@ -40,8 +40,7 @@ result<introduction> decode_hello(bytes_view data) {
   auto read = encoded::decode(data, said);
   if (read) read = encoded::validate(said);
   if (!read)
-    return failure(error_kind::invalid, "hello_malformed",
-                   "the other end's hello can't be read: " + read.error().message);
+    return failure(error_kind::invalid, "hello_malformed", "cannot parse the peer's hello: " + read.error().message);
   return introduction{{runtime::node_id(said.node), said.cluster, std::move(said.name), std::move(said.address),
                        said.feature_level, said.members_version, said.has_log},
                       said.instance,
@@ -62,8 +61,8 @@ error decode_refusal(bytes_view data) {
   if (read) read = encoded::validate(said);
   if (!read)
     return {error_kind::invalid, "refusal_malformed",
-            "the other end refuses, and its reason can't be read: " + read.error().message};
-  return {error_kind::forbidden, said.code, "the other end refuses: " + said.message};
+            "the peer rejected the link with an unreadable reason: " + read.error().message};
+  return {error_kind::forbidden, said.code, "the peer rejected the link: " + said.message};
 }
 
 result<void> check_introduction(const introduction& other, const introduction& self,
@@ -72,8 +71,8 @@ result<void> check_introduction(const introduction& other, const introduction& s
   if (other.hello.node != self.hello.node) return {};
   if (other.instance == self.instance) return failure(error_kind::conflict, "own_address", "this is the node itself");
   return failure(error_kind::conflict, "node_id_taken",
-                 "two nodes say they are the same one ('" + self.hello.name + "' and '" + other.hello.name +
-                     "'): a data folder was copied");
+                 "two nodes claim the same identity ('" + self.hello.name + "' and '" + other.hello.name +
+                     "'): a data directory was copied");
 }
 
 result<void> check_meanings(const introduction& other, const introduction& self, bytes_view meanings) {
@@ -91,8 +90,7 @@ result<void> check_meanings(const introduction& other, const introduction& self,
   return failure(error_kind::conflict, "contract_changed",
                  "node " + new_node + " would misread what node " + old_node +
                      " stores: " + schema::in_a_line(change.misread) +
-                     ". Start on both the same program, or a newer one whose contracts have new members at "
-                     "the end only");
+                     ". Run the same program on both, or a newer one whose contracts only append new members");
 }
 
 }  // namespace bv::cluster

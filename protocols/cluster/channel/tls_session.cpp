@@ -21,11 +21,11 @@ constexpr char alert_record = 0x15, handshake_record = 0x16;
 error problem_of_alert(int alert) {
   const auto theirs = [](const char* code, const char* what) {
     return error{error_kind::unauthenticated, code,
-                 std::string("the other end does not accept this node's certificate: ") + what};
+                 std::string("the peer does not accept this node's certificate: ") + what};
   };
   switch (alert) {
     case SSL_AD_CERTIFICATE_EXPIRED: return theirs("certificate_expired", "it has expired, or is not valid yet");
-    case SSL_AD_CERTIFICATE_REQUIRED: return theirs("certificate_missing", "there is none");
+    case SSL_AD_CERTIFICATE_REQUIRED: return theirs("certificate_missing", "none was presented");
     case SSL_AD_BAD_CERTIFICATE:
     case SSL_AD_UNSUPPORTED_CERTIFICATE:
     case SSL_AD_CERTIFICATE_REVOKED:
@@ -34,7 +34,7 @@ error problem_of_alert(int alert) {
     case SSL_AD_DECRYPT_ERROR: return theirs("certificate_not_trusted", SSL_alert_desc_string_long(alert));
     default:
       return {error_kind::unavailable, "tls_failed",
-              std::string("the other end gave up the handshake: ") + SSL_alert_desc_string_long(alert)};
+              std::string("the peer aborted the handshake: ") + SSL_alert_desc_string_long(alert)};
   }
 }
 
@@ -52,16 +52,16 @@ error tls_session::why_failed(int outcome) const {
   const auto code = ERR_peek_last_error();
   const int reason = ERR_GET_REASON(code);
   const auto verified = SSL_get_verify_result(session_.get());
-  if (kind == SSL_ERROR_ZERO_RETURN) return {error_kind::unavailable, "link_ended", "the other end has ended the link"};
+  if (kind == SSL_ERROR_ZERO_RETURN) return {error_kind::unavailable, "link_ended", "the peer closed the link"};
   if (reason >= SSL_AD_REASON_OFFSET && reason < SSL_AD_REASON_OFFSET + 256) {
     ERR_clear_error();
     return problem_of_alert(reason - SSL_AD_REASON_OFFSET);
   }
   const auto words = openssl::last_words();
   if (reason == SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE)
-    return {error_kind::unauthenticated, "certificate_missing", "the other end shows no certificate"};
+    return {error_kind::unauthenticated, "certificate_missing", "the peer presented no certificate"};
   if (!secured_ && verified != X509_V_OK) return certificate_problem(verified);
-  return {error_kind::unavailable, "tls_failed", "TLS with the other end failed: " + words};
+  return {error_kind::unavailable, "tls_failed", "TLS with the peer failed: " + words};
 }
 
 result<void> tls_session::shake_hands() {
@@ -77,9 +77,10 @@ result<void> tls_session::shake_hands() {
 
 result<void> tls_session::feed(bytes_view came, const std::function<void(bytes_view)>& plain) {
   if (BIO_ctrl_pending(to_wire_) > waiting_output_bytes_max)
-    return failure(error_kind::overloaded, "link_overloaded", "the other end asks and does not read the answers");
+    return failure(error_kind::overloaded, "link_overloaded",
+                   "the peer sends requests but does not read the responses");
   if (!std::exchange(heard_, true) && came.front() != handshake_record && came.front() != alert_record)
-    return failure(error_kind::invalid, "tls_required", "the other end does not speak TLS, and this node's links do");
+    return failure(error_kind::invalid, "tls_required", "the peer does not use TLS, but this node requires it");
   BV_ASSERT(came.size() <= INT_MAX, "what a socket gives at a time fits OpenSSL");
   BIO_write(from_wire_, came.data(), static_cast<int>(came.size()));
   if (!secured_) BV_TRY(shake_hands());

@@ -68,7 +68,7 @@ class tcp_wire final : public wire, public std::enable_shared_from_this<tcp_wire
 };
 
 error ended(const error_code& why) {
-  if (why == asio::error::eof) return {error_kind::unavailable, "link_ended", "the other end has ended the link"};
+  if (why == asio::error::eof) return {error_kind::unavailable, "link_ended", "the peer closed the link"};
   return {error_kind::unavailable, "link_broken", "the link broke: " + why.message()};
 }
 

@@ -31,8 +31,8 @@ result<bulkhead::place> bulkhead::take(const caller& who) {
   const std::lock_guard lock(guard_);
   auto& of_wire = of_wires_[wanted.wire];
   const auto his = of_callers_.find(wanted.caller);
-  if (his != of_callers_.end() && his->second >= of_caller_max_) return used_up("of " + who.principal() + " ");
-  if (of_wire >= of_wire_max_) return used_up("by " + who.wire() + " ");
+  if (his != of_callers_.end() && his->second >= of_caller_max_) return used_up("from " + who.principal() + " ");
+  if (of_wire >= of_wire_max_) return used_up("over " + who.wire() + " ");
   if (of_all_ >= of_all_max_) return used_up("");
   ++(his == of_callers_.end() ? of_callers_[wanted.caller] : his->second);
   ++of_wire;

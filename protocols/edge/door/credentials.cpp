@@ -19,15 +19,16 @@ constexpr std::size_t token_size_max = 3 * 1024;  // it fits a header, and RPC's
 constexpr std::int64_t ns_per_s = 1'000'000'000;
 
 tl::unexpected<error> bad_token(std::string_view why) {
-  return failure(error_kind::unauthenticated, "bad_token", "the token " + std::string(why) + "; `bv token` makes one");
+  return failure(error_kind::unauthenticated, "bad_token",
+                 "the token " + std::string(why) + "; create one with `bv token`");
 }
 
 result<bearer> read_claims(std::string_view token) {
   using type = schema::json_node::type;
   if (token.size() > token_size_max) return bad_token("is longer than " + std::to_string(token_size_max) + " bytes");
-  if (!token.starts_with(dev_prefix)) return bad_token("is none of auth mode dev");
+  if (!token.starts_with(dev_prefix)) return bad_token("is not a token for auth mode dev");
   std::string text;
-  if (!from_base64url(token.substr(dev_prefix.size()), text)) return bad_token("is not base64url behind its dot");
+  if (!from_base64url(token.substr(dev_prefix.size()), text)) return bad_token("is not base64url after its dot");
   const auto tape = schema::json_tape::parse(text);
   if (!tape || tape->root().of != type::object) return bad_token("holds no JSON object");
   bearer found{.shown = proof::token, .all_tenants = true};
@@ -39,9 +40,9 @@ result<bearer> read_claims(std::string_view token) {
     else if (member.key == "exp" && member.of == type::integer && member.integer > 0)
       found.expires_at = timestamp{std::min(member.integer, INT64_MAX / ns_per_s) * ns_per_s};
     else
-      return bad_token("has a user id in sub, words in scope, seconds since 1970 in exp, and nothing else");
+      return bad_token("must contain only sub (a user id), scope (space-separated) and exp (seconds since 1970)");
   }
-  if (found.principal.empty()) return bad_token("names nobody in sub");
+  if (found.principal.empty()) return bad_token("has no user id in sub");
   found.limit = found.scopes;
   return found;
 }
@@ -110,13 +111,13 @@ result<caller> credentials::speak_for(const caller& who, std::string_view princi
   auto other = who;
   if (who.is().shown == proof::nothing)
     return failure(error_kind::unauthenticated, "login_required",
-                   "this node believes no name: show a token or a key, or log in");
+                   "a user ID alone is not accepted; send a bearer token or API key, or log in");
   if (who.is().shown != proof::name && principal != who.principal()) {
     if (believes() || who.acts_for_another() || who.reach_of("customer:represent") == reach::none) {
       if (with_.audit)
         with_.audit({who.tenant(), who.signature(), "represent", principal, "forbidden", who.wire(), who.address()});
       return failure(error_kind::forbidden, "forbidden",
-                     "with this token " + who.principal() + " speaks for nobody else");
+                     "with this token " + who.principal() + " cannot act for another user");
     }
     auto acting = who.is();
     acting.scopes = with_.verifies->known({})->scopes;
@@ -137,10 +138,9 @@ caller credentials::imagine(bearer is) const {
 result<void> credentials::check_time(const caller& who) const {
   if (who.is().revoked())
     return failure(error_kind::unauthenticated, "token_expired",
-                   "the credential was revoked, or its rights have changed");
+                   "the credential was revoked, or its permissions have changed");
   if (who.expires_at() == timestamp{} || now_() < who.expires_at()) return {};
-  return failure(error_kind::unauthenticated, "token_expired",
-                 "the token was good until " + to_rfc3339(who.expires_at()));
+  return failure(error_kind::unauthenticated, "token_expired", "the token expired at " + to_rfc3339(who.expires_at()));
 }
 
 std::string dev_token(std::string_view principal, const std::vector<std::string>& scopes, timestamp expires_at) {

@@ -66,7 +66,7 @@ result<event_filter> what_he_may_hear(const guard& entities, const caller& who, 
     const auto what = element::events_of(*contract);
     auto said = entities.allows(who, what, nullptr);
     if (said == verdict::if_his_own && !contract->owned_by_id())
-      said = failure(not_yours(who, what.scope, "name an entity: every " + contract->name()));
+      said = failure(not_yours(who, what.scope, "specify an entity: the stream of every " + contract->name()));
     if (said) heard.push_back(contract);
     if (said == verdict::if_his_own)
       own.push_back(entity_key::trusted(who.tenant(), contract->name(), who.principal()));
@@ -129,7 +129,7 @@ const event_source& door::log() const { return parts_->source; }
 
 result<const inspection*> door::inspect() const {
   if (parts_->inspected) return &*parts_->inspected;
-  return failure(error_kind::not_found, "not_inspectable", "what is behind this door can't be looked into");
+  return failure(error_kind::not_found, "not_inspectable", "this backend does not support inspection");
 }
 
 result<const schema::query_contract*> door::find_query(std::string_view name) const {
@@ -235,7 +235,7 @@ result<void> door::listen(const clearance& of, runtime::log_cursor after, const 
 }
 
 error too_many_streams() {
-  return {error_kind::unavailable, "too_many_streams", "this server has as many live streams as it may", {}, 5000};
+  return {error_kind::unavailable, "too_many_streams", "this server has reached its limit of live streams", {}, 5000};
 }
 
 void door::change_listeners_max(std::size_t listeners_max) { parts_->live.change_listeners_max(listeners_max); }

@@ -146,7 +146,7 @@ result<void> guard::parts::count(const caller& who, bool command) const {
                 taken.error().code,
                 who.wire(),
                 who.address(),
-                "told once a minute"});
+                "logged once a minute"});
   return taken;
 }
 
@@ -233,7 +233,7 @@ void guard::parts::ask_judged(const caller& who, runtime::command_request reques
   if (judgements == judgements_max)
     return answer(failure({error_kind::overloaded,
                            "overloaded",
-                           "it changes more quickly than policies can be asked; nothing was done",
+                           "the entity changes too quickly for policies to be evaluated; nothing was done",
                            {},
                            100}));
   view_judged(who, let_in.what, request.command, {.entity = request.entity, .deadline = request.deadline},

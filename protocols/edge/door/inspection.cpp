@@ -135,7 +135,7 @@ void inspection::list(const caller& who, list_question asked, door::handler<enti
   auto said = entities.allows(who, what, nullptr);
   if (said && (*said != verdict::granted || who.reach_of(what.scope) != reach::any))
     said = failure(error_kind::forbidden, "scope_missing",
-                   "a list of every " + asked.of.name() + " takes the scope " + std::string(what.scope) +
+                   "listing every " + asked.of.name() + " requires the scope " + std::string(what.scope) +
                        schema::vocabulary::for_anybodys + ", which " + who.principal() + " does not have");
   if (const auto all = authorize_withheld(who, asked.of); said && !all) said = failure(all.error());
   entities.audit(who, what, nullptr, said ? nullptr : &said.error());

@@ -36,7 +36,7 @@ ruling weigh(const policy::policies* rules, const policy::question& asked) {
     made = with_policies(*rules, asked, std::move(made.said));
   if (!made.said && made.said.error().kind == error_kind::forbidden && who.is().shown == proof::nothing)
     made.said = failure(error_kind::unauthenticated, "login_required",
-                        "show a token or a key, or log in: " + made.said.error().message);
+                        "send a bearer token or API key, or log in: " + made.said.error().message);
   return made;
 }
 

@@ -101,13 +101,13 @@ class compiler {
   result<place> locate(const expression& it, const proven& there) const {
     if (it.of == written_as::variable) return find_variable(it, action_);
     if (it.of != written_as::member)
-      return invalid(it, "a value has to stand here: a number, a text, or a member of principal, resource or context");
+      return invalid(it, "expected a value: a number, a string, or a member of principal, resource or context");
     BV_ASSIGN(const auto outer, locate(it.parts[0], there));
     BV_ASSIGN(const auto found, find_member(outer, it, action_));
     if (!found) return no_member(outer, it);
     if (found->optional && std::ranges::count(there, found->written) == 0)
-      return invalid(
-          it, found->written + " may be absent: ask first, as in " + outer.written + " has " + it.text + " && …");
+      return invalid(it, found->written + " may be absent: test for it first, as in " + outer.written + " has " +
+                             it.text + " && …");
     return *found;
   }
 
@@ -115,7 +115,7 @@ class compiler {
     auto& all = into_.attributes;
     const auto number = static_cast<std::size_t>(std::ranges::find(all, what) - all.begin());
     if (number == attributes_max)
-      return invalid(at, "the rules for " + groups_.front() + " read more than 256 different things");
+      return invalid(at, "the rules for " + groups_.front() + " read more than 256 different attributes");
     if (number == all.size()) all.push_back(what);
     return operand{static_cast<int>(number)};
   }
@@ -128,16 +128,16 @@ class compiler {
     if (it.of == written_as::text) return typed{type::text, {-1, 0, it.text}};
     BV_ASSIGN(const auto found, locate(it, there));
     if (found.is == type::record)
-      return invalid(it,
-                     found.written + " is no value; name one of its members" + hint("", members_of(found, action_)));
+      return invalid(
+          it, found.written + " is not a value; specify one of its members" + hint("", members_of(found, action_)));
     BV_ASSIGN(auto read, reading(found.read, it));
     return typed{found.is, std::move(read), found.values};
   }
   result<operand> value_of(const expression& it, type wanted, const proven& there) {
-    constexpr const char* names[] = {"true or false", "a number", "a text", "a list of texts"};
+    constexpr const char* names[] = {"true or false", "a number", "a string", "a list of strings"};
     BV_ASSIGN(auto found, value(it, there));
     if (found.is == wanted) return std::move(found.read);
-    return invalid(it, std::string(names[static_cast<int>(wanted)]) + " has to stand here, not " +
+    return invalid(it, std::string(names[static_cast<int>(wanted)]) + " is expected here, not " +
                            names[static_cast<int>(found.is)]);
   }
 
@@ -165,7 +165,7 @@ class compiler {
   }
 
   result<test> is(const expression& left, const std::string& of) const {
-    if (!is_variable(left, "resource")) return invalid(left, "only resource is of a type");
+    if (!is_variable(left, "resource")) return invalid(left, "only resource can be tested for a type");
     BV_TRY(check_known(left, "type", of, all_.types));
     return constant(action_.of && action_.of->name() == of);
   }
@@ -221,7 +221,7 @@ class compiler {
       return test{check::same_truth, {}, {}, {std::move(one), std::move(other)}};
     }
     BV_ASSIGN(auto first, value(left, there));
-    if (first.is == type::texts) return invalid(left, "a list is not compared; ask what it contains(…)");
+    if (first.is == type::texts) return invalid(left, "lists cannot be compared; use contains(…)");
     BV_ASSIGN(auto second, value_of(right, first.is, there));
     if (first.values && right.of == written_as::text)
       BV_TRY(check_known(right, "value", right.text, first.values->values));

@@ -83,7 +83,8 @@ result<std::optional<place>> find_member(const place& of, const expression& name
   if (!is)
     return invalid(
         name,
-        written + " is of a kind that policies can't read: they read truths, whole numbers, texts and lists of texts");
+        written +
+            " has a type that policies cannot read; they support booleans, integers, strings and lists of strings");
   place found{written, *is, of.read, field->structure, field->enumeration, field->optional || of.fields->is_union()};
   found.read.path.push_back(field);
   return found;

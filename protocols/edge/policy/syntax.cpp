@@ -37,7 +37,7 @@ class parser {
     return failure(error_kind::invalid, "policy_syntax", why, file_ + ":" + std::to_string(next_.line));
   }
   [[nodiscard]] tl::unexpected<error> expected(const std::string& what) const {
-    return wrong(what + " has to come here, not " +
+    return wrong(what + " is expected here, not " +
                  (next_.of == token::kind::end ? "the end of the file" : std::string(next_.written.substr(0, 40))));
   }
   result<void> need(std::string_view written) {
@@ -45,9 +45,9 @@ class parser {
   }
 
   result<std::vector<std::string>> pieces(bool as_pattern) {
-    if (next_.of != token::kind::text) return expected("a text in straight quotes");
+    if (next_.of != token::kind::text) return expected("a string in straight quotes");
     auto said = unescape(next_.written, as_pattern);
-    if (!said) return wrong("the text is not closed on its line, or has an unknown escape");
+    if (!said) return wrong("the string is not closed on its line, or has an unknown escape");
     advance();
     return *std::move(said);
   }
@@ -150,7 +150,8 @@ class parser {
       BV_ASSIGN(auto called, next_.of == token::kind::text ? text() : name());
       return around(of, std::move(left), std::move(called));
     }
-    if (next_.written == "+" || next_.written == "-" || next_.written == "*") return wrong("policies do no arithmetic");
+    if (next_.written == "+" || next_.written == "-" || next_.written == "*")
+      return wrong("policies do not support arithmetic");
     if (!take("like")) return left;
     auto whole = around(syntax::like, std::move(left));
     BV_ASSIGN(auto pattern, pieces(true));
@@ -170,7 +171,7 @@ class parser {
         whole = around(syntax::member, std::move(whole), std::move(called));
         continue;
       }
-      if (called != "contains") return wrong("there is no function " + called + "; there is contains");
+      if (called != "contains") return wrong("there is no function " + called + "; only contains is supported");
       BV_ASSIGN(whole, followed_by(around(syntax::contains, std::move(whole)), value()));
     }
     return whole;

@@ -7,7 +7,7 @@ namespace {
 
 result<void> check_sender(const caller& who, const schema::aggregate_contract& of,
                           const schema::command_type& command) {
-  const auto is_sent = [&](const char* by) { return of.name() + " is sent '" + command.name + "' by " + by; };
+  const auto is_sent = [&](const char* by) { return of.name() + " accepts '" + command.name + "' from " + by; };
   if (command.internal) return failure(error_kind::not_found, "unknown_command", is_sent("the system only"));
   switch (command.sender) {
     case schema::sender::anybody:
@@ -16,7 +16,8 @@ result<void> check_sender(const caller& who, const schema::aggregate_contract& o
       if (who.is_operator()) return {};
       return failure(
           error_kind::forbidden, "forbidden",
-          is_sent("operators only: who has the role admin, or in auth mode dev whom [auth] operators names"));
+          is_sent(
+              "operators only: callers with the role admin or, in auth mode dev, those listed in [auth] operators"));
     case schema::sender::sagas: break;
   }
   return failure(error_kind::forbidden, "forbidden", is_sent("the platform's sagas only"));
@@ -29,12 +30,12 @@ result<void> check_tenant(const caller& who, const element& what, const entity_k
   const auto whose = entity ? entity->tenant() : of_node ? entity_key::default_tenant : std::string_view(who.tenant());
   if (who.is().all_tenants || whose == who.tenant()) return {};
   return failure(error_kind::forbidden, "other_tenant",
-                 who.principal() + " is of the tenant " + who.tenant() + ", not of " + std::string(whose));
+                 who.principal() + " belongs to the tenant " + who.tenant() + ", not to " + std::string(whose));
 }
 
 error scope_missing(const caller& who, std::string_view scope) {
   return {error_kind::forbidden, "scope_missing",
-          "that takes the scope " + std::string(scope) + ", which " + who.principal() + " does not have"};
+          "this requires the scope " + std::string(scope) + ", which " + who.principal() + " does not have"};
 }
 
 }  // namespace
@@ -54,8 +55,9 @@ std::uintptr_t element::key() const {
 
 error not_yours(const caller& who, std::string_view scope, std::string_view entity) {
   return {error_kind::forbidden, "not_yours",
-          std::string(entity) + " is not " + who.principal() + "'s; for that of others it takes the scope " +
-              std::string(scope) + schema::vocabulary::for_anybodys};
+          std::string(entity) + " does not belong to " + who.principal() +
+              "; access to other users' data requires the scope " + std::string(scope) +
+              schema::vocabulary::for_anybodys};
 }
 
 result<verdict> authorize(const caller& who, const element& what, const entity_key* entity) {
@@ -67,7 +69,7 @@ result<verdict> authorize(const caller& who, const element& what, const entity_k
                    "listed in [auth] operators");
   const auto whose = who.reach_of(what.scope);
   if (whose == reach::none) return failure(scope_missing(who, what.scope));
-  if (whose == reach::own && what.everybodys()) return failure(not_yours(who, what.scope, "all that it shows"));
+  if (whose == reach::own && what.everybodys()) return failure(not_yours(who, what.scope, "the data that it returns"));
   if (whose == reach::any || !what.of || !what.of->owned()) return verdict::granted;
   if (!entity) return verdict::if_his_own;
   if (what.of->owned_by_id() && entity->id() == who.principal()) return verdict::granted;

@@ -7,7 +7,7 @@ namespace bv::graphql {
 
 void collector::count(std::size_t steps) {
   if ((steps_ += steps) > steps_max)
-    throw beyond("too_many_fields", steps_max, "selections are looked at once fragments are spread");
+    throw beyond("too_many_fields", steps_max, "selections are allowed after fragments are expanded");
 }
 
 void collector::walk(const std::vector<selection>& set, const std::function<bool(const selection&)>& wanted) {

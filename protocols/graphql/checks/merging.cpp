@@ -65,7 +65,7 @@ unsigned lists_with(const selection& one, unsigned before) {
   const bool of_parts = is_meta(one.on->name) && (one.name == "fields" || one.name == "interfaces" ||
                                                   one.name == "possibleTypes" || one.name == "inputFields");
   if (of_parts && before == lists_max)
-    throw beyond("introspection_too_deep", lists_max, "lists of a type's parts are in each other", one.at);
+    throw beyond("introspection_too_deep", lists_max, "levels of nested introspection lists are allowed", one.at);
   return before + (of_parts ? 1 : 0);
 }
 
@@ -94,13 +94,15 @@ class merger {
       return std::ranges::all_of(one.directives, [](const directive& said) {
         const auto& condition = said.arguments.front();
         if (condition.is == value::kind::variable)
-          throw invalid("one_root_only", "no variable decides on the root of a subscription", condition.at);
+          throw invalid("one_root_only", "the root field of a subscription must not depend on a variable",
+                        condition.at);
         return (condition.text == "true") == (said.name == "include");
       });
     });
     for (const auto& group : roots)
       if (&group != roots.data() || is_meta(group.front()->name))
-        throw invalid("one_root_only", "a subscription has one field, which is none of introspection",
+        throw invalid("one_root_only",
+                      "a subscription must have exactly one root field, which must not be an introspection field",
                       group.front()->at);
   }
 

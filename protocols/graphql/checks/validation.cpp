@@ -57,7 +57,7 @@ class validator {
   const named_type* condition(std::string_view name, place at) {
     const auto* const type = type_named(name, at);
     if (!type || type->is_composite()) return type;
-    found_.add("wrong_type", "a fragment is on an object or a union, which " + type->name + " is not", at);
+    found_.add("wrong_type", "a fragment must be on an object or a union, which " + type->name + " is not", at);
     return nullptr;
   }
 
@@ -68,7 +68,7 @@ class validator {
       const bool fragment = one.is == purpose::fragment;
       if (!(fragment ? fragments_.emplace(one.name, i).second : operations.insert(one.name).second) ||
           (!fragment && operations.size() > 1 && operations.contains("")))
-        found_.add("duplicate_name", "each fragment, and each of several operations, has a name of its own", one.at);
+        found_.add("duplicate_name", "each fragment, and each of several operations, must have a unique name", one.at);
       one.on = fragment                      ? condition(one.type_name, one.at)
                : one.is == purpose::query    ? types_.query
                : one.is == purpose::mutation ? types_.mutation
@@ -83,7 +83,8 @@ class validator {
       check(defined.directives, false);
       if (!(defined.type = type_named(defined.type_name, defined.at))) continue;
       if (defined.type->is_composite())
-        found_.add("wrong_type", defined.type->name + " is for answers: no variable can be one", defined.at);
+        found_.add("wrong_type", defined.type->name + " is an output type and cannot be used for a variable",
+                   defined.at);
       else if (defined.preset)
         values().one({&*defined.preset, {defined.type, defined.wraps}});
     }
@@ -95,7 +96,7 @@ class validator {
     for (const auto& one : all) {
       const auto def = std::ranges::find(types_.directives, one.name, &directive_def::name);
       if (def == types_.directives.end() || !of_selection || def->locations.front() != "FIELD")
-        found_.add("unknown_directive", "there is no directive " + in_quotes(one.name) + " for this place", one.at);
+        found_.add("unknown_directive", "there is no directive " + in_quotes(one.name) + " for this location", one.at);
       else if (&*std::ranges::find(all, one.name, &directive::name) != &one)
         found_.add("duplicate_directive", in_quotes(one.name) + " is given twice", one.at);
       else
@@ -119,7 +120,7 @@ class validator {
     if (type.is_leaf() == one.below.empty()) return check(one.below, type);
     found_.add("wrong_selection",
                in_quotes(one.name) + " is of the type " + type.name +
-                   (type.is_leaf() ? ", which has no fields" : ": say in braces which of its fields are wanted"),
+                   (type.is_leaf() ? ", which has no fields" : ": select its fields in braces"),
                one.at);
   }
 
@@ -141,8 +142,7 @@ class validator {
   std::size_t measure(std::size_t number, std::size_t depth) {
     auto& its = refers_[number];
     if (its.open) {
-      found_.add("fragment_cycle", "the fragment " + in_quotes(all_[number].name) + " is inside itself",
-                 all_[number].at);
+      found_.add("fragment_cycle", "the fragment " + in_quotes(all_[number].name) + " spreads itself", all_[number].at);
       return 0;
     }
     if (its.height == 0 && depth < nesting_max) {
@@ -152,7 +152,7 @@ class validator {
       ++its.height;
     }
     if (depth + std::max<std::size_t>(1, its.height) > nesting_max && found_.all.empty())
-      found_.all.push_back(beyond("too_deep", nesting_max, "fragments are in each other", all_[number].at));
+      found_.all.push_back(beyond("too_deep", nesting_max, "levels of nested fragments are allowed", all_[number].at));
     return its.height;
   }
 
@@ -181,8 +181,8 @@ class validator {
     const auto name = "the variable " + in_quotes(use.written->text);
     if (!defined) return found_.add("unknown_variable", name + " is not defined", use.written->at);
     found_.add("wrong_type",
-               name + " is of the type " + type_ref{defined->type, defined->wraps}.text() + ", here it takes " +
-                   use.wanted.text() + (use.of_one_of ? "!" : ""),
+               name + " is of the type " + type_ref{defined->type, defined->wraps}.text() +
+                   ", but the expected type is " + use.wanted.text() + (use.of_one_of ? "!" : ""),
                use.written->at);
   }
 

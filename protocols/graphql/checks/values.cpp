@@ -30,7 +30,7 @@ void value_check::arguments(const std::vector<value>& given, const std::vector<i
     if (def.must_be_given() && !find_named(given, def.name))
       found.add("missing_argument", in_quotes(of) + " needs " + def.name + ": " + def.type.text(), at);
   if (exactly_one && (given.size() != 1 || given.front().is == value::kind::null))
-    found.add("wrong_value", in_quotes(of) + " takes exactly one field, which is not null", at);
+    found.add("wrong_value", in_quotes(of) + " requires exactly one non-null field", at);
 }
 
 void value_check::one(const variable_use& here) {
@@ -51,7 +51,7 @@ void value_check::one(const variable_use& here) {
   } else if (type.is == sort::enumeration && written.is == value::kind::word) {
     return found.add_unknown("wrong_value", type.name + " has no value ", written.text, type.values, written.at);
   }
-  found.add("wrong_value", "this is no " + here.wanted.text(), written.at);
+  found.add("wrong_value", "expected a value of type " + here.wanted.text(), written.at);
 }
 
 bool fits(const variable& defined, const variable_use& use) {

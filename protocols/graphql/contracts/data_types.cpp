@@ -129,7 +129,7 @@ const named_type& data_types::output(const schema::struct_type& of) {
   if (std::ranges::all_of(type.fields, is_meta, &field_def::name))
     type.fields.push_back({std::string(no_field),
                            {to_.truth},
-                           "Always null: there is nothing to tell.",
+                           "A placeholder for a type without fields. Always null.",
                            {[](std::string& out, const subject&) { append_text(out, {}); }}});
   return type;
 }
@@ -172,7 +172,9 @@ void data_types::add_link(named_type& to, const schema::field& from) {
     auto found = entity_key::make(at.by->who.tenant(), there->name(), read_text(at.on.stored, from));
     return found ? std::optional(*std::move(found)) : std::nullopt;
   };
-  add_own(to, {name, {&entity(*there)}, "What " + from.name + " names, as it is now.", {.entity = key}});
+  add_own(
+      to,
+      {name, {&entity(*there)}, "The current state of the entity that " + from.name + " refers to.", {.entity = key}});
 }
 
 const named_type& data_types::input(const schema::struct_type& of) {
@@ -181,7 +183,7 @@ const named_type& data_types::input(const schema::struct_type& of) {
   type.exactly_one = of.is_union();
   type.inputs = inputs(of);
   if (type.inputs.empty())
-    type.inputs.push_back({std::string(no_field), {to_.truth}, "Means nothing: there is nothing to say."});
+    type.inputs.push_back({std::string(no_field), {to_.truth}, "A placeholder for an input without fields. Ignored."});
   return type;
 }
 
@@ -192,7 +194,7 @@ std::vector<input_def> data_types::inputs(const schema::struct_type& of) {
     const auto& type = one.structure ? input(*one.structure) : leaf(one);
     const auto doc =
         one.doc +
-        (one.if_absent.empty() ? "" : (one.doc.empty() ? "Without it: " : " Without it: ") + one.if_absent + ".");
+        (one.if_absent.empty() ? "" : (one.doc.empty() ? "If omitted: " : " If omitted: ") + one.if_absent + ".");
     all.push_back({one.name, {&type, wraps_of(one, one.required && !of.is_union())}, doc, preset_of(one, type)});
   }
   return all;

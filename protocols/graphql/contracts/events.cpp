@@ -25,22 +25,22 @@ void add_envelope(workshop& in, named_type& to, bool with_cursor) {
   const type_ref always{in.types.text, "!"}, if_known{in.types.text};
   using event = const event_thing&;
   if (with_cursor)
-    add("cursor", always, "As `after` it goes on behind this event.", [](event it) { return to_text(*it.after); });
-  add("eventId", always, "No other event has it.",
+    add("cursor", always, "Pass as `after` to resume after this event.", [](event it) { return to_text(*it.after); });
+  add("eventId", always, "The unique ID of the event.",
       [](event it) { return schema::event_id(it.logged.shard.value, it.logged.offset.value, it.logged.epoch); });
   add("type", always, "", [](event it) { return std::string_view(it.of.find_event(it.logged.ordinal)->type); });
-  add("entity", always, "As cart/alice.", [](event it) { return it.logged.entity.type_and_id(); });
+  add("entity", always, "The entity, such as cart/alice.", [](event it) { return it.logged.entity.type_and_id(); });
   add("at", {in.types.instant, "!"}, "",
       [](event it) { return instant_text(it.logged.at, schema::instants::milliseconds); });
   add("traceId", if_known, "", [](event it) { return schema::trace_id_of(it.logged.trace); });
   add("correlationId", if_known, "", [](event it) { return std::string_view(it.logged.correlation); });
-  add("actor", if_known, "Who has caused it, if it is of something that has an owner.",
+  add("actor", if_known, "The principal that caused the event, if the entity has an owner.",
       [](event it) { return schema::cause_of(it.of, it.logged.principal).actor; });
   add("onBehalfOf", if_known, "", [](event it) { return schema::cause_of(it.of, it.logged.principal).on_behalf_of; });
   to.fields.push_back(
       {"version",
        {in.types.wide_integer, "!"},
-       "Of the entity with this event.",
+       "The entity's version after this event.",
        {[](std::string& out, const subject& on) { append_number(out, on.as<event_thing>().logged.version); }}});
 }
 
@@ -88,8 +88,8 @@ std::vector<std::string> types_in(const step& at) {
 
 std::vector<input_def> feed_arguments(const type_system& types, input_def of_whom) {
   return {std::move(of_whom),
-          {"types", {types.text, "[!"}, "Only these: whole types, or their names, as item_added."},
-          {"after", {types.text}, "A cursor; empty for all that there is. Without it: from now on."}};
+          {"types", {types.text, "[!"}, "Only these events: full types, or names such as item_added."},
+          {"after", {types.text}, "A cursor; empty to start at the beginning. If omitted, only new events are sent."}};
 }
 
 }  // namespace
@@ -110,13 +110,14 @@ void add_events(workshop& in, const schema::aggregate_contract& of) {
   const auto listens = [&of](const step& at) {
     return http::events_meant(of, at.by->who, at.text("id").value_or(""), types_in(at));
   };
-  in.add_root(*in.types.subscription,
-              {name + "Events",
-               {&item_type(in, of, "EventItem", true), "!"},
-               "The events of a " + of.name() + ", or of all, as they happen.",
-               {.listens = listens},
-               feed_arguments(in.types, {"id", {in.types.id}, "Without it: all that the caller may hear."})},
-              of.name(), {.scope = of.events_scope(), .input = R"({"after":""})"});
+  in.add_root(
+      *in.types.subscription,
+      {name + "Events",
+       {&item_type(in, of, "EventItem", true), "!"},
+       "The events of a " + of.name() + ", or of all, as they happen.",
+       {.listens = listens},
+       feed_arguments(in.types, {"id", {in.types.id}, "If omitted: all entities whose events the caller may read."})},
+      of.name(), {.scope = of.events_scope(), .input = R"({"after":""})"});
 }
 
 void add_all_events(workshop& in) {
@@ -131,13 +132,14 @@ void add_all_events(workshop& in) {
     return edge::event_filter::parse(join(types_in(at), ","), at.text("entity").value_or(""), at.by->door.contracts(),
                                      at.by->who.tenant());
   };
-  in.add_root(*in.types.subscription,
-              {"events",
-               {&item, "!"},
-               "All events that the caller may hear, as they happen.",
-               {.listens = listens},
-               feed_arguments(in.types, {"entity", {in.types.text}, "Only those of this one, as cart/alice."})},
-              "events", {.input = R"({"after":""})"});
+  in.add_root(
+      *in.types.subscription,
+      {"events",
+       {&item, "!"},
+       "All events that the caller may read, as they happen.",
+       {.listens = listens},
+       feed_arguments(in.types, {"entity", {in.types.text}, "Only events of this entity, such as cart/alice."})},
+      "events", {.input = R"({"after":""})"});
   const auto ask = [](const step& at, const std::function<void(result<fetched>)>& answer) {
     answer(at.by->door.clear(at.by->who, std::span<const runtime::event_interest>()).map([&](const edge::clearance&) {
       return fetched{std::make_shared<std::string>(to_text(ends_of(at.by->door.log().events)))};
@@ -147,7 +149,7 @@ void add_all_events(workshop& in) {
       *in.types.query,
       {"eventsCursor",
        {in.types.text},
-       "Where the log ends now. Who subscribes after it, and then reads, misses nothing.",
+       "The current end of the log. To miss no event, subscribe after this cursor and then read the state.",
        {.tell = [](std::string& out, const subject& on) { append_text(out, on.as<std::string>()); }, .ask = ask}},
       "events", {.input = "{}"});
 }

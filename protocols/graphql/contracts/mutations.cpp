@@ -54,7 +54,7 @@ resolver entity_if_accepted(Key key) {
 const named_type& error_type(workshop& in, const std::string& stem, const schema::command_type& command) {
   auto& codes = in.types.add(sort::enumeration, stem + "ErrorCode");
   schema::name_pool names;
-  codes.values.push_back({names.claim("OTHER"), {}, "One that the contract does not name: see `reason`."});
+  codes.values.push_back({names.claim("OTHER"), {}, "A code that the contract does not declare; see `reason`."});
   for (const auto& [code, why] : command.rejections)
     codes.values.push_back({names.claim(schema::capital_case(code)), code, why});
   const auto tell_code = [&codes](std::string& out, const subject& on) {
@@ -68,10 +68,10 @@ const named_type& error_type(workshop& in, const std::string& stem, const schema
   auto& type = in.types.add(sort::object, stem + "Error");
   type.fields.push_back({"code", {&codes, "!"}, {}, {tell_code}});
   type.fields.push_back(
-      {"reason", {in.types.text, "!"}, "The code as all other protocols tell it.", text(&error::code)});
-  type.fields.push_back({"message", {in.types.text, "!"}, "For people.", text(&error::message)});
+      {"reason", {in.types.text, "!"}, "The error code, as in all other protocols.", text(&error::code)});
+  type.fields.push_back({"message", {in.types.text, "!"}, "A human-readable description.", text(&error::message)});
   type.fields.push_back(
-      {"path", {in.types.text}, "The field of the input that it is about.", {[](std::string& out, const subject& on) {
+      {"path", {in.types.text}, "The input field that caused the error.", {[](std::string& out, const subject& on) {
          append_text(out, on.as<error>().context);
        }}});
   return type;
@@ -85,21 +85,25 @@ void add_receipt(workshop& in, named_type& to, const schema::aggregate_contract&
         append_text(out += out.back() == '[' ? "" : ",", event->type);
     out += ']';
   };
-  add_own(to, {"id", {in.types.id}, "Of the " + of.name() + ".", if_accepted([](std::string& out, const auto& done) {
-                 append_text(out, done.entity.id());
-               })});
+  add_own(to,
+          {"id", {in.types.id}, "The ID of the " + of.name() + ".", if_accepted([](std::string& out, const auto& done) {
+             append_text(out, done.entity.id());
+           })});
   add_own(to, {"version",
                {in.types.wide_integer},
-               "That it has after the command.",
+               "The entity's version after the command.",
                if_accepted([](std::string& out, const auto& done) { append_number(out, done.told.version); })});
-  add_own(to, {"events", {in.types.text, "[!"}, "The types of those that it has caused.", if_accepted(tell_events)});
+  add_own(to, {"events",
+               {in.types.text, "[!"},
+               "The types of the events that the command produced.",
+               if_accepted(tell_events)});
   add_own(to, {"replayed",
                {in.types.truth},
-               "This is the first answer to its key again.",
+               "True if this repeats the first response for the idempotency key.",
                if_accepted([](std::string& out, const auto& done) { append_truth(out, done.told.repeated); })});
   add_own(to, {schema::camel_case(of.name()),
                {&in.data.entity(of)},
-               "As it is after the command, or later.",
+               "The entity's state after the command, or a later state.",
                entity_if_accepted(&http::offered_command::outcome::entity)});
 }
 
@@ -110,7 +114,7 @@ const named_type& payload_type(workshop& in, const std::string& stem, const http
   };
   add_own(type, {"errors",
                  {&error_type(in, stem, offered.command), "![!"},
-                 "Why the rules have refused it.",
+                 "Why the command was rejected.",
                  {.inner = each_error}});
   add_receipt(in, type, offered.of);
   std::size_t count = 0;
@@ -124,12 +128,12 @@ const named_type& payload_type(workshop& in, const std::string& stem, const http
   if (const auto* const shown = located ? shown_at(*located, offered.of, in.contracts.all()) : nullptr)
     add_own(type, {schema::camel_case(shown->name()),
                    {&in.data.entity(*shown)},
-                   "What it has made.",
+                   "The entity that the command created.",
                    entity_if_accepted(&http::offered_command::outcome::promised)});
   if (starts_saga(offered.command))
     add_own(type, {"finished",
                    {in.types.truth},
-                   "Its saga has ended within waitSeconds.",
+                   "True if the command's saga ended within waitSeconds.",
                    if_accepted([](std::string& out, const auto& done) { append_truth(out, done.finished); })});
   return type;
 }
@@ -151,13 +155,13 @@ void add_mutation(workshop& in, const http::offered_command& offered) {
     made.arguments.push_back({"input", {&input, needed ? "!" : ""}});
     example.append(example.empty() ? "" : ",").append(R"("input":)" + example_of(*command.parameters, false));
   }
-  made.arguments.push_back(
-      {"idempotencyKey", {in.types.text}, "With the same key it acts once, however often it is sent."});
-  made.arguments.push_back(
-      {"expectedVersion", {in.types.wide_integer}, "It acts only at this version; 0: only if there is none yet."});
+  made.arguments.push_back({"idempotencyKey", {in.types.text}, "Commands with the same key take effect only once."});
+  made.arguments.push_back({"expectedVersion",
+                            {in.types.wide_integer},
+                            "The command applies only at this entity version; 0 requires a new entity."});
   if (starts_saga(command))
     made.arguments.push_back(
-        {"waitSeconds", {in.types.integer}, "So long the answer waits for the end of its saga; at most 20."});
+        {"waitSeconds", {in.types.integer}, "Seconds to wait for the command's saga to end; at most 20."});
   if (!in.types.mutation)
     in.types.mutation = &in.types.add(sort::object, "Mutation", "Commands; they run one after the other.");
   in.add_root(*in.types.mutation, std::move(made), offered.of.name(),

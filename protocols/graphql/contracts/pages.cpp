@@ -43,7 +43,7 @@ result<window> window::after(const paging& in, std::string_view cursor, std::opt
   if (cursor.starts_with('~')) {
     cursor.remove_prefix(1);
     if (auto& row = made.behind_.emplace(); !takes(row.index) || !takes(row.name))
-      return failure(error_kind::invalid, "cursor_invalid", "the cursor is not one that this list has given", "after");
+      return failure(error_kind::invalid, "cursor_invalid", "the cursor was not returned by this list", "after");
   }
   made.page_cursor_ = cursor;
   return made;

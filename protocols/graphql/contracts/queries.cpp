@@ -50,7 +50,8 @@ resolver cursor_by(Member member) {
 }
 
 const named_type& page_info_type(type_system& types) {
-  auto& type = types.add(sort::object, "PageInfo", "Pages go forward only. One may be short, and yet have a next.");
+  auto& type =
+      types.add(sort::object, "PageInfo", "Pagination is forward only. A short page is not necessarily the last.");
   type.fields.push_back({"hasNextPage", {types.truth, "!"}, {}, {[](std::string& out, const subject& on) {
                            append_truth(out, on.as<window>().has_next(on.stored));
                          }}});
@@ -59,7 +60,7 @@ const named_type& page_info_type(type_system& types) {
                          }}});
   type.fields.push_back({"startCursor", {types.text}, {}, cursor_by(&window::start_cursor)});
   type.fields.push_back(
-      {"endCursor", {types.text}, "As `after` it gives the next page.", cursor_by(&window::end_cursor)});
+      {"endCursor", {types.text}, "Pass as `after` to get the next page.", cursor_by(&window::end_cursor)});
   return type;
 }
 
@@ -91,7 +92,7 @@ class query_maker {
       for (auto& one : made.arguments) {
         if (one.name == "limit") one = {"first", {in_.types.integer, one.type.wraps}, one.doc, one.preset};
         if (one.name == "cursor")
-          one = {"after", {in_.types.text}, "A cursor of this list, with the same other arguments."};
+          one = {"after", {in_.types.text}, "A cursor from this list. The other arguments must not change."};
       }
     } else {
       made.type = {&in_.data.output(query.answer())};

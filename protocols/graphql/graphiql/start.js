@@ -7,7 +7,7 @@ const fetcher = (request, options) => {
 };
 
 const defaultQuery = `# Ctrl-Space completes, Ctrl-Enter runs. /docs/graphql has an example of each operation.
-# Say who you are under "Headers": {"X-User-Id": "ada"} in auth mode dev, else {"Authorization": "Bearer …"}.
+# Set your credentials under "Headers": {"X-User-Id": "ada"} in auth mode dev, else {"Authorization": "Bearer …"}.
 {
   eventsCursor
 }

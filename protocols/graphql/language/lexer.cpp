@@ -72,7 +72,7 @@ void lexer::pass_digits() {
 token::kind lexer::pass_number() {
   auto is = token::kind::integer;
   if (peek() == '-') ++at_;
-  if (peek() == '0' && is_digit(peek(1))) fail("a number does not begin with 0");
+  if (peek() == '0' && is_digit(peek(1))) fail("a number must not have a leading 0");
   pass_digits();
   if (peek() == '.') {
     ++at_;
@@ -84,7 +84,7 @@ token::kind lexer::pass_number() {
     pass_digits();
     is = token::kind::real;
   }
-  if (peek() == '.' || begins_name(peek())) fail("a number goes on with something that is no digit");
+  if (peek() == '.' || begins_name(peek())) fail("a number is followed by an invalid character");
   return is;
 }
 
@@ -93,7 +93,7 @@ char32_t lexer::hex(std::size_t count_min, std::size_t count_max) {
   const auto digits = text_.substr(at_, count_max);
   const auto count = static_cast<std::size_t>(
       std::from_chars(digits.data(), digits.data() + digits.size(), point, 16).ptr - digits.data());
-  if (count < count_min) fail("\\u takes four hexadecimal digits, or some in braces");
+  if (count < count_min) fail("\\u must be followed by four hexadecimal digits, or by hexadecimal digits in braces");
   at_ += count;
   return point;
 }
@@ -115,7 +115,7 @@ void lexer::append_escaped(std::string& to) {
     if (const auto low = hex(4, 4); low >> 10 == 0xdc00 >> 10)
       point = 0x10000 + ((point & 0x3ff) << 10 | (low & 0x3ff));
   }
-  if (point > 0x10ffff || (point >= 0xd800 && point <= 0xdfff)) fail("\\u names no character");
+  if (point > 0x10ffff || (point >= 0xd800 && point <= 0xdfff)) fail("\\u does not specify a valid character");
   append_utf8(to, point);
 }
 
@@ -154,7 +154,8 @@ token lexer::next() {
   pass_ignored();
   token made{.at = here()};
   if (at_ == text_.size()) return made;
-  if (++of_.tokens > tokens_max_) throw beyond("too_many_tokens", tokens_max_, "tokens make a document", made.at);
+  if (++of_.tokens > tokens_max_)
+    throw beyond("too_many_tokens", tokens_max_, "tokens are allowed in a document", made.at);
   const auto start = at_;
   const char c = peek();
   if (c == '"') return {token::kind::text, sees(R"(""")") ? block_string() : string(), made.at};
@@ -167,7 +168,7 @@ token lexer::next() {
     made.is = token::kind::mark;
     at_ += c == '.' ? 3 : 1;
   } else {
-    fail(c == '\'' ? "a string stands in double quotes" : "this character can't stand here");
+    fail(c == '\'' ? "a string must use double quotes" : "unexpected character");
   }
   made.text = text_.substr(start, at_ - start);
   return made;

@@ -44,7 +44,8 @@ class parser {
   /// What stands between two marks.
   template <class Read>
   auto between(char open, char close, bool may_be_empty, Read read) {
-    if (++nesting_ > nesting_max) throw beyond("too_deep", nesting_max, "brackets are open at a time", next_.at);
+    if (++nesting_ > nesting_max)
+      throw beyond("too_deep", nesting_max, "levels of nested brackets are allowed", next_.at);
     expect(open);
     std::vector<decltype(read())> all;
     if (!may_be_empty) all.push_back(read());
@@ -131,7 +132,7 @@ class parser {
   void read_type(variable& into) {
     std::size_t lists = 0;
     while (takes('['))
-      if (++lists > nesting_max) throw beyond("too_deep", nesting_max, "lists are in each other", next_.at);
+      if (++lists > nesting_max) throw beyond("too_deep", nesting_max, "levels of nested lists are allowed", next_.at);
     into.type_name = name();
     for (;; --lists) {
       if (takes('!')) into.wraps.insert(0, 1, '!');

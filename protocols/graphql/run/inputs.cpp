@@ -32,7 +32,7 @@ void inside(std::string_view name, Do what) {
 
 void inputs::count(std::size_t values) {
   if ((values_ += values) > values_max)
-    throw beyond("too_many_values", values_max, "values are in variables and arguments");
+    throw beyond("too_many_values", values_max, "values are allowed in variables and arguments");
 }
 
 void inputs::take_variables(const definition& of, const schema::json_node* given) {
@@ -72,7 +72,7 @@ void inputs::put(schema::tape_builder& to, const schema::json_node& given, type_
   } else if (const auto leaf = type.named->is_leaf() ? leaf_of(given, *type.named, to) : std::nullopt) {
     to.copy(*leaf, key);
   } else {
-    wrong("is no " + type.named->name);
+    wrong("is not a valid " + type.named->name);
   }
 }
 

@@ -44,12 +44,13 @@ class planner {
   void check(const planned& one, std::size_t depth) {
     const auto& most = into_.bounds;
     into_.depth = std::max(into_.depth, depth);
-    if (depth > most.depth_max) throw beyond("too_deep", most.depth_max, "fields are in each other", one.at);
+    if (depth > most.depth_max) throw beyond("too_deep", most.depth_max, "levels of nested fields are allowed", one.at);
     if (one.key != one.def->name && ++into_.aliases > most.aliases_max)
-      throw beyond("too_many_aliases", most.aliases_max, "fields have an alias", one.at);
+      throw beyond("too_many_aliases", most.aliases_max, "aliases are allowed", one.at);
     if (one.asks() && into_.is == purpose::subscription)
       throw invalid("entity_in_subscription",
-                    "an event is told as it was: ask for " + in_quotes(one.def->name) + " in a query", one.at);
+                    "a subscription cannot read current state: request " + in_quotes(one.def->name) + " in a query",
+                    one.at);
   }
 
   std::uint64_t add_below(planned& to, const collector::fields& group, std::size_t depth, std::uint64_t page) {
@@ -76,8 +77,7 @@ const definition& operation_in(const document& written, std::string_view name) {
   const definition* found = nullptr;
   for (const auto& one : written.definitions) {
     if (one.is == purpose::fragment || (!name.empty() && one.name != name)) continue;
-    if (found)
-      throw invalid("unknown_operation", "there are several operations: operationName says which one is to run");
+    if (found) throw invalid("unknown_operation", "there are several operations: select one with operationName");
     found = &one;
   }
   if (!found) throw invalid("unknown_operation", "there is no operation " + in_quotes(name));
@@ -95,10 +95,10 @@ checked<std::shared_ptr<const plan>> make_plan(std::shared_ptr<const document> w
     made->values.take_variables(operation, wish.variables);
     made->cost = planner(*made).add(made->roots, {&operation.below}, *operation.on, 1, 1);
     if (made->cost > bounds.cost_max)
-      throw beyond(
-          "too_costly", bounds.cost_max,
-          "is what a request may cost, and this costs " + std::to_string(made->cost) + "; ask for smaller pages",
-          operation.at);
+      throw beyond("too_costly", bounds.cost_max,
+                   "cost units are allowed per request, but this one costs " + std::to_string(made->cost) +
+                       "; request smaller pages",
+                   operation.at);
     if (made->is == purpose::subscription && made->roots.empty())
       throw invalid("one_root_only", "the subscription's field is skipped", operation.at);
   } catch (const fault& found) {

@@ -95,8 +95,8 @@ class writer {
 
   void write_key(const planned& one) {
     if (out_.size() + errors_.size() > whole_.bounds.answer_size_bytes_max)
-      throw no_data{
-          beyond("answer_too_large", whole_.bounds.answer_size_bytes_max, "bytes make an answer; ask for less")};
+      throw no_data{beyond("answer_too_large", whole_.bounds.answer_size_bytes_max,
+                           "bytes are allowed in a response; request less data")};
     if (!out_.empty() && out_.back() != '{') out_ += ',';
     (((out_ += '"') += one.key) += '"') += ':';
   }
@@ -128,7 +128,8 @@ class writer {
     auto place = from_->entities.find(**key);
     if (place == from_->entities.end()) {
       if (!wanted_ || from_->entities.size() == whole_.bounds.entities_max)
-        return fail(one, beyond("too_many_entities", whole_.bounds.entities_max, "entities are read for a request").why,
+        return fail(one,
+                    beyond("too_many_entities", whole_.bounds.entities_max, "entities may be read per request").why,
                     here),
                nullptr;
       wanted_->entities.push_back(&*(place = from_->entities.try_emplace(**key).first));

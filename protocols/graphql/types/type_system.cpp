@@ -20,25 +20,30 @@ bool named_type::takes_in(const named_type& object) const {
 }
 
 type_system::type_system()
-    : integer(add_scalar("Int", scalar::integer, "A whole number of 32 bits.")),
-      wide_integer(add_scalar("Long", scalar::wide_integer, "A whole number of up to 64 bits; a number in JSON.")),
-      real(add_scalar("Float", scalar::real, "A number with a fraction.")),
-      text(add_scalar("String", scalar::text, "A text.")),
+    : integer(add_scalar("Int", scalar::integer, "A 32-bit integer.")),
+      wide_integer(add_scalar("Long", scalar::wide_integer, "An integer of up to 64 bits, encoded as a JSON number.")),
+      real(add_scalar("Float", scalar::real, "A floating-point number.")),
+      text(add_scalar("String", scalar::text, "A UTF-8 string.")),
       truth(add_scalar("Boolean", scalar::truth, "true or false.")),
-      id(add_scalar("ID", scalar::id, "What an entity is called.")),
-      instant(add_scalar("DateTime", scalar::text, "A moment as RFC 3339 writes it: 2026-11-21T08:00:00.250Z.")),
+      id(add_scalar("ID", scalar::id, "An entity identifier.")),
+      instant(add_scalar("DateTime", scalar::text, "An RFC 3339 timestamp, such as 2026-11-21T08:00:00.250Z.")),
       data(add_scalar("Base64", scalar::text, "Bytes in base64, padded.")),
-      anything(add_scalar("JSON", scalar::anything, "A value as REST has it.")),
+      anything(add_scalar("JSON", scalar::anything, "A JSON value, as in the REST API.")),
       query(&add(sort::object, "Query", "Entities, their histories, and the lists of the read models.")),
-      directives{
-          {"include", "Only if `if` is true.", {"FIELD", "FRAGMENT_SPREAD", "INLINE_FRAGMENT"}, {{"if", {truth, "!"}}}},
-          {"skip", "Unless `if` is true.", {"FIELD", "FRAGMENT_SPREAD", "INLINE_FRAGMENT"}, {{"if", {truth, "!"}}}},
-          {"deprecated",
-           "Of what should not be used any more.",
-           {"FIELD_DEFINITION", "ARGUMENT_DEFINITION", "INPUT_FIELD_DEFINITION", "ENUM_VALUE"},
-           {{"reason", {text}, {}, R"("No longer supported")"}}},
-          {"specifiedBy", "Where a scalar is described.", {"SCALAR"}, {{"url", {text, "!"}}}},
-          {"oneOf", "Exactly one field is given.", {"INPUT_OBJECT"}}} {}
+      directives{{"include",
+                  "Includes the selection only if `if` is true.",
+                  {"FIELD", "FRAGMENT_SPREAD", "INLINE_FRAGMENT"},
+                  {{"if", {truth, "!"}}}},
+                 {"skip",
+                  "Skips the selection if `if` is true.",
+                  {"FIELD", "FRAGMENT_SPREAD", "INLINE_FRAGMENT"},
+                  {{"if", {truth, "!"}}}},
+                 {"deprecated",
+                  "Marks an element that should no longer be used.",
+                  {"FIELD_DEFINITION", "ARGUMENT_DEFINITION", "INPUT_FIELD_DEFINITION", "ENUM_VALUE"},
+                  {{"reason", {text}, {}, R"("No longer supported")"}}},
+                 {"specifiedBy", "The URL of a scalar's specification.", {"SCALAR"}, {{"url", {text, "!"}}}},
+                 {"oneOf", "Exactly one field must be given.", {"INPUT_OBJECT"}}} {}
 
 const named_type* type_system::add_scalar(const std::string& name, scalar takes, std::string doc) {
   auto& made = add(sort::scalar, name, std::move(doc));

@@ -45,7 +45,7 @@ class dialog_reader {
     ended_ |= last;
     go_on();
     if (waiting_.size() > messages_.size_bytes_max() + frame_head_bytes)
-      fail({error_kind::overloaded, "answers_unread", "too much is sent before the answers are read"});
+      fail({error_kind::overloaded, "answers_unread", "too much was sent without reading the responses"});
   }
 
   void go_on() {
@@ -127,7 +127,7 @@ void call::stream(std::function<result<void>(const opener& open, http::response&
     const opener open = [&](std::function<void()> changed,
                             std::function<void(const outflow&)> look) -> result<outflow> {
       const error come_back{
-          error_kind::unavailable, "stream_ended", "the node stops, or the token has ended; come back", {}, 100};
+          error_kind::unavailable, "stream_ended", "the node is stopping or the token has expired; reconnect", {}, 100};
       const outflow made{
           http::stream::make(bounds->stream_buffer_bytes_max, std::move(changed), ending(as, status::of(come_back))),
           as};

@@ -67,8 +67,8 @@ error frame_cut_short() { return malformed_frame("the body ends inside a message
 result<std::optional<std::string_view>> unframer::next(std::string_view& rest) {
   if (rest.size() < frame_head_bytes) return std::nullopt;
   const bool packed = rest.front() == packed_flag;
-  if (rest.front() != 0 && !packed) return malformed_frame("a message has flags that mean nothing");
-  if (packed && !gzip_) return malformed_frame("a message is packed, and grpc-encoding does not say how");
+  if (rest.front() != 0 && !packed) return malformed_frame("a message has unknown flags");
+  if (packed && !gzip_) return malformed_frame("a message is compressed, but grpc-encoding specifies no compression");
   std::size_t size = 0;
   for (const auto byte : rest.substr(1, 4)) size = size << 8 | static_cast<unsigned char>(byte);
   if (size > size_bytes_max_) return failure(http::body_too_large(size_bytes_max_).what);

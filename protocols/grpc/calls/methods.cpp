@@ -12,7 +12,7 @@ result<void> read_fields(const http::request& asked, call& into) {
   if (const auto said = asked.headers.find("grpc-timeout")) {
     const auto timeout = timeout_in(*said);
     if (!timeout)
-      return failure(error_kind::invalid, "bad_timeout", "takes up to 8 digits and a unit: H M S m u n",
+      return failure(error_kind::invalid, "bad_timeout", "must be up to 8 digits and a unit: H M S m u n",
                      "grpc-timeout");
     into.deadline = into.begun + *timeout;
     if (into.deadline <= std::chrono::steady_clock::now()) return failure(deadline_passed());
@@ -23,7 +23,7 @@ result<void> read_fields(const http::request& asked, call& into) {
   into.sends_gzip = coding == "gzip";
   into.packs = into.sends_gzip && (!accepted || http::accepts_gzip(*accepted));
   if (coding.empty() || coding == "identity" || coding == "gzip") return {};
-  return failure(error_kind::invalid, "unsupported_compression", "messages are packed by gzip, or not at all");
+  return failure(error_kind::invalid, "unsupported_compression", "only gzip compression is supported");
 }
 
 class method_endpoint final : public http::endpoint {
@@ -45,10 +45,10 @@ class method_endpoint final : public http::endpoint {
     if (!as)
       return whole.answer.fail(
           415, {error_kind::invalid, "unsupported_media_type",
-                "this is gRPC, with protobuf: application/grpc or application/grpc-web", "Content-Type"});
+                "the content type must be application/grpc or application/grpc-web, with protobuf", "Content-Type"});
     if (*as == form::native && !whole.asked.by_http2)
       return whole.answer.fail(
-          505, {error_kind::invalid, "http2_required", "gRPC takes HTTP/2; over HTTP/1 there is application/grpc-web"});
+          505, {error_kind::invalid, "http2_required", "gRPC requires HTTP/2; over HTTP/1, use application/grpc-web"});
     call it{whole.answer, &bounds_, &counted_, *as};
     if (const auto begun = begin(it, whole.asked); !begun) it.fail(begun.error());
   }
@@ -59,7 +59,7 @@ class method_endpoint final : public http::endpoint {
     std::string decoded;
     if (it.as == form::web_text) {
       if (asked.body_follows)
-        return failure(error_kind::invalid, "no_such_method", "gRPC-Web has no streams from clients");
+        return failure(error_kind::invalid, "no_such_method", "gRPC-Web does not support client streaming");
       BV_ASSIGN(decoded, from_web_text(asked.body));
     }
     const auto body = it.as == form::web_text ? std::string_view(decoded) : asked.body;
@@ -80,7 +80,7 @@ class method_endpoint final : public http::endpoint {
 
 result<method::dialog_maker> no_such_method(const call&, const http::request& asked) {
   return failure(error_kind::not_found, "no_such_method",
-                 "there is no method " + std::string(asked.where.path()) + "; /docs/grpc lists those that there are");
+                 "there is no method " + std::string(asked.where.path()) + "; /docs/grpc lists the available methods");
 }
 
 }  // namespace

@@ -88,7 +88,7 @@ std::string status::trailers() const {
 
 error deadline_passed() {
   return {error_kind::timeout, "deadline_exceeded",
-          "its deadline has passed; the call may or may not have had its effect"};
+          "the deadline has passed; the call may or may not have taken effect"};
 }
 
 }  // namespace bv::grpc

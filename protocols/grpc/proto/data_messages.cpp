@@ -20,7 +20,7 @@ std::string doc_of(const schema::field& of) {
   auto without = of.if_absent;
   if (without.empty() && has_presence(of) && is_inline(of.of))
     append_field_json(without, of, {}, schema::instants::exact);
-  return of.doc + (without.empty() ? "" : (of.doc.empty() ? "Without it: " : " Without it: ") + without + '.');
+  return of.doc + (without.empty() ? "" : (of.doc.empty() ? "If omitted: " : " If omitted: ") + without + '.');
 }
 
 }  // namespace

@@ -15,18 +15,21 @@ using package = data_messages::package;
 
 constexpr const char* envelope_type = ".bitvelocity.v1.Envelope";
 constexpr const char* about_streams =
-    "The first message, and one now and then, has only a cursor. Who comes back with the last one misses nothing.";
+    "The first message, and occasional later ones, contain only a cursor. Reconnect with the last cursor to miss no "
+    "event.";
 
 std::vector<proto_field> stream_request(proto_field of_whom) {
-  return {
-      std::move(of_whom),
-      {"types", 2, "string", proto_field::label::repeated, "Only these: whole types, or their names, as item_added."},
-      {"after", 3, "string", proto_field::label::optional,
-       "A cursor; empty for all that there is. Without it: from now on."}};
+  return {std::move(of_whom),
+          {"types", 2, "string", proto_field::label::repeated,
+           "Only these events: full types, or names such as item_added."},
+          {"after", 3, "string", proto_field::label::optional,
+           "A cursor; empty to start at the beginning. If omitted, only new events are sent."}};
 }
 
 void add_item_fields(proto_message& to) {
-  add_own(to, {"cursor", numbers::cursor, "string", {}, "As `after` it goes on behind this. A history has none."});
+  add_own(
+      to,
+      {"cursor", numbers::cursor, "string", {}, "Pass as `after` to resume after this message. Not set in a history."});
   add_own(to, {"envelope", numbers::envelope, envelope_type});
 }
 
@@ -38,23 +41,25 @@ class service_maker {
   void add_all_events() {
     package in{files_.emplace_back(proto_file{"bitvelocity/v1/events.proto", "bitvelocity.v1"})};
     in.file.service = {"Events", "The events of all aggregates."};
-    in.add("Envelope", "What is known of an event besides its payload.",
-           {{"event_id", 1, "string", {}, "No other event has it."},
+    in.add("Envelope", "The metadata of an event.",
+           {{"event_id", 1, "string", {}, "The unique ID of the event."},
             {"type", 2, "string"},
-            {"entity", 3, "string", {}, "As cart/alice."},
-            {"version", 4, "uint64", {}, "Of the entity with this event."},
+            {"entity", 3, "string", {}, "The entity, such as cart/alice."},
+            {"version", 4, "uint64", {}, "The entity's version after this event."},
             {"at", 5, timestamp_type},
             {"trace_id", 6, "string"},
             {"correlation_id", 7, "string"},
-            {"actor", 8, "string", {}, "Who has caused it, if it is of something that has an owner."},
+            {"actor", 8, "string", {}, "The principal that caused the event, if the entity has an owner."},
             {"on_behalf_of", 9, "string"}});
-    const auto& request = in.add("StreamRequest", {},
-                                 stream_request({"entity", 1, "string", {}, "Only those of this one, as cart/alice."}));
+    const auto& request =
+        in.add("StreamRequest", {},
+               stream_request({"entity", 1, "string", {}, "Only events of this entity, such as cart/alice."}));
     auto& item = in.add("EventItem", {}, {{"payload", 1, any_type}});
     add_item_fields(item);
-    add_method(
-        in, "Stream", request, in.file.full(item.name),
-        {offer::kind::all_events, {}, std::string("All that the caller may hear, as they happen. ") + about_streams});
+    add_method(in, "Stream", request, in.file.full(item.name),
+               {offer::kind::all_events,
+                {},
+                std::string("All events that the caller may read, as they happen. ") + about_streams});
   }
 
   void add(const schema::aggregate_contract& of) {
@@ -101,13 +106,14 @@ class service_maker {
   void add_reading(package& in, const schema::aggregate_contract& of) {
     const proto_field id{"id", 1, "string", {}, doc_of_id(of, of.state_routes())};
     const auto& get = in.add("GetStateRequest", {}, {id});
-    auto& got =
-        in.add("GetStateResponse", {}, {{"id", 1, "string"}, {"version", 2, "uint64", {}, "How many events it has."}});
+    auto& got = in.add("GetStateResponse", {},
+                       {{"id", 1, "string"}, {"version", 2, "uint64", {}, "The number of events of the entity."}});
     const auto& list = in.add("ListEventsRequest", {},
-                              {id, {"after_version", 2, "uint64"}, {"limit", 3, "uint32", {}, "Without it: 100."}});
+                              {id, {"after_version", 2, "uint64"}, {"limit", 3, "uint32", {}, "Defaults to 100."}});
     auto& listed = in.add("ListEventsResponse", {});
-    const auto& stream = in.add("StreamEventsRequest", {},
-                                stream_request({"id", 1, "string", {}, "Without it: all that the caller may hear."}));
+    const auto& stream =
+        in.add("StreamEventsRequest", {},
+               stream_request({"id", 1, "string", {}, "If omitted: all entities whose events the caller may read."}));
     auto& item = in.add("EventItem", {});
     got.fields.push_back({"state", 3, data_.message(of.state())});
     listed.fields.push_back({"items", 1, in.file.full(item.name), proto_field::label::repeated});
@@ -133,28 +139,29 @@ class service_maker {
                   [&](const proto_field& one) { return command.parameters->fields()[one.number - 1].drawn; });
     add_own(request, {"id", numbers::id, "string", {}, doc_of_id(of, command.routes)});
     const offer what{offer::kind::command, {}, command.doc, &of, &command, nullptr, request.fields.back().name};
-    add_own(
-        request,
-        {"request_id", numbers::request_id, "string", {}, "With the same one it acts once, however often it is sent."});
+    add_own(request,
+            {"request_id", numbers::request_id, "string", {}, "Requests with the same ID take effect only once."});
     add_own(request, {"expected_version", numbers::expected_version, "uint64", proto_field::label::optional,
-                      "It acts only at this version; 0: only if there is none yet."});
+                      "The command applies only at this entity version; 0 requires a new entity."});
     for (const auto& one : command.parameters->fields())
       if (one.generated)
         response.fields.push_back({schema::snake_case(one.name), number_of(one), "string", {}, one.doc});
     add_own(response, {"id", numbers::id, "string"});
-    add_own(response, {"version", numbers::version, "uint64", {}, "That it has after the command."});
+    add_own(response, {"version", numbers::version, "uint64", {}, "The entity's version after the command."});
     add_own(response, {"events", numbers::events, "string", proto_field::label::repeated,
-                       "The types of those that it has caused."});
-    add_own(response, {"replayed", numbers::replayed, "bool", {}, "This is the first answer to its request_id again."});
+                       "The types of the events that the command produced."});
+    add_own(response,
+            {"replayed", numbers::replayed, "bool", {}, "True if this repeats the first response for the request_id."});
     if (schema::located_route(command))
-      add_own(response, {"location", numbers::location, "string", {}, "Where REST shows what it has made."});
+      add_own(response, {"location", numbers::location, "string", {}, "The REST path of the created resource."});
     if (starts_saga(command)) {
       add_own(request, {"wait_seconds",
                         numbers::wait_seconds,
                         "uint32",
                         {},
-                        "So long the answer waits for the end of its saga; at most 20."});
-      add_own(response, {"finished", numbers::finished, "bool", {}, "Its saga has ended within wait_seconds."});
+                        "Seconds to wait for the command's saga to end; at most 20."});
+      add_own(response,
+              {"finished", numbers::finished, "bool", {}, "True if the command's saga ended within wait_seconds."});
     }
     add_method(in, name, request, in.file.full(response.name), what, command.method);
   }

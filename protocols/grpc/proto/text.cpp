@@ -64,7 +64,7 @@ class printer {
 
 std::string text_of(const proto_file& file, const proto_files& among) {
   printer to(file);
-  to.out = "// Made of the contracts; do not edit.\nsyntax = \"proto3\";\n\npackage " + file.package + ";\n";
+  to.out = "// Generated from the contracts; do not edit.\nsyntax = \"proto3\";\n\npackage " + file.package + ";\n";
   const auto imports = among.imports_of(file);
   for (const auto* one : imports)
     to.out += (one == imports.front() ? "\nimport \"" : "import \"") + one->path + "\";\n";

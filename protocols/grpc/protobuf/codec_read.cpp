@@ -12,7 +12,7 @@ namespace {
 using shape = schema::json_node::type;
 
 auto wrong_wire_type() {
-  return failure(error_kind::invalid, "wrong_type", "is sent as another type than the contract's");
+  return failure(error_kind::invalid, "wrong_type", "has a wire type that does not match the contract");
 }
 
 result<std::string> instant_in(const entries& said) {
@@ -96,7 +96,7 @@ class reader {
       if (!packed) BV_TRY(read_element(one));
       for (auto rest = packed ? one.data : std::string_view(); !rest.empty();) {
         entry next{.type = wire_type_of(of.element)};
-        if (!take_bits(rest, next.type, next.bits)) return failure(malformed_protobuf("a packed list is cut short"));
+        if (!take_bits(rest, next.type, next.bits)) return failure(malformed_protobuf("a packed list is truncated"));
         BV_TRY(read_element(next));
       }
     }
@@ -121,7 +121,7 @@ class reader {
       case schema::kind::enumeration:
         if (said.bits - 1 >= of.enumeration->values.size())
           return failure(error_kind::invalid, "unknown_value",
-                         "is no value of " + of.enumeration->name + " that this node knows");
+                         "is not a value of " + of.enumeration->name + " that this node knows");
         tape.add(shape::text, key).text = of.enumeration->values[said.bits - 1];
         break;
       case schema::kind::boolean: tape.add(shape::boolean, key).truth = said.bits != 0; break;

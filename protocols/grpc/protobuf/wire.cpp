@@ -66,7 +66,7 @@ bool take_bits(std::string_view& rest, wire_type type, std::uint64_t& bits) {
 }
 
 error malformed_protobuf(std::string_view how) {
-  return {error_kind::invalid, "malformed_protobuf", "this is no message of protobuf: " + std::string(how)};
+  return {error_kind::invalid, "malformed_protobuf", "not a valid protobuf message: " + std::string(how)};
 }
 
 result<entries> entries::of(std::string_view message) {
@@ -76,7 +76,7 @@ result<entries> entries::of(std::string_view message) {
   std::size_t groups = 0;  // no contract has one: they are passed over, as all that is unknown
   for (entry next; !message.empty();) {
     if (!take_entry(message, next) || (next.type == wire_type::group_end && groups == 0))
-      return failure(malformed_protobuf("a field is cut short, or has no sound tag"));
+      return failure(malformed_protobuf("a field is truncated or has an invalid tag"));
     if (found.all.size() == count_max)
       return failure(error_kind::too_large, "message_too_large",
                      "a message has at most " + std::to_string(count_max) + " values");

@@ -144,7 +144,7 @@ core::~core() { stop(); }
 
 result<std::unique_ptr<core>> core::start(core_options options, handler& app) {
   if (options.threads == 0 || options.threads > threads_max)
-    return failure(error_kind::invalid, "bad_thread_count", "the HTTP server takes 1 to 64 threads");
+    return failure(error_kind::invalid, "bad_thread_count", "the HTTP server needs 1 to 64 threads");
   BV_ASSIGN(auto listening, edge::listening_socket::open(options.listen));
   auto p = std::make_unique<parts>(std::move(options), std::move(listening), app);
   for (auto& one : p->loops) one->start();

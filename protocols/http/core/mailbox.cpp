@@ -33,7 +33,7 @@ exchange::~exchange() {
   auto* const who = who_.get();  // which lives as long as what is delivered to it
   box_->push({std::move(who_), sequence_, [who] {
                 return who->asked.problem_of(
-                    {error_kind::internal, "unanswered", "the request was given up without an answer", {}});
+                    {error_kind::internal, "unanswered", "the request was abandoned without a response", {}});
               }});
 }
 

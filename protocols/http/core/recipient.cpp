@@ -20,7 +20,7 @@ bool recipient::hand_over(const request& whole, bool probes_only, std::shared_pt
   try {
     home_.app().on_request(whole, answer);
   } catch (const std::exception&) {
-    answer.send(asked.problem_of({error_kind::internal, "internal", "the request could not be dealt with", {}}));
+    answer.send(asked.problem_of({error_kind::internal, "internal", "the request failed with an internal error", {}}));
   }
   return true;
 }
@@ -29,7 +29,7 @@ response recipient::made_by(const std::function<response()>& make) const {
   try {
     return make();
   } catch (const std::exception&) {
-    return asked.problem_of({error_kind::internal, "internal", "the answer could not be made", {}});
+    return asked.problem_of({error_kind::internal, "internal", "the response could not be created", {}});
   }
 }
 

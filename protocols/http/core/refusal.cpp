@@ -8,27 +8,33 @@ refusal header_too_large(std::size_t bound) {
   return {431,
           {error_kind::too_large,
            "header_too_large",
-           "request line and header fields may take " + std::to_string(bound) + " bytes together",
+           "the request line and headers must not exceed " + std::to_string(bound) + " bytes together",
            {}}};
 }
 
 refusal target_too_long(std::size_t bound) {
-  return {
-      414,
-      {error_kind::too_large, "target_too_long", "a request target may take " + std::to_string(bound) + " bytes", {}}};
+  return {414,
+          {error_kind::too_large,
+           "target_too_long",
+           "a request target must not exceed " + std::to_string(bound) + " bytes",
+           {}}};
 }
 
 refusal body_too_large(std::size_t bound) {
   return {413,
-          {error_kind::too_large, "body_too_large", "a request body may take " + std::to_string(bound) + " bytes", {}}};
+          {error_kind::too_large,
+           "body_too_large",
+           "a request body must not exceed " + std::to_string(bound) + " bytes",
+           {}}};
 }
 
 refusal bad_expectation() {
-  return {417, {error_kind::invalid, "bad_expectation", "the only expectation is 100-continue"}};
+  return {417, {error_kind::invalid, "bad_expectation", "the only supported expectation is 100-continue"}};
 }
 
 refusal too_many_large_requests() {
-  error why{error_kind::unavailable, "too_many_large_requests", "this server holds as many large requests as it may"};
+  error why{error_kind::unavailable, "too_many_large_requests",
+            "this server has reached its limit of large requests; retry shortly"};
   why.retry_after_ms = 1000;
   return {503, std::move(why)};
 }

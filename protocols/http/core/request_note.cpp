@@ -47,13 +47,13 @@ error too_many_connections() {
   constexpr int retry_after_ms = 1000;
   return {error_kind::unavailable,
           "too_many_connections",
-          "this server has as many connections as it may",
+          "this server has reached its connection limit",
           {},
           retry_after_ms};
 }
 
 error answer_timeout() {
-  return {error_kind::timeout, "answer_timeout", "no answer in time; the request may or may not have had its effect"};
+  return {error_kind::timeout, "answer_timeout", "no response in time; the request may or may not have taken effect"};
 }
 
 }  // namespace bv::http

@@ -52,7 +52,7 @@ result<void> target::parse(std::string_view text) {
   }
   if (!text.starts_with('/')) return bad_target("the request target must start with '/'");
   if (const auto hash = text.find('#'); hash != text.npos)
-    return bad_target("a request target holds no fragment ('#')");
+    return bad_target("a request target must not contain a fragment ('#')");
 
   const auto mark = text.find('?');
   path_ = text.substr(0, mark);
@@ -61,7 +61,7 @@ result<void> target::parse(std::string_view text) {
     if (decoded) segments_.push_back(*decoded);
     return decoded.has_value();
   });
-  if (!path_is_sound) return bad_target("the path holds a '%' that two hexadecimal digits do not follow");
+  if (!path_is_sound) return bad_target("the path contains a '%' that is not followed by two hexadecimal digits");
   if (mark == text.npos) return {};
 
   const bool query_is_sound = split(text.substr(mark + 1), '&', [&](std::string_view part) {
@@ -72,7 +72,7 @@ result<void> target::parse(std::string_view text) {
     if (name && value) query_.push_back({*name, *value});
     return name && value;
   });
-  if (!query_is_sound) return bad_target("the query holds a '%' that two hexadecimal digits do not follow");
+  if (!query_is_sound) return bad_target("the query contains a '%' that is not followed by two hexadecimal digits");
   return {};
 }
 

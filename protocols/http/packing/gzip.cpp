@@ -50,9 +50,9 @@ result<std::string> gunzip(std::string_view packed, std::size_t size_bytes_max) 
   inflateEnd(&work);
   if (plain.size() > size_bytes_max)
     return failure(error_kind::too_large, "body_too_large",
-                   "it unpacks to more than " + std::to_string(size_bytes_max) + " bytes");
+                   "the data decompresses to more than " + std::to_string(size_bytes_max) + " bytes");
   if (state != Z_STREAM_END)
-    return failure(error_kind::invalid, "malformed_gzip", "it is no gzip, or not all of it is there");
+    return failure(error_kind::invalid, "malformed_gzip", "the gzip data is invalid or truncated");
   return plain;
 }
 

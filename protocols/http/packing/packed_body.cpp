@@ -21,7 +21,7 @@ std::string_view content_coding(const request& asked) {
 result<void> unpacked_request::unpack(const request& packed, std::size_t size_bytes_max) {
   const auto coding = packed.headers.joined(field_name);
   if (!same_token(coding, "gzip") && !same_token(coding, "x-gzip"))
-    return failure(error_kind::invalid, "unsupported_content_encoding", "the body may be packed with gzip only",
+    return failure(error_kind::invalid, "unsupported_content_encoding", "the body may be compressed with gzip only",
                    std::string(field_name));
   auto body = gunzip(packed.body, size_bytes_max);
   if (!body) {

@@ -19,9 +19,9 @@ void operation_counts::measure(edge::metrics& page, const std::string& protocol)
   }
   if (calls.empty()) return;
   page.counters(protocol + "_operations_total", "Calls by operation.", "operation", calls);
-  page.counters(protocol + "_operations_refused_total", "Those that ended with an error.", "operation", refused);
-  page.counters(protocol + "_operations_seconds_total", "Their time until the answer, or until a stream began.",
-                "operation", seconds);
+  page.counters(protocol + "_operations_refused_total", "Calls that ended with an error.", "operation", refused);
+  page.counters(protocol + "_operations_seconds_total",
+                "Total time until the response, or until the start of a stream.", "operation", seconds);
 }
 
 }  // namespace bv::http

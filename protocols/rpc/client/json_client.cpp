@@ -19,7 +19,7 @@ result<std::string> envelope_of(const remote_client& from, const runtime::logged
   const auto contract = std::ranges::find(from.aggregates(), event.entity.type(),
                                           [](const auto* one) { return std::string_view(one->name()); });
   if (contract == from.aggregates().end())
-    return failure(error_kind::not_found, "unknown_type", "the node did not tell of it");
+    return failure(error_kind::not_found, "unknown_type", "the node did not describe this type");
   return schema::event_json(**contract,
                             {event.shard.value,
                              event.offset.value,

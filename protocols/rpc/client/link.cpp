@@ -52,8 +52,8 @@ kj::Promise<kj::Own<kj::AsyncIoStream>> secure(kj::Own<kj::AsyncIoStream> socket
   const auto name = how.name.empty() ? host_of(address) : how.name;
   if (in6_addr number;
       ::inet_pton(AF_INET, name.c_str(), &number) == 1 || ::inet_pton(AF_INET6, name.c_str(), &number) == 1)
-    kj::throwFatalException(
-        failed("certificates are checked by name, and " + name + " is a number: say the node's name too (--tls-name)"));
+    kj::throwFatalException(failed("certificates are verified by name, but " + name +
+                                   " is an IP address: specify the node's name with --tls-name"));
   auto secured = (*context)->wrapClient(kj::mv(socket), name);
   return secured.attach(*std::move(context), kj::heapString(name));
 }
@@ -97,7 +97,7 @@ kj::Promise<result<void>> link::introduce(const remote_options& how) {
         if (greeting.isRefused()) return failure(read(greeting.getRefused()));
         constexpr std::uint16_t minor_with_tokens = 2;  // an earlier node would take him for anonymous
         if (with_token && greeting.getMinor() < minor_with_tokens)
-          return failure(error_kind::invalid, "rpc_version_unsupported", "this node knows no tokens");
+          return failure(error_kind::invalid, "rpc_version_unsupported", "this node's version does not support tokens");
         node_name_ = text_of(greeting.getNodeName());
         node_.emplace(greeting.getNode());
         return {};

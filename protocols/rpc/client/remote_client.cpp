@@ -34,12 +34,12 @@ error failure_of(const kj::Exception& why) {
     case kj::Exception::Type::DISCONNECTED:
       return {error_kind::timeout,
               "connection_lost",
-              "the connection was lost before the answer came; it may have happened",
+              "the connection was lost before the response; the request may have been applied",
               {}};
     case kj::Exception::Type::UNIMPLEMENTED:
       return {error_kind::invalid,
               "rpc_not_supported",
-              "the node is of an earlier version and does not know this call",
+              "the node runs an older version that does not support this call",
               {}};
     default: return {error_kind::internal, "rpc_failed", "the call failed: " + text, {}};
   }
@@ -144,7 +144,7 @@ void remote_client::parts::call(timestamp deadline, answer_handler<T> answer, Se
     ++calls;
     const auto left = deadline == timestamp{} ? duration(how.patience) : std::max(duration{0}, deadline - wall_clock());
     auto late = loop.timer().afterDelay(left.count() * kj::NANOSECONDS).then([]() -> result<T> {
-      return failure(error_kind::timeout, "timeout", "no answer came in time; it may have happened");
+      return failure(error_kind::timeout, "timeout", "no response in time; the request may have been applied");
     });
     auto sent = kj::evalNow([&]() -> kj::Promise<result<T>> { return send(to_node->node()); });
     under_way->add(sent.exclusiveJoin(kj::mv(late))
@@ -183,7 +183,7 @@ void remote_client::parts::view(runtime::view_request request, runtime::view_han
 /// Once: a link, and the contracts if there are none yet. Without success there is no link.
 kj::Promise<result<void>> remote_client::parts::connect() {
   auto late = loop.timer().afterDelay(how.connect_timeout.count() * kj::MILLISECONDS).then([]() -> result<void> {
-    return failure(unreachable("it does not answer in time"));
+    return failure(unreachable("it did not respond in time"));
   });
   return kj::evalNow([&] { return link::open(loop.io(), address, how); })
       .then([this](result<kj::Own<link>> made) -> kj::Promise<result<void>> {

@@ -10,7 +10,7 @@
 
 int main(int count, char** arguments) {
   if (count != 4) {
-    std::fprintf(stderr, "usage: cart ADDRESS WHO SKU\n");
+    std::fprintf(stderr, "usage: cart ADDRESS USER SKU\n");
     return 2;
   }
   const std::string address = arguments[1], who = arguments[2], sku = arguments[3];

@@ -23,7 +23,7 @@ kj::Promise<kj::Maybe<capnp::MessageReaderAndFds>> client_stream::tryReadMessage
                                                                                  kj::ArrayPtr<capnp::word> scratch) {
   options.traversalLimitInWords = bounds_.message_size_bytes_max / sizeof(capnp::word);
   if (!introduced_) {
-    KJ_REQUIRE(++greeting_messages_ <= bounds_.greeting_messages_max, "too much was said before hello");
+    KJ_REQUIRE(++greeting_messages_ <= bounds_.greeting_messages_max, "too many messages before hello");
     // The hello that came just now is answered first: what follows it may be larger.
     return kj::evalLast([this, fds, options, scratch]() mutable {
       if (!introduced_) options.traversalLimitInWords = bounds_.greeting_size_bytes_max / sizeof(capnp::word);

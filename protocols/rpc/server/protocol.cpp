@@ -54,7 +54,8 @@ class service final : public edge::service {
     page.gauge("rpc_connections_open", "Open connections.", number(seen.connections_open));
     page.gauge("rpc_followers_open", "Clients that follow the log.", number(seen.followers_open));
     page.counter("rpc_connections_total", "Connections accepted.", number(seen.connections_accepted));
-    page.counter("rpc_connections_refused_total", "Connections over the cap.", number(seen.connections_refused));
+    page.counter("rpc_connections_refused_total", "Connections rejected at the connection limit.",
+                 number(seen.connections_refused));
     page.counter("rpc_calls_total", "Calls.", number(seen.calls));
     page.counter("rpc_calls_refused_total", "Calls that were malformed or over a limit.", number(seen.calls_refused));
   }

@@ -107,10 +107,9 @@ result<open_place> open(const listening_place& place) {
   if (!place.certificate.empty()) {
     BV_ASSIGN(made.tls, renewed_tls::open(place.certificate, place.key));
   } else if (!made.socket.is_private() && !place.insecure) {
-    return failure(
-        error_kind::invalid, "insecure_listen",
-        "others than this machine reach " + place.where + ": it needs a certificate and its key, or insecure = true",
-        place.where);
+    return failure(error_kind::invalid, "insecure_listen",
+                   "other machines can reach " + place.where + ": set certificate and key, or insecure = true",
+                   place.where);
   }
   return made;
 }
@@ -194,7 +193,7 @@ void server::parts::inside::take(kj::Own<kj::AsyncIoStream> socket, open_place& 
   if (!place.tls) return clients.add(serve(kj::mv(socket), place).attach(kj::mv(counted)));
   auto late =
       home.loop.timer().afterDelay(to_kj(home.how.bounds.greeting_timeout)).then([]() -> kj::Own<kj::AsyncIoStream> {
-        kj::throwFatalException(KJ_EXCEPTION(DISCONNECTED, "no TLS in time"));
+        kj::throwFatalException(KJ_EXCEPTION(DISCONNECTED, "the TLS handshake timed out"));
       });
   const auto tls = place.tls->now();
   clients.add(tls->wrapServer(kj::mv(socket))

@@ -116,7 +116,7 @@ class session final : public wire::Node::Server {
       auto refusal = follower.endedRequest();
       write({error_kind::overloaded,
              "too_many_followers",
-             "a connection follows the log at most " + std::to_string(node_.bounds.followers_max) + " times",
+             "a connection may have at most " + std::to_string(node_.bounds.followers_max) + " log subscriptions",
              {}},
             refusal.initWhy());
       return refusal.send().ignoreResult();
@@ -214,8 +214,8 @@ class door final : public wire::Door::Server {
   static result<void> check(std::uint16_t major, const std::string& principal) {
     if (major != wire::MAJOR)
       return failure(error_kind::invalid, "rpc_version_unsupported",
-                     "this node speaks version " + std::to_string(wire::MAJOR) +
-                         " of the protocol, the client version " + std::to_string(major));
+                     "this node uses version " + std::to_string(wire::MAJOR) +
+                         " of the protocol, but the client uses version " + std::to_string(major));
     if (!principal.empty()) BV_TRY(edge::believed_principal(principal, "the principal of hello"));
     return {};
   }

@@ -9,7 +9,7 @@ config::problems check(const settings& chosen) {
   config::problems found;
   const auto wrong = [&](std::string why) { found.push_back(config::refused(std::move(why)).value()); };
   if (chosen.certificate.empty() != chosen.key.empty())
-    wrong("certificate and key belong together; only one of them is given");
+    wrong("certificate and key must be set together; only one of them is given");
   if (chosen.insecure && !chosen.certificate.empty()) wrong("insecure = true and a certificate contradict each other");
   return found;
 }

@@ -63,7 +63,7 @@ class comparison {
     routes(where, {before.route()}, {now.route()});
     same(where, "scope", before.scope(), now.scope());
     structs(where, before.parameters(), now.parameters(), sent);
-    structs(where + " answer", before.answer(), now.answer(), shown);
+    structs(where + " response", before.answer(), now.answer(), shown);
   }
 
   /// What a struct is used for decides what may change.
@@ -75,7 +75,7 @@ class comparison {
     for (const auto& old : before.fields()) {
       const auto place = where + "." + old.name;
       if (old.ordinal >= now.fields().size()) {
-        report(place, "is gone");
+        report(place, "was removed");
         continue;
       }
       const auto& fresh = now.fields()[old.ordinal];
@@ -101,7 +101,7 @@ class comparison {
     if (old_type != new_type) return report(where, "its type was " + old_type + ", now it is " + new_type);
     if (before.slot != now.slot) report(where, "its place in the message has changed");
     if (before.default_bits != now.default_bits)
-      report(where, "its default has changed: stored and left-out values change with it");
+      report(where, "its default has changed, which changes stored and omitted values");
     if (before.optional != now.optional) report(where, before.optional ? "was optional" : "has become optional");
     if (before.instant != now.instant) report(where, before.instant ? "was an instant" : "has become an instant");
     if (before.key != now.key) report(where, "its key was '" + before.key + "', now it is '" + now.key + "'");
@@ -116,7 +116,7 @@ class comparison {
   void enums(const std::string& where, const enum_type& before, const enum_type& now) {
     for (std::size_t i = 0; i < before.values.size(); ++i) {
       if (i >= now.values.size())
-        report(where, "the value " + before.values[i] + " is gone");
+        report(where, "the value " + before.values[i] + " was removed");
       else if (before.values[i] != now.values[i])
         report(where, "the number of " + before.values[i] + " now means " + now.values[i]);
     }
@@ -126,13 +126,13 @@ class comparison {
     const auto& old = before.bounds;
     const auto& fresh = now.bounds;
     if (fresh.min && (!old.min || *fresh.min > *old.min) && !(!old.min && is_unsigned(now.of) && *fresh.min <= 0))
-      report(where, "its least value is tighter: " + std::to_string(*fresh.min));
+      report(where, "its minimum is stricter: " + std::to_string(*fresh.min));
     if (fresh.max && (!old.max || *fresh.max < *old.max))
-      report(where, "its greatest value is tighter: " + std::to_string(*fresh.max));
+      report(where, "its maximum is stricter: " + std::to_string(*fresh.max));
     if (fresh.min_length && *fresh.min_length > old.min_length.value_or(0))
-      report(where, "its least length is tighter: " + std::to_string(*fresh.min_length));
+      report(where, "its minimum length is stricter: " + std::to_string(*fresh.min_length));
     if (fresh.max_length && (!old.max_length || *fresh.max_length < *old.max_length))
-      report(where, "its greatest length is tighter: " + std::to_string(*fresh.max_length));
+      report(where, "its maximum length is stricter: " + std::to_string(*fresh.max_length));
     // Whether one expression allows all that another does can't be told in general.
     if (fresh.matches && (!old.matches || old.matches->expression() != fresh.matches->expression()))
       report(where, "its pattern has changed: " + fresh.matches->expression());
@@ -142,7 +142,7 @@ class comparison {
     for (const auto& old : before.commands()) {
       const auto where = before.name() + ".Command." + old.name;
       if (old.ordinal >= now.commands().size()) {
-        report(where, "is gone");
+        report(where, "was removed");
         continue;
       }
       const auto& fresh = now.commands()[old.ordinal];
@@ -161,7 +161,7 @@ class comparison {
     for (const auto& old : before.events()) {
       const auto where = before.name() + ".Event." + old.name;
       if (old.ordinal >= now.events().size()) {
-        report(where, "is gone");
+        report(where, "was removed");
         continue;
       }
       const auto& fresh = now.events()[old.ordinal];
@@ -178,7 +178,7 @@ class comparison {
     for (const auto& old : before) {
       const auto wanted = signature(old);
       if (std::none_of(now.begin(), now.end(), [&](const route& one) { return signature(one) == wanted; }))
-        report(where, "the route " + wanted + " is gone");
+        report(where, "the route " + wanted + " was removed");
     }
   }
 
@@ -195,17 +195,17 @@ std::vector<breach> breaches(const contract_set& released, const contract_set& c
   comparison compare;
   for (const auto& [name, before] : released.aggregates) {
     const auto now = current.aggregates.find(name);
-    now == current.aggregates.end() ? compare.report(name, "the aggregate is gone")
+    now == current.aggregates.end() ? compare.report(name, "the aggregate was removed")
                                     : compare.aggregates(before, now->second);
   }
   for (const auto& [name, before] : released.queries) {
     const auto now = current.queries.find(name);
-    now == current.queries.end() ? compare.report(name, "the query is gone")
+    now == current.queries.end() ? compare.report(name, "the query was removed")
                                  : compare.queries(name, before, now->second);
   }
   for (const auto& [name, before] : released.structs) {
     const auto now = current.structs.find(name);
-    now == current.structs.end() ? compare.report(name, "the struct is gone")
+    now == current.structs.end() ? compare.report(name, "the struct was removed")
                                  : compare.structs(name, *before.type, *now->second.type, comparison::stored);
   }
   return std::move(compare.found);

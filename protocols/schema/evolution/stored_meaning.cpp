@@ -93,7 +93,7 @@ class comparison {
     const auto& before = at(before_, place_before);
     const auto& now = at(now_, place_now);
     if (before.choice != now.choice || before.discriminant != now.discriminant)
-      return misread(where, "has another layout");
+      return misread(where, "has a different layout");
     const auto both = std::min(before.members.size(), now.members.size());
     for (std::size_t i = 0; i < both; ++i) {
       const auto& old = before.members[i];
@@ -102,7 +102,7 @@ class comparison {
       const bool renamed = old.name != fresh.name;
       const bool another = renamed && (knows(before, fresh.name) || knows(now, old.name));
       if (of_enum) {
-        if (another) misread(where, "would be read as " + fresh.name + " where it is " + old.name);
+        if (another) misread(where, "would be read as " + fresh.name + " instead of " + old.name);
       } else if (another) {
         misread(where + "." + old.name, "would be read as " + fresh.name);
       } else {
@@ -112,16 +112,16 @@ class comparison {
     }
     for (auto i = both; i < before.members.size(); ++i)
       found_.gone.push_back(of_enum ? where + " can't be " + before.members[i].name + " any more"
-                                    : where + "." + before.members[i].name + " is gone");
+                                    : where + "." + before.members[i].name + " was removed");
     for (auto i = both; i < now.members.size(); ++i) found_.added.push_back(where + "." + now.members[i].name);
   }
 
   void members(const std::string& where, const told::member& before, const told::member& now) {
     if (before.kind != now.kind || before.element != now.element || !before.shape != !now.shape)
-      return misread(where, "has another type");
-    if (before.slot != now.slot) return misread(where, "lies elsewhere in the message");
+      return misread(where, "has a different type");
+    if (before.slot != now.slot) return misread(where, "has a different position in the message");
     if (before.default_bits != now.default_bits)
-      misread(where, "has another default, and with it every value that was left out");
+      misread(where, "has a different default, which changes every omitted value");
     if (before.shape != 0) shapes(where, before.shape, now.shape, is_enum(before));
   }
 

@@ -7,7 +7,7 @@
 namespace bv::generator {
 namespace {
 
-constexpr std::string_view banner = "// Generated from {}; changes are lost.\n";
+constexpr std::string_view banner = "// Generated from {}; do not edit.\n";
 
 std::string base_name(const std::string& path) { return path.substr(0, path.rfind('.')); }
 
@@ -289,8 +289,9 @@ std::string emit_header(const file& from) {
   }
   if (!from.rejection_codes.empty())
     out += fmt::format(
-        "\ninline constexpr std::string_view rejection_codes[] = {{\"{}\"}};\n"
-        "/// The state forbids it; what it is about is not there; it can't be right in any state; he may not.\n"
+        "\n"
+        "inline constexpr std::string_view rejection_codes[] = {{\"{}\"}};\n"
+        "/// In order: conflicts with the state; not found; invalid in any state; not permitted.\n"
         "inline constexpr ::bv::schema::rejector<rejection_codes> rejected{{::bv::error_kind::conflict}}, "
         "unknown{{::bv::error_kind::not_found}}, malformed{{::bv::error_kind::invalid}}, "
         "forbidden{{::bv::error_kind::forbidden}};\n",
@@ -298,7 +299,7 @@ std::string emit_header(const file& from) {
   if (from.is_aggregate) {
     for (const auto* needed : {"state", "command", "event"})
       if (!declares(from, needed))
-        throw std::runtime_error(from.path + ": an aggregate declares State, Command and Event");
+        throw std::runtime_error(from.path + ": an aggregate must declare State, Command and Event");
     out +=
         "\n/// The types above as one aggregate, for runtime::typed_aggregate.\nstruct contract {\n"
         "  using state_type = state;\n  using command_type = command;\n  using event_type = event;\n"

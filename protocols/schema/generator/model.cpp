@@ -125,13 +125,14 @@ class reader {
 
   std::string cpp_space(std::uint64_t file_id) const {
     const auto wire = wire_space(file_id);
-    if (!wire.ends_with("::wire")) throw std::runtime_error(wire + ": a contract's $Cxx.namespace ends with ::wire");
+    if (!wire.ends_with("::wire"))
+      throw std::runtime_error(wire + ": a contract's $Cxx.namespace must end with ::wire");
     return wire.substr(0, wire.size() - 6);
   }
 
   std::string short_name(const cs::Node::Reader& node) const {
     const auto scope = nodes_.at(node.getScopeId());
-    if (!scope.isFile()) refuse(node, "", "types are declared at the top of a file");
+    if (!scope.isFile()) refuse(node, "", "types must be declared at the top level of a file");
     return std::string(node.getDisplayName().cStr()).substr(node.getDisplayNamePrefixLength());
   }
 
@@ -155,14 +156,14 @@ class reader {
     const auto fields = node.getStruct().getFields();
     made.is_union = node.getStruct().getDiscriminantCount() > 0;
     if (made.is_union && node.getStruct().getDiscriminantCount() != fields.size())
-      refuse(node, "", "a struct is either one unnamed union or has none");
+      refuse(node, "", "a struct must either consist of one unnamed union or have no union");
     std::set<std::string> cases;
     for (auto member : fields) {
       if (made.is_union && member.getDiscriminantValue() != made.fields.size())
-        refuse(node, member.getName().cStr(), "the members of a union are declared in the order of their numbers");
+        refuse(node, member.getName().cStr(), "the members of a union must be declared in the order of their numbers");
       auto read = read_field(node, member);
       if (made.is_union && (read.of.of != kind::structure || !cases.insert(read.of.cpp).second))
-        refuse(node, read.name, "each member of a union has a struct of its own");
+        refuse(node, read.name, "each member of a union must have its own struct");
       made.fields.push_back(std::move(read));
     }
     return made;
@@ -180,13 +181,13 @@ class reader {
     made.of = read_type(node, name, member.getSlot().getType());
     if (member.getSlot().getHadExplicitDefault()) made.initial = read_default(node, made, member.getSlot());
     if (annotation(notes, words::instant)) {
-      if (made.of.cpp != "std::int64_t") refuse(node, name, "an $instant is an Int64");
+      if (made.of.cpp != "std::int64_t") refuse(node, name, "an $instant must be an Int64");
       made.of.instant = true;
       made.of.cpp = "::bv::timestamp";
     }
     if (const auto key = annotation(notes, words::key)) {
       if (made.of.of != kind::list || made.of.element[0].of != kind::structure)
-        refuse(node, name, "$key stands on a list of structs");
+        refuse(node, name, "$key applies only to a List of structs");
       made.of.key = cpp_name(key->getText().cStr());
       const auto& element = made.of.element[0].cpp;
       made.of.cpp = "::bv::keyed_list<" + element + ", &" + element + "::" + made.of.key + ">";
@@ -194,7 +195,7 @@ class reader {
     made.optional = annotation(notes, words::optional).has_value();
     if (made.optional && made.of.of != kind::text && made.of.of != kind::list && made.of.of != kind::structure &&
         made.of.of != kind::data)
-      refuse(node, name, "$optional stands on a Text, a List or a struct");
+      refuse(node, name, "$optional applies only to a Text, a List or a struct");
     if (annotation(notes, words::entity_id))
       made.bounds = {{}, {}, 1, words::entity_id_size_max, words::entity_id_pattern};
     if (auto v = annotation(notes, words::min)) made.bounds.min = v->getInt64();
@@ -222,7 +223,7 @@ class reader {
         const auto values = nodes_.at(slot.getType().getEnum().getTypeId()).getEnum().getEnumerants();
         return of.of.cpp + "::" + cpp_name(values[value.getEnum()].getName().cStr());
       }
-      default: refuse(node, of.name, "only numbers and enums have defaults");
+      default: refuse(node, of.name, "only numbers and enums can have defaults");
     }
   }
 
@@ -253,7 +254,7 @@ class reader {
         made.element.push_back(std::move(element));
         return made;
       }
-      default: refuse(node, name, "a contract holds plain values only");
+      default: refuse(node, name, "a contract may contain plain values only");
     }
   }
 
@@ -280,8 +281,7 @@ class reader {
     std::set<const structure*> placed, open;
     const std::function<void(const structure&)> place = [&](const structure& one) {
       if (placed.contains(&one)) return;
-      if (!open.insert(&one).second)
-        throw std::runtime_error(one.name + ": a struct that holds itself is not supported");
+      if (!open.insert(&one).second) throw std::runtime_error(one.name + ": recursive structs are not supported");
       for (const auto& member : one.fields) {
         const auto& held = member.of.of == kind::list ? member.of.element[0].cpp : member.of.cpp;
         if (const auto local = by_name.find(held); local != by_name.end()) place(*local->second);

@@ -53,15 +53,15 @@ class rules {
       check_owners(node, aggregate && name == "State");
       check_personal(node);
       if (has(node.getAnnotations(), words::grants) && !(aggregate && name == "State"))
-        refuse(node, "", "$grants stands on an aggregate's State");
+        refuse(node, "", "$grants applies only to an aggregate's State");
       check_access(node, "", node.getAnnotations());
       if (has(node.getAnnotations(), words::rejects) && !has(node.getAnnotations(), words::answers))
-        refuse(node, "", "$rejects stands on a command or a query");
+        refuse(node, "", "$rejects applies only to a command or a query");
       if (has(node.getAnnotations(), words::answers)) check_query(file, node);
       if (has(node.getAnnotations(), words::answers_file))
         check_file(node);
       else if (has(node.getAnnotations(), words::media_types))
-        refuse(node, "", "$mediaTypes stands beside $file");
+        refuse(node, "", "$mediaTypes requires $file");
       if (aggregate && name == "State") check_routes(node, "", node.getAnnotations(), nullptr);
       if (aggregate && name == "Command") check_commands(node);
     }
@@ -75,8 +75,8 @@ class rules {
       for (const std::string_view text :
            {std::string_view(about.getName().cStr()), std::string_view(about.getDomain().cStr())})
         if (text.empty() || text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != text.npos)
-          refuse(file, "", "an aggregate's name and domain are of [a-z0-9_]");
-      if (about.getSnapshotEvery() == 0) refuse(file, "", "snapshotEvery is at least 1");
+          refuse(file, "", "an aggregate's name and domain must consist of [a-z0-9_]");
+      if (about.getSnapshotEvery() == 0) refuse(file, "", "snapshotEvery must be at least 1");
     }
   }
 
@@ -85,34 +85,33 @@ class rules {
     const auto type = member.getSlot().getType();
     const std::string_view name = member.getName().cStr();
     if ((has(notes, words::min) || has(notes, words::max)) && !is_integer(type))
-      refuse(node, name, "$min and $max stand on whole numbers");
+      refuse(node, name, "$min and $max apply only to integers");
     if ((has(notes, words::min_length) || has(notes, words::max_length)) && !type.isText() && !type.isData() &&
         !type.isList())
-      refuse(node, name, "$minLength and $maxLength stand on a Text, a Data or a List");
-    if (has(notes, words::pattern) && !type.isText()) refuse(node, name, "$pattern stands on a Text");
-    if (has(notes, words::generated) && !type.isText()) refuse(node, name, "$generated stands on a Text");
-    if (has(notes, words::drawn) && !has(notes, words::generated))
-      refuse(node, name, "$drawn stands beside $generated");
+      refuse(node, name, "$minLength and $maxLength apply only to a Text, a Data or a List");
+    if (has(notes, words::pattern) && !type.isText()) refuse(node, name, "$pattern applies only to a Text");
+    if (has(notes, words::generated) && !type.isText()) refuse(node, name, "$generated applies only to a Text");
+    if (has(notes, words::drawn) && !has(notes, words::generated)) refuse(node, name, "$drawn requires $generated");
     if (has(notes, words::entity_id) && (!type.isText() || has(notes, words::pattern)))
-      refuse(node, name, "$entityId stands on a Text, and has a pattern of its own");
+      refuse(node, name, "$entityId applies only to a Text without a $pattern");
     if (has(notes, words::if_absent) && !has(notes, words::optional))
-      refuse(node, name, "$ifAbsent stands beside $optional");
-    if (has(notes, words::refers) && !type.isText()) refuse(node, name, "$refers stands on a Text");
-    if (has(notes, words::tombstone) && !type.isBool()) refuse(node, name, "$tombstone stands on a Bool");
+      refuse(node, name, "$ifAbsent requires $optional");
+    if (has(notes, words::refers) && !type.isText()) refuse(node, name, "$refers applies only to a Text");
+    if (has(notes, words::tombstone) && !type.isBool()) refuse(node, name, "$tombstone applies only to a Bool");
     if (has(notes, words::withheld) && !type.isBool() && !has(notes, words::instant))
-      refuse(node, name, "$withheld stands on a Bool or an $instant");
+      refuse(node, name, "$withheld applies only to a Bool or an $instant");
     for (auto one : notes) {
       if (one.getId() == words::withheld && one.getValue().getText().size() == 0)
-        refuse(node, name, "$withheld names a scope");
+        refuse(node, name, "$withheld must name a scope");
       if (one.getId() == words::key) check_key(node, member, one.getValue().getText().cStr());
       if (one.getId() == words::pattern) {
         const re2::RE2 compiled(one.getValue().getText().cStr(), re2::RE2::Quiet);
-        if (!compiled.ok()) refuse(node, name, "$pattern is no regular expression: " + compiled.error());
+        if (!compiled.ok()) refuse(node, name, "$pattern is not a valid regular expression: " + compiled.error());
       }
       if (one.getId() == words::example) {
         boost::json::error_code wrong;
         boost::json::parse(one.getValue().getText().cStr(), wrong);
-        if (wrong) refuse(node, name, "$example is no JSON value; a text needs quotes: \"\\\"MUG-1\\\"\"");
+        if (wrong) refuse(node, name, "$example is not a JSON value; a string needs quotes: \"\\\"MUG-1\\\"\"");
       }
     }
   }
@@ -123,21 +122,21 @@ class rules {
                                        std::pair(words::rejects, "$rejects"), std::pair(words::scope, "$scope"),
                                        std::pair(words::method, "$method")})
         if (has(member.getAnnotations(), note))
-          refuse(node, member.getName().cStr(), std::string(name) + " stands on the commands of an aggregate");
+          refuse(node, member.getName().cStr(), std::string(name) + " applies only to the commands of an aggregate");
   }
 
   static void check_owners(const cs::Node::Reader& node, bool is_state) {
     for (auto member : node.getStruct().getFields())
       if ((has(member.getAnnotations(), words::owner) || has(member.getAnnotations(), words::owner_of)) &&
           !(is_state && member.isSlot() && member.getSlot().getType().isText()))
-        refuse(node, member.getName().cStr(), "$owner and $ownerOf stand on a Text of an aggregate's State");
+        refuse(node, member.getName().cStr(), "$owner and $ownerOf apply only to a Text of an aggregate's State");
   }
 
   static void check_personal(const cs::Node::Reader& node) {
     for (auto member : node.getStruct().getFields())
       if (has(member.getAnnotations(), words::personal) &&
           (!member.isSlot() || !member.getSlot().getType().isText() || has(member.getAnnotations(), words::owner)))
-        refuse(node, member.getName().cStr(), "$personal stands on a Text that is no $owner");
+        refuse(node, member.getName().cStr(), "$personal applies only to a Text that is not the $owner");
   }
 
   /// Scopes, names of methods, and rejections.
@@ -147,16 +146,16 @@ class rules {
       if (one.getId() == words::scope) {
         const std::string_view scope = one.getValue().getText().cStr();
         if (scope.empty() || scope.find_first_of(" *") != scope.npos || scope.ends_with(words::for_anybodys))
-          refuse(node, member, "a $scope is one word without a star, and does not end with :any");
+          refuse(node, member, "a $scope must be one word without *, and must not end with :any");
       }
       if (one.getId() == words::method && !re2::RE2::FullMatch(one.getValue().getText().cStr(), "[A-Z][A-Za-z0-9]*"))
-        refuse(node, member, "a $method is a capital letter, and then letters and digits");
+        refuse(node, member, "a $method must be a capital letter followed by letters and digits");
       if (one.getId() != words::rejects) continue;
       for (auto said : one.getValue().getList().getAs<capnp::List<bv::wire::Rejection>>()) {
         const std::string code = said.getCode().cStr();
         if (code.empty() || code.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != code.npos)
-          refuse(node, member, "the code of a rejection is of [a-z0-9_], and '" + code + "' is not");
-        if (said.getWhy().size() == 0) refuse(node, member, "its rejection " + code + " does not say why");
+          refuse(node, member, "a rejection code must consist of [a-z0-9_], but '" + code + "' does not");
+        if (said.getWhy().size() == 0) refuse(node, member, "its rejection " + code + " needs a description in `why`");
         if (!codes.insert(code).second) refuse(node, member, "it has the rejection " + code + " twice");
       }
     }
@@ -166,13 +165,13 @@ class rules {
     const std::string_view name = member.getName().cStr();
     const auto type = member.getSlot().getType();
     if (!type.isList() || !type.getList().getElementType().isStruct())
-      refuse(node, name, "$key stands on a List of structs");
+      refuse(node, name, "$key applies only to a List of structs");
     const auto element = nodes_.at(type.getList().getElementType().getStruct().getTypeId());
     for (auto field : element.getStruct().getFields())
       if (std::string_view(field.getName().cStr()) == key && field.isSlot() && field.getSlot().getType().isText() &&
           !has(field.getAnnotations(), words::optional))
         return;
-    refuse(node, name, "its $key '" + std::string(key) + "' is no Text of the elements, or may be absent");
+    refuse(node, name, "its $key '" + std::string(key) + "' must be a required Text field of the elements");
   }
 
   void check_query(const cs::Node::Reader& file, const cs::Node::Reader& node) const {
@@ -187,7 +186,7 @@ class rules {
             node, "",
             std::string("$answers names '") + one.getValue().getText().cStr() + "', which the file does not declare");
     }
-    if (!has(node.getAnnotations(), words::route)) refuse(node, "", "a struct with $answers has a $route");
+    if (!has(node.getAnnotations(), words::route)) refuse(node, "", "a struct with $answers needs a $route");
     check_routes(node, "", node.getAnnotations(), &node);
   }
 
@@ -198,7 +197,7 @@ class rules {
       media_type |= name == "mediaType" && member.isSlot() && member.getSlot().getType().isText();
       content |= name == "content" && member.isSlot() && member.getSlot().getType().isData();
     }
-    if (!media_type || !content) refuse(node, "", "a struct that is a $file has a Text mediaType and a Data content");
+    if (!media_type || !content) refuse(node, "", "a $file struct needs a Text mediaType and a Data content");
   }
 
   void check_commands(const cs::Node::Reader& union_node) const {
@@ -207,11 +206,11 @@ class rules {
       const auto parameters = nodes_.at(member.getSlot().getType().getStruct().getTypeId());
       const std::string_view name = member.getName().cStr();
       if (has(member.getAnnotations(), words::internal) && has(member.getAnnotations(), words::route))
-        refuse(union_node, name, "an $internal command has no $route");
+        refuse(union_node, name, "an $internal command must not have a $route");
       if (has(member.getAnnotations(), words::internal) && has(member.getAnnotations(), words::sender))
         refuse(union_node, name, "an $internal command is sent by sagas and timers: it needs no $sender");
       if (has(member.getAnnotations(), words::timer) && !has(member.getAnnotations(), words::internal))
-        refuse(union_node, name, "$timer stands beside $internal");
+        refuse(union_node, name, "$timer requires $internal");
       check_access(union_node, name, member.getAnnotations());
       check_routes(union_node, name, member.getAnnotations(), &parameters);
     }
@@ -227,40 +226,41 @@ class rules {
       const auto route = one.getValue().getStruct().getAs<bv::wire::Route>();
       const std::string_view path = route.getPath().cStr();
       if (!methods.contains(route.getMethod().cStr()))
-        refuse(node, member, "a route's method is GET, POST, PUT, PATCH or DELETE");
+        refuse(node, member, "a route's method must be GET, POST, PUT, PATCH or DELETE");
       if (!path.starts_with("/") || path.ends_with("/"))
-        refuse(node, member, "a route's path begins with a slash and does not end with one");
+        refuse(node, member, "a route's path must begin with a slash and must not end with one");
       const auto braces = names_in_braces(node, member, path);
       const bool from_path = route.getEntity() == bv::wire::EntityId::PATH && !query;
       if (from_path != (braces.contains("id") && !query))
         refuse(node, member,
-               from_path ? "its route has no {id}: say where the entity's id comes from"
+               from_path ? "its route has no {id}: add it, or set `entity` to the source of the id"
                          : "its route has an {id}, but the id comes from elsewhere");
       for (const auto& name : braces)
         if ((name != "id" || query) && !(parameters && has_scalar(*parameters, name)))
-          refuse(node, member, "its route names {" + name + "}, which is no plain field of it");
+          refuse(node, member, "its route names {" + name + "}, which is not one of its scalar fields");
       for (const auto& name : names_in_braces(node, member, route.getLocation().cStr()))
         if (name != "id" && !(parameters && has_scalar(*parameters, name)))
-          refuse(node, member, "its location names {" + name + "}, which is no plain field of it");
+          refuse(node, member, "its location names {" + name + "}, which is not one of its scalar fields");
       if (route.hasSaga()) check_saga(node, member, route, query ? nullptr : parameters);
       if (route.hasPrefix() && route.getEntity() != bv::wire::EntityId::GENERATED)
-        refuse(node, member, "its route has a prefix, and no generated id");
+        refuse(node, member, "its route has a prefix but no generated id");
       if (parameters && !query && (route.getSuccess() < 200 || route.getSuccess() > 202))
-        refuse(node, member, "a command's success is 200, 201 or 202");
+        refuse(node, member, "a command's success must be 200, 201 or 202");
     }
   }
 
   static void check_saga(const cs::Node::Reader& node, std::string_view member, bv::wire::Route::Reader route,
                          const cs::Node::Reader* fields) {
     if (!fields || !route.hasLocation())
-      refuse(node, member, "only a command's route with a location can name a saga: its end is told by what is there");
+      refuse(node, member,
+             "only a command's route with a location can name a saga, because the outcome is read from that location");
     const std::string_view id = route.getSaga().cStr();
     for (auto open = id.find('{'); open != id.npos; open = id.find('{', open + 1)) {
       const auto close = id.find('}', open);
       if (close == id.npos) refuse(node, member, "a brace in its saga's id is not closed");
       const std::string name(id.substr(open + 1, close - open - 1));
       if (name != "id" && !has_scalar(*fields, name))
-        refuse(node, member, "its saga's id names {" + name + "}, which is no plain field of it");
+        refuse(node, member, "its saga's id names {" + name + "}, which is not one of its scalar fields");
     }
   }
 
@@ -282,8 +282,9 @@ class rules {
       const bool whole = open > 0 && path[open - 1] == (in_query ? '=' : '/') && close != path.npos &&
                          (close + 1 == path.size() || path[close + 1] == (in_query ? '&' : '/'));
       if (!whole)
-        refuse(node, member,
-               "braces in a route take a whole segment, /{id}/, or the whole value of a parameter, ?transfer={id}");
+        refuse(
+            node, member,
+            "braces in a route must cover a whole segment, /{id}/, or the whole value of a parameter, ?transfer={id}");
       names.emplace(path.substr(open + 1, close - open - 1));
     }
     return names;

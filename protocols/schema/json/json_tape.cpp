@@ -146,7 +146,7 @@ tl::unexpected<error> explain(const json::error_code& why, std::string_view text
     return failure(error_kind::invalid, "too_deep", "JSON may nest at most " + std::to_string(json_depth_max) + " deep",
                    std::move(where));
   if (is(json::error::exponent_overflow))
-    return failure(error_kind::invalid, "number_out_of_range", "a number is too large to be held", std::move(where));
+    return failure(error_kind::invalid, "number_out_of_range", "a number is out of range", std::move(where));
   if (is_utf16(text))
     return failure(error_kind::invalid, "not_utf8", "the text is UTF-16; save it as UTF-8", std::move(where));
   if (!is_utf8(text)) return failure(error_kind::invalid, "not_utf8", "the text is not valid UTF-8", std::move(where));

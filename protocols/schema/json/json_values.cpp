@@ -109,7 +109,7 @@ result<std::uint64_t> read_real(kind as, const json_node& node) {
   std::uint64_t bits = 0;
   const auto narrow = static_cast<float>(number);
   if (as == kind::float32 ? !std::isfinite(narrow) : !std::isfinite(number))
-    return failure(invalid("number_out_of_range", "is too large to be held"));
+    return failure(invalid("number_out_of_range", "is out of range"));
   if (as == kind::float32)
     std::memcpy(&bits, &narrow, sizeof(narrow));
   else
@@ -134,7 +134,7 @@ result<json_node> number_from_text(kind as, std::string_view text) {
     node.of = type::real;
   } else if (!text.empty() && text.find_first_not_of("0123456789", text.front() == '-' ? 1 : 0) == text.npos &&
              text != "-") {
-    return failure(is_integer(as) ? out_of_range(as) : invalid("number_out_of_range", "is too large to be held"));
+    return failure(is_integer(as) ? out_of_range(as) : invalid("number_out_of_range", "is out of range"));
   } else {
     return failure(invalid("wrong_type", is_integer(as) ? "must be an integer" : "must be a number"));
   }
@@ -144,7 +144,7 @@ result<json_node> number_from_text(kind as, std::string_view text) {
 }  // namespace
 
 error wrong_type(std::string_view expected, const json_node& found) {
-  return invalid("wrong_type", "must be " + std::string(expected) + ", it is " + std::string(describe(found.of)));
+  return invalid("wrong_type", "must be " + std::string(expected) + ", but is " + std::string(describe(found.of)));
 }
 
 result<std::uint64_t> read_inline(const field& of, kind as, const json_node& node) {

@@ -87,7 +87,7 @@ class document {
     }
     for (const auto* one : {"IfNoneMatch", "Consistency"}) parameters.push_back(reference_to("parameters", one));
     json::object responses{
-        {"200", json::object{{"description", "The answer."},
+        {"200", json::object{{"description", "The query result."},
                              {"headers", headers({"ETag"})},
                              {"content", query.answers_file() ? file_content(query)
                                                               : json_content(schemas_.reference(query.answer()))}}}};
@@ -162,7 +162,7 @@ class document {
       return {{"type", "apiKey"},
               {"in", "header"},
               {"name", "X-User-Id"},
-              {"description", "Development only: it is believed."}};
+              {"description", "Development only: the value is not verified."}};
     return {{"type", "http"}, {"scheme", "bearer"}, {"bearerFormat", "JWT"}};
   }
 
@@ -306,8 +306,8 @@ class document {
       json::array outcome;
       outcome.push_back(schemas_.reference((shown ? *shown : contract).state()));
       if (on.success == 200 && shown) shapes.push_back(outcome.front());
-      responses["200"] =
-          answered("With `Prefer: wait`: its saga has ended, well or not, and this has come of it.", outcome);
+      responses["200"] = answered(
+          "With `Prefer: wait`: the saga has ended, successfully or not, and this is the resulting resource.", outcome);
     }
     responses[std::to_string(on.success)] = answered("Accepted and durable.", std::move(shapes));
     add_failures(responses, {"400 Invalid", "401 Unauthenticated", "403 Forbidden", "404 NotFound", "409 Conflict",
@@ -323,7 +323,7 @@ class document {
       switch (command.sender) {
         case sender::anybody: return "";
         case sender::operators: return "Only operators may send it.";
-        case sender::maker: return "Only who made it may send it, and operators.";
+        case sender::maker: return "Only the resource's creator and operators may send it.";
         case sender::sagas: break;
       }
       return "Only the platform itself sends it.";
@@ -353,8 +353,8 @@ class document {
         "eventType": {}, "occurredAt": {"type": "string", "format": "date-time"}, "producer": {"type": "string"},
         "traceId": {"type": "string"}, "correlationId": {"type": "string"}, "schemaVersion": {"type": "integer"},
         "tenantId": {"type": "string"}, "partitionKey": {"type": "string", "examples": ["cart/alice"]}, "payload": {},
-        "actor": {"type": "string", "description": "Who has caused it, if the entity has an owner and it was not the system."},
-        "onBehalfOf": {"type": "string", "description": "The customer for whom the actor has acted."}},
+        "actor": {"type": "string", "description": "The principal that caused the event. Present if the entity has an owner and the system did not cause it."},
+        "onBehalfOf": {"type": "string", "description": "The customer on whose behalf the actor acted."}},
         "required": ["eventId", "eventType", "occurredAt", "producer", "traceId", "correlationId", "schemaVersion", "tenantId",
                      "partitionKey", "payload"]})")
                       .as_object();

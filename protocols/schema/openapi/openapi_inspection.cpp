@@ -20,8 +20,8 @@ std::string_view inspection_schemas() {
   "VersionedEvent": {
     "type": "object",
     "properties": {
-      "version": {"type": "integer", "format": "int64", "minimum": 1, "description": "Of its entity with this event."},
-      "by": {"type": "string", "description": "Who has sent the command: `bob`, or `bob by sam`; empty for sagas and timers. Of types without owners only for who may hear anybody's events."},
+      "version": {"type": "integer", "format": "int64", "minimum": 1, "description": "The entity's version after this event."},
+      "by": {"type": "string", "description": "The sender of the command: `bob`, or `bob by sam`; empty for sagas and timers. For types without owners, shown only to callers that may read all users' events."},
       "event": {"$ref": "#/components/schemas/Event"}
     },
     "required": ["version", "event"]
@@ -30,8 +30,8 @@ std::string_view inspection_schemas() {
     "type": "object",
     "properties": {
       "items": {"type": "array", "items": {"$ref": "#/components/schemas/VersionedEvent"}},
-      "version": {"type": "integer", "format": "int64", "minimum": 1, "description": "Of the entity now."},
-      "olderDropped": {"type": "boolean", "description": "Retention has taken the events before these."},
+      "version": {"type": "integer", "format": "int64", "minimum": 1, "description": "The entity's current version."},
+      "olderDropped": {"type": "boolean", "description": "Retention has deleted earlier events."},
       "nextBefore": {"type": "integer", "format": "int64", "minimum": 2, "description": "`before` of the next page; absent on the last."}
     },
     "required": ["items", "version", "olderDropped"]
@@ -49,14 +49,14 @@ std::string_view inspection_schemas() {
     "type": "object",
     "properties": {
       "accepted": {"type": "boolean"},
-      "rejection": {"type": "object", "description": "As in the Problem that the command would be answered with.",
+      "rejection": {"type": "object", "description": "The fields of the Problem that the command would return.",
         "properties": {"code": {"type": "string"}, "detail": {"type": "string"}, "path": {"type": "string"}}, "required": ["code", "detail"]},
-      "version": {"type": "integer", "format": "int64", "minimum": 0, "description": "That the entity would have."},
+      "version": {"type": "integer", "format": "int64", "minimum": 0, "description": "The version that the entity would have."},
       "events": {"type": "array", "items": {"type": "object",
-        "properties": {"eventType": {"type": "string"}, "payload": {"type": "object", "description": "For who may hear the entity's events."}},
+        "properties": {"eventType": {"type": "string"}, "payload": {"type": "object", "description": "Present if the caller may read the entity's events."}},
         "required": ["eventType"]}},
-      "before": {"type": "object", "description": "The state that it was tried on, for who may read it."},
-      "state": {"type": "object", "description": "The state that would follow, likewise."}
+      "before": {"type": "object", "description": "The state before the command, if the caller may read it."},
+      "state": {"type": "object", "description": "The state after the command, if the caller may read it."}
     },
     "required": ["accepted"]
   },
@@ -65,8 +65,8 @@ std::string_view inspection_schemas() {
     "properties": {
       "items": {"type": "array", "items": {"$ref": "#/components/schemas/VersionedEvent"}},
       "complete": {"type": "boolean", "description": "All of the log was searched."},
-      "searchedFrom": {"type": "string", "format": "date-time", "description": "What is older was not searched everywhere: ask again with this as `near`."},
-      "searchedUntil": {"type": "string", "format": "date-time", "description": "Likewise, what is newer."}
+      "searchedFrom": {"type": "string", "format": "date-time", "description": "Older events were not fully searched. Repeat the request with this value as `near`."},
+      "searchedUntil": {"type": "string", "format": "date-time", "description": "Newer events were not fully searched. Repeat the request with this value as `near`."}
     },
     "required": ["items", "complete"]
   }
@@ -77,11 +77,11 @@ std::string_view inspection_paths() {
   return R"json({
   "/api/actors/{type}": {"get": {
     "operationId": "listEntities", "tags": ["inspection"], "summary": "The entities of a type, in the order of their ids.",
-    "description": "It takes the scope of the type's state for anybody's, as `cart:read:any`.",
+    "description": "Requires the type's read scope for all users, such as `cart:read:any`.",
     "parameters": [{"$ref": "#/components/parameters/EntityType"},
-      {"name": "prefix", "in": "query", "schema": {"type": "string"}, "description": "Only those whose ids begin so."},
+      {"name": "prefix", "in": "query", "schema": {"type": "string"}, "description": "Only entities whose id has this prefix."},
       {"name": "after", "in": "query", "schema": {"type": "string"}, "description": "The id after which to begin."},
-      {"name": "with", "in": "query", "schema": {"type": "string", "enum": ["state"]}, "description": "Their states as well."},
+      {"name": "with", "in": "query", "schema": {"type": "string", "enum": ["state"]}, "description": "Includes each entity's state."},
       {"$ref": "#/components/parameters/Limit"}, {"$ref": "#/components/parameters/Times"}],
     "responses": {
       "200": {"description": "A page.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/EntityList"}}}},
@@ -91,7 +91,7 @@ std::string_view inspection_paths() {
   "/api/actors/{type}/{id}/events/newest": {"get": {
     "operationId": "listNewestEvents", "tags": ["inspection"], "summary": "The events of an entity, newest first.",
     "parameters": [{"$ref": "#/components/parameters/EntityType"}, {"$ref": "#/components/parameters/EntityId"},
-      {"name": "before", "in": "query", "schema": {"type": "integer", "minimum": 1}, "description": "Only those before this version."},
+      {"name": "before", "in": "query", "schema": {"type": "integer", "minimum": 1}, "description": "Only events before this version."},
       {"$ref": "#/components/parameters/Limit"}, {"$ref": "#/components/parameters/Times"}],
     "responses": {
       "200": {"description": "A page.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/NewestEvents"}}}},
@@ -99,36 +99,36 @@ std::string_view inspection_paths() {
       "404": {"$ref": "#/components/responses/NotFound"}, "429": {"$ref": "#/components/responses/Overloaded"}, "503": {"$ref": "#/components/responses/Unavailable"},
       "default": {"$ref": "#/components/responses/Failed"}}}},
   "/api/actors/{type}/{id}/versions/{version}": {"get": {
-    "operationId": "getStateAtVersion", "tags": ["inspection"], "summary": "The state of an entity after so many events.",
-    "description": "It takes the scopes of both state and events. Refusals: `version_unknown`, `offset_dropped`, `history_too_long`.",
+    "operationId": "getStateAtVersion", "tags": ["inspection"], "summary": "The state of an entity at a given version.",
+    "description": "Requires the scopes of both state and events. Errors: `version_unknown`, `offset_dropped`, `history_too_long`.",
     "parameters": [{"$ref": "#/components/parameters/EntityType"}, {"$ref": "#/components/parameters/EntityId"},
       {"name": "version", "in": "path", "required": true, "schema": {"type": "integer", "minimum": 0}}, {"$ref": "#/components/parameters/Times"}],
     "responses": {
-      "200": {"description": "As today's rules make it of the events.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/StateAtVersion"}}}},
+      "200": {"description": "The state computed by the current event handlers.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/StateAtVersion"}}}},
       "400": {"$ref": "#/components/responses/Invalid"}, "401": {"$ref": "#/components/responses/Unauthenticated"}, "403": {"$ref": "#/components/responses/Forbidden"},
       "404": {"$ref": "#/components/responses/NotFound"}, "429": {"$ref": "#/components/responses/Overloaded"}, "503": {"$ref": "#/components/responses/Unavailable"},
       "413": {"$ref": "#/components/responses/TooLarge"},
       "default": {"$ref": "#/components/responses/Failed"}}}},
   "/api/actors/{type}/{id}/{command}/try": {"post": {
-    "operationId": "tryCommand", "tags": ["inspection"], "summary": "What would come of a command now; nothing is stored.",
-    "description": "It takes the command's scope, and counts as a command. No saga is started, and no id is used up.",
+    "operationId": "tryCommand", "tags": ["inspection"], "summary": "Dry run of a command; nothing is stored.",
+    "description": "Requires the command's scope, and counts as a command. No saga is started, and no id is used up.",
     "parameters": [{"$ref": "#/components/parameters/EntityType"}, {"$ref": "#/components/parameters/EntityId"},
       {"name": "command", "in": "path", "required": true, "schema": {"type": "string"}}, {"$ref": "#/components/parameters/Times"}],
-    "requestBody": {"content": {"application/json": {"schema": {"type": "object", "description": "As the command itself takes it."}}}},
+    "requestBody": {"content": {"application/json": {"schema": {"type": "object", "description": "The command's fields."}}}},
     "responses": {
-      "200": {"description": "The rules have decided, for it or against it.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Trial"}}}},
+      "200": {"description": "The command handler's decision: accepted or rejected.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Trial"}}}},
       "400": {"$ref": "#/components/responses/Invalid"}, "401": {"$ref": "#/components/responses/Unauthenticated"}, "403": {"$ref": "#/components/responses/Forbidden"},
       "404": {"$ref": "#/components/responses/NotFound"}, "429": {"$ref": "#/components/responses/Overloaded"}, "503": {"$ref": "#/components/responses/Unavailable"},
       "413": {"$ref": "#/components/responses/TooLarge"}, "415": {"$ref": "#/components/responses/UnsupportedMediaType"},
       "default": {"$ref": "#/components/responses/Failed"}}}},
   "/api/traces/{traceId}": {"get": {
-    "operationId": "getTrace", "tags": ["inspection"], "summary": "The events of one trace that the caller may hear, over all entities, oldest first.",
-    "description": "It searches a bounded stretch of the log around a moment, and says which.",
+    "operationId": "getTrace", "tags": ["inspection"], "summary": "The events of one trace that the caller may read, across all entities, oldest first.",
+    "description": "Searches a limited range of the log around a point in time, and reports that range.",
     "parameters": [{"name": "traceId", "in": "path", "required": true, "schema": {"type": "string", "pattern": "^[0-9a-f]{32}$"}},
       {"name": "near", "in": "query", "schema": {"type": "string", "format": "date-time"}, "description": "The time of one of its events; now if absent."},
       {"$ref": "#/components/parameters/Times"}],
     "responses": {
-      "200": {"description": "What was found.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Trace"}}}},
+      "200": {"description": "The matching events.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Trace"}}}},
       "400": {"$ref": "#/components/responses/Invalid"}, "401": {"$ref": "#/components/responses/Unauthenticated"}, "403": {"$ref": "#/components/responses/Forbidden"},
       "404": {"$ref": "#/components/responses/NotFound"}, "429": {"$ref": "#/components/responses/Overloaded"}, "503": {"$ref": "#/components/responses/Unavailable"},
       "default": {"$ref": "#/components/responses/Failed"}}}}

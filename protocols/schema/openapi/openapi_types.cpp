@@ -177,15 +177,16 @@ json::object component_schemas::member_schema(const field& of, role as) {
   auto schema = value_schema(of, of.of, as);
   std::vector<std::string> notes;
   if (!of.doc.empty()) notes.push_back(of.doc);
-  if (!of.key.empty()) notes.push_back("Elements differ in " + of.key + ".");
+  if (!of.key.empty()) notes.push_back("Elements must have a unique " + of.key + ".");
   if (as.by == writer::client) {
-    if (!of.if_absent.empty()) notes.push_back("To be left out for " + of.if_absent + "; null is refused.");
-    if (as.patches && of.optional && emptied(of)) notes.push_back("null takes it away.");
+    if (!of.if_absent.empty()) notes.push_back("Omit it for " + of.if_absent + "; null is rejected.");
+    if (as.patches && of.optional && emptied(of)) notes.push_back("null removes the value.");
     // Not as `default`: generators of typed clients then take the field for one that is always there.
     if (is_inline(of.of) && of.default_bits != 0 && !of.required)
-      notes.push_back("If left out: " + json::serialize(default_of(of)) + ".");
+      notes.push_back("If omitted: " + json::serialize(default_of(of)) + ".");
     if (of.generated)
-      notes.push_back("Made for you if it is left out or null. One of your own is taken once, and has no `~`.");
+      notes.push_back(
+          "Generated if omitted or null. A client-supplied value can be used once and must not contain `~`.");
     if (of.generated && !of.bounds.matches) schema["pattern"] = std::string(own_id_pattern);
     if (takes_null(of, as.patches)) schema = or_null(std::move(schema));
   }

@@ -52,7 +52,8 @@ void downstream::call(service_request request, service_handler answer) {
   if (bulkhead_.enter([self = shared_from_this(), with] { self->begin(with); })) return;
   measured_.refused_by_bulkhead.add();
   end(with,
-      failure(error{error_kind::overloaded, "service_busy", "too many calls wait for '" + name_ + "'", name_, 500}),
+      failure(
+          error{error_kind::overloaded, "service_busy", "too many calls are queued for '" + name_ + "'", name_, 500}),
       false);
 }
 
@@ -62,15 +63,18 @@ void downstream::begin(const std::shared_ptr<conversation>& with) {
   // It may have waited long for its turn.
   if (with->request.deadline <= now) {
     bulkhead_.leave();
-    return end(with, failure(error_kind::overloaded, "service_busy", "'" + name_ + "' had no time for it", name_),
-               false);
+    return end(
+        with,
+        failure(error_kind::overloaded, "service_busy", "'" + name_ + "' was too busy to take the call in time", name_),
+        false);
   }
   with->ticket = breaker_.try_acquire();
   if (!with->ticket.allowed) {
     measured_.refused_by_breaker.add();
     bulkhead_.leave();
     return end(with,
-               failure(error{error_kind::unavailable, "circuit_open", "'" + name_ + "' is failing; not asked", name_,
+               failure(error{error_kind::unavailable, "circuit_open",
+                             "'" + name_ + "' is failing; the circuit breaker blocked the call", name_,
                              std::max(1, milliseconds_up(breaker_.opens_in()))}),
                false);
   }
@@ -83,7 +87,7 @@ void downstream::begin(const std::shared_ptr<conversation>& with) {
     const auto self = weak.lock();
     if (self && !with->ended.load(std::memory_order_acquire))
       self->end(with,
-                failure(error_kind::timeout, "service_timeout", "'" + self->name_ + "' did not answer", self->name_),
+                failure(error_kind::timeout, "service_timeout", "'" + self->name_ + "' did not respond", self->name_),
                 true);
   });
 }

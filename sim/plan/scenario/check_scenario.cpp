@@ -56,8 +56,7 @@ class check {
   }
 
   void check_cluster() {
-    if (!what_.where.clustered())
-      complain("plan_node", "only nodes of a cluster have a leader and others: set replicas");
+    if (!what_.where.clustered()) complain("plan_node", "\"leader\" and \"others\" require a cluster: set replicas");
   }
 
   void check_world() {
@@ -132,7 +131,7 @@ class check {
   void check_field(const schema::struct_type& in, std::string_view path, std::span<const std::string> values) {
     const auto field = find_field(in, path);
     if (!field) return complain(field.error());
-    if (values.empty()) complain("plan_value", "no value is named that \"" + std::string(path) + "\" is to have");
+    if (values.empty()) complain("plan_value", "no expected value is given for \"" + std::string(path) + "\"");
     for (const auto& each : values)
       if (auto fits = check_value(*field, each); !fits) complain(fits.error());
   }
@@ -143,7 +142,8 @@ class check {
 
   void check_trigger(const trigger& when) {
     const auto triggers = when.at.has_value() + when.on_event.has_value() + when.on_write.has_value();
-    if (triggers != 1) complain("plan_trigger", "a fault has one trigger; this one has " + std::to_string(triggers));
+    if (triggers != 1)
+      complain("plan_trigger", "a fault must have exactly one trigger; this one has " + std::to_string(triggers));
     if (!when.on_event) return;
     const auto event = find_event(when.on_event->type, contracts_);
     if (!event) return complain(event.error());
@@ -156,8 +156,7 @@ class check {
       if (name == "n" + std::to_string(i + 1)) return;
     if (name == leader_name || name == others_name) return check_cluster();
     if (name != "clients" && name != "processor")
-      complain("plan_node",
-               "a link ends at clients, at the processor or at a node that there is, not at \"" + name + "\"");
+      complain("plan_node", "a link must end at clients, the processor or an existing node, not at \"" + name + "\"");
   }
 
   void check_service(const std::string& name, std::vector<std::string_view> known) {

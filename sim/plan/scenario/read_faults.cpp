@@ -34,8 +34,9 @@ trigger::event_match read_when(table_reader block, std::uint32_t nth) {
   block.finish("\"when\"");
   const auto known = saga_names(block.all().hosted);
   if (!saga || done.has_value() == undone.has_value()) {
-    block.complain(block.where(),
-                   "\"when\" is { saga = \"checkout\", done = \"reserve stock\" }, or undone instead of done");
+    block.complain(
+        block.where(),
+        "\"when\" must have the form { saga = \"checkout\", done = \"reserve stock\" }, or use undone instead of done");
     return match;
   }
   const auto steps = saga_steps(block.all().hosted, *saga);
@@ -68,7 +69,8 @@ trigger read_trigger(table_reader& block, std::size_t kind, const phases& time) 
     format::describe(block, when.on_write.emplace());
     const auto name = format::fault_words[kind];
     if (name != "crash" && name != "disk_full" && name != "disk_error")
-      block.complain(block.place_of("on_write"), "only crash, disk_full and disk_error can strike on a journal write");
+      block.complain(block.place_of("on_write"),
+                     "only crash, disk_full and disk_error can be triggered by a journal write");
   } else if (!block.has("every")) {
     when.at =
         whole_milliseconds({time.warm_up, time.warm_up + time.chaos}, block.all().chance(block.path() + "/at/chaos"));
@@ -90,7 +92,7 @@ fault read_one(table_reader& block, std::size_t kind, trigger when) {
   fault made{std::move(when), 0, make_fault(kind)};
   block.node("node", made.node, true);
   if (made.node == the_leader && made.when.on_write)
-    block.complain(block.place_of("on_write"), "only the writes of one node can be counted, not of whoever leads");
+    block.complain(block.place_of("on_write"), "on_write requires a specific node, not \"leader\"");
   std::visit([&](auto& action) { format::describe(block, action); }, made.what);
   return made;
 }
@@ -127,7 +129,7 @@ fault_action make_fault(std::size_t kind) {
 std::vector<fault> read_fault(table_reader& block, std::size_t kind, const phases& time) {
   const auto triggers =
       std::count_if(trigger_keys.begin(), trigger_keys.end(), [&](std::string_view key) { return block.has(key); });
-  if (triggers > 1) block.complain(block.where(), "a fault has one of at, every, on, when and on_write");
+  if (triggers > 1) block.complain(block.where(), "a fault needs exactly one of at, every, on, when and on_write");
   double probability = 1;
   block.real("probability", probability, 0, 1);
   const bool strikes = block.all().chance(block.path() + "/strikes").fraction() < probability;

@@ -109,13 +109,13 @@ void read_step(table_reader& block, std::vector<client_step>& into) {
   constexpr std::array readers{read_step_as<ask_step>, read_step_as<view_step>, read_step_as<await_step>,
                                read_step_as<wait_step>};
   const auto given = std::count_if(kinds.begin(), kinds.end(), [&](auto kind) { return block.has(kind); });
-  if (given != 1) return block.complain(block.where(), "a step has one of ask, view, await and wait");
+  if (given != 1) return block.complain(block.where(), "a step needs exactly one of ask, view, await and wait");
   const auto kind =
       std::find_if(kinds.begin(), kinds.end(), [&](auto each) { return block.has(each); }) - kinds.begin();
-  if (kinds[kind] == "ask") require(block, "command", "an asking step");
+  if (kinds[kind] == "ask") require(block, "command", "an ask step");
   if (kinds[kind] == "await") {
-    require(block, "path", "an awaiting step");
-    require(block, "in", "an awaiting step");
+    require(block, "path", "an await step");
+    require(block, "in", "an await step");
   }
   into.push_back(readers[kind](block));
   block.finish("a step");
@@ -170,7 +170,7 @@ void read_crowds(table_reader& root, plan& drawn, std::uint64_t seed) {
       block.complain(block.place_of("type"), type.error().message);
     else if (!seen.insert(wanted.type).second)
       block.complain(block.place_of("type"),
-                     "there is a crowd of \"" + wanted.type + "\" already; give that more users");
+                     "a crowd of \"" + wanted.type + "\" already exists; increase its users instead");
     else
       std::ranges::move(make_crowd(wanted, {contracts, drawn, seed, drawn.time.warm_up + drawn.time.chaos}),
                         std::back_inserter(drawn.clients));

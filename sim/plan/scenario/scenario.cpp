@@ -31,9 +31,8 @@ result<seed_range> parse_seeds(std::string_view text) {
   const auto first = parse_seed(text.substr(0, dots));
   const auto last = dots == std::string_view::npos ? first : parse_seed(text.substr(dots + 2));
   if (first && last && *first <= *last) return seed_range{*first, *last};
-  return failure(
-      error_kind::invalid, "bad_seeds",
-      "\"" + std::string(text) + "\" names no seeds; write one, as \"7\", or the first and the last, as \"1..100\"");
+  return failure(error_kind::invalid, "bad_seeds",
+                 "\"" + std::string(text) + "\" is not a seed such as \"7\" or a range such as \"1..100\"");
 }
 
 std::string to_text(const seed_range& seeds) {

@@ -14,7 +14,7 @@ namespace fs = std::filesystem;
 
 tl::unexpected<error> no_data_folder(const std::string& path, const std::error_code& code) {
   return failure(error_kind::unavailable, "data_dir_unusable",
-                 "the data folder can't be made or written: " + code.message(), path);
+                 "the data directory cannot be created or written: " + code.message(), path);
 }
 
 /// Who may not list the folder above, or has it on a file system that can't do it, was given his own inside it.

@@ -33,7 +33,7 @@ class content_stream final : public rocksdb::BlockAccessCipherStream {
     if (size == 0) return rocksdb::Status::OK();
     // RocksDB counts from the beginning of the file.
     if (!with_ || offset < file_cipher::head_size)
-      return rocksdb::Status::Corruption("an encrypted file has lost its head");
+      return rocksdb::Status::Corruption("an encrypted file has no header");
     return with_->apply(offset - file_cipher::head_size, data, size) ? rocksdb::Status::OK()
                                                                      : rocksdb::Status::IOError("OpenSSL fails");
   }
@@ -49,12 +49,12 @@ class head_provider final : public rocksdb::EncryptionProvider {
   std::size_t GetPrefixLength() const override { return file_cipher::head_size; }
   rocksdb::Status CreateNewPrefix(const std::string&, char* prefix, std::size_t size) const override {
     const auto head = cipher_->make_head();
-    if (size != head.size()) return rocksdb::Status::InvalidArgument("a head has another size");
+    if (size != head.size()) return rocksdb::Status::InvalidArgument("a file header has the wrong size");
     std::memcpy(prefix, head.data(), size);
     return rocksdb::Status::OK();
   }
   rocksdb::Status AddCipher(const std::string&, const char*, std::size_t, bool) override {
-    return rocksdb::Status::NotSupported("keys come from the file of keys");
+    return rocksdb::Status::NotSupported("keys come from the key file");
   }
   rocksdb::Status CreateCipherStream(const std::string& path, const rocksdb::EnvOptions&, rocksdb::Slice& head,
                                      std::unique_ptr<rocksdb::BlockAccessCipherStream>* made) override {

@@ -16,7 +16,7 @@ namespace {
 
 tl::unexpected<error> unusable(const std::string& folder, const std::error_code& code) {
   return failure(error_kind::unavailable, "data_dir_unusable",
-                 "the data folder can't be made or written: " + code.message(), folder);
+                 "the data directory cannot be created or written: " + code.message(), folder);
 }
 
 std::string holder_of(int file) {
@@ -37,7 +37,8 @@ result<folder_lock> folder_lock::take(const std::string& folder) {
   if (::flock(file, LOCK_EX | LOCK_NB) != 0) {
     if (errno != EWOULDBLOCK) return unusable(folder, {errno, std::system_category()});
     return failure(error_kind::unavailable, "data_dir_locked",
-                   "the data folder is in use by " + holder_of(file) + "; stop it or choose another folder", folder);
+                   "the data directory is in use by " + holder_of(file) + "; stop it or choose another directory",
+                   folder);
   }
   const auto pid = std::to_string(::getpid()) + "\n";
   if (::ftruncate(file, 0) != 0 || ::pwrite(file, pid.data(), pid.size(), 0) < 0)

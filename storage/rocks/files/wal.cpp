@@ -134,7 +134,7 @@ std::uint64_t synced_according_to(bytes_view file, std::size_t from) {
 
 tl::unexpected<error> unreadable(const std::string& path) {
   return failure(error_kind::unavailable, errno == ENOSPC ? "disk_full" : "disk_failed",
-                 "can't read, cut or sync the journal's write-ahead log: " +
+                 "can't read, truncate or sync the journal's write-ahead log: " +
                      std::error_code(errno, std::system_category()).message(),
                  path);
 }
@@ -168,7 +168,8 @@ result<bytes> read_content(const std::string& path, const file_access& with) {
 result<void> fix_file(const std::string& path, std::size_t size, disk* seam) {
   if (seam)
     if (const auto code = seam->on_sync(path, size))
-      return failure(error_kind::unavailable, "disk_failed", "can't cut the write-ahead log: " + code.message(), path);
+      return failure(error_kind::unavailable, "disk_failed", "can't truncate the write-ahead log: " + code.message(),
+                     path);
   const int file = ::open(path.c_str(), O_WRONLY | O_CLOEXEC);
   if (file < 0) return unreadable(path);
   const bool ok = ::ftruncate(file, static_cast<off_t>(size)) == 0 && ::fsync(file) == 0;
@@ -193,7 +194,7 @@ result<std::vector<std::string>> wal_files(const std::string& folder) {
     if (at->path().extension() == ".log")
       numbered.emplace_back(std::strtoull(at->path().stem().c_str(), nullptr, 10), at->path().string());
   if (code && code != std::errc::no_such_file_or_directory)
-    return failure(error_kind::unavailable, "data_dir_unusable", "can't list the folder: " + code.message(), folder);
+    return failure(error_kind::unavailable, "data_dir_unusable", "can't list the directory: " + code.message(), folder);
   std::ranges::sort(numbered);
   std::vector<std::string> paths;
   for (auto& [number, path] : numbered) paths.push_back(std::move(path));
@@ -303,13 +304,13 @@ result<void> repair_wal(const std::string& folder, const file_access& with,
   const auto place = files[end.file] + ", byte " + std::to_string(end.at);
   if (proven > end.sequence)
     return failure(error_kind::internal, "journal_corrupt",
-                   "the journal's write-ahead log is damaged, and acknowledged writes follow the damage; restore "
-                   "the data folder from a backup",
+                   "the journal's write-ahead log is damaged, and acknowledged writes follow the damage; restore the "
+                   "data directory from a backup",
                    place);
   BV_ASSIGN(const auto size_bytes, cut(files, end, with));
   if (on_note)
-    on_note("journal: the last write was torn; cut " + std::to_string(size_bytes) +
-            " bytes after the last whole one at " + place);
+    on_note("journal: the last write was torn; truncated " + std::to_string(size_bytes) +
+            " bytes after the last complete write at " + place);
   return fix_all(folder, files, with.seam);
 }
 

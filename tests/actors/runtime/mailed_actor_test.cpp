@@ -65,6 +65,5 @@ TEST_CASE("mailed actor: one that throws ends the process, which names it, the m
 TEST_CASE("mailed actor: one that throws before any message is named, too") {
   const auto said = last_words(true);
   CAPTURE(said);
-  for (const auto* part : {"thrower threw", "at its beginning", "nothing to begin with"})
-    CHECK(said.find(part) != said.npos);
+  for (const auto* part : {"thrower threw", "at startup", "nothing to begin with"}) CHECK(said.find(part) != said.npos);
 }

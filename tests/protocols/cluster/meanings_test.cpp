@@ -53,8 +53,8 @@ TEST_CASE("meanings: who would misread an event is kept away, and both ends say 
   a.connect({&b});
   CHECK(
       a.heard.wait_note("contract_changed: node b would misread what node a stores: seat.Event.released "
-                        "would be read as expired. Start on both the same program"));
-  CHECK(b.heard.wait_note("contract_changed: the other end refuses: node b would misread"));
+                        "would be read as expired. Run the same program on both"));
+  CHECK(b.heard.wait_note("contract_changed: the peer rejected the link: node b would misread"));
   b.connect({&a});
   CHECK(b.heard.wait_note("to " + a.address() + ": contract_changed"));
   CHECK(a.heard.ups(2) + b.heard.ups(1) == 0);

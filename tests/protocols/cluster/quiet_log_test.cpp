@@ -31,7 +31,7 @@ TEST_CASE("quiet log: the same of the same peer is said once in a while, with ho
   w.now += 1000ms;
   w.say("10.0.0.1", "refused");
   REQUIRE(w.lines.size() == 4);
-  CHECK(w.lines.back() == "10.0.0.1: refused: why (and 4 more times since it was last said)");
+  CHECK(w.lines.back() == "10.0.0.1: refused: why (and 4 more times since it was last logged)");
 }
 
 TEST_CASE("quiet log: what it remembers is bounded; the oldest is forgotten") {

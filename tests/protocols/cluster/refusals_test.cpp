@@ -111,7 +111,7 @@ TEST_CASE("refusals: a node in the clear and one in TLS both say which is which"
   plain.connect({&w.b});
   CHECK(w.b.heard.wait_note("from 127.0.0.1: tls_required"));
   CHECK(plain.heard.wait_note("to " + w.b.address() +
-                              ": tls_required: the other end refuses: the other end does not speak TLS"));
+                              ": tls_required: the peer rejected the link: the peer does not use TLS"));
   w.b.connect({&plain});
   CHECK(plain.heard.wait_note("from 127.0.0.1: tls_unexpected"));
   CHECK(w.b.heard.wait_note("to " + plain.address() + ": tls_required"));
@@ -130,7 +130,7 @@ TEST_CASE("refusals: what the listener does not admit is told to the other end i
     };
     a.connect({&w.b});
     CHECK(refuses.heard.wait_note("cluster_differs: it belongs to cluster 7"));
-    CHECK(refused.heard.wait_note("cluster_differs: the other end refuses: it belongs to cluster 7"));
+    CHECK(refused.heard.wait_note("cluster_differs: the peer rejected the link: it belongs to cluster 7"));
     CHECK(a.heard.ups(2) == 0);
   }
 }

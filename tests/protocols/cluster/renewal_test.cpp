@@ -53,7 +53,7 @@ TEST_CASE("renewal: links are made anew with the new certificate, and frames go 
     });
     REQUIRE(b.heard.wait_frames(1, 100));
     w.renew(w.files_a, new_key);
-    CHECK(a.heard.wait_note("a new certificate was taken up"));
+    CHECK(a.heard.wait_note("a new certificate was loaded"));
     CHECK(a.heard.wait([&] { return a.net->counts().links_made == 2; }));
     CHECK(a.heard.wait_up(2));
     const auto before = b.net->counts().frames_received;
@@ -83,7 +83,7 @@ TEST_CASE("renewal: what is queued goes over the old link before the new one is 
   const std::size_t count = 2000;
   for (std::size_t i = 0; i < count; ++i) REQUIRE(a.net->send(node(2), std::to_string(i) + bytes(10'000, ' ')));
   w.renew(w.files_a, false);
-  REQUIRE(a.heard.wait_note("a new certificate was taken up"));
+  REQUIRE(a.heard.wait_note("a new certificate was loaded"));
   REQUIRE(a.heard.wait_down(2));
   blocked = false;
   blocked.notify_all();
@@ -99,14 +99,14 @@ TEST_CASE("renewal: files that are no good are told of once, and the old ones go
   const auto good = std::filesystem::path(w.files_a.certificate);
   std::filesystem::rename(good, good.string() + ".good");
   std::ofstream(good) << "-----BEGIN CERTIFICATE-----\nhalf of one";
-  CHECK(a.heard.wait_note("new certificates are not taken up: certificate_unreadable: " + w.files_a.certificate));
+  CHECK(a.heard.wait_note("cannot load the new certificates: certificate_unreadable: " + w.files_a.certificate));
   a.connect({&b});
   CHECK(a.heard.wait_up(2));
-  CHECK(a.heard.notes_with("not taken up") == 1);
+  CHECK(a.heard.notes_with("cannot load the new certificates") == 1);
   std::filesystem::copy_file(w.files_b.certificate, good, std::filesystem::copy_options::overwrite_existing);
-  CHECK(a.heard.wait_note("not taken up: key_mismatch"));
+  CHECK(a.heard.wait_note("cannot load the new certificates: key_mismatch"));
   std::filesystem::rename(good.string() + ".good", good);
-  CHECK(a.heard.wait_note("a new certificate was taken up"));
+  CHECK(a.heard.wait_note("a new certificate was loaded"));
 }
 
 TEST_CASE("renewal: another node's certificate is not taken up") {
@@ -114,7 +114,7 @@ TEST_CASE("renewal: another node's certificate is not taken up") {
   test_node a("a", 1, hasty(w.files_a));
   std::filesystem::rename(w.files_b.key, w.files_a.key);
   std::filesystem::rename(w.files_b.certificate, w.files_a.certificate);
-  CHECK(a.heard.wait_note("not taken up: certificate_name_mismatch"));
+  CHECK(a.heard.wait_note("cannot load the new certificates: certificate_name_mismatch"));
 }
 
 TEST_CASE("renewal: nodes that trust two authorities let the certificates of both in") {

@@ -81,7 +81,7 @@ test("with persisted_only nothing runs but the file's documents, and a wrong one
   for (const body of [{ documentId: "mine" }, { extensions: by(query) }, { query }]) assert.deepEqual((await told(body)).data, { cart: { id: "ada" } });
   assert.equal(codeOf(await told({ query: "{ __typename }", extensions: by("{ __typename }") })), "persisted_only");
   assert.equal(codeOf(await told({ extensions: by("{ __typename }") })), "PERSISTED_QUERY_NOT_FOUND");
-  for (const [text, told] of [[`{"a": "{\\n cart { nothing } }"}`, /'a', line 2: Cart has no field 'nothing'/], ["[]", /it has an array/], [`{"a": 1}`, /'a' is no document/]]) {
+  for (const [text, told] of [[`{"a": "{\\n cart { nothing } }"}`, /'a', line 2: Cart has no field 'nothing'/], ["[]", /it has an array/], [`{"a": 1}`, /'a' is not a document/]]) {
     const env = { ...process.env, BV_NODE_DATA_DIR: join(folder, "refused"), BV_HTTP_LISTEN: "127.0.0.1:0", BV_RPC_LISTEN: "127.0.0.1:0", BV_GRAPHQL_PERSISTED: put("wrong.json", text) };
     const done = spawnSync(program, ["node"], { env, encoding: "utf8", timeout: 60_000 });
     assert.equal(done.status, 2, done.stderr);

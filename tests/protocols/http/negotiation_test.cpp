@@ -61,7 +61,7 @@ TEST_CASE("versions: those that a condition names; a weak tag is for If-None-Mat
   CHECK(parse_versions(tags, false, "If-None-Match")->versions == std::vector<std::uint64_t>{1, 2, 3});
   const auto bare = parse_versions("\"1\", 2", true, "If-Match");
   REQUIRE_FALSE(bare);
-  CHECK(bare.error().message == "a version stands in quotes: write it as \"2\"");
+  CHECK(bare.error().message == "a version must be quoted: write it as \"2\"");
   CHECK(bare.error().context == "If-Match");
 }
 

@@ -72,7 +72,7 @@ TEST_CASE("acknowledged once: a view shows no version that the log does not have
   auto h = one_command();
   h.log<inventory::contract>("MUG", {received(1), received(1)});
   h.look("inventory/MUG", begin, later, 5);
-  CHECK(says(h.judge_by("acknowledged_once"), "showed version 5, which no record of the log leaves"));
+  CHECK(says(h.judge_by("acknowledged_once"), "showed version 5, which no log record produces"));
   h.seen.history.back().outcome = operation::seen{3, {}};  // the middle of a record
   CHECK(h.judge_by("acknowledged_once").size() == 1);
 }
@@ -86,7 +86,7 @@ TEST_CASE("acknowledged once: what was refused has left nothing") {
   CHECK(h.judge_by("acknowledged_once").empty());
   h.ask("inventory/MUG", "receive", "c1", begin, later).outcome =
       operation::refused{{error_kind::conflict, "sku_unknown", ""}};
-  CHECK(says(h.judge_by("acknowledged_once"), "was refused with sku_unknown, and has left 1 events"));
+  CHECK(says(h.judge_by("acknowledged_once"), "was rejected with sku_unknown, but produced 1 events"));
 }
 
 TEST_CASE("acknowledged once: an id that is refused because another command had it says nothing of that one") {

@@ -27,9 +27,9 @@ TEST_CASE("bounded memory: up to the limits all is well, and not beyond") {
   const history h;
   CHECK(judge_load(h, live(100)).empty());
   CHECK(says(judge_load(h, live(101)),
-             "n1 has 101 entities in memory; the limit is 100, and 0 more could not be sent away"));
+             "n1 has 101 entities in memory; the limit is 100, and 0 more could not be passivated"));
   CHECK(judge_load(h, in_flight(10)).empty());
-  CHECK(says(judge_load(h, in_flight(11)), "n1 has 11 requests in flight; the limit is 10, and 0 wake-ups"));
+  CHECK(says(judge_load(h, in_flight(11)), "n1 has 11 requests in flight; the limit is 10, plus 0 timers"));
 }
 
 TEST_CASE("bounded memory: an entity that is asked something stays") {

@@ -56,7 +56,7 @@ TEST_CASE("last state: another content is found") {
   h.seen.states.clear();
   show<inventory::contract>(h, "MUG", 2, {.sku = "MUG", .product_id = "P1", .available = 10, .received = 10});
   show<cart::contract>(h, "ada", 1, {.lines = {mugs(1)}, .total = price, .touched_at = {6}});
-  CHECK(says(judge_last_states(h), "n1 inventory/MUG shows another state than its events give at version 2"));
+  CHECK(says(judge_last_states(h), "n1 inventory/MUG shows a state that does not match its events at version 2"));
   CHECK(judge_last_states(h).size() == 2);
 }
 
@@ -91,7 +91,7 @@ TEST_CASE("last state: orders and payments are compared too") {
 TEST_CASE("last state: an entity that a node has forgotten is missed") {
   auto h = two_entities();
   h.seen.states.pop_back();
-  CHECK(says(judge_last_states(h), "n1 shows nothing of default/cart/ada"));
+  CHECK(says(judge_last_states(h), "n1 shows no state for default/cart/ada"));
   h.seen.states.clear();  // the node is down: it shows nothing at all
   CHECK(judge_last_states(h).empty());
 }

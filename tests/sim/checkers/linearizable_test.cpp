@@ -50,7 +50,7 @@ TEST_CASE("linearizable: a stale view is found, and named") {
   auto h = a_cart();
   h.look("cart/ada", ms(26), ms(27), 1, shown({mugs(2)}));
   CHECK(says(judge_order(h),
-             "n1 cart/ada: in no order of its 5 operations can this have happened: ada's view of version 1, between"));
+             "n1 cart/ada: no ordering of its 5 operations explains this: ada's view of version 1, between"));
 }
 
 TEST_CASE("linearizable: what a saga did is seen by whoever asks after it was committed") {

@@ -42,8 +42,10 @@ TEST_CASE("log sound: records that share a batch are") {
 TEST_CASE("log sound: a gap is seen in versions, offsets and batches") {
   CHECK(says(judge_damaged(3, [](auto& record) { ++record.version; }), "it was at version 3 and had 0 events"));
   CHECK(says(judge_damaged(4, [](auto& record) { record.version = 3; }), "it was at version 3 and had 1 events"));
-  CHECK(says(judge_damaged(4, [](auto& record) { ++record.first_offset.value; }), "offset 6, the next one was 5"));
-  CHECK(says(judge_damaged(2, [](auto& record) { --record.first_offset.value; }), "offset 2, the next one was 3"));
+  CHECK(says(judge_damaged(4, [](auto& record) { ++record.first_offset.value; }),
+             "offset 6, but the expected offset was 5"));
+  CHECK(says(judge_damaged(2, [](auto& record) { --record.first_offset.value; }),
+             "offset 2, but the expected offset was 3"));
   CHECK(says(judge_damaged(4, [](auto& record) { record.index.value = 6; }), "batch 6 comes after batch 4"));
   CHECK(says(judge_damaged(4, [](auto& record) { record.index.value = 3; }), "batch 3 comes after batch 4"));
 }
@@ -59,10 +61,10 @@ TEST_CASE("log sound: what was committed is still there at the end") {
 }
 
 TEST_CASE("log sound: what was committed does not change") {
-  CHECK(says(judge_rotten([](auto& disk) { disk[2].events[1].payload[8] ^= 1; }), "something else in batch 3"));
-  CHECK(says(judge_rotten([](auto& disk) { disk[2].wake_after = {7}; }), "something else"));
-  CHECK(says(judge_rotten([](auto& disk) { disk[3].command_id = hash128("other"); }), "something else"));
-  CHECK(says(judge_rotten([](auto& disk) { std::swap(disk[3], disk[4]); }), "something else"));
+  CHECK(says(judge_rotten([](auto& disk) { disk[2].events[1].payload[8] ^= 1; }), "batch 3 on disk differs"));
+  CHECK(says(judge_rotten([](auto& disk) { disk[2].wake_after = {7}; }), "on disk differs"));
+  CHECK(says(judge_rotten([](auto& disk) { disk[3].command_id = hash128("other"); }), "on disk differs"));
+  CHECK(says(judge_rotten([](auto& disk) { std::swap(disk[3], disk[4]); }), "on disk differs"));
 }
 
 TEST_CASE("log sound: a record that nobody was told of may be on the disk of a node that is down") {

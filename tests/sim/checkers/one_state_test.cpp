@@ -33,7 +33,7 @@ TEST_CASE("one state: who reads an entity back otherwise than it was is found") 
   history last;
   last.look("coupon/A", ms(1), ms(2), 3, "ten left");
   show_last(last, "A", 3, "nine left");
-  CHECK(says(judge_states(last), "after a last restart"));
+  CHECK(says(judge_states(last), "after the final restart"));
 }
 
 }  // namespace

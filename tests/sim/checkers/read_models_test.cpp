@@ -20,7 +20,7 @@ TEST_CASE("read models: the same rows are right") {
 
 TEST_CASE("read models: an event that was passed over is found") {
   CHECK(says(judge_read_models(with({{"MUG", "10"}}, {{"MUG", "8"}})),
-             "n1 stock_view: row MUG is not what its events give"));
+             "n1 stock_view: row MUG does not match its events"));
   CHECK(says(judge_read_models(with({}, {{"MUG", "8"}})), "n1 stock_view: row MUG is missing"));
 }
 

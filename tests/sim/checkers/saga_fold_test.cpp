@@ -34,21 +34,21 @@ TEST_CASE("saga fold: the ways that the contract draws are fine") {
 
 TEST_CASE("saga fold: the others are not") {
   CHECK(read({start, start}) == "is started twice");
-  CHECK(read({start, done1}) == "does step 'b' while it is at step 'a'");
+  CHECK(read({start, done1}) == "runs step 'b' while it is at step 'a'");
   CHECK(read({start, done0, completed}) == "completes while it is at step 'b'");
-  CHECK(read({start, done0, done0}) == "does step 'a' twice");
-  CHECK(read({start, done0, done1, completed, undo}) == "is undone while it is completed");
-  CHECK(read({start, undone0}) == "undoes step 'a' while it is running");
-  CHECK(read({start, undo, undone0}) == "undoes step 'a' while it is at step 'b'");
-  CHECK(read({start, undo, undone1, undone1}) == "undoes step 'b' twice");
-  CHECK(read({start, undo, undone1, compensated}) == "is compensated before its first step is undone");
-  CHECK(read({start, undo, done0}) == "does step 'a' while it is compensating");
+  CHECK(read({start, done0, done0}) == "runs step 'a' twice");
+  CHECK(read({start, done0, done1, completed, undo}) == "starts compensating while it is completed");
+  CHECK(read({start, undone0}) == "compensates step 'a' while it is running");
+  CHECK(read({start, undo, undone0}) == "compensates step 'a' while it is at step 'b'");
+  CHECK(read({start, undo, undone1, undone1}) == "compensates step 'b' twice");
+  CHECK(read({start, undo, undone1, compensated}) == "finishes compensating before its first step is compensated");
+  CHECK(read({start, undo, done0}) == "runs step 'a' while it is compensating");
   CHECK(read({start, run::step_done{0, {}, {.point_of_no_return = true}, {}}, undo}) ==
-        "is undone after its point of no return");
+        "starts compensating after its point of no return");
   CHECK(read({start, discarded}) == "is discarded while it is running");
   CHECK(read({start, parked, parked}) == "is parked while it is parked");
   CHECK(read({start, run::redriven{}}) == "is redriven while it is running");
-  CHECK(read({start, run::followers_informed{}}) == "tells its followers of its end while it is running");
+  CHECK(read({start, run::followers_informed{}}) == "notifies its followers of its end while it is running");
   CHECK(read({run::signalled{}}) == "is signalled while it is unstarted");
   CHECK(read({start, parked, run::attempt_failed{}}) == "fails at step 'a' while it is parked");
 }

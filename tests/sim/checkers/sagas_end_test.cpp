@@ -57,7 +57,7 @@ TEST_CASE("sagas end: what an undone sale leaves behind is found") {
 }
 
 TEST_CASE("sagas end: a checkout without a saga is missed") {
-  CHECK(says(sale_without("saga", 0).judge_by("sagas_end"), "cart/ada checked out as O1, and there is no saga of it"));
+  CHECK(says(sale_without("saga", 0).judge_by("sagas_end"), "cart/ada checked out as O1, but has no saga"));
   history h;
   stock(h);
   sell(h, "O1");
@@ -84,7 +84,7 @@ TEST_CASE("sagas end: nothing is done twice") {
   }
   SUBCASE("a step") {
     h.log<run::contract>("checkout-O1", {run::step_done{4, {}, {}, h.now()}});
-    CHECK(says(judge_sagas(h), "does step 'fulfil' twice"));
+    CHECK(says(judge_sagas(h), "runs step 'fulfil' twice"));
   }
   SUBCASE("its end") {
     h.log<run::contract>("checkout-O1", {run::completed{"checkout", h.now()}});
@@ -190,14 +190,14 @@ TEST_CASE("sagas end: an accepted refund is made, and its order knows; what is o
            run::step_done{0, {}, {}, h.now()}, run::step_done{1, {}, {}, h.now()}, run::completed{"", h.now()}});
   CHECK(says(judge_sagas(h), "payment/O1 has made no refund order-refund-4"));
   h.log<payment::contract>("O1", {payment::refund_made{all.refund_id, usd(2500), usd(0), "", h.now()}});
-  CHECK(says(judge_sagas(h), "and order/O1 does not know"));
-  CHECK(says(judge_sagas(h), "payment/O1 has given all back, and order/O1 is shipped"));
+  CHECK(says(judge_sagas(h), "but order/O1 has not recorded it"));
+  CHECK(says(judge_sagas(h), "payment/O1 is fully refunded, but order/O1 is shipped"));
   h.log<order::contract>("O1", {order::refund_recorded{all.refund_id, usd(2500), "", h.now(), usd(0)},
                                 order::refunded{usd(2500), "", h.now()}});
   CHECK_FALSE(says(judge_sagas(h), "order/O1 "));
   h.log<order::contract>("O1", {order::refund_recorded{"r-2", usd(1), "", h.now(), usd(0)},
                                 order::goods_returned{"return-9", {{"MUG", 2}}, h.now()}});
-  CHECK(says(judge_sagas(h), "order/O1 had 2 units of MUG restocked that nobody said to be back"));
+  CHECK(says(judge_sagas(h), "order/O1 had 2 units of MUG restocked that were never returned"));
 }
 
 TEST_CASE("sagas end: an order that was never asked to be taken back is not cancelled once it is sold") {
@@ -228,7 +228,7 @@ TEST_CASE("sagas end: a wish, a refund by hand and a product have their conseque
   h.log<payment::contract>("O1", {payment::refund_made{"R1", usd(1), usd(2499), "", h.now()}});
   h.log<commerce::product::contract>("P2",
                                      {commerce::product::created{"P2", "CUP", "Cup", "", "", usd(1), 1, h.now()}});
-  CHECK(says(judge_sagas(h), "order/O1 asked for refund-order, and there is no saga of it"));
+  CHECK(says(judge_sagas(h), "order/O1 requested refund-order, but has no saga for it"));
   CHECK(says(judge_sagas(h), "payment/O1 made refund R1, and no saga pays it out"));
   CHECK(says(judge_sagas(h), "product/P2 was created, and inventory/CUP never stocked"));
 }
@@ -238,7 +238,7 @@ TEST_CASE("sagas end: what is left of a product does not pass to the next one of
   stock(h);
   h.log<inventory::contract>("MUG",
                              {inventory::retired{"P1", h.now()}, inventory::initialised{"MUG", "P2", 5, h.now()}});
-  CHECK(says(judge_sagas(h), "inventory/MUG went to product/P2 with 10 units of the one before"));
+  CHECK(says(judge_sagas(h), "inventory/MUG passed to product/P2 with 10 units of the previous product"));
 }
 
 // --- Sagas that need people

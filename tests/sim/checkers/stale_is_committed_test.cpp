@@ -57,7 +57,7 @@ TEST_CASE("stale is committed: nothing is shown before it is committed, or that 
 TEST_CASE("stale is committed: a version is shown as its events made it") {
   auto h = two_mugs_then_three();
   look(h, 50, 60, 1, with_lines({mugs(3)}, ms(0)));
-  CHECK(says(judge(h), "has version 1 and another state than its events give"));
+  CHECK(says(judge(h), "has version 1 and a state that does not match its events"));
 }
 
 TEST_CASE("stale is committed: a process does not go back, another one may") {

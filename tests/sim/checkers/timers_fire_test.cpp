@@ -21,24 +21,24 @@ TEST_CASE("timers: nobody is late before the time has come, and some seconds mor
   h.pass(39s);
   CHECK_MESSAGE(judge_timers(h).empty(), text_of(judge_timers(h)));
   h.pass(2s);
-  CHECK(says(judge_timers(h), "n1 saga/checkout-O1 was to be woken at"));
+  CHECK(says(judge_timers(h), "n1 saga/checkout-O1 had a timer due at"));
   CHECK(judge_timers(h).size() == 1);
 }
 
 TEST_CASE("timers: goods that are still held, orders unpaid, payments unfinished and carts idle are missed in time") {
   auto h = started();
   h.pass(5min + 11s);
-  CHECK(says(judge_timers(h), "inventory/MUG was to be woken"));
+  CHECK(says(judge_timers(h), "inventory/MUG had a timer due"));
   CHECK(!says(judge_timers(h), "order/O1"));
   h.pass(25min);
-  CHECK(says(judge_timers(h), "order/O1 was to be woken"));
-  CHECK(says(judge_timers(h), "payment/O1 was to be woken"));
+  CHECK(says(judge_timers(h), "order/O1 had a timer due"));
+  CHECK(says(judge_timers(h), "payment/O1 had a timer due"));
   CHECK(!says(judge_timers(h), "cart/ada"));  // it is being checked out
   h.log<cart::contract>("ada", {cart::checkout_reopened{"O1", h.now()}});
   h.pass(30 * 24h);
   CHECK(!says(judge_timers(h), "cart/ada"));
   h.pass(11s);
-  CHECK(says(judge_timers(h), "cart/ada was to be woken"));
+  CHECK(says(judge_timers(h), "cart/ada had a timer due"));
 }
 
 TEST_CASE("timers: what has happened is waited for no more") {
@@ -85,9 +85,9 @@ TEST_CASE("timers: the event and the wake-up that it needs are one write") {
     record.wake_after = deadline;
     CHECK(judge_timers(h).empty());
     record.wake_after = deadline + 1h;
-    CHECK(says(judge_timers(h), "the wake-up is registered for"));
+    CHECK(says(judge_timers(h), "the timer is registered for"));
     record.wake_after = {};
-    CHECK(says(judge_timers(h), "and no wake-up is registered"));
+    CHECK(says(judge_timers(h), "but none is registered"));
   }
 }
 

@@ -265,7 +265,7 @@ TEST_CASE("client: it gives up looking in time, and only what is required fails 
     REQUIRE(world.violations.size() == (required ? 1 : 0));
     if (required) CHECK(world.violations.front().invariant == "awaited");
     if (required)
-      CHECK(world.violations.front().what == "client ada waited for inventory/MUG-1 available to be 7 in vain");
+      CHECK(world.violations.front().what == "client ada waited for inventory/MUG-1 available to be 7 and timed out");
   }
 }
 

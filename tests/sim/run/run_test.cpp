@@ -179,7 +179,7 @@ TEST_CASE("run: who does not come to rest in time is named") {
   const auto outcome = run_plan_here(what);
   REQUIRE_FALSE(outcome.ok());
   CHECK(outcome.violations.front().invariant == "settles");
-  CHECK(outcome.violations.front().what == "still not at rest: client eve");
+  CHECK(outcome.violations.front().what == "still not settled: client eve");
   what.time.settle_max = 2h;
   run_well(what);
 }

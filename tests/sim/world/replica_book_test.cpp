@@ -73,14 +73,15 @@ TEST_CASE("replica book: two contents of one place are told, with the node, the 
   book_of_three of;
   of.commit(batch(1), 1);
   CHECK_FALSE(of.book.add(2, first_shard, log_index{1}, batch(1, 1, "b")));
-  CHECK(of.complaints == lines{"replicas_agree: n2 has something else committed as batch 1 of shard 0"});
+  CHECK(of.complaints == lines{"replicas_agree: n2 committed different contents as batch 1 of shard 0"});
 }
 
 TEST_CASE("replica book: a gap in what is committed is told") {
   book_of_three of;
   of.commit(batch(1), 1);
   CHECK(of.commit(batch(3), 3));
-  CHECK(of.complaints == lines{"replicas_agree: n1 has committed batch 3 of shard 0, and nobody the one before"});
+  CHECK(of.complaints ==
+        lines{"replicas_agree: n1 has committed batch 3 of shard 0, but no node has committed the previous batch"});
 }
 
 TEST_CASE("replica book: terms do not fall") {
@@ -88,7 +89,8 @@ TEST_CASE("replica book: terms do not fall") {
   of.commit(batch(1), 1);
   of.commit(batch(2, 5), 2);
   of.commit(batch(3, 4), 3);
-  CHECK(of.complaints == lines{"replicas_agree: batch 3 of shard 0 is of term 4, and the one before of a later one"});
+  CHECK(of.complaints ==
+        lines{"replicas_agree: batch 3 of shard 0 has term 4, but the previous batch has a later term"});
 }
 
 TEST_CASE("replica book: what is committed is on a majority's disks, with the same content") {
@@ -101,7 +103,7 @@ TEST_CASE("replica book: what is committed is on a majority's disks, with the sa
     of.commit(batch(2), 2, {1});
   }
   CHECK(of.complaints ==
-        lines{"commits_are_safe: n1 holds batch 2 of shard 0 to be committed, and it is on 1 disks; a majority is 2"});
+        lines{"commits_are_safe: n1 considers batch 2 of shard 0 committed, but it is on 1 disks; a quorum is 2"});
 }
 
 TEST_CASE("replica book: a leader counts only what is of its own term") {
@@ -166,7 +168,8 @@ TEST_CASE("replica book: a vote and a term are on the disk before they are told"
     of.say(2, 1, replication::append_request{.term = 3, .entries = {}}, 2);
   }
   SUBCASE("the term of an answer is not") { of.say(2, 1, replication::append_answer{3, 7, 0}, 2); }
-  CHECK(of.complaints == lines{"promises_kept: n2 tells n1 what is not on its disk, in term 3 of shard 0: " + missing});
+  CHECK(of.complaints ==
+        lines{"promises_kept: n2 sent n1 state that is not on its disk, in term 3 of shard 0: " + missing});
 }
 
 TEST_CASE("replica book: a refusal and a pre-vote promise nothing") {
@@ -183,8 +186,9 @@ TEST_CASE("replica book: a success is told when it is on the disk") {
   of.say(2, 1, replication::append_answer{3, 4, 9}, 3, 0, 5);  // refused: the number is a hint
   CHECK(of.complaints.empty());
   of.say(2, 1, replication::append_answer{3, 0, 6}, 3, 0, 5);
-  CHECK(of.complaints ==
-        lines{"promises_kept: n2 tells n1 what is not on its disk, in term 3 of shard 0: an entry of 6, it has 5"});
+  CHECK(
+      of.complaints ==
+      lines{"promises_kept: n2 sent n1 state that is not on its disk, in term 3 of shard 0: an entry of 6, it has 5"});
 }
 
 TEST_CASE("replica book: what was said in an earlier term may still be on its way") {
@@ -214,9 +218,10 @@ TEST_CASE("replica book: what a node told a term's leader that it has, it keeps 
   of.book.truncated(2, first_shard, log_index{7}, term_number{3});
   CHECK(of.complaints.empty());
   of.book.truncated(2, first_shard, log_index{5}, term_number{3});
-  CHECK(of.complaints ==
-        lines{"promises_kept: n2 drops batch 5 of shard 0 and what comes after it, and told the leader of term 3 of "
-              "shard 0 that it has all up to 5"});
+  CHECK(
+      of.complaints ==
+      lines{"promises_kept: n2 drops batch 5 of shard 0 and later batches, but acknowledged to the leader of term 3 of "
+            "shard 0 all batches up to 5"});
 }
 
 TEST_CASE("replica book: what a node has dropped is on its disk no more") {
@@ -226,7 +231,7 @@ TEST_CASE("replica book: what a node has dropped is on its disk no more") {
   of.book.truncated(2, first_shard, log_index{2}, term_number{1});
   of.commit(batch(2), 2, {1});
   CHECK(of.complaints ==
-        lines{"commits_are_safe: n1 holds batch 2 of shard 0 to be committed, and it is on 1 disks; a majority is 2"});
+        lines{"commits_are_safe: n1 considers batch 2 of shard 0 committed, but it is on 1 disks; a quorum is 2"});
 }
 
 TEST_CASE("replica book: what is committed, and was on its disk, no node drops, in whatever term") {

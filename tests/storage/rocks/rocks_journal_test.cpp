@@ -123,7 +123,7 @@ TEST_CASE("rocks journal: a full disk fails what is in flight, and nothing ackno
   CHECK(n.now.log->write_hard_state(node::shard, {}).error().code == "disk_full");
   CHECK(n.now.log->truncate_suffix(node::shard, log_index{3}).error().code == "disk_full");
   n.check_log(5);
-  CHECK(n.noted("takes no write any more"));
+  CHECK(n.noted("rejecting all writes"));
   n.now.close().has_value();
   n.heard.forget();
   n.must_open();

@@ -116,7 +116,7 @@ TEST_CASE("chaos judgement: a view of the past") {
   day.add_mug("k1", 1);
   day.add_mug("k2", 2);
   day.look(1, 1);
-  CHECK(has(day.broken(), "linearizable: n1 cart/ann: in no order of its 3 operations"));
+  CHECK(has(day.broken(), "linearizable: n1 cart/ann: no ordering of its 3 operations"));
 }
 
 TEST_CASE("chaos judgement: two commands that are on the disk in the other order than they were answered in") {

@@ -108,7 +108,7 @@ TEST_CASE("chaos logs: a batch that is another one, or is missing on either side
   storage::scratch_folder in;
   const auto a = disk(in, "a", {added(1, 1, "MUG"), added(2, 2, "BAG")});
   CHECK(read({a, disk(in, "b", {added(1, 1, "MUG"), added(2, 2, "PEN")})}).disagreements ==
-        "replicas_agree: n2 shard 0 batch 2 is another one than n1's: default/cart/ann itemRemoved\n");
+        "replicas_agree: n2 shard 0 batch 2 differs from n1's: default/cart/ann itemRemoved\n");
   CHECK(read({a, disk(in, "c", {added(1, 1, "MUG")})}).disagreements ==
         "replicas_agree: n2 shard 0 batch 2 is not on its disk, and is on n1's: default/cart/ann itemRemoved\n");
   CHECK(read({disk(in, "d", {added(1, 1, "MUG")}), a}).disagreements ==
@@ -123,7 +123,7 @@ TEST_CASE(
   CHECK(read({a, b}).disagreements == "");
   CHECK(read({b, a}).disagreements == "");
   CHECK(read({b, disk(in, "c", {added(1, 1, "MUG"), described(2, 2, 8)})}).disagreements ==
-        "replicas_agree: n2 shard 0 batch 2 is another one than n1's: default/cluster/members described\n");
+        "replicas_agree: n2 shard 0 batch 2 differs from n1's: default/cluster/members described\n");
 }
 
 TEST_CASE("chaos logs: nodes that are not level may lack something, but have nothing else") {
@@ -133,13 +133,13 @@ TEST_CASE("chaos logs: nodes that are not level may lack something, but have not
   CHECK(behind.disagreements == "");
   CHECK(behind.logs.read_models.empty());
   CHECK(read({a, disk(in, "c", {added(1, 1, "PEN")})}, false).disagreements ==
-        "replicas_agree: n2 shard 0 batch 1 is another one than n1's: default/cart/ann itemRemoved\n");
+        "replicas_agree: n2 shard 0 batch 1 differs from n1's: default/cart/ann itemRemoved\n");
 }
 
 TEST_CASE("chaos logs: an entry without records in the place of one with some is a difference") {
   storage::scratch_folder in;
   CHECK(read({disk(in, "a", {added(1, 1, "MUG")}), disk(in, "b", {barrier(1, 1, 1)})}).disagreements ==
-        "replicas_agree: n2 shard 0 batch 1 is another one than n1's: default/cart/ann itemRemoved\n");
+        "replicas_agree: n2 shard 0 batch 1 differs from n1's: default/cart/ann itemRemoved\n");
 }
 
 TEST_CASE("chaos logs: read models are laid beside the first node's, without the runtime's own rows") {

@@ -27,7 +27,7 @@ class interrupted_test(unittest.TestCase):
             printed, remarked = shop.catalog("import", *options)
             for one in searching:
                 one.result()
-        self.assertRegex(remarked, r"going on with import \S+ at byte [1-9]")
+        self.assertRegex(remarked, r"resuming import \S+ at byte [1-9]")
         self.assertEqual(printed.decode(), f"{PRODUCTS} created, 0 changed, 0 unchanged, 0 faulty\n")
         eventually("the stock", lambda: shop.node.request("GET", f"/api/inventory/C-{PRODUCTS - 1}", user="ada").json.get("available") == 7)
 

@@ -36,7 +36,7 @@ class spreadsheets_test(unittest.TestCase):
 
     def test_a_german_sheet_is_tried_imported_browsed_and_bought_from(self) -> None:
         sheet = SHEETS / "de.csv"
-        self.assertIn("line 1 is not UTF-8: say the locale", self.shop.catalog("import", sheet, *GERMAN, code=2)[1])
+        self.assertIn("line 1 is not UTF-8: specify a locale", self.shop.catalog("import", sheet, *GERMAN, code=2)[1])
         *faults, _ = self.shop.imported(sheet, *GERMAN, "--encoding=windows-1252", "--dry-run", code=1)
         self.assertEqual([(one["line"], one["column"], one["code"]) for one in faults], [(4, "Bestand", "ambiguous"), (6, "number:Liter", "ambiguous")])
         self.assertEqual(self.shop.get("entries")["items"], [])

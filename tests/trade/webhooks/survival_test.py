@@ -64,8 +64,9 @@ class survival_test(unittest.TestCase):
         eventually("events of carts are dropped", lambda: node.request("GET", "/api/events?type=cart").status == 404, 90)
         endpoint.tell("/resume")
         add_item(node, "late")
-        eventually("it is told", lambda: "events_lost" in endpoint.facts() and node.log_line("retention has dropped events before an endpoint was sent them"))
-        self.assertIn("keeps events of 'cart' from offset", endpoint.get()["lastLoss"])
+        eventually("it is told",
+                   lambda: "events_lost" in endpoint.facts() and node.log_line("retention dropped events before their delivery to an endpoint"))
+        self.assertIn("retains events of 'cart' from offset", endpoint.get()["lastLoss"])
         eventually("what is kept arrives", lambda: "cart/late" in self.far.versions())
 
     def test_another_node_goes_on_when_the_one_that_sends_is_killed(self) -> None:

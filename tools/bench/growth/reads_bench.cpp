@@ -44,10 +44,10 @@ result<bench_result> measure_growth(std::string name, const std::string& what, c
     BV_ASSIGN(const auto asked, run_http_load(
                                     {market->http_port()}, 1, found.seconds_a_point(),
                                     [&](auto, auto) { return http_request(question, "market"); }, form));
-    if (asked.failed > 0) return check_failed("an answer was not whole");
+    if (asked.failed > 0) return check_failed("a response was incomplete");
     found.add(what, transfers, asked.p50_ms, "ms");
   }
-  return std::move(found).told({"each answer was whole"});
+  return std::move(found).told({"each response was complete"});
 }
 
 constexpr std::string_view page_is_full = R"("nextAfter":20)", log_is_at_its_end = R"("atEnd":true)";

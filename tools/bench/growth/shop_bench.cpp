@@ -35,7 +35,7 @@ result<void> add_usual_loads(growth& found, std::uint64_t size, shop& in, checko
 }
 
 const std::vector<std::string> checks_of_usual_loads{"every command was accepted",
-                                                     "orders, payments and shelves agree"};
+                                                     "orders, payments and inventory agree"};
 
 }  // namespace
 

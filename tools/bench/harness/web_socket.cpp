@@ -85,7 +85,7 @@ result<std::size_t> web_socket_listener::hear(std::string_view words) {
     }
     const auto count =
         tls_ ? SSL_read(tls_.get(), piece.data(), piece.size()) : ::recv(socket_, piece.data(), piece.size(), 0);
-    if (count <= 0) return listener_failed("did not hear '" + std::string(words) + "'");
+    if (count <= 0) return listener_failed("did not receive '" + std::string(words) + "'");
     unread_.append(piece.data(), static_cast<std::size_t>(count));
   }
 }

@@ -35,7 +35,7 @@ result<loop_outcome> fill_and_empty_carts(shop& in, double seconds) {
     return check_failed(std::to_string(outcome.failed) + " commands failed, " + std::to_string(outcome.rejected) +
                         " were rejected");
   if (in.node().metrics().events - events_before != outcome.accepted)
-    return check_failed("the node counts another number of events than its clients");
+    return check_failed("the node's event count differs from the clients' count");
   return outcome;
 }
 

@@ -135,7 +135,7 @@ result<std::uint64_t> audit_orders(shop& in, std::uint64_t orders) {
   for (std::uint32_t i = 0; i < checkout_skus; ++i) {
     BV_ASSIGN(const auto shelf, in.look<inventory::contract>("inventory", shop::sku(i)));
     if (shelf.reserved != 0 || shelf.sold != sold[shop::sku(i)] || shelf.available + shelf.sold != checkout_units)
-      return check_failed("the shelf of " + shop::sku(i) + " does not add up");
+      return check_failed("the stock of " + shop::sku(i) + " does not add up");
   }
   return paid;
 }
@@ -174,9 +174,9 @@ result<bench_result> checkout_load::run(double seconds) {
   ordered_ += seen.begun;
   paid_ += seen.completed;
   BV_ASSIGN(const auto paid, audit_orders(in_, ordered_));
-  if (paid != paid_) return check_failed("the log and the orders count another number of sales");
+  if (paid != paid_) return check_failed("the log and the orders have different sales counts");
   said.checks = {std::to_string(seen.completed) + " sagas completed, " + std::to_string(seen.undone) +
-                     " were undone, none is left",
+                     " were compensated, none is left",
                  "every order is paid by its payment or cancelled",
                  "available + sold is what was received, nothing is reserved"};
   return said;

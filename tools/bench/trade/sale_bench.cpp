@@ -79,7 +79,7 @@ result<bench_result> run_sale(const bench_options& options) {
                                  },
                                  one_round_of(each)));
   if (rush.accepted != buyers)
-    return check_failed(std::to_string(buyers - rush.accepted) + " buyers heard neither yes nor sold_out");
+    return check_failed(std::to_string(buyers - rush.accepted) + " buyers got neither a unit nor sold_out");
   BV_ASSIGN(const auto claimed, shop->look<sale::contract>("sale", "hot"));
   if (claimed.held != quota || claimed.holds.size() != quota)
     return check_failed(std::to_string(claimed.held) + " units are held");
@@ -91,9 +91,9 @@ result<bench_result> run_sale(const bench_options& options) {
   said.unit = "answers/s";
   said.reference_value = bare.per_second();
   said.ratio = said.value / *said.reference_value;
-  said.checks = {"of " + std::to_string(buyers) + " buyers " + std::to_string(quota) +
-                     " got a unit, and the others heard sold_out",
-                 "each of them has checked out, and the shelf is empty"};
+  said.checks = {
+      "of " + std::to_string(buyers) + " buyers " + std::to_string(quota) + " got a unit, and the others got sold_out",
+      "each of them has checked out, and no stock is left"};
   return said;
 }
 

@@ -45,7 +45,7 @@ result<bench_result> run_webhooks(const bench_options& options) {
             run_http_load(world->ports(), 64, options.seconds / 2, [&](std::uint32_t connection, std::uint64_t count) {
               return cart_request(world->skus(), connection, count);
             }));
-  if (filled.failed > 0) return check_failed("a command was not answered with 2xx");
+  if (filled.failed > 0) return check_failed("a command did not return 2xx");
 
   const auto early = far.so_far().requests;
   BV_ASSIGN(const auto cpu_before, world->cpu_seconds());
@@ -64,7 +64,7 @@ result<bench_result> run_webhooks(const bench_options& options) {
                                            [&](std::uint32_t, std::uint64_t) { return seen.first; }));
   said.reference_value = bare.per_second();
   said.ratio = said.value / *said.reference_value;
-  said.checks = {"every event has arrived once", "those of each cart in their order"};
+  said.checks = {"every event has arrived once", "the events of each cart arrived in order"};
   return said;
 }
 

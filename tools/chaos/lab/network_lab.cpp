@@ -46,7 +46,7 @@ result<void> enter(const std::string& path) {
 /// From here on nothing that is mounted or unmounted is seen outside.
 result<void> leave_mounts() {
   if (::mkdir(nobody.c_str(), 0755) != 0 && errno != EEXIST) return network_failed("can't make " + nobody);
-  if (::unshare(CLONE_NEWNS) != 0) return network_failed("can't have a mount namespace");
+  if (::unshare(CLONE_NEWNS) != 0) return network_failed("can't create a mount namespace");
   if (::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0)
     return network_failed("can't make mounts private");
   if (::mount("bvchaos", nobody.c_str(), "tmpfs", 0, "size=1m") != 0) return network_failed("can't mount on " + nobody);
@@ -174,7 +174,7 @@ result<void> network_lab::heal() {
 }
 
 std::string network_lab::slows_by() const {
-  return netem_ ? "tc netem" : "wires of this program's own: the kernel has no tc netem";
+  return netem_ ? "tc netem" : "built-in emulation: the kernel has no tc netem";
 }
 
 }  // namespace bv::chaos

@@ -45,7 +45,7 @@ result<void> small_disk::fill() {
   result<void> resized;
   for (int i = 0; i < tries_max; ++i) {
     struct statvfs now {};
-    if (::statvfs(folder_.c_str(), &now) != 0) return disk_failed("can't look at", folder_);
+    if (::statvfs(folder_.c_str(), &now) != 0) return disk_failed("can't inspect", folder_);
     const std::uint64_t used = (now.f_blocks - now.f_bfree) * now.f_frsize;
     resized = resize(used);
     if (resized) return {};

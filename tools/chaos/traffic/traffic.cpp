@@ -54,7 +54,7 @@ result<void> traffic::stock() {
           &keeper.ask(language_.view("stockist", "stockist", "inventory/" + sku)).outcome);
       if (seen != nullptr && seen->version > 0) break;
       if (steady_clock::now() > deadline)
-        return failure(error_kind::timeout, "not_stocked", "product " + sku + " did not get onto its shelf", sku);
+        return failure(error_kind::timeout, "not_stocked", "product " + sku + " was not stocked", sku);
       run_.pause(between_looks);
     }
   }
@@ -102,7 +102,8 @@ result<void> traffic::look_at_all(milliseconds within) {
     for (const auto& asked : one->history())
       if (std::holds_alternative<sim::operation::unknown>(asked.outcome))
         return failure(error_kind::timeout, "not_answered",
-                       asked.client + " was not told what " + asked.entity.text() + " is", asked.entity.text());
+                       asked.client + " got no response to a read of " + asked.entity.text() + " in time",
+                       asked.entity.text());
   return {};
 }
 

@@ -26,7 +26,7 @@ error problem_in(unsigned status, const std::string& body) {
   boost::system::error_code wrong;
   const auto read = json::parse(body, wrong);
   if (wrong || !read.is_object())
-    return {error_kind::internal, "no_answer", "the node answered with status " + std::to_string(status)};
+    return {error_kind::internal, "no_answer", "the node responded with status " + std::to_string(status)};
   const auto kind = status == 400   ? error_kind::invalid
                     : status == 409 ? error_kind::conflict
                                     : error_kind::unavailable;
@@ -73,11 +73,12 @@ result<json::object> ask_node(const std::string& data_dir, const std::string& op
   if (heard.outcome) return *std::move(heard.outcome);
   if (!answered && answered.error().code == "connect_failed")
     return failure(error_kind::unavailable, "no_node",
-                   "no node serves this data folder, or you may not open its socket: " + answered.error().message,
+                   "no node is running on this data directory, or you lack permission to open its socket: " +
+                       answered.error().message,
                    data_dir);
   if (!answered) return failure(answered.error());
   if (answered->status != 200) return failure(problem_in(answered->status, answered->body));
-  return failure(error_kind::unavailable, "no_answer", "the node ended before the operation did");
+  return failure(error_kind::unavailable, "no_answer", "the node stopped before the operation finished");
 }
 
 }  // namespace bv::tools

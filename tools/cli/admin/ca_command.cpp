@@ -69,7 +69,7 @@ int tell(const result<cluster::issued_certificate>& made, bool as_json) {
   }
   std::printf("%s\n", made->certificate_file.c_str());
   print(made->facts);
-  std::printf("  key          %s\n", made->key_file.empty() ? "as before" : made->key_file.c_str());
+  std::printf("  key          %s\n", made->key_file.empty() ? "unchanged" : made->key_file.c_str());
   return exit_done;
 }
 

@@ -46,7 +46,7 @@ result<json::object> ask_cluster(const node_place& where, const std::string& ope
   BV_ASSIGN(const auto data_dir, data_dir_of(where));
   auto said = ask_node(data_dir, operation, arguments, progress, at_most);
   if (!said && said.error().code == "no_such_operation")
-    return failure(error_kind::conflict, "not_in_a_cluster", "the node is alone: its config names no seeds");
+    return failure(error_kind::conflict, "not_in_a_cluster", "the node is not in a cluster: its config has no seeds");
   return said;
 }
 
@@ -78,12 +78,12 @@ void print_nodes(const json::object& said) {
                     number_at(one, "leads"), number_at(one, "feature_level")});
   }
   for (const auto& each : said.at("waiting").as_array())
-    rows.push_back({text_at(each.as_object(), "name"), text_at(each.as_object(), "address"), "waits to be let in", "",
-                    "", "", "", "", ""});
+    rows.push_back({text_at(each.as_object(), "name"), text_at(each.as_object(), "address"), "waiting to join", "", "",
+                    "", "", "", ""});
   print_table(rows);
   std::printf("%s of %zu shards are settled%s\n", number_at(said, "settled").c_str(),
               said.at("shards").as_array().size(),
-              said.at("balancing").as_bool() ? "; votes and leaderships are being spread evenly" : "");
+              said.at("balancing").as_bool() ? "; rebalancing voters and leaders" : "");
   print_problems(said);
 }
 
@@ -94,7 +94,7 @@ std::string followers_of(const json::object& shard) {
     if (one.at("name") == shard.at("leader")) continue;
     const auto behind = one.at("entries_behind").to_number<std::uint64_t>();
     all += (all.empty() ? "" : ", ") + text_at(one, "name") + (one.at("votes").as_bool() ? "" : " (no vote)") +
-           (behind == 0 ? " level" : " " + std::to_string(behind) + " behind");
+           (behind == 0 ? " caught up" : " " + std::to_string(behind) + " behind");
   }
   return all;
 }

@@ -32,8 +32,8 @@ int run_reload_command(const question_options& options) {
   }
   const auto& taken_up = said->at("taken_up").as_array();
   const auto& after_restart = said->at("after_restart").as_array();
-  if (taken_up.empty() && after_restart.empty()) std::printf("the node runs on this config already\n");
-  print_settings("taken up", taken_up);
+  if (taken_up.empty() && after_restart.empty()) std::printf("the node is already using this config\n");
+  print_settings("applied", taken_up);
   print_settings("after a restart", after_restart);
   return exit_done;
 }

@@ -47,7 +47,7 @@ std::string draw_time_line(const json::object& report) {
   for (const auto& entry : entries) text += draw_entry(entry, span_us);
   if (const auto left_out = report.at("left_out").to_number<std::int64_t>(); left_out > 0)
     text += fmt::format("{} shorter ones are not listed\n", left_out);
-  text += fmt::format("\n{:<11} {:>7} {:>11} {:>11} {:>11}\n", "", "kept", "ms in all", "longest ms", "bytes");
+  text += fmt::format("\n{:<11} {:>7} {:>11} {:>11} {:>11}\n", "", "kept", "total ms", "longest ms", "bytes");
   for (const auto& sum : report.at("kinds").as_array())
     text += fmt::format("{:<11} {:7} {:11.3f} {:11.3f} {:11}\n", words(sum, "kind"), figure(sum, "count"),
                         figure_ms(sum, "total_us"), figure_ms(sum, "longest_us"), figure(sum, "size_bytes"));

@@ -33,10 +33,11 @@ class on_the_machine {
                  const char* shown)
       : app_(to.add_subcommand(name, about)) {
     kept_->node.of = call.of;
-    app_->add_option("--data-dir", kept_->node.data_dir, "The node's data folder")
-        ->excludes(app_->add_option("--config", kept_->node.config_file,
-                                    "Or its config file; without either the default config"));
-    app_->add_flag("--json", kept_->json, "One JSON object");
+    app_->add_option("--data-dir", kept_->node.data_dir, "The node's data directory")
+        ->excludes(app_->add_option(
+            "--config", kept_->node.config_file,
+            "The node's config file, instead of --data-dir; without either, the default config is used"));
+    app_->add_flag("--json", kept_->json, "Print the result as JSON");
     app_->callback([=, kept = kept_, called = to.get_name() + " " + name, &call] {
       call.run = [=] { return exit_code_of(called, perform(*kept, operation, shown), kept->json); };
     });
@@ -55,10 +56,10 @@ class on_the_machine {
     return app_->add_flag_callback(
         option, [kept = kept_, argument] { kept->arguments[argument] = true; }, about);
   }
-  void tenant() { text("--tenant", "tenant", "Of which tenant; default: default"); }
+  void tenant() { text("--tenant", "tenant", "The tenant; default: default"); }
   void who(const char* about) {
     text("who", "who", about)->required();
-    flag("--principal", "principal", "It is a principal, although it looks like an e-mail address");
+    flag("--principal", "principal", "Treat the argument as a principal even if it looks like an e-mail address");
     tenant();
   }
 
@@ -82,7 +83,7 @@ class on_the_machine {
         data_dir, operation, what.arguments, [](const object&) {}, std::chrono::seconds{60});
     if (!said && said.error().code == "no_such_operation")
       return failure(error_kind::invalid, "access_off",
-                     "this node believes everybody; that takes [auth] mode = \"jwt\"");
+                     "this node does not authenticate callers; the command requires [auth] mode = \"jwt\"");
     if (!said) return failure(said.error());
     if (what.json || !shown) return print_json(*said), result<void>();
     for (auto line : split(shown, '\n')) {
@@ -99,74 +100,76 @@ class on_the_machine {
 
 void add_rights(CLI::App& access, invocation& call) {
   const auto file = std::make_shared<std::string>();
-  auto* init = access.add_subcommand("init", "Make a key file; each node of a cluster gets a copy");
-  init->add_option("file", *file, "As [access] key_file will name it")->required();
+  auto* init = access.add_subcommand("init", "Create a key file; each node of a cluster needs a copy");
+  init->add_option("file", *file, "The file to create, for use as [access] key_file")->required();
   init->callback(
       [file, &call] { call.run = [file] { return exit_code_of("access init", access::key_file::create(*file)); }; });
 
   on_the_machine invite(access, "invite",
-                        "Make an account, as the first admin's, or give one more roles; prints a link that lets him in",
-                        call, "access-invite", "he is {id}, and chooses how to log in here, within an hour:\n{link}");
-  invite.text("email", "email", "His address")->required();
-  invite.texts("--role", "roles", "As admin or staff; as often as needed");
+                        "Create an account, such as the first admin, or add roles to one; prints a login link", call,
+                        "access-invite", "user {id} can set up a login at this link within an hour:\n{link}");
+  invite.text("email", "email", "The user's e-mail address")->required();
+  invite.texts("--role", "roles", "A role, such as admin or staff; repeatable");
   invite.flag("--without-codes", "without_codes",
-              "Take his second factor away: he has lost it, and his recovery codes");
+              "Remove the second factor of a user that has lost it and the recovery codes");
   invite.tenant();
 
-  on_the_machine client(
-      access, "client", "Register a client of the provider, or register it anew; prints its secret, once", call,
-      "access-client", "client_id:     {client_id}\nclient_secret: {client_secret}\nissuer:        {issuer}");
-  client.text("id", "id", "Small letters, digits and hyphens")->required();
-  client.text("--name", "name", "As people are told it");
-  client.texts("--redirect", "redirects", "Where people may be sent after a login or a logout; as often as needed");
-  client.texts("--scope", "scopes", "What it may ask for, as cart:read or '*:any'; as often as needed");
-  client.texts("--role", "roles", "Its own, for client credentials; as often as needed");
-  client.text("--secret-from", "secret_from", "Its secret is kept at file:PATH, env:NAME or vault:MOUNT/PATH#FIELD");
-  client.flag("--public", "public", "It can keep no secret: a page, or an app");
-  client.flag("--trusted", "trusted", "It is your own: people are not asked for their consent");
-  client.flag("--device", "device", "It may let people log in on another device");
+  on_the_machine client(access, "client", "Register or re-register an OAuth client; prints its secret once", call,
+                        "access-client",
+                        "client_id:     {client_id}\nclient_secret: {client_secret}\nissuer:        {issuer}");
+  client.text("id", "id", "The client ID: lowercase letters, digits and hyphens")->required();
+  client.text("--name", "name", "The name shown to users");
+  client.texts("--redirect", "redirects", "An allowed redirect URI after login or logout; repeatable");
+  client.texts("--scope", "scopes", "A scope that the client may request, such as cart:read or '*:any'; repeatable");
+  client.texts("--role", "roles", "A role of the client itself, for client credentials; repeatable");
+  client.text("--secret-from", "secret_from", "Read the secret from file:PATH, env:NAME or vault:MOUNT/PATH#FIELD");
+  client.flag("--public", "public", "A public client without a secret, such as a web page or an app");
+  client.flag("--trusted", "trusted", "A first-party client: users are not asked for consent");
+  client.flag("--device", "device", "Allow the device authorization flow");
   client.tenant();
 
-  on_the_machine key(access, "key", "Make an API key; prints it, once", call, "access-key", "{key}");
-  key.who("As whom it acts: a program's name, or a person");
-  key.texts("--role", "roles", "Of a program; as often as needed");
-  key.texts("--scope", "scopes", "No more than these; default: all of its roles");
-  key.text("--name", "name", "What it is for");
-  key.number("--days", "days", "It lasts; default: 90")->check(above_zero("a number of days, as 30"));
+  on_the_machine key(access, "key", "Create an API key; prints it once", call, "access-key", "{key}");
+  key.who("The principal that the key acts as: a service name or a user");
+  key.texts("--role", "roles", "A role of a service key; repeatable");
+  key.texts("--scope", "scopes", "Limit the key to these scopes; default: all scopes of its roles");
+  key.text("--name", "name", "A name that describes the key's purpose");
+  key.number("--days", "days", "Validity in days; default: 90")->check(above_zero("a number of days, such as 30"));
 
-  on_the_machine(access, "rotate", "Make new keys for signing tokens", call, "access-rotate",
+  on_the_machine(access, "rotate", "Rotate the keys that sign tokens", call, "access-rotate",
                  "the new keys sign from {signs_from}")
-      .flag("--now", "now", "The old ones may be known: drop them, and so all access tokens");
+      .flag("--now", "now", "Remove the old keys now, as after a leak; invalidates all access tokens");
 }
 
 void add_questions(CLI::App& access, invocation& call) {
   const auto asked = std::make_shared<why_options>();
-  auto* why =
-      add_client(access, "why", "Whether somebody may do something, and which rule says so; exit code 1 if not", call,
-                 [asked](rpc::node_client& node, const client_manner& how) { return run_why(node, *asked, how); });
-  why->add_option("who", asked->who, "A principal, or a person's e-mail address")->required();
-  why->add_option("entity", asked->entity, "TYPE/ID, as cart/bob; query for a query")->required();
+  auto* why = add_client(
+      access, "why", "Explain whether an action is permitted, and by which rule; exit code 1 if it is denied", call,
+      [asked](rpc::node_client& node, const client_manner& how) { return run_why(node, *asked, how); });
+  why->add_option("who", asked->who, "A principal, or a user's e-mail address")->required();
+  why->add_option("entity", asked->entity, "TYPE/ID, such as cart/bob; or the word query")->required();
   why->add_option("action", asked->action, "A command, read, listen or notify; or the query's name")->required();
   why->add_option("input", asked->input, "The command's fields, as JSON");
-  why->add_option("--roles", asked->roles, "With spaces between them; default: the person's, else customer");
+  why->add_option("--roles", asked->roles, "Space-separated roles; default: the user's roles, otherwise customer");
 
   const auto table = std::make_shared<std::string>();
-  add_client(access, "test", "Hold a table of expected answers against the node; exit code 1 if one is another", call,
+  add_client(access, "test",
+             "Test the node's permissions against a table of expected decisions; exit code 1 if one differs", call,
              [table](rpc::node_client& node, const client_manner& how) { return run_access_test(node, *table, how); })
       ->add_option("file", *table, "CSV with the columns who, entity, action, expect; roles and input if needed")
       ->required();
 }
 
 void add_audit(CLI::App& app, invocation& call) {
-  auto* audit = app.add_subcommand("audit", "The trail of refusals, privileged acts, logins and changes of rights");
+  auto* audit = app.add_subcommand(
+      "audit", "Export or verify the audit trail of denials, privileged actions, logins and permission changes");
   audit->require_subcommand(1);
-  add_client(*audit, "export", "Print it as JSON lines", call, run_audit_export);
+  add_client(*audit, "export", "Print the audit trail as JSON lines", call, run_audit_export);
   const auto noted = std::make_shared<std::string>(), file = std::make_shared<std::string>();
   auto* verify = add_client(
-      *audit, "verify", "Prove that no entry was changed, left out or moved; exit code 1 if one was", call,
+      *audit, "verify", "Verify that no entry was changed, removed or reordered; exit code 1 if one was", call,
       [noted](rpc::node_client& node, const client_manner& how) { return run_audit_verify(node, *noted, how); });
   verify->add_option("file", *file, "An export; default: the node's own trail")->check(CLI::ExistingFile);
-  verify->add_option("--hash", *noted, "That an earlier run has printed: it has to be in the trail");
+  verify->add_option("--hash", *noted, "A hash printed by an earlier run, which must occur in the trail");
   audit->callback([=, &call] {
     if (file->empty()) return;
     call.run = [=, as_json = verify->count("--json") > 0] {
@@ -177,41 +180,40 @@ void add_audit(CLI::App& app, invocation& call) {
 }
 
 void add_privacy(CLI::App& app, invocation& call) {
-  auto* privacy = app.add_subcommand("privacy", "What is kept of a person");
+  auto* privacy = app.add_subcommand("privacy", "Export or erase a user's personal data");
   privacy->require_subcommand(1);
-  constexpr const char* who = "His e-mail address, or his principal";
-  on_the_machine(*privacy, "export", "Print all that belongs to him, as JSON", call, "privacy-export", nullptr)
-      .who(who);
+  constexpr const char* who = "The user's e-mail address or principal";
+  on_the_machine(*privacy, "export", "Print all of a user's data as JSON", call, "privacy-export", nullptr).who(who);
   on_the_machine erase(*privacy, "erase",
-                       "Destroy his key: what is personal can never be read again, in no backup either", call,
-                       "privacy-erase", "{erased} is erased");
+                       "Destroy a user's key, making their personal data permanently unreadable, including in backups",
+                       call, "privacy-erase", "{erased} is erased");
   erase.who(who);
-  erase.flag("--yes", "yes", "It can't be undone")->required();
+  erase.flag("--yes", "yes", "Confirm the erasure, which is irreversible")->required();
 }
 
 void add_login(CLI::App& app, invocation& call) {
   const auto asked = std::make_shared<login_options>();
-  auto* login = app.add_subcommand("login", "Log in at a node's provider, with a browser on any device");
-  auto* url = login->add_option("url", asked->url, "As its [access] url");
+  auto* login = app.add_subcommand("login", "Log in to a node, using a browser on any device");
+  auto* url = login->add_option("url", asked->url, "The node's [access] url");
   login->add_option("--connect", asked->connect,
-                    "HOST:PORT of its RPC: commands with the same --connect are then sent as you");
+                    "The node's RPC HOST:PORT; later commands with the same --connect use this login");
   login->add_option("--tenant", asked->tenant, "Yours")->capture_default_str();
-  login->add_option("--scope", asked->scope, "No more than these, with spaces between them")->capture_default_str();
-  login->add_option("--ca", asked->authority, "PEM file of the authority that the node's certificate is from");
+  login->add_option("--scope", asked->scope, "Limit the login to these space-separated scopes")->capture_default_str();
+  login->add_option("--ca", asked->authority, "PEM file of the CA that issued the node's certificate");
   auto* print = login->add_flag("--print-token")
-                    ->description("Print the access token of the login that there is, as for curl")
+                    ->description("Print the access token of the current login, for example for curl")
                     ->excludes(url);
   const auto log_in_or_print = [=]() -> result<void> {
     const auto remark = usual_manner(false).remark;
     if (print->count() == 0 && asked->url.empty())
-      return failure(error_kind::invalid, "bad_address", "say where, as in bv login https://shop.example");
+      return failure(error_kind::invalid, "bad_address", "specify the node's URL, as in bv login https://shop.example");
     if (print->count() == 0) return log_in(*asked, remark).map([&] { remark("logged in"); });
     BV_ASSIGN(const auto kept, login_for(std::nullopt));
-    if (!kept) return failure(error_kind::not_found, "not_logged_in", "there is no login");
+    if (!kept) return failure(error_kind::not_found, "not_logged_in", "not logged in; run `bv login`");
     return std::puts(kept->token.c_str()), result<void>();
   };
   login->callback([=, &call] { call.run = [=] { return exit_code_of("login", log_in_or_print()); }; });
-  app.add_subcommand("logout", "End the login")->callback([&call] {
+  app.add_subcommand("logout", "Log out and revoke the tokens")->callback([&call] {
     call.run = [] { return exit_code_of("logout", log_out()); };
   });
 }
@@ -219,7 +221,7 @@ void add_login(CLI::App& app, invocation& call) {
 }  // namespace
 
 void add_access_commands(CLI::App& app, invocation& call) {
-  auto* access = app.add_subcommand("access", "Who may come in, and what he may do");
+  auto* access = app.add_subcommand("access", "Manage users, credentials and permissions");
   access->require_subcommand(1);
   add_rights(*access, call);
   add_questions(*access, call);

@@ -15,49 +15,50 @@ namespace bv::tools {
 namespace {
 
 void add_ca(CLI::App& admin, invocation& call) {
-  auto* ca = admin.add_subcommand("ca", "The certificates of a cluster's nodes");
+  auto* ca = admin.add_subcommand("ca", "Manage the certificates of cluster nodes");
   ca->require_subcommand(1);
   const auto asked = std::make_shared<ca_options>();
   const auto add = [&](const char* name, const char* about, int (*command)(const ca_options&)) {
     auto* made = ca->add_subcommand(name, about);
-    made->add_flag("--json", asked->json, "One JSON object a certificate");
+    made->add_flag("--json", asked->json, "Print one JSON object per certificate");
     made->callback([asked, command, &call] { call.run = [asked, command] { return command(*asked); }; });
     return made;
   };
 
-  auto* init = add("init", "Make the authority that the nodes trust", run_ca_init_command);
-  init->add_option("--folder", asked->authority.folder, "For ca.crt and ca.key; nodes need ca.crt only")->required();
-  init->add_option("--name", asked->authority.name, "Its common name")->capture_default_str();
-  init->add_option("--days", asked->authority.days, "It is valid")->capture_default_str();
-
-  auto* issue = add("issue", "Make a certificate and its key", run_ca_issue_command);
-  issue->add_option("--ca", asked->certificate.authority, "Folder of the authority")->required();
-  issue->add_option("--node", asked->certificate.node, "[node] id of its config; the files are NAME.crt and NAME.key")
+  auto* init = add("init", "Create the certificate authority (CA) that the nodes trust", run_ca_init_command);
+  init->add_option("--folder", asked->authority.folder, "Directory for ca.crt and ca.key; nodes need only ca.crt")
       ->required();
-  issue->add_option("--host", asked->certificate.hosts, "Another name or IP address of it; as often as needed");
-  issue->add_option("--out", asked->certificate.out, "Folder for the files")->required();
-  issue->add_option("--days", asked->certificate.days, "It is valid, and not longer than the authority")
+  init->add_option("--name", asked->authority.name, "The CA's common name")->capture_default_str();
+  init->add_option("--days", asked->authority.days, "Validity in days")->capture_default_str();
+
+  auto* issue = add("issue", "Issue a certificate and its key", run_ca_issue_command);
+  issue->add_option("--ca", asked->certificate.authority, "Directory of the CA")->required();
+  issue->add_option("--node", asked->certificate.node, "The node's [node] id; the files are NAME.crt and NAME.key")
+      ->required();
+  issue->add_option("--host", asked->certificate.hosts, "An additional host name or IP address; repeatable");
+  issue->add_option("--out", asked->certificate.out, "Output directory")->required();
+  issue->add_option("--days", asked->certificate.days, "Validity in days, limited by that of the CA")
       ->capture_default_str();
-  issue->add_option("--role", asked->certificate.role, "node, or client: no node lets a client in as one of them")
+  issue->add_option("--role", asked->certificate.role, "node or client; a client certificate cannot join the cluster")
       ->capture_default_str();
 
-  auto* renew =
-      add("renew", "Issue a certificate anew, in its place; a running node takes it up", run_ca_renew_command);
-  renew->add_option("--ca", asked->renewal.authority, "Folder of the authority")->required();
-  renew->add_option("--certificate", asked->renewal.certificate, "Its file")->required();
-  renew->add_option("--days", asked->renewal.days, "It is valid from now on")->capture_default_str();
+  auto* renew = add("renew", "Reissue a certificate in place; a running node reloads it", run_ca_renew_command);
+  renew->add_option("--ca", asked->renewal.authority, "Directory of the CA")->required();
+  renew->add_option("--certificate", asked->renewal.certificate, "The certificate file")->required();
+  renew->add_option("--days", asked->renewal.days, "Validity in days from now")->capture_default_str();
   renew->add_flag("--new-key", asked->renewal.new_key, "Replace the key too, in NAME.key beside it");
 
-  auto* show = add("show", "Print what certificates say", run_ca_show_command);
+  auto* show = add("show", "Print the details of certificates", run_ca_show_command);
   show->add_option("file", asked->files, "PEM files")->required();
 }
 
 /// What `bv admin` itself takes, before or after the name of what is to be done.
 std::shared_ptr<const node_place> add_place(CLI::App& admin, const program& of) {
   const auto place = std::make_shared<node_place>(node_place{of});
-  admin.add_option("--data-dir", place->data_dir, "The node's data folder")
-      ->excludes(
-          admin.add_option("--config", place->config_file, "Or its config file; without either the default config"));
+  admin.add_option("--data-dir", place->data_dir, "The node's data directory")
+      ->excludes(admin.add_option(
+          "--config", place->config_file,
+          "The node's config file, instead of --data-dir; without either, the default config is used"));
   return place;
 }
 
@@ -65,7 +66,7 @@ void add_question(CLI::App& admin, const std::shared_ptr<const node_place>& plac
                   const char* about, int (*command)(const question_options&)) {
   const auto asked = std::make_shared<question_options>();
   auto* made = admin.add_subcommand(name, about)->fallthrough();
-  made->add_flag("--json", asked->json, "One JSON object");
+  made->add_flag("--json", asked->json, "Print the result as JSON");
   made->callback([=, &call] {
     call.run = [=] {
       asked->node = *place;
@@ -79,7 +80,7 @@ void add_read_models(CLI::App& admin, const std::shared_ptr<const node_place>& p
   auto* list = admin.add_subcommand(
       "read-models",
       "List the read models of a node, or resume a stopped one. The list exits with 1 if one is stopped");
-  list->fallthrough()->require_subcommand(0, 1)->add_flag("--json", options->json, "One JSON object");
+  list->fallthrough()->require_subcommand(0, 1)->add_flag("--json", options->json, "Print the result as JSON");
   auto* retry = list->add_subcommand("retry", "Apply the failed event again, on all nodes");
   auto* skip = list->add_subcommand("skip", "Skip the failed event, on all nodes and in later rebuilds");
   for (auto* resume : {retry, skip}) resume->add_option("name", options->resume, "The read model")->required();
@@ -99,16 +100,18 @@ void add_flight(CLI::App& admin, const std::shared_ptr<const node_place>& place,
   const auto asked = std::make_shared<flight_options>();
   auto* flight =
       admin
-          .add_subcommand("flight",
-                          "What a node did in its last seconds: fsyncs, elections, compactions, and all that was slow")
+          .add_subcommand("flight", "Show a node's recent activity: fsyncs, elections, compactions and slow operations")
           ->fallthrough();
   flight
-      ->add_option("--seconds", asked->seconds, "How far back; default 10. With --detail how long from now; default 1")
+      ->add_option("--seconds", asked->seconds,
+                   "Seconds to look back; default 10. With --detail, seconds to record; default 1")
       ->check(CLI::Range(1, flight_seconds_max));
-  flight->add_option("--at-least-ms", asked->at_least_ms, "List only what took so long; default 1, with --detail 0")
+  flight
+      ->add_option("--at-least-ms", asked->at_least_ms,
+                   "List only operations that took at least this long; default 1, or 0 with --detail")
       ->check(CLI::Range(0.0, 1000.0 * flight_seconds_max));
   flight->add_flag("--detail", asked->detail, "Record every hand-over, decision and commit from now on instead");
-  flight->add_flag("--json", asked->json, "One JSON object");
+  flight->add_flag("--json", asked->json, "Print the result as JSON");
   flight->callback([asked, place, &call] {
     call.run = [asked, place] {
       asked->node = *place;
@@ -119,11 +122,13 @@ void add_flight(CLI::App& admin, const std::shared_ptr<const node_place>& place,
 
 void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place, invocation& call) {
   const auto wanted = std::make_shared<backup_command_options>();
-  auto* backup = admin.add_subcommand("backup", "Back up a running node's log into a folder")->fallthrough();
-  backup->add_option("--to", wanted->to, "An empty or new folder")->required();
-  backup->add_option("--rate-mb", wanted->rate_mb, "Read at most so many MB a second")->check(CLI::Range(1, 1'000'000));
-  backup->add_flag("--as-is", wanted->as_is, "Of a cluster: what this node has, if the others can't be asked any more");
-  backup->add_flag("--json", wanted->json, "One JSON object");
+  auto* backup = admin.add_subcommand("backup", "Back up a running node's log into a directory")->fallthrough();
+  backup->add_option("--to", wanted->to, "An empty or new directory")->required();
+  backup->add_option("--rate-mb", wanted->rate_mb, "Maximum read rate in MB per second")
+      ->check(CLI::Range(1, 1'000'000));
+  backup->add_flag("--as-is", wanted->as_is,
+                   "In a cluster, back up this node's data even if the other nodes are unreachable");
+  backup->add_flag("--json", wanted->json, "Print the result as JSON");
   backup->callback([wanted, place, &call] {
     call.run = [wanted, place] {
       wanted->node = *place;
@@ -132,9 +137,10 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
   });
 
   const auto back = std::make_shared<restore_command_options>();
-  auto* restore = admin.add_subcommand("restore", "Make a data folder, --data-dir, from a backup")->fallthrough();
-  restore->add_option("--from", back->from, "The backup's folder")->required();
-  restore->add_option("--through", back->through, "No event after this cursor of /api/events")
+  auto* restore =
+      admin.add_subcommand("restore", "Restore a backup into a new data directory (--data-dir)")->fallthrough();
+  restore->add_option("--from", back->from, "The backup directory")->required();
+  restore->add_option("--through", back->through, "Restore only up to this cursor of /api/events")
       ->excludes(
           restore->add_option("--until", back->until, "Nothing written after this time, as 2026-11-21T08:00:00Z"));
   auto* const consistent = restore->add_flag(
@@ -143,8 +149,8 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
       ->excludes(consistent);
   restore->add_flag("--verify-only", back->verify_only, "Say what would be restored, and write nothing");
   restore->add_option("--encryption-key-file", back->encryption_key_file,
-                      "Of an encrypted backup: as [storage] encryption_key_file");
-  restore->add_flag("--json", back->json, "One JSON object");
+                      "The key file of an encrypted backup, as in [storage] encryption_key_file");
+  restore->add_flag("--json", back->json, "Print the result as JSON");
   restore->callback([back, place, &call] {
     call.run = [back, place] {
       back->data_dir = place->data_dir;
@@ -155,27 +161,26 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
 
   const auto seen = std::make_shared<verify_command_options>();
   seen->hosted = call.of.domains;
-  auto* verify = admin.add_subcommand("verify", "Prove that a backup is whole and sound");
-  verify->add_option("--from", seen->from, "The backup's folder")->required();
+  auto* verify = admin.add_subcommand("verify", "Verify that a backup is complete and intact");
+  verify->add_option("--from", seen->from, "The backup directory")->required();
   verify->add_option("--encryption-key-file", seen->encryption_key_file,
-                     "Of an encrypted backup: as [storage] encryption_key_file");
-  verify->add_flag("--json", seen->json, "One JSON object");
+                     "The key file of an encrypted backup, as in [storage] encryption_key_file");
+  verify->add_flag("--json", seen->json, "Print the result as JSON");
   verify->callback([seen, &call] { call.run = [seen] { return run_verify_command(*seen); }; });
 }
 
 void add_cluster(CLI::App& admin, const std::shared_ptr<const node_place>& place, invocation& call) {
   add_question(admin, place, call, "nodes",
-               "The cluster's nodes, how each is doing, and who waits to be let in; exit code 1 if not all is well",
+               "List the cluster's nodes, their health, and nodes waiting to join; exit code 1 if unhealthy",
                run_nodes_command);
   add_question(admin, place, call, "shards",
-               "Who leads each shard, who votes, and how far the followers are; exit code 1 if not all is well",
-               run_shards_command);
+               "List each shard's leader, voters and follower lag; exit code 1 if unhealthy", run_shards_command);
 
   const auto asked = std::make_shared<cluster_change_options>();
   const auto add_change = [&](const char* name, const char* about) {
     auto* made = admin.add_subcommand(name, about)->fallthrough();
-    made->add_flag("!--no-wait", asked->wait, "Don't wait until the cluster is so");
-    made->add_flag("--json", asked->json, "One JSON object");
+    made->add_flag("!--no-wait", asked->wait, "Do not wait for the change to finish");
+    made->add_flag("--json", asked->json, "Print the result as JSON");
     made->callback([=, &call] {
       call.run = [=] {
         asked->node = *place;
@@ -187,31 +192,32 @@ void add_cluster(CLI::App& admin, const std::shared_ptr<const node_place>& place
   };
   const auto add_named = [&](const char* name, const char* about) {
     auto* made = add_change(name, about);
-    made->add_option("node", asked->name, "Its name: [node] id of its config")->required();
+    made->add_option("node", asked->name, "The node's name: [node] id in its config")->required();
     return made;
   };
-  add_named("join", "Let a waiting node in; it gets its share of votes and leaderships");
-  auto* replace = add_named("replace", "Let a waiting node take the places of another, which leaves for ever");
-  replace->add_option("--with", asked->with, "The node that waits; default: the one of the same name");
-  replace->add_flag("--alive", asked->alive, "Also if the one that leaves is alive, and has the same name");
-  add_named("drain", "Take leaderships, and votes if others can have them, from a node");
-  add_named("resume", "The end of a drain");
-  add_named("remove", "Let a node go for ever")
-      ->add_flag("--fewer-replicas", asked->fewer_replicas, "Also if the others are too few for all replicas");
-  add_change("rebalance", "Spread votes and leaderships evenly, a few shards at a time");
-  auto* transfer = add_change("transfer", "Let another voter lead a shard");
-  transfer->add_option("shard", asked->shard, "Its number")->required()->check(CLI::Range(0, 1023));
-  transfer->add_option("node", asked->name, "Its name")->required();
+  add_named("join", "Add a waiting node to the cluster; it gets its share of voters and leaders");
+  auto* replace = add_named("replace", "Permanently replace a member with a waiting node");
+  replace->add_option("--with", asked->with, "The waiting node; default: the one with the same name");
+  replace->add_flag("--alive", asked->alive, "Proceed even if the replaced node is alive and has the same name");
+  add_named("drain", "Move leadership off a node, and its votes if other nodes can take them");
+  add_named("resume", "Return a drained node to service");
+  add_named("remove", "Permanently remove a node")
+      ->add_flag("--fewer-replicas", asked->fewer_replicas, "Proceed even if too few nodes remain for all replicas");
+  add_change("rebalance", "Distribute voters and leaders evenly, a few shards at a time");
+  auto* transfer = add_change("transfer", "Transfer a shard's leadership to another voter");
+  transfer->add_option("shard", asked->shard, "The shard number")->required()->check(CLI::Range(0, 1023));
+  transfer->add_option("node", asked->name, "The node's name: [node] id in its config")->required();
 }
 
 }  // namespace
 
 void add_admin_commands(CLI::App& app, invocation& call) {
-  auto* admin = app.add_subcommand("admin", "What operators do");
+  auto* admin =
+      app.add_subcommand("admin", "Operate a node or cluster: backups, membership, certificates and diagnostics");
   admin->require_subcommand(1);
   add_ca(*admin, call);
   const auto place = add_place(*admin, call.of);
-  add_question(*admin, place, call, "reload", "Let a running node read its config again", run_reload_command);
+  add_question(*admin, place, call, "reload", "Reload a running node's config", run_reload_command);
   add_flight(*admin, place, call);
   add_read_models(*admin, place, call);
   add_backups(*admin, place, call);

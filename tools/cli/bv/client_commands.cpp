@@ -26,32 +26,31 @@ void add_entities(CLI::App& app, invocation& call) {
                            asked->fields = text_or_input(asked->fields);
                            return run_ask(node, *asked, how);
                          });
-  ask->add_option("entity", asked->entity, "TYPE/ID, as cart/alice")->required();
-  ask->add_option("command", asked->command, "Its name, as addItem")->required();
-  ask->add_option("fields", asked->fields, "A JSON object, as '{\"sku\":\"MUG-1\"}'; - for standard input");
-  ask->add_option("--id", asked->command_id,
-                  "Of the command: the same one has its effect once, however often it is sent");
-  ask->add_option("--if-version", asked->expected_version, "Only if the entity is at this version");
-  ask->add_flag("--try", asked->only_try, "Print what would come of it, and store nothing");
+  ask->add_option("entity", asked->entity, "TYPE/ID, such as cart/alice")->required();
+  ask->add_option("command", asked->command, "The command name, such as addItem")->required();
+  ask->add_option("fields", asked->fields, "A JSON object, such as '{\"sku\":\"MUG-1\"}'; - for standard input");
+  ask->add_option("--id", asked->command_id, "Idempotency key: commands with the same ID take effect only once");
+  ask->add_option("--if-version", asked->expected_version, "Apply the command only if the entity is at this version");
+  ask->add_flag("--try", asked->only_try, "Dry run: print the result and store nothing");
 
   const auto got = std::make_shared<get_options>();
   auto* get = add_client(app, "get", "Print the state of an entity", call,
                          [got](rpc::node_client& node, const client_manner& how) { return run_get(node, *got, how); });
-  get->add_option("entity", got->entity, "TYPE/ID, as order/O-1")->required();
-  get->add_flag("--watch", got->watch, "Print it again whenever it has changed");
+  get->add_option("entity", got->entity, "TYPE/ID, such as order/O-1")->required();
+  get->add_flag("--watch", got->watch, "Print the state again whenever it changes");
 
   const auto seen = std::make_shared<events_options>();
   auto* events =
-      add_client(app, "events", "Print what has happened", call,
+      add_client(app, "events", "Print committed events", call,
                  [seen](rpc::node_client& node, const client_manner& how) { return run_events(node, *seen, how); });
   events
       ->add_option("--type", seen->types,
-                   "Only these: ecommerce.order.paid.v1, order, paid, or with a star; as often as needed")
+                   "Filter by type: ecommerce.order.paid.v1, order, paid, or a pattern with *; repeatable")
       ->allow_extra_args(false);
-  events->add_option("--entity", seen->entity, "Only of this one: TYPE/ID");
-  events->add_flag("--follow", seen->follow, "From now on, until you stop it");
-  events->add_option("--after", seen->after, "A cursor of /api/events: only what came later");
-  events->add_option("--count", seen->count_max, "At most so many");
+  events->add_option("--entity", seen->entity, "Filter by entity: TYPE/ID");
+  events->add_flag("--follow", seen->follow, "Print new events until interrupted");
+  events->add_option("--after", seen->after, "Start after this cursor of /api/events");
+  events->add_option("--count", seen->count_max, "Maximum number of results");
 }
 
 std::vector<std::string> saga_statuses() {
@@ -66,34 +65,35 @@ void add_sagas(CLI::App& app, invocation& call) {
     auto* list = add_client(to, name, about, call, [asked](rpc::node_client& node, const client_manner& how) {
       return run_sagas(node, *asked, how);
     });
-    if (!parked_only) list->add_option("--status", asked->status, "Only these")->check(CLI::IsMember(saga_statuses()));
-    list->add_option("--definition", asked->definition, "Only runs of this one, as checkout");
-    list->add_option("--count", asked->count_max, "At most so many")->capture_default_str();
+    if (!parked_only)
+      list->add_option("--status", asked->status, "Filter by status")->check(CLI::IsMember(saga_statuses()));
+    list->add_option("--definition", asked->definition, "Filter by saga definition, such as checkout");
+    list->add_option("--count", asked->count_max, "Maximum number of results")->capture_default_str();
   };
   add_list(app, "sagas", "List sagas, newest first; bv get saga/ID shows one", false);
 
-  auto* letters = app.add_subcommand("deadletters", "Sagas that could not go on and wait for a person");
+  auto* letters = app.add_subcommand("deadletters", "Manage parked sagas, which need an operator");
   letters->require_subcommand(1);
-  add_list(*letters, "list", "List them, newest first", true);
+  add_list(*letters, "list", "List parked sagas, newest first", true);
   const auto shown = std::make_shared<get_options>();
-  auto* show = add_client(*letters, "show", "Print one, with its steps and what went wrong", call,
+  auto* show = add_client(*letters, "show", "Print a saga with its steps and its error", call,
                           [shown](rpc::node_client& node, const client_manner& how) {
                             return run_get(node, {.entity = "saga/" + shown->entity}, how);
                           });
-  show->add_option("id", shown->entity, "Its id, as checkout-O-1")->required();
+  show->add_option("id", shown->entity, "The saga ID, such as checkout-O-1")->required();
   const auto add_change = [&](const char* name, const char* about,
                               result<void> (*act)(rpc::node_client&, const dead_letter_options&,
                                                   const client_manner&)) {
     const auto asked = std::make_shared<dead_letter_options>();
     auto* made = add_client(*letters, name, about, call,
                             [=](rpc::node_client& node, const client_manner& how) { return act(node, *asked, how); });
-    made->add_option("id", asked->ids, "Of the sagas")->required();
+    made->add_option("id", asked->ids, "The saga IDs")->required();
     return std::pair{made, asked};
   };
-  add_change("redrive", "Let them go on where they stopped", run_redrive);
+  add_change("redrive", "Resume parked sagas where they stopped", run_redrive);
   const auto [discard, discarded] =
-      add_change("discard", "Give them up: somebody has put things right by hand", run_discard);
-  discard->add_option("--reason", discarded->reason, "Is kept with the saga")->required();
+      add_change("discard", "Discard parked sagas after resolving the problem manually", run_discard);
+  discard->add_option("--reason", discarded->reason, "A reason to store with the saga")->required();
 }
 
 }  // namespace

@@ -28,8 +28,8 @@ void add_node(CLI::App& app, invocation& call) {
   const auto asked = std::make_shared<node_command_options>();
   asked->runs = call.of;
   auto* node = app.add_subcommand("node", "Run a node until SIGTERM or SIGINT");
-  node->add_option("--config", asked->config_file, "Config file (TOML); without it the embedded default");
-  node->add_flag("--check", asked->check_only, "Read the config, tell every problem, and end");
+  node->add_option("--config", asked->config_file, "Config file (TOML); default: the embedded config");
+  node->add_flag("--check", asked->check_only, "Validate the config, report every problem, and exit");
   node->callback([asked, &call] { call.run = [asked] { return run_node_command(*asked); }; });
 }
 

@@ -34,7 +34,7 @@ result<std::optional<meanings>> meanings_in(const std::string& folder) {
   std::error_code ignored;
   if (!std::filesystem::is_directory(folder + "/log", ignored))
     return failure(error_kind::invalid, "no_data_folder",
-                   "this is neither a node's data folder nor a backup: it has no log", folder);
+                   "this is neither a node's data directory nor a backup: it has no log", folder);
   return stored_meanings(folder);
 }
 
@@ -45,8 +45,8 @@ void print_lines(const char* heading, const std::vector<std::string>& lines) {
 }
 
 void print_change(const std::string& folder, const schema::meaning_change& change) {
-  std::printf(change.keeps_all() ? "%s: this program reads all that is stored for what it is\n"
-                                 : "%s: this program would misread what is stored\n",
+  std::printf(change.keeps_all() ? "%s: this program can read all stored data correctly\n"
+                                 : "%s: this program would misread the stored data\n",
               folder.c_str());
   print_lines("misread:", change.misread);
   print_lines("gone:", change.gone);
@@ -55,8 +55,8 @@ void print_change(const std::string& folder, const schema::meaning_change& chang
   print_lines("not in this program, and kept:", change.unknown);
   if (!change.keeps_all())
     std::printf(
-        "Members of a contract keep their places and types, and new ones come at the end; or stay with the "
-        "program that wrote the folder.\n");
+        "Keep the numbers and types of existing contract members and append new ones, or keep using the program that "
+        "wrote the directory.\n");
 }
 
 int run_check(const contracts_options& asked) {
@@ -76,8 +76,8 @@ int run_check(const contracts_options& asked) {
     print_change(asked.folder, change);
   else
     std::printf(
-        "%s: does not say under which contracts it was written, as none of the first release does; a node "
-        "starts on it, and notes its own\n",
+        "%s: has no record of its contracts, like all data of the first release; a node will start on it and record "
+        "its own\n",
         asked.folder.c_str());
   return change.keeps_all() ? exit_done : exit_failed;
 }
@@ -96,7 +96,7 @@ int run_show(const contracts_options& asked) {
     shown = *std::move(stored);
   }
   if (!shown) {
-    std::printf("%s: does not say under which contracts it was written\n", asked.folder.c_str());
+    std::printf("%s: has no record of its contracts\n", asked.folder.c_str());
     return exit_done;
   }
   for (const auto& one : shown->aggregates) {
@@ -142,9 +142,9 @@ int run_compare(const compare_options& asked) {
     for (const auto& one : found)
       std::printf("%s\n", json::serialize(json::object{{"where", one.where}, {"what", one.what}}).c_str());
   } else if (!is_released) {
-    std::printf("there is no %s: nothing is released, and all may change\n", asked.released.c_str());
+    std::printf("there is no %s: nothing is released, so any change is allowed\n", asked.released.c_str());
   } else {
-    std::printf("%s", found.empty() ? "stored data and clients of the release go on working\n"
+    std::printf("%s", found.empty() ? "compatible with the stored data and clients of the release\n"
                                     : schema::describe(found).c_str());
   }
   return found.empty() ? exit_done : exit_failed;
@@ -153,34 +153,32 @@ int run_compare(const compare_options& asked) {
 }  // namespace
 
 void add_contracts_commands(CLI::App& app, invocation& call) {
-  auto* contracts = app.add_subcommand("contracts", "What stored events mean to this program");
+  auto* contracts = app.add_subcommand("contracts", "Show contracts and check their compatibility");
   contracts->require_subcommand(1);
   const auto add = [&](const char* name, const char* about, int (*act)(const contracts_options&), const char* folder) {
     const auto asked = std::make_shared<contracts_options>();
     asked->hosted = call.of.domains;
     auto* made = contracts->add_subcommand(name, about);
-    made->add_flag("--json", asked->json, "As JSON");
+    made->add_flag("--json", asked->json, "Print the result as JSON");
     made->callback([=, &call] { call.run = [=] { return act(*asked); }; });
     return made->add_option("folder", asked->folder, folder);
   };
   add("check",
-      "Before an upgrade: would this program read what a folder holds for what it is? It names what it would "
-      "not.\n"
-      "Exit code: 0 it would, 1 it would not, 2 usage. docs/operating/upgrading.md",
-      run_check, "A node's data folder, also while it runs, or a backup")
+      "Check before an upgrade that this program can read a directory's data, and list incompatibilities.\n"
+      "Exit code: 0 compatible, 1 incompatible, 2 usage. docs/operating/upgrading.md",
+      run_check, "A backup, or the data directory of a running or stopped node")
       ->required();
   add("show", "List the aggregates with their events and state", run_show,
-      "A data folder or a backup; default: this program's own");
+      "A data directory or a backup; default: this program's contracts");
 
   const auto folders = std::make_shared<compare_options>();
   auto* compare = contracts->add_subcommand(
-      "compare", "Name each change since a release that breaks stored data or clients; exit code 1 if there is one");
-  compare->add_option("released", folders->released, "A folder with the .capnp files as they were released")
-      ->required();
-  compare->add_option("current", folders->current, "The folder with those of now")
+      "compare", "List changes since a release that break stored data or clients; exit code 1 if there are any");
+  compare->add_option("released", folders->released, "The directory with the released .capnp files")->required();
+  compare->add_option("current", folders->current, "The directory with the current .capnp files")
       ->required()
       ->check(CLI::ExistingDirectory);
-  compare->add_flag("--json", folders->json, "One JSON object a change");
+  compare->add_flag("--json", folders->json, "Print one JSON object per change");
   compare->callback([folders, &call] { call.run = [folders] { return run_compare(*folders); }; });
 }
 

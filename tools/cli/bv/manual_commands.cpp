@@ -51,7 +51,7 @@ void add_manual_commands(CLI::App& app, invocation& call) {
   const auto shell = std::make_shared<std::string>();
   auto* completion = app.add_subcommand(
       "completion", "Print a script that completes this program's commands in a shell: source <(bv completion bash)");
-  completion->add_option("shell", *shell, "For which one")->required()->check(CLI::IsMember({"bash", "zsh"}));
+  completion->add_option("shell", *shell, "The shell")->required()->check(CLI::IsMember({"bash", "zsh"}));
   completion->callback([shell, &app, &call] {
     call.run = [shell, &app] {
       const auto program = outline_of(app);
@@ -62,8 +62,8 @@ void add_manual_commands(CLI::App& app, invocation& call) {
 
   const auto asked = std::make_shared<manual_options>();
   auto* man = app.add_subcommand("man", "Print a manual page: bv man ask | man -l -");
-  man->add_option("command", asked->command, "Whose; default: the program's");
-  man->add_option("--out", asked->out, "Write all pages into this folder");
+  man->add_option("command", asked->command, "The command; default: the program's main page");
+  man->add_option("--out", asked->out, "Write all pages into this directory");
   man->callback(
       [asked, &app, &call] { call.run = [asked, &app] { return run_man_command(outline_of(app), *asked); }; });
 }

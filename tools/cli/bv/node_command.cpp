@@ -143,7 +143,7 @@ int run(node_config config, const program& runs, const taken_signals& signals, l
     if (!node && node.error().code != "cancelled") return fail(log, report, node.error());
     const auto end = node ? signals.serve_until_stopped(**node, care, report) : signals.wait_until_stopped();
     if (end.needs == remedy::start_again) {
-      log.write(log_level::info, "node", "the disk was full and has room: starts again");
+      log.write(log_level::info, "node", "the disk has free space again: restarting");
       for (const auto& one : *runs.protocols)
         if (auto* const at = one.listens ? one.listens(config.others) : nullptr) at->port = (*node)->port(one.name);
       static_cast<void>((*node)->stop());  // what its journal could not write is known already
@@ -158,8 +158,8 @@ int run(node_config config, const program& runs, const taken_signals& signals, l
     }
     if (end.needs == remedy::end)
       log.write(log_level::error, "node",
-                "the cluster has removed this node, for ever: it ends; to have it back, empty its data folder and join "
-                "it anew");
+                "this node was permanently removed from the cluster and is exiting; to add it again, empty its data "
+                "directory and rejoin");
     else
       log.write(log_level::info, "node", "stopping", {{"signal", std::string(end.signal)}});
     if (node)

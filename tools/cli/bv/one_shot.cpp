@@ -83,11 +83,11 @@ CLI::App* add_client(CLI::App& to, const std::string& name, const char* about, i
   const auto asked = std::make_shared<client_place>();
   asked->where.of = call.of;
   add_connection_options(*made, asked->where);
-  made->add_option("--tenant", asked->tenant, "Whose entities; default: that of the login, else default");
-  made->add_option("--timeout", asked->timeout_s, "Seconds to wait for an answer")
-      ->check(above_zero("a number of seconds, as 5"))
+  made->add_option("--tenant", asked->tenant, "The tenant; default: the login's tenant, otherwise default");
+  made->add_option("--timeout", asked->timeout_s, "Seconds to wait for a response")
+      ->check(above_zero("a number of seconds, such as 5"))
       ->capture_default_str();
-  made->add_flag("--json", asked->json, "One JSON object a line");
+  made->add_flag("--json", asked->json, "Print one JSON object per line");
   const auto called = to.get_parent() ? to.get_name() + " " + name : name;
   made->callback([=, &call] { call.run = [=] { return run_client(called, *asked, act); }; });
   return made;
@@ -96,12 +96,12 @@ CLI::App* add_client(CLI::App& to, const std::string& name, const char* about, i
 void add_connection_options(CLI::App& to, connection_options& where) {
   to.add_option("--connect", where.address,
                 "The node: HOST:PORT, or the path of its socket; default: the one on this machine");
-  auto* const user = to.add_option("--user", where.principal, "Who asks")->capture_default_str();
-  to.add_option("--token", where.token, "Who asks and what he may: a token, as bv token makes it")->excludes(user);
-  to.add_flag("--tls", where.tls, "Speak TLS");
-  to.add_option("--ca", where.authority, "PEM file of the authority that the node's certificate is from; speaks TLS");
+  auto* const user = to.add_option("--user", where.principal, "The user ID to act as")->capture_default_str();
+  to.add_option("--token", where.token, "A bearer token, such as one from bv token")->excludes(user);
+  to.add_flag("--tls", where.tls, "Use TLS");
+  to.add_option("--ca", where.authority, "PEM file of the CA that issued the node's certificate; implies --tls");
   to.add_option("--tls-name", where.tls_name,
-                "The name in the node's certificate, if the address has another one or is a number; speaks TLS");
+                "The name in the node's certificate, if it differs from the address; implies --tls");
 }
 
 }  // namespace bv::tools

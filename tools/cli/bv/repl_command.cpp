@@ -195,11 +195,9 @@ int export_for_the_shop(const export_options& asked) {
     return write_and_name(asked.out + "/" + asked.name + ".cpp", made.source);
   });
   if (!done) return complain(done.error(), exit_failed);
-  std::fprintf(
-      stderr,
-      "They belong into actors/domains/commerce/contracts and actors/domains/commerce/rules of the source tree; the "
-      "source file says "
-      "what else it needs.\n");
+  std::fprintf(stderr,
+               "Move the files to actors/domains/commerce/contracts and actors/domains/commerce/rules in the source "
+               "tree; the source file lists the remaining steps.\n");
   return exit_done;
 }
 
@@ -212,12 +210,13 @@ result<std::string> project_of(const export_options& asked) {
     const auto call = ("\n" + text).find("\nproject("), from = text.find('\'', call);
     if (from == text.npos)
       return failure(error_kind::invalid, "no_project",
-                     "there is no project: go into one that `bv new` has made, or give --out or --project", asked.out);
+                     "there is no project here: run this in a project created by `bv new`, or pass --out or --project",
+                     asked.out);
     name = text.substr(from + 1, text.find('\'', from + 1) - from - 1);
   }
   std::ranges::replace(name, '-', '_');
   if (!repl::is_name(name))
-    return failure(error_kind::invalid, "no_project", "a project's name takes letters, digits and _", name);
+    return failure(error_kind::invalid, "no_project", "a project name may contain only letters, digits and _", name);
   return name;
 }
 
@@ -229,7 +228,7 @@ result<void> export_into(const export_options& asked, const std::string& project
   std::error_code ignored;  // writing tells
   for (const auto& path : {contract, source})
     if (fs::exists(path, ignored))
-      return failure(error_kind::conflict, "file_exists", "it is there already, and nothing was written",
+      return failure(error_kind::conflict, "file_exists", "the file already exists; nothing was written",
                      path.string());
   for (const auto& path : {contract, source}) fs::create_directories(path.parent_path(), ignored);
   BV_TRY(write_and_name(contract, made.contract));
@@ -244,14 +243,13 @@ int export_for_a_project(const export_options& asked) {
     return project ? exit_failed : exit_usage;
   }
   const auto& name = asked.name;
-  std::cerr
-      << "The contract is whole: what the Lua has stored opens under it.\n"
-      << "The bodies of the rules are not translated: write them after the Lua, which stands behind them. Then add\n"
-      << "  to contracts/meson.build   '" << name << "',\n"
-      << "  to meson.build             'rules/" << name << ".cpp',\n"
-      << "  to parts.hpp               bv::aggregate " << name << "_rules();\n"
-      << "  to main.cpp                .aggregate(" << name << "_rules())\n"
-      << "and take the aggregate out of the Lua file. Read models and sagas there go on working with it.\n";
+  std::cerr << "The contract is complete and can read the data stored by the Lua aggregate.\n"
+            << "The handler bodies are not translated: port them from the Lua at the end of the source file. Then add\n"
+            << "  to contracts/meson.build   '" << name << "',\n"
+            << "  to meson.build             'rules/" << name << ".cpp',\n"
+            << "  to parts.hpp               bv::aggregate " << name << "_rules();\n"
+            << "  to main.cpp                .aggregate(" << name << "_rules())\n"
+            << "and remove the aggregate from the Lua file. Lua read models and sagas keep working with it.\n";
   return exit_done;
 }
 
@@ -260,22 +258,23 @@ void add_exports(CLI::App& app, CLI::App& repl, invocation& call) {
   tried->data_dir = ".bv";
   auto* inner = repl.add_subcommand(
       "export", "Write an aggregate that was defined in Lua as a contract and a source file to fill in");
-  inner->add_option("name", tried->name, "Its type: coupon")->required();
-  inner->add_option("--data-dir", tried->data_dir, "Of the node that has it")->capture_default_str();
-  inner->add_option("--out", tried->out, "Folder to write to")->capture_default_str();
+  inner->add_option("name", tried->name, "The aggregate type, such as coupon")->required();
+  inner->add_option("--data-dir", tried->data_dir, "The data directory of the node that defines the aggregate")
+      ->capture_default_str();
+  inner->add_option("--out", tried->out, "Output directory")->capture_default_str();
   inner->callback([tried, &call] { call.run = [tried] { return export_for_the_shop(*tried); }; });
 
   const auto asked = std::make_shared<export_options>();
   auto* made = app.add_subcommand("export",
-                                  "Write an aggregate of Lua into a project: its contract, and C++ to fill in. Exit "
-                                  "code: 0 done, 1 failed, 2 usage. docs/develop/lua.md");
-  made->add_option("name", asked->name, "Its type: screening")->required();
-  auto* from = made->add_option_group("from", "Where it is defined");
-  from->add_option("--lua", asked->lua_files, "The file, as `[lua] files` of a node names it")->expected(1);
-  from->add_option("--data-dir", asked->data_dir, "The folder of an embedded node that has it");
+                                  "Export a Lua aggregate into a project as a contract and a C++ skeleton. Exit code: "
+                                  "0 done, 1 failed, 2 usage. docs/develop/lua.md");
+  made->add_option("name", asked->name, "The aggregate type, such as screening")->required();
+  auto* from = made->add_option_group("from", "Where the aggregate is defined");
+  from->add_option("--lua", asked->lua_files, "The Lua file, as in a node's `[lua] files`")->expected(1);
+  from->add_option("--data-dir", asked->data_dir, "The data directory of an embedded node that defines the aggregate");
   from->require_option(1);
-  made->add_option("--out", asked->out, "The project's folder")->capture_default_str();
-  made->add_option("--project", asked->project, "Its name; default: what its meson.build says");
+  made->add_option("--out", asked->out, "The project directory")->capture_default_str();
+  made->add_option("--project", asked->project, "The project name; default: the name in its meson.build");
   made->callback([asked, &call] { call.run = [asked] { return export_for_a_project(*asked); }; });
 }
 
@@ -283,27 +282,29 @@ void add_exports(CLI::App& app, CLI::App& repl, invocation& call) {
 
 void add_repl_command(CLI::App& app, invocation& call) {
   auto* repl = app.add_subcommand("repl",
-                                  "Talk to actors in Lua: at a terminal, or by a script. Exit code: 0 done, 1 a check "
-                                  "or a command failed, 2 usage. docs/develop/repl.md");
+                                  "Work with actors in Lua, interactively or from a script. Exit code: 0 done, 1 a "
+                                  "check or a command failed, 2 usage. docs/develop/repl.md");
   const auto asked = std::make_shared<repl_command_options>();
   asked->where.of = asked->node.of = call.of;
-  repl->add_option("script", asked->script, "A file of Lua, or - for standard input; without it: a terminal");
-  repl->add_option("arguments", asked->arguments, "Of the script: its `arg`");
-  repl->add_flag("--embedded", asked->embedded, "On a throw-away node in this process, with sample data");
-  repl->add_option("--data-dir", asked->node.data_dir, "Of the embedded node: keep its data here")->needs("--embedded");
-  repl->add_option("--http", asked->node.http_port, "Of the embedded node: serve HTTP on this port of 127.0.0.1")
+  repl->add_option("script", asked->script, "A Lua file, or - for standard input; default: an interactive session");
+  repl->add_option("arguments", asked->arguments, "Arguments passed to the script as `arg`");
+  repl->add_flag("--embedded", asked->embedded, "Use a temporary node in this process, with sample data");
+  repl->add_option("--data-dir", asked->node.data_dir, "Keep the embedded node's data in this directory")
+      ->needs("--embedded");
+  repl->add_option("--http", asked->node.http_port, "Serve the embedded node's HTTP API on this port of 127.0.0.1")
       ->needs("--embedded");
   repl->add_option("--sim", asked->scenario,
-                   "In the simulated world of a scenario, a file or a shipped one: time passes while a script waits. "
-                   "docs/develop/simulator.md")
+                   "Run in the simulator with this scenario (a file or a shipped name); time advances while the script "
+                   "waits. docs/develop/simulator.md")
       ->excludes("--embedded");
-  repl->add_option("--seed", asked->seed, "Of the simulated world; default: the scenario's first")->needs("--sim");
+  repl->add_option("--seed", asked->seed, "The simulation seed; default: the scenario's first")->needs("--sim");
   repl->add_option("--lua", asked->node.lua_files,
                    "A file whose definitions the embedded node or the simulated world hosts; docs/develop/lua.md")
       ->allow_extra_args(false);
   add_connection_options(*repl, asked->where);
-  repl->add_flag("--unsafe", asked->unsafe, "The script may open files and run programs, and take as long as it likes");
-  repl->add_flag("--json", asked->json, "Values as JSON, one a line");
+  repl->add_flag("--unsafe", asked->unsafe,
+                 "Allow the script to open files, run programs and run without a time limit");
+  repl->add_flag("--json", asked->json, "Print values as JSON, one per line");
   repl->positionals_at_end();
   add_exports(app, *repl, call);
   repl->callback([asked, repl, &call] {

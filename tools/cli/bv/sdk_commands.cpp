@@ -88,15 +88,15 @@ struct contract_command {
 };
 
 void add_typescript(CLI::App& app, const contract_command& common) {
-  auto* client = app.add_subcommand("client", "Write a typed client from the contracts");
+  auto* client = app.add_subcommand("client", "Generate a typed client from the contracts");
   client->require_subcommand(1);
   auto* ts = client->add_subcommand("ts",
-                                    "One TypeScript module without dependencies, for browsers and Node.\n"
-                                    "Exit code: 0 it is written, 1 it is not, 2 usage. docs/api/clients.md");
+                                    "Generate one TypeScript module without dependencies, for browsers and Node.\n"
+                                    "Exit code: 0 done, 1 failed, 2 usage. docs/api/clients.md");
   const auto out_file = std::make_shared<std::string>();
   const auto how = std::make_shared<sdk::typescript_options>();
   ts->add_option("--out", *out_file, "The file to write; default: standard output");
-  ts->add_flag("--bigint", how->bigint, "Read whole numbers beyond 2^53 as bigints, instead of rounding them");
+  ts->add_flag("--bigint", how->bigint, "Read integers beyond 2^53 as bigints instead of rounding them");
   common.complete(*ts, app.get_name() + " client ts", [=](const aggregates& types, const queries& lists) {
     return write_file(sdk::typescript_client(types, lists, *how), *out_file);
   });
@@ -104,10 +104,10 @@ void add_typescript(CLI::App& app, const contract_command& common) {
 
 void add_proto(CLI::App& app, const contract_command& common) {
   auto* proto = app.add_subcommand("proto",
-                                   "Write the .proto files from which clients of gRPC are generated, and list them.\n"
-                                   "Exit code: 0 they are written, 1 they are not, 2 usage. docs/api/grpc.md");
+                                   "Write and list the .proto files for generating gRPC clients.\n"
+                                   "Exit code: 0 done, 1 failed, 2 usage. docs/api/grpc.md");
   const auto folder = std::make_shared<std::string>();
-  proto->add_option("DIR", *folder, "Where; it is made if need be")->required();
+  proto->add_option("DIR", *folder, "Output directory; created if missing")->required();
   common.complete(*proto, app.get_name() + " proto",
                   [=](const aggregates& types, const queries& lists) { return write_protos(*folder, types, lists); });
 }

@@ -30,7 +30,7 @@ int run_with_lua(sim_request asked) {
   }
   asked.run.hosted = *hosted;
   const int code = run_sim_run_command(asked.run);
-  if (code == exit_failed) std::fputs("To see it again, give the same --lua.\n", stderr);
+  if (code == exit_failed) std::fputs("To replay the failure, pass the same --lua.\n", stderr);
   return code;
 }
 
@@ -38,69 +38,68 @@ void add_record(CLI::App& sim, invocation& call) {
   const auto asked = std::make_shared<sim_record_options>();
   auto& options = *asked;
   options.hosted = call.of.domains;
-  auto* record = sim.add_subcommand("record", "Write a scenario that replays a saga of production");
-  record->add_option("--saga", options.saga, "Its id, as checkout-ORDER")->required();
-  auto* from = record->add_option_group("from", "Where its events are");
+  auto* record = sim.add_subcommand("record", "Write a scenario that replays a saga from production");
+  record->add_option("--saga", options.saga, "The saga ID, such as checkout-ORDER")->required();
+  auto* from = record->add_option_group("from", "Where to read the saga's events");
   from->add_option("--data-dir", options.data_dir, "Data directory of a node that is not running");
   from->add_option("--connect", options.address, "A running node: http://HOST:PORT, or with https");
   from->require_option(1);
-  record->add_option("--ca", options.authority,
-                     "With https: PEM file of the authority that the node's certificate is from");
-  record->add_option("--shards", options.shards, "With --data-dir: as many as the node has")
-      ->check(CLI::Range(1, 1024));
+  record->add_option("--ca", options.authority, "With https: PEM file of the CA that issued the node's certificate");
+  record->add_option("--shards", options.shards, "With --data-dir: the node's shard count")->check(CLI::Range(1, 1024));
   record->add_option("--encryption-key-file", options.encryption_key_file,
-                     "With --data-dir: as [storage] encryption_key_file");
+                     "With --data-dir: the node's [storage] encryption_key_file");
   record->add_option("--out", options.out_file, "The file to write; default: standard output");
-  record->add_flag("--json", options.json, "One JSON object");
+  record->add_flag("--json", options.json, "Print the result as JSON");
   record->callback([asked, &call] { call.run = [asked] { return run_sim_record_command(*asked); }; });
 }
 
 }  // namespace
 
 void add_sim_commands(CLI::App& app, invocation& call) {
-  auto* sim = app.add_subcommand("sim", "The node on virtual time: replay scenarios, look for what breaks");
+  auto* sim = app.add_subcommand("sim", "Run the deterministic simulator: replay scenarios and search for failures");
   sim->require_subcommand(1);
 
   const auto asked = std::make_shared<sim_request>();
   asked->run.hosted = asked->mutants.hosted = call.of.domains;
 
   auto& options = asked->run;
-  auto* run = sim->add_subcommand("run", "Replay a scenario; a verdict for each seed");
+  auto* run = sim->add_subcommand("run", "Run a scenario and print a verdict for each seed");
   run->add_option("scenario", options.scenario, "A file, or the name of a shipped one (bv sim list)")->required();
   run->add_option("--seed,--seeds", options.seeds, "N or A..B; default: the scenario's own");
   run->add_option("--jobs", options.jobs, "Seeds that run at the same time; default: one for each core");
   run->add_option("--tier", options.tier, "memory or rocks (real files), instead of the scenario's");
   run->add_option("--plant", options.plant, "Name of a deliberate bug (bv sim mutants), in a build that has them");
   run->add_option("--trace", options.trace_file,
-                  "Write the failing run, or the last: as an HTML page, or as NAME.json for the console");
+                  "Write the failing or last run as an HTML page, or as NAME.json for the console");
   run->add_option("--out", options.out_folder,
-                  "Folder for the scenario that a failing run is shrunk to; default: here");
-  run->add_flag("--json", options.json, "One JSON object a seed");
-  run->add_flag("!--no-shrink", options.shrink, "Don't make a failing run smaller");
-  run->add_flag("--timeline", options.timeline, "Print what happened, also in a run that went well");
+                  "Directory for the shrunk scenario of a failing run; default: the current directory");
+  run->add_flag("--json", options.json, "Print one JSON object per seed");
+  run->add_flag("!--no-shrink", options.shrink, "Do not shrink a failing run");
+  run->add_flag("--timeline", options.timeline, "Print the timeline even if the run passes");
   run->add_option("--lua", asked->lua_files,
-                  "A file of Lua whose definitions the nodes host as well; docs/develop/lua.md")
+                  "A Lua file with additional definitions for the nodes; docs/develop/lua.md")
       ->allow_extra_args(false);
   run->callback([asked, &call] { call.run = [asked] { return run_with_lua(*asked); }; });
 
   add_record(*sim, call);
 
-  auto* list = sim->add_subcommand("list", "The shipped scenarios");
-  list->add_flag("--json", asked->list_json, "As JSON");
+  auto* list = sim->add_subcommand("list", "List the shipped scenarios");
+  list->add_flag("--json", asked->list_json, "Print the result as JSON");
   list->callback(
       [asked, &call] { call.run = [asked] { return run_sim_list_command(asked->run.hosted, asked->list_json); }; });
 
   auto& hunt = asked->mutants;
   auto* mutants = sim->add_subcommand("mutants", "Look for deliberate bugs, in a build that has them");
   mutants->add_option("--only", hunt.only, "Names of mutants, separated by commas; default: all");
-  mutants->add_option("--cpu-seconds", hunt.cpu_seconds_max, "Budget of a mutant");
-  mutants->add_option("--shrink-trials", hunt.shrink_trials_max, "Runs to make a find smaller; 0: leave it");
-  mutants->add_option("--out", hunt.out_folder, "Folder for the shrunk scenarios");
-  mutants->add_option("--jobs", hunt.jobs, "Mutants at the same time; default: one for each core");
-  mutants->add_flag("--json", hunt.json, "One JSON object a mutant");
+  mutants->add_option("--cpu-seconds", hunt.cpu_seconds_max, "CPU seconds allowed per mutant");
+  mutants->add_option("--shrink-trials", hunt.shrink_trials_max,
+                      "Maximum runs for shrinking a failure; 0 disables shrinking");
+  mutants->add_option("--out", hunt.out_folder, "Directory for the shrunk scenarios");
+  mutants->add_option("--jobs", hunt.jobs, "Mutants to test in parallel; default: one for each core");
+  mutants->add_flag("--json", hunt.json, "Print one JSON object per mutant");
   mutants->callback([asked, &call] { call.run = [asked] { return run_sim_mutants_command(asked->mutants); }; });
 
-  auto* check = sim->add_subcommand("check", "Read a scenario and tell every problem");
+  auto* check = sim->add_subcommand("check", "Validate a scenario and report every problem");
   check->add_option("scenario", asked->checked, "A file, or the name of a shipped one")->required();
   check->callback(
       [asked, &call] { call.run = [asked] { return run_sim_check_command(asked->run.hosted, asked->checked); }; });

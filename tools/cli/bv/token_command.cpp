@@ -32,11 +32,12 @@ int print_token(const token_wish& wish) {
 
 void add_token_command(CLI::App& app, invocation& call) {
   const auto wish = std::make_shared<token_wish>();
-  auto* token = app.add_subcommand("token", "Print a token of auth mode dev, to try a program with fewer scopes");
-  token->add_option("user", wish->user, "Whose it is")->required();
-  token->add_option("scopes", wish->scopes,
-                    "As cart:read for his own, cart:read:any for everybody's; * is every scope");
-  token->add_option("--seconds", wish->seconds, "How long it lasts; default: for ever")
+  auto* token = app.add_subcommand("token", "Print a token for auth mode dev, to test a client with limited scopes");
+  token->add_option("user", wish->user, "The user ID")->required();
+  token->add_option(
+      "scopes", wish->scopes,
+      "Scopes, such as cart:read for the user's own cart or cart:read:any for all carts; * is every scope");
+  token->add_option("--seconds", wish->seconds, "Validity in seconds; default: no expiry")
       ->check(CLI::Range(1, 31'536'000));
   token->callback([wish, &call] { call.run = [wish] { return print_token(*wish); }; });
 }

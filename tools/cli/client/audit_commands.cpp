@@ -50,7 +50,7 @@ class chain_check {
 
   result<void> take(const std::string& line) {
     const auto said = access::parse_object(line).value_or(json::object());
-    if (ended_) return broken("there is more behind its end");
+    if (ended_) return broken("there is data after the end of the trail");
     if (hash_.empty())
       return said.contains("tenant") ? advance(audit::first_hash(access::text_in(said, "tenant")))
                                      : broken("the line that names its tenant is missing");
@@ -63,18 +63,17 @@ class chain_check {
     if (!schema::to_message(type_of_entry(), line).and_then([&](const bytes& message) { return decode(message, one); }))
       return broken(next + " can't be read");
     if (one.number != ++count_)
-      return broken(next + " is missing or out of order: " + std::to_string(one.number) + " stands in its place");
+      return broken(next + " is missing or out of order: " + std::to_string(one.number) + " is in its place");
     if (one.hash != audit::next_hash(hash_, count_, one.entry)) return broken(next + " was changed");
     return advance(one.hash);
   }
 
   [[nodiscard]] result<void> tell(const client_manner& how) const {
-    if (!ended_) return broken("it is cut off after entry " + std::to_string(count_));
-    if (!noted_.empty())
-      return broken("the hash that was noted is not in it: it was written anew, or its end is missing");
-    how.write(how.on.json ? json::serialize(json::object{{"entries", count_}, {"hash", hash_}}) + "\n"
-                          : std::to_string(count_) +
-                                " entries are as they were written; note their hash elsewhere: " + hash_ + "\n");
+    if (!ended_) return broken("the trail is truncated after entry " + std::to_string(count_));
+    if (!noted_.empty()) return broken("the given hash is not in the trail: it was rewritten, or its end is missing");
+    how.write(how.on.json
+                  ? json::serialize(json::object{{"entries", count_}, {"hash", hash_}}) + "\n"
+                  : std::to_string(count_) + " entries are intact; store their hash elsewhere: " + hash_ + "\n");
     return {};
   }
 

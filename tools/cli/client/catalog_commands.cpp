@@ -89,7 +89,7 @@ result<product_import::begin> settings_of(const catalog_import_options& what, by
     const auto equals = one.rfind('=');
     if (equals == one.npos)
       return failure(error_kind::invalid, "setting_invalid",
-                     "write --column as Artikelnummer=sku, or as Notiz= to pass it over", one);
+                     "write --column as Artikelnummer=sku, or as Notiz= to ignore the heading", one);
     file.headings->push_back({one.substr(0, equals), one.substr(equals + 1)});
   }
   return file;
@@ -109,10 +109,10 @@ class import_run {
       BV_ASSIGN(const auto now, import_.look());
       if (now.status == product_import::status::done) continue;
       sent_bytes_ = now.received_bytes;
-      if (sent_bytes_ > 0) how_.remark("going on with import " + id() + " at byte " + std::to_string(sent_bytes_));
+      if (sent_bytes_ > 0) how_.remark("resuming import " + id() + " at byte " + std::to_string(sent_bytes_));
       return import_.ask(file).map([](const auto&) {});
     }
-    return failure(error_kind::conflict, "import_exists", "this very file has been imported too often");
+    return failure(error_kind::conflict, "import_exists", "this file has been imported too many times");
   }
 
   result<void> send(bytes_view content) {
@@ -156,7 +156,7 @@ class import_run {
       std::this_thread::sleep_for(10ms);  // tidy-allow: sleep: between two tries, with a deadline
     }
     return failure(error_kind::timeout, "import_stalled",
-                   "its products are not being entered: see bv sagas --definition enter-batch", id());
+                   "the import is making no progress: see bv sagas --definition enter-batch", id());
   }
 
   entity_at<product_import::contract> import_;
@@ -199,7 +199,7 @@ result<void> run_catalog_import(rpc::node_client& node, const catalog_import_opt
   BV_TRY(run.send(content).map_error([&](error why) {
     why.context = what.file;
     why.message +=
-        why.code == "file_unreadable" ? " (--locale, --encoding, --column)" : "; the same command goes on from here";
+        why.code == "file_unreadable" ? " (--locale, --encoding, --column)" : "; run the same command again to resume";
     return why;
   }));
   BV_ASSIGN(const auto counts, run.wait_for_end());

@@ -24,7 +24,7 @@ namespace {
 result<std::string> rpc_address(const std::string& address) {
   const bool is_path = address.find('/') != address.npos && address.find("://") == address.npos;
   if (is_path && config::parse_address(address.substr(0, address.find('/'))))
-    return failure(error_kind::invalid, "bad_address", "--connect: leave out what is behind the port: " + address);
+    return failure(error_kind::invalid, "bad_address", "--connect: remove everything after the port: " + address);
   if (is_path) return "unix:" + address;
   if (auto host = config::parse_address(address); !host)
     return failure(error_kind::invalid, "bad_address",
@@ -66,7 +66,7 @@ result<std::unique_ptr<rpc::node_client>> connect_to(const connection_options& w
   // Told once for each loss, however often the client tries.
   how.on_news = [tell = std::move(tell), address, connected = true](const rpc::connection_news& news) mutable {
     if (std::exchange(connected, news.connected) == news.connected) return;
-    tell(news.connected ? "connected again to " + address
+    tell(news.connected ? "reconnected to " + address
                         : "no connection to " + address + ": " + news.why.message + "; trying again");
   };
   BV_ASSIGN(auto client, rpc::remote_client::connect(place, std::move(how)));

@@ -26,7 +26,7 @@ std::string receipt_text(const rpc::named_entity& of, const runtime::receipt& to
         .append(type ? schema::snake_case(type->name) : "an event of a newer version");
   }
   return std::string(of.key.type_and_id()) + " is at version " + std::to_string(told.version) + ": " +
-         (events.empty() ? "nothing had to change" : events) + (told.repeated ? " (when the command came first)" : "");
+         (events.empty() ? "no change" : events) + (told.repeated ? " (result of the original command)" : "");
 }
 
 /// What changes of one entity do to whoever waits for them.

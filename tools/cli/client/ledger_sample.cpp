@@ -126,7 +126,7 @@ result<void> wait_for_top_ups(runtime::gateway& entities, std::uint32_t count, c
       if (payment.status == intent::status::paid || payment.status == intent::status::refused) break;
       if (how.now() >= until)
         return failure(error_kind::timeout, "top_up_late",
-                       "top-up " + id + " has not ended; start this again, and it goes on");
+                       "top-up " + id + " has not finished; run this command again to resume");
     }
   }
   return {};
@@ -136,7 +136,7 @@ result<void> wait_for_top_ups(runtime::gateway& entities, std::uint32_t count, c
 
 result<void> run_ledger_sample(rpc::node_client& node, const ledger_sample_options& what, const client_manner& how) {
   if (what.merchants == 0 || what.consumers == 0)
-    return failure(error_kind::invalid, "sample_empty", "a market has a merchant and a consumer at least");
+    return failure(error_kind::invalid, "sample_empty", "at least one merchant and one consumer are required");
   const filler fill(node.entities(), how);
   BV_TRY(fill.send("merchants", what.merchants, [&](std::uint32_t number) {
     const auto id = merchant(number);

@@ -59,7 +59,7 @@ result<object> post_form(const object& login, const char* path,
   auto said = access::parse_object(answer.body);
   if (said && answer.status == 200) return *std::move(said);
   if (!said || !said->contains("error"))
-    return failure(error_kind::unavailable, "no_provider", "no node with a provider answers there",
+    return failure(error_kind::unavailable, "no_provider", "no node with an identity provider responds at this URL",
                    text_in(login, "url"));
   return failure(error_kind::forbidden, config::printable(text_in(*said, "error")),
                  config::printable(text_in(*said, "error_description")));
@@ -79,7 +79,7 @@ result<void> log_in(const login_options& asked, const std::function<void(std::st
                {"connect", asked.connect},
                {"authority", asked.authority.empty() ? "" : fs::absolute(asked.authority).string()}};
   BV_ASSIGN(const auto begun, post_form(login, "/oauth/device", {{"scope", asked.scope}}));
-  tell(config::printable("open " + text_in(begun, "verification_uri_complete") + " and see that it shows " +
+  tell(config::printable("open " + text_in(begun, "verification_uri_complete") + " and check that it shows " +
                          text_in(begun, "user_code")));
   for (std::chrono::duration<double> interval{number_in(begun, "interval").value_or(5)};;) {
     // tidy-allow: sleep: between two questions, as long as the provider says; it ends them when the code is too old
@@ -97,13 +97,13 @@ result<void> log_in(const login_options& asked, const std::function<void(std::st
 
 result<void> log_out() {
   const auto login = read_login();
-  if (!login) return failure(error_kind::not_found, "not_logged_in", "there is no login");
+  if (!login) return failure(error_kind::not_found, "not_logged_in", "not logged in; run `bv login`");
   const auto revoked = post_form(*login, "/oauth/revoke", {{"token", text_in(*login, "refresh_token")}});
   std::error_code absent;
   fs::remove(login_file(), absent);
   if (revoked) return {};
   return failure(error_kind::unavailable, revoked.error().code,
-                 "it is forgotten here, but its tokens were not ended: " + revoked.error().message);
+                 "the login was removed locally, but its tokens were not revoked: " + revoked.error().message);
 }
 
 result<std::optional<kept_login>> login_for(std::optional<std::string_view> connect) {

@@ -26,9 +26,7 @@ result<ruling> ask_why(rpc::node_client& node, const why_options& asked, const c
   return decode(told, found).map([&] { return found; });
 }
 
-std::string verdict_of(const ruling& it) {
-  return (it.allowed ? "allowed" : "refused, " + it.code) + ": " + it.because;
-}
+std::string verdict_of(const ruling& it) { return (it.allowed ? "allowed" : "denied, " + it.code) + ": " + it.because; }
 
 std::string in_small_letters(std::string text) {
   std::ranges::transform(text, text.begin(),
@@ -43,8 +41,7 @@ tl::unexpected<error> table_invalid(std::string why, const std::string& place) {
 using columns = std::map<std::string, std::size_t>;
 
 result<columns> read_head(const std::vector<csv_row>& rows, const std::string& file) {
-  if (rows.size() < 2)
-    return table_invalid("it needs a line with the names of its columns, and one more at least", file);
+  if (rows.size() < 2) return table_invalid("the table needs a header line and at least one row", file);
   const auto place = file + ":" + std::to_string(rows[0].line);
   columns found;
   for (std::size_t i = 0; i < rows[0].cells.size(); ++i) {
@@ -67,7 +64,7 @@ result<void> run_why(rpc::node_client& node, const why_options& asked, const cli
   how.write(how.on.json
                 ? as_json + "\n"
                 : verdict_of(found) + "\n  rule:  " + found.rule + "\n  roles: " + join(found.roles, " ") + "\n");
-  return found.allowed ? result<void>() : failure(error_kind::forbidden, "refused", asked.who + " may not");
+  return found.allowed ? result<void>() : failure(error_kind::forbidden, "refused", asked.who + " is not permitted");
 }
 
 result<void> run_access_test(rpc::node_client& node, const std::string& file, const client_manner& how) {
@@ -83,7 +80,7 @@ result<void> run_access_test(rpc::node_client& node, const std::string& file, co
       return named.contains(name) && named.at(name) < row.cells.size() ? row.cells[named.at(name)] : "";
     };
     const auto expected = in_small_letters(cell("expect"));
-    if (expected.empty()) return table_invalid("expect is allow, deny, or the code of a refusal", place);
+    if (expected.empty()) return table_invalid("expect must be allow, deny, or an error code", place);
     const auto found = ask_why(node, {cell("who"), cell("entity"), cell("action"), cell("roles"), cell("input")}, how);
     if (!found) return failure(found.error().kind, found.error().code, describe(found.error()), place);
     if (found->allowed ? expected == "allow" : expected == "deny" || expected == found->code) continue;
@@ -100,8 +97,8 @@ result<void> run_access_test(rpc::node_client& node, const std::string& file, co
   const auto all = std::to_string(rows->size() - 1);
   if (failed > 0)
     return failure(error_kind::conflict, "not_as_expected",
-                   std::to_string(failed) + " of " + all + " answers are not as expected");
-  how.write(how.on.json ? R"({"as_expected":)" + all + "}\n" : "all " + all + " answers are as expected\n");
+                   std::to_string(failed) + " of " + all + " decisions are not as expected");
+  how.write(how.on.json ? R"({"as_expected":)" + all + "}\n" : "all " + all + " decisions are as expected\n");
   return {};
 }
 

@@ -36,13 +36,13 @@ result<void> check_name(const std::string& name) {
   const auto letter = [](char c) { return c >= 'a' && c <= 'z'; };
   const auto allowed = [&](char c) { return letter(c) || (c >= '0' && c <= '9') || c == '_' || c == '-'; };
   if (name.empty() || name.size() > name_bytes_max || !letter(name.front()) || !std::ranges::all_of(name, allowed))
-    return failure(
-        error_kind::invalid, "bad_name",
-        fmt::format("a project's name is up to {} of a-z, 0-9, - and _, and begins with a letter", name_bytes_max),
-        name);
+    return failure(error_kind::invalid, "bad_name",
+                   fmt::format("a project name must have at most {} of a-z, 0-9, - and _, and begin with a letter",
+                               name_bytes_max),
+                   name);
   if (taken_names.find(" " + name + " ") != taken_names.npos || name.starts_with("meson-"))
     return failure(error_kind::invalid, "bad_name",
-                   "C++, Meson or the platform have that name: take another, as my-" + name, name);
+                   "this name is reserved by C++, Meson or the platform: choose another, such as my-" + name, name);
   return {};
 }
 
@@ -51,7 +51,7 @@ result<void> check_name(const std::string& name) {
 result<project_files> make_project(const project_wish& wish) {
   BV_TRY(check_name(wish.name));
   if ((wish.git_url + wish.git_revision).find_first_of("\r\n") != std::string::npos)
-    return failure(error_kind::invalid, "bad_git", "an address and a revision are one line each");
+    return failure(error_kind::invalid, "bad_git", "the Git URL and the revision must not contain line breaks");
   const auto in_code = replaced(wish.name, "-", "_");
   const auto id = fmt::format("@0x{:016x};", wish.contract_id | (std::uint64_t{1} << 63));  // as `capnp id` makes them
   project_files made;
@@ -74,7 +74,7 @@ result<void> write_project(const project_files& files, const fs::path& folder) {
   for (const auto& there : fs::directory_iterator(folder, problem))
     if (const auto name = there.path().filename().string(); !name.starts_with('.') || files.contains(name))
       return failure(error_kind::conflict, "folder_not_empty",
-                     "it has " + name + " already: name a new or empty folder", folder.string());
+                     "it already contains " + name + ": specify a new or empty directory", folder.string());
   for (const auto& [name, text] : files) {
     const auto path = folder / name;
     fs::create_directories(path.parent_path(), problem);

@@ -1,43 +1,44 @@
-// What a client offers, whatever the contracts: types alone.
-// An entity is `type/id`, as "cart/alice". Its type alone means the caller's own or a new one, where the contract has a route for that.
+// Client types that are independent of the contracts.
+// An entity is `type/id`, such as "cart/alice". If the contract has such a route, a type alone means the caller's own
+// entity or a new one.
 
 export interface Options {
-  /** Where the node is, as "https://shop.example"; default: the page's own origin. Who shows no credential is in the tenant of this host. */
+  /** The node's URL; default: the page's origin. Its host selects the tenant of anonymous callers. */
   url?: string;
-  /** A token or an API key, which also says the tenant. A function is asked before each attempt, so it can renew one. */
+  /** A token or API key, which also selects the tenant. A function is called before each attempt. */
   token?: string | (() => string | Promise<string>);
-  /** Who asks, in auth mode `dev`. */
+  /** The user ID, in auth mode `dev`. */
   user?: string;
-  /** For Node, as "name=value". A browser shows its own cookies. */
+  /** A cookie for Node, as "name=value". Browsers send their own cookies. */
   cookie?: string;
-  /** How long after its first attempt a call is still tried again; default: 30 s. With 0 it is tried once. */
+  /** How long to keep retrying after the first attempt; default: 30 s. 0 disables retries. */
   retryForMs?: number;
-  /** How long one attempt waits for its answer; default: 15 s. */
+  /** How long one attempt waits for a response; default: 15 s. */
   timeoutMs?: number;
-  /** A stream that says nothing for so long counts as lost; default: 45 s. The node speaks every 15 s. */
+  /** A stream that is silent for this long is reconnected; default: 45 s. The node sends a heartbeat every 15 s. */
   silenceMs?: number;
-  /** Hears why something is tried again, and after what pause. */
+  /** Called before each retry, with its cause and delay. */
   onRetry?: (why: Problem, pauseMs: number) => void;
-  /** Instead of the global one: to add headers, say. */
+  /** Replaces the global `fetch`, for example to add headers. */
   fetch?: (url: string, how: RequestInit) => Promise<Response>;
 }
 
 export interface CallOptions {
-  /** Ends the call, which then throws the signal's reason. A command may have happened. */
+  /** Aborts the call, which then throws the signal's reason. A command may still have been applied. */
   signal?: AbortSignal;
 }
 export interface AskOptions extends CallOptions {
-  /** The command acts once under it, however often it is sent; default: a new one for each call. */
+  /** The idempotency key: commands with the same key take effect once. Default: a new key for each call. */
   key?: string;
   /** Only if the entity is at this version, else `version_mismatch`; 0: only if it does not exist. */
   ifVersion?: number;
 }
 export interface ReadOptions extends CallOptions {
-  /** Take what the node has, also without a leader; it may lack what was answered before. */
+  /** Reads the node's local state, even without a leader. It may lack acknowledged writes. */
   stale?: boolean;
 }
 export interface FollowOptions<Wanted, Entity> extends CallOptions {
-  /** Types of entities or of events; default: all that the caller may hear. */
+  /** Types of entities or of events; default: all that the caller may read. */
   types?: readonly Wanted[];
   entity?: Entity;
   /** A cursor, or "start" for the whole log; default: from now on. */
@@ -49,35 +50,35 @@ export type CommonCode =
   | "node_unreachable" | "bad_answer" | "not_found" | "version_mismatch" | "command_id_reused" | "id_taken"
   | "forbidden" | "user_required" | "login_required" | "bad_token" | "token_expired";
 declare enum other_code { other = "(another code)" }
-/** Any other text: a limit that is broken, a node that is too busy, a rejection of a later contract. Compare `String(code)`. */
+/** Any other code, such as an exceeded limit, overload or a newer contract's rejection. Compare `String(code)`. */
 export type OtherCode = other_code;
 
-/** Why a call came to nothing. */
+/** Why a call failed. */
 export interface Problem<Code = string> {
   ok: false;
   code: Code;
-  /** Of HTTP; 0 if no answer came. */
+  /** The HTTP status; 0 if there was no response. */
   status: number;
-  /** For people. */
+  /** A human-readable description. */
   detail: string;
   /** The field or header that is wrong. */
   path?: string;
   correlationId?: string;
-  /** Asking again after so long may give another answer. */
+  /** The suggested delay before a retry. */
   retryAfterMs?: number;
-  /** Of a command: true if it may have happened. Send it again with `key` to find out. */
+  /** True if the command may have been applied. Resend it with `key` to find out. */
   unsure?: boolean;
-  /** Of a command: its idempotency key. */
+  /** The command's idempotency key. */
   key?: string;
 }
 type EachProblem<Code> = Code extends unknown ? Problem<Code> : never;
-/** Look at `ok`, then at `code`. */
+/** Check `ok`, then `code`. */
 export type Result<Value, Rejection = never, Beside = unknown> =
   | ({ ok: true; value: Value } & Beside)
   | EachProblem<Rejection | CommonCode | OtherCode>;
 
-// In small letters, so that no struct of a contract hides them.
-/** RFC 3339; in answers to the millisecond. */
+// Lowercase, so that no struct of a contract shadows them.
+/** RFC 3339; responses have millisecond precision. */
 export type instant = string;
 export type instant_or_date = instant | Date;
 export type base64 = string;
@@ -89,13 +90,13 @@ export interface Receipt<Type, EventType> {
   events: EventType[];
 }
 export interface Accepted {
-  /** The path under which what was made can be read. */
+  /** The path of the created resource. */
   location: string | undefined;
-  /** This is the first answer to the key again. */
+  /** True if this repeats the first response for the idempotency key. */
   repeated: boolean;
 }
 export interface Envelope<EventType, Payload> {
-  /** Unique for ever. */
+  /** The unique ID of the event. */
   eventId: string;
   eventType: EventType;
   occurredAt: instant;
@@ -104,17 +105,17 @@ export interface Envelope<EventType, Payload> {
   correlationId: string;
   schemaVersion: number;
   tenantId: string;
-  /** The entity, as "cart/alice". */
+  /** The entity, such as "cart/alice". */
   partitionKey: string;
   actor?: string;
   onBehalfOf?: string;
   payload: Payload;
 }
-/** Leaving the loop closes it. It is read once. */
-export interface Following<Told> extends AsyncIterable<Told & { /** The place behind this event. */ cursor: string }> {
-  /** Behind all that was handed out so far: `after` of whoever goes on. */
+/** An event stream that can be iterated once. Leaving the loop closes it. */
+export interface Following<Told> extends AsyncIterable<Told & { /** The position after this event. */ cursor: string }> {
+  /** The position after all events yielded so far. Pass it as `after` to resume. */
   readonly cursor: string;
-  /** Ends the loop, also one that is waiting. */
+  /** Ends the loop, even while it is waiting. */
   close(): void;
 }
 
@@ -136,7 +137,7 @@ type Arguments<Fields, How> = {} extends Fields ? [fields?: Fields, how?: How] :
 
 /** `A`: the aggregates, `Q`: the queries. */
 export interface ClientFor<A, Q> {
-  /** Sends a command, again and again under one key while no answer comes or the node says "not now". */
+  /** Sends a command. Retries with the same key after a missing response or a temporary error. */
   ask<Entity extends EntityIn<A> | keyof A, Name extends CommandNames<A, Entity>, Command extends Member<CommandsOf<A, TypeOf<Entity>>, Name>>(
     entity: Entity, command: Name, ...rest: Arguments<Member<Command, "fields">, AskOptions>
   ): Promise<Result<Receipt<TypeOf<Entity>, keyof EventsOf<A, TypeOf<Entity>>> & Member<Command, "makes">, Member<Command, "rejections">, Accepted>>;
@@ -146,17 +147,17 @@ export interface ClientFor<A, Q> {
   query<Name extends keyof Q>(
     name: Name, ...rest: Arguments<Member<Q[Name], "fields">, ReadOptions>
   ): Promise<Result<Member<Q[Name], "answer">, Member<Q[Name], "rejections">>>;
-  /** The pages of a query that has a `cursor`, to the last. Throws ProblemError. */
+  /** All pages of a query that has a `cursor`. Throws ProblemError. */
   pages<Name extends KeysWith<Q, { paged: true }>>(
     name: Name, ...rest: Arguments<Member<Q[Name], "fields">, ReadOptions>
   ): AsyncIterable<Member<Q[Name], "answer">>;
-  /** An entity's events behind a version, oldest first, read `limit` at a time. Throws ProblemError. */
+  /** An entity's events after a version, oldest first, read `limit` at a time. Throws ProblemError. */
   history<Entity extends EntityIn<A>>(
     entity: Entity, how?: ReadOptions & { after?: number; limit?: number }
   ): AsyncIterable<EventsIn<A, TypeOf<Entity>>>;
   /**
-   * Events as they are committed; whatever happens after the promise is kept is among them. A stream that is lost is opened again
-   * where it was, for as long as that takes. Throws ProblemError if the node refuses it, then or later.
+   * Events as they are committed, including every event after the promise resolves. A lost stream is resumed
+   * from its cursor, with unlimited retries. Throws ProblemError whenever the node rejects the stream.
    */
   follow<Entity extends EntityIn<A> = EntityIn<A>, Wanted extends keyof A | EventTypes<A> = TypeOf<Entity> & keyof A>(
     how?: FollowOptions<Wanted, Entity>

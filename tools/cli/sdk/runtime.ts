@@ -1,7 +1,7 @@
-// What a client does, whatever the contracts. It needs `fetch` and `crypto`: a browser, or Node 20 and later.
+// The contract-independent client runtime. It needs `fetch` and `crypto`: a browser, or Node 20 and later.
 import type { AskOptions, CallOptions, ClientFor, Envelope, FollowOptions, Options, Problem, ReadOptions } from "./api.js";
 
-/** What iterators throw, which have no other way to say it. */
+/** Thrown by iterators, which cannot return a problem. */
 export class ProblemError extends Error {
   readonly problem: Problem;
   constructor(problem: Problem) {
@@ -11,26 +11,26 @@ export class ProblemError extends Error {
 }
 
 type Fields = Record<string, unknown>;
-/** Method and path by "type/" (a state), "type/command" or "?Query"; behind a query's, "file" if that is its answer. */
+/** Method and path by "type/" (a state), "type/command" or "?Query"; followed by "file" if a query returns one. */
 type Routes = Readonly<Record<string, string>>;
 type Asked = { method: string; path: string; headers?: Record<string, string>; body?: string };
 type Outcome<Value> = { ok: true; value: Value; headers: Headers } | Problem;
 
 const pauseMsMin = 50, pauseMsMax = 2000;
-/** No answer, or "not now" from the node or a proxy. After those of the second list a command may have happened. */
+/** Retryable statuses. After those in the second list, a command may have been applied. */
 const passing = [0, 408, 429, 502, 503, 504], undecided = [0, 500, 502, 504];
 
 const problem = (code: string, status: number, detail: unknown): Problem => ({ ok: false, code, status, detail: String(detail) });
 
-/** JSON.stringify knows no bigint, and would make null of NaN, which the node takes for "left out". */
+/** JSON.stringify does not support bigint, and turns NaN into null, which the node treats as omitted. */
 const toJson = (fields: Fields): string =>
   JSON.stringify(fields, (_, value: unknown) =>
     typeof value === "bigint" ? { $: `${value}` } : typeof value === "number" && !isFinite(value) ? `${value}` : value,
   ).replace(/\{"\$":"(-?\d+)"\}/g, "$1");
 
-/** As JSON.parse, but whole numbers that a number can't hold become bigints. No field of a contract is called `$`. */
+/** Like JSON.parse, but integers that a number can't hold become bigints. No field of a contract is called `$`. */
 export function parseExactly(text: string): unknown {
-  // Most texts have no such number, and the way for those is many times as long.
+  // Most texts have no such number, and exact parsing is much slower.
   if (!/(?:^|[:,[])\s*-?\d{16}/.test(text)) return JSON.parse(text);
   return JSON.parse(
     text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (word) => (/^-?\d+$/.test(word) && !Number.isSafeInteger(+word) ? `{"$":"${word}"}` : word)),
@@ -40,7 +40,7 @@ export function parseExactly(text: string): unknown {
 
 const toText = (value: unknown): string => (value instanceof Date ? value.toISOString() : String(value));
 
-/** A URL would lose these segments, and so mean another route. */
+/** URL normalization would drop these segments and select another route. */
 function segment(value: unknown): string {
   const text = toText(value ?? "");
   if (/^\.{0,2}$/.test(text)) throw new TypeError(`"${text}" can't be an id or a part of a path`);
@@ -64,9 +64,9 @@ function linked(signal: AbortSignal | undefined): [own: AbortController, release
   return [own, () => signal?.removeEventListener("abort", abort)];
 }
 
-/** Aborts what `own` governs if the promise is not kept in time. */
+/** Aborts `own` if the promise does not settle in time. */
 function within<Value>(ms: number, own: AbortController, promise: Promise<Value>): Promise<Value> {
-  const timer = setTimeout(() => own.abort(new Error(`nothing came for ${ms} ms`)), ms);
+  const timer = setTimeout(() => own.abort(new Error(`no data received for ${ms} ms`)), ms);
   return promise.finally(() => clearTimeout(timer));
 }
 
@@ -79,7 +79,7 @@ async function pause(ms: number, signal: AbortSignal | undefined): Promise<void>
 
 async function problemOf(answer: Response): Promise<Problem> {
   const text = await answer.text(), after = answer.headers.get("Retry-After") ?? "";
-  const found = problem("bad_answer", answer.status, `HTTP ${answer.status}, and not from the node`);
+  const found = problem("bad_answer", answer.status, `HTTP ${answer.status}, but the response is not from a node`);
   if (answer.headers.get("Content-Type") === "application/problem+json") Object.assign(found, JSON.parse(text));
   const ms = after ? (/^\d+$/.test(after) ? +after * 1000 : Date.parse(after) - Date.now()) : 0;
   if (ms > 0) found.retryAfterMs = ms;
@@ -96,7 +96,7 @@ export function makeClient<A, Q>(routes: Routes, parse: (text: string) => unknow
   const url = (options.url ?? "").replace(/\/+$/, "");
   const json = async (answer: Response) => parse(await answer.text()) as Fields;
 
-  /** The route's method and path, the fields that the path has not taken, and whether a file comes back. */
+  /** The route's method and path, the fields not used in the path, and whether it returns a file. */
   function routed(name: string, fields: Fields): [Asked, Fields, boolean] {
     const route = routes[name], rest = { ...fields };
     if (typeof route !== "string") throw new TypeError(`the contracts have no route for ${name}`);
@@ -105,7 +105,7 @@ export function makeClient<A, Q>(routes: Routes, parse: (text: string) => unknow
     return [{ method, path }, rest, !!file];
   }
 
-  /** One attempt. A wrong URL or header throws: trying again would not mend it. */
+  /** One attempt. A wrong URL or header throws: a retry would not fix it. */
   async function attempt<Value>(asked: Asked, own: AbortController, read: (answer: Response) => Promise<Value>): Promise<Outcome<Value>> {
     const headers = { ...asked.headers };
     if (token) headers["Authorization"] = `Bearer ${typeof token === "string" ? token : await token()}`;
@@ -143,7 +143,7 @@ export function makeClient<A, Q>(routes: Routes, parse: (text: string) => unknow
       const foreign = outcome.code === "bad_answer";
       doubt ||= foreign || undecided.includes(outcome.status);
       if (await again(outcome, failures, until, how.signal)) continue;
-      // Had an earlier attempt acted, this one would be answered as accepted, if it got as far as the entity. One may still be on its way.
+      // If an earlier attempt had been applied, the entity would accept this one too. But one may still be in flight.
       const final = !foreign && !outcome.retryAfterMs && [400, 404, 409, 412, 422].includes(outcome.status);
       return key ? { ...outcome, key, unsure: doubt && !final } : outcome;
     }
@@ -192,7 +192,7 @@ export function makeClient<A, Q>(routes: Routes, parse: (text: string) => unknow
     }
   }
 
-  /** The whole messages of a stream of the node, which ends lines with LF and has one line of data; at last, why there are no more. */
+  /** Yields a stream's complete messages (LF line endings, one data line each), and finally why it ended. */
   async function* messages(answer: Response, own: AbortController): AsyncGenerator<Record<string, string | undefined> | Problem> {
     try {
       const reader = answer.body!.pipeThrough(new TextDecoderStream()).getReader();
@@ -213,7 +213,7 @@ export function makeClient<A, Q>(routes: Routes, parse: (text: string) => unknow
     let cursor = after === "start" ? "" : (after ?? ""), until = performance.now() + retryForMs;
     const path = `/api/events/stream${queryString({ as: "message", type: types.join() || null, entity, after: after === "start" ? "" : null })}`;
 
-    /** Gives nothing but its turn back when the node has first said where the stream is. */
+    /** Yields once without a value when the node first reports the stream's position. */
     async function* run() {
       for (let failures = 0; ; ++failures) {
         const [own, unlink] = linked(whole.signal);
@@ -221,7 +221,7 @@ export function makeClient<A, Q>(routes: Routes, parse: (text: string) => unknow
         try {
           const opened = await attempt({ method: "GET", path, headers: cursor ? { "Last-Event-ID": cursor } : {} }, own, async (answer) => {
             if (answer.headers.get("Content-Type")?.startsWith("text/event-stream")) return answer;
-            throw new SyntaxError("this is no stream of events");
+            throw new SyntaxError("the response is not an event stream");
           });
           for await (const said of opened.ok ? messages(opened.value, own) : [opened]) {
             whole.signal.throwIfAborted();
@@ -235,7 +235,7 @@ export function makeClient<A, Q>(routes: Routes, parse: (text: string) => unknow
             cursor = id;
             if (until < Infinity) yield void (until = Infinity);
             const told = data && (parse(data) as Envelope<string, unknown>);
-            // The node takes a name for that of an event as well, of whichever entity.
+            // The node also matches a name against the event names of all entity types.
             if (told && (!types.length || types.some((type) => type === told.eventType || told.partitionKey.startsWith(`${type}/`))))
               yield { ...told, cursor };
           }

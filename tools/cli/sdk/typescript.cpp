@@ -19,8 +19,8 @@ const schema::route* route_without_id(const std::vector<schema::route>& routes) 
 
 std::string meaning_without_id(const schema::route* route) {
   if (!route) return {};
-  return route->entity == schema::entity_source::principal ? "Without an id: the caller's own."
-                                                           : "Without an id: a new one is made.";
+  return route->entity == schema::entity_source::principal ? "The id defaults to the caller's own."
+                                                           : "The id is generated if omitted.";
 }
 
 bool has_text(const schema::struct_type& type, std::string_view name) {
@@ -68,18 +68,20 @@ class module_writer {
   }
 
   [[nodiscard]] std::string text(const typescript_options& how) const {
-    std::string out =
-        "// Made from the contracts by `client ts`. Make it again when they change, rather than edit it.\n\n";
+    std::string out = "// Generated from the contracts by `client ts`. Do not edit; regenerate when they change.\n\n";
     out += typescript_runtime();
     out += how.bigint ? "\n/** A bigint where a number can't hold it. */\nexport type int64 = number | bigint;\n"
-                      : "\n/** Rounded beyond 2^53, unless the client is made with --bigint. */\n"
+                      : "\n"
+                        "/** Rounded beyond 2^53, unless the client is generated with --bigint. */\n"
                         "export type int64 = number;\n";
     out += "/** null if it is not finite. */\nexport type real = int64 | null;\n\n";
     out += types_.declarations();
     out += "export interface Aggregates {\n" + aggregates_ + "}\n\nexport interface Queries {\n" + queries_ + "}\n\n";
     out += "const routes: Routes = {\n" + routes_ + "};\n\n";
     out += "export type Client = ClientFor<Aggregates, Queries>;\n\n";
-    out += "/** Sends nothing yet. */\nexport const connect = (options: Options = {}): Client => makeClient(routes, ";
+    out +=
+        "/** Creates a client without sending a request. */\nexport const connect = (options: Options = {}): Client => "
+        "makeClient(routes, ";
     return out + (how.bigint ? "parseExactly" : "JSON.parse") + ", options);\n";
   }
 

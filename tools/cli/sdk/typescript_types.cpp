@@ -50,8 +50,7 @@ std::string range_text(std::string_view what, const std::optional<Number>& min, 
 std::vector<std::string> notes_for_writers(const schema::field& of) {
   return {of.doc, range_text("Range", of.bounds.min, of.bounds.max),
           range_text("Length", of.bounds.min_length, of.bounds.max_length),
-          of.if_absent.empty() ? "" : "To be left out for " + of.if_absent + ".",
-          of.generated ? "Made for you if it is left out." : ""};
+          of.if_absent.empty() ? "" : "Omit it for " + of.if_absent + ".", of.generated ? "Generated if omitted." : ""};
 }
 
 }  // namespace
@@ -136,7 +135,7 @@ std::string typescript_types::member(const schema::field& of, written how) {
   // Elsewhere null is the same as leaving it out, and more often a value that got lost.
   if (how == written::as_patch && of.optional && of.if_absent.empty() && schema::emptied(of)) {
     type += " | null";
-    notes.emplace_back("null takes it away.");
+    notes.emplace_back("null removes the value.");
   }
   const bool always = told ? !of.optional && !of.instant : of.required;
   if (!always && !told) type += " | " + missing(of.name);

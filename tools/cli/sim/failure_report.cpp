@@ -122,7 +122,8 @@ rendered render(const told_run& about, const sim::plan& what, const std::string&
 
 void write_page(const told_run& about, const std::string& file) {
   if (about.options.trace_file.empty()) return;
-  if (file.empty()) return void(std::fprintf(stderr, "the run dies before it can be drawn; there is no page\n"));
+  if (file.empty())
+    return void(std::fprintf(stderr, "the run crashed before its trace was complete; no page was written\n"));
   if (write_report(about.options.trace_file, file) && !about.options.json)
     std::printf("page: %s\n", about.options.trace_file.c_str());
 }

@@ -86,7 +86,7 @@ result<sim::campaign_options> campaign_of(const sim_run_options& options) {
   else if (options.tier == "rocks")
     chosen.tier = sim::storage_tier::rocks;
   else if (!options.tier.empty())
-    return failure(error_kind::invalid, "bad_tier", "--tier is memory or rocks, not \"" + options.tier + "\"");
+    return failure(error_kind::invalid, "bad_tier", "--tier must be memory or rocks, not \"" + options.tier + "\"");
   if (options.plant.empty()) return chosen;
   BV_ASSIGN(const auto planted, find_mutant(options.hosted, options.plant));
   return campaign_with(planted, std::move(chosen));

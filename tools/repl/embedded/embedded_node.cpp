@@ -50,7 +50,7 @@ class temporary_folder {
     std::string name = (std::filesystem::temp_directory_path(none) / "bv-repl-XXXXXX").string();
     if (!mkdtemp(name.data()))
       return failure(error_kind::unavailable, "folder_unusable",
-                     std::string("no folder can be made: ") + std::strerror(errno), name);
+                     std::string("cannot create a directory: ") + std::strerror(errno), name);
     return temporary_folder(std::move(name));
   }
   temporary_folder(temporary_folder&& from) noexcept : path_(std::exchange(from.path_, {})) {}
@@ -117,7 +117,7 @@ class embedded_client final : public rpc::node_client, public runtime::gateway {
       const std::lock_guard lock(mutex_);
       now = now_;
     }
-    if (!now) answer(failure(error_kind::unavailable, "node_unreachable", "the node starts again"));
+    if (!now) answer(failure(error_kind::unavailable, "node_unreachable", "the node is restarting"));
     return now;
   }
 
@@ -207,7 +207,7 @@ result<void> embedded_parts::wait_until_settled() const {
     const auto seen = node->actors().metrics();
     if (std::ranges::all_of(seen.projections, read) && std::ranges::all_of(seen.subscriptions, reacted)) return {};
     if (std::chrono::steady_clock::now() > deadline)
-      return failure(error_kind::timeout, "timeout", "reactions and read models do not get to the end of the log");
+      return failure(error_kind::timeout, "timeout", "reactions and read models did not catch up with the log in time");
     // tidy-allow: sleep: between two looks at the condition, with a deadline
     std::this_thread::sleep_for(between_looks);
   }

@@ -156,7 +156,7 @@ scenario_recording::~scenario_recording() { node_.watch({}); }
 result<std::unique_ptr<scenario_recording>> scenario_recording::begin(std::string path, watched_client& node,
                                                                       domain_list hosted) {
   if (std::error_code ignored; std::filesystem::exists(path, ignored))
-    return failure(error_kind::conflict, "file_exists", "the file is there already: name a new one", path);
+    return failure(error_kind::conflict, "file_exists", "the file already exists: choose a new name", path);
   return std::unique_ptr<scenario_recording>(new scenario_recording(std::move(path), node, std::move(hosted)));
 }
 
@@ -231,7 +231,7 @@ result<std::vector<std::string>> scenario_recording::end() {
       return broken.invariant == "expected" && broken.what.starts_with(begins);
     });
     if (differs == first.violations.end()) return false;
-    notes.push_back("not expected, because a replay ends otherwise: " + differs->what);
+    notes.push_back("omitted from the expectations, because a replay ends differently: " + differs->what);
     return true;
   });
   for (const auto& broken : first.violations)
@@ -239,7 +239,7 @@ result<std::vector<std::string>> scenario_recording::end() {
   std::ofstream file(path_);
   file << sim::write_scenario(made, {.about = "Recorded by bv repl.", .expected = {}});
   if (!file.flush()) return failure(error_kind::unavailable, "file_unwritable", "can't write it", path_);
-  notes.push_back(path_ + " is whole; run it with: bv sim run " + path_);
+  notes.push_back(path_ + " is complete; run it with: bv sim run " + path_);
   return notes;
 }
 

@@ -86,7 +86,7 @@ result<sim::sim_node*> simulated_client::speaker() const {
   for (const auto& one : where.nodes())
     if (in_.what.where.system_of(one->number()) == 0 && one->serving() && where.belongs(*one)) return one.get();
   return failure(error_kind::unavailable, "node_unreachable",
-                 "no node of this world answers now; time may help: sim.run(1)");
+                 "no simulated node is responding; try advancing time: sim.run(1)");
 }
 
 template <class T, class Send>
@@ -98,7 +98,7 @@ void simulated_client::answer_in_time(std::function<void(result<T>)> answer, Sen
     if (const auto tell = std::exchange(*open, nullptr)) tell(std::move(said));
   };
   in_.run.where().time().after(answer_within, [once] {
-    once(failure(error_kind::timeout, "connection_lost", "nobody has answered; it may have happened"));
+    once(failure(error_kind::timeout, "connection_lost", "no response; the request may have been applied"));
   });
   send(**node, once);
 }

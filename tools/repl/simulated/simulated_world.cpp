@@ -61,7 +61,7 @@ result<std::unique_ptr<simulated_world>> simulated_world::begin(sim::plan what) 
   BV_ASSIGN(const bool begun, made->run_->begin());
   if (!begun)
     return failure(error_kind::internal, "world_failed",
-                   "the world does not get to its beginning: " + made->run_->violations().front().what);
+                   "the simulation failed to start: " + made->run_->violations().front().what);
   made->began_ = made->run_->where().time().now();
   made->told_ = made->run_->what_happened().lines().size();
   return made;
@@ -101,7 +101,7 @@ result<json::value> simulated_world::step(std::uint64_t count) {
 
 /// Written as in a scenario file, and read by who reads those.
 result<json::value> simulated_world::strike(std::string_view kind, const json::object& how) {
-  if (over_) return failure(error_kind::conflict, "world_over", "this world has come to its end");
+  if (over_) return failure(error_kind::conflict, "world_over", "the simulation has ended");
   std::string text = "name = \"by-hand\"\n[world]\nnodes = " + std::to_string(what_.where.nodes) +
                      (what_.where.clustered() ? "\nreplicas = " + std::to_string(what_.where.replicas) : "") +
                      "\n[[fault]]\nat = \"0s\"\ndo = " + sim::table_writer::quoted(kind) + "\n";
@@ -132,7 +132,7 @@ json::array simulated_world::violations() const {
 
 /// As `bv sim run` ends: all is mended, comes to rest, and is judged.
 result<json::value> simulated_world::finish() {
-  if (std::exchange(over_, true)) return failure(error_kind::conflict, "world_over", "this world has come to its end");
+  if (std::exchange(over_, true)) return failure(error_kind::conflict, "world_over", "the simulation has ended");
   const auto outcome = run_->end();
   json::array broken;
   for (const auto& one : outcome.violations) broken.push_back({{"invariant", one.invariant}, {"what", one.what}});
@@ -158,7 +158,7 @@ session_extension simulated_world::extension() {
                             (given.size() == 1 || given[1].is_object() || given[1].is_null());
          if (!sound)
            return failure(error_kind::invalid, "wrong_type",
-                          "a fault is what a scenario's [[fault]] does, and its keys: sim.fault(\"crash\", {node = "
+                          "sim.fault takes the kind and keys of a scenario's [[fault]]: sim.fault(\"crash\", {node = "
                           "\"n1\", down = \"2s\"})");
          return strike(given[0].get_string(),
                        given.size() == 2 && given[1].is_object() ? given[1].get_object() : json::object{});
@@ -175,7 +175,7 @@ session_extension simulated_world::extension() {
          return json::string(to_rfc3339(run_->where().time().now()));
        }},
       {"give_up", [](const arguments&) -> result<json::value> {
-         return failure(error_kind::timeout, "run_timeout", "what was waited for has not come to be in that time");
+         return failure(error_kind::timeout, "run_timeout", "the condition was not met within the time limit");
        }}};
   return made;
 }

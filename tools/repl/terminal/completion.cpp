@@ -137,8 +137,8 @@ void complete_name(collector& to, const place& here) {
   if (here.after(".")) {
     if (here.after("cluster", 2))
       for (const auto& word : {known_word{"nodes", "()", "The nodes."},
-                               {"shards", "()", "Who leads each shard."},
-                               {"status", "()", "All of it."}})
+                               {"shards", "()", "The leader of each shard."},
+                               {"status", "()", "The full cluster status."}})
         to.offer(word);
     return offer_members(to, here.finder.before(here.at - 1));
   }

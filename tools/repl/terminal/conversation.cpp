@@ -34,7 +34,7 @@ std::string duration_text(std::chrono::nanoseconds took) {
 std::string meta_help() {
   std::string text;
   for (const auto& word : meta_commands()) text += "\n  :" + padded(std::string(word.name), 9) + std::string(word.doc);
-  return text + "\n  TAB completes, Ctrl-C cancels what runs or is typed, Ctrl-D ends.";
+  return text + "\n  TAB completes, Ctrl-C cancels the current command or input, Ctrl-D exits.";
 }
 
 }  // namespace
@@ -184,7 +184,7 @@ void conversation::record_scenario(const std::string& path) {
   auto begun = scenario_recording::begin(path, now_->node, how_.hosted);
   if (!begun) return say(describe(begun.error()), true);
   now_->staged = *std::move(begun);
-  say("what is done from here on becomes a scenario: " + path + " is written when :record off ends it");
+  say("recording a scenario: " + path + " is written on :record off");
 }
 
 void conversation::end_scenario() {
@@ -200,16 +200,16 @@ void conversation::record_to(const std::string& path) {
   if (path == "off" && now_->staged) return end_scenario();
   if (path.empty())
     return say(recorded_ ? "recording to " + recorded_->path()
-                         : ":record FILE begins, :record --scenario FILE.toml too, :record off ends");
+                         : "start with :record FILE or :record --scenario FILE.toml; stop with :record off");
   if (path == "off") {
-    say(recorded_ ? recorded_->path() + " is whole; run it with: bv repl " + recorded_->path()
+    say(recorded_ ? recorded_->path() + " is complete; run it with: bv repl " + recorded_->path()
                   : "nothing is being recorded");
     return recorded_.reset();
   }
   auto begun = recording::begin(path);
   if (!begun) return say(describe(begun.error()), true);
   recorded_.emplace(*std::move(begun));
-  say("what is typed from here on goes to " + path + " too");
+  say("recording input to " + path + " until :record off");
 }
 
 bool conversation::obey(std::string_view line) {
@@ -237,11 +237,11 @@ bool conversation::obey(std::string_view line) {
     const auto near = schema::nearest_name(name, known);
     if (near == name)
       say(":" + std::string(name) +
-              " takes more: " + std::string(std::ranges::find(meta_commands(), name, &known_word::name)->doc),
+              " needs an argument: " + std::string(std::ranges::find(meta_commands(), name, &known_word::name)->doc),
           true);
     else
       say("there is no :" + std::string(name) +
-              (near.empty() ? "; :help lists what there is" : "; did you mean :" + std::string(near) + "?"),
+              (near.empty() ? "; :help lists the commands" : "; did you mean :" + std::string(near) + "?"),
           true);
   }
   return true;

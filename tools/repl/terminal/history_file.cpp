@@ -44,7 +44,7 @@ result<void> write_private(const std::string& path, const std::string& text, int
   if (file >= 0) ::close(file);
   if (written) return {};
   return failure(error_kind::unavailable, "history_unwritable",
-                 std::string("the history can't be kept: ") + std::strerror(why), path);
+                 std::string("cannot save the history: ") + std::strerror(why), path);
 }
 
 }  // namespace

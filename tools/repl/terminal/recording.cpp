@@ -17,7 +17,7 @@ result<void> write_to(const std::string& path, const std::string& text, int flag
   if (file >= 0) ::close(file);
   if (written) return {};
   if (why == EEXIST)
-    return failure(error_kind::conflict, "file_exists", "the file is there already: name a new one", path);
+    return failure(error_kind::conflict, "file_exists", "the file already exists: choose a new name", path);
   return failure(error_kind::unavailable, "file_unwritable", std::strerror(why), path);
 }
 
@@ -47,7 +47,7 @@ std::string as_script(std::string_view chunk, const chunk_outcome& how) {
 }
 
 result<recording> recording::begin(const std::string& path) {
-  BV_TRY(write_to(path, "-- Recorded by bv repl; it runs again with: bv repl " + path + "\n", O_CREAT | O_EXCL));
+  BV_TRY(write_to(path, "-- Recorded by bv repl; replay it with: bv repl " + path + "\n", O_CREAT | O_EXCL));
   return recording(path);
 }
 

@@ -24,7 +24,7 @@ result<void> run_terminal(const terminal_options& options) {
        .on_interrupt = [&](std::function<void()> interrupted) { return signals.on_interrupt(std::move(interrupted)); }},
       options.session);
   BV_TRY(talk.connect(options.address));
-  std::printf("%s, as %s. :help helps, TAB completes, Ctrl-D ends.\n", options.address.c_str(),
+  std::printf("%s, as %s. Type :help for help; TAB completes, Ctrl-D exits.\n", options.address.c_str(),
               options.session.principal.c_str());
   talk.run();
   return {};

@@ -13,28 +13,29 @@ constexpr std::array<known_word, 25> builtin_words{{
     {"aggregate", "(\"",
      "Defines an aggregate in Lua, on the embedded node: aggregate(\"coupon\", {state = …, commands = …, decide = …, "
      "evolve = …})."},
-    {"as", "(\"", "Asks as somebody else: as(\"bob\", function() … end)."},
+    {"as", "(\"", "Acts as another user: as(\"bob\", function() … end)."},
     {"at", "(\"", "An instant: at(\"2026-12-17T08:00:00Z\")."},
     {"await", "(",
-     "Waits until an actor is as wished: await(order(id), function(o) return o.status == \"paid\" end, 5)."},
+     "Waits until an actor's state meets a condition: await(order(id), function(o) return o.status == \"paid\" end, "
+     "5)."},
     {"cluster", ".", "The nodes and shards: cluster.nodes()."},
     {"events", "(\"", "Events as they are committed: for e in events(\"ecommerce.order.*\", 5) do … end."},
-    {"expect", "(", "Fails unless the value is true, or as wished: expect(stock.available, \">=\", 0)."},
+    {"expect", "(", "Fails unless the value is true or the comparison holds: expect(stock.available, \">=\", 0)."},
     {"expect_error", "(\"",
      "Fails unless the function fails with that code: expect_error(\"cart_empty\", function() … end)."},
-    {"help", "(", "What something is and takes: help(\"cart\")."},
-    {"days", "(", "A span of time."},
+    {"help", "(", "Describes a type, command or query: help(\"cart\")."},
+    {"days", "(", "A duration."},
     {"eur", "(", "A sum of money: eur(12.50)."},
-    {"hours", "(", "A span of time."},
-    {"milliseconds", "(", "A span of time."},
-    {"minutes", "(", "A span of time."},
+    {"hours", "(", "A duration."},
+    {"milliseconds", "(", "A duration."},
+    {"minutes", "(", "A duration."},
     {"money", "(", "A sum of money: money(12.50, \"SEK\")."},
-    {"now", "()", "The present instant."},
-    {"parallel", "(", "Many things at a time: parallel(100, function(i) … end)."},
-    {"print", "(", "Prints values as people read them."},
-    {"seconds", "(", "A span of time."},
-    {"sleep", "(", "Waits so many seconds."},
-    {"tenant", "(\"", "Asks in another tenant: tenant(\"acme\", function() … end)."},
+    {"now", "()", "The current time."},
+    {"parallel", "(", "Runs calls concurrently: parallel(100, function(i) … end)."},
+    {"print", "(", "Prints values in human-readable form."},
+    {"seconds", "(", "A duration."},
+    {"sleep", "(", "Waits for a number of seconds."},
+    {"tenant", "(\"", "Acts in another tenant: tenant(\"acme\", function() … end)."},
     {"usd", "(", "A sum of money: usd(12.50)."},
     {"view", "(\"",
      "Defines a read model in Lua, on the embedded node: view(\"free_seats\", {row = …, on = …, queries = …})."},
@@ -42,14 +43,14 @@ constexpr std::array<known_word, 25> builtin_words{{
 }};
 
 constexpr std::array<known_word, 6> colon_words{{
-    {"connect", " ", "Goes to another node: HOST:PORT, or the path of its socket. Variables are gone then."},
-    {"help", "", "What can be typed; with a name, what that takes: :help cart."},
-    {"json", " ", "on: values as one line of JSON; off: as people read them."},
+    {"connect", " ", "Connects to another node: HOST:PORT, or the path of its socket. Clears all variables."},
+    {"help", "", "Shows general help, or help for a name: :help cart."},
+    {"json", " ", "on: prints values as one line of JSON; off: in human-readable form."},
     {"quit", "", "Ends the session; so does Ctrl-D."},
     {"record", " ",
-     "Writes what is typed from here on into a new file, as a script that runs again; --scenario FILE: what is done, "
-     "for the simulator; off ends it."},
-    {"time", " ", "Runs a chunk and says how long it took."},
+     "Records input to a new file as a replayable script; --scenario FILE records a simulator scenario; off stops "
+     "recording."},
+    {"time", " ", "Runs a chunk and prints how long it took."},
 }};
 
 bool is_letter_or_digit(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9'); }
@@ -100,7 +101,7 @@ std::string_view brief(std::string_view doc) {
 std::string describe(const schema::field& field) {
   std::string said = kind_text(field);
   for (const auto& part :
-       {range_text(field.bounds), field.example.empty() ? std::string() : "as " + field.example, field.doc})
+       {range_text(field.bounds), field.example.empty() ? std::string() : "e.g. " + field.example, field.doc})
     if (!part.empty()) said.append(" · ").append(part);
   return said;
 }

@@ -34,8 +34,8 @@ void warn_if_files_are_few(const node_config& config, const program& of, logger&
   const auto wanted = open_files_wanted(config, of);
   if (::getrlimit(RLIMIT_NOFILE, &allowed) != 0 || allowed.rlim_cur >= wanted) return;
   log.write(log_level::warning, "node",
-            "may open fewer files than its connections and its store can need: raise the limit (LimitNOFILE, "
-            "ulimit -Hn), or lower [http] connections_max",
+            "the open file limit is too low for the connections and the store: raise the limit (LimitNOFILE, ulimit "
+            "-Hn), or lower [http] connections_max",
             {{"allowed", std::to_string(allowed.rlim_cur)}, {"wanted", std::to_string(wanted)}});
 }
 

@@ -79,7 +79,7 @@ result<void> running_node::wait_until_level(std::chrono::milliseconds at_most) {
     const auto seen = parts_->node->metrics();
     if (std::ranges::all_of(seen.subscriptions, level) && std::ranges::all_of(seen.projections, level)) return {};
     if (std::chrono::steady_clock::now() > deadline)
-      return failure(error_kind::timeout, "timeout", "reactions and read models do not get to the end of the log");
+      return failure(error_kind::timeout, "timeout", "reactions and read models did not catch up with the log in time");
     // tidy-allow: sleep: between two looks at the condition, with a deadline
     std::this_thread::sleep_for(between_looks);
   }

@@ -42,7 +42,8 @@ result<void> running_node::parts::open_door() {
   for (const auto* query : door->queries())
     if (query->without_scope()) add(query->name());
   if (!forgotten.empty())
-    log.write(log_level::info, "door", "without a $Bv.scope; they have one that is made of their name",
+    log.write(log_level::info, "door",
+              "some contract elements have no $Bv.scope and use a default scope derived from their name",
               {{"elements", forgotten}});
   return {};
 }

@@ -141,7 +141,7 @@ void running_node::parts::become_level() {
   node->level(level_in, [this](const result<void>& outcome) {
     if (outcome) return ready->on_level();
     if (outcome.error().code != "not_level") return;  // it is stopping
-    log.write(log_level::warning, "node", "does not come level with its cluster, and waits",
+    log.write(log_level::warning, "node", "still waiting to catch up with the cluster",
               {{"reason", describe(outcome.error())}});
     become_level();
   });

@@ -60,7 +60,7 @@ struct prepared {
   for (const int number : {SIGINT, SIGTERM, SIGPIPE}) ::signal(number, SIG_DFL);
   if (output >= 0 && (::dup2(output, STDOUT_FILENO) < 0 || ::dup2(output, STDERR_FILENO) < 0)) give_up("dup2");
   if (network >= 0 && ::setns(network, CLONE_NEWNET) != 0) give_up("can't enter the network namespace");
-  if (!what.folder.empty() && ::chdir(what.folder.c_str()) != 0) give_up("can't go to its folder");
+  if (!what.folder.empty() && ::chdir(what.folder.c_str()) != 0) give_up("can't change to its working directory");
   ::execvpe(what.program.empty() ? "/proc/self/exe" : what.program.c_str(), with.argv.data(), with.env.data());
   give_up(with.argv[0]);
 }

@@ -94,7 +94,7 @@ result<cluster_view> read_view(const std::string& text) {
                            offset->to_number<std::uint64_t>()});
   }
   if (shards == nullptr || seen.shards.size() != shards->size())
-    return failure(error_kind::internal, "not_understood", "this is not about a cluster: " + text);
+    return failure(error_kind::internal, "not_understood", "not a cluster status response: " + text);
   return seen;
 }
 
@@ -110,7 +110,7 @@ result<void> node_process::start() {
 }
 
 result<void> node_process::still_runs() {
-  if (!process_) return failure(error_kind::unavailable, "node_ended", "node " + name_ + " does not run", name_);
+  if (!process_) return failure(error_kind::unavailable, "node_ended", "node " + name_ + " is not running", name_);
   const auto end = process_->wait(milliseconds(0));
   if (!end) return {};
   return failure(error_kind::unavailable, "node_ended", "node " + name_ + " " + describe(*end) + ":\n" + end_of_log(),
@@ -128,7 +128,7 @@ result<cluster_view> node_process::look_at_cluster(milliseconds within) {
 
 result<void> node_process::wait_until_ready(milliseconds within) {
   const auto deadline = steady_clock::now() + within;
-  std::string last = "nothing was heard of it";
+  std::string last = "it never responded";
   while (true) {
     BV_TRY(still_runs());
     const auto answer = http_client::get(address(), "/readyz", {.within = one_look_max});
@@ -183,8 +183,8 @@ result<process_cluster> process_cluster::make(const cluster_options& options) {
   fs::create_directories(options.folder, failed);
   const auto folder = fs::absolute(options.folder).lexically_normal().string();
   if (failed)
-    return failure(error_kind::internal, "write_failed", "can't make the folder " + folder + ": " + failed.message(),
-                   folder);
+    return failure(error_kind::internal, "write_failed",
+                   "cannot create the directory " + folder + ": " + failed.message(), folder);
   process_cluster made;
   auto places = options.places;
   if (places.empty()) {

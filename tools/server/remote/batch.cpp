@@ -32,7 +32,7 @@ std::string cut(std::string_view text, std::size_t size_bytes_max = message_to_c
 }
 
 tl::unexpected<error> lie(std::string_view where, std::string_view what) {
-  return failure(error_kind::internal, "handler_answer_invalid", "the handler's answer can't be used; nothing was done",
+  return failure(error_kind::internal, "handler_answer_invalid", "the handler's response is invalid; nothing was done",
                  cut(fmt::format("{}: {}", where, what)));
 }
 
@@ -75,13 +75,13 @@ result<runtime::encoded_event> member_of(const schema::struct_type& root, const 
 result<void> read_events(const handlers_contract& of, const json_node& events, remote_outcome& into) {
   if (events.of != json_type::array) return lie("events", "must be an array");
   if (events.children > events_per_command_max)
-    return lie("events", fmt::format("a command has at most {}", events_per_command_max));
+    return lie("events", fmt::format("a command may produce at most {}", events_per_command_max));
   std::size_t size_bytes = 0;
   for (const auto& one : children_of(events)) {
     BV_ASSIGN(auto event, member_of(*of.event, &one, fmt::format("events[{}]", into.events.size())));
     size_bytes += event.payload.size();
     if (size_bytes > events_size_bytes_max)
-      return lie("events", fmt::format("those of a command have at most {} bytes", events_size_bytes_max));
+      return lie("events", fmt::format("the events of a command must not exceed {} bytes", events_size_bytes_max));
     into.events.push_back(std::move(event));
   }
   return {};
@@ -147,8 +147,8 @@ result<remote_outcome> read_answer(const batch::asked& what, const json_node& an
   if (failed)
     return failure(error_kind::internal, "handler_failed", "the handler has failed; nothing was done",
                    cut(failed->text));
-  if (!what.command && (events || rejected)) return lie("the answer", "has a decision, and none was asked for");
-  if (rejected && (events || state || wake_up)) return lie("the answer", "rejects the command and accepts it");
+  if (!what.command && (events || rejected)) return lie("the answer", "has a decision, but none was requested");
+  if (rejected && (events || state || wake_up)) return lie("the answer", "both rejects and accepts the command");
   if (rejected) return read_rejection(*what.command, *rejected);
 
   remote_outcome said;
@@ -159,7 +159,7 @@ result<remote_outcome> read_answer(const batch::asked& what, const json_node& an
   }
   BV_ASSIGN(said.state, message_of(*what.of->state, state, "state"));
   if (said.state.size() > state_size_bytes_max)
-    return lie("state", fmt::format("has at most {} bytes", state_size_bytes_max));
+    return lie("state", fmt::format("must not exceed {} bytes", state_size_bytes_max));
   if (wake_up) BV_TRY(read_wake_up(*what.of, *wake_up, said));
   BV_TRY(check_integers(what, *what.of->event, events, "events"));
   BV_TRY(check_integers(what, *what.of->state, state, "state"));
@@ -196,7 +196,7 @@ void add_text(std::string& call, std::string_view name, std::string_view text) {
 
 tl::unexpected<error> unreadable(const entity_key& self, const error& why) {
   return failure(error_kind::internal, "event_unreadable",
-                 "what is in the journal can't be read with today's contract: " + describe(why), self.text());
+                 "the journal cannot be read with the current contract: " + describe(why), self.text());
 }
 
 /// Appends a stored message as JSON. Sets `wide` if it has a wide integer.
@@ -269,7 +269,7 @@ std::vector<result<remote_outcome>> batch::read(std::string_view answer) const {
   if (!answers) return outcomes(asked_.size(), failure(answers.error()));
   outcomes all;
   for (const auto* const one : *answers)
-    all.push_back(one ? read_answer(asked_[all.size()], *one) : lie("answers", "there is none to this call"));
+    all.push_back(one ? read_answer(asked_[all.size()], *one) : lie("answers", "has no entry for this call"));
   return all;
 }
 

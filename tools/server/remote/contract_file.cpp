@@ -111,7 +111,7 @@ capnp::StructSchema root_of(capnp::ParsedSchema file, const std::string& name, b
     const auto node = found->getProto();
     if (node.isStruct() && (node.getStruct().getDiscriminantCount() > 0) == is_union) return found->asStruct();
   }
-  throw std::runtime_error("an aggregate has a struct " + name + (is_union ? ", which is one union" : " of fields"));
+  throw std::runtime_error("an aggregate needs a struct " + name + (is_union ? ", which is one union" : " of fields"));
 }
 
 result<std::shared_ptr<const schema::aggregate_contract>> build(const std::shared_ptr<file_tree>& tree,
@@ -147,8 +147,8 @@ result<std::shared_ptr<const schema::aggregate_contract>> read_contract_file(con
     tree->files.emplace(std::string("/") + name, source_text{name, std::string(text)});
   const auto normal = fs::path(path).lexically_normal().string();
   if (!load_file(*tree, normal))
-    return failure(error_kind::invalid, "schema_unreadable", "the contract can't be read (is it there, and readable?)",
-                   path);
+    return failure(error_kind::invalid, "schema_unreadable",
+                   "the contract can't be read; check that it exists and is readable", path);
   const auto invalid = [&](std::string why) {
     return failure(tree->first_fault.value_or(error{error_kind::invalid, "schema_invalid", std::move(why), path}));
   };

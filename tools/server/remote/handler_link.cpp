@@ -15,14 +15,14 @@ using evolution = runtime::remote_type::evolution;
 
 error handler_away(std::string why) {
   return {error_kind::unavailable, "handler_unavailable",
-          "the handler of this type does not answer; nothing was done; ask again, with the same command id",
+          "the handler of this type is not responding; nothing was done; retry with the same command id",
           std::move(why), runtime::passing_retry_after_ms};
 }
 
 error handler_busy() {
   return {error_kind::overloaded,
           "handler_busy",
-          "the handler of this type does not keep up; nothing was done",
+          "the handler of this type is overloaded; nothing was done",
           {},
           runtime::passing_retry_after_ms};
 }
@@ -217,7 +217,7 @@ result<std::string> handler_link::exchange(http_client::connection& line, bool l
   if (!answer && answer.error().code == "no_answer" && line_is_old) answer = line.ask(post);
   if (!answer) return failure(answer.error());
   if (answer->status != 200)
-    return failure(error_kind::unavailable, "no_answer", "it answers with status " + std::to_string(answer->status));
+    return failure(error_kind::unavailable, "no_answer", "it responded with status " + std::to_string(answer->status));
   return std::move(answer->body);
 }
 

@@ -35,7 +35,7 @@ result<http_client::url> url_of(const std::string& handler) {
   if (url) return url;
   if (url.error().code == "insecure_address") return config::refused(url.error().message);
   return config::refused(config::quoted(handler) +
-                         " is no address of a handler: http://127.0.0.1:PORT, https://HOST:PORT/PATH or unix:PATH");
+                         " is not a handler address: use http://127.0.0.1:PORT, https://HOST:PORT/PATH or unix:PATH");
 }
 
 /// Removes a trailing " revision=N" from `line` and returns N, or 0 if there is none.
@@ -60,7 +60,7 @@ result<std::vector<named_aggregate>> parse_aggregates(const std::vector<std::str
     const auto space = text.rfind(' ');
     if (space == text.npos)
       return config::refused(config::quoted(text) +
-                             " must name a contract and its handler, as \"show.capnp http://127.0.0.1:7100\"");
+                             " must name a contract and its handler, such as \"show.capnp http://127.0.0.1:7100\"");
     all.push_back({text.substr(0, text.find_last_not_of(' ', space) + 1), text.substr(space + 1), revision});
     BV_TRY(config::check_path(all.back().contract));
     BV_TRY(url_of(all.back().handler));
@@ -113,19 +113,19 @@ result<std::vector<domain>> load_remote(const remote_settings& chosen) {
 }  // namespace
 
 tools::domain_source source() {
-  return {
-      .settings =
-          config::table_of<remote_settings>("remote")
-              .key("aggregates",
-                   config::list("a list of contracts with their handlers, as [\"show.capnp http://127.0.0.1:7100\"]",
-                                parse_aggregates),
-                   &remote_settings::aggregates)
-              .key("timeout_ms", config::span<std::chrono::milliseconds>(10, 60'000), &remote_settings::timeout)
-              .key("connections", config::integer(1, 64), &remote_settings::connections)
-              .key("authority", config::file(), &remote_settings::authority),
-      .load = [](const tools::node_config& config, const std::vector<domain>&, const runtime::note_handler&) {
-        return load_remote(config.of<remote_settings>());
-      }};
+  return {.settings =
+              config::table_of<remote_settings>("remote")
+                  .key("aggregates",
+                       config::list(
+                           "a list of contracts with their handlers, such as [\"show.capnp http://127.0.0.1:7100\"]",
+                           parse_aggregates),
+                       &remote_settings::aggregates)
+                  .key("timeout_ms", config::span<std::chrono::milliseconds>(10, 60'000), &remote_settings::timeout)
+                  .key("connections", config::integer(1, 64), &remote_settings::connections)
+                  .key("authority", config::file(), &remote_settings::authority),
+          .load = [](const tools::node_config& config, const std::vector<domain>&, const runtime::note_handler&) {
+            return load_remote(config.of<remote_settings>());
+          }};
 }
 
 }  // namespace bv::remote

@@ -27,8 +27,8 @@ result<image> blank(std::uint32_t width, std::uint32_t height, std::uint64_t pix
   if (pixels == 0) return unreadable("picture", "it has no pixels");
   if (pixels > pixels_max)
     return picture::malformed("picture_too_large",
-                              "it has " + std::to_string(width) + " by " + std::to_string(height) + " pixels; " +
-                                  std::to_string(pixels_max / 1'000'000) + " million are the most",
+                              "the picture has " + std::to_string(width) + " by " + std::to_string(height) +
+                                  " pixels; the maximum is " + std::to_string(pixels_max / 1'000'000) + " million",
                               "upload.content");
   return image{width, height, std::vector<std::uint8_t>(pixels * pixel_bytes)};
 }

@@ -59,7 +59,8 @@ class canvas {
 };
 
 auto too_detailed() {
-  return picture::malformed("picture_too_large", "it does not fit a megabyte in any quality: make it smaller",
+  return picture::malformed("picture_too_large",
+                            "the picture exceeds one megabyte at every quality setting; make it smaller",
                             "upload.content");
 }
 

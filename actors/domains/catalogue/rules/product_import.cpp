@@ -115,15 +115,15 @@ result<void> check_chunk(const state& now, const append& chunk) {
     return malformed("chunk_too_large", "a chunk has " + std::to_string(sheets::chunk_lines_max) + " lines at most",
                      "append.content");
   if (now.skus.size() > skus_max)
-    return malformed("file_unreadable", "it has more than " + std::to_string(skus_max) + " products: make two of it");
+    return malformed("file_unreadable", "the file has more than " + std::to_string(skus_max) + " products; split it");
   if (now.open_batches.size() >= open_batches_max)
-    return runtime::for_now(rejected("import_busy", "many products are on their way: send this again in a moment"));
+    return runtime::for_now(rejected("import_busy", "too many products are still being imported; retry shortly"));
   return {};
 }
 
 decision on(const state& now, const begin& file, const runtime::context&) {
   if (now.status != status::none && file == now.file) return std::vector<event>{};
-  if (now.status != status::none) return rejected("import_exists", "this id is another import already");
+  if (now.status != status::none) return rejected("import_exists", "another import already has this id");
   BV_TRY(sheets::check_settings(file));
   return std::vector<event>{begun{file}};
 }
@@ -147,8 +147,8 @@ decision on(const state& now, const settle& told, const runtime::context&) {
   if (!told.refusal.empty()) {
     ++then.faulty;
     settled.fault = {told.first_line, "", "", told.refusal,
-                     "a product of the lines up to " + std::to_string(told.last_line) +
-                         " was changed meanwhile, and has refused its line: import the file again"};
+                     "a product in the lines up to " + std::to_string(told.last_line) +
+                         " changed during the import and rejected its line; import the file again"};
   }
   std::vector<event> events{std::move(settled)};
   if (now.status == status::entering && now.open_batches.size() == 1) events.emplace_back(finished{then});

@@ -33,7 +33,7 @@ class page_of {
     const auto name = text.find('\0'), id = text.rfind('\0');
     place after;
     if (name == id || std::from_chars(text.data(), text.data() + name, after.number).ec != std::errc())
-      return browse::malformed("cursor_invalid", "this is no nextCursor of this search", "cursor");
+      return browse::malformed("cursor_invalid", "the cursor was not returned by this search", "cursor");
     after_ = {after.number, text.substr(name + 1, id - name - 1), text.substr(id + 1)};
     return {};
   }

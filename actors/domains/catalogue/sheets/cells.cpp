@@ -61,7 +61,7 @@ result<local_time> take_date(re2::StringPiece& text, std::string_view cell, cons
   if (RE2::Consume(&text, year_first, &at.year, &at.month, &at.day)) return at;
   char between = 0;
   if (!RE2::Consume(&text, year_last, &at.day, &between, &at.month, &at.year))
-    return bad_cell("bad_date", cell, "is no date: write it as 2027-03-01 09:00");
+    return bad_cell("bad_date", cell, "is not a date: write it as 2027-03-01 09:00");
   const bool short_year = at.year < 100;
   if (short_year) at.year += 2000;
   if (between == '.') return at;
@@ -69,7 +69,7 @@ result<local_time> take_date(re2::StringPiece& text, std::string_view cell, cons
   if (!with.month_first && !speaks_for_itself)
     return bad_cell(
         "ambiguous", cell,
-        "may begin with the day or the month: say the locale, as en-US or en-GB, or write it as 2027-03-01");
+        "may begin with the day or the month: specify a locale such as en-US or en-GB, or write it as 2027-03-01");
   if (with.month_first.value_or(at.month > 12)) std::swap(at.day, at.month);
   return at;
 }
@@ -96,19 +96,19 @@ tl::unexpected<error> bad_cell(const char* code, std::string_view cell, const st
 result<habits> habits_of(std::string_view locale, std::string_view time_zone, std::string_view currency) {
   habits made{.time_zone = std::string(time_zone), .currency = std::string(currency)};
   if (!time_zone.empty() && !common::is_time_zone(time_zone))
-    return bad_cell("setting_invalid", time_zone, "is no time zone, as Europe/Berlin or UTC are");
+    return bad_cell("setting_invalid", time_zone, "is not a time zone such as Europe/Berlin or UTC");
   if (!currency.empty() && !common::find_currency(currency))
-    return bad_cell("setting_invalid", currency, "is no currency, as EUR is");
+    return bad_cell("setting_invalid", currency, "is not a currency such as EUR");
   if (locale.empty()) return made;
 
   const auto where = icu::Locale::createCanonical(std::string(locale).c_str());
   if (*where.getISO3Language() == '\0')
-    return bad_cell("setting_invalid", locale, "is no locale, as de, ja or en-US are");
+    return bad_cell("setting_invalid", locale, "is not a locale such as de, ja or en-US");
   UErrorCode failed = U_ZERO_ERROR;
   const icu::DecimalFormatSymbols symbols(where, failed);
   const std::unique_ptr<icu::DateTimePatternGenerator> patterns(
       icu::DateTimePatternGenerator::createInstance(where, failed));
-  if (U_FAILURE(failed)) return bad_cell("setting_invalid", locale, "is no locale, as de, ja or en-US are");
+  if (U_FAILURE(failed)) return bad_cell("setting_invalid", locale, "is not a locale such as de, ja or en-US");
   made.decimal = symbols.getSymbol(icu::DecimalFormatSymbols::kDecimalSeparatorSymbol) == u"," ? ',' : '.';
   const std::string_view language = where.getLanguage();
   const auto date = patterns->getBestPattern(u"yMd", failed);
@@ -123,9 +123,11 @@ result<std::string> read_number(std::string_view cell, const habits& with) {
   const auto by_point = with.decimal == ',' ? std::nullopt : number_with(text, '.');
   const auto by_comma = with.decimal == '.' ? std::nullopt : number_with(text, ',');
   if (by_point && by_comma && by_point != by_comma)
-    return bad_cell("ambiguous", cell, "may be " + *by_point + " or " + *by_comma + ": say the locale, as de or en");
+    return bad_cell("ambiguous", cell,
+                    "may be " + *by_point + " or " + *by_comma + ": specify a locale such as de or en");
   if (by_point || by_comma) return by_point ? *by_point : *by_comma;
-  return bad_cell("bad_number", cell, with.decimal == ',' ? "is no number as 1234,5" : "is no number as 1234.5");
+  return bad_cell("bad_number", cell,
+                  with.decimal == ',' ? "is not a number such as 1234,5" : "is not a number such as 1234.5");
 }
 
 result<common::money> read_money(std::string_view cell, std::string_view currency, const habits& with) {
@@ -140,8 +142,9 @@ result<common::money> read_money(std::string_view cell, std::string_view currenc
     if (currencies.find(currency) != currencies.npos) drop(sign);
   const auto number = read_number(text, with);
   if (!number && number.error().code == "bad_number")
-    return bad_cell("bad_money", cell,
-                    "is no amount of " + std::string(currency) + (with.decimal == ',' ? " as 12,50" : " as 12.50"));
+    return bad_cell(
+        "bad_money", cell,
+        "is not an amount of " + std::string(currency) + (with.decimal == ',' ? " such as 12,50" : " such as 12.50"));
   if (!number) return failure(number.error());
   BV_ASSIGN(const auto minor, common::parse_amount(*number, currency));
   return common::money{minor, std::string(currency)};
@@ -160,11 +163,11 @@ result<timestamp> read_moment(std::string_view cell, const habits& with) {
   const auto text = plain_cell(cell);
   re2::StringPiece rest(text);
   BV_ASSIGN(auto at, take_date(rest, cell, with));
-  if (!read_time(rest, at)) return bad_cell("bad_date", cell, "has no time as 09:00 behind its date");
+  if (!read_time(rest, at)) return bad_cell("bad_date", cell, "has no valid time, such as 09:00, after its date");
   if (with.time_zone.empty())
-    return bad_cell("ambiguous", cell, "is another moment in each place: say the time zone, as Europe/Berlin");
+    return bad_cell("ambiguous", cell, "depends on the time zone: specify one, such as Europe/Berlin");
   const auto moment = at.year < year_min || at.year > year_max ? std::nullopt : common::moment_of(at, with.time_zone);
-  if (!moment) return bad_cell("bad_date", cell, "is no moment in " + with.time_zone + " from 1971 to 2200");
+  if (!moment) return bad_cell("bad_date", cell, "is not a valid time in " + with.time_zone + " between 1971 and 2200");
   return *moment;
 }
 

@@ -30,7 +30,7 @@ result<std::uint32_t> read_count(std::string_view cell, const habits& with) {
   std::uint32_t count = 0;
   const auto read = std::from_chars(number.data(), number.data() + number.size(), count);
   if (read.ec != std::errc() || read.ptr != number.data() + number.size())
-    return bad_cell("bad_number", cell, "is no whole number from 0 on");
+    return bad_cell("bad_number", cell, "is not a non-negative integer");
   return count;
 }
 
@@ -111,7 +111,8 @@ std::string heading_of(const column& one) {
 std::string known_columns() {
   const std::vector<std::string> plain(field_names.begin(), field_names.begin() + static_cast<int>(field::price_in));
   return join(plain, ", ") +
-         ", and as price:EUR, name:de, description:de, option:size, text:material, number:litres, yesNo:lid";
+         ", and columns such as price:EUR, name:de, description:de, option:size, text:material, number:litres, "
+         "yesNo:lid";
 }
 
 result<void> read_cell(row_read& into, const column& under, std::string_view cell, std::string_view currency,
@@ -128,7 +129,7 @@ result<void> read_cell(row_read& into, const column& under, std::string_view cel
     case field::currency: return {};
     case field::price:
       if (currency.empty())
-        return bad_cell("currency_missing", cell, "has no currency: say one, or add the column currency");
+        return bad_cell("currency_missing", cell, "has no currency: specify one, or add a currency column");
       return read_money(cell, currency, with).map([&](auto price) { line.price = price; });
     case field::initial_stock: return read_count(cell, with).map([&](auto units) { line.initial_stock = units; });
     case field::draft: return read_yes_no(cell.empty() ? "no" : cell).map([&](bool yes) { into.draft = yes; });

@@ -82,7 +82,7 @@ result<void> decode_chunk(product_import::place& at, bytes_view chunk, bool last
     return product_import::malformed(
         "file_unreadable",
         "line " + std::to_string(at.lines_read + 1 + std::ranges::count(at.unread, '\n')) + " is not " + encoding +
-            ": say the locale, as de or ja, or the encoding, as windows-1252, Shift_JIS or UTF-16LE");
+            ": specify a locale such as de or ja, or an encoding such as windows-1252, Shift_JIS or UTF-16LE");
   if (telling_bytes > 0) at.encoding = encoding;
   at.undecoded = raw.substr(raw.size() - read.left_bytes);
   return {};

@@ -75,7 +75,7 @@ result<layout> layout_of(const place& at, const product_import::begin& file) {
     const auto& one = columns.emplace_back(column_named(meant));
     if (!one && !meant.empty())
       return bad_cell("file_unreadable", heading,
-                      "is no column. Say what this heading stands for, or that it is to be passed over. There are " +
+                      "is not a known column. Map this heading to a column, or mark it as ignored. The columns are " +
                           known_columns());
     if (one && !seen.insert(*one).second)
       return bad_cell("file_unreadable", heading_of(*one), "is in the header twice");
@@ -117,7 +117,7 @@ result<lines_read> read_table(place& at, std::string_view& text, bool last, cons
   if (at.separator.empty()) {
     if (!last && at.lines_read <= title_lines_max) return lines_read{};
     return malformed("file_unreadable",
-                     "none of its first lines is a header with a column sku: say which heading stands for it");
+                     "no header with a sku column was found in the first lines: map a heading to sku");
   }
   BV_ASSIGN(const auto columns, layout_of(at, file));
   const auto part = read_csv_part(text, at.separator.front(), at.lines_read + 1);
@@ -156,10 +156,10 @@ result<void> check_settings(const product_import::begin& file) {
   BV_TRY(habits_in(file));
   if (file.encoding && !is_encoding(*file.encoding))
     return bad_cell("setting_invalid", *file.encoding,
-                    "is no encoding that can be read, as UTF-8, UTF-16LE, windows-1252 or Shift_JIS are");
+                    "is not a supported encoding such as UTF-8, UTF-16LE, windows-1252 or Shift_JIS");
   for (const auto& one : file.headings.value_or(std::vector<product_import::heading>{}))
     if (!one.column.empty() && !column_named(one.column))
-      return bad_cell("setting_invalid", one.column, "is no column. There are " + known_columns());
+      return bad_cell("setting_invalid", one.column, "is not a known column. The columns are " + known_columns());
   return {};
 }
 

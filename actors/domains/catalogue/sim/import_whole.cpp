@@ -24,8 +24,8 @@ class import_whole_checker final : public sim::judge {
       const auto good = seen.dry_run ? 0 : fact.counts.created + fact.counts.changed + fact.counts.unchanged;
       if (seen.entered != good)
         report(found, record.committed_at,
-               sim::place_of(record) + ": it is done with " + std::to_string(seen.entered) + " of " +
-                   std::to_string(good) + " good lines entered");
+               sim::place_of(record) + ": the import finished with " + std::to_string(seen.entered) + " of " +
+                   std::to_string(good) + " valid lines applied");
     };
     sim::for_each_event<contract>(record, [&](const event& happened) {
       std::visit(sim::cases{[&](const begun& fact) { seen.dry_run = fact.file.dry_run; },
@@ -48,7 +48,8 @@ class import_whole_checker final : public sim::judge {
 }  // namespace
 
 sim::invariant import_whole() {
-  return {{import_whole_checker::invariant_name, "An import is done when each of its good lines was entered, once."},
+  return {{import_whole_checker::invariant_name,
+           "An import finishes only when each valid line has been applied exactly once."},
           [](const sim::plan&) -> std::unique_ptr<sim::checker> { return std::make_unique<import_whole_checker>(); }};
 }
 

@@ -64,11 +64,11 @@ TEST_CASE("reader: where the chunks end makes no difference, in any encoding") {
 }
 
 TEST_CASE("reader: a file that can't be read says where, and what would help") {
-  CHECK(told("sku;name\nA;a\nB;K\xf6ln\n").starts_with("line 3 is not UTF-8: say the locale"));
+  CHECK(told("sku;name\nA;a\nB;K\xf6ln\n").starts_with("line 3 is not UTF-8: specify a locale"));
   CHECK(told(utf16(u"sku,name\n")).starts_with("line 1 is not UTF-8"));
   CHECK(told("PK\3\4…") == "this is a workbook: save its sheet as CSV");
-  CHECK(told("Nummer;Name\n1;a\n").starts_with("none of its first lines is a header"));
-  CHECK(told("sku,colour\n").starts_with("'colour' is no column"));
+  CHECK(told("Nummer;Name\n1;a\n").starts_with("no header with a sku column was found"));
+  CHECK(told("sku,colour\n").starts_with("'colour' is not a known column"));
   CHECK(told("sku,name,Name\n") == "'name' is in the header twice");
   CHECK(told("sku,name\nA,a\nB,\"b\nC,c\n") == "line 3 opens a quote that is not closed");
   CHECK(told("sku\n" + std::string(400'000, 'x')) == "line 2 does not end");

@@ -27,7 +27,8 @@ constexpr const char* locked_code = "cart_checking_out";
 
 result<void> require_open(const state& now) {
   if (now.checking_out.empty()) return {};
-  return runtime::for_now(rejected(locked_code, "order " + now.checking_out + " is being made of this cart"));
+  return runtime::for_now(rejected(
+      locked_code, "the cart is locked by the checkout of order " + now.checking_out + "; retry when it has finished"));
 }
 
 /// Whether the order that is being made of the cart is paid, and the cart
@@ -43,7 +44,7 @@ bool is_ordered(const state& now, const runtime::context& about) {
 result<void> check_asked(std::uint32_t quantity, const shop_rules& rules) {
   const auto most = rules.item_quantity_max;
   if (quantity <= most) return {};
-  return malformed("above_max", "must be at most " + std::to_string(most) + ", it is " + std::to_string(quantity),
+  return malformed("above_max", "must be at most " + std::to_string(most) + ", but is " + std::to_string(quantity),
                    "quantity");
 }
 
@@ -53,17 +54,18 @@ result<line> line_of(const state& now, const std::string& sku, std::uint32_t qua
                      const runtime::context& about) {
   const auto most = rules.item_quantity_max;
   if (quantity > most)
-    return rejected(
-        "item_limit",
-        "a cart holds at most " + std::to_string(most) + " of an item, it would be " + std::to_string(quantity), sku);
+    return rejected("item_limit",
+                    "a cart holds at most " + std::to_string(most) + " of an item, but the quantity would be " +
+                        std::to_string(quantity),
+                    sku);
   const auto wanted = currency.value_or(now.total ? now.total->currency : "");
   BV_ASSIGN(auto product, offered(sku, quantity, wanted, language.value_or(""), about));
   if (currency && product.unit_price.currency != wanted)
     return rejected("currency_mixed", sku + " has no price in " + wanted, sku);
   if (product.available < quantity)
     return rejected("product_unavailable",
-                    "of " + sku + " there are " + std::to_string(product.available) +
-                        " available, the cart would hold " + std::to_string(quantity),
+                    "product " + sku + " has " + std::to_string(product.available) +
+                        " units available, but the cart would hold " + std::to_string(quantity),
                     sku);
   for (const auto& other : now.lines)
     if (other.sku != sku) {
@@ -77,8 +79,8 @@ result<line> line_of(const state& now, const std::string& sku, std::uint32_t qua
   const auto most_minor = worth_of(about, total.currency).max_minor;
   if (total.minor > most_minor && total.minor > before)
     return rejected("order_above_maximum",
-                    "an order is worth at most " + to_text(money{most_minor, total.currency}) + ", the cart would be " +
-                        to_text(total),
+                    "the maximum order total is " + to_text(money{most_minor, total.currency}) +
+                        ", but the cart would total " + to_text(total),
                     sku);
   return line(std::move(product));
 }
@@ -121,7 +123,7 @@ decision on(const state& now, const checkout& wish, const runtime::context& abou
   if (now.lines.empty()) return rejected("cart_empty", "there is nothing in the cart to order");
   // Of two who bring the same id at once, the saga gives it to one.
   if (find_order(about, wish.order_id))
-    return rejected("order_exists", "there is an order " + wish.order_id + " already; take another id, or leave it out",
+    return rejected("order_exists", "order " + wish.order_id + " already exists; choose another id, or omit it",
                     "orderId");
   BV_ASSIGN(auto started, checkout_of(now, wish, about));
   return std::vector<event>{std::move(started)};
@@ -129,7 +131,7 @@ decision on(const state& now, const checkout& wish, const runtime::context& abou
 
 decision on(const state& now, const ask_quote& wish, const runtime::context& about) {
   BV_TRY(require_open(now));
-  if (now.lines.empty()) return rejected("cart_empty", "there is nothing in the cart to work out a price for");
+  if (now.lines.empty()) return rejected("cart_empty", "the cart is empty; add an item before requesting a quote");
   BV_ASSIGN(auto made, quote_for(now, wish, about));
   return std::vector<event>{std::move(made)};
 }

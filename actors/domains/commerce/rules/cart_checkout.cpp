@@ -40,7 +40,7 @@ result<parties> parties_of(const checkout& wish, const std::optional<shop::terms
   if (wish.ship_to) {
     BV_ASSIGN(all.ship_to, checked(*wish.ship_to, "checkout.shipTo"));
   } else if (terms && !terms->shipping.empty()) {
-    return malformed("address_missing", "say where the order is to go", "checkout.shipTo");
+    return malformed("address_missing", "a shipping address is required", "checkout.shipTo");
   }
   if (wish.bill_to) {
     BV_ASSIGN(all.bill_to, checked(*wish.bill_to, "checkout.billTo"));
@@ -54,10 +54,10 @@ bool ships_as_wished(const bill& one, const checkout& wish) {
 
 result<void> require_same_total(const money& seen, const bill& now) {
   if (seen == now.total) return {};
-  return rejected("price_changed",
-                  "the order now comes to " + to_text(now.total) + ", not to " + to_text(seen) +
-                      "; ask for a quote again to see why",
-                  "total");
+  return rejected(
+      "price_changed",
+      "the order total is now " + to_text(now.total) + ", not " + to_text(seen) + "; request a new quote for details",
+      "total");
 }
 
 /// What was promised holds. Else the order is priced now, and made only if that is what its customer has seen.
@@ -77,8 +77,8 @@ result<bill> bill_for(const state& now, const checkout& wish, const std::optiona
   for (const auto& one : bought)
     if (const auto& shown = now.lines.find(one.sku)->unit_price; one.unit_price != shown)
       return rejected("price_changed",
-                      one.sku + " now costs " + to_text(one.unit_price) + ", the cart says " + to_text(shown) +
-                          "; set its quantity again to accept that",
+                      one.sku + " now costs " + to_text(one.unit_price) + ", but the cart shows " + to_text(shown) +
+                          "; set its quantity again to accept the new price",
                       one.sku);
   BV_ASSIGN(auto ways, bills_for(bought, terms, to, coupons, about));
   const auto chosen = std::ranges::find_if(ways, [&](const bill& one) { return ships_as_wished(one, wish); });

@@ -23,7 +23,7 @@ using decision = result<std::vector<event>>;
 
 result<void> require_known(const state& now) {
   if (!now.sku.empty()) return {};
-  return runtime::for_now(unknown("sku_unknown", "no product has brought stock of this SKU"));
+  return runtime::for_now(unknown("sku_unknown", "no inventory exists for this SKU"));
 }
 
 result<void> check_room(const state& now, std::int64_t more) {
@@ -57,10 +57,10 @@ decision on(const state& now, const initialise& wish, const runtime::context& ab
     // Who removes a product and makes another of it may be heard here in the other order.
     if (now.successor && now.successor->product_id == wish.product_id) return std::vector<event>{};
     if (now.successor)
-      return rejected(
-          "sku_taken",
-          "product " + now.product_id + " has this SKU, and product " + now.successor->product_id + " gets it next",
-          "initialise.productId");
+      return rejected("sku_taken",
+                      "product " + now.product_id + " has this SKU, and product " + now.successor->product_id +
+                          " is waiting for it",
+                      "initialise.productId");
     return std::vector<event>{succeeding{next, about.now}};
   }
   BV_TRY(check_room({}, now.reserved + wish.quantity));
@@ -78,8 +78,8 @@ decision on(const state& now, const adjust& wish, const runtime::context& about)
   if (wish.delta == 0) return std::vector<event>{};
   const auto available = now.available + wish.delta;
   if (available < 0)
-    return runtime::for_now(rejected(
-        "stock_below_zero", "there are only " + std::to_string(now.available) + " available units to take from"));
+    return runtime::for_now(
+        rejected("stock_below_zero", "only " + std::to_string(now.available) + " units are available"));
   BV_TRY(check_room(now, wish.delta));
   return with_alert({adjusted{wish.delta, wish.reason, about.now}}, now, now.sku, available, rules_of(about),
                     about.now);
@@ -96,7 +96,7 @@ bool is_former(const state& now, const reservation& held) { return held.expires_
 decision on(const state& now, const reserve& wish, const runtime::context& about) {
   // A checkout asks only for goods that the catalogue has: their stock is on its way here.
   if (now.sku.empty() && about.principal.empty())
-    return failure(error_kind::unavailable, "sku_unknown", "no product has brought stock of this SKU yet");
+    return failure(error_kind::unavailable, "sku_unknown", "no inventory exists for this SKU yet");
   BV_TRY(require_known(now));
   const auto* open = now.reservations.find(wish.reservation_id);
   // A checkout's reservation has its order's id. Whoever has taken that before must not get in its way.
@@ -105,7 +105,7 @@ decision on(const state& now, const reserve& wish, const runtime::context& about
     const bool same = open->quantity == wish.quantity && (open->by.empty() || open->by == about.principal);
     if (same) return std::vector<event>{};
     return rejected("reservation_conflict",
-                    "reservation " + open->id + " is there already, for " + std::to_string(open->quantity) + " units");
+                    "reservation " + open->id + " already exists, for " + std::to_string(open->quantity) + " units");
   }
   std::vector<event> events;
   auto available = now.available;
@@ -116,8 +116,8 @@ decision on(const state& now, const reserve& wish, const runtime::context& about
   if (now.product_id.empty() || is_of_former(now, wish.ordered_at))
     return runtime::for_now(rejected("sku_retired", "the product is no longer sold"));
   if (available < wish.quantity && !mutated("check-then-reserve"))
-    return runtime::for_now(rejected("out_of_stock", std::to_string(available) + " units are available, " +
-                                                         std::to_string(wish.quantity) + " are wanted"));
+    return runtime::for_now(rejected("out_of_stock", std::to_string(available) + " units are available, but " +
+                                                         std::to_string(wish.quantity) + " were requested"));
   if (now.reservations.size() >= reservations_max)
     return runtime::for_now(rejected("too_many_reservations",
                                      "a SKU has at most " + std::to_string(reservations_max) + " open reservations"));
@@ -134,7 +134,7 @@ decision on(const state& now, const release& wish, const runtime::context& about
   if (!open) return std::vector<event>{};
   if (!about.acts_for(open->by))
     return forbidden("forbidden",
-                     "reservation " + open->id + " is freed by who has made it, by its checkout or by an operator");
+                     "reservation " + open->id + " can be released only by its creator, its checkout or an operator");
   return std::vector<event>{released{open->id, open->quantity, about.now, is_former(now, *open)}};
 }
 
@@ -144,7 +144,8 @@ decision on(const state& now, const commit& wish, const runtime::context& about)
   // Its time counts, not when the timer gets round to it.
   const bool in_time = open && (about.now < open->expires_at || mutated("expired-reservation-sold"));
   if (!in_time)
-    return rejected("reservation_expired", "reservation " + wish.reservation_id + " is not open (any more)");
+    return rejected("reservation_expired",
+                    "reservation " + wish.reservation_id + " is no longer open or does not exist");
   return std::vector<event>{committed{open->id, open->quantity, about.now}};
 }
 

@@ -31,8 +31,9 @@ decision on(const state& now, const issue& wish, const runtime::context& about) 
 }
 
 decision on(const state& now, const open& wish, const runtime::context& about) {
-  if (about.self.id() != the_shop) return unknown("book_unknown", "the book's id is " + std::string(the_shop));
-  if (!now.delivered_until.empty()) return rejected("book_in_use", "it has given numbers already");
+  if (about.self.id() != the_shop)
+    return unknown("book_unknown", "the invoice book's id must be " + std::string(the_shop));
+  if (!now.delivered_until.empty()) return rejected("book_in_use", "invoice numbers have already been issued");
   return std::vector<event>{opened{wish.invoices, wish.credit_notes}};
 }
 

@@ -38,8 +38,8 @@ result<void> check_not_too_much(const lines& ordered, const money& total, const 
                       one.sku);
   const auto most = worth_of(about, total.currency).max_minor;
   if (total.minor > most)
-    return rejected("order_above_maximum", "an order is worth at most " + to_text(money{most, total.currency}) +
-                                               ", this one is " + to_text(total));
+    return rejected("order_above_maximum", "the maximum order total is " + to_text(money{most, total.currency}) +
+                                               ", but this order totals " + to_text(total));
   return {};
 }
 
@@ -47,8 +47,8 @@ result<void> check_order_limits(const lines& ordered, const money& total, const 
   BV_TRY(check_not_too_much(ordered, total, about));
   const auto least = worth_of(about, total.currency).min_minor;
   if (total.minor < least)
-    return rejected("order_below_minimum", "an order is worth at least " + to_text(money{least, total.currency}) +
-                                               ", this one is " + to_text(total));
+    return rejected("order_below_minimum", "the minimum order total is " + to_text(money{least, total.currency}) +
+                                               ", but this order totals " + to_text(total));
   return {};
 }
 

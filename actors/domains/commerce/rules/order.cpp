@@ -23,13 +23,14 @@ decision on(const state& now, const place& wish, const runtime::context& about) 
     if (now.customer == wish.customer && now.lines == wish.lines && now.total == wish.total &&
         now.payment_id == wish.payment_id)
       return std::vector<event>{};
-    return rejected("order_exists", "this id is another order already");
+    return rejected("order_exists", "another order already has this id");
   }
   BV_ASSIGN(const auto total, total_of(wish.lines));
   const auto& due = wish.particulars ? wish.particulars->bill.total : total;
   if (due != wish.total)
     return malformed("order_total_mismatch",
-                     "the lines add up to " + to_text(due) + ", the total says " + to_text(wish.total), "place.total");
+                     "the lines add up to " + to_text(due) + ", but the total is " + to_text(wish.total),
+                     "place.total");
   BV_TRY(check_order_limits(wish.lines, total, about));
   return std::vector<event>{placed{std::string(about.self.id()), wish.customer, wish.lines, wish.total, wish.payment_id,
                                    about.now, about.now + std::chrono::minutes{rules_of(about).payment_minutes},
@@ -69,7 +70,8 @@ decision on(const state& now, const request_cancellation& wish, const runtime::c
   if (now.request == request::cancellation) return std::vector<event>{};
   BV_TRY(require_no_request(now));
   BV_TRY(require_no_dispute(now));
-  if (!now.parcels.empty()) return rejected("order_transition", "a parcel has left: cancel the lines that have not");
+  if (!now.parcels.empty())
+    return rejected("order_transition", "a parcel has already shipped; cancel the unshipped lines instead");
   return std::vector<event>{cancellation_requested{wish.reason.value_or(""), std::string(about.principal), about.now}};
 }
 
@@ -121,10 +123,10 @@ decision on(const state& now, const complete_refund& done, const runtime::contex
   BV_TRY(reach(now, status::refunded, {status::paid, status::shipped, status::delivered}));
   BV_TRY(require_same_currency(now.total, done.amount));
   if (done.amount.minor <= 0)
-    return malformed("amount_not_positive", "a refund is above 0", "completeRefund.amount.minor");
+    return malformed("amount_not_positive", "the refund amount must be positive", "completeRefund.amount.minor");
   if (done.amount.minor > now.total.minor)
-    return rejected("refund_above_total",
-                    "the order was worth " + to_text(now.total) + ", " + to_text(done.amount) + " can't go back");
+    return rejected("refund_above_total", "the order total was " + to_text(now.total) + ", so " + to_text(done.amount) +
+                                              " cannot be refunded");
   return std::vector<event>{refunded{done.amount, done.reason, about.now, is_unsent(now)}};
 }
 

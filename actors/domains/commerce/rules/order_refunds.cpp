@@ -52,8 +52,8 @@ result<void> require_units(const unit_list& there, const unit_list& wanted, std:
   for (const auto& one : wanted)
     if (const auto left = count_of(there, one.sku); left < one.quantity)
       return rejected("units_unknown",
-                      "of " + one.sku + " the order has " + std::to_string(left) + " that " + std::string(which) +
-                          ", not " + std::to_string(one.quantity),
+                      "for " + one.sku + " the order has " + std::to_string(left) + " units that " +
+                          std::string(which) + ", not " + std::to_string(one.quantity),
                       one.sku);
   return {};
 }
@@ -79,7 +79,7 @@ bool is_fully_refunded(const state& now) { return now.refunded && now.refunded->
 result<grant> grant_of(const state& now, const accept_refund& wish, std::string refund_id) {
   const bool has_lines = wish.lines && !wish.lines->empty();
   if (wish.everything ? has_lines || wish.amount : !has_lines && !wish.amount)
-    return malformed("refund_unclear", "say what is refunded: lines, an amount, or everything");
+    return malformed("refund_unclear", "specify what to refund: lines, an amount, or everything");
   const auto open = rest_of(now, now.returned);
   if (wish.everything) return grant{std::move(refund_id), std::nullopt, open, wish.restock};
 
@@ -88,11 +88,11 @@ result<grant> grant_of(const state& now, const accept_refund& wish, std::string 
   auto amount = std::optional(wish.amount.value_or(money{price_of(now, lines), now.total.currency}));
   BV_TRY(require_same_currency(now.total, *amount));
   if (wish.amount && amount->minor <= 0)
-    return malformed("amount_not_positive", "a refund is above 0", "acceptRefund.amount.minor");
+    return malformed("amount_not_positive", "the refund amount must be positive", "acceptRefund.amount.minor");
   const auto left = money_left(now);
   if (amount->minor > left)
-    return rejected("refund_above_total", "of the order's money " + to_text(money{left, now.total.currency}) +
-                                              " is left, " + to_text(*amount) + " can't go back");
+    return rejected("refund_above_total", "the order has " + to_text(money{left, now.total.currency}) +
+                                              " left to refund, so " + to_text(*amount) + " cannot be refunded");
   return grant{std::move(refund_id), std::move(amount), lines, wish.restock};
 }
 

@@ -45,7 +45,7 @@ timestamp unfinished_until(const state& now) {
 /// The time counts, not when the timer gets round to it.
 result<void> require_in_time(const state& now, timestamp at) {
   if (at < unfinished_until(now)) return {};
-  return rejected("payment_timed_out", "it was to be done by " + to_rfc3339(unfinished_until(now)));
+  return rejected("payment_timed_out", "the payment expired at " + to_rfc3339(unfinished_until(now)));
 }
 
 /// What of the captured money has not gone back.
@@ -61,7 +61,7 @@ result<void> require_merchant(const state& now, const runtime::context& about) {
   const auto ordered = find_order(about, now.order_id);
   if (!ordered || (ordered->status != order::status::shipped && ordered->status != order::status::delivered)) return {};
   return forbidden("payment_yours",
-                   "the parcel has left: ask for a refund of order " + now.order_id + ", its merchant decides");
+                   "the parcel has shipped; request a refund of order " + now.order_id + " from the merchant");
 }
 
 refund_made refund_of(const state& now, const std::string& id, const money& amount, std::string reason, timestamp at) {
@@ -77,9 +77,11 @@ decision on(const state& now, const request& wish, const runtime::context& about
   const bool same = now.order_id == wish.order_id && now.customer == wish.customer && now.amount == wish.amount &&
                     now.means == wish.means;
   if (now.amount && same) return std::vector<event>{};
-  if (now.amount) return rejected("payment_exists", "this id is the payment of order " + now.order_id);
-  if (now.status != status::unrequested) return rejected("payment_transition", "it was voided before it was asked for");
-  if (wish.amount.minor <= 0) return malformed("amount_not_positive", "a payment is above 0", "request.amount.minor");
+  if (now.amount) return rejected("payment_exists", "a payment with this id belongs to order " + now.order_id);
+  if (now.status != status::unrequested)
+    return rejected("payment_transition", "the payment was voided before it was requested");
+  if (wish.amount.minor <= 0)
+    return malformed("amount_not_positive", "the payment amount must be positive", "request.amount.minor");
   return std::vector<event>{requested{std::string(about.self.id()), wish.order_id, wish.customer, wish.amount,
                                       about.now, about.now + std::chrono::minutes{rules_of(about).payment_minutes},
                                       wish.means}};
@@ -130,20 +132,22 @@ decision on(const state& now, const void_authorization& wish, const runtime::con
 decision on(const state& now, const make_refund& wish, const runtime::context& about) {
   if (const auto* made = now.refunds.find(wish.refund_id)) {
     if (!wish.amount || *wish.amount == made->amount) return std::vector<event>{};
-    return rejected("refund_conflict", "refund " + made->id + " was over " + to_text(made->amount));
+    return rejected("refund_conflict",
+                    "refund " + made->id + " already exists with the amount " + to_text(made->amount));
   }
   if (!about.principal.empty() && order::is_made_by_saga(wish.refund_id))
-    return malformed("refund_id_reserved", "refunds of this name are made by orders", "makeRefund.refundId");
+    return malformed("refund_id_reserved", "this refund id is reserved for orders", "makeRefund.refundId");
   if (common::is_charge_back(wish.refund_id))
-    return malformed("refund_id_reserved", "refunds of this name are made by disputes", "makeRefund.refundId");
+    return malformed("refund_id_reserved", "this refund id is reserved for disputes", "makeRefund.refundId");
   BV_TRY(reach(now, status::refunded, {status::captured}));
   BV_TRY(require_merchant(now, about));
   const auto amount = wish.amount.value_or(left(now));
   BV_TRY(require_same_currency(*now.amount, amount));
-  if (amount.minor <= 0) return malformed("amount_not_positive", "a refund is above 0", "makeRefund.amount.minor");
+  if (amount.minor <= 0)
+    return malformed("amount_not_positive", "the refund amount must be positive", "makeRefund.amount.minor");
   if (amount.minor > left(now).minor)
-    return rejected("refund_above_captured",
-                    to_text(left(now)) + " of the captured money is left, " + to_text(amount) + " can't go back");
+    return rejected("refund_above_captured", to_text(left(now)) + " of the captured amount remains, so " +
+                                                 to_text(amount) + " cannot be refunded");
   BV_TRY(check_refund_count(now));
   return std::vector<event>{refund_of(now, wish.refund_id, amount, wish.reason.value_or(""), about.now)};
 }
@@ -163,7 +167,7 @@ decision on(const state& now, const charge_back& lost, const runtime::context& a
   BV_TRY(reach(now, status::refunded, {status::captured}));
   BV_TRY(require_same_currency(*now.amount, lost.amount));
   if (lost.amount.minor <= 0)
-    return malformed("amount_not_positive", "a dispute is above 0", "chargeBack.amount.minor");
+    return malformed("amount_not_positive", "the disputed amount must be positive", "chargeBack.amount.minor");
   BV_TRY(check_refund_count(now));
   const money amount{std::min(lost.amount.minor, left(now).minor), lost.amount.currency};
   return std::vector<event>{refund_of(now, refund_id, amount, "dispute_lost", about.now)};

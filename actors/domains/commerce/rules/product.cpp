@@ -24,8 +24,8 @@ result<void> check_price(const money& price, const runtime::context& about, cons
   BV_TRY(common::require_currency(price.currency, where + ".currency"));
   const auto most = price_max_minor(about, price.currency);
   if (price.minor > 0 && price.minor <= most) return {};
-  return malformed("price_out_of_range", "a price is above 0 and at most " + to_text(money{most, price.currency}),
-                   where + ".minor");
+  return malformed("price_out_of_range",
+                   "the price must be above 0 and at most " + to_text(money{most, price.currency}), where + ".minor");
 }
 
 // --- Details. Those that a product has hold nothing empty, so equal products compare equal. ---
@@ -87,19 +87,20 @@ bool is_decimal(std::string_view text) {
 result<void> check_details(const std::optional<details>& all, const money& price, const std::string& where) {
   for (const auto& one : all_of(all, &details::attributes)) {
     if (one.type == attribute_type::number && !is_decimal(one.value))
-      return malformed("details_invalid", one.name + " is a number as -12.5, not " + one.value, where + ".attributes");
+      return malformed("details_invalid", one.name + " must be a number such as -12.5, not " + one.value,
+                       where + ".attributes");
     if (one.type == attribute_type::yes_no && one.value != "yes" && one.value != "no")
-      return malformed("details_invalid", one.name + " is yes or no, not " + one.value, where + ".attributes");
+      return malformed("details_invalid", one.name + " must be yes or no, not " + one.value, where + ".attributes");
   }
   for (const auto& one : all_of(all, &details::prices))
     if (one.currency == price.currency)
-      return malformed("details_invalid", "it would have two prices in " + one.currency, where + ".prices");
+      return malformed("details_invalid", "the product would have two prices in " + one.currency, where + ".prices");
   for (const auto& id : all_of(all, &details::pictures))
     if (!entity_key::make(entity_key::default_tenant, "picture", id))
-      return malformed("details_invalid", "a picture is named by its id: 1 to 128 of A-Z a-z 0-9 . _ : ~ -",
+      return malformed("details_invalid", "a picture id must be 1 to 128 of A-Z a-z 0-9 . _ : ~ -",
                        where + ".pictures");
   if (const auto within = all ? validate(*all) : result<void>{}; !within)
-    return malformed("details_invalid", "with those that it has: " + within.error().message,
+    return malformed("details_invalid", "after merging with the existing details: " + within.error().message,
                      where + "." + within.error().context);
   return {};
 }
@@ -136,8 +137,8 @@ result<void> require_known(const state& now) {
 }
 
 decision on(const state& now, const create& wish, const runtime::context& about) {
-  if (now.removed) return rejected("product_removed", "this id was a product that has been removed");
-  if (!now.id.empty()) return rejected("product_exists", "this id is product " + now.sku + " already");
+  if (now.removed) return rejected("product_removed", "this id belongs to a removed product");
+  if (!now.id.empty()) return rejected("product_exists", "product " + now.sku + " already has this id");
   BV_TRY(check_price(wish.price, about, "create.price"));
   BV_ASSIGN(auto all, changed({}, wish.details, wish.price, about, "create.details"));
   // The view may trail; the stock of the SKU then refuses the second product.

@@ -19,14 +19,14 @@ constexpr std::uint32_t uses_kept_max = 1'000'000;
 
 /// Empty: nothing.
 std::string fault_of(const offer& wish) {
-  if (wish.kind == kind::percent && wish.percent == 0) return "say how many percent";
-  if (wish.kind == kind::amount && !wish.amount) return "say the amount";
+  if (wish.kind == kind::percent && wish.percent == 0) return "specify the percentage";
+  if (wish.kind == kind::amount && !wish.amount) return "specify the amount";
   if (wish.kind == kind::take_and_pay && (wish.pay == 0 || wish.take <= wish.pay))
-    return "say how many units are taken, and that fewer are paid, as 3 and 2";
+    return "specify take and a smaller pay, such as 3 and 2";
   for (const auto* named : {&wish.amount, &wish.minimum})
     if (*named && ((*named)->minor <= 0 || !common::find_currency((*named)->currency)))
-      return "an amount is above 0, and of a currency that there is";
-  return wish.until != timestamp{} && wish.until <= wish.from ? "it ends before it begins" : "";
+      return "an amount must be positive and in a known currency";
+  return wish.until != timestamp{} && wish.until <= wish.from ? "the promotion ends before it begins" : "";
 }
 
 decision on(const state& now, const offer& wish, const runtime::context& about) {
@@ -37,7 +37,7 @@ decision on(const state& now, const offer& wish, const runtime::context& about) 
   if (const auto others = automatic_codes(about);
       wish.automatic && others.size() >= automatic_promotions_max && std::ranges::count(others, code) == 0)
     return rejected("too_many_promotions", "at most " + std::to_string(automatic_promotions_max) +
-                                               " promotions hold without a code; withdraw one");
+                                               " automatic promotions are allowed; withdraw one");
   if (now.offer == wish) return std::vector<event>{};
   return std::vector<event>{offered{wish, about.now}};
 }

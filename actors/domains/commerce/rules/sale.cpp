@@ -39,19 +39,20 @@ result<void> check_goods(const plan& wish, const runtime::context& about) {
   if (product->draft) return unknown("product_unknown", wish.sku + " is a draft: publish it, or give it a date");
   const auto regular = price_in(*product, wish.price.currency);
   if (!regular || wish.price.minor <= 0 || wish.price.minor > regular->minor)
-    return rejected("plan_unsound", "a sale's price is above 0 and at most the product's, in a currency that it has",
+    return rejected("plan_unsound",
+                    "the sale price must be above 0, at most the regular price, and in one of the product's currencies",
                     "schedule.price");
   if (wish.quota > product->available)
     return rejected("quota_above_stock",
-                    "of " + wish.sku + " there are " + std::to_string(product->available) + " available");
+                    "product " + wish.sku + " has only " + std::to_string(product->available) + " units available");
   std::size_t to_come = 0;
   for (const auto& [id, other, _] : sales_of(about.known, about.self.tenant(), wish.sku)) {
     if (other.until <= std::max(about.now, other.from)) continue;
     if (other.from < wish.until && wish.from < other.until)
-      return rejected("sales_overlap", "sale " + id + " is at that time");
+      return rejected("sales_overlap", "sale " + id + " overlaps this period");
     if (++to_come == sales_of_a_product_max)
       return rejected("sales_overlap",
-                      "a product has at most " + std::to_string(sales_of_a_product_max) + " sales to come");
+                      "a product can have at most " + std::to_string(sales_of_a_product_max) + " upcoming sales");
   }
   return {};
 }
@@ -59,9 +60,9 @@ result<void> check_goods(const plan& wish, const runtime::context& about) {
 decision on(const state& now, plan wish, const runtime::context& about) {
   if (wish.from == timestamp{}) wish.from = now.plan ? now.plan->from : about.now;
   if (now.plan == wish) return std::vector<event>{};
-  if (now.plan) return rejected("sale_exists", "this id is another sale already");
+  if (now.plan) return rejected("sale_exists", "another sale already has this id");
   if (wish.until <= std::max(wish.from, about.now))
-    return malformed("plan_unsound", "a sale ends after it begins, and later than now", "schedule.until");
+    return malformed("plan_unsound", "a sale must end after it begins, and in the future", "schedule.until");
   if (wish.quota == 0 && wish.per_customer_max > 0)
     return malformed("plan_unsound", "a limit for each customer needs a quota", "schedule.quota");
   BV_TRY(check_goods(wish, about));
@@ -78,8 +79,8 @@ result<void> require_running(const state& now, timestamp moment) {
   if (!now.plan) return runtime::for_now(unknown("sale_unknown", "there is no such sale"));
   switch (phase_at(*now.plan, moment)) {
     case phase::planned:
-      return runtime::for_now(rejected("sale_not_begun", "it begins at " + to_rfc3339(now.plan->from)));
-    case phase::over: return rejected("sale_over", "it ended at " + to_rfc3339(now.plan->until));
+      return runtime::for_now(rejected("sale_not_begun", "the sale begins at " + to_rfc3339(now.plan->from)));
+    case phase::over: return rejected("sale_over", "the sale ended at " + to_rfc3339(now.plan->until));
     case phase::running: break;
   }
   return {};
@@ -94,7 +95,7 @@ decision on(const state& now, const claim& wish, const runtime::context& about) 
   const bool holds = before && before->quantity > 0 && about.now < before->expires_at;
   if (holds && before->quantity == wish.quantity) return std::vector<event>{};
   if (const auto most = now.plan->per_customer_max; most > 0 && bought_by(now, customer) + wish.quantity > most)
-    return runtime::for_now(rejected("customer_limit", "one customer gets at most " + std::to_string(most)));
+    return runtime::for_now(rejected("customer_limit", "the limit per customer is " + std::to_string(most)));
   if (const auto free = units_left(now) + (before ? before->quantity : 0);
       wish.quantity > free && !mutated("quota-unchecked"))
     return runtime::for_now(rejected("sold_out", std::to_string(free) + " units are left"));

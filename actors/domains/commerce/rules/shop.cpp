@@ -34,7 +34,7 @@ result<void> tidy(std::vector<tax_rate>& rates) {
     one.region = as_code(one.region);
     one.postal_prefix = bare_postal_code(one.postal_prefix);
     BV_TRY(require(cases.emplace(one.country, one.region, one.postal_prefix, one.tax_class).second,
-                   "there is a rate for this place and class already", where));
+                   "a rate for this region and tax class already exists", where));
   }
   return {};
 }
@@ -45,15 +45,15 @@ result<void> tidy(shipping_rate& rate, const std::string& where, const runtime::
   const auto& [minor, currency] = rate.price;
   BV_TRY(require(common::find_currency(currency).has_value(), "there is no currency " + currency, where + ".price"));
   return require(minor >= 0 && minor <= price_max_minor(about, currency),
-                 "a price is from 0 to what a product may cost", where + ".price");
+                 "the price must be between 0 and the maximum product price", where + ".price");
 }
 
 decision on(const state& now, terms wish, const runtime::context& about) {
-  if (about.self.id() != the_shop) return unknown("shop_unknown", "the shop's id is " + std::string(the_shop));
+  if (about.self.id() != the_shop) return unknown("shop_unknown", "the shop's id must be " + std::string(the_shop));
   BV_TRY(tidy_country(wish.seller.country, "seller.country"));
   if (wish.seller.time_zone.empty()) wish.seller.time_zone = "UTC";
   BV_TRY(require(common::is_time_zone(wish.seller.time_zone),
-                 "there is no time zone '" + wish.seller.time_zone + "'; they are called as Europe/Berlin",
+                 "there is no time zone '" + wish.seller.time_zone + "'; use a name such as Europe/Berlin",
                  "seller.timeZone"));
   BV_TRY(tidy(wish.tax_rates));
   for (auto& method : wish.shipping)

@@ -30,7 +30,7 @@ order_worth default_worth(const std::string& currency) {
 result<void> check_range(const char* name, std::int64_t chosen, std::int64_t least, std::int64_t most) {
   if (chosen >= least && chosen <= most) return {};
   return malformed("out_of_range",
-                   std::string(name) + " is " + std::to_string(chosen) + "; it can be " + std::to_string(least) +
+                   std::string(name) + " is " + std::to_string(chosen) + "; it must be " + std::to_string(least) +
                        " to " + std::to_string(most),
                    name);
 }
@@ -79,8 +79,8 @@ result<runtime::settings> settings_of(const shop_choices& chosen) {
   for (auto& [currency, worth] : by_currency) {
     if (worth.max_minor == 0) worth.max_minor = no_maximum;
     if (worth.min_minor > worth.max_minor)
-      return malformed("minimum_above_maximum", "no order can be worth at least " +
-                                                    to_text(money{worth.min_minor, currency}) + " and at most " +
+      return malformed("minimum_above_maximum", "the minimum order total " + to_text(money{worth.min_minor, currency}) +
+                                                    " exceeds the maximum " +
                                                     to_text(money{worth.max_minor, currency}));
     rows.emplace(worth_row(currency), encode(worth));
   }

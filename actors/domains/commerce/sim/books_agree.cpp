@@ -65,8 +65,9 @@ class books_agree_checker final : public judge {
                 auto apart = fact.amount.minor;
                 for (const auto& part : fact.parts) apart -= part.minor;
                 if (!fact.parts.empty() && apart != 0)
-                  report(found, record.committed_at,
-                         place_of(record) + ": the parts of a refund miss it by " + std::to_string(apart));
+                  report(
+                      found, record.committed_at,
+                      place_of(record) + ": the parts of a refund differ from its total by " + std::to_string(apart));
               },
               [&](const order::invoice_due& fact) {
                 shop.due.insert(std::string(record.entity.id()) + " " + fact.refund_id);
@@ -87,8 +88,9 @@ class books_agree_checker final : public judge {
       if (std::stoull(one.number.substr(2)) != ++shop.last_number[book + one.number.front()])
         report(found, record.committed_at, place_of(record) + ": " + one.number + " is not the next number");
       if (shop.due.erase(one.order_id + " " + one.refund_id) == 0)
-        report(found, record.committed_at,
-               place_of(record) + ": " + one.number + " is of " + one.order_id + ", which is owed none");
+        report(
+            found, record.committed_at,
+            place_of(record) + ": " + one.number + " was issued for " + one.order_id + ", which is not due a document");
     }
   }
 
@@ -105,7 +107,7 @@ class books_agree_checker final : public judge {
       if (minor != 0)
         report(found, now,
                node_name(model.node) + ": the report by " + (by == 'c' ? "day" : "product") +
-                   " misses what orders have kept by " + std::to_string(minor) + " " + currency);
+                   " differs from the net order totals by " + std::to_string(minor) + " " + currency);
   }
 
   const plan& plan_;
@@ -116,7 +118,7 @@ class books_agree_checker final : public judge {
 
 invariant books_agree() {
   return {{books_agree_checker::invariant_name,
-           "Reports have the money that orders have kept, and each invoice has one number, the next one."},
+           "Reports match the net order totals, and invoice numbers are unique and consecutive."},
           [](const plan& of) -> std::unique_ptr<checker> { return std::make_unique<books_agree_checker>(of); }};
 }
 

@@ -178,7 +178,7 @@ class inspector {
       const auto* saga = find(sagas_, "checkout-" + order_id);
       purchase bought;
       if (!saga || saga->now.definition.empty())
-        say("cart/" + id + " checked out as " + order_id + ", and there is no saga of it");
+        say("cart/" + id + " checked out as " + order_id + ", but has no saga");
       else if (decode(saga->now.input, bought) && bought.customer != id)
         say("cart/" + id + " checked out as " + order_id + ", which is the saga of cart/" + bought.customer);
     }
@@ -193,17 +193,17 @@ class inspector {
     once("order/" + id, "confirmed", of.times_confirmed);
     once("order/" + id, "paid", of.times_paid);
     for (const auto& wish : of.wishes)
-      if (!saga_of(of, wish)) say("order/" + id + " asked for " + wish.definition + ", and there is no saga of it");
+      if (!saga_of(of, wish)) say("order/" + id + " requested " + wish.definition + ", but has no saga for it");
     for (const auto& wrong : of.wrong) say("order/" + id + " " + wrong);
     for (const auto& one : of.returns)
       if (!find(sagas_, "restock-" + id + "~" + one))
-        say("order/" + id + " got goods back by " + one + ", and no saga puts them on the shelf");
+        say("order/" + id + " had goods returned by " + one + ", but no saga restocks them");
     for (const auto& one : of.now.returns) inspect_exchange(id, one);
     if (is_taken_back(of)) return;
     for (const auto& line : of.now.lines)
       if (const auto back = dealings_of(line.sku, id).restocked; back != said_back(&of, line.sku))
-        say("order/" + id + " got " + std::to_string(said_back(&of, line.sku)) + " units of " + line.sku +
-            " back, and " + std::to_string(back) + " are on the shelf again");
+        say("order/" + id + " had " + std::to_string(said_back(&of, line.sku)) + " units of " + line.sku +
+            " returned, but " + std::to_string(back) + " were restocked");
   }
 
   /// The other goods have left the shelf once if they are to be sent, and else not at all.
@@ -227,10 +227,10 @@ class inspector {
     if (!ordered) return;
     for (const auto& refund : of.now.refunds)
       if (!ends_order(refund.id) && !ordered->now.refunds.find(refund.id))
-        say("payment/" + id + " made refund " + refund.id + ", and order/" + of.now.order_id + " does not know");
+        say("payment/" + id + " made refund " + refund.id + ", but order/" + of.now.order_id + " has not recorded it");
     if (of.now.status == payment::status::refunded && ordered->now.status != order::status::refunded &&
         ordered->now.status != order::status::cancelled)
-      say("payment/" + id + " has given all back, and order/" + of.now.order_id + " is " +
+      say("payment/" + id + " is fully refunded, but order/" + of.now.order_id + " is " +
           std::string(to_string(ordered->now.status)));
   }
 

@@ -43,8 +43,9 @@ class facts_known_checker final : public judge {
       if (known == there_since_.end() || asked.invoked <= known->second) continue;
       report(found, all.now,
              asked.client + "'s " + asked.command + " of " + *sku + " to " + std::string(asked.entity.type_and_id()) +
-                 ", asked at " + to_rfc3339(asked.invoked) +
-                 ", is refused: the product is said to be unknown, it is there since " + to_rfc3339(known->second));
+                 ", sent at " + to_rfc3339(asked.invoked) +
+                 ", was rejected for an unknown product, but the product has existed since " +
+                 to_rfc3339(known->second));
     }
   }
 
@@ -66,7 +67,7 @@ class facts_known_checker final : public judge {
 
 invariant facts_known() {
   return {{facts_known_checker::invariant_name,
-           "A product that was there when a command was sent is known to its decision."},
+           "A command handler sees every product that existed when the command was sent."},
           [](const plan&) -> std::unique_ptr<checker> { return std::make_unique<facts_known_checker>(); }};
 }
 

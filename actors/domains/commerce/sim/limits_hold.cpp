@@ -34,9 +34,9 @@ struct rationed {
     for (const auto& [_, one] : by_order) count(one.customer, one.units);
     for (const auto& [whose, units] : held) count(whose, units);
     if (in_all_max > 0 && in_all > in_all_max)
-      return std::to_string(in_all) + " are taken of " + std::to_string(in_all_max);
+      return std::to_string(in_all) + " are used, but the limit is " + std::to_string(in_all_max);
     return each_max > 0 && his > each_max
-               ? customer + " has " + std::to_string(his) + ", and may have " + std::to_string(each_max)
+               ? customer + " has " + std::to_string(his) + ", but the limit is " + std::to_string(each_max)
                : "";
   }
 };
@@ -61,7 +61,7 @@ std::string see(rationed& of, const sale::event& event) {
   }
   if (const auto* fact = std::get_if<sale::bought>(&event)) {
     of.by_order[fact->purchase.order_id] = {fact->purchase.customer, fact->purchase.quantity};
-    if ((of.held[fact->purchase.customer] -= fact->purchase.quantity) < 0) return "it is bought without a claim";
+    if ((of.held[fact->purchase.customer] -= fact->purchase.quantity) < 0) return "units were bought without a claim";
   }
   const auto* const made = std::get_if<sale::claimed>(&event);
   if (!made) return {};
@@ -128,7 +128,7 @@ class limits_hold_checker final : public judge {
 
 invariant limits_hold() {
   return {{limits_hold_checker::invariant_name,
-           "No coupon and no sale gives more than its limits, and what counts against them are the orders that stand."},
+           "No coupon or sale exceeds its limits, and only orders that are not cancelled count against them."},
           [](const plan&) -> std::unique_ptr<checker> { return std::make_unique<limits_hold_checker>(); }};
 }
 

@@ -55,12 +55,12 @@ class clerk {
     at_.sold -= fact.quantity;
     if (fact.written_off) at_.stocked -= fact.quantity;
     if (at_.sold >= 0) return {};
-    return std::to_string(fact.quantity) + " units come back for " + fact.return_id + ", only " +
+    return std::to_string(fact.quantity) + " units are restocked for " + fact.return_id + ", but only " +
            std::to_string(at_.sold + fact.quantity) + " were sold";
   }
   std::string operator()(const stock::reorder_needed& fact) {
     if (fact.available == at_.available()) return {};
-    return "the alert says that " + std::to_string(fact.available) + " units are available, there are " +
+    return "the alert reports " + std::to_string(fact.available) + " available units, but there are " +
            std::to_string(at_.available());
   }
   std::string operator()(const stock::retired&) { return {}; }
@@ -118,7 +118,7 @@ class never_oversold_checker final : public judge {
 
 invariant never_oversold() {
   return {{never_oversold_checker::invariant_name,
-           "Of no SKU more units are reserved and sold than were ever stocked, and no reservation counts twice."},
+           "Reserved and sold units of a SKU never exceed the units stocked, and no reservation counts twice."},
           [](const plan&) -> std::unique_ptr<checker> { return std::make_unique<never_oversold_checker>(); }};
 }
 

@@ -79,7 +79,7 @@ class order_money_checker final : public judge {
       for (const auto& one : bill.taxes) sum.minor += bill.tax_included ? 0 : one.tax_minor;
     }
     if (sum == total) return {};
-    return "the lines are worth " + text_of(sum) + ", the total says " + text_of(total);
+    return "the lines add up to " + text_of(sum) + ", but the total is " + text_of(total);
   }
 
   static std::string see(order_account& account, const commerce::order::event& event) {
@@ -109,7 +109,7 @@ class order_money_checker final : public judge {
         return "refunds of " + std::to_string(account.refunded) + " are more than the " +
                std::to_string(account.captured) + " that were captured";
       if (fact->left.minor != account.captured - account.refunded)
-        return "refund " + fact->refund_id + " says that " + text_of(fact->left) + " are left, there are " +
+        return "refund " + fact->refund_id + " reports " + text_of(fact->left) + " remaining, but the remainder is " +
                std::to_string(account.captured - account.refunded);
     }
     return {};
@@ -120,7 +120,8 @@ class order_money_checker final : public judge {
     account.captured += amount.minor;
     if (again) return "the payment is captured twice";
     if (!account.asked || *account.asked != amount)
-      return text_of(amount) + " are captured, asked for were " + (account.asked ? text_of(*account.asked) : "none");
+      return text_of(amount) + " was captured, but the requested amount was " +
+             (account.asked ? text_of(*account.asked) : "none");
     const auto order =
         orders_.find({record.node, entity_key::trusted(record.entity.tenant(), "order", account.order).text()});
     if (order == orders_.end()) return {};  // a payment for something that is no order of ours
@@ -140,8 +141,7 @@ class order_money_checker final : public judge {
 }  // namespace
 
 invariant order_money() {
-  return {{order_money_checker::invariant_name,
-           "What an order is worth is what is asked, taken and given back for it, at most once."},
+  return {{order_money_checker::invariant_name, "An order's total is requested, captured and refunded at most once."},
           [](const plan&) -> std::unique_ptr<checker> { return std::make_unique<order_money_checker>(); }};
 }
 

@@ -36,8 +36,8 @@ bool take(shelf_facts& facts, const observed_record& record) {
                      },
                      [&](const initialised& fact) {
                        if (facts.now.available > 0)
-                         facts.wrong.push_back("went to product/" + fact.product_id + " with " +
-                                               std::to_string(facts.now.available) + " units of the one before");
+                         facts.wrong.push_back("passed to product/" + fact.product_id + " with " +
+                                               std::to_string(facts.now.available) + " units of the previous product");
                      },
                      [](const auto&) {}},
                happened);
@@ -50,7 +50,7 @@ std::string conjured(const commerce::order::state& before, const commerce::order
   for (const auto& one : fact.lines) {
     const auto* said = before.granted && before.granted->restock ? before.granted->lines.find(one.sku) : nullptr;
     if (!said || said->quantity < one.quantity)
-      return "had " + std::to_string(one.quantity) + " units of " + one.sku + " restocked that nobody said to be back";
+      return "had " + std::to_string(one.quantity) + " units of " + one.sku + " restocked that were never returned";
   }
   return {};
 }
@@ -112,7 +112,7 @@ template <class Contract>
 std::string compare(const typename Contract::state_type& folded, bytes_view shown) {
   typename Contract::state_type decoded;
   if (!Contract::decode(shown, decoded)) return "a state that can't be read";
-  return decoded == folded ? std::string() : "another state than its events give";
+  return decoded == folded ? std::string() : "a state that does not match its events";
 }
 
 template <class Facts>

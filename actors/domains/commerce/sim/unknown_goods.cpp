@@ -77,7 +77,8 @@ class goods_check {
 
  private:
   using known_names = std::set<std::string, std::less<>>;
-  static constexpr std::string_view may_be_refused = " (A step that is to be refused says optional = true.)";
+  static constexpr std::string_view may_be_refused =
+      " (Set optional = true on a step that is expected to be rejected.)";
 
   void note_made(const ask_step& step) {
     if (!step.entity.starts_with(product_type) || step.command != "create") return;
@@ -93,10 +94,10 @@ class goods_check {
   void check_entity(std::string_view entity, std::string_view hint) {
     if (entity.starts_with(shelf_type)) check_sku(entity.substr(shelf_type.size()), hint);
     if (entity.starts_with(product_type))
-      check_name(entity.substr(product_type.size()), products_, "no shelf and no step makes the product ", hint);
+      check_name(entity.substr(product_type.size()), products_, "no `[[shelf]]` or step creates the product ", hint);
   }
   void check_sku(std::string_view sku, std::string_view hint) {
-    check_name(sku, skus_, "no shelf and no product of this scenario has the SKU ", hint);
+    check_name(sku, skus_, "no `[[shelf]]` or product in this scenario has the SKU ", hint);
   }
   void check_name(std::string_view name, const known_names& known, std::string_view wrong_with, std::string_view hint) {
     if (known.contains(name)) return;

@@ -150,7 +150,7 @@ std::vector<client_step> judge_returns(const std::vector<std::string>& orders, r
 }  // namespace
 
 std::size_t draw_shelf(std::size_t shelves, std::uint32_t skew_percent, random_source& chance) {
-  BV_ASSERT(shelves > 0, "a shopper needs a shelf");
+  BV_ASSERT(shelves > 0, "a shopper needs an inventory item");
   // Weights 1/rank^s in whole numbers; between two whole exponents they are mixed. No pow(): it may differ from one
   // machine to the next.
   constexpr std::uint64_t one = std::uint64_t{1} << 30;
@@ -173,7 +173,7 @@ void read_workload(table_reader& root, plan& drawn, std::uint64_t seed) {
   read_section(root, "workload", [&](table_reader& keys) {
     format::describe(keys, wanted);
     if (root.has("workload") && !root.has("shelf"))
-      keys.complain(keys.where(), "[workload] needs at least one [[shelf]] to buy from");
+      keys.complain(keys.where(), "[workload] needs at least one `[[shelf]]` to buy from");
   });
   const auto shelves = shelves_of(drawn);
   if (wanted.users == 0 || shelves.empty()) return;

@@ -14,8 +14,9 @@ namespace {
 using invoice_book::document;
 
 auto no_invoice() {
-  return common::unknown("invoice_unknown",
-                         "there is no such invoice; an order gets one when it is paid, if the shop has terms");
+  return common::unknown(
+      "invoice_unknown",
+      "there is no such invoice; one is issued when an order is paid, if the store settings are configured");
 }
 
 /// `only_of`: empty for anybody's.

@@ -129,10 +129,10 @@ class order_search {
   [[nodiscard]] result<std::vector<orders_by_customer::order_sum>> totals() const {
     BV_ASSIGN(const auto entries, common::read_index(view_, range_, std::nullopt, orders_summed_max + 1));
     if (entries.size() > orders_summed_max)
-      return common::malformed(
-          "too_many_orders",
-          "totals are of at most " + std::to_string(orders_summed_max) + " orders: name `from` and `until`",
-          "withTotals");
+      return common::malformed("too_many_orders",
+                               "totals are limited to " + std::to_string(orders_summed_max) +
+                                   " orders; narrow the period with `from` and `until`",
+                               "withTotals");
     std::vector<orders_by_customer::order_sum> sums;
     for (const auto& entry : entries) {
       BV_ASSIGN(const auto one, fetch(entry.value));
@@ -156,7 +156,8 @@ class order_search {
 
 result<order_page> answer_my_orders(const my_orders& query, const runtime::asking& from, std::string_view tenant,
                                     const runtime::projection_view& view) {
-  if (from.principal.empty()) return failure(error_kind::unauthenticated, "caller_unknown", "nobody is named");
+  if (from.principal.empty())
+    return failure(error_kind::unauthenticated, "caller_unknown", "the caller is not identified; send credentials");
   if (!entity_key::make(tenant, "cart", from.principal)) return order_page{};  // no customer can be called that
   return order_search({.limit = query.limit, .cursor = query.cursor}, from, tenant, view).page(from.principal);
 }

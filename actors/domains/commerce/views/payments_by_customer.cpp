@@ -75,7 +75,8 @@ class payments_projection final : public runtime::projection {
 
 result<payment_page> answer_my_payments(const my_payments& query, const runtime::caller& from, std::string_view tenant,
                                         const runtime::projection_view& view) {
-  if (from.principal.empty()) return failure(error_kind::unauthenticated, "caller_unknown", "nobody is named");
+  if (from.principal.empty())
+    return failure(error_kind::unauthenticated, "caller_unknown", "the caller is not identified; send credentials");
   if (!entity_key::make(tenant, "cart", from.principal)) return payment_page{};  // no customer can be called that
   payment_page page;
   const index_range range{customer_payments(tenant, from.principal)};

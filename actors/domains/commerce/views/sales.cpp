@@ -126,11 +126,11 @@ result<std::pair<common::day, common::day>> days_of(const desk::sales_report& qu
   const auto last = query.until ? common::parse_day(*query.until) : today;
   const auto first = query.from ? common::parse_day(*query.from) : last.value_or(today) - std::chrono::days{6};
   if (!first || !last)
-    return common::malformed("days_invalid", "a day is written as 2026-11-30", last ? "from" : "until");
+    return common::malformed("days_invalid", "a day must be written as 2026-11-30", last ? "from" : "until");
   if (*last < *first || (*last - *first).count() >= report_days_max)
     return common::malformed(
-        "days_invalid", "a report is of 1 to " + std::to_string(report_days_max) + " days, from the first to the last",
-        "from");
+        "days_invalid",
+        "a report must cover 1 to " + std::to_string(report_days_max) + " days, with `from` not after `until`", "from");
   return std::pair(*first, *last);
 }
 

@@ -15,7 +15,7 @@ using decision = result<std::vector<event>>;
 constexpr duration between_notes_min = std::chrono::minutes{4};
 
 decision on(const state& now, const create& wish, const runtime::context& about) {
-  if (!now.owner.empty()) return rejected("key_exists", "there is a key of this id");
+  if (!now.owner.empty()) return rejected("key_exists", "a key with this id already exists");
   return std::vector<event>{
       created{wish.owner, wish.name, wish.scopes, wish.roles, wish.expires_at, wish.hash, about.now}};
 }

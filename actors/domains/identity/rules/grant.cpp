@@ -36,7 +36,7 @@ decision ends(const state& now, std::string reason) {
 }
 
 decision on(const state& now, const start& wish, const runtime::context& about) {
-  if (now.status != status::absent) return rejected("grant_exists", "there is a grant of this id");
+  if (now.status != status::absent) return rejected("grant_exists", "a grant with this id already exists");
   std::vector<event> events{started{wish.kind, wish.terms, after(about, wish.life_s)}};
   if (wish.kind != kind::device) events.emplace_back(approved{wish.approval, wish.terms.client});
   return events;
@@ -50,7 +50,7 @@ decision on(const state& now, const approve& wish, const runtime::context& about
 decision on(const state& now, const redeem& wish, const runtime::context& about) {
   if (now.status == status::active) return ends(now, "code_reused");
   if (require(now, status::pending, about))
-    return runtime::for_now(rejected("grant_pending", "nobody has agreed to it yet"));
+    return runtime::for_now(rejected("grant_pending", "the grant has not been approved yet"));
   BV_TRY(require(now, status::approved, about));
   return std::vector<event>{redeemed{after(about, wish.life_s)}};
 }

@@ -29,7 +29,7 @@ decision on(const state& now, const rename& wish, const runtime::context&) {
 decision on(const state&, const end_sessions&, const runtime::context&) { return just(sessions_ended{}); }
 
 decision on(const state& now, const use_link& wish, const runtime::context&) {
-  if (wish.epoch != now.epoch) return rejected("link_used", "this link was used already; ask for another");
+  if (wish.epoch != now.epoch) return rejected("link_used", "this link was already used; request a new one");
   return just(sessions_ended{});
 }
 
@@ -48,7 +48,7 @@ decision on(const state& now, const set_roles& wish, const runtime::context&) {
   for (const auto& role : wish.roles)
     if (role.empty() || role.size() > role_size_max ||
         role.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != role.npos)
-      return malformed("bad_role", "a role is 1 to 32 small letters, digits and hyphens", "roles");
+      return malformed("bad_role", "a role must be 1 to 32 lowercase letters, digits and hyphens", "roles");
   return now.roles == wish.roles ? nothing() : just(roles_set{wish.roles});
 }
 decision on(const state& now, const suspend&, const runtime::context&) {
@@ -77,7 +77,7 @@ decision on(const state& now, const use_passkey& wish, const runtime::context&) 
   if (known == now.passkeys.end()) return unknown("passkey_unknown", "this passkey is not known here");
   // Passkeys that are synchronised count nothing. One that counts, and goes back, was copied (WebAuthn section 6.1.1).
   if (wish.challenged_at <= now.challenged_at || (known->counter > 0 && wish.counter <= known->counter))
-    return rejected("proof_used", "this answer of the passkey was used before");
+    return rejected("proof_used", "this passkey response was already used");
   return just(passkey_used{wish.id, wish.counter, wish.challenged_at});
 }
 decision on(const state& now, const remove_passkey& wish, const runtime::context&) {
@@ -140,7 +140,7 @@ void apply(state& now, const erased&) {
 result<std::vector<event>> decide(const state& now, const command& asked, const runtime::context& about) {
   const bool there = now.status == status::active || now.status == status::suspended;
   if (!there && !std::holds_alternative<enrol>(asked) && !std::holds_alternative<erase>(asked))
-    return unknown("person_unknown", "there is no person " + std::string(about.self.id()));
+    return unknown("person_unknown", "there is no user " + std::string(about.self.id()));
   return std::visit([&](const auto& one) { return on(now, one, about); }, asked);
 }
 

@@ -3,10 +3,8 @@
 namespace bv::identity {
 
 std::vector<sim::mutant> mutants() {
-  return {{"used-refresh-token-rotates",
-           "A refresh token that was used gets another successor.",
-           "one_successor",
-           {"refresh_race"}}};
+  return {
+      {"used-refresh-token-rotates", "A used refresh token can be rotated again.", "one_successor", {"refresh_race"}}};
 }
 
 }  // namespace bv::identity

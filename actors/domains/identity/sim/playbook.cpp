@@ -22,11 +22,12 @@ class one_successor final : public sim::judge {
     auto& family = families_[sim::entity_of(record)];
     sim::for_each_event<grant::contract>(record, [&](const grant::event& happened) {
       const auto* const rotation = std::get_if<grant::rotated>(&happened);
-      if (family.ended) report(found, record.committed_at, sim::place_of(record) + ": the grant goes on after its end");
+      if (family.ended)
+        report(found, record.committed_at, sim::place_of(record) + ": the grant is used after it has ended");
       if (rotation && rotation->used.generation != family.next++)
         report(found, record.committed_at,
                sim::place_of(record) + ": refresh token " + std::to_string(rotation->used.generation) +
-                   " gets a successor out of turn");
+                   " is rotated out of order");
       family.ended = std::holds_alternative<grant::ended>(happened);
     });
   }

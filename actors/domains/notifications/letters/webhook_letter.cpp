@@ -36,15 +36,15 @@ letter::compose about_endpoint(const auto& cause, const std::string& id, const s
 letter::compose webhook_letter(const endpoint::disabled& cause, const std::string& id, const std::string& maker) {
   return about_endpoint(
       cause, id, maker, "is disabled",
-      cause.reason == "gone"      ? "The receiver has answered 410 Gone."
-      : cause.reason == "failing" ? "Nothing has arrived there for too long."
-                                  : "Its secret was erased with the person who gave it.",
-      "No events are sent until it is resumed. GET /api/webhooks/" + id + " tells how far it has come.");
+      cause.reason == "gone"      ? "The receiver responded with 410 Gone."
+      : cause.reason == "failing" ? "Deliveries have been failing for too long."
+                                  : "Its secret was erased with the user that created it.",
+      "No events are sent until it is resumed. GET /api/webhooks/" + id + " shows the delivery progress.");
 }
 
 letter::compose webhook_letter(const endpoint::recovered& cause, const std::string& id, const std::string& maker) {
-  return about_endpoint(cause, id, maker, "works again", "An event has arrived there.",
-                        "GET /api/webhooks/" + id + " lists the events that were given up meanwhile.");
+  return about_endpoint(cause, id, maker, "works again", "An event was delivered successfully.",
+                        "GET /api/webhooks/" + id + " lists the events whose delivery was abandoned in the meantime.");
 }
 
 letter::compose webhook_letter(const endpoint::events_lost& cause, const std::string& id, const std::string& maker) {

@@ -57,7 +57,7 @@ decision on(const state& now, const retry&, const runtime::context& about) {
 }
 
 decision on(const state& now, const send_again&, const runtime::context&) {
-  if (now.status == status::unwritten) return unknown("letter_unknown", "there is no such letter");
+  if (now.status == status::unwritten) return unknown("letter_unknown", "there is no such notification");
   if (now.status == status::due) return std::vector<event>{};
   return std::vector<event>{came_due{now.status != status::waiting}};
 }

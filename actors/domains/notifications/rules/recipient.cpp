@@ -24,7 +24,7 @@ decision on(const state& now, const choose& wish, const runtime::context&) {
 /// The texts may be sealed; equal ones are sealed alike.
 decision on(const state& now, const subscribe& wish, const runtime::context& about) {
   if (wish.endpoint.empty() || wish.keys.p256dh.empty() || wish.keys.auth.empty())
-    return malformed("subscription_incomplete", "a subscription has endpoint, keys.p256dh and keys.auth");
+    return malformed("subscription_incomplete", "a subscription requires endpoint, keys.p256dh and keys.auth");
   const device added{to_hex(hash128(wish.endpoint)), wish.endpoint, wish.keys.p256dh, wish.keys.auth, about.now};
   const auto* const known = now.devices.find(added.id);
   std::vector<event> events;

@@ -114,7 +114,7 @@ result<outbox::letters_page> list_letters(const outbox::list_letters& query, con
 result<outbox::letter_preview> preview_letter(const outbox::preview_letter& query, const runtime::asking& from,
                                               std::string_view tenant, const runtime::projection_view& view) {
   BV_ASSIGN(const auto stored, view.get(key_in("c", tenant, query.letter)));
-  if (!stored) return outbox::unknown("letter_unknown", "there is no such letter", "letter");
+  if (!stored) return outbox::unknown("letter_unknown", "there is no such notification", "letter");
   content said;
   BV_TRY(decode(*stored, said));
   for (auto& one : said.blocks)

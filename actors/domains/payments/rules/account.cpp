@@ -35,20 +35,21 @@ result<void> require_owner(const state& now, const runtime::context& about) {
     return unknown("account_unknown", "there is no account " + std::string(about.self.id()));
   if (about.principal.empty() || mutated("outside-money-for-anybody")) return {};
   if (is_platforms(now.kind))
-    return forbidden("not_owner", "account " + now.id + " is the platform's: only its sagas move money there");
+    return forbidden("not_owner",
+                     "account " + now.id + " belongs to the platform; only platform sagas can move its money");
   if (about.principal == now.owner) return {};
-  return forbidden("not_owner", "account " + now.id + " is " + now.owner + "'s");
+  return forbidden("not_owner", "account " + now.id + " belongs to " + now.owner + ", not to the caller");
 }
 
 /// What a saga has put aside is promised to somebody, with a fee or an approval that nobody gets round.
 result<void> require_own_hold(const hold& there, const runtime::context& about) {
   if (about.principal.empty() || !there.by_saga) return {};
-  return forbidden("not_owner", "hold " + there.id +
-                                    " belongs to a payment that is under way, which sends the money or lets go of it");
+  return forbidden("not_owner",
+                   "hold " + there.id + " belongs to a payment in progress, which will post or release it");
 }
 
 result<void> require_amount(const state& now, const money& amount) {
-  if (amount.minor <= 0) return malformed("amount_not_positive", "an amount is above 0", "amount.minor");
+  if (amount.minor <= 0) return malformed("amount_not_positive", "the amount must be positive", "amount.minor");
   if (amount.minor > transfer_max)
     return malformed("amount_too_large", "one transfer moves at most " + std::to_string(transfer_max) + " minor units",
                      "amount.minor");
@@ -57,7 +58,7 @@ result<void> require_amount(const state& now, const money& amount) {
 
 /// What there is to know of the receiver trails the truth a little; if it was wrong the money comes back.
 result<void> require_receiver(const std::string& to, const money& amount, const runtime::context& about) {
-  if (to == about.self.id()) return malformed("same_account", "the money is there already", "to");
+  if (to == about.self.id()) return malformed("same_account", "the source and destination accounts are the same", "to");
   BV_TRY(find_recipient(about, to, amount));
   return {};
 }
@@ -67,7 +68,7 @@ result<void> require_funds(const state& now, const money& amount, const runtime:
   const auto least = now.kind == kind::outside ? -money_max : 0;
   const auto there = mutated("held-money-spent") ? now.balance : now.available;
   if (there - amount.minor >= least) return {};
-  auto why = to_text(in_currency(now, now.available)) + " are available, " + to_text(amount) + " are not";
+  auto why = to_text(in_currency(now, now.available)) + " is available, but " + to_text(amount) + " is required";
   // What the shop's sagas give back is owed, and the money that paid for it may still be on its way: they ask again.
   if (about.principal.empty() && now.kind == kind::merchant && realm_of(now.id) == realm::shop)
     return failure(error_kind::unavailable, "insufficient_funds", std::move(why));
@@ -79,11 +80,11 @@ result<void> require_funds(const state& now, const money& amount, const runtime:
 result<void> require_room(const state& now, const runtime::context& about) {
   if (about.principal.empty()) {
     if (mutated("crowd-turned-away") && now.holds.size() >= own_holds_max)
-      return rejected("too_many_holds", "an account has so many holds");
+      return rejected("too_many_holds", "the account has too many holds");
     if (now.holds.size() < holds_of_sagas_max) return {};
     return failure(error{error_kind::overloaded,
                          "too_many_holds",
-                         std::to_string(holds_of_sagas_max) + " payments of account " + now.id + " are under way",
+                         std::to_string(holds_of_sagas_max) + " payments of account " + now.id + " are in progress",
                          {},
                          next_turn_after_ms});
   }
@@ -110,7 +111,8 @@ decision open_as(const state& now, kind what, const std::string& owner, const st
   const bool theirs = now.kind == what && now.owner == owner;
   if (theirs && now.currency == currency && now.name == name) return std::vector<event>{};
   if (now.kind != kind::unopened && !(theirs && untouched(now)))
-    return rejected("account_exists", "account " + now.id + " is " + now.owner + "'s, in " + now.currency);
+    return rejected("account_exists",
+                    "account " + now.id + " already exists, owned by " + now.owner + ", in " + now.currency);
   BV_TRY(common::require_currency(currency, "currency"));
   return std::vector<event>{opened{std::string(about.self.id()), owner, what, currency, about.now, name}};
 }
@@ -118,15 +120,15 @@ decision open_as(const state& now, kind what, const std::string& owner, const st
 /// Accounts of the first release stay whose they are, whatever they are called.
 result<void> require_realm(const state& now, bool fits, const runtime::context& about) {
   if (now.kind != kind::unopened || fits) return {};
-  return rejected("id_reserved", "no such account is called " + std::string(about.self.id()) +
-                                     ": a wallet is called as its owner, merchants' accounts get their ids from POST "
-                                     "/api/merchants, and some names are the platform's");
+  return rejected("id_reserved", "this kind of account cannot have the id " + std::string(about.self.id()) +
+                                     ": a wallet has its owner's id, merchant ids come from POST /api/merchants, and "
+                                     "some ids are reserved for the platform");
 }
 
 decision on(const state& now, const open& wish, const runtime::context& about) {
   const std::string owner(about.self.id());
   if (!about.principal.empty() && about.principal != owner)
-    return forbidden("not_owner", "a wallet is called as its owner: only " + owner + " opens this one");
+    return forbidden("not_owner", "a wallet has its owner's id: only " + owner + " can open this one");
   BV_TRY(require_realm(now, realm_of(owner) == realm::people, about));
   return open_as(now, kind::wallet, owner, wish.currency, about);
 }
@@ -145,8 +147,7 @@ bool may_be_called_so(const establish& wish, const runtime::context& about) {
 
 /// The first who needs one of the platform's accounts opens it: who that was does not matter.
 decision on(const state& now, const establish& wish, const runtime::context& about) {
-  if (wish.kind == kind::unopened)
-    return malformed("kind_unknown", "say which kind of account it is", "establish.kind");
+  if (wish.kind == kind::unopened) return malformed("kind_unknown", "specify the kind of account", "establish.kind");
   if (is_platforms(wish.kind) && now.kind == wish.kind && now.currency == wish.currency) return std::vector<event>{};
   BV_TRY(require_realm(now, may_be_called_so(wish, about), about));
   return open_as(now, wish.kind, wish.owner, wish.currency, about, wish.name.value_or(""));
@@ -163,7 +164,7 @@ decision on(const state& now, const open_merchant& wish, const runtime::context&
 /// Both parts are held at once: what comes in meanwhile is of the next settlement.
 decision on(const state& now, const settle& wish, const runtime::context& about) {
   BV_TRY(require_owner(now, about));
-  if (now.kind != kind::merchant) return rejected("not_merchant", "account " + now.id + " is no merchant's");
+  if (now.kind != kind::merchant) return rejected("not_merchant", "account " + now.id + " is not a merchant account");
   const auto fee_id = fee_hold(wish.settlement_id), payout_id = payout_hold(wish.settlement_id);
   if (now.holds.find(payout_id)) return std::vector<event>{};
   if (now.available <= 0) return rejected("nothing_to_settle", "there is nothing to pay out");
@@ -196,7 +197,7 @@ decision on(const state& now, const put_on_hold& wish, const runtime::context& a
     BV_TRY(require_owner(now, about));
     const hold same{there->id, wish.to, wish.amount.minor, there->expires_at, about.principal.empty()};
     if (*there == same && wish.amount.currency == now.currency) return std::vector<event>{};
-    return rejected("hold_conflict", "hold " + there->id + " is another one");
+    return rejected("hold_conflict", "hold " + there->id + " already exists with different details");
   }
   BV_TRY(require_sendable(now, wish.to, wish.amount, about));
   BV_TRY(require_room(now, about));
@@ -210,7 +211,7 @@ decision on(const state& now, const post& wish, const runtime::context& about) {
   const auto* there = now.holds.find(wish.hold_id);
   // The time counts, not when the timer gets round to it.
   if (!there || about.now >= there->expires_at)
-    return rejected("hold_unknown", "hold " + wish.hold_id + " is not there (any more)");
+    return rejected("hold_unknown", "hold " + wish.hold_id + " is no longer open or does not exist");
   BV_TRY(require_own_hold(*there, about));
   const auto amount = wish.amount.value_or(in_currency(now, there->minor));
   BV_TRY(require_amount(now, amount));

@@ -28,7 +28,7 @@ result<void> require_made(const state& now, const runtime::context& about) {
 
 result<void> require_owner(const std::string& owner, const runtime::context& about, const std::string& what) {
   if (about.principal.empty() || about.principal == owner) return {};
-  return forbidden("not_owner", what + " is " + owner + "'s");
+  return forbidden("not_owner", what + " belongs to " + owner + ", not to the caller");
 }
 
 bool over(const state& now, const runtime::context& about) {
@@ -49,7 +49,7 @@ result<money> asked_amount(const create& wish, const std::string& currency) {
   const auto amount = wish.amount.value_or(money{0, currency});
   BV_TRY(common::require_same_currency(money{0, currency}, amount));
   if (wish.amount && amount.minor <= 0)
-    return malformed("amount_not_positive", "an amount is above 0; leave it out, and whoever pays says how much",
+    return malformed("amount_not_positive", "the amount must be positive; omit it to let the payer choose",
                      "amount.minor");
   if (amount.minor > transfer_max)
     return malformed("amount_too_large", "one transfer moves at most " + to_text(money{transfer_max, currency}),
@@ -60,9 +60,10 @@ result<money> asked_amount(const create& wish, const std::string& currency) {
 decision on(const state& now, const create& wish, const runtime::context& about) {
   const std::string number(about.self.id());
   if (!is_ean13(number))
-    return malformed("barcode_number_invalid",
-                     "a barcode's id is a number of 13 digits, the last of which checks the others", "id");
-  if (now.status != status::unmade) return rejected("barcode_exists", "there is a barcode " + number);
+    return malformed("barcode_number_invalid", "a barcode's id must be 13 digits, the last of which is a check digit",
+                     "id");
+  if (now.status != status::unmade)
+    return rejected("barcode_exists", "a barcode already exists with the number " + number);
   const auto paid = find_account(about, wish.account);
   if (!paid) return unknown("account_unknown", "there is no account " + wish.account, "account");
   BV_TRY(require_owner(paid->owner, about, "account " + paid->id));
@@ -77,7 +78,7 @@ decision on(const state& now, const withdraw&, const runtime::context& about) {
   BV_TRY(require_made(now, about));
   BV_TRY(require_owner(now.owner, about, "barcode " + now.id));
   if (now.status == status::claimed)
-    return rejected("barcode_in_use", "payment " + now.payment_id + " is being made with it");
+    return rejected("barcode_in_use", "payment " + now.payment_id + " is using this barcode");
   if (now.status != status::live) return std::vector<event>{};
   return std::vector<event>{gone{about.now}};
 }
@@ -87,9 +88,9 @@ decision on(const state& now, const claim& wish, const runtime::context& about) 
   if (now.payment_id == wish.payment_id) return std::vector<event>{};
   if (now.status == status::withdrawn) return rejected("barcode_withdrawn", "barcode " + now.id + " was withdrawn");
   if (now.status != status::live && !mutated("ticket-paid-by-two"))
-    return rejected("barcode_used", "barcode " + now.id + " was for one payment, and somebody has made it");
+    return rejected("barcode_used", "barcode " + now.id + " is single-use and has already been paid");
   if (over(now, about))
-    return rejected("barcode_expired", "barcode " + now.id + " could be paid until " + to_rfc3339(now.expires_at));
+    return rejected("barcode_expired", "barcode " + now.id + " expired at " + to_rfc3339(now.expires_at));
   if (!now.once) return std::vector<event>{};
   return std::vector<event>{claimed{wish.payment_id, about.now}};
 }

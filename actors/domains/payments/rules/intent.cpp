@@ -36,8 +36,8 @@ result<statement::account_row> find_wallet(const runtime::context& about, const 
 
 /// A payment out of, or into, the caller's wallet, which has the caller's name.
 decision ask(const state& now, asked wish, const runtime::context& about) {
-  if (now.status != status::unasked) return rejected("intent_exists", "there is a payment " + now.id);
-  if (wish.amount.minor <= 0) return malformed("amount_not_positive", "an amount is above 0", "amount.minor");
+  if (now.status != status::unasked) return rejected("intent_exists", "a payment already exists with the id " + now.id);
+  if (wish.amount.minor <= 0) return malformed("amount_not_positive", "the amount must be positive", "amount.minor");
   if (wish.amount.minor > transfer_max)
     return malformed("amount_too_large",
                      "one payment moves at most " + to_text(money{transfer_max, wish.amount.currency}), "amount.minor");
@@ -50,7 +50,7 @@ decision ask(const state& now, asked wish, const runtime::context& about) {
     return std::vector<event>{std::move(wish)};
   }
   wish.from = caller;
-  if (wish.to == caller) return malformed("same_account", "the money is there already", "to");
+  if (wish.to == caller) return malformed("same_account", "the source and destination accounts are the same", "to");
   BV_TRY(find_recipient(about, wish.to, wish.amount));
   const auto rules = limits_of(about, wallet.kind, wallet.currency);
   if (rules.per_transfer > 0 && wish.amount.minor > rules.per_transfer)
@@ -62,12 +62,12 @@ decision ask(const state& now, asked wish, const runtime::context& about) {
 
 result<money> amount_of(const barcode_view::barcode_row& code, const pay_barcode& wish) {
   if (code.amount.minor == 0) {
-    if (!wish.amount) return malformed("amount_missing", "the barcode does not say how much: you do", "amount");
+    if (!wish.amount) return malformed("amount_missing", "the barcode has no amount; specify one", "amount");
     BV_TRY(common::require_same_currency(code.amount, *wish.amount));
     return *wish.amount;
   }
   if (wish.amount && *wish.amount != code.amount)
-    return rejected("amount_fixed", "the barcode asks for " + to_text(code.amount), "amount");
+    return rejected("amount_fixed", "the barcode has a fixed amount of " + to_text(code.amount), "amount");
   return code.amount;
 }
 
@@ -76,15 +76,13 @@ decision on(const state& now, const pay_barcode& wish, const runtime::context& a
   const auto code = find_barcode(about, number);
   if (!code) return unknown("barcode_unknown", "there is no barcode " + number, "code");
   if (!barcode_says(*code, wish.code))
-    return rejected("barcode_forged", "this is not what barcode " + number + " says", "code");
+    return rejected("barcode_forged", "the text does not match barcode " + number + "; scan it again", "code");
   if (code->status == barcode::status::withdrawn)
     return rejected("barcode_withdrawn", "barcode " + number + " was withdrawn", "code");
   if (code->status != barcode::status::live)
-    return rejected("barcode_used", "barcode " + number + " was for one payment, and somebody makes it or has made it",
-                    "code");
+    return rejected("barcode_used", "barcode " + number + " is single-use and is already paid or being paid", "code");
   if (code->expires_at.ns != 0 && about.now >= code->expires_at)
-    return rejected("barcode_expired", "barcode " + number + " could be paid until " + to_rfc3339(code->expires_at),
-                    "code");
+    return rejected("barcode_expired", "barcode " + number + " expired at " + to_rfc3339(code->expires_at), "code");
   BV_ASSIGN(auto amount, amount_of(*code, wish));
   return ask(now,
              {.id = {},
@@ -129,7 +127,7 @@ decision on(const state& now, const top_up& wish, const runtime::context& about)
 result<void> require_awaiting(const state& now, const runtime::context& about) {
   BV_TRY(require_asked(now, about));
   if (now.status == status::awaiting_approval) return {};
-  return rejected("not_awaiting_approval", "payment " + now.id + " waits for nobody's approval");
+  return rejected("not_awaiting_approval", "payment " + now.id + " is not awaiting approval");
 }
 
 /// Whoever owns one of the two accounts.
@@ -143,8 +141,7 @@ bool has_a_side(const state& now, const runtime::context& about) {
 decision on(const state& now, const approve&, const runtime::context& about) {
   if (!now.approved_by.empty()) return std::vector<event>{};
   BV_TRY(require_awaiting(now, about));
-  if (has_a_side(now, about))
-    return rejected("own_payment", "somebody else has to approve of it than who pays or is paid");
+  if (has_a_side(now, about)) return rejected("own_payment", "neither the payer nor the payee may approve the payment");
   return std::vector<event>{approved{std::string(about.principal), about.now}};
 }
 decision on(const state& now, const decline& wish, const runtime::context& about) {
@@ -156,20 +153,21 @@ decision on(const state& now, const make_refund& wish, const runtime::context& a
   BV_TRY(require_asked(now, about));
   const auto paid = find_account(about, now.to);
   if (!about.principal.empty() && (!paid || about.principal != paid->owner))
-    return forbidden("not_owner", "only who was paid gives money back");
+    return forbidden("not_owner", "only the payee may refund a payment");
   if (const auto* made = now.refunds.find(wish.refund_id)) {
     const money before{made->minor, now.amount.currency};
     if (!wish.amount || *wish.amount == before) return std::vector<event>{};
-    return rejected("refund_conflict", "refund " + made->id + " was over " + to_text(before), "refundId");
+    return rejected("refund_conflict", "refund " + made->id + " already exists with the amount " + to_text(before),
+                    "refundId");
   }
   if (now.status != status::paid || now.purpose == purpose::top_up)
-    return rejected("not_paid", "there is no money of payment " + now.id + " to give back");
+    return rejected("not_paid", "payment " + now.id + " has no received funds to refund");
   const money left{now.amount.minor - now.refunded, now.amount.currency};
   const auto amount = wish.amount.value_or(left);
   BV_TRY(common::require_same_currency(left, amount));
   if (left.minor == 0 || amount.minor > left.minor)
-    return rejected("above_payment", to_text(left) + " are left to give back", "amount");
-  if (amount.minor <= 0) return malformed("amount_not_positive", "an amount is above 0", "amount.minor");
+    return rejected("above_payment", to_text(left) + " remains to be refunded", "amount");
+  if (amount.minor <= 0) return malformed("amount_not_positive", "the amount must be positive", "amount.minor");
   if (now.refunds.size() == refunds_max)
     return rejected("too_many_refunds", "a payment has at most " + std::to_string(refunds_max) + " refunds");
   return std::vector<event>{

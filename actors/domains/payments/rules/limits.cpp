@@ -16,7 +16,7 @@ constexpr std::array limited{account::kind::wallet, account::kind::merchant};
 decision on(const state& now, const rules& wish, const runtime::context& about) {
   if (std::ranges::none_of(limited, [&](account::kind one) { return to_string(one) == about.self.id(); }))
     return malformed("kind_unknown",
-                     "there are limits for wallet and for merchant, not for " + std::string(about.self.id()), "id");
+                     "limits exist only for wallet and merchant, not for " + std::string(about.self.id()), "id");
   if (about.version > 0 && now.rules == wish) return std::vector<event>{};
   return std::vector<event>{changed{std::string(about.self.id()), wish, std::string(about.principal), about.now}};
 }

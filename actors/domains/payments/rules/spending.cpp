@@ -34,8 +34,9 @@ result<void> require_within_limits(const account::state& now, const common::mone
   const auto text_of = [&](std::int64_t minor) { return to_text(common::money{minor, now.currency}); };
   const auto within = [&](std::int64_t most, std::int64_t before, std::string_view of) -> result<void> {
     if (most == 0 || before + amount.minor <= most) return {};
-    return common::rejected("above_limit", text_of(most) + " may be sent " + std::string(of) +
-                                               (before > 0 ? ", " + text_of(before) + " of it are gone" : ""));
+    return common::rejected("above_limit",
+                            text_of(most) + " may be sent " + std::string(of) +
+                                (before > 0 ? ", " + text_of(before) + " of which is already used" : ""));
   };
   BV_TRY(within(rules.per_transfer, 0, "at a time"));
   BV_TRY(within(rules.per_day, now.held + (now.spent.day == at.day ? now.spent.day_minor : 0), "a day"));
@@ -47,8 +48,8 @@ result<void> require_within_limits(const account::state& now, const common::mone
         "an account makes at most " + std::to_string(rules.transfers_per_minute) + " transfers a minute");
   // Sagas have asked for the approval already.
   if (rules.approval_above > 0 && amount.minor > rules.approval_above && !about.principal.empty())
-    return common::rejected("approval_needed", "more than " + text_of(rules.approval_above) +
-                                                   " are sent as a payment intent, of which somebody approves");
+    return common::rejected("approval_needed", "amounts above " + text_of(rules.approval_above) +
+                                                   " require approval; send a payment intent");
   return {};
 }
 

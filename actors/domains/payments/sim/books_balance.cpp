@@ -58,12 +58,12 @@ class books_balance_checker final : public judge {
     for (const auto& [transfer, minor] : under_way_)
       report(found, all.now,
              "transfer " + std::get<2>(transfer) + " of " + std::to_string(minor) + " left " + std::get<1>(transfer) +
-                 " and has arrived nowhere");
+                 " but never arrived");
     for (const auto& [transfer, minor] : gifts_) {
       const auto asked = top_ups_.find(transfer);
       if (asked == top_ups_.end() || asked->second != minor)
         report(found, all.now,
-               std::get<1>(transfer) + " got " + std::to_string(minor) + " out of the outside world by transfer " +
+               std::get<1>(transfer) + " received " + std::to_string(minor) + " of external funds by transfer " +
                    std::get<2>(transfer) + ", which no top-up explains");
     }
   }
@@ -82,8 +82,8 @@ class books_balance_checker final : public judge {
     auto& one = of(record);
     one.balance += by;
     if (one.balance != told)
-      complain("it says that it has " + std::to_string(told) + ", and has " + std::to_string(one.balance));
-    if (one.balance < 0 && !one.may_lack) complain("it has " + std::to_string(one.balance));
+      complain("it reports a balance of " + std::to_string(told) + ", but has " + std::to_string(one.balance));
+    if (one.balance < 0 && !one.may_lack) complain("its balance is " + std::to_string(one.balance));
   }
 
   template <class Complain>
@@ -104,10 +104,11 @@ class books_balance_checker final : public judge {
               const Complain& complain) {
     const auto sent = under_way_.find({record.node, from, transfer});
     if (sent == under_way_.end())
-      return complain("it gets transfer " + transfer + " of " + from + ", which was not sent, or is there already");
+      return complain("it received transfer " + transfer + " from " + from +
+                      ", which was never sent or was already received");
     if (sent->second != minor)
-      complain("of transfer " + transfer + " " + std::to_string(sent->second) + " were sent, " + std::to_string(minor) +
-               " came");
+      complain("transfer " + transfer + ": " + std::to_string(sent->second) + " sent, but " + std::to_string(minor) +
+               " received");
     under_way_.erase(sent);
   }
 
@@ -121,8 +122,7 @@ class books_balance_checker final : public judge {
 
 invariant books_balance() {
   return {{books_balance_checker::invariant_name,
-           "What leaves an account arrives at another, once; no account gives what it has not; money comes in by "
-           "top-ups only."},
+           "Every transfer arrives exactly once, no account is overdrawn, and money enters only through top-ups."},
           [](const plan&) -> std::unique_ptr<checker> { return std::make_unique<books_balance_checker>(); }};
 }
 

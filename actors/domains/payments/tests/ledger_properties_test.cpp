@@ -213,7 +213,7 @@ TEST_CASE("books: money that no top-up explains is named, with whoever has it") 
     CHECK(of.problems() ==
           std::vector<std::string>{
               "account eve got 507 minor units of USD out of evil, which no top-up explains: transfer t-1 and 1 more",
-              "account evil lets money in from the outside world, and is not the platform's: all others have 507 minor "
+              "account evil brings in external funds but is not a platform account: other accounts hold 507 minor "
               "units of USD from it"});
   }
 }

@@ -74,7 +74,8 @@ result<statement::account_row> find_recipient(const runtime::context& about, con
   auto found = find_account(about, id);
   if (!found) return common::unknown("recipient_unknown", "there is no account " + id, "to");
   if (is_platforms(found->kind))
-    return common::unknown("recipient_unknown", "account " + id + " is the platform's: nobody sends money there", "to");
+    return common::unknown("recipient_unknown",
+                           "account " + id + " belongs to the platform and cannot receive transfers", "to");
   BV_TRY(common::require_same_currency(common::money{0, found->currency}, amount));
   return *std::move(found);
 }

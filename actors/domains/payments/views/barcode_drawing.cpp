@@ -79,7 +79,7 @@ result<bytes> to_png(const zint_symbol& drawn) {
   png_alloc_size_t size = PNG_IMAGE_PNG_SIZE_MAX(image);
   bytes file(size, '\0');
   if (!png_image_write_to_memory(&image, file.data(), &size, 0, drawn.bitmap, 0, nullptr))
-    return failure(error_kind::internal, "picture_failed", std::string("the PNG can't be made: ") + image.message);
+    return failure(error_kind::internal, "picture_failed", std::string("cannot create the PNG: ") + image.message);
   file.resize(size);
   return file;
 }
@@ -88,9 +88,9 @@ result<bytes> to_png(const zint_symbol& drawn) {
 
 result<picture> draw_barcode(const barcode_view::barcode_row& of, symbology as, picture_format format) {
   if (as == symbology::ean13 && of.once)
-    return common::rejected(
-        "symbology_unfit",
-        "an EAN-13 has no room for the seal that a barcode for one payment needs: take qr or code128", "symbology");
+    return common::rejected("symbology_unfit",
+                            "EAN-13 cannot hold the secret that a single-use barcode needs; use qr or code128",
+                            "symbology");
   const auto text = text_in(of, as);
   if (format == picture_format::text) return picture{"text/plain", text, 0};
   const drawing drawn(ZBarcode_Create(), &ZBarcode_Delete);
@@ -102,7 +102,8 @@ result<picture> draw_barcode(const barcode_view::barcode_row& of, symbology as, 
   const auto wrong = format == picture_format::svg ? ZBarcode_Encode_and_Buffer_Vector(drawn.get(), data, size, 0)
                                                    : ZBarcode_Encode_and_Buffer(drawn.get(), data, size, 0);
   if (wrong >= ZINT_ERROR)
-    return common::rejected("symbology_unfit", std::string("this barcode can't be drawn so: ") + drawn->errtxt,
+    return common::rejected("symbology_unfit",
+                            std::string("this barcode cannot be rendered in this symbology: ") + drawn->errtxt,
                             "symbology");
   if (format == picture_format::svg) return picture{"image/svg+xml", to_svg(*drawn), 0};
   BV_ASSIGN(auto file, to_png(*drawn));

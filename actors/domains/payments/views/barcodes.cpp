@@ -62,7 +62,7 @@ result<barcode_view::picture> answer_picture(const barcode_view::barcode_picture
   barcode_row row;
   BV_TRY(decode(*stored, row));
   if (!from.principal.empty() && from.principal != row.owner)
-    return failure(error_kind::forbidden, "not_owner", "barcode " + row.id + " is somebody else's");
+    return failure(error_kind::forbidden, "not_owner", "barcode " + row.id + " belongs to another user");
   return draw_barcode(row, query.symbology, query.format);
 }
 

@@ -10,7 +10,7 @@ namespace bv::payments {
 void books::add(const std::string& account, std::uint64_t version, const account::event& happened) {
   if (++versions_[account] != version)
     complain("account " + account + " has event " + std::to_string(version) + " where " +
-             std::to_string(versions_[account]) + " was due");
+             std::to_string(versions_[account]) + " was expected");
   versions_[account] = version;
   std::visit([&](const auto& fact) { on(account, fact); }, happened);
 }
@@ -73,8 +73,8 @@ void books::change(const std::string& id, std::int64_t by, std::int64_t told) {
   const auto before = std::exchange(one.balance, told);
   if (one.kind == account::kind::unopened) complain("money moves on account " + id + ", which was never opened");
   if (told - before != by)
-    complain("account " + id + " had " + std::to_string(before) + ", got " + std::to_string(by) +
-             ", and says that it has " + std::to_string(told));
+    complain("account " + id + " had " + std::to_string(before) + ", received " + std::to_string(by) +
+             ", but reports a balance of " + std::to_string(told));
   if (told < 0 && one.kind != account::kind::outside)
     complain("account " + id + " is below 0: " + std::to_string(told));
   // By what the account says, not by what moved: so the sum means something.
@@ -108,7 +108,7 @@ void books::name_the_unexplained() {
              (all.count > 1 ? " and " + std::to_string(all.count - 1) + " more" : ""));
   for (const auto& [id, one] : accounts_)
     if (one.kind == account::kind::outside && one.balance != 0 && realm_of(id) != realm::platform)
-      complain("account " + id + " lets money in from the outside world, and is not the platform's: all others have " +
+      complain("account " + id + " brings in external funds but is not a platform account: other accounts hold " +
                to_text(-amount_sum{one.balance}) + " minor units of " + one.currency + " from it");
 }
 

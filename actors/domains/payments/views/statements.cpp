@@ -95,7 +95,7 @@ result<statement::account_row> readable_account(const std::string& id, const run
   statement::account_row of;
   BV_TRY(decode(*stored, of));
   if (!from.principal.empty() && from.principal != owner_of(of))
-    return failure(error_kind::forbidden, "not_owner", "account " + of.id + " is somebody else's");
+    return failure(error_kind::forbidden, "not_owner", "account " + of.id + " belongs to another user");
   return of;
 }
 

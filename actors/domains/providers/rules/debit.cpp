@@ -23,7 +23,7 @@ given_back giving_back(const state& now, const std::string& reference, std::int6
 std::int64_t left(const state& now) { return now.taken_minor - now.given_back_minor; }
 
 decision on(const state& now, const open& wish, const runtime::context& about) {
-  if (now.closed) return rejected("payment_reversed", "the payment was taken back before it came");
+  if (now.closed) return rejected("payment_reversed", "the payment was reversed before this request arrived");
   if (now.amount) return std::vector<event>{};
   const auto wallet = payments::find_account(about, wish.wallet);
   if (!wallet || wallet->kind != payments::account::kind::wallet)
@@ -38,7 +38,7 @@ decision on(const state& now, const open& wish, const runtime::context& about) {
 }
 
 decision on(const state& now, const record_capture& done, const runtime::context& about) {
-  if (!now.amount) return unknown("debit_unknown", "no money was asked for");
+  if (!now.amount) return unknown("debit_unknown", "no debit was requested");
   if (now.taken_minor > 0) return std::vector<event>{};
   std::vector<event> events{taken{done.minor}};
   if (now.closed) events.emplace_back(giving_back(now, {}, done.minor, about));
@@ -46,7 +46,7 @@ decision on(const state& now, const record_capture& done, const runtime::context
 }
 
 decision on(const state& now, const give_back& wish, const runtime::context& about) {
-  if (now.taken_minor == 0) return unknown("debit_unknown", "no money was taken");
+  if (now.taken_minor == 0) return unknown("debit_unknown", "the debit was not captured");
   // Nothing is left if a reversal has overtaken it, and has given its money back too.
   if (left(now) == 0 || std::ranges::count(now.refunds, wish.reference) > 0) return std::vector<event>{};
   return std::vector<event>{giving_back(now, wish.reference, std::min(wish.minor, left(now)), about)};

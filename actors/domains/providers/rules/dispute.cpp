@@ -16,10 +16,11 @@ constexpr std::size_t id_size_max = 100;
 template <class Word>
 decision opening(const state& now, const Word& told, const runtime::context& about) {
   using commerce::payment::status;
-  if (told.amount.minor <= 0) return malformed("amount_not_positive", "a dispute is above 0", "amount.minor");
+  if (told.amount.minor <= 0)
+    return malformed("amount_not_positive", "the disputed amount must be positive", "amount.minor");
   if (now.amount) {
     if (now.payment_id != told.payment_id)
-      return rejected("dispute_exists", "this id is a dispute of payment " + now.payment_id);
+      return rejected("dispute_exists", "a dispute with this id belongs to payment " + now.payment_id);
     BV_TRY(common::require_same_currency(*now.amount, told.amount));
     return std::vector<event>{};
   }
@@ -30,7 +31,7 @@ decision opening(const state& now, const Word& told, const runtime::context& abo
   if (!paid) return unknown("payment_unknown", "there is no payment " + told.payment_id, "paymentId");
   if (paid->provider != commerce::provider::card ||
       (paid->status != status::captured && paid->status != status::refunded))
-    return rejected("not_disputable", "payment " + paid->id + " has taken no money from a card");
+    return rejected("not_disputable", "payment " + paid->id + " has no captured card charge");
   BV_TRY(common::require_same_currency(paid->amount, told.amount));
   return std::vector<event>{
       opened{std::string(about.self.id()), paid->id, paid->order_id, told.amount, told.reason.value_or(""), about.now}};

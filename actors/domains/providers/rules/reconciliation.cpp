@@ -20,7 +20,7 @@ page_wanted page(const std::string& id, std::uint32_t number, timestamp since, c
 
 decision on(const state& now, const begin& wish, const runtime::context& about) {
   if (now.status != status::unbegun)
-    return rejected("reconciliation_exists", "it has begun already: begin another one");
+    return rejected("reconciliation_exists", "this reconciliation has already started; start a new one");
   const began fact{std::string(about.self.id()), about.now - std::chrono::days{wish.days},
                    about.now - std::chrono::seconds{wish.settled_seconds}};
   return std::vector<event>{fact, page(fact.id, 1, fact.since, {})};

@@ -54,7 +54,7 @@ aimed aim_of(const auto& wish, const runtime::context& about) {
 }
 
 decision on(const state&, const create& wish, const runtime::context& about) {
-  if (about.version > 0) return rejected("webhook_exists", "there is or was a webhook endpoint of this id");
+  if (about.version > 0) return rejected("webhook_exists", "an existing or removed webhook endpoint has this id");
   return std::vector<event>{created{about.now, wish.secret}, aim_of(wish, about)};
 }
 
@@ -79,7 +79,7 @@ decision on(const state& now, const resume&, const runtime::context&) {
 
 decision on(const state&, const replay& wish, const runtime::context&) {
   if (wish.after.value_or("").empty() && wish.since == timestamp{} && !wish.only_missed)
-    return malformed("replay_unbounded", "say where it begins: after, since or onlyMissed");
+    return malformed("replay_unbounded", "specify where the replay starts: after, since or onlyMissed");
   if (wish.before != timestamp{} && wish.before <= wish.since)
     return malformed("window_empty", "`before` has to be later than `since`", "before");
   return std::vector<event>{replay_asked{wish}};
@@ -94,7 +94,7 @@ std::string reason_to_disable(const state& now, const report& news) {
 }
 
 decision on(const state& now, const report& news, const runtime::context&) {
-  if (news.round != now.round) return rejected("report_stale", "the endpoint has gone on since; read it again");
+  if (news.round != now.round) return rejected("report_stale", "the endpoint has changed; read it again");
   std::vector<event> events{progressed{news}};
   if (!news.loss.empty()) events.push_back(events_lost{now.url, now.tell, news.loss});
   if (now.status == webhook_status::disabled) return events;

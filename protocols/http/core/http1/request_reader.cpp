@@ -155,7 +155,8 @@ request_reader::step request_reader::parts::read_header() {
   error_code why;
   tokens->put(boost::asio::const_buffer(header.data(), header.size()), why);
   if (why == beast_http::error::bad_version)
-    return refuse({505, {error_kind::invalid, "bad_version", "a request line says HTTP/1.1 or HTTP/1.0", {}}});
+    return refuse(
+        {505, {error_kind::invalid, "bad_version", "the request line must specify HTTP/1.1 or HTTP/1.0", {}}});
   if (why) return refuse(bad_request("the request's header is malformed: " + why.message()));
   if (auto wrong = check_header()) return refuse(std::move(*wrong));
   alive = tokens->keep_alive();
@@ -189,12 +190,14 @@ std::optional<refusal> request_reader::parts::check_header() {
       continue_wanted = tokens->version >= 11;
     }
   }
-  if (hosts > 1 || (hosts == 0 && tokens->version >= 11)) return bad_request("a request names exactly one Host");
+  if (hosts > 1 || (hosts == 0 && tokens->version >= 11))
+    return bad_request("a request must have exactly one Host header");
   if (lengths + encodings > 1)
-    return bad_request("a request has one Content-Length or one Transfer-Encoding, never two of them");
+    return bad_request("a request may have only one Content-Length or Transfer-Encoding header");
   if (encodings > 0 && tokens->version < 11) return bad_request("HTTP/1.0 has no Transfer-Encoding");
   if (!just_chunked)
-    return refusal{501, {error_kind::invalid, "bad_transfer_encoding", "the only transfer encoding is chunked", {}}};
+    return refusal{
+        501, {error_kind::invalid, "bad_transfer_encoding", "the only supported transfer encoding is chunked", {}}};
   const auto length = tokens->content_length();
   if (length && *length > bounds.body_size_bytes_max) return body_too_large(bounds.body_size_bytes_max);
   body_size = length ? static_cast<std::size_t>(*length) : 0;

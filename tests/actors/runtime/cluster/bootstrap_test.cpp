@@ -54,7 +54,7 @@ TEST_CASE("bootstrap: the first by name writes the charter once all seeds are th
   bootstrap_world world(1);
   world.begins.on_link_up(test::hello_of(3));
   CHECK_FALSE(world.begins.outcome());
-  CHECK(world.begins.waits_for() == "waits for the seeds: 1 of 2 are there (n3)");
+  CHECK(world.begins.waits_for() == "waiting for the seeds: 1 of 2 reached (n3)");
   CHECK(world.begins.missing({"n1", "n2", "n3"}) == std::vector<std::string>{"n2"});
   world.begins.on_link_up(test::hello_of(2));
   REQUIRE(world.begins.outcome().has_value());
@@ -134,7 +134,7 @@ TEST_CASE("bootstrap: who has a log of its own does not join, and is told how a 
   auto elder = test::hello_of(1);
   elder.has_log = true;
   bootstrap_world joins(elder, 0);
-  CHECK(joins.begins.waits_for() == "waits for a node of the cluster that it is to join");
+  CHECK(joins.begins.waits_for() == "waiting for a node of the cluster to join");
   joins.charter_comes(test::charter_of(test::three_nodes, 3));
   CHECK(joins.refusal() == "log_not_empty");
   auto stranger = test::hello_of(4);
@@ -163,7 +163,7 @@ TEST_CASE("bootstrap: a folder that the charter does not name asks until it is l
   }
   CHECK(world.noted.size() == 1);
   CHECK(world.noted.front().find("bv admin join n4`") != std::string::npos);
-  CHECK(world.begins.waits_for().starts_with("waits to be let in"));
+  CHECK(world.begins.waits_for().starts_with("waiting for an operator"));
   world.begins.tick();
   CHECK(world.net.asked.size() > asked);
   world.charter_comes(test::charter_of(test::three_nodes, 3), true, now);
@@ -186,8 +186,8 @@ TEST_CASE("bootstrap: a folder under the name of a node that lives is told so, o
   }
   REQUIRE(world.noted.size() == 2);
   CHECK(world.noted.front().find("node n4 is alive at there:1") != std::string::npos);
-  CHECK(world.noted.front().find("another [node] id") != std::string::npos);
-  CHECK(world.noted.back().find("was lost and made anew") != std::string::npos);
+  CHECK(world.noted.front().find("a different [node] id") != std::string::npos);
+  CHECK(world.noted.back().find("was lost and recreated") != std::string::npos);
 }
 
 TEST_CASE("bootstrap: a config that contradicts the cluster is refused") {

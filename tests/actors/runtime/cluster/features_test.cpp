@@ -43,9 +43,8 @@ TEST_CASE("features: a node that understands less than is said in the cluster is
   const auto refused = gate.admit(node_of_level(1));
   REQUIRE_FALSE(refused.has_value());
   CHECK(refused.error().code == "feature_level_too_low");
-  CHECK(
-      refused.error().message ==
-      "the cluster works at feature level 2, and node node-b understands 1: start a newer version on its data folder");
+  CHECK(refused.error().message ==
+        "the cluster is at feature level 2, but node node-b supports 1: start a newer version on its data directory");
 }
 
 TEST_CASE("features: a cluster that has gone on without a node's version is not understood by it") {
@@ -53,5 +52,5 @@ TEST_CASE("features: a cluster that has gone on without a node's version is not 
   const auto outcome = gate.raise(3);
   REQUIRE_FALSE(outcome.has_value());
   CHECK(outcome.error().code == "feature_level_too_low");
-  CHECK(outcome.error().message.find("this version understands 2") != std::string::npos);
+  CHECK(outcome.error().message.find("this version supports 2") != std::string::npos);
 }

@@ -90,7 +90,7 @@ TEST_CASE("facts watch: what takes too long does not keep a node from serving fo
   node.facts_are(failure(error_kind::unavailable, "not_level", "nobody leads the shard"));
   CHECK(node.told.size() == 1);
   REQUIRE(node.noted.size() == 1);
-  CHECK(node.noted.front().find("may be behind") != std::string::npos);
+  CHECK(node.noted.front().find("may lag behind") != std::string::npos);
 }
 
 TEST_CASE("facts watch: a node that stops has nothing to say") {

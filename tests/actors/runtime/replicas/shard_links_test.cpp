@@ -286,7 +286,7 @@ TEST_CASE("shard links: a member that has moved is dialed at its new address unt
 
 TEST_CASE("shard links: who was a member and is refused as none was removed; a newcomer that is refused was not") {
   const error none{error_kind::forbidden, "not_a_member",
-                   "node n1 is no member of the cluster (any more), as node n2 knows"};
+                   "node n1 is not a cluster member, according to node n2's membership list"};
   links_world here;
   REQUIRE(here.links.start({"n1", "n2"}));
   here.links.on_refused(none);

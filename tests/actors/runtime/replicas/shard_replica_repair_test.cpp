@@ -67,7 +67,7 @@ TEST_CASE("replica: corruption that nobody needs is found by looking, and repair
   world.settle();
   auto& follower = world.other_than(world.leader());
   corruption(follower, 7);
-  REQUIRE(world.run_until([&] { return noted(follower, "takes part again: 1 batches"); }, 10s));
+  REQUIRE(world.run_until([&] { return noted(follower, "has rejoined its group: 1 batches"); }, 10s));
   world.settle();
   CHECK(same_log(follower, world.leader()));
 }
@@ -188,5 +188,5 @@ TEST_CASE("replica: a log that can't be read though all of its batches check out
   world.settle();
   follower.replica().on_corruption({}, why);
   CHECK_FALSE(follower.replica().repairing());
-  CHECK(noted(follower, "takes no part any more"));
+  CHECK(noted(follower, "has left its Raft group"));
 }

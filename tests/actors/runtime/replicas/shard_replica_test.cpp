@@ -267,7 +267,7 @@ TEST_CASE("replica: if the heir does not take over, it serves again") {
   CHECK_FALSE(old.serves());
   REQUIRE(world.run_until([&] { return old.serves(); }, 5s));
   CHECK(std::ranges::any_of(old.noted,
-                            [](const auto& one) { return one.find("does not take over") != std::string::npos; }));
+                            [](const auto& one) { return one.find("did not take over") != std::string::npos; }));
   CHECK(world.sum_of(old, "a") == 1);
 }
 
@@ -319,5 +319,5 @@ TEST_CASE("replica: a disk that fails takes it out, and what was under way is no
   CHECK(world.sum_of(world.leader(), "a") == 7);
   CHECK(error_of(asked).kind == error_kind::timeout);
   CHECK(std::ranges::any_of(old.noted,
-                            [](const auto& one) { return one.find("takes no part any more") != std::string::npos; }));
+                            [](const auto& one) { return one.find("has left its Raft group") != std::string::npos; }));
 }

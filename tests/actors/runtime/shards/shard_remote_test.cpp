@@ -164,7 +164,7 @@ TEST_CASE("remote: a handler's failure is not remembered, and its details are to
   CHECK(world.done("a", counter::add{1}, "c1").version == 1);
   CHECK(world.notes_with("at port 7") == 1);
   CHECK(world.notes_with("events[0]") == 1);
-  CHECK(world.notes_with("answers again") == 1);
+  CHECK(world.notes_with("is responding again") == 1);
 }
 
 TEST_CASE("remote: a lie about one command is not the end of those behind it") {

@@ -21,7 +21,7 @@ async function followLink(page, email) {
   await page.getByRole("link", { name: "New here" }).click();
   await page.getByLabel("E-mail address").fill(email);
   await press(page, "Send me a link");
-  await sees(page, "Look into your mail");
+  await sees(page, "Check your e-mail");
   await page.goto(await node.linkFor(email));
 }
 
@@ -33,7 +33,7 @@ test("a browser signs up with a passkey and logs in with it; its answer counts o
     options: { protocol: "ctap2", transport: "internal", hasResidentKey: true, hasUserVerification: true, isUserVerified: true },
   });
   await followLink(page, "ada@example.com");
-  await press(page, "Make a passkey");
+  await press(page, "Create a passkey");
   await sees(page, "Your account");
   assert.equal(await page.evaluate(() => document.cookie), "");
   await press(page, "Log out");
@@ -47,18 +47,18 @@ test("a browser signs up with a passkey and logs in with it; its answer counts o
 
   const thief = new Visitor(node);
   await thief.go("/auth/login/passkey", sent.postData());
-  assert.match(thief.page, /was used before/);
+  assert.match(thief.page, /was already used/);
   await tools.send("WebAuthn.setResponseOverrideBits", { authenticatorId, isBogusSignature: true });
   await page.goto(`${node.url}/auth/login`);
   await press(page, "Use a passkey");
-  await page.getByText("wrong signature").waitFor();
+  await page.getByText("invalid signature").waitFor();
   await page.close();
 });
 
 test("the pages work without scripts", async () => {
   const page = await browser.newPage({ javaScriptEnabled: false, viewport: { width: 320, height: 600 } });
   await followLink(page, "bob@example.com");
-  assert.equal(await page.getByRole("button", { name: "Make a passkey" }).count(), 0);
+  assert.equal(await page.getByRole("button", { name: "Create a passkey" }).count(), 0);
   await page.getByLabel("A password").fill(password);
   await press(page, "Use this password");
   await sees(page, "Your account");

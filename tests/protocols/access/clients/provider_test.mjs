@@ -41,7 +41,7 @@ test("openid-client logs in, refreshes from twenty tabs, and logs out", async ()
   const { url, checks } = await request(app, { redirect_uri: "https://app.example/bye" });
   await ada.go(url);
   await ada.submit("/auth/login", { email, password });
-  assert.match(ada.page, /The &lt;App&gt;.*The cart as it stands/s);
+  assert.match(ada.page, /The &lt;App&gt;.*The current state of the cart/s);
   assert.doesNotMatch(ada.page, /Empties the cart/);
   let tokens = await openid.authorizationCodeGrant(app, await ada.submit("/auth/consent", { answer: "yes" }), checks);
   assert.deepEqual([tokens.claims().sub, tokens.claims().amr], [id, ["pwd"]]);

@@ -49,7 +49,7 @@ TEST_CASE("introduction: a refusal keeps its code; its message is cut and become
   const auto why =
       decode_refusal(encode_refusal({error_kind::conflict, "cluster_differs", "line\n" + std::string(5000, 'x')}));
   CHECK(why.code == "cluster_differs");
-  CHECK(why.message.starts_with("the other end refuses: line?xxx"));
+  CHECK(why.message.starts_with("the peer rejected the link: line?xxx"));
   CHECK(why.message.size() < 1100);
   CHECK(decode_refusal("nonsense").code == "refusal_malformed");
 }

@@ -199,8 +199,8 @@ TEST_CASE("guard: what is for operators is refused to others, by its name") {
   const auto refused = in.ask("ann", contract::encode(sample_command{fixtures::sample::audit{}}));
   CHECK(refused.error().kind == error_kind::forbidden);
   CHECK(refused.error().message ==
-        "sample is sent 'audit' by operators only: who has the role admin, or in auth mode dev whom [auth] operators "
-        "names");
+        "sample accepts 'audit' from operators only: callers with the role admin or, in auth mode dev, those listed in "
+        "[auth] operators");
 }
 
 TEST_CASE("guard: what is for sagas is refused to everybody outside") {

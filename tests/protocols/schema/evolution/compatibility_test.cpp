@@ -122,7 +122,8 @@ TEST_CASE("compatibility: new fields, members, values and wider limits are fine"
 }
 
 TEST_CASE("compatibility: a field that is gone, renamed, renumbered or retyped") {
-  CHECK(after("struct Swept { at @0 :Int64 $Bv.instant; }", "struct Swept {}") == "shelf.Event.swept.at: is gone\n");
+  CHECK(after("struct Swept { at @0 :Int64 $Bv.instant; }", "struct Swept {}") ==
+        "shelf.Event.swept.at: was removed\n");
   CHECK(after("struct Swept { at @0", "struct Swept { when @0") ==
         "shelf.Event.swept.at: is now called when, and clients know it by its old name\n");
   CHECK(after("things @0 :List(Thing) $Bv.key(\"name\");\n  at @1",
@@ -161,39 +162,39 @@ TEST_CASE("compatibility: limits on stored values that are tighter") {
     const auto found = after(from, to);
     CHECK_MESSAGE(found.find(what) != found.npos, found);
   };
-  tighter("$Bv.max(9)", "$Bv.max(8)", "shelf.State.things.count: its greatest value is tighter: 8");
-  tighter("$Bv.max(9)", "$Bv.max(9) $Bv.min(1)", "its least value is tighter: 1");
-  tighter("$Bv.maxLength(50)", "$Bv.maxLength(49)", "its greatest length is tighter: 49");
-  tighter("$Bv.maxLength(50)", "$Bv.maxLength(50) $Bv.minLength(1)", "its least length is tighter: 1");
+  tighter("$Bv.max(9)", "$Bv.max(8)", "shelf.State.things.count: its maximum is stricter: 8");
+  tighter("$Bv.max(9)", "$Bv.max(9) $Bv.min(1)", "its minimum is stricter: 1");
+  tighter("$Bv.maxLength(50)", "$Bv.maxLength(49)", "its maximum length is stricter: 49");
+  tighter("$Bv.maxLength(50)", "$Bv.maxLength(50) $Bv.minLength(1)", "its minimum length is stricter: 1");
   tighter("$Bv.maxLength(50)", "$Bv.maxLength(50) $Bv.pattern(\"[a-z]*\")", "its pattern has changed");
   tighter("count @2 :UInt32 = 1 $Bv.max(9);", "count @2 :UInt32 = 1 $Bv.max(9); colour @3 :Text $Bv.minLength(1);",
           "colour: is new and must be given");
 }
 
 TEST_CASE("compatibility: what clients use must stay") {
-  CHECK(after("    touch @2 :Touch;\n", "") == "shelf.Command.touch: is gone\n");
+  CHECK(after("    touch @2 :Touch;\n", "") == "shelf.Command.touch: was removed\n");
   CHECK(after("sweep @1 :Sweep;", "tidy @1 :Sweep;") == "shelf.Command.sweep: its number now means tidy\n");
   CHECK(after("sweep @1 :Sweep;", "sweep @1 :Sweep $Bv.internal;") == "shelf.Command.sweep: is not offered any more\n");
   CHECK(after("shelf:write", "shelf:admin") ==
         "shelf.Command.add: its scope was 'shelf:write', now it is 'shelf:admin'\n");
   CHECK(after("/api/shelf/{id}/things", "/api/shelf/{id}/stuff") ==
-        "shelf.Command.add: the route POST /api/shelf/{id}/things (entity from path, 201) is gone\n");
-  CHECK(after("success = 201", "success = 202").find("is gone") != std::string::npos);
+        "shelf.Command.add: the route POST /api/shelf/{id}/things (entity from path, 201) was removed\n");
+  CHECK(after("success = 201", "success = 202").find("was removed") != std::string::npos);
   CHECK(after("weight @1 :UInt32 $Bv.max(100)", "weight @1 :UInt32 $Bv.max(100) $Bv.min(1)") ==
         "shelf.Command.add.weight: must be given from now on\n");
   CHECK(after("struct FindThings $Bv.route(method = \"GET\", path = \"/api/things\") $Bv.answers(\"Things\")",
-              "struct FindThings") == path + ":FindThings: the query is gone\n");
+              "struct FindThings") == path + ":FindThings: the query was removed\n");
 }
 
 TEST_CASE("compatibility: enum values keep their numbers") {
   const auto found = after("small @0; large @1;", "large @0; small @1;");
   CHECK(found.find("the number of small now means large") != found.npos);
-  CHECK(after("large @1; }", "}").find("the value large is gone") != std::string::npos);
+  CHECK(after("large @1; }", "}").find("the value large was removed") != std::string::npos);
 }
 
 TEST_CASE("compatibility: an aggregate that is gone, and a schema that is none") {
   const schema::contract_set nothing;
-  CHECK(schema::breaches(parsed(released_text), nothing).front().what == "the aggregate is gone");
+  CHECK(schema::breaches(parsed(released_text), nothing).front().what == "the aggregate was removed");
   const auto broken = schema::parse_contracts({{path, "struct {"}});
   REQUIRE_FALSE(broken);
   CHECK(broken.error().code == "schema_invalid");
@@ -212,5 +213,5 @@ TEST_CASE("contract files: a struct that holds itself is refused, as the generat
       struct Command { union { grow @0 :Branch; fell @1 :Fell; } }
       struct Event { union { grown @0 :Branch; felled @1 :Fell; } })"}});
   REQUIRE_FALSE(read);
-  CHECK(read.error().message == "Branch: a struct that holds itself is not supported");
+  CHECK(read.error().message == "Branch: recursive structs are not supported");
 }

@@ -81,12 +81,13 @@ TEST_CASE("json in: null in a field that may be left out is the same as leaving 
 TEST_CASE("json in: null is refused where leaving out acts") {
   schema::type_pool pool;
   schema::struct_type refund("Refund", "refund.capnp", "", false, {.data_words = 0, .pointers = 1});
-  refund.set_fields({{.name = "reason", .if_absent = "all that is left", .of = schema::kind::text, .optional = true}});
+  refund.set_fields(
+      {{.name = "reason", .if_absent = "the remaining amount", .of = schema::kind::text, .optional = true}});
   const auto made = schema::to_message(refund, R"({"reason":null})");
   REQUIRE_FALSE(made);
   CHECK(made.error().code == "wrong_type");
   CHECK(made.error().context == "reason");
-  CHECK(made.error().message == "must not be null; leave it out for all that is left");
+  CHECK(made.error().message == "must not be null; omit it for the remaining amount");
   CHECK(schema::to_message(refund, "{}"));
 }
 
@@ -144,7 +145,7 @@ TEST_CASE("json in: nesting is allowed to the limit and not beyond") {
 
 TEST_CASE("json in: a wrong type names the path, what was found and what was expected") {
   CHECK(wrong(R"("medium": "5")") == "wrong_type at everything.medium");
-  CHECK(why(R"("medium": "5")") == "must be an integer, it is a string");
+  CHECK(why(R"("medium": "5")") == "must be an integer, but is a string");
   CHECK(wrong(R"("flag": 1)") == "wrong_type at everything.flag");
   CHECK(wrong(R"("note": {})") == "wrong_type at everything.note");
   CHECK(wrong(R"("items": {})") == "wrong_type at everything.items");
@@ -206,7 +207,8 @@ TEST_CASE("json in: limits of texts and lists") {
   CHECK(wrong(R"("nickname": "x")") == "too_short at everything.nickname");
   // Characters, however many bytes each has.
   CHECK(wrong(R"("note": "éééééééééééééééééééé")") == "nothing");
-  CHECK(why(R"("note": "日日日日日日日日日日日日日日日日日日日日日")") == "must have at most 20 characters, it has 21");
+  CHECK(why(R"("note": "日日日日日日日日日日日日日日日日日日日日日")") ==
+        "must have at most 20 characters, but has 21");
   CHECK(wrong(R"("nickname": "é")") == "too_short at everything.nickname");
   CHECK(wrong(R"("blob": "AAAAAAAAAAAAAAAAAAAAAAAA")") == "too_long at everything.blob");
   CHECK(wrong(R"("item": {"sku": "A", "price": {"currency": "USD"}})") == "pattern_mismatch at everything.item.sku");

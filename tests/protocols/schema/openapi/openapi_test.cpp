@@ -104,7 +104,7 @@ TEST_CASE("openapi: a request may leave out what has a default, or give it as nu
   CHECK(at(document, given + "colour/enum").as_array().back().is_null());
   CHECK(at(document, given + "item/anyOf/1/type") == "null");
   CHECK(at(document, given + "owner/type") == "string");  // where leaving it out acts
-  CHECK(at(document, given + "owner/description").as_string().find("null is refused") != std::string::npos);
+  CHECK(at(document, given + "owner/description").as_string().find("null is rejected") != std::string::npos);
   CHECK(at(document, sample_schemas + "Price/properties/sku/type") == "string");
 }
 
@@ -125,8 +125,8 @@ TEST_CASE("openapi: limits, defaults and docs of fields reach their schemas") {
   const std::string everything = sample_schemas + "EverythingInput/properties/";
   CHECK(at(document, everything + "count/minimum") == 1);
   CHECK(at(document, everything + "count/maximum") == 10);
-  CHECK(at(document, everything + "small/description") == "If left out: -7.");
-  CHECK(at(document, everything + "colour/description") == "If left out: \"darkGreen\".");
+  CHECK(at(document, everything + "small/description") == "If omitted: -7.");
+  CHECK(at(document, everything + "colour/description") == "If omitted: \"darkGreen\".");
   CHECK(at(document, everything + "nickname/minLength") == 2);
   CHECK(at(document, everything + "at/format") == "date-time");
   CHECK(at(document, everything + "items/maxItems") == 40);

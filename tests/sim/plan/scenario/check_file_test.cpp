@@ -58,6 +58,6 @@ TEST_CASE("check of a file: a mistyped SKU is told with the one that was meant, 
   const auto found = wrong_with(
       shop_with_mugs + R"({ ask = "cart/ada", command = "addItem", body = ['{"sku": "MUG"}', '{"sku": "MUGG"}'] } ])");
   CHECK(found.starts_with(
-      "x.toml:8:1: no shelf and no product of this scenario has the SKU \"MUGG\"; did you mean \"MUG\"?"));
+      "x.toml:8:1: no `[[shelf]]` or product in this scenario has the SKU \"MUGG\"; did you mean \"MUG\"?"));
   CHECK(wrong_with(shop_with_mugs + R"({ ask = "cart/ada", command = "addItem", body = '{"sku": "MUG"}' } ])").empty());
 }

@@ -73,7 +73,7 @@ TEST_CASE("check: an entity is of a type that there is, and well named") {
   CHECK(wrong_step(view_step{"crat/ada"}) ==
         "plan_entity: there is no aggregate \"crat\"; did you mean \"cart\"? (client ada, step 2)");
   CHECK(wrong_step(view_step{"ordr/1"}).find("did you mean \"order\"?") != std::string::npos);
-  CHECK(wrong_step(view_step{"ada"}).find("type/id, as \"cart/ada\"") != std::string::npos);
+  CHECK(wrong_step(view_step{"ada"}).find("type/id, such as \"cart/ada\"") != std::string::npos);
   CHECK(wrong_step(view_step{.entity = "order/o-1", .keep = "statsu"}).find("did you mean \"status\"?") !=
         std::string::npos);
   CHECK(wrong_step(view_step{"cart/a da"}).starts_with("plan_entity: \"cart/a da\": "));
@@ -103,15 +103,16 @@ TEST_CASE("check: what is awaited is a field, and a value that it can have") {
   CHECK(awaiting("status", "refundd").find("Status has no value \"refundd\"; did you mean \"refunded\"?") !=
         std::string::npos);
   CHECK(awaiting("status.x", "paid").find("has no fields in it") != std::string::npos);
-  CHECK(awaiting("total", "5").find("say which, as \"total.minor\"") != std::string::npos);
-  CHECK(awaiting("total.minor", "5.5").find("no whole number") != std::string::npos);
-  CHECK(awaiting("lines.sku", "MUG").find("say which element, as \"lines.0\"") != std::string::npos);
+  CHECK(awaiting("total", "5").find("specify a field, such as \"total.minor\"") != std::string::npos);
+  CHECK(awaiting("total.minor", "5.5").find("not an integer") != std::string::npos);
+  CHECK(awaiting("lines.sku", "MUG").find("specify an element, such as \"lines.0\"") != std::string::npos);
   CHECK(awaiting("lines", "3").find("only \"[]\"") != std::string::npos);
   CHECK(wrong_step(await_step{"inventory/MUG", "low", {"yes"}, 1s, false}).find("neither true nor false") !=
         std::string::npos);
   CHECK(wrong_step(await_step{"inventory/MUG", "reservations.0.id", {"x"}, 1s, false}).find("has no field") !=
         std::string::npos);
-  CHECK(wrong_step(await_step{"order/o-1", "status", {}, 1s, false}).find("no value is named") != std::string::npos);
+  CHECK(wrong_step(await_step{"order/o-1", "status", {}, 1s, false}).find("no expected value is given") !=
+        std::string::npos);
 }
 
 TEST_CASE("check: an expectation is about a field that there is") {
@@ -127,7 +128,7 @@ TEST_CASE("check: a trigger's event is one that there is") {
   CHECK(wrong_fault(crash_on("odrer.placed")).find("there is no aggregate") != std::string::npos);
   CHECK(wrong_fault(crash_on("order.placed", "custmer", "ada")).find("did you mean \"customer\"?") !=
         std::string::npos);
-  CHECK(wrong_fault(crash_on("saga.stepDone", "step", "first")).find("no whole number") != std::string::npos);
+  CHECK(wrong_fault(crash_on("saga.stepDone", "step", "first")).find("not an integer") != std::string::npos);
   CHECK(wrong_fault(crash_on("saga.stepDone", "step", "first")).find("(fault 1 (crash))") != std::string::npos);
 }
 

@@ -95,7 +95,7 @@ TEST_CASE("scenario: values of the wrong kind are refused with the right one") {
   CHECK(complains("world = 3\n", "\"world\" must be a table of keys"));
   CHECK(complains("client = 3\n", "\"client\" must be a list of tables"));
   CHECK(complains("client = [3]\n", "\"client\" must be a list of tables"));
-  CHECK(complains("about = 2026-01-01\n", "dates and times have no meaning here"));
+  CHECK(complains("about = 2026-01-01\n", "dates and times are not supported"));
   CHECK(complains("[[client]]\nname = \"a\"\nnode = \"1\"\n", "must be a node (\"n1\", \"n2\" …) or \"any\""));
   CHECK(complains("about = \n", "x.toml:2:"));
 }
@@ -119,12 +119,12 @@ TEST_CASE("scenario: a fault has a kind and one trigger") {
   CHECK(complains("[[fault]]\ndo = \"crash\"\nprobability = 2\n", "a number from 0 to 1"));
   CHECK(complains("[[fault]]\ndo = \"crash\"\nnode = \"boss\"\n",
                   "must be a node (\"n1\", \"n2\" …), \"leader\" or \"any\""));
-  CHECK(complains("[[fault]]\ndo = \"crash\"\nnode = \"leader\"\non_write = 3\n", "not of whoever leads"));
+  CHECK(complains("[[fault]]\ndo = \"crash\"\nnode = \"leader\"\non_write = 3\n", "requires a specific node"));
   CHECK(complains("[[fault]]\ndo = \"crash\"\nwhere = { step = 1 }\n", "[[fault]] crash has no key \"where\""));
   CHECK(complains("[[fault]]\ndo = \"crash\"\non = \"saga.stepDone\"\nwhere = { a = 1, b = 2 }\n",
                   "one field and its value"));
   CHECK(complains("[[fault]]\ndo = \"link\"\n", "must name the two ends of a link"));
-  CHECK(complains("[[fault]]\ndo = \"link\"\nbetween = [\"clients\", \"disk\"]\n", "an end of a link is"));
+  CHECK(complains("[[fault]]\ndo = \"link\"\nbetween = [\"clients\", \"disk\"]\n", "an end of a link must be"));
 }
 
 TEST_CASE("scenario: a trigger on a saga's step knows the saga and the step") {
@@ -133,7 +133,7 @@ TEST_CASE("scenario: a trigger on a saga's step knows the saga and the step") {
                   "there is no saga \"checkot\"; did you mean \"checkout\"?"));
   CHECK(complains(crash + "{ saga = \"checkout\", done = \"fulfill\" }\n",
                   "saga checkout has no step \"fulfill\"; did you mean \"fulfil\"?"));
-  CHECK(complains(crash + "{ saga = \"checkout\" }\n", "or undone instead of done"));
+  CHECK(complains(crash + "{ saga = \"checkout\" }\n", "or use undone instead of done"));
   CHECK(complains(crash + "{ saga = \"checkout\", done = \"fulfil\", step = 3 }\n", "\"when\" has no key \"step\""));
 }
 

@@ -29,7 +29,7 @@ TEST_CASE("time line: what took long enough has a bar where it was, an election 
         "    40.000     0.000 |                                       #| election        0  term 2\n"
         "1 shorter ones are not listed\n"
         "\n"
-        "               kept   ms in all  longest ms       bytes\n"
+        "               kept    total ms  longest ms       bytes\n"
         "commit            1      20.000      20.000         512\n"
         "fsync             1       0.500       0.500           0\n"
         "election          1       0.000       0.000           0\n");

@@ -45,8 +45,8 @@ TEST_CASE("wrong command: one that stands further down is shown where it is") {
 }
 
 TEST_CASE("wrong command: who names none is told which there are") {
-  CHECK(said_of("") == "bv: say what to do: node, admin");
-  CHECK(said_of("admin") == "bv admin: say what to do: nodes, shards, ca");
+  CHECK(said_of("") == "bv: specify a subcommand: node, admin");
+  CHECK(said_of("admin") == "bv admin: specify a subcommand: nodes, shards, ca");
 }
 
 TEST_CASE("wrong command: other mistakes are none") {

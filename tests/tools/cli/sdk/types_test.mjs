@@ -40,7 +40,7 @@ test("the client passes tsc --strict for browsers and for Node; right uses do, w
 });
 
 test("docs are comments, whatever they say, and names bring nothing to run", async () => {
-  assert.match(shop, /Puts a product into the cart[^/]*- `cart_full`: The cart has as many lines as it may\.[^/]*\*\/\s+addItem: /);
+  assert.match(shop, /Adds a product to the cart[^/]*- `cart_full`: The cart has the maximum number of lines\.[^/]*\*\/\s+addItem: /);
   assert.match(other, /export const escaped/);
   const made = await load("other", other), asked = [];
   assert.deepEqual(Object.keys(made), Object.keys(await load("shop", shop)));

@@ -137,14 +137,14 @@ TEST_CASE("conversation: how long a chunk took, also one of several lines") {
 TEST_CASE("conversation: a misspelt command of the terminal is told the right one") {
   talk with;
   CHECK(with.after({":recrod x", ":zzz", ":json maybe"}) ==
-        "there is no :recrod; did you mean :record?\nthere is no :zzz; :help lists what there is\n"
-        ":json takes more: on: values as one line of JSON; off: as people read them.\n");
+        "there is no :recrod; did you mean :record?\nthere is no :zzz; :help lists the commands\n"
+        ":json needs an argument: on: prints values as one line of JSON; off: in human-readable form.\n");
 }
 
 TEST_CASE("conversation: help is for types, commands and the terminal itself") {
   talk with;
   const auto screen = with.after({":help cart.add_item", ":help"});
-  CHECK(screen.find("Puts a product into the cart") != screen.npos);
+  CHECK(screen.find("Adds a product to the cart") != screen.npos);
   CHECK(screen.find(":record") != screen.npos);
 }
 
@@ -178,7 +178,7 @@ TEST_CASE("conversation: a recorded session runs again as a script, with its val
                                   "nothing.at.all", "x, 5", ":record off", "x = 6", record.c_str()});
   CHECK(screen.find("file_exists") != screen.npos);
   const auto script = content_of(path);
-  CHECK(script == "-- Recorded by bv repl; it runs again with: bv repl " + path +
+  CHECK(script == "-- Recorded by bv repl; replay it with: bv repl " + path +
                       "\n"
                       "x = 20\n"
                       "print(x + 1 -- more\n)\n"

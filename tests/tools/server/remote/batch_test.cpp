@@ -126,21 +126,23 @@ TEST_CASE("batch: a lie about one call is named by its place, and costs that cal
       {one_sold + R"(,"state":{"sold":-1})", "state.sold: "},
       {one_sold + R"(,"state":{"holds":[{"holdId":"h"},{"holdId":"h"}]})", "state.holds[1].holdId: "},
       {one_sold + R"(,"state":{"holds":[{"holdId":")" + std::string(state_size_bytes_max, 'x') + "\"}]}",
-       "state: has at most"},
+       "state: must not exceed"},
       {R"("events":{},"state":{})", "events: must be an array"},
       {R"("events":[{"stolen":{}}],"state":{})", "events[0].stolen: "},
       {R"("events":[{"sold":{"order":"o1","count":0}}],"state":{})", "events[0].sold.count: "},
       {R"("events":[{"sold":{"count":1}}],"state":{})", "events[0].sold.order: must be given"},
       {R"("events":[{"sold":null,"opened":{}}],"state":{})", "events[0]: must have exactly one"},
-      {R"("state":{},"events":[)" + many(sold_of(1), events_per_command_max + 1) + "]", "events: a command has at"},
-      {R"("state":{},"events":[)" + many(sold_of(events_size_bytes_max / 2), 2) + "]", "events: those of a command"},
+      {R"("state":{},"events":[)" + many(sold_of(1), events_per_command_max + 1) + "]",
+       "events: a command may produce at"},
+      {R"("state":{},"events":[)" + many(sold_of(events_size_bytes_max / 2), 2) + "]",
+       "events: the events of a command"},
       {waking("\"soon\"", R"({"expire":{}})"), "wakeUp.at: "},
       {waking("\"9999-13-01T00:00:00Z\"", R"({"expire":{}})"), "wakeUp.at: "},
       {waking("\"2030-01-01T00:00:00Z\"", R"({"open":{"tickets":1}})"), "wakeUp.command: open has no $Bv.timer"},
       {R"("rejected":{"code":"leadership_lost"})", "rejected.code: "},
       {R"("rejected":{"code":"show_exists"})", "rejected.code: "},
       {R"("rejected":{"code":"sold_out","kind":"unavailable"})", "rejected.kind: "},
-      {R"("rejected":{"code":"sold_out"},)" + one_sold, "the answer: rejects the command and accepts it"},
+      {R"("rejected":{"code":"sold_out"},)" + one_sold, "the answer: both rejects and accepts the command"},
   };
   for (const auto& lie : lies) {
     CAPTURE(lie.second);
@@ -150,8 +152,8 @@ TEST_CASE("batch: a lie about one call is named by its place, and costs that cal
     CHECK(said.error().context.substr(0, lie.second.size()) == lie.second);
   }
   const auto said = two_calls().read(R"({"answers":[{"id":8,)" + good_sale + "}]}");
-  CHECK(said[0].error().context == "answers: there is none to this call");
-  CHECK(said[1].error().context == "the answer: has a decision, and none was asked for");
+  CHECK(said[0].error().context == "answers: has no entry for this call");
+  CHECK(said[1].error().context == "the answer: has a decision, but none was requested");
 }
 
 TEST_CASE("batch: who answers what was not asked is believed in nothing") {

@@ -51,14 +51,14 @@ TEST_CASE("contract file: what is wrong with it is said with its place, and ends
       {"struct State { a @0 :Txt; }", "lamp.capnp:3"},
       {"struct State { a @0 Text }", "lamp.capnp:3"},
       {"struct State { a @0 :import \"absent.capnp\".A; }", "lamp.capnp:3"},
-      {"struct State { a @0 :import \"void.capnp\".Hole; }", "Hole.none: a contract holds plain values only"},
-      {"struct State { a @0 :Void; }", "State.a: a contract holds plain values only"},
+      {"struct State { a @0 :import \"void.capnp\".Hole; }", "Hole.none: a contract may contain plain values only"},
+      {"struct State { a @0 :Void; }", "State.a: a contract may contain plain values only"},
       {"struct State { a @0 :List(List(Text)); }", "lists of lists"},
       {"struct State { a :group { b @0 :Text; } }", "groups are not supported"},
-      {"struct State { a @0 :State; }", "holds itself"},
-      {"struct State { a @0 :Text $Bv.min(1); }", "$min and $max stand on whole numbers"},
-      {"struct State { a @0 :Text $Bv.pattern(\"(\"); }", "no regular expression"},
-      {"struct Status {}", "has a struct State"},
+      {"struct State { a @0 :State; }", "recursive structs"},
+      {"struct State { a @0 :Text $Bv.min(1); }", "$min and $max apply only to integers"},
+      {"struct State { a @0 :Text $Bv.pattern(\"(\"); }", "not a valid regular expression"},
+      {"struct Status {}", "needs a struct State"},
   };
   for (const auto& fault : faults) {
     CAPTURE(fault.first);

@@ -67,7 +67,7 @@ std::string head(const std::string& name, std::string_view version, std::string_
 }
 
 constexpr std::string_view exit_status =
-    ".SH EXIT STATUS\n0: done. 1: it could not be done, or a check failed. 2: it was asked wrongly.\n";
+    ".SH EXIT STATUS\n0: success. 1: the operation or a check failed. 2: usage error.\n";
 
 }  // namespace
 

@@ -46,7 +46,7 @@ std::string wrong_command(const CLI::App& app) {
   std::string there_are;
   for (const auto* one : commands_of(*at)) there_are += (there_are.empty() ? "" : ", ") + one->get_name();
   const auto words = at->remaining();
-  if (words.empty()) return path + ": say what to do: " + there_are;
+  if (words.empty()) return path + ": specify a subcommand: " + there_are;
   const auto named = std::ranges::find_if(words, [](const auto& one) { return !one.starts_with('-'); });
   const auto& word = named == words.end() ? words.front() : *named;
   const auto meant = meant_by(word, *at, path);

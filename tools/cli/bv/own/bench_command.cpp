@@ -42,7 +42,7 @@ int run_bench_command(const bench_command_options& options) {
   std::fprintf(stderr, "there is no benchmark \"%s\"; there are:\n", options.name.c_str());
   for (const auto& each : bench::benches())
     std::fprintf(stderr, "  %-20s %s\n", std::string(each.name).c_str(), std::string(each.purpose).c_str());
-  std::fprintf(stderr, "  %-20s %s\n", "all", "every one of them");
+  std::fprintf(stderr, "  %-20s %s\n", "all", "all benchmarks");
   return exit_usage;
 }
 

@@ -19,35 +19,39 @@ namespace {
 
 void add_bench(CLI::App& app, invocation& call) {
   const auto asked = std::make_shared<bench_command_options>();
-  auto* bench = app.add_subcommand("bench", "Measure, against a reference of the same run");
-  bench->add_option("name", asked->name, "Which one, or all; a wrong name lists them")->required();
-  bench->add_flag("--json", asked->json, "One JSON object a line");
-  bench->add_option("--seconds", asked->seconds, "Of measuring, each")->check(above_zero("a number of seconds, as 5"));
-  bench->add_option("--seed", asked->seed, "Of everything that draws lots");
-  bench->add_option("--scale", asked->scale, "Aggregates of memory and recovery; the largest size of growth")
-      ->check(above_zero("a number above 0, as 10"));
-  bench->add_option("--clients", asked->clients, "Of checkout-http")->check(CLI::Range(1, 1000))->capture_default_str();
-  bench->add_option("--folder", asked->folder, "Where the run's data goes for a while; default: here");
+  auto* bench = app.add_subcommand("bench", "Run a benchmark and compare it with a reference from the same run");
+  bench->add_option("name", asked->name, "A benchmark name, or all; an unknown name lists the benchmarks")->required();
+  bench->add_flag("--json", asked->json, "Print one JSON object per line");
+  bench->add_option("--seconds", asked->seconds, "Seconds per measurement")
+      ->check(above_zero("a number of seconds, such as 5"));
+  bench->add_option("--seed", asked->seed, "The random seed");
+  bench
+      ->add_option("--scale", asked->scale,
+                   "Number of entities for memory and recovery; the largest size for growth benchmarks")
+      ->check(above_zero("a number above 0, such as 10"));
+  bench->add_option("--clients", asked->clients, "Number of clients for checkout-http")
+      ->check(CLI::Range(1, 1000))
+      ->capture_default_str();
+  bench->add_option("--folder", asked->folder, "Directory for temporary data; default: the current directory");
   bench->callback([asked, &call] { call.run = [asked] { return run_bench_command(*asked); }; });
 }
 
 void add_ledger(CLI::App& app, invocation& call) {
-  auto* ledger = app.add_subcommand("ledger", "Prove the books of all accounts, or fill a market to look at");
+  auto* ledger = app.add_subcommand("ledger", "Verify the ledger, or create sample accounts");
   ledger->require_subcommand(1);
-  add_client(*ledger, "verify",
-             "Read the journal of all accounts while the node serves: does every transfer balance? Exit code 1 if not",
-             call, run_ledger_verify);
+  add_client(*ledger, "verify", "Verify on a running node that every transfer balances. Exit code 1 if not", call,
+             run_ledger_verify);
   const auto asked = std::make_shared<ledger_sample_options>();
   auto* sample = add_client(
-      *ledger, "sample", "Open merchants and consumers who buy from them; the same again adds nothing", call,
+      *ledger, "sample", "Create sample merchants, consumers and payments; idempotent", call,
       [asked](rpc::node_client& node, const client_manner& how) { return run_ledger_sample(node, *asked, how); });
-  sample->add_option("--merchants", asked->merchants, "Each with a barcode")
+  sample->add_option("--merchants", asked->merchants, "Number of merchants, each with a barcode")
       ->check(CLI::Range(1, 10'000))
       ->capture_default_str();
-  sample->add_option("--consumers", asked->consumers, "Each with 500.00 USD")
+  sample->add_option("--consumers", asked->consumers, "Number of consumers, each with 500.00 USD")
       ->check(CLI::Range(1, 1'000'000))
       ->capture_default_str();
-  sample->add_option("--payments", asked->payments, "Between them")
+  sample->add_option("--payments", asked->payments, "Number of payments")
       ->check(CLI::Range(0, 10'000'000))
       ->capture_default_str();
 }

@@ -26,9 +26,10 @@ int run_new(const std::string& folder, project_wish wish) {
       make_project(wish).and_then([&](const project_files& files) { return write_project(files, place); });
   if (!done) return tell_failure("new", done.error(), false);
   std::printf(
-      "%s is there. In its folder:\n\n  meson setup build && meson test -C build\n  build/%s node --config "
-      "node.toml\n\n"
-      "Its README.md says what is where.\n",
+      "Created %s. In its directory, run:\n\n"
+      "  meson setup build && meson test -C build\n"
+      "  build/%s node --config node.toml\n\n"
+      "Its README.md describes the layout.\n",
       place.c_str(), wish.name.c_str());
   return exit_done;
 }
@@ -39,11 +40,11 @@ void add_new_command(CLI::App& app, invocation& call) {
   const auto folder = std::make_shared<std::string>();
   const auto wish = std::make_shared<project_wish>();
   auto* made = app.add_subcommand(
-      "new", "Begin a project of your own: a contract, rules, a saga, a read model, tests. docs/start/tutorial.md");
-  made->add_option("folder", *folder, "New or empty; its name is the program's")->required();
+      "new", "Create a project with a contract, handlers, a saga, a read model and tests. docs/start/tutorial.md");
+  made->add_option("folder", *folder, "A new or empty directory; its name becomes the program's name")->required();
   auto* git =
-      made->add_option("--git", wish->git_url, "Build the platform from this repository, where it is not installed");
-  made->add_option("--revision", wish->git_revision, "A commit, tag or branch of it")
+      made->add_option("--git", wish->git_url, "Build the platform from this Git repository if it is not installed");
+  made->add_option("--revision", wish->git_revision, "A commit, tag or branch of that repository")
       ->capture_default_str()
       ->needs(git);
   made->callback([=, &call] { call.run = [=] { return run_new(*folder, *wish); }; });

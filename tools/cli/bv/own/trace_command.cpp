@@ -41,12 +41,12 @@ int run_trace_command(const trace_options& options) {
 void add_trace_command(CLI::App& app, invocation& call) {
   const auto asked = std::make_shared<trace_options>();
   auto* trace =
-      app.add_subcommand("trace", "Draw one checkout or transfer as a time line: each hand-over, decision and fsync");
-  trace->add_option("name", asked->name, "It runs in a node of its own, which has nothing else to do")
+      app.add_subcommand("trace", "Show one checkout or transfer as a timeline of hand-overs, decisions and fsyncs");
+  trace->add_option("name", asked->name, "The operation to trace; it runs on a dedicated idle node")
       ->required()
       ->check(CLI::IsMember({"checkout", "transfer"}));
-  trace->add_flag("--json", asked->json, "One JSON object");
-  trace->add_option("--folder", asked->folder, "Where the node's data goes for a while; default: here")
+  trace->add_flag("--json", asked->json, "Print the result as JSON");
+  trace->add_option("--folder", asked->folder, "Directory for temporary data; default: the current directory")
       ->check(CLI::ExistingDirectory);
   trace->callback([asked, &call] { call.run = [asked] { return run_trace_command(*asked); }; });
 }

@@ -15,7 +15,7 @@ bool is_not_in_its_hands(const error& why) {
 void service_report::on_opening() {
   answered_.reset();
   waits_since_.reset();
-  tell_status("opens its data folder");
+  tell_status("opening the data directory");
   ask_for_time();
 }
 
@@ -46,9 +46,9 @@ void service_report::look(const result<void>& ready, const probe& ask, instant n
 }
 
 void service_report::look_while_waiting(instant now) {
-  look(
-      failure(error_kind::unavailable, "waits_for_cluster", "waits for its seeds, or to be let in; the log says which"),
-      {}, now);
+  look(failure(error_kind::unavailable, "waits_for_cluster",
+               "waiting for the seeds or for admission to the cluster; see the log"),
+       {}, now);
 }
 
 void service_report::on_stopping() { tell("STOPPING=1\nSTATUS=stops"); }

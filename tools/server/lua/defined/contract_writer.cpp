@@ -68,9 +68,9 @@ result<void> keeps_order(const json::object& fields, const schema::struct_type* 
     const auto since = since_of(fields.at(name));
     if (since < reached || (later && since == reached))
       return failure(error_kind::conflict, "schema_incompatible",
-                     "`" + name + (old ? "` came later than `" + last + "`" : "` is new") + ": write since = " +
+                     "`" + name + (old ? "` came later than `" + last + "`" : "` is new") + ": add since = " +
                          std::to_string(std::min<std::int64_t>(reached, INT32_MAX) + (later ? 1 : 0)) +
-                         " into its table, so that every node gives it the same place",
+                         " to its table, so that every node gives it the same position",
                      where + "." + name);
     reached = since;
     last = name;
@@ -92,8 +92,9 @@ result<void> keeps_all(const json::object& fields, const schema::struct_type* be
     const auto name = schema::snake_case(old.name);
     const auto near = fresh.size() == 1 ? fresh.front() : schema::nearest_name(name, fresh);
     return failure(error_kind::conflict, "schema_incompatible",
-                   "`" + name + "` is gone" + (near.empty() ? "." : "; is `" + std::string(near) + "` its new name?") +
-                       " What an earlier version had keeps its name, and what is new comes beside it",
+                   "`" + name + "` was removed" +
+                       (near.empty() ? "." : "; is `" + std::string(near) + "` its new name?") +
+                       " Keep the names from earlier versions, and add new ones alongside them",
                    where + "." + name);
   }
   return {};
@@ -104,7 +105,7 @@ result<contract_writer::kind_text> annotate(contract_writer::kind_text made, con
   const bool sized = made.type == "Text" || made.type.starts_with("List");
   for (const auto& [name, note] : {std::pair{"min", sized ? "minLength" : "min"}, {"max", sized ? "maxLength" : "max"}})
     if (const auto* limit = with.if_contains(name)) {
-      if (!limit->is_int64()) return bad_declaration(where, std::string(name) + " is a whole number");
+      if (!limit->is_int64()) return bad_declaration(where, std::string(name) + " must be an integer");
       made.notes.append(" $Bv.").append(note).append("(").append(std::to_string(limit->get_int64())).append(")");
     }
   if (const auto* doc = with.if_contains("doc"); doc && doc->is_string())
@@ -184,7 +185,9 @@ std::string contract_writer::file(const std::string& path, const std::string& no
 
 result<void> contract_writer::take(const std::string& name, const std::string& where) {
   const auto [other, fresh] = taken_.emplace(name, where);
-  if (!fresh) return bad_declaration(where, "it would be called " + name + ", as " + other->second + " is");
+  if (!fresh)
+    return bad_declaration(
+        where, "its generated name " + name + " is already used by " + other->second + "; rename one of them");
   return {};
 }
 
@@ -200,8 +203,8 @@ result<contract_writer::kind_text> contract_writer::enumeration(const std::strin
     auto value = std::string(values.substr(0, end));
     std::erase(value, ' ');
     if (!is_name(value))
-      return bad_declaration(where,
-                             "'" + value + "' can't be a value: it takes letters, digits and _, as in draft | sent");
+      return bad_declaration(
+          where, "'" + value + "' is not a valid enum value: use letters, digits and _, as in draft | sent");
     if (count < kept.size() && camel_case(value) == kept[count]) ++count;
     text.append("  ").append(camel_case(value)).append(" @").append(std::to_string(ordinal)).append(";\n");
     values.remove_prefix(std::min(end + 1, values.size()));
@@ -210,7 +213,7 @@ result<contract_writer::kind_text> contract_writer::enumeration(const std::strin
     std::string all;
     for (const auto& one : kept) all += (all.empty() ? "" : " | ") + schema::snake_case(one);
     return failure(error_kind::conflict, "schema_incompatible",
-                   "its values were " + all + ": they stay, in this order, and new ones come behind them", where);
+                   "its values were " + all + ": keep them in this order, and append new ones", where);
   }
   done_ += text + "}\n\n";
   return kind_text{name, ""};
@@ -228,13 +231,14 @@ result<contract_writer::kind_text> contract_writer::kind(const std::string& name
                                             : text == "money" && stored ? " $Bv.optional"
                                                                         : ""};
     return bad_declaration(
-        where, "'" + std::string(text) +
-                   "' is no kind: text, integer, number, boolean, money, instant, or values as in draft | sent");
+        where,
+        "'" + std::string(text) +
+            "' is not a field type: use text, integer, number, boolean, money, instant, or values as in draft | sent");
   }
   if (const auto* alone = what.if_array(); alone && alone->size() == 1)
     return kind(name, alone->front(), before, stored, where);
   const auto* of = what.if_object();
-  if (!of) return bad_declaration(where, "a field is a kind, as in \"text\", or a table");
+  if (!of) return bad_declaration(where, "a field must be a type, such as \"text\", or a table");
   const bool annotated = of->contains("1") || of->contains("list");
   if (!annotated) {
     BV_TRY(structure(name, *of, before ? before->structure : nullptr, stored, where));
@@ -274,7 +278,7 @@ result<void> contract_writer::structure(const std::string& name, const json::obj
     if (since_of(fields.at(field)) > 1) add_own();
     const auto place = where + "." + field;
     if (!is_name(field))
-      return bad_declaration(place, "a name takes letters, digits and _, and begins with a small letter");
+      return bad_declaration(place, "a name must consist of letters, digits and _, and begin with a lowercase letter");
     const auto camel = camel_case(field);
     BV_ASSIGN(const auto of,
               kind(name + type_name(field), fields.at(field), before ? before->find(camel) : nullptr, stored, place));
@@ -318,9 +322,9 @@ result<void> contract_writer::choice(const std::string& name, const json::object
     while (was_filled()) fill();
     const auto place = where + "." + member;
     if (!is_name(member))
-      return bad_declaration(place, "a name takes letters, digits and _, and begins with a small letter");
+      return bad_declaration(place, "a name must consist of letters, digits and _, and begin with a lowercase letter");
     const auto* fields = members.at(member).if_object();
-    if (!fields) return bad_declaration(place, "say its fields, as in {percent = \"integer\"}, or {}");
+    if (!fields) return bad_declaration(place, "declare its fields, as in {percent = \"integer\"}, or {}");
     const auto* old = before ? before->find(camel_case(member)) : nullptr;
     while (!old && since_of(*fields) > 1 && ordinal < 2) fill();  // as the first version did
     const bool command = name == "Command";

@@ -15,7 +15,8 @@ result<std::string> contract_text(const std::string& name, const boost::json::ob
   constexpr std::size_t name_size_max = 128;  // a part of an entity's key
   constexpr std::string_view what = "an aggregate";
   if (!is_name(name) || name.size() > name_size_max)
-    return bad_declaration("name", "a type's name takes letters, digits and _, and begins with a small letter");
+    return bad_declaration("name",
+                           "a type name must consist of letters, digits and _, and begin with a lowercase letter");
   BV_TRY(
       only_known(declaration, {"doc", "domain", "state", "commands", "events", "decide", "evolve", "wake_up"}, what));
   BV_ASSIGN(const auto state, table_in(declaration, "state", what));
@@ -28,7 +29,7 @@ result<std::string> contract_text(const std::string& name, const boost::json::ob
   BV_TRY(writer.choice("Command", commands, before ? &before->command_root() : nullptr, false, "commands"));
   BV_TRY(writer.choice("Event", events, before ? &before->event_root() : nullptr, true, "events"));
 
-  auto heading = doc.empty() ? "The aggregate " + name + ", first tried in Lua." : doc;
+  auto heading = doc.empty() ? "The aggregate " + name + ", defined in Lua." : doc;
   std::ranges::replace(heading, '\n', ' ');
   auto text =
       "# " + heading + "\n" +
@@ -36,7 +37,7 @@ result<std::string> contract_text(const std::string& name, const boost::json::ob
                                      "\", domain = " + capnp_text(text_in(declaration, "domain", "dev")) + ");\n\n");
   if (before && how == numbering::by_text && contract_text(name, declaration, nullptr, how) != text)
     return failure(error_kind::conflict, "schema_incompatible",
-                   "a command or an event has another `since` than it had: each keeps its own for ever", name);
+                   "the `since` of a command or an event has changed: restore its original value", name);
   return text;
 }
 

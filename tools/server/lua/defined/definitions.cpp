@@ -101,7 +101,7 @@ result<void> keeps_kinds(const schema::struct_type& before, const schema::struct
     const auto name = schema::snake_case(old.name);
     if (same->of != old.of || same->element != old.element || same->instant != old.instant)
       return failure(error_kind::conflict, "schema_incompatible",
-                     "`" + name + "` was of another kind. It keeps that; what is new comes beside it",
+                     "`" + name + "` has changed its type. Keep the original type, and add a new field instead",
                      where + "." + name);
     if (old.structure) BV_TRY(keeps_kinds(*old.structure, *same->structure, where + "." + name));
   }
@@ -110,7 +110,7 @@ result<void> keeps_kinds(const schema::struct_type& before, const schema::struct
 
 tl::unexpected<error> programs_own(std::string_view what, const std::string& name) {
   return failure(error_kind::conflict, "bad_declaration",
-                 "the program has " + std::string(what) + " '" + name + "' of its own: take another name", "name");
+                 "the program already has " + std::string(what) + " '" + name + "': choose another name", "name");
 }
 
 }  // namespace
@@ -161,7 +161,7 @@ result<void> definitions::take_aggregate(const actor_definition& what, const std
   BV_ASSIGN(auto now, read_contract(what.name, made.contract_text));
   if (const auto broken = schema::breaches(before, now); !broken.empty())
     return failure(error_kind::conflict, "schema_incompatible",
-                   "what is stored could not be read any more: " + schema::describe(broken), what.name);
+                   "stored data would become unreadable: " + schema::describe(broken), what.name);
   BV_ASSIGN(made.contract, read_one(what.name, std::move(now)));
   if (stored) {
     BV_TRY(keeps_kinds(stored->state(), made.contract->state(), "state"));

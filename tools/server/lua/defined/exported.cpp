@@ -98,13 +98,15 @@ result<exported_aggregate> export_aggregate(const definitions::definition& what,
   for (const auto& word : {name, what.contract->domain()})
     if (word.empty() || word.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != word.npos)
       return failure(error_kind::invalid, "not_exportable",
-                     "name and domain of a compiled aggregate take small letters, digits and _", word);
-  if (is_reserved(name)) return failure(error_kind::invalid, "not_exportable", "its name is a word of C++", name);
+                     "the name and domain of a compiled aggregate must consist of lowercase letters, digits and _",
+                     word);
+  if (is_reserved(name))
+    return failure(error_kind::invalid, "not_exportable", "its name is a reserved word in C++", name);
   const bool inside = project.empty();
   const auto space = (inside ? "bv::dev" : project) + "::" + name;
   std::string source =
-      "// " + name + ": the bodies of these functions are still to be written, after the Lua at the end.\n" +
-      "// Until then every command is refused, states are empty and no timer rings: give it no data before.\n";
+      "// " + name + ": port the bodies of these functions from the Lua at the end of this file.\n" +
+      "// Until then all commands are rejected, states are empty and no timer fires, so do not run it on real data.\n";
   if (inside)
     source += "// This is actors/domains/commerce/rules/" + name +
               ".cpp, its contract actors/domains/commerce/contracts/" + name +

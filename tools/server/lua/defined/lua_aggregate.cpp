@@ -20,7 +20,7 @@ constexpr std::string_view decide_usage =
     R"(decide returns nothing, one event {"added", n = 1} or a list {{"added", n = 1}, {"added", n = 2}}; )"
     "to reject the command, call reject(code, message)";
 constexpr std::string_view wake_up_usage =
-    "wake_up returns nothing, or an instant and a command: return state.expires_at, {\"expire\"}";
+    "wake_up must return nothing, or an instant and a command: return state.expires_at, {\"expire\"}";
 
 /// Whether all keys of the table at `index` are positions up to its length.
 bool has_only_positions(lua_State* in, int index) {

@@ -42,7 +42,7 @@ result<void> check_comparisons(const actor_definition& what) {
     };
     if ((declares("commands") || declares("events")) &&
         (left == "[1]" || re2::RE2::PartialMatch(what.rules.text, "local " + left + R"(\s*=\s*\w+\[1\])")))
-      return bad_declaration(name, "rules are given names as JSON has them: compare with \"" + camel_case(name) +
+      return bad_declaration(name, "handlers receive names in their JSON form: compare with \"" + camel_case(name) +
                                        "\", not with \"" + name + "\"");
   }
   return {};
@@ -59,7 +59,7 @@ int note_definition(lua_State* in) {
     if (title_of(other.what) == title_of(made.what))
       raise_invalid(in, "bad_declaration", "the " + title_of(made.what) + " is defined already, at " + other.place);
   if (file.found.size() == definitions_max)
-    raise_invalid(in, "bad_declaration", "a node takes " + std::to_string(definitions_max) + " definitions");
+    raise_invalid(in, "bad_declaration", "a node supports at most " + std::to_string(definitions_max) + " definitions");
   file.found.push_back(std::move(made));
   return 0;
 }
@@ -84,7 +84,7 @@ result<void> read_lua_file(const std::string& name, std::vector<written_definiti
   auto& why = done.error();
   if (why.code == "script_limit") why.context = name;
   if (why.message.find("a nil value (global '") != why.message.npos)
-    why.message += "; such a file only defines: with aggregate, view, saga and invariant";
+    why.message += "; a definition file may only call aggregate, view, saga and invariant";
   return done;
 }
 

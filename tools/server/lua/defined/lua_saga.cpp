@@ -59,7 +59,7 @@ int to_entity(lua_State* in) {
 std::optional<sagas::call> call_on_top(lua_State* in) {
   if (lua_toboolean(in, -1) == 0) return std::nullopt;
   if (!luaL_testudata(in, -1, call_metatable))
-    raise_invalid(in, "script_failed", "a step returns to(…), a list of them, or nothing");
+    raise_invalid(in, "script_failed", "a step must return to(…), a list of them, or nothing");
   sagas::call made;
   int part = 0;
   for (auto* text : {&made.name, &made.id, &made.body}) {
@@ -92,13 +92,13 @@ struct saga_parts {
       // A step's calls are computed again when it is undone, and must be the same then.
       which == "undo" ? push_text(in, so_far.reason()) : lua_pushnil(in);
       lua_setfield(in, -2, "reason");
-      pure_functions::call(in, 2, 1, "a step returns to(…), a list of them in braces, or nothing");
+      pure_functions::call(in, 2, 1, "a step must return to(…), a list of them in braces, or nothing");
       if (!lua_istable(in, 1)) return made.push_back(call_on_top(in));
       for (lua_pushnil(in); lua_next(in, 1) != 0; lua_pop(in, 1)) {
         const auto place = lua_isinteger(in, -2) != 0 ? static_cast<std::size_t>(lua_tointeger(in, -2)) : 0;
         if (place < 1 || place > sagas::calls_per_step_max)
           raise_invalid(in, "script_failed",
-                        "a step returns to(…), or a list of at most " + std::to_string(sagas::calls_per_step_max));
+                        "a step must return to(…), or a list of at most " + std::to_string(sagas::calls_per_step_max));
         made.resize(std::max(made.size(), place));
         made[place - 1] = call_on_top(in);
       }
@@ -122,10 +122,11 @@ struct saga_parts {
     if (made &&
         (made->size() == places || std::ranges::none_of(*made, [](const auto& one) { return one.has_value(); })))
       return *std::move(made);
-    return sagas::calls(places, failing(made ? error{error_kind::internal, "script_failed",
-                                                     "`undo` returns as many calls as `call`, each at the position of "
-                                                     "the one that it compensates, or false there"}
-                                             : made.error()));
+    return sagas::calls(places,
+                        failing(made ? error{error_kind::internal, "script_failed",
+                                             "`undo` must return one entry per call of `call`, each at the position of "
+                                             "the one that it compensates, or false there"}
+                                     : made.error()));
   }
 
   result<std::vector<sagas::call>> start(const followed_event& on, const runtime::logged_event& event) const {
@@ -134,13 +135,13 @@ struct saga_parts {
       pure_functions::push(in, {"starts", on.key});
       push_member(in, on.of->event_root(), event.payload);
       push_envelope(in, event);
-      pure_functions::call(in, 2, 2, "a function in `starts` returns nothing, or an id and the input");
+      pure_functions::call(in, 2, 2, "a function in `starts` must return nothing, or an id and the input");
       if (lua_isnil(in, 1) && lua_isnil(in, 2)) return;
       if (lua_type(in, 1) != LUA_TSTRING || text_at(in, 1).empty())
-        raise_invalid(in, "script_failed", "what starts a saga returns nothing, or an id and the input");
+        raise_invalid(in, "script_failed", "a saga's trigger must return nothing, or an id and the input");
       auto given = json_text_at(in, 2, *input, "a saga's input");
       if (given.size() > input_bytes_max)
-        raise_invalid(in, "too_long", "a saga's input takes at most " + std::to_string(input_bytes_max) + " bytes");
+        raise_invalid(in, "too_long", "a saga's input must not exceed " + std::to_string(input_bytes_max) + " bytes");
       made.push_back({sagas::call::target::saga, name, std::string(text_at(in, 1)), std::move(given)});
     });
     if (done) return made;
@@ -155,7 +156,7 @@ result<duration> span_in(const json::object& of, const std::string& name, durati
   if (!said) return otherwise;
   const double seconds = said->is_number() ? said->to_number<double>() : 0;
   if (!(seconds >= 0.001 && seconds <= seconds_max))
-    return bad_declaration(where + name, "it is a time, as in seconds(30), from a millisecond to ten years");
+    return bad_declaration(where + name, "it must be a duration from a millisecond to ten years, such as seconds(30)");
   return std::chrono::round<duration>(std::chrono::duration<double>(seconds));
 }
 
@@ -175,7 +176,7 @@ result<sagas::step> step_of(const std::shared_ptr<const saga_parts>& of, int pla
         where, "write a step as in {name = \"hold\", call = function(input) … end, undo = function(input) … end}");
   BV_ASSIGN(made.timeout, span_in(*declared, "timeout", {}, where + "."));
   if (const auto* final = declared->if_contains("point_of_no_return")) {
-    if (!final->is_bool()) return bad_declaration(where + ".point_of_no_return", "it is true or false");
+    if (!final->is_bool()) return bad_declaration(where + ".point_of_no_return", "it must be true or false");
     made.point_of_no_return = final->get_bool();
   }
   auto& act = made.acts.emplace_back();
@@ -183,7 +184,7 @@ result<sagas::step> step_of(const std::shared_ptr<const saga_parts>& of, int pla
     if (const auto* codes = declared->if_contains(key))
       for (const auto& code : codes->is_array() ? codes->get_array() : json::array{nullptr}) {
         if (!code.is_string())
-          return bad_declaration(where + "." + key, "it is a list of codes, as in {\"seat_taken\"}");
+          return bad_declaration(where + "." + key, "it must be a list of codes, as in {\"seat_taken\"}");
         act.tolerated.emplace(code.get_string());
       }
   act.forward = [of, place](const void* input, const sagas::story& so_far) {
@@ -207,7 +208,7 @@ result<std::vector<sagas::step>> steps_of(const std::shared_ptr<const saga_parts
     no_return = no_return || step.point_of_no_return;
     if (no_return && step.acts.front().backward)
       return bad_declaration("steps[" + std::to_string(place) + "].undo",
-                             "from the point of no return on nothing is undone");
+                             "steps at or after the point of no return cannot have `undo`");
     if (no_return) step.retry = sagas::default_undo_retry;  // giving up costs a person's time
     all.push_back(std::move(step));
   }
@@ -242,7 +243,7 @@ result<std::uint32_t> saga_version(const json::object& declaration) {
   const auto* said = declaration.if_contains("version");
   if (!said) return 1;
   if (!said->is_int64() || said->get_int64() < 1 || said->get_int64() > version_max)
-    return bad_declaration("version", "versions are whole numbers, from 1");
+    return bad_declaration("version", "the version must be a positive integer");
   return static_cast<std::uint32_t>(said->get_int64());
 }
 
@@ -250,7 +251,7 @@ result<lua_saga> make_lua_saga(const actor_definition& what, const contracts_by_
   constexpr std::size_t name_size_max = 48;
   if (what.name.empty() || what.name.size() > name_size_max ||
       what.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") != what.name.npos)
-    return bad_declaration("name", "a saga's name takes up to 48 small letters, digits, _ and -");
+    return bad_declaration("name", "a saga name must be up to 48 lowercase letters, digits, _ and -");
   BV_TRY(only_known(what.declaration, {"version", "deadline", "input", "starts", "replay_history", "steps"}, "a saga"));
   BV_ASSIGN(const auto of, parts_of(what, aggregates));
   lua_saga made;
@@ -259,7 +260,7 @@ result<lua_saga> make_lua_saga(const actor_definition& what, const contracts_by_
   BV_ASSIGN(made.steps.steps, steps_of(of, what.declaration.if_contains("steps")));
   BV_ASSIGN(made.steps.deadline, span_in(what.declaration, "deadline", sagas::default_deadline(made.steps.steps), ""));
   if (const auto* replays = what.declaration.if_contains("replay_history")) {
-    if (!replays->is_bool()) return bad_declaration("replay_history", "it is true or false");
+    if (!replays->is_bool()) return bad_declaration("replay_history", "it must be true or false");
     made.replays_history = replays->get_bool();
   }
   made.steps.decode_input = [of](bytes_view given) -> result<sagas::saga_input> {

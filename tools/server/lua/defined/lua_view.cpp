@@ -58,7 +58,8 @@ class lua_query final : public runtime::query_handler {
     bytes found;
     const auto done = of_->functions->run([&](lua_State* in) {
       ask(in, asked, rows, from);
-      if (lua_isnil(in, 1)) raise(in, {error_kind::not_found, "not_found", "the read model has nothing of it", {}});
+      if (lua_isnil(in, 1))
+        raise(in, {error_kind::not_found, "not_found", "the read model has no matching result", {}});
       if (lua_istable(in, 1)) {
         push_text(in, "lag");
         lua_pushinteger(in, static_cast<lua_Integer>(status.events_behind));
@@ -70,7 +71,7 @@ class lua_query final : public runtime::query_handler {
     // The rows of the version before are served meanwhile, and may not be what this one expects.
     if (status.rebuilding && done.error().kind != error_kind::conflict)
       return failure(error_kind::unavailable, "projection_not_ready",
-                     "the read model " + of_->name + " is being rebuilt; ask again");
+                     "the read model " + of_->name + " is being rebuilt; retry shortly");
     return failure(done.error());
   }
 
@@ -143,16 +144,16 @@ class lua_view final : public runtime::projection {
 /// With the names of parameters as the contract has them.
 result<std::string> route_of(const std::string& written, const json::object& parameters, const std::string& where) {
   if (!written.starts_with("/api/") || written.starts_with("/api/actors/"))
-    return bad_declaration(where, "a route begins with /api/, and not with /api/actors/");
+    return bad_declaration(where, "a route must begin with /api/, but not with /api/actors/");
   std::string route;
   for (const auto& segment : split(written, '/')) {
     const bool braces = segment.starts_with('{') && segment.ends_with('}');
     const auto name = braces ? segment.substr(1, segment.size() - 2) : "";
     if (braces && !parameters.contains(name))
-      return bad_declaration(where, "it names " + segment + ", which is none of the query's parameters");
+      return bad_declaration(where, "it names " + segment + ", which is not a parameter of the query");
     if (!braces &&
         segment.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-") != segment.npos)
-      return bad_declaration(where, "between its slashes stand letters, digits, _ and -, or a parameter in braces");
+      return bad_declaration(where, "each path segment must be letters, digits, _ and -, or a parameter in braces");
     route += "/" + (braces ? "{" + camel_case(name) + "}" : segment);
   }
   return route;
@@ -174,21 +175,22 @@ result<declared_query> write_query(contract_writer& to, const std::string& view,
   BV_ASSIGN(const auto answer, part("answer"));
   const bool paged = !query->contains("answer");
   if (answer.contains("lag") || (paged && (parameters.contains("limit") || parameters.contains("cursor"))))
-    return bad_declaration(where, "`limit` and `cursor` of a page, and `lag` of an answer, are there by themselves");
+    return bad_declaration(where, "`limit`, `cursor` and `lag` are added automatically; do not declare them");
   BV_ASSIGN(const auto route,
             route_of(text_in(*query, "route", "/api/views/" + view + "/" + key), parameters, where + ".route"));
   const auto name = type_name(key);
-  contract_writer::additions asked{" $Bv.doc(" + capnp_text(text_in(*query, "doc", "Of the read model " + view + ".")) +
-                                       ") $Bv.route(method = \"GET\", path = \"" + route + "\") $Bv.answers(\"" + name +
-                                       "Answer\")",
-                                   {}},
+  contract_writer::additions asked{
+      " $Bv.doc(" + capnp_text(text_in(*query, "doc", "A query of the read model " + view + ".")) +
+          ") $Bv.route(method = \"GET\", path = \"" + route + "\") $Bv.answers(\"" + name + "Answer\")",
+      {}},
       told;
   if (paged) {
-    asked.fields = {{"limit", "UInt32 = 50 $Bv.min(1) $Bv.max(200)"},
-                    {"cursor", "Text $Bv.optional $Bv.maxLength(2100) $Bv.doc(\"nextCursor of the page before.\")"}};
+    asked.fields = {
+        {"limit", "UInt32 = 50 $Bv.min(1) $Bv.max(200)"},
+        {"cursor", "Text $Bv.optional $Bv.maxLength(2100) $Bv.doc(\"nextCursor from the previous page.\")"}};
     told.fields = {{"items", "List(" + type_name(view) + "Row)"}, {"nextCursor", "Text $Bv.optional"}};
   }
-  told.fields.emplace_back("lag", "UInt64 $Bv.doc(\"Events that the view is behind.\")");
+  told.fields.emplace_back("lag", "UInt64 $Bv.doc(\"Number of events that the read model has yet to apply.\")");
   BV_TRY(to.structure(name, parameters, nullptr, false, where + ".parameters", asked));
   BV_TRY(to.structure(name + "Answer", answer, nullptr, true, where + ".answer", told));
   return declared_query{key, paged};
@@ -211,7 +213,7 @@ result<void> read_view_types(view_parts& into, const json::object& declaration) 
     for (const auto& field : one.contract->parameters().fields())
       if (field.structure || field.of == schema::kind::list)
         return bad_declaration("queries." + one.key + ".parameters." + field.name,
-                               "a parameter stands in a URL: it is no table, list or money");
+                               "a parameter is passed in a URL, so it cannot be a table, a list or money");
   }
   return {};
 }
@@ -232,7 +234,7 @@ result<domain_view> make_lua_view(const actor_definition& what, const contracts_
   }
   BV_ASSIGN(const auto on, table_in(what.declaration, "on", "a view"));
   BV_ASSIGN(made->on, followed_events(on, aggregates, "on"));
-  if (made->on.empty()) return bad_declaration("on", "a view follows at least one event");
+  if (made->on.empty()) return bad_declaration("on", "a view must handle at least one event");
   BV_TRY(read_view_types(*made, what.declaration));
   made->revision = static_cast<std::uint32_t>(hash64(json::serialize(what.declaration.at("row")) + what.rules.text));
   BV_ASSIGN(made->functions, pure_functions::load(what.name, what.rules));

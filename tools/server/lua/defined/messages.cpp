@@ -48,9 +48,9 @@ std::pair<std::uint16_t, std::string> member_at(lua_State* in, int index, const 
   const auto* member = root.find(camel_case(name));
   if (!member && &root == &of.event_root())
     raise_invalid(in, "unknown_event",
-                  "decide returns events, as in {\"issued\", percent = 10}; " + has_no(of, root, name));
+                  "decide must return events, as in {\"issued\", percent = 10}; " + has_no(of, root, name));
   if (!member)
-    raise_invalid(in, "unknown_command", "a command is as in {\"issue\", percent = 10}; " + has_no(of, root, name));
+    raise_invalid(in, "unknown_command", "write a command as in {\"issue\", percent = 10}; " + has_no(of, root, name));
   lua_pushnil(in);
   lua_rawseti(in, at, 1);
   std::string text;
@@ -83,7 +83,7 @@ void push_message(lua_State* in, const schema::struct_type& type, bytes_view mes
 }
 
 bytes message_at(lua_State* in, int index, const schema::struct_type& type, std::string_view what) {
-  if (!lua_istable(in, index)) raise_invalid(in, "script_failed", std::string(what) + " is a table");
+  if (!lua_istable(in, index)) raise_invalid(in, "script_failed", std::string(what) + " must be a table");
   std::string text;
   append_object(text, in, index, type);
   return value_or_raise(in, schema::to_message(type, text));

@@ -184,7 +184,7 @@ error pure_functions::for_the_author(error raised, lua_Integer handler_line) con
       message = rules_.file + ":" + std::to_string(rules_.lines[line - 1]) + end;
   }
   if (raised.code == "script_failed" && message.find("a nil value (global '") != message.npos)
-    message += "; rules see what is `local` before them, and no clock, chance or actor";
+    message += "; handlers can use only locals declared before them, and no clock, randomness or actors";
   for (auto* text : {&raised.code, &message, &raised.context}) make_tellable(*text);
   return raised;
 }

@@ -29,7 +29,7 @@ local function said(value)
 end
 _G.tostring = said
 function string.format(how, ...)
-  if how:find("%%%-?%d*p") then error("%p is another one each time") end
+  if how:find("%%%-?%d*p") then error("%p is not allowed: it is not deterministic") end
   local values = {...}
   for i = 1, select("#", ...) do
     if type(values[i]) == "table" or type(values[i]) == "function" then values[i] = said(values[i]) end

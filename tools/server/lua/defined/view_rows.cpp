@@ -43,12 +43,12 @@ void append_key_part(bytes& key, lua_State* in, int index) {
     for (const char c : text_at(in, index).substr(0, key_bytes_max)) key.append(1, c).append(c == 0 ? "\xff" : "");
     key.append("\0\1", 2);
   } else {
-    raise_invalid(
-        in, "wrong_type",
-        std::string("a key is a text, a whole number, an instant, or a list of them; not ") + luaL_typename(in, index));
+    raise_invalid(in, "wrong_type",
+                  std::string("a key must be a string, an integer, an instant, or a list of them; not ") +
+                      luaL_typename(in, index));
   }
   if (key.size() > key_bytes_max)
-    raise_invalid(in, "too_long", "a key takes at most " + std::to_string(key_bytes_max) + " bytes");
+    raise_invalid(in, "too_long", "a key must not exceed " + std::to_string(key_bytes_max) + " bytes");
 }
 
 /// What keys begin with whose first parts are the method's first argument.
@@ -79,7 +79,7 @@ int get_row(lua_State* in) {
 }
 
 runtime::projection_rows& to_change(lua_State* in, const view_rows& rows) {
-  if (!rows.changed) raise_invalid(in, "not_allowed", "a query changes no rows");
+  if (!rows.changed) raise_invalid(in, "not_allowed", "a query cannot change rows");
   return *rows.changed;
 }
 
@@ -99,7 +99,8 @@ int remove_row(lua_State* in) {
 
 /// Leaves the rows, the prefix and the function `where`, or nil, on the stack.
 common::index_range range_given(lua_State* in, const view_rows& rows) {
-  if (!rows.asked) raise_invalid(in, "not_allowed", "only queries list rows: an event gets them by their keys");
+  if (!rows.asked)
+    raise_invalid(in, "not_allowed", "only queries can list rows; an event handler must get them by key");
   common::index_range range{prefix_given(in, rows)};
   lua_settop(in, 3);
   if (lua_isnil(in, 3)) return range;
@@ -141,8 +142,8 @@ int list_rows(lua_State* in) {
   if (push_listed(in, rows_of(in), {}, common::rows_per_request_max))
     raise(in, {error_kind::too_large,
                "script_limit",
-               "rows:list looks at " + std::to_string(common::rows_per_request_max) +
-                   " rows at most: answer with rows:page, or keep sums in a row",
+               "rows:list scans " + std::to_string(common::rows_per_request_max) +
+                   " rows at most: use rows:page, or keep totals in a row",
                {}});
   return 1;
 }
@@ -150,7 +151,7 @@ int list_rows(lua_State* in) {
 int page_of_rows(lua_State* in) {
   const auto& rows = rows_of(in);
   if (rows.asked && rows.limit == 0)
-    raise_invalid(in, "not_allowed", "a query with an `answer` of its own has no pages: take rows:list");
+    raise_invalid(in, "not_allowed", "a query with its own `answer` cannot be paginated: use rows:list");
   const auto next = push_listed(in, rows, rows.cursor, rows.limit);
   lua_createtable(in, 0, 3);
   lua_insert(in, -2);

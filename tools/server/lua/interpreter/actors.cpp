@@ -39,7 +39,7 @@ constexpr std::string_view properties[] = {"id",     "type",    "tenant", "state
   const auto* command = of.find_command(camel_case(name));
   std::string message = of.name() + " has no command '" + std::string(name) + "'";
   if (command && command->internal)
-    message = of.name() + " is sent '" + command->name + "' by timers and sagas only";
+    message = of.name() + " accepts '" + command->name + "' from timers and sagas only";
   else if (const auto near = schema::nearest_name(camel_case(name), known); !near.empty())
     message.append("; did you mean '").append(near).append("'?");
   else {
@@ -64,7 +64,8 @@ struct wish {
 void read_conditions(lua_State* in, int index, runtime::command_request& to) {
   if (lua_isnoneornil(in, index)) return;
   if (!lua_istable(in, index))
-    raise_invalid(in, "wrong_type", "after the command's fields may come {command_id = …, expected_version = …}");
+    raise_invalid(in, "wrong_type",
+                  "the options after the command's fields must be {command_id = …, expected_version = …}");
   if (lua_getfield(in, index, "command_id") == LUA_TSTRING) to.command_id = text_at(in, -1);
   if (lua_getfield(in, index, "expected_version") == LUA_TNUMBER)
     to.expected_version = static_cast<std::uint64_t>(lua_tointeger(in, -1));
@@ -198,7 +199,7 @@ int history(lua_State* in) {
   }
   if (after < 0 || count < 1 || count > static_cast<lua_Integer>(history_count_max))
     raise_invalid(in, "number_out_of_range",
-                  "`after` is a version, `count` is 1 to " + std::to_string(history_count_max));
+                  "`after` must be a version, and `count` must be 1 to " + std::to_string(history_count_max));
   using events = std::vector<runtime::logged_event>;
   return ask_patiently<events>(
       in, around.work,
@@ -329,7 +330,7 @@ int set_identity(lua_State* in) {
   const auto take = [in](int index, std::string& to) {
     if (lua_isnoneornil(in, index)) return;
     if (lua_type(in, index) != LUA_TSTRING || lua_rawlen(in, index) == 0)
-      raise_invalid(in, "wrong_type", "a name is a text, as in as(\"bob\", function() … end)");
+      raise_invalid(in, "wrong_type", "the name must be a string, as in as(\"bob\", function() … end)");
     to = text_at(in, index);
   };
   take(1, who.principal);

@@ -157,7 +157,8 @@ class capture {
   void spend(std::size_t bytes, const std::string& where) {
     machine::of(in_).charge(in_, 10);
     if ((size_bytes_ += bytes + 1) > captured_bytes_max)
-      refuse(where, "rules and what they use take at most " + std::to_string(captured_bytes_max >> 20) + " MiB");
+      refuse(where, "handlers and the values they capture must not exceed " + std::to_string(captured_bytes_max >> 20) +
+                        " MiB");
   }
 
   void value(captured_piece& to, int index, const std::string& where, int depth) {
@@ -181,7 +182,8 @@ class capture {
     const bool moment = instant_at(in_, index).has_value();
     if (!amount && !moment && lua_type(in_, index) != LUA_TNUMBER && !lua_isboolean(in_, index) &&
         !lua_isnil(in_, index))
-      refuse(where, "rules can't use '" + where + "': only functions, plain tables, texts, numbers, money and times");
+      refuse(where, "handlers can't use '" + where +
+                        "': only functions, plain tables, strings, numbers, money and times are supported");
     std::string text = luaL_tolstring(in_, index, nullptr);
     lua_pop(in_, 1);
     if (amount) return "_ENV.money(\"" + text.substr(0, text.find(' ')) + "\", \"" + amount->currency + "\")";
@@ -190,9 +192,9 @@ class capture {
 
   /// `functions_only`: of a definition, whose other parts are its declaration.
   void table(captured_piece& to, int index, const std::string& where, int depth, bool functions_only) {
-    if (depth > captured_depth_max) refuse(where, "its tables are nested too deeply, or one holds itself");
+    if (depth > captured_depth_max) refuse(where, "its tables are nested too deeply, or one contains itself");
     if (!functions_only && lua_getmetatable(in_, index) != 0)
-      refuse(where, "rules can't use '" + where + "': it is no plain table");
+      refuse(where, "handlers can't use '" + where + "': it is not a plain table");
     luaL_checkstack(in_, 12, nullptr);
     std::map<std::string, captured_piece> members;  // Lua's own order differs from run to run
     for (lua_pushnil(in_); lua_next(in_, index) != 0; lua_pop(in_, 1)) {
@@ -246,8 +248,8 @@ class capture {
     lua_pop(in_, 1);
     if (text.empty())
       refuse(where, "write " + where +
-                        " = function(…) … end in the same file or chunk as the definition; it is no method, and "
-                        "uses no local that is <const>");
+                        " = function(…) … end in the same file or chunk as the definition; it must not be a method or "
+                        "use a <const> local");
     spend(text.size(), where);
     if (at.source[0] == '@') file_ = std::filesystem::path(at.source + 1).filename().string();
     to.add(text, at.source[0] == '@' ? at.linedefined : 0);
@@ -277,7 +279,7 @@ class capture {
             found = std::max(found, "_ENV." + library + "[" + text_literal(text_at(in_, -2)) + "]");
       lua_pop(in_, 1);
     }
-    if (found.empty()) refuse(where, "rules can't use '" + where + "': it is no function that they have");
+    if (found.empty()) refuse(where, "handlers can't use '" + where + "': this function is not available to them");
     return found;
   }
 

@@ -191,7 +191,7 @@ struct writer {
   }
 
   void text(std::string_view what) {
-    if (!schema::is_utf8(what)) raise_invalid(in, "not_utf8", "a text is not UTF-8");
+    if (!schema::is_utf8(what)) raise_invalid(in, "not_utf8", "a string is not valid UTF-8");
     schema::append_json_string(out, what);
   }
 
@@ -224,7 +224,7 @@ struct writer {
       if (lua_type(in, -2) != LUA_TSTRING)
         raise_invalid(
             in, "wrong_type",
-            (type ? type->name() : std::string("an object")) + " has fields with names, as in {sku = \"MUG-1\"}");
+            (type ? type->name() : std::string("an object")) + " needs named fields, as in {sku = \"MUG-1\"}");
       const auto name = text_at(in, -2);
       const auto camel = camel_case(name);
       const auto* field = type ? type->find_shown(camel) : nullptr;

@@ -73,7 +73,7 @@ int define(lua_State* in) {
   if (!around.options.define)
     raise(in, {error_kind::unavailable,
                "not_allowed",
-               "this node takes no definitions from a session: use --embedded, or name the file in its config "
+               "this node does not accept definitions from a session: use --embedded, or list the file in its config "
                "(docs/develop/lua.md)",
                {}});
   const auto kind = static_cast<definition_kind>(luaL_checkoption(in, 1, nullptr, definition_words.data()));

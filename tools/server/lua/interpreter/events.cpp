@@ -94,7 +94,7 @@ int follow_changes(lua_State* in) {
   const auto* one = actor_at(in, 1);
   if (!one)
     raise_invalid(in, "wrong_type",
-                  "an actor is awaited, as in await(order(id), function(o) return o.status == \"paid\" end)");
+                  "await needs an actor, as in await(order(id), function(o) return o.status == \"paid\" end)");
   return around.work.wait(in, around.changes->follow(one->key()));
 }
 

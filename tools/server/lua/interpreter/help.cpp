@@ -46,13 +46,13 @@ void append_fields(std::string& to, const schema::struct_type& of) {
     if (const auto limits = limits_of(field); !limits.empty()) to.append(", ").append(limits);
     if (field.required) to += ", required";
     to.append(field.doc.empty() ? "." : ". ").append(field.doc);
-    if (field.generated) to += " Made for you if you leave it out.";
+    if (field.generated) to += " Generated if omitted.";
     if (!field.example.empty()) to.append(" Example: ").append(field.example);
   }
 }
 
 void append_rejections(std::string& to, const std::vector<schema::rejection>& all) {
-  if (!all.empty()) to += "\n\n  is refused with";
+  if (!all.empty()) to += "\n\n  rejections";
   for (const auto& [code, why] : all) to.append("\n    ").append(code).append(": ").append(why);
 }
 
@@ -72,7 +72,7 @@ std::string help_of(const schema::aggregate_contract& of) {
   for (const auto& command : of.commands())
     if (!command.internal) text.append("\n  ").append(call_of(of, command)).append("\n    ").append(command.doc);
   text.append("\n\n  ").append(of.name()).append("(\"ID\"):history(), .version, .exists; help(\"").append(of.name());
-  return text.append(".COMMAND\") tells the fields of a command");
+  return text.append(".COMMAND\") shows the fields of a command");
 }
 
 /// help_type(name, command): nil if there is no such type.
@@ -100,7 +100,7 @@ int help_query(lua_State* in) {
   if (found == all.end()) return 0;
   auto text = schema::snake_case((*found)->name()) + "{…}: " + (*found)->doc() + "\n";
   append_fields(text, (*found)->parameters());
-  text += "\n\n  gives";
+  text += "\n\n  returns";
   append_fields(text, (*found)->answer());
   append_rejections(text, (*found)->rejections());
   push_text(in, text);

@@ -55,10 +55,10 @@ rpc::node_client& environment::asked(lua_State* in) {
   auto& other = others[principal];
   if (!other && others.size() <= others_max) other = node.for_principal(principal);
   if (!other && others.size() > others_max)
-    raise(in, {error_kind::too_large, "script_limit", "a chunk can speak for " + std::to_string(others_max) + " others",
-               "as"});
+    raise(in, {error_kind::too_large, "script_limit",
+               "a chunk can act as at most " + std::to_string(others_max) + " other users", "as"});
   if (!other)
-    raise(in, {error_kind::forbidden, "not_allowed", "this node does not let you speak for '" + principal + "'", {}});
+    raise(in, {error_kind::forbidden, "not_allowed", "this node does not let you act as '" + principal + "'", {}});
   return *other;
 }
 

@@ -22,7 +22,7 @@ local function type_value(name)
     end,
     __tostring = function() return name end,
     __index = function(_, wish)
-      fail("wrong_type", "say which " .. name .. ": " .. name .. "(\"ID\")" .. (type(wish) == "string" and ":" .. wish .. "{…}" or ""))
+      fail("wrong_type", "specify the id of the " .. name .. ": " .. name .. "(\"ID\")" .. (type(wish) == "string" and ":" .. wish .. "{…}" or ""))
     end,
   })
 end
@@ -51,7 +51,7 @@ name_queries()
 
 local function must_be_free(name, fine)
   if fine or _G[name] == nil or query_of[_G[name]] then return end  -- a query that is new takes no name from a script
-  fail("bad_declaration", "'" .. tostring(name) .. "' is something else already: take another name")
+  fail("bad_declaration", "'" .. tostring(name) .. "' is already defined: choose another name")
 end
 
 -- view("free_seats", {row = …, on = …, queries = …}): docs/develop/lua.md
@@ -168,7 +168,7 @@ function await(at, holds, within)
     if holds(seen) then return seen end
     local left = until_then - bv.clock()
     if left <= 0 then
-      fail("await_timeout", tostring(at) .. " did not become what was awaited within " .. seconds .. " s; it is " .. bv.text(seen.state), tostring(at))
+      fail("await_timeout", tostring(at) .. " did not meet the condition within " .. seconds .. " s; its state is " .. bv.text(seen.state), tostring(at))
     end
     bv.changed(at, seen.version, min(left, look_again))
   end
@@ -221,12 +221,12 @@ end
 
 local overview = [[
 %s
-  help(cart), help("cart.add_item"), help(sagas) say more
+  help(cart), help("cart.add_item"), help(sagas) show details
 
   cart("alice"):add_item{sku = "MUG-1"}      a command; cart("alice").state, .version, .exists, :history()
   await(order(id), function(o) return o.status == "paid" end, 5)
-  watch("ecommerce.order.*", function(e) … end)      events("cart", 5) to walk through them
-  parallel(100, function(i) … end)           many at a time: results and errors by place
+  watch("ecommerce.order.*", function(e) … end)      events("cart", 5) to iterate over them
+  parallel(100, function(i) … end)           concurrent calls; results and errors by index
   as("bob", function() … end)                for another principal; tenant("acme", function() … end)
   expect(actual, value), expect(actual, "<", value, message), expect_error("cart_empty", function() … end)
   money(12.50, "USD"), usd "12.50", at "2026-12-17T10:00:00Z", now(), seconds(5), days(30)
@@ -249,5 +249,5 @@ function help(of)
     sort(names)
     return print(overview:format("types: " .. concat(bv.types(), ", ") .. "\nqueries: " .. concat(names, ", ")))
   end
-  print(topic(of) or "nothing is known of " .. tostring(of) .. "; help() lists what there is")
+  print(topic(of) or "no help for " .. tostring(of) .. "; help() lists the topics")
 end

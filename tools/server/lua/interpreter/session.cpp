@@ -63,7 +63,7 @@ void add_hint(lua_State* in, bool unsafe, std::string& message) {
       message.substr(from + before.size(), message.find('\'', from + before.size()) - from - before.size());
   if (!unsafe && std::ranges::find(only_unsafe, name) != only_unsafe.end()) {
     message.append("; '").append(name).append("' needs --unsafe");
-    if (name == "os") message.append("; now() tells the time");
+    if (name == "os") message.append("; use now() for the current time");
     return;
   }
   const auto all = global_names(in);

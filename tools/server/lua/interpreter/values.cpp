@@ -41,7 +41,7 @@ const char* kind_at(lua_State* in, int index) {
 
 [[noreturn]] void no_sense(lua_State* in, const char* what) {
   raise_invalid(in, "wrong_type",
-                std::string(what) + " makes no sense of " + kind_at(in, 1) + " and " + kind_at(in, 2));
+                std::string(what) + " is not defined for " + kind_at(in, 1) + " and " + kind_at(in, 2));
 }
 
 std::int64_t whole(lua_State* in, double number, const char* what) {
@@ -70,7 +70,7 @@ std::pair<money_value, money_value> two_sums(lua_State* in, const char* what) {
   if (!left || !right) no_sense(in, what);
   if (left->code() != right->code())
     raise_invalid(in, "currency_mixed",
-                  std::string(what) + " of " + left->currency + " and " + right->currency + " makes no sense");
+                  std::string(what) + " of " + left->currency + " and " + right->currency + " mixes currencies");
   return {*left, *right};
 }
 
@@ -79,7 +79,7 @@ common::currency currency_argument(lua_State* in, int index) {
   std::string code;
   for (const char c : given) code.push_back(c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c);
   if (code.size() != 3 || code.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ") != code.npos)
-    raise_invalid(in, "bad_money", "a currency is three letters, as in money(12.50, \"USD\")");
+    raise_invalid(in, "bad_money", "a currency must be three letters, as in money(12.50, \"USD\")");
   const auto known = common::require_currency(code);
   if (!known) raise(in, known.error());
   return *known;
@@ -97,7 +97,7 @@ int make_money(lua_State* in) {
     return 1;
   }
   const char* text = lua_tostring(in, 1);
-  if (!text) raise_invalid(in, "bad_money", "an amount is a number or a text, as in money(12.50, \"USD\")");
+  if (!text) raise_invalid(in, "bad_money", "an amount must be a number or a string, as in money(12.50, \"USD\")");
   const auto minor = common::parse_amount(text, currency);
   if (!minor) raise(in, minor.error());
   push_money(in, *minor, currency);
@@ -201,7 +201,7 @@ int push_now(lua_State* in) {
 
 int make_duration(lua_State* in) {
   const double seconds = lua_tonumber(in, lua_upvalueindex(1));
-  if (lua_type(in, 1) != LUA_TNUMBER) raise_invalid(in, "wrong_type", "a time is a number, as in seconds(5)");
+  if (lua_type(in, 1) != LUA_TNUMBER) raise_invalid(in, "wrong_type", "a duration needs a number, as in seconds(5)");
   push_duration(in, duration{whole(in, lua_tonumber(in, 1) * seconds * ns_a_second, "the time")});
   return 1;
 }
@@ -290,7 +290,7 @@ int time_at_most(lua_State* in) {
 
 int duration_field(lua_State* in) {
   if (lua_type(in, 2) != LUA_TSTRING || text_at(in, 2) != "seconds")
-    raise_invalid(in, "unknown_field", "a time has `seconds`");
+    raise_invalid(in, "unknown_field", "a time has only the field `seconds`");
   lua_pushnumber(in, static_cast<double>(duration_at(in, 1)->count()) / ns_a_second);
   return 1;
 }
@@ -393,7 +393,7 @@ std::optional<duration> duration_at(lua_State* in, int index) {
 duration span_argument(lua_State* in, int index) {
   if (const auto span = duration_at(in, index)) return *span;
   if (lua_type(in, index) != LUA_TNUMBER)
-    raise_invalid(in, "wrong_type", "a time is a number of seconds, or as in minutes(5)");
+    raise_invalid(in, "wrong_type", "a duration must be a number of seconds, or a value such as minutes(5)");
   return duration{whole(in, lua_tonumber(in, index) * ns_a_second, "the time")};
 }
 

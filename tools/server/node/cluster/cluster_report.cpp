@@ -92,9 +92,9 @@ member_health health_of(const runtime::peer_status& who) {
   if (who.tells && who.unready_code.empty()) return {"ok", {}};
   if (who.tells) return troubled(who.unready_code, "is not ready: " + who.unready);
   if (who.answers) return {"unknown", {}};
-  if (who.reached) return troubled("silent", "does not answer");
-  return troubled("unreachable",
-                  who.lives ? "can't be reached from the node that was asked, but from others" : "can't be reached");
+  if (who.reached) return troubled("silent", "does not respond");
+  return troubled("unreachable", who.lives ? "can't be reached from the queried node, but is reachable from others"
+                                           : "can't be reached");
 }
 
 json::object cluster_report(const cluster_status& seen) {

@@ -77,7 +77,7 @@ result<runtime::found_cluster> find_cluster(const node_config& config, const fol
   for (auto told = std::chrono::steady_clock::now(); !outcome; outcome = begins.outcome()) {
     meanwhile.waits(waits_for(begins, config));
     if (meanwhile.cancelled())
-      return failure(error_kind::unavailable, "cancelled", "stopped before the cluster was there");
+      return failure(error_kind::unavailable, "cancelled", "stopped before the cluster was formed");
     // tidy-allow: sleep: between two looks at the condition, as long as it takes
     std::this_thread::sleep_for(between_looks);
     begins.tick();
@@ -111,9 +111,9 @@ result<cluster_seat> take_seat(const node_config& config, const folder_history& 
   BV_ASSIGN(auto identity, own_identity(config.node.data_dir));
   if (!identity.copy.empty())
     return failure(error_kind::conflict, "data_folder_copied",
-                   "this data folder is a copy of a living node's (" + identity.copy +
-                       "): empty it to start another node; only if that one is gone for good, take \"copy\" "
-                       "out of the folder's cluster.json",
+                   "this data directory is a copy of a live node's (" + identity.copy +
+                       "): empty it to start another node; only if that node is permanently gone, remove \"copy\" from "
+                       "the directory's cluster.json",
                    "[node] data_dir");
   if (!identity.cluster) {
     auto self = hello_of(config, identity);
@@ -139,7 +139,7 @@ result<cluster_seat> take_seat(const node_config& config, const folder_history& 
 }
 
 void keep_from_starting(const std::string& data_dir, const error& why, logger& log) {
-  log.write(log_level::error, "cluster", "this node must not go on: " + why.message, {{"code", why.code}});
+  log.write(log_level::error, "cluster", "this node must stop: " + why.message, {{"code", why.code}});
   if (why.code != "data_folder_copied") return;
   auto identity = own_identity(data_dir);
   if (identity) identity->copy = why.message;

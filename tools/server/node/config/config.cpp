@@ -109,10 +109,10 @@ result<void> tidy_texts(config::value& value) {
 
 std::string_view kind_name(config::kind written) {
   switch (written) {
-    case config::kind::text: return "a text in quotes";
-    case config::kind::integer: return "a whole number";
+    case config::kind::text: return "a quoted string";
+    case config::kind::integer: return "an integer";
     case config::kind::boolean: return "true or false";
-    case config::kind::list: return "a list of texts";
+    case config::kind::list: return "a list of strings";
   }
   return "";
 }
@@ -171,7 +171,7 @@ error reader::unknown_key(const config::table& in, std::string_view key, std::st
   else if (!elsewhere.empty())
     message += "it belongs to [" + elsewhere + "]";
   else
-    message += "it knows " + joined(known);
+    message += "its keys are " + joined(known);
   return problem("config_unknown_key", std::move(message), std::move(where));
 }
 
@@ -332,7 +332,7 @@ tl::expected<node_config, config_problems> load_config(const std::string& path, 
   if (file.peek(); file.good()) text << file.rdbuf();  // which calls it a failure if there is nothing
   if (file.fail() || text.fail())
     return tl::unexpected<config_problems>(
-        {problem("config_unreadable", "the config file can't be read (is it there, and readable?)", path)});
+        {problem("config_unreadable", "the config file can't be read; check that it exists and is readable", path)});
   auto read = read_config(text.str(), path, variables, of);
   if (read) read->file = path;
   return read;

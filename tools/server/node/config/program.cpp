@@ -27,7 +27,7 @@ result<void> check_names(const std::vector<domain>& all) {
                    "two " + std::string(kind) + " have the name " + name + ": " + first->second + " and " + place);
   };
   for (const auto& one : all) {
-    const auto of_domain = "one of the domain " + one.name;
+    const auto of_domain = "one in the domain " + one.name;
     for (const auto& view : one.views) BV_TRY(take("read models", view.rules->name(), of_domain));
     for (const auto& saga : one.definitions)
       BV_TRY(take("sagas", saga.name + " at version " + std::to_string(saga.version), of_domain));

@@ -21,11 +21,12 @@ result<std::string> parse_id(std::string_view id) {
            c == '-';
   };
   if (!id.empty() && id.size() <= 64 && std::ranges::all_of(id, allowed)) return std::string(id);
-  return refused("\"" + std::string(id) + "\" is no node id; it must be 1 to 64 of letters, digits, '.', '_' and '-'");
+  return refused("\"" + std::string(id) +
+                 "\" is not a valid node id; it must be 1 to 64 of letters, digits, '.', '_' and '-'");
 }
 
 result<std::string> parse_data_dir(std::string_view folder) {
-  if (folder.empty()) return refused("it must name a folder");
+  if (folder.empty()) return refused("it must name a directory");
   BV_TRY(config::check_path(folder));
   return std::string(folder);
 }
@@ -33,7 +34,7 @@ result<std::string> parse_data_dir(std::string_view folder) {
 config::table node_table() {
   return table_of<node_settings>("node")
       .key("id", config::text("1 to 64 of letters, digits, '.', '_' and '-'", parse_id), &node_settings::id)
-      .key("data_dir", config::text("a folder; it is made if it is missing", parse_data_dir), &node_settings::data_dir)
+      .key("data_dir", config::text("a directory; created if missing", parse_data_dir), &node_settings::data_dir)
       .key("sample_data", config::boolean(), &node_settings::sample_data)
       .key("threads", integer(0, 256, "0 (one for each core) to 256"), &node_settings::threads)
       .key("stop_delay_ms", span<milliseconds>(0, 600'000), &node_settings::stop_delay);
@@ -56,10 +57,10 @@ config::problems check_cluster(const cluster_settings& cluster) {
   const bool any_file = !cluster.certificate.empty() || !cluster.key.empty() || !cluster.authority.empty();
   if (cluster.wanted() && !cluster.insecure && !all_files)
     wrong(
-        "the links between nodes need certificate, key and authority (`bv admin ca` makes them), or insecure = true on "
-        "a network that nobody else reaches");
+        "the links between nodes need certificate, key and authority (create them with `bv admin ca`), or insecure = "
+        "true on a trusted private network");
   if (cluster.insecure && any_file) wrong("insecure = true and certificates contradict each other");
-  if (!cluster.wanted() && cluster.replicas > 1) wrong("a node without seeds is alone; it must be 1", "replicas");
+  if (!cluster.wanted() && cluster.replicas > 1) wrong("it must be 1 on a node without seeds", "replicas");
   if (cluster.wanted() && cluster.replicas > cluster.seeds.size())
     wrong(std::to_string(cluster.seeds.size()) + " seeds can't hold " + std::to_string(cluster.replicas) + " replicas",
           "replicas");
@@ -69,10 +70,9 @@ config::problems check_cluster(const cluster_settings& cluster) {
 config::table cluster_table() {
   return table_of<cluster_settings>("cluster")
       .key("listen", config::address(), &cluster_settings::listen)
-      .key(
-          "seeds",
-          config::list("a list of HOST:PORT, the nodes that begin the cluster; empty: this node is alone", parse_seeds),
-          &cluster_settings::seeds)
+      .key("seeds",
+           config::list("a list of HOST:PORT of the cluster's founding nodes; empty for a single node", parse_seeds),
+           &cluster_settings::seeds)
       .key("shards", integer(1, 1024), &cluster_settings::shards)
       .key("replicas", integer(1, 7), &cluster_settings::replicas)
       .key("dead_node_timeout_s", integer(0, 604'800), &cluster_settings::dead_node_timeout_s)
@@ -97,7 +97,7 @@ result<runtime::retention_rule> parse_retention(std::string_view text) {
   const auto space = text.find(' ');
   if (space == text.npos || space == 0)
     return refused(config::quoted(text) +
-                   " must name an aggregate type and how long its events are kept, as \"cart 90d\"");
+                   " must name an aggregate type and how long its events are kept, such as \"cart 90d\"");
   BV_ASSIGN(const auto keep, config::parse_age(text.substr(space + 1)));
   return runtime::retention_rule{std::string(text.substr(0, space)), keep};
 }
@@ -116,9 +116,9 @@ result<std::vector<runtime::retention_rule>> parse_rules(const std::vector<std::
 config::table retention_table() {
   using runtime::retention_options;
   return table_of<retention_options>("retention")
-      .key("keep", config::list("a list of aggregate types and ages, as [\"cart 90d\"]", parse_rules),
+      .key("keep", config::list("a list of aggregate types and ages, such as [\"cart 90d\"]", parse_rules),
            &retention_options::rules)
-      .key("way_back", config::text("an age, as \"24h\"", config::parse_age), &retention_options::way_back);
+      .key("way_back", config::text("a duration, such as \"24h\"", config::parse_age), &retention_options::way_back);
 }
 
 config::table runtime_table() {
@@ -133,7 +133,7 @@ config::table runtime_table() {
 
 result<std::vector<std::string>> parse_operators(const std::vector<std::string>& operators) {
   for (const auto& one : operators)
-    if (!edge::believed_principal(one, "a user id")) return refused("\"" + one + "\" is no user id");
+    if (!edge::believed_principal(one, "a user id")) return refused("\"" + one + "\" is not a valid user id");
   return operators;
 }
 
@@ -141,7 +141,7 @@ config::table auth_table() {
   return table_of<auth_settings>("auth")
       .key("mode", config::choice<std::string>("\"dev\" or \"jwt\"", {{"dev", "dev"}, {"jwt", "jwt"}}),
            &auth_settings::mode)
-      .key("operators", config::list("a list of user ids; [] for nobody", parse_operators), &auth_settings::operators)
+      .key("operators", config::list("a list of user ids; [] for none", parse_operators), &auth_settings::operators)
       .key("trust_network", config::boolean(), &auth_settings::trust_network);
 }
 

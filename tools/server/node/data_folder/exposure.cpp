@@ -21,13 +21,14 @@ config_problems open_ports(const node_config& config, const program& of) {
   for (const auto& one : *of.protocols) {
     const auto* const at = one.listens ? one.listens(chosen) : nullptr;
     if (!at || edge::is_loopback(to_text(*at)) || (one.said_open && one.said_open(chosen))) continue;
-    found.push_back({error_kind::invalid, "open_to_network",
-                     "[" + one.name + "] listen: others than this machine reach " + to_text(*at) +
-                         (config.auth.believes()
-                              ? ", and auth mode dev believes whoever comes; without [tls] they can read along as well"
-                              : ", and without [tls] they can read passwords and tokens") +
-                         ". Listen on 127.0.0.1, or say [auth] trust_network = true",
-                     config.file.empty() ? "embedded default" : config.file});
+    found.push_back(
+        {error_kind::invalid, "open_to_network",
+         "[" + one.name + "] listen: other machines can reach " + to_text(*at) +
+             (config.auth.believes()
+                  ? ", and auth mode dev does not authenticate callers; without [tls] they can also read the traffic"
+                  : ", and without [tls] they can read passwords and tokens") +
+             ". Listen on 127.0.0.1, or set [auth] trust_network = true",
+         config.file.empty() ? "embedded default" : config.file});
   }
   return found;
 }

@@ -66,7 +66,7 @@ result<std::optional<node_identity>> read_identity(const std::string& data_dir) 
     return std::optional(parse(json::parse(text.str())));
   } catch (const std::exception& fault) {
     return failure(error_kind::internal, "identity_corrupt",
-                   std::string("the file that says which node this folder is can't be read: ") + fault.what(),
+                   std::string("the data directory's node identity file can't be read: ") + fault.what(),
                    path_of(data_dir));
   }
 }

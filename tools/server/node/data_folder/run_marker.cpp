@@ -63,13 +63,14 @@ run_marker::run_marker(const std::string& data_dir, const found_folder& before, 
   if (!before.strangers.empty()) {
     std::string names;
     for (const auto& name : before.strangers) names += (names.empty() ? "" : ", ") + name;
-    log.write(log_level::warning, "node", "the data folder is new, but has other files in it: is it the right one?",
+    log.write(log_level::warning, "node",
+              "the data directory has no node data but contains other files; check [node] data_dir",
               {{"data_dir", data_dir}, {"files", names}});
   }
-  const auto text = "A node runs on this folder: process " + std::to_string(::getpid()) +
-                    ". If none does, it was killed, and the next start says so.\n";
+  const auto text = "A node is running on this directory: process " + std::to_string(::getpid()) +
+                    ". If not, it was killed, and the next start will report that.\n";
   if (const auto written = cluster::write_whole_file(file_, text, 0644, cluster::existing::replace); !written)
-    log.write(log_level::warning, "node", "if this run is killed, the next will not know",
+    log.write(log_level::warning, "node", "cannot write the run marker; an unclean shutdown will not be detected",
               {{"reason", describe(written.error())}});
 }
 

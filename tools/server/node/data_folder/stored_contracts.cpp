@@ -35,11 +35,11 @@ result<std::unique_ptr<rpc::received_contracts>> unpacked(const std::string& tex
   if (text.empty()) return nullptr;
   const auto corrupt = [&](std::string_view why) {
     return failure(error_kind::internal, "contracts_corrupt",
-                   "the file that says what the stored data means can't be read (" + std::string(why) +
-                       "); if the program that starts now is the one that wrote the folder, remove this file",
+                   "the stored contracts file can't be read (" + std::string(why) +
+                       "); if this program wrote the directory, remove the file",
                    path);
   };
-  if (text.size() % sizeof(capnp::word) != 0) return corrupt("it is cut off");
+  if (text.size() % sizeof(capnp::word) != 0) return corrupt("it is truncated");
   auto words = kj::heapArray<capnp::word>(text.size() / sizeof(capnp::word));
   std::ranges::copy(text, reinterpret_cast<char*>(words.begin()));
   try {
@@ -57,9 +57,9 @@ result<void> refuse_if_misread(const schema::told::meanings& before, const schem
   auto lost = change.misread;
   lost.insert(lost.end(), change.gone.begin(), change.gone.end());
   return failure(error_kind::conflict, "contract_changed",
-                 "this program would misread what is stored: " + schema::in_a_line(lost) +
-                     ". Members of a contract keep their places and types, and new ones come at the end; "
-                     "or take the program that wrote the folder",
+                 "this program would misread the stored data: " + schema::in_a_line(lost) +
+                     ". Keep the numbers and types of existing contract members and append new ones, or use the "
+                     "program that wrote the directory",
                  folder);
 }
 

@@ -36,7 +36,8 @@ result<arguments> read_arguments(const json::object& from, std::string_view take
   arguments read;
   for (const auto& [key, value] : from) {
     if (key != "wait" && takes.find(std::string(key)) == takes.npos)
-      return bad_arguments("it takes " + std::string(takes.empty() ? "nothing" : takes), std::string(key));
+      return bad_arguments("the operation takes " + std::string(takes.empty() ? "no arguments" : takes),
+                           std::string(key));
     if (key == "name" && value.is_string())
       read.name = value.as_string();
     else if (key == "with" && value.is_string())
@@ -50,10 +51,10 @@ result<arguments> read_arguments(const json::object& from, std::string_view take
     else if (key == "wait" && value.is_bool())
       read.wait = value.as_bool();
     else
-      return bad_arguments("the value is of another kind", std::string(key));
+      return bad_arguments("the value has the wrong type", std::string(key));
   }
-  if (takes.find("name") != takes.npos && read.name.empty()) return bad_arguments("say which node", "name");
-  if (takes.find("shard") != takes.npos && !read.has_shard) return bad_arguments("say which shard", "shard");
+  if (takes.find("name") != takes.npos && read.name.empty()) return bad_arguments("specify the node", "name");
+  if (takes.find("shard") != takes.npos && !read.has_shard) return bad_arguments("specify the shard", "shard");
   return read;
 }
 
@@ -64,8 +65,9 @@ result<members::identity> waiting_node(const cluster_status& seen, const std::st
   std::string others;
   for (const auto& one : seen.waiting) others += (others.empty() ? "" : ", ") + one.name;
   return failure(error_kind::not_found, "not_waiting",
-                 "no node " + name + " waits to be let in (" + (others.empty() ? "none does" : others + " does") +
-                     "): start it with an empty data folder and this cluster's nodes as its seeds",
+                 "no node " + name + " is waiting to join (" +
+                     (others.empty() ? "none is waiting" : others + " waiting") +
+                     "): start it with an empty data directory and this cluster's nodes as its seeds",
                  "name");
 }
 
@@ -76,8 +78,7 @@ result<void> check_gone(const arguments& asked, const cluster_status& seen) {
   if (asked.alive || !asked.with.empty() || peer == seen.nodes.end() || !peer->lives) return {};
   return failure(error_kind::conflict, "node_alive",
                  "node " + asked.name + " is alive at " + peer->address +
-                     ": give the one that waits another [node] id and let it join; or, if it is to take that one's "
-                     "place, say that the node is alive (--alive)",
+                     ": give the waiting node another [node] id and join it, or pass --alive to replace the live node",
                  "name");
 }
 
@@ -191,17 +192,17 @@ class change_operation final : public admin::operation {
     const auto report = cluster_report(seen);
     for (const auto& one : report.at("problems").as_array()) why += "; " + std::string(one.as_string());
     return {error_kind::timeout, "no_progress",
-            "nothing has moved for " + std::to_string(cluster_progress::patience.count()) + " s, and " +
+            "no progress for " + std::to_string(cluster_progress::patience.count()) + " s, and " +
                 std::to_string(now.shards.size() - members::unsettled(now)) + " of " +
                 std::to_string(now.shards.size()) + " shards are settled" + why +
-                ". What was begun goes on by itself: `bv admin nodes` tells how far it is"};
+                ". The change continues in the background; check it with `bv admin nodes`"};
   }
 
   /// Until the members change, or the next word is due.
   result<void> wait(const cluster_status& seen, const admin::running& now) {
     if (now.stop.stop_requested())
       return failure(error_kind::unavailable, "cancelled",
-                     "nobody waits for it any more; what was begun goes on all the same");
+                     "the request was cancelled; the change continues in the background");
     now.progress({{"settled", seen.members->state.shards.size() - members::unsettled(seen.members->state)},
                   {"shards", seen.members->state.shards.size()}});
     const auto known = seen.members->version;
@@ -235,7 +236,7 @@ class change_operation final : public admin::operation {
     auto said = answered->get_future();
     if (said.wait_for(patience) == std::future_status::ready) return said.get();
     return failure(error_kind::timeout, "answer_timeout",
-                   "nobody has answered in time; it may have happened: `bv admin nodes` tells");
+                   "no response in time; the change may have been applied: check with `bv admin nodes`");
   }
 
   runtime::node& of_;
@@ -248,7 +249,7 @@ class cluster_operation final : public admin::operation {
   std::string_view name() const override { return "cluster"; }
   bool alone() const override { return false; }
   result<json::object> run(const json::object& given, const admin::running&) override {
-    if (!given.empty()) return bad_arguments("it takes nothing", std::string(given.begin()->key()));
+    if (!given.empty()) return bad_arguments("the operation takes no arguments", std::string(given.begin()->key()));
     return cluster_report(of_.survey(answers_within));
   }
 

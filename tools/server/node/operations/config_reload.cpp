@@ -26,9 +26,9 @@ result<config_reload::outcome> config_reload::run() {
     const auto& problems = next.error();
     for (const auto& each : std::span(problems).first(std::min(problems.size(), logged_problems_max)))
       log_.write(log_level::error, "config", each.message, {{"place", each.context}, {"code", each.code}});
-    log_.write(log_level::error, "config", "the node goes on as it was",
+    log_.write(log_level::error, "config", "the previous config stays in effect",
                {{"problems", std::to_string(problems.size())}});
-    return failure(error_kind::invalid, "bad_config", "the node goes on as it was:\n" + to_text(problems));
+    return failure(error_kind::invalid, "bad_config", "the previous config stays in effect:\n" + to_text(problems));
   }
   outcome seen{.file = running_.file, .taken_up = {}, .after_restart = {}};
   const auto now = values_of(running_), then = values_of(*next);
@@ -37,7 +37,7 @@ result<config_reload::outcome> config_reload::run() {
       if (!key.same(now, then))
         (key.live ? seen.taken_up : seen.after_restart).push_back("[" + table.name + "] " + key.name);
   take_up_(*next);
-  log_.write(log_level::info, "config", "read again",
+  log_.write(log_level::info, "config", "reloaded",
              {{"file", seen.file.empty() ? "embedded default" : seen.file},
               {"taken_up", list_of(seen.taken_up)},
               {"after_restart", list_of(seen.after_restart)}});

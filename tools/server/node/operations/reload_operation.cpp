@@ -18,7 +18,8 @@ class reload_operation final : public admin::operation {
   bool alone() const override { return true; }
 
   result<json::object> run(const json::object& arguments, const admin::running&) override {
-    if (!arguments.empty()) return bad_arguments("it takes nothing", std::string(arguments.begin()->key()));
+    if (!arguments.empty())
+      return bad_arguments("the operation takes no arguments", std::string(arguments.begin()->key()));
     BV_ASSIGN(const auto seen, reload_.run());
     return json::object{{"config", seen.file},
                         {"taken_up", json::value_from(seen.taken_up)},

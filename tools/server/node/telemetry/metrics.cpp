@@ -27,15 +27,15 @@ void add_runtime(metrics_page& page, const runtime::node_metrics& seen) {
                  {"repeated", number(seen.commands_repeated)},
                  {"overloaded", number(seen.commands_overloaded)},
                  {"timed_out", number(seen.commands_timed_out)}});
-  page.histogram("command_seconds", "From admission to answer.", seen.command_us, microsecond);
-  page.gauge("commands_in_flight", "Admitted and not answered.", number(seen.in_flight));
-  page.gauge("shards_mending", "Shards whose log is corrupt here, and is being repaired by other nodes' logs.",
+  page.histogram("command_seconds", "Command latency from admission to response.", seen.command_us, microsecond);
+  page.gauge("commands_in_flight", "Commands admitted and not yet completed.", number(seen.in_flight));
+  page.gauge("shards_mending", "Shards whose local log is corrupt and is being repaired from other nodes.",
              number(seen.shards_mending));
   page.counter("views_total", "Reads of an entity's state.", number(seen.views));
   page.counter("events_total", "Events committed.", number(seen.events));
   page.gauge("entities_live", "Entities in memory.", number(seen.entities_live));
   page.counter("entities_loaded_total", "Entities read back from disk.", number(seen.entities_loaded));
-  page.counter("entities_passivated_total", "Entities that left the memory.", number(seen.entities_passivated));
+  page.counter("entities_passivated_total", "Entities evicted from memory.", number(seen.entities_passivated));
   page.counter("snapshots_total", "Snapshots taken.", number(seen.snapshots_taken));
   page.counter("wake_ups_total", "Durable timers that fired.", number(seen.wake_ups));
   page.histogram("batch_records", "Records in a shard's batch.", seen.batch_records);
@@ -54,7 +54,7 @@ void add_runtime(metrics_page& page, const runtime::node_metrics& seen) {
   }
   page.gauges("projection_lag_events", "Events that a read model is behind.", "projection", behind);
   page.gauges("projection_failed", "1 if the read model has stopped at an event.", "projection", failed);
-  page.gauges("projection_rebuilding", "1 while it is rebuilt.", "projection", rebuilding);
+  page.gauges("projection_rebuilding", "1 while the read model is being rebuilt.", "projection", rebuilding);
   page.gauges("projection_rebuilt_events", "Events of the log that a running rebuild has passed.", "projection",
               rebuilt);
   page.gauges("subscription_lag_events", "Events that a subscription is behind.", "subscription", followed);
@@ -64,7 +64,8 @@ void add_runtime(metrics_page& page, const runtime::node_metrics& seen) {
 void add_journal(metrics_page& page, const commit_meter& seen) {
   page.histogram("commit_batches", "Shards' batches in one commit.", seen.batches.read());
   page.histogram("commit_records", "Records in one commit.", seen.records.read());
-  page.histogram("commit_seconds", "One write to the journal, its fsync included.", seen.write_us.read(), microsecond);
+  page.histogram("commit_seconds", "Duration of a journal write, including its fsync.", seen.write_us.read(),
+                 microsecond);
   page.counter("journal_bytes_total", "Bytes written to the journal.", number(seen.size_bytes.value()));
 }
 
@@ -95,12 +96,12 @@ void add_sagas(metrics_page& page, const sagas::engine_parts& engine) {
   }
   page.counters("service_calls_total", "Calls of an external service.", "service", calls);
   page.counters("service_failures_total", "Calls that failed.", "service", failures);
-  page.counters("service_timeouts_total", "Calls without an answer in time.", "service", timeouts);
-  page.counters("service_refused_by_breaker_total", "Calls that the circuit breaker kept away.", "service", broken);
-  page.counters("service_refused_by_bulkhead_total", "Calls for which there was no room.", "service", full);
+  page.counters("service_timeouts_total", "Calls that timed out.", "service", timeouts);
+  page.counters("service_refused_by_breaker_total", "Calls rejected by the circuit breaker.", "service", broken);
+  page.counters("service_refused_by_bulkhead_total", "Calls rejected because the bulkhead was full.", "service", full);
   page.gauges("service_breaker_state", "0 closed, 1 open, 2 half-open.", "service", open);
-  page.gauges("service_calls_under_way", "Calls that are under way.", "service", under_way);
-  page.gauges("service_queue_depth", "Calls that wait for room.", "service", waiting);
+  page.gauges("service_calls_under_way", "Calls in flight.", "service", under_way);
+  page.gauges("service_queue_depth", "Calls waiting for bulkhead capacity.", "service", waiting);
 }
 
 void add_cluster(metrics_page& page, const runtime::event_log& events, const runtime::cluster_status& cluster) {
@@ -111,7 +112,7 @@ void add_cluster(metrics_page& page, const runtime::event_log& events, const run
                               ? static_cast<std::size_t>(std::ranges::count_if(cluster.shards, nobody_leads))
                               : events.shard_count() - led;
   page.gauge("shards_led", "Shards that this node leads.", number(led));
-  page.gauge("shards_without_leader", "Shards that nobody leads, as far as this node knows.", number(leaderless));
+  page.gauge("shards_without_leader", "Shards with no leader known to this node.", number(leaderless));
 
   std::map<runtime::node_id, std::uint64_t> behind;
   for (const auto& shard : cluster.shards)
@@ -127,15 +128,16 @@ void add_cluster(metrics_page& page, const runtime::event_log& events, const run
 }
 
 void add_disk(metrics_page& page, const background_readings& seen) {
-  page.gauge("disk_size_bytes", "Size of the file system with the data folder.", number(seen.disk_bytes));
-  page.gauge("disk_free_bytes", "What is free there for this process.", number(seen.disk_free_bytes));
-  page.gauges("data_folder_bytes", "What the data folder takes on the disk, by part.", "part",
+  page.gauge("disk_size_bytes", "Size of the file system that holds the data directory.", number(seen.disk_bytes));
+  page.gauge("disk_free_bytes", "Free space available to this process on the data directory's file system.",
+             number(seen.disk_free_bytes));
+  page.gauges("data_folder_bytes", "Disk usage of the data directory, by part.", "part",
               {seen.folder_bytes.begin(), seen.folder_bytes.end()});
   metrics_page::labelled oldest, certificates;
   if (seen.oldest_event) oldest.emplace_back("", in_seconds(*seen.oldest_event));
   for (const auto& [name, end] : seen.certificates_end) certificates.emplace_back(name, in_seconds(end));
-  page.gauges("oldest_event_timestamp_seconds", "When the oldest event happened that is still in the log.", "", oldest);
-  page.gauges("certificate_end_timestamp_seconds", "When a certificate ends.", "certificate", certificates);
+  page.gauges("oldest_event_timestamp_seconds", "Time of the oldest event in the log.", "", oldest);
+  page.gauges("certificate_end_timestamp_seconds", "Expiry time of a certificate.", "certificate", certificates);
 }
 
 /// Names and help as in Prometheus' own client libraries.
@@ -155,19 +157,20 @@ void add_process(metrics_page& page, const measured_parts& parts) {
 
 std::string render_metrics(const measured_parts& parts) {
   metrics_page page;
-  page.info("build_info", "1; what this program is.",
+  page.info("build_info", "Always 1; the labels describe the build.",
             {{"version", BV_VERSION},
              {"data_format", std::to_string(storage::data_format)},
              {"feature_level", std::to_string(runtime::own_feature_level())}});
-  page.gauge("ready", "1 if the node serves.", parts.not_ready_because.empty() ? 1 : 0);
+  page.gauge("ready", "1 if the node is ready to serve requests.", parts.not_ready_because.empty() ? 1 : 0);
   if (!parts.not_ready_because.empty())
-    page.gauges("not_ready", "1 for the reason why the node does not serve.", "reason", {{parts.not_ready_because, 1}});
+    page.gauges("not_ready", "1 for the reason that the node is not ready.", "reason", {{parts.not_ready_because, 1}});
   add_cluster(page, parts.events, parts.cluster);
   add_runtime(page, parts.runtime);
   add_journal(page, parts.commits);
   add_sagas(page, parts.sagas);
   if (parts.protocols) parts.protocols(page);
-  page.counter("log_lines_dropped_total", "Log lines that found the queue full.", number(parts.dropped_log_lines));
+  page.counter("log_lines_dropped_total", "Log lines dropped because the queue was full.",
+               number(parts.dropped_log_lines));
   if (parts.background) add_disk(page, *parts.background);
   add_process(page, parts);
   return page.text();

@@ -50,7 +50,7 @@ result<void> readiness::check(runtime::hang_detector::instant now) {
   }
   BV_TRY(health_());
   if (caught_up_) return {};
-  if (!level_) return failure(error_kind::unavailable, "recovering", "the node gets what its cluster has committed");
+  if (!level_) return failure(error_kind::unavailable, "recovering", "the node is catching up with its cluster");
   for (const auto& view : projections_)
     if (!caught_up(*view))
       return failure(error_kind::unavailable, "recovering", "the read model is catching up", view->status().name);

@@ -47,7 +47,7 @@ bool request_log::may_write() {
     ++written_;
   }
   if (left_out > 0)
-    log_.write(log_level::warning, component_, "more requests failed than are written down",
+    log_.write(log_level::warning, component_, "more requests failed than were logged",
                {{"left_out", std::to_string(left_out)}});
   return true;
 }
@@ -60,7 +60,7 @@ void request_log::out_of_descriptors() {
     next_word_on_descriptors_ = now + between_words_on_descriptors;
   }
   log_.write(log_level::error, component_,
-             "no file descriptor is left: clients are turned away (raise the limit of open files, or lower "
+             "no file descriptor is left: connections are being rejected (raise the limit of open files, or lower "
              "[http] connections_max)");
 }
 

@@ -64,23 +64,23 @@ result<void> reach(const state& now, status to, std::initializer_list<status> fr
 
 result<void> require_no_request(const state& now) {
   if (now.request == request::none) return {};
-  return runtime::for_now(rejected("order_request_pending",
-                                   "a " + std::string(to_string(now.request)) + " of this order is being worked on"));
+  return runtime::for_now(
+      rejected("order_request_pending", "a " + std::string(to_string(now.request)) + " of this order is in progress"));
 }
 
 result<void> require_merchant(const state& now, bytes_view principal) {
   if (principal.empty() || principal != now.customer) return {};
-  return forbidden("order_yours", "a customer can't decide about what comes back of an order of his own");
+  return forbidden("order_yours", "customers cannot decide on refunds or returns of their own orders");
 }
 
 result<void> require_customer(const state& now, bytes_view principal) {
   if (principal.empty() || principal == now.customer) return {};  // empty: the system itself
-  return forbidden("order_not_yours", "only its customer may ask for that");
+  return forbidden("order_not_yours", "only the order's customer may request this");
 }
 
 result<void> require_no_dispute(const state& now) {
   if (now.disputes.empty()) return {};
-  return runtime::for_now(rejected("order_disputed", "its payment is disputed: " + now.disputes.front()));
+  return runtime::for_now(rejected("order_disputed", "the order's payment is disputed: " + now.disputes.front()));
 }
 
 decision settle(unfolding next, unit_list back, const std::string& reason, const runtime::context& about) {

@@ -16,7 +16,7 @@ result<unit_list> content_of_exchange(const state& now, const std::string& retur
   if (!exchange) return unknown("return_unknown", "the order has no return " + return_id);
   if (exchange->status != return_status::to_send)
     return rejected("return_conflict",
-                    "nothing is to be sent for a return that is " + std::string(to_string(exchange->status)));
+                    "nothing can be shipped for a return that is " + std::string(to_string(exchange->status)));
   return exchange->exchange_for;
 }
 
@@ -25,8 +25,8 @@ result<unit_list> content_of(const state& now, const send_parcel& wish) {
   BV_TRY(reach(now, status::shipped, {status::paid}));
   BV_TRY(require_no_request(now));
   const auto content = wish.lines.value_or(in_the_house(now));
-  if (content.empty()) return rejected("units_unknown", "a parcel has something in it");
-  BV_TRY(require_units(in_the_house(now), content, "are still to leave"));
+  if (content.empty()) return rejected("units_unknown", "a parcel must contain at least one unit");
+  BV_TRY(require_units(in_the_house(now), content, "remain to be shipped"));
   return content;
 }
 
@@ -57,7 +57,7 @@ decision on(const state& now, const cancel_lines& wish, const runtime::context& 
   BV_TRY(reach(now, status::refunded, {status::paid}));
   BV_TRY(require_no_request(now));
   BV_TRY(require_no_dispute(now));
-  BV_TRY(require_units(in_the_house(now), wish.lines, "have not left"));
+  BV_TRY(require_units(in_the_house(now), wish.lines, "have not shipped"));
   auto granted = grant_for(now, wish.lines, fresh_id(refund_prefix, about));
   granted.unsent = true;
   if (is_unsent(now) && less(in_the_house(now), wish.lines).empty()) granted.amount.reset();

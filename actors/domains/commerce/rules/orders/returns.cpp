@@ -33,7 +33,7 @@ result<void> require_in_time(const state& now, const runtime::context& about) {
   if (!terms || terms->return_days == 0 || now.status != status::delivered) return {};
   const auto until = now.updated_at + std::chrono::days{terms->return_days};
   return about.now < until ? result<void>()
-                           : rejected("return_too_late", "goods could be returned until " + to_rfc3339(until));
+                           : rejected("return_too_late", "the return period ended at " + to_rfc3339(until));
 }
 
 /// By the catalogue, not by what was paid: a discount goes with the goods to those that replace them.
@@ -54,7 +54,7 @@ result<void> require_equal(const state& now, const ask_return& wish, const runti
   if (difference == 0) return {};
   return rejected("exchange_unequal", "the prices differ by " +
                                           to_text(money{std::abs(difference), now.total.currency}) +
-                                          ": return for the money, and order anew");
+                                          "; return the goods for a refund and place a new order");
 }
 
 result<comeback> waiting_return(const state& now, const std::string& id, const runtime::context& about) {
@@ -63,7 +63,8 @@ result<comeback> waiting_return(const state& now, const std::string& id, const r
   const auto* const found = now.returns.find(id);
   if (!found) return unknown("return_unknown", "the order has no return " + id);
   if (found->status == return_status::asked || found->status == return_status::unavailable) return *found;
-  return rejected("return_conflict", "return " + id + " is " + std::string(to_string(found->status)) + " already");
+  return rejected("return_conflict", "return " + id + " is already " + std::string(to_string(found->status)) +
+                                         "; it cannot be changed this way");
 }
 
 }  // namespace
@@ -85,7 +86,7 @@ decision on(const state& now, const ask_return& wish, const runtime::context& ab
                  about.now};
   if (const auto* const there = now.returns.find(asked.id)) {
     if (there->lines == asked.lines && there->exchange_for == asked.exchange_for) return std::vector<event>{};
-    return rejected("return_conflict", "there is another return " + asked.id);
+    return rejected("return_conflict", "another return already has the id " + asked.id);
   }
   BV_TRY(require_something_left_the_house(now, {status::shipped, status::delivered}));
   BV_TRY(require_units(returnable(now), wish.lines));

@@ -71,7 +71,7 @@ result<std::vector<bill>> bills_for(std::span<const goods> bought, const std::op
                               .claimed = one.claimed});
   sum_up(all.front());
   if (all.front().total.minor > goods_max_minor)
-    return common::malformed("price_out_of_range", "the goods are worth more than can be counted");
+    return common::malformed("price_out_of_range", "the value of the goods exceeds the supported maximum");
   BV_ASSIGN(const auto choices, choices_of(coupons, bought, about));
   if (terms && to && !terms->shipping.empty()) {
     BV_ASSIGN(all, with_shipping(all.front(), bought, *terms, *to));

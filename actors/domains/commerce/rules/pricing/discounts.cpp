@@ -27,7 +27,7 @@ std::string misfit(const promotion::offer& offer, std::span<const goods> bought)
   std::uint32_t units = 0;
   for (const auto& one : bought)
     if (covers(offer, one)) worth += one.worth_minor(), units += one.quantity;
-  if (units == 0) return "is for none of these goods";
+  if (units == 0) return "does not apply to these goods";
   for (const auto* named : {&offer.amount, &offer.minimum})
     if (*named && (*named)->currency != bought.front().unit_price.currency)
       return "is for orders in " + (*named)->currency;
@@ -46,7 +46,7 @@ result<offers::promotion_row> usable(const std::string& code, std::span<const go
   if (offer.uses_max > 0 && found->used >= offer.uses_max)
     return common::rejected("coupon_used_up", "coupon " + code + " is used up", code);
   if (offer.uses_per_customer_max > 0 && uses_by(about, code, about.self.id()) >= offer.uses_per_customer_max)
-    return common::rejected("coupon_used_up", "you have used coupon " + code + " as often as one customer may", code);
+    return common::rejected("coupon_used_up", "you have used coupon " + code + " the maximum number of times", code);
   if (const auto why = misfit(offer, bought); !why.empty())
     return common::rejected("coupon_unfit", "coupon " + code + " " + why, code);
   return std::move(*found);
@@ -98,7 +98,7 @@ result<std::vector<promotions>> choices_of(std::span<const std::string> coupons,
   for (const auto& code : coupons) {
     BV_ASSIGN(auto typed, usable(code, bought, about));
     if (!typed.offer.combines && coupons.size() > 1)
-      return common::rejected("coupons_clash", "coupon " + code + " holds only alone", code);
+      return common::rejected("coupons_clash", "coupon " + code + " cannot be combined with other promotions", code);
     choices.front().push_back(std::move(typed));
     if (!choices.front().back().offer.combines) return choices;
   }

@@ -65,8 +65,8 @@ class operator_listener {
   void send(trigger when, std::string command, const json::object& body) {
     if (saga_->end.definition == "cancel-order" || saga_->end.definition == "refund-order" ||
         saga_->end.definition == "restock") {
-      out_.notes.push_back("somebody sent \"" + command + "\" to saga " + saga_->id +
-                           ", whose id holds a time and is another in a replay");
+      out_.notes.push_back("a client sent \"" + command + "\" to saga " + saga_->id +
+                           ", whose id contains a timestamp and will differ in a replay");
       return;
     }
     out_.faults.push_back(

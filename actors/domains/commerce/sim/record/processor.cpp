@@ -158,8 +158,8 @@ class processor_listener {
     if (!given_up_for_customer() || wish == story_.order_events.end()) return took;
     const auto needed = std::max(wish->at - call_->began, duration{}) + another_look;
     if (took >= needed) return took;
-    note("the processor's answer is held back for " + std::to_string(rounded(needed - took).count() / 1'000'000) +
-         " ms: the order was cancelled just before or after it, and a replay is not so exact");
+    note("the processor's response is delayed by " + std::to_string(rounded(needed - took).count() / 1'000'000) +
+         " ms: the order was cancelled at nearly the same time, and replay timing is less precise");
     return needed;
   }
 
@@ -175,7 +175,7 @@ class processor_listener {
     const auto undone = std::ranges::find_if(
         saga_->events, [](const auto& one) { return std::holds_alternative<run::step_undone>(one.what); });
     if (undone == saga_->events.end())
-      return note("whether the processor ever answered is not known; it is taken to be silent"),
+      return note("it is unknown whether the processor responded; the scenario assumes that it did not"),
              settle(response::hang, undone_from);
     const bool silent = undone->at - call_->began >= no_answer;
     settle(silent ? response::hang : response::approve,
@@ -190,7 +190,8 @@ class processor_listener {
     if (!call_) return;
     if (why.kind == "conflict") {
       if (why.step.find("payment") != std::string::npos || why.step.find("money") != std::string::npos)
-        note("the processor refused \"" + why.step + "\" (" + why.code + "), which only a payment can be");
+        note("the processor rejected \"" + why.step + "\" (" + why.code +
+             "), but a scenario can only decline a payment");
       return;
     }
     settle(is_silence(why) ? response::hang : response::fail, at);

@@ -54,7 +54,7 @@ class writer {
     append(out_.notes, std::move(operators.notes));
     if (auto outage = infer_outage(story_)) {
       const auto& crash = std::get<crash_fault>(outage->what);
-      note("a deadline came late: the node is taken to have been away for " + to_text(crash.down) + ", from " +
+      note("a deadline fired late: the scenario assumes that the node was down for " + to_text(crash.down) + ", from " +
            to_text(*outage->when.at) + " on");
       // Whoever asks meanwhile is as patient.
       plan.clients_patience.attempts_max += static_cast<std::uint32_t>(crash.down / 1s);
@@ -69,7 +69,7 @@ class writer {
  private:
   [[nodiscard]] std::string about() const {
     auto text =
-        "Recorded of saga " + story_.saga + ", from " + to_rfc3339(story_.begin) + " to " + to_rfc3339(story_.end);
+        "Recorded from saga " + story_.saga + ", from " + to_rfc3339(story_.begin) + " to " + to_rfc3339(story_.end);
     if (story_.unfinished()) text += ", while it was still running";
     return text + ".";
   }
@@ -115,7 +115,7 @@ class writer {
         // Its customer cancelled it within milliseconds of what it
         // did: whether it saw that or was told first is chance.
         if (began->fault.code != "order_request_pending") continue;
-        note("the checkout saw that its order was to be cancelled before it was told so; a replay may tell it first");
+        note("the checkout saw the order's cancellation before it was notified; a replay may notify it first");
         status = {"compensated", "cancelled"};
         cause = {"failure", "cancel"};
       }
@@ -139,7 +139,7 @@ result<recording> record_order(event_source& from, const std::string& saga_id, c
   if (problems.empty()) return made;
   std::string all;
   for (const auto& one : problems) all += "\n  " + describe(one);
-  return failure(error_kind::internal, "record_no_scenario", "what was recorded makes no scenario:" + all, saga_id);
+  return failure(error_kind::internal, "record_no_scenario", "the recording is not a valid scenario:" + all, saga_id);
 }
 
 }  // namespace bv::sim

@@ -74,8 +74,8 @@ class stocktaker {
  private:
   void take(const shelf_story& of) {
     if (of.available > shelf_max)
-      note("of " + of.sku + " there were " + std::to_string(of.available) +
-           " units; a scenario's shelf holds at most " + std::to_string(shelf_max));
+      note("SKU " + of.sku + " had " + std::to_string(of.available) +
+           " units; a scenario's `[[shelf]]` holds at most " + std::to_string(shelf_max));
     available_ = std::clamp<std::int64_t>(of.available, 0, shelf_max);
     sold_ = 0;
     others_ = false;
@@ -129,14 +129,14 @@ class stocktaker {
   }
 
   void explain(const shelf_story& of, std::int64_t missing) {
-    const auto units = std::to_string(missing) + " more units of " + of.sku + " are on the shelf at first: ";
+    const auto units = std::to_string(missing) + " more units of " + of.sku + " are initially in stock: ";
     if (!refused_) {
       available_ += missing;
-      return note(units + "others gave back as many meanwhile");
+      return note(units + "other orders released that many in the meantime");
     }
     note(units + "the cart still showed them");
     add(when_filled(), "inventory/" + of.sku, "adjust",
-        {{"delta", -missing}, {"reason", "gone before the shop window said so"}});
+        {{"delta", -missing}, {"reason", "sold before the stock view was updated"}});
   }
 
   /// Only a compensation lets go of goods by itself.
@@ -203,18 +203,18 @@ class stocktaker {
     if (held.contains(who)) {  // what expires does so by itself
       if (by_hand) add(at(one.at), entity, "release", {{"reservationId", who}});
     } else if (change != 0) {  // it was reserved before the story began
-      add(at(one.at), entity, "receive", {{"quantity", change}, {"reference", "given back by " + who}});
+      add(at(one.at), entity, "receive", {{"quantity", change}, {"reference", "released by " + who}});
     }
   }
 
   void sum_up(const shelf_story& of, const tale<stock::event>& dealings) {
     std::int64_t sum = 0;
     for (const auto& one : dealings) sum += change_of(one.what);
-    note(std::to_string(dealings.size()) + " dealings of others with " + of.sku + " are written as one correction of " +
-         std::to_string(sum) + " units, before the checkout");
+    note(std::to_string(dealings.size()) + " stock changes by other orders for " + of.sku +
+         " are combined into one adjustment of " + std::to_string(sum) + " units, before the checkout");
     if (sum == 0) return;
     add(when_filled(), "inventory/" + of.sku, "adjust",
-        {{"delta", sum}, {"reason", "bought and given back by others"}});
+        {{"delta", sum}, {"reason", "bought and released by other orders"}});
   }
 
   [[nodiscard]] trigger at(timestamp moment) const {

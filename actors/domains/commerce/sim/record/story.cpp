@@ -106,7 +106,7 @@ class reader {
     if (definition == "pay-out" && decode(saga.end.input, paid)) return paid.payment_id;  // which has the order's id
     return not_recordable(saga.id,
                           "its definition is \"" + definition +
-                              "\"; those of the shop are checkout, cancel-order, refund-order, restock and pay-out");
+                              "\"; only checkout, cancel-order, refund-order, restock and pay-out are supported");
   }
 
   void see_refund(std::vector<std::string>& ids, timestamp at) const {
@@ -155,7 +155,7 @@ class reader {
       if (!emptied && (ours || !other)) out_.basket.push_back(std::move(one));
       if (ours) return {};
     }
-    return not_recordable(out_.saga, "cart " + bought.customer + " knows nothing of order " + out_.order);
+    return not_recordable(out_.saga, "cart " + bought.customer + " has no record of order " + out_.order);
   }
 
   [[nodiscard]] timestamp last_moment() const {

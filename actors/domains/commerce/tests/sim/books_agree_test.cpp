@@ -22,9 +22,9 @@ std::vector<violation> judge_books(const std::vector<std::string>& numbers, std:
 
 TEST_CASE("books agree: reports have what orders have kept, and an invoice has the next number, once") {
   CHECK(judge_books({"I-000001"}, 20'00).empty());
-  CHECK(says(judge_books({"I-000001"}, 25'00), "misses what orders have kept by -500 USD"));
+  CHECK(says(judge_books({"I-000001"}, 25'00), "differs from the net order totals by -500 USD"));
   CHECK(says(judge_books({"I-000002"}, 20'00), "is not the next number"));
-  CHECK(says(judge_books({"I-000001", "I-000002"}, 20'00), "is owed none"));
+  CHECK(says(judge_books({"I-000001", "I-000002"}, 20'00), "is not due a document"));
   CHECK(says(judge_books({}, 20'00), "has no number"));
 }
 

@@ -28,7 +28,7 @@ TEST_CASE("facts known: a decision may not know what came after the question") {
 TEST_CASE("facts known: what was there before is known") {
   const auto found = mug_unknown_after(1ms).judge_by("facts_known");
   CHECK(says(found, "ada's addItem of MUG to cart/ada, asked at"));
-  CHECK(says(found, "the product is said to be unknown, it is there since"));
+  CHECK(says(found, "an unknown product, but the product has existed since"));
 }
 
 TEST_CASE("facts known: what one node has committed is known on every one, however late that one hears of it") {
@@ -37,7 +37,7 @@ TEST_CASE("facts known: what one node has committed is known on every one, howev
   later.node = 2;
   later.committed_at = later.committed_at + 1s;
   h.seen.history.front().node = 2;
-  CHECK(says(h.judge_by("facts_known"), "is refused: the product is said to be unknown"));
+  CHECK(says(h.judge_by("facts_known"), "was rejected for an unknown product"));
 }
 
 TEST_CASE("facts known: what never was there, or is gone, is unknown, and other refusals are not looked at") {

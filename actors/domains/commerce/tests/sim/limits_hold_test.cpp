@@ -20,7 +20,7 @@ std::vector<violation> judge_sale(std::vector<flash::event> events) {
 TEST_CASE("limits hold: what is held and what is sold of a sale count together") {
   const flash::event two = flash::claimed{{"ada", 2}}, bought = flash::bought{"MUG", {"O1", "ada", 2}};
   CHECK(judge_sale({two, bought, flash::claimed{{"bob", 1}}}).empty());
-  CHECK(says(judge_sale({two, bought, flash::claimed{{"bob", 2}}}), "4 are taken of 3"));
+  CHECK(says(judge_sale({two, bought, flash::claimed{{"bob", 2}}}), "4 are used, but the limit is 3"));
   CHECK(says(judge_sale({two, bought, flash::claimed{{"ada", 1}}}), "ada has 3"));
   CHECK(says(judge_sale({bought}), "without a claim"));
 }
@@ -40,7 +40,7 @@ TEST_CASE("limits hold: a coupon counts the orders that stand, and no others") {
   CHECK(says(judged(order::cancelled{}, {used}), "still counts"));
   CHECK(says(judged(order::refunded{}, {used}), "still counts"));
   CHECK(says(judged(order::paid{}, {}), "does not count"));
-  CHECK(says(judged(order::paid{}, {used, promotion::redeemed{"O2", "bob"}}), "2 are taken of 1"));
+  CHECK(says(judged(order::paid{}, {used, promotion::redeemed{"O2", "bob"}}), "2 are used, but the limit is 1"));
 }
 
 }  // namespace

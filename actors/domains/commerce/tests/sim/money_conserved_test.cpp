@@ -31,7 +31,7 @@ TEST_CASE("money: what was taken is what was captured, less what went back") {
 TEST_CASE("money: a cent that only one of the books knows is missed") {
   auto more = one_sale();
   more.seen.processor.taken += 1;
-  CHECK(says(judge_money(more), "taken 2501 and given back 0, the books say 2500"));
+  CHECK(says(judge_money(more), "captured 2501 and refunded 0, but the books show 2500"));
   auto less = one_sale();
   less.seen.processor.given_back = 1;
   CHECK(judge_money(less).size() == 1);
@@ -51,7 +51,7 @@ TEST_CASE("money: what was taken to top up a wallet is in it, when that has ende
 TEST_CASE("money: no money is held for an order that is over") {
   auto h = one_sale();
   h.seen.processor.held = 2500;
-  CHECK(says(judge_money(h), "holds 2500 for sagas that are over"));
+  CHECK(says(judge_money(h), "holds 2500 for sagas that have ended"));
   h.seen.processor.held = -1;
   CHECK(judge_money(h).size() == 1);
 }
@@ -94,7 +94,7 @@ TEST_CASE("money: what is captured is what was asked for, and what the order is 
   history h;
   h.log<payment::contract>("P",
                            {payment::requested{"P", "none", "ada", usd(100), {}}, payment::captured{usd(101), {}}});
-  CHECK(says(judge_money(h), "101 USD are captured, asked for were 100 USD"));
+  CHECK(says(judge_money(h), "101 USD was captured, but the requested amount was 100 USD"));
   history other;
   other.log<order::contract>("O1", {order::placed{"O1", "ada", {mugs()}, usd(2500), "O1", {}}});
   other.log<payment::contract>("O1",
@@ -109,7 +109,7 @@ TEST_CASE("money: no more goes back than was captured") {
   CHECK(says(judge_money(h), "refunds of 2501 are more than the 2500 that were captured"));
   auto wrong = one_sale();
   wrong.log<payment::contract>("O1", {refund("R1", 2000, 400)});
-  CHECK(says(judge_money(wrong), "400 USD are left, there are 500"));
+  CHECK(says(judge_money(wrong), "400 USD remaining, but the remainder is 500"));
   auto order_more = one_sale();
   order_more.log<order::contract>("O1", {order::refunded{usd(2501), "", {}}});
   CHECK(says(judge_money(order_more), "it was worth 2500 USD"));
@@ -118,11 +118,11 @@ TEST_CASE("money: no more goes back than was captured") {
 TEST_CASE("money: totals are the sums of their lines") {
   history h;
   h.log<order::contract>("O1", {order::placed{"O1", "ada", {mugs(3)}, usd(2500), "O1", {}}});
-  CHECK(says(judge_money(h), "the lines are worth 3750 USD, the total says 2500 USD"));
+  CHECK(says(judge_money(h), "the lines add up to 3750 USD, but the total is 2500 USD"));
   history c;
   c.log<cart::contract>("ada", {cart::checkout_started{"O1", "ada", {mugs()}, {2500, "EUR"}, {}}});
   c.log<cart::contract>("ada", {cart::checkout_started{"O1", "ada", {mugs()}, usd(2499), {}}});
-  CHECK(says(judge_money(c), "total says 2499 USD"));
+  CHECK(says(judge_money(c), "total is 2499 USD"));
 }
 
 }  // namespace

@@ -147,5 +147,5 @@ TEST_CASE("processor: what can't be replayed is said") {
   silent.compensate(3s, run::cause::cancel, "cancelled", 2);
   const auto unknown = record_processor(silent.read_saga());
   REQUIRE_EQ(unknown.notes.size(), 1);
-  CHECK(unknown.notes.front().find("is not known") != std::string::npos);
+  CHECK(unknown.notes.front().find("is unknown") != std::string::npos);
 }

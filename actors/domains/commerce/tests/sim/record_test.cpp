@@ -112,7 +112,7 @@ TEST_CASE("record: goods that are gone between reservation and payment are gone 
 TEST_CASE("record: a deadline that passed while the node was down passes so again") {
   const auto made = check_replay_of("order_timeout", "checkout-o-ada~hang");
   REQUIRE_EQ(made.notes.size(), 1);
-  CHECK_MESSAGE(made.notes.front().find("a deadline came late") == 0, made.notes.front());
+  CHECK_MESSAGE(made.notes.front().find("a deadline fired late") == 0, made.notes.front());
 }
 
 TEST_CASE("record: orders that are cancelled while the processor thinks are cancelled again") {

@@ -77,7 +77,7 @@ TEST_CASE("stock: a shop window that trailed the shelf is filled for the cart, a
   CHECK(made.shelves == std::vector<shelf>{{"MUG", 1, 1250}});
   CHECK_EQ(
       told_of(made),
-      "cart.itemAdded+0: inventory/MUG adjust {\"delta\":-1,\"reason\":\"gone before the shop window said so\"}\n");
+      "cart.itemAdded+0: inventory/MUG adjust {\"delta\":-1,\"reason\":\"sold before the stock view was updated\"}\n");
   CHECK_EQ(made.notes.size(), 1);
 }
 
@@ -115,7 +115,7 @@ TEST_CASE("stock: what was sold to others is gone for good, what they gave back 
            "1000: inventory/MUG adjust {\"delta\":-4,\"reason\":\"sold to sold\"}\n"
            "1100: inventory/MUG reserve {\"reservationId\":\"back\",\"quantity\":3}\n"
            "1300: inventory/MUG release {\"reservationId\":\"back\"}\n"
-           "1400: inventory/MUG receive {\"quantity\":2,\"reference\":\"given back by before\"}\n"
+           "1400: inventory/MUG receive {\"quantity\":2,\"reference\":\"released by before\"}\n"
            "1500: inventory/MUG reserve {\"reservationId\":\"expires\",\"quantity\":1}\n");
 }
 
@@ -125,8 +125,9 @@ TEST_CASE("stock: the dealings of very many are one correction, and it is said")
   told.compensate(2100ms, run::cause::failure, "out_of_stock", 0);
   told.compensated(2110ms, 0);
   const auto made = record_stock(told.read_saga());
-  CHECK_EQ(told_of(made),
-           "cart.itemAdded+0: inventory/MUG adjust {\"delta\":-500,\"reason\":\"bought and given back by others\"}\n");
+  CHECK_EQ(
+      told_of(made),
+      "cart.itemAdded+0: inventory/MUG adjust {\"delta\":-500,\"reason\":\"bought and released by other orders\"}\n");
   REQUIRE_EQ(made.notes.size(), 1);
   CHECK(made.notes.front().find("250 dealings") == 0);
 }

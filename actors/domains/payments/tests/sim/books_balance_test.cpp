@@ -32,31 +32,32 @@ history on_its_way(std::int64_t asked = 50) {
 }  // namespace
 
 TEST_CASE("books balance: what is sent arrives, once") {
-  CHECK(says(on_its_way().judge_by("books_balance"), "transfer t1 of 50 left bank and has arrived nowhere"));
+  CHECK(says(on_its_way().judge_by("books_balance"), "transfer t1 of 50 left bank but never arrived"));
   auto there = on_its_way();
   there.log<account::contract>("ada", {received("t1", 50, 50)});
   CHECK(there.judge_by("books_balance").empty());
   there.log<account::contract>("ada", {received("t1", 50, 100)});
-  CHECK(says(there.judge_by("books_balance"), "it gets transfer t1 of bank, which was not sent, or is there already"));
+  CHECK(says(there.judge_by("books_balance"),
+             "it received transfer t1 from bank, which was never sent or was already received"));
 }
 
 TEST_CASE("books balance: money comes in for whoever has topped up, and no more than that") {
   auto more = on_its_way(49);
   more.log<account::contract>("ada", {received("t1", 50, 50)});
   CHECK(says(more.judge_by("books_balance"),
-             "ada got 50 out of the outside world by transfer t1, which no top-up explains"));
+             "ada received 50 of external funds by transfer t1, which no top-up explains"));
 }
 
 TEST_CASE("books balance: amounts stay as they are, and nobody gives what he has not") {
   auto more = on_its_way();
   more.log<account::contract>("ada", {received("t1", 60, 60)});
-  CHECK(says(more.judge_by("books_balance"), "of transfer t1 50 were sent, 60 came"));
+  CHECK(says(more.judge_by("books_balance"), "transfer t1: 50 sent, but 60 received"));
   auto below = on_its_way();
   below.log<account::contract>("ada", {received("t1", 50, 50), sent("t2", 51, -1)});
-  CHECK(says(below.judge_by("books_balance"), "it has -1"));
+  CHECK(says(below.judge_by("books_balance"), "its balance is -1"));
   auto wrong = on_its_way();
   wrong.log<account::contract>("ada", {received("t1", 50, 49)});
-  CHECK(says(wrong.judge_by("books_balance"), "it says that it has 49, and has 50"));
+  CHECK(says(wrong.judge_by("books_balance"), "it reports a balance of 49, but has 50"));
 }
 
 }  // namespace bv::sim::testing

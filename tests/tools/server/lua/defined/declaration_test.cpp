@@ -57,11 +57,12 @@ TEST_CASE("lua aggregate: what a later version lacks is told by its name, with w
     const auto text = read(second, &before->aggregates.at("show"));
     return text ? "" : text.error().code + " " + text.error().context + ": " + text.error().message;
   };
-  CHECK(later(R"({"film": "text", "seats_left": "integer"})", R"({"title": "text", "seats_left": "integer"})")
-            .starts_with("schema_incompatible state.film: `film` is gone; is `title` its new name? What an earlier"));
+  CHECK(
+      later(R"({"film": "text", "seats_left": "integer"})", R"({"title": "text", "seats_left": "integer"})")
+          .starts_with("schema_incompatible state.film: `film` was removed; is `title` its new name? Keep the names"));
   CHECK(later(R"({"seats_left": "integer"})", R"({"a": "text", "seat_left": "integer"})")
-            .find("`seats_left` is gone; is `seat_left` its new name?") != std::string::npos);
-  CHECK(later(R"({"film": "text"})", R"({})").find("`film` is gone. What an earlier") != std::string::npos);
+            .find("`seats_left` was removed; is `seat_left` its new name?") != std::string::npos);
+  CHECK(later(R"({"film": "text"})", R"({})").find("`film` was removed. Keep the names") != std::string::npos);
   CHECK(later(R"({"row": "front | back"})", R"({"row": "back | front"})")
             .find("state.row: its values were front | back: they stay") != std::string::npos);
   CHECK(later(R"({"row": "front | back"})", R"({"row": "front | back | box"})").empty());
@@ -92,9 +93,10 @@ TEST_CASE("lua aggregate: a wrong declaration is told with its place") {
   CHECK(wrong(R"({"state": {"a": "txt"}, "commands": {}, "events": {}})").starts_with("state.a: 'txt' is no kind"));
   CHECK(wrong(R"({"state": {"a": {"1": "text", "maximum": 1}}, "commands": {}, "events": {}})")
             .starts_with("state.a: a field has min, max"));
-  CHECK(wrong(R"({"state": {"A b": "text"}, "commands": {}, "events": {}})").starts_with("state.A b: a name takes"));
+  CHECK(wrong(R"({"state": {"A b": "text"}, "commands": {}, "events": {}})")
+            .starts_with("state.A b: a name must consist"));
   CHECK(wrong(R"({"state": {}, "commands": {"close": {}}, "events": {"close": {}}})") ==
-        "events.close: it would be called Close, as commands.close is");
+        "events.close: its generated name Close is already used by commands.close; rename one of them");
   CHECK(wrong(R"({"state": {}, "commands": {}, "events": {}, "evolves": 1})").starts_with("evolves: "));
 }
 
@@ -114,20 +116,21 @@ TEST_CASE("lua aggregate: numbers that follow from the text are those of the ver
     if (at_first == numbering::by_history)
       before = read_contract("show", *read(second, &before->aggregates.at("show"), at_first));
     const auto text = read(second, &before->aggregates.at("show"), numbering::by_text);
-    if (!text) return text.error().message.substr(0, text.error().message.find(" into"));
+    if (!text) return text.error().message.substr(0, text.error().message.find(" to its"));
     CHECK(*text == *read(second, nullptr, numbering::by_text));
     return schema::describe(schema::breaches(*before, *read_contract("show", *text)));
   };
   const std::string opened = R"("opened": {"by": "text"})", two = opened + R"(, "sold": {})";
   CHECK(later(two, two) == "");
-  CHECK(later(two, two + R"(, "closed": {})") == "`closed` is new: write since = 2");
+  CHECK(later(two, two + R"(, "closed": {})") == "`closed` is new: add since = 2");
   CHECK(later(two, two + R"(, "closed": {"since": 2})") == "");
   CHECK(later(opened, opened + R"(, "closed": {"since": 2}, "aired": {"since": 3})") == "");
-  CHECK(later(opened, R"("opened": {"by": "text", "at": "instant"})") == "`at` is new: write since = 2");
+  CHECK(later(opened, R"("opened": {"by": "text", "at": "instant"})") == "`at` is new: add since = 2");
   CHECK(later(opened, R"("opened": {"by": "text", "since": {"1": "instant", "since": 2}})") == "");
   const auto three = two + R"(, "closed": {"since": 2})";
-  CHECK(later(three, three + R"(, "aired": {"since": 2})") == "`aired` is new: write since = 3");
-  CHECK(later(three, two + R"(, "closed": {})") == "`closed` came later than `sold`: write since = 2");
-  CHECK(later(opened, two, numbering::by_history) == "`sold` came later than `opened`: write since = 2");
-  CHECK(later(two, opened + R"(, "sold": {"since": 2})").starts_with("a command or an event has another `since`"));
+  CHECK(later(three, three + R"(, "aired": {"since": 2})") == "`aired` is new: add since = 3");
+  CHECK(later(three, two + R"(, "closed": {})") == "`closed` came later than `sold`: add since = 2");
+  CHECK(later(opened, two, numbering::by_history) == "`sold` came later than `opened`: add since = 2");
+  CHECK(
+      later(two, opened + R"(, "sold": {"since": 2})").starts_with("the `since` of a command or an event has changed"));
 }

@@ -103,7 +103,7 @@ TEST_CASE("lua files: what rules assign to is forgotten after each call") {
 
 TEST_CASE("lua files: errors tell the line of the file, refusals none") {
   CHECK_HAS(told_twice("\n\nlocal function f()\n  return nil + 1\nend", "f()"), "script_failed: rules.lua:4: attempt");
-  CHECK_HAS(told_twice("function f() end", "f()"), "(global 'f'); rules see what is `local`");
+  CHECK_HAS(told_twice("function f() end", "f()"), "(global 'f'); handlers can use only locals");
   CHECK(told_twice("", "reject('no', 'not \\255 now')") == "no: not ? now");
   CHECK_HAS(
       told_twice("local function f() local t = {'x'} for _ = 1, 28 do t = {t, t} end return t end", "1), more = (f()"),
@@ -112,10 +112,10 @@ TEST_CASE("lua files: errors tell the line of the file, refusals none") {
 
 TEST_CASE("lua files: what can't be taken is told with its place") {
   CHECK_HAS(fault_of_script("\nx = = 1"), "rules.lua:2:");
-  CHECK_HAS(fault_of_script(tally + "tally('a'):add{n = 1}"), "such a file only defines");
+  CHECK_HAS(fault_of_script(tally + "tally('a'):add{n = 1}"), "a definition file may only call");
   CHECK_HAS(fault_of_script(tally + tally), "the aggregate tally is defined already, at ");
-  CHECK_HAS(fault_of_script(teller("local t = {} t.t = t", "t")), "one holds itself");
-  CHECK_HAS(fault_of_script(teller("local n <const> = 5", "n")), "no local that is <const>");
+  CHECK_HAS(fault_of_script(teller("local t = {} t.t = t", "t")), "one contains itself");
+  CHECK_HAS(fault_of_script(teller("local n <const> = 5", "n")), "or use a <const> local");
   CHECK_HAS(fault_of_script(teller("local function by(n) return function() return n end end local a, b = by(1), by(2)",
                                    "a() + b()")),
             "two different locals called 'n'");

@@ -102,7 +102,7 @@ TEST_CASE("lua sagas: a bug in a step parks the saga with the reason") {
 
 TEST_CASE("lua sagas: an undo that fails, or does not fit its calls, parks it") {
   for (const auto& [body, told] :
-       {std::pair{"error('oh')", "rules.lua:4: oh"}, {"return {add(5), add(6)}", "as many calls as `call`"}}) {
+       {std::pair{"error('oh')", "rules.lua:4: oh"}, {"return {add(5), add(6)}", "one entry per call of `call`"}}) {
     relay_run run(relay(step("return add(1)", body) + step("return add(13)")));
     CHECK_HAS(run.saga(), R"("status":"parked")");
     CHECK_HAS(run.saga(), told);
@@ -121,11 +121,11 @@ TEST_CASE("lua sagas: a start that fails is a dead letter, and holds up no other
 TEST_CASE("lua sagas: a wrong declaration is told with its place") {
   const auto fault = [](const std::string& sagas) { return fault_of_script(tally + adds + sagas); };
   CHECK_HAS(fault(relay("")), "saga relay: a saga needs `steps`");
-  CHECK_HAS(fault(relay(first_step, "version = 0, ")), "versions are whole numbers");
-  CHECK_HAS(fault(relay(first_step, "deadline = '30s', ")), "it is a time");
+  CHECK_HAS(fault(relay(first_step, "version = 0, ")), "the version must be a positive integer");
+  CHECK_HAS(fault(relay(first_step, "deadline = '30s', ")), "it must be a duration");
   CHECK_HAS(fault(relay(step("", "", "undoo = add, "))), "did you mean `undo`? (steps[1].undoo)");
   CHECK_HAS(fault(relay("{name = 'x'}")), "write a step as in");
   CHECK_HAS(fault(relay(step("", "", "point_of_no_return = true, ") + first_step)),
-            "nothing is undone (steps[2].undo)");
+            "cannot have `undo` (steps[2].undo)");
   CHECK_HAS(fault(relay(first_step) + relay(first_step)), "is defined already");
 }

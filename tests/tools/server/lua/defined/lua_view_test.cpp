@@ -51,18 +51,18 @@ TEST_CASE("lua views: a query makes an answer of its own from a list") {
 TEST_CASE("lua views: a query that fails tells why") {
   for (const auto& [body, told] : {std::pair{"error('oh')", "rules.lua:4: oh"},
                                    {"while true do end", "script_limit"},
-                                   {"rows:put('k', {})", "a query changes no rows"},
+                                   {"rows:put('k', {})", "a query cannot change rows"},
                                    {"return rows.get('k')", "with a colon"},
-                                   {"return rows:page({true})", "a key is a text"},
-                                   {"return rows:page(('k'):rep(2000))", "a key takes at most"},
+                                   {"return rows:page({true})", "a key must be a string"},
+                                   {"return rows:page(('k'):rep(2000))", "a key must not exceed"},
                                    {"return rows:page('k', {limit = 1})", "not `limit`"},
-                                   {"return 7", "what `ask` returns is a table"}})
+                                   {"return 7", "what `ask` returns must be a table"}})
     CHECK_HAS(scripted_node(numbers(asking(body))).query("Find", "{}"), told);
 }
 
 TEST_CASE("lua views: an event that fails stops its read model, and nothing else") {
   for (const auto& [body, told] : {std::pair{"rows:put('k', {m = 1})", "rules.lua:3: is not a field of NumbersRow"},
-                                   {"rows:list('k')", "only queries list rows"},
+                                   {"rows:list('k')", "only queries can list rows"},
                                    {"for i = 1, 1e9 do rows:put(i, {}) end", "script_limit"}}) {
     scripted_node on(numbers(asking("return rows:page({})"), body));
     on.add("a", 1);
@@ -89,10 +89,10 @@ TEST_CASE("lua views: a wrong declaration is told with its place") {
   CHECK_HAS(edited("tally.added", "tally.addded"), "view numbers: tally has no event 'addded'; did you mean 'added'?");
   CHECK_HAS(edited("tally.added", "taly.added"), "did you mean 'tally'?");
   CHECK_HAS(edited("queries", "querys"), "did you mean `queries`?");
-  CHECK_HAS(edited("parameters", "route = '/api/n/{who}', parameters"), "{who}, which is none of the query's");
-  CHECK_HAS(edited("parameters", "route = '/readyz', parameters"), "begins with /api/");
-  CHECK_HAS(edited("id = 'text'", "id = 'money'"), "stands in a URL");
-  CHECK_HAS(edited("id = 'text'", "limit = 'text'"), "are there by themselves");
+  CHECK_HAS(edited("parameters", "route = '/api/n/{who}', parameters"), "{who}, which is not a parameter of the query");
+  CHECK_HAS(edited("parameters", "route = '/readyz', parameters"), "must begin with /api/");
+  CHECK_HAS(edited("id = 'text'", "id = 'money'"), "is passed in a URL");
+  CHECK_HAS(edited("id = 'text'", "limit = 'text'"), "are added automatically");
   CHECK_HAS(edited("find", "list_sagas"), "the program has a query 'ListSagas'");
   CHECK_HAS(edited("numbers", "saga_list"), "the program has a read model 'saga_list'");
 }

@@ -58,14 +58,14 @@ TEST_CASE("repl: an error names code, place and the nearest name, and can be cau
         "unknown_command: cart has no command 'ad_item'; did you mean 'addItem'?");
   CHECK(on.run(R"(cart("alice"):add_item{skuu = "MUG-1"})") ==
         "unknown_field: is not a field of AddItem; did you mean sku?");
-  CHECK(on.run(R"(cart("alice"):expire())").find("by timers and sagas only") != std::string::npos);
+  CHECK(on.run(R"(cart("alice"):expire())").find("from timers and sagas only") != std::string::npos);
   on.run(R"(cart("alice"):add_item{sku = "MUG-1"})");
   CHECK(on.run(R"(cart("alice").state.lnes)") == "unknown_field: State has no field 'lnes'; did you mean 'lines'?");
   CHECK(on.run(R"(crt("alice"))").find("did you mean 'cart'?") != std::string::npos);
   CHECK(on.run(R"(actor("crt", "alice"))").find("did you mean 'cart'?") != std::string::npos);
   CHECK(on.run(R"(order("nope").state)") == "not_found: there is no order 'nope'");
   CHECK(on.run(R"(cart("alice").add_item{sku = "MUG-1"})").find("write a colon") != std::string::npos);
-  CHECK(on.run(R"(cart.add_item{sku = "MUG-1"})").find("say which cart") != std::string::npos);
+  CHECK(on.run(R"(cart.add_item{sku = "MUG-1"})").find("specify the id of the cart") != std::string::npos);
 }
 
 TEST_CASE("repl: an error in a file has its line") {
@@ -151,7 +151,7 @@ TEST_CASE("repl: await is woken by the event") {
 TEST_CASE("repl: await gives up in time and says what it saw") {
   scripts on;
   const auto late = on.run(R"(await(cart("alice"), function(c) return #c.lines > 0 end, 0.01))");
-  CHECK(late.starts_with("await_timeout: cart/alice did not become what was awaited within 0.01 s; it is {"));
+  CHECK(late.starts_with("await_timeout: cart/alice did not meet the condition within 0.01 s; its state is {"));
 }
 
 TEST_CASE("repl: events can be watched and walked through") {
@@ -231,11 +231,11 @@ TEST_CASE("repl: checks say what was expected and what was there") {
 TEST_CASE("repl: help tells what the contracts say") {
   scripts on;
   CHECK(on.run("help()").find("list_sagas") != std::string::npos);
-  CHECK(on.run("help(cart)").find("Puts a product into the cart") != std::string::npos);
+  CHECK(on.run("help(cart)").find("Adds a product to the cart") != std::string::npos);
   CHECK(on.run("help('cart.add_item')").find("quantity: whole number, 1 to 10") != std::string::npos);
   CHECK(on.run("help(sagas)").find("Sagas, newest first.") != std::string::npos);
   CHECK(on.run("help(cart('alice'))") == on.run("help('cart')"));
-  CHECK(on.run("help('nonsense')").find("nothing is known") != std::string::npos);
+  CHECK(on.run("help('nonsense')").find("no help for") != std::string::npos);
 }
 
 TEST_CASE("repl: an aggregate's functions are sent as they are written") {
@@ -264,10 +264,10 @@ TEST_CASE("repl: an aggregate's functions are sent as they are written") {
   CHECK(
       on.run(
             R"(local ann = cart("ann"); aggregate("c", {decide = function() return ann end, evolve = function() end}))")
-          .find("rules can't use 'ann'") != std::string::npos);
+          .find("handlers can't use 'ann'") != std::string::npos);
   CHECK(on.run(R"(aggregate("c", {decide = load("return 1"), evolve = function() end}))")
             .find("write decide = function") != std::string::npos);
-  CHECK(on.run(R"(aggregate("usd", {}))").find("something else") != std::string::npos);
+  CHECK(on.run(R"(aggregate("usd", {}))").find("already defined") != std::string::npos);
   CHECK(on.run(R"(aggregate("c", {}))").find("needs `decide`") != std::string::npos);
 }
 

@@ -71,7 +71,7 @@ TEST_CASE("cluster report: who is gone, who hangs, and that nobody leads") {
   seen.nodes[1].reached = seen.nodes[1].lives = seen.nodes[1].answers = seen.nodes[1].tells = false;
   seen.nodes[2].answers = seen.nodes[2].tells = false;
   CHECK_FALSE(cluster_report(seen).at("nodes").at(1).as_object().contains("entries_behind"));  // nobody knows
-  CHECK(problems_of(seen) == "0 of 2 shards have a leader; node b can't be reached; node c does not answer; ");
+  CHECK(problems_of(seen) == "0 of 2 shards have a leader; node b can't be reached; node c does not respond; ");
 }
 
 TEST_CASE("cluster report: a node that leaves may be gone already, and one of an earlier version says nothing") {

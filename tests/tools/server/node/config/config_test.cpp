@@ -123,7 +123,7 @@ TEST_CASE("config: a key of another section is sent there") {
 }
 
 TEST_CASE("config: a key like none lists what there is") {
-  CHECK(mentions(problem_of("[log]\nsomething = 1\n"), "it knows level, format"));
+  CHECK(mentions(problem_of("[log]\nsomething = 1\n"), "its keys are level, format"));
 }
 
 TEST_CASE("config: an unknown section is refused at its line") {
@@ -143,7 +143,7 @@ TEST_CASE("config: a value of the wrong type says which type is right") {
   const auto problem = problem_of("[cluster]\nshards = \"16\"\n");
   CHECK(problem.code == "config_type");
   CHECK(problem.context == "node.toml:2");
-  CHECK(mentions(problem, "[cluster] shards must be a whole number: 1 to 1024"));
+  CHECK(mentions(problem, "[cluster] shards must be an integer: 1 to 1024"));
   CHECK(problem_of("[http]\ncors_origins = [1]\n").code == "config_type");
   CHECK(problem_of("[http]\nlisten = 8080\n").code == "config_type");
   CHECK(problem_of("[node]\nsample_data = 1\n").code == "config_type");
@@ -165,17 +165,17 @@ TEST_CASE("config: access is not switched on by halves") {
                     with_url = checked + "url = \"https://a.example\"\n";
   CHECK(mentions(problem_of(checked), "needs url"));
   CHECK(mentions(problem_of("[auth]\nmode = \"jwt\"\n[access]\nprovider = false\n"), "needs key_file"));
-  CHECK(mentions(problem_of("[access]\nurl = \"https://a.example\"\n"), "nobody would be checked"));
+  CHECK(mentions(problem_of("[access]\nurl = \"https://a.example\"\n"), "callers would not be authenticated"));
   CHECK(mentions(problem_of(with_url + "issuers = [\"corp https://b.example\"]\n"), "needs audience="));
   CHECK(mentions(problem_of(with_url + "issuers = [\"corp https://b.example audience=a tenant=acme\"]\n"),
-                 "does not name acme"));
+                 "does not include acme"));
   CHECK(mentions(
       problem_of(
           with_url +
           "issuers = [\"b https://b.example audience=a prefix=\", \"c https://c.example audience=a prefix=\"]\n"),
-      "prefixes of their own"));
+      "distinct URLs and prefixes"));
   CHECK(mentions(problem_of(with_url + "certificates = [\"billing role=staff\"]\n"), "client_authority"));
-  CHECK(mentions(problem_of(with_url + "[retention]\nkeep = [\"bv_audit 90d\"]\n"), "for ever"));
+  CHECK(mentions(problem_of(with_url + "[retention]\nkeep = [\"bv_audit 90d\"]\n"), "forever"));
 }
 
 TEST_CASE("config: what this version cannot do is refused, not ignored") {
@@ -185,7 +185,7 @@ TEST_CASE("config: what this version cannot do is refused, not ignored") {
   CHECK(mentions(problem_of("[cluster]\nseeds = [\"a:1\", \"a:1\"]\ninsecure = true\n"), "twice"));
   CHECK(mentions(problem_of("[cluster]\nseeds = [\"a:1\"]\ninsecure = true\nreplicas = 3\n"), "1 seeds"));
   CHECK(mentions(problem_of("[cluster]\nseeds = [\"a:1\"]\ninsecure = true\nkey = \"a.key\"\n"), "contradict"));
-  CHECK(mentions(problem_of("[rpc]\nkey = \"a.key\"\n"), "belong together"));
+  CHECK(mentions(problem_of("[rpc]\nkey = \"a.key\"\n"), "must be set together"));
   CHECK(mentions(problem_of("[rpc]\ninsecure = true\nkey = \"a.key\"\ncertificate = \"a.crt\"\n"), "contradict"));
 }
 
@@ -204,7 +204,7 @@ TEST_CASE("config: how long events are kept, by type") {
        {"cart", "cart 90", "cart 0d", "cart -1d", "cart 90 d", " 90d", "cart 99999999999999999999d", "cart 40000d"})
     CHECK(problem_of("[retention]\nkeep = [\"" + std::string(keep) + "\"]\n").code == "config_value");
   CHECK(mentions(problem_of("[retention]\nkeep = [\"cart 90d\", \"cart 80d\"]\n"), "twice"));
-  CHECK(mentions(problem_of("[retention]\nkeep = [\"account 90d\"]\n"), "the books are proven"));
+  CHECK(mentions(problem_of("[retention]\nkeep = [\"account 90d\"]\n"), "ledger verification needs them"));
 }
 
 TEST_CASE("config: values that are not of their form are refused") {
@@ -240,7 +240,7 @@ TEST_CASE("config: the members of a list may have spaces around them, an address
   CHECK(config.cluster.seeds == std::vector<std::string>{"127.0.0.1:9101", "127.0.0.1:9102"});
   for (const char* const address : {" 127.0.0.1:8080", "my host:8080"})
     CHECK(problem_of("[http]\nlisten = \"" + std::string(address) + "\"\n").code == "config_value");
-  CHECK(mentions(problem_of("[http]\nlisten = \"http://127.0.0.1:8080\"\n"), "leave out what is before the host"));
+  CHECK(mentions(problem_of("[http]\nlisten = \"http://127.0.0.1:8080\"\n"), "omit the scheme"));
   CHECK(mentions(problem_of("[http]\nlisten = \"127.0.0.1\"\n"), "the port is missing"));
 }
 
@@ -250,7 +250,7 @@ cors_origins = ["https://Big.example", "https://shop.example:443", "http://shop.
   CHECK(http_of(config).cors_origins == std::vector<std::string>{"https://big.example", "https://shop.example",
                                                                  "http://shop.example", "http://[::1]:5173",
                                                                  "https://shop.example:80"});
-  CHECK(mentions(problem_of("[http]\ncors_origins = [\"https://*.shop.example\"]\n"), "name each one"));
+  CHECK(mentions(problem_of("[http]\ncors_origins = [\"https://*.shop.example\"]\n"), "list each origin"));
   for (const char* const origin : {"https://", "https://a b", "https://shop.example:x", "https://küche.example"})
     CHECK(problem_of("[http]\ncors_origins = [\"" + std::string(origin) + "\"]\n").code == "config_value");
 }
@@ -286,7 +286,7 @@ TEST_CASE("config: amounts that are none, or don't go together, are refused") {
   CHECK(mentions(problem_of("[limits]\nper_day = [\"1.5 JPY\"]\n"), "0 decimals"));
   CHECK(mentions(problem_of("[limits]\nper_day = [\"1 USD\", \"2 USD\"]\n"), "[limits]: there are two amounts in USD"));
   CHECK(mentions(problem_of("[shop]\norder_maximum = [\"1.00 USD\"]\n"),
-                 "[shop]: no order can be worth at least 10.00 USD and at most 1.00 USD"));
+                 "[shop]: the minimum order total 10.00 USD exceeds the maximum 1.00 USD"));
 }
 
 TEST_CASE("config: a port is given once") {
@@ -375,7 +375,7 @@ TEST_CASE("config: every setting has a name and an environment variable of its o
 TEST_CASE("config: what is wrong with two keys together is told at the line of the one that it names") {
   const auto problem = problem_of("[cluster]\nshards = 4\nreplicas = 3\n");
   CHECK(problem.context == "node.toml:3");
-  CHECK(mentions(problem, "[cluster] replicas: a node without seeds is alone"));
+  CHECK(mentions(problem, "[cluster] replicas: it must be 1 on a node without seeds"));
   CHECK(problem_of("[rpc]\nkey = \"a.key\"\n").context == "node.toml");
 }
 

@@ -57,7 +57,7 @@ TEST_CASE("run marker: a new folder with other people's files is worth a warning
   put(folder.path + "/.hidden");
   fs::create_directory(folder.path + "/lost+found");
   const auto said = beginning(folder.path);
-  CHECK(said.starts_with("warning node: the data folder is new, but has other files in it"));
+  CHECK(said.starts_with("warning node: the data directory has no node data but contains other files"));
   CHECK(said.ends_with("files=notes.txt\n"));
   fs::create_directory(folder.path + "/log");  // as the store does
   CHECK(beginning(folder.path).empty());

@@ -159,10 +159,10 @@ TEST_CASE("stored contracts: what would rewrite history is refused, and named") 
   const std::pair<const char*, std::pair<const char*, const char*>> cases[] = {
       {"seat.Event.released would be read as expired",
        {"released @1 :Freed; expired @2 :Freed; sold @3 :Freed;", "expired @1 :Freed; sold @2 :Freed;"}},
-      {"seat.Event.sold is gone", {"sold @3 :Freed;", ""}},
+      {"seat.Event.sold was removed", {"sold @3 :Freed;", ""}},
       {"seat.Event.held.minutes has another default", {"= 5", "= 10"}},
       {"seat.Event.held.minutes has another type", {"minutes @1 :UInt32 = 5", "minutes @1 :Text"}},
-      {"seat.State.row would be read as back where it is front", {"front @0; back @1;", "back @0; front @1;"}},
+      {"seat.State.row would be read as back instead of front", {"front @0; back @1;", "back @0; front @1;"}},
       {"seat.State.holder would be read as seen",
        {"holder @1 :Text; seen @2 :Text;", "seen @1 :Text; holder @2 :Text;"}},
   };
@@ -206,7 +206,7 @@ TEST_CASE("stored contracts: what a change does to each member is told") {
   CHECK(renamed.renamed == lines{"seat.State.holder is now called guest"});
   CHECK(renamed.keeps_all());
   const auto shrunk = compare("sold @3 :Freed;", "");
-  CHECK(shrunk.gone == lines{"seat.Event.sold is gone"});
+  CHECK(shrunk.gone == lines{"seat.Event.sold was removed"});
   CHECK(shrunk.misread.empty());
   CHECK_FALSE(shrunk.keeps_all());
   const auto seat = changed();

@@ -48,7 +48,7 @@ TEST_CASE("request log: an outage writes so many lines a second, and tells how m
   requests.answered(timed_out);
   const auto text = kept.text();
   CHECK(lines_in(text) == request_log::lines_per_second_max + 2);
-  CHECK(text.find("warning http: more requests failed than are written down left_out=7\n") != text.npos);
+  CHECK(text.find("warning http: more requests failed than were logged left_out=7\n") != text.npos);
 }
 
 TEST_CASE("request log: that no descriptor is left is told once a minute") {

@@ -179,12 +179,12 @@ error machine::reason() const {
     case stop::interrupted: return {error_kind::unavailable, "interrupted", "interrupted", {}};
     case stop::memory:
       return {error_kind::too_large, "script_limit",
-              "the script takes more than " + std::to_string(bounds_.memory_bytes_max >> 20) + " MiB of memory",
+              "the script uses more than " + std::to_string(bounds_.memory_bytes_max >> 20) + " MiB of memory",
               "memory"};
     default:
       return {error_kind::too_large, "script_limit",
               "the script ran " + std::to_string(bounds_.steps_max / 1'000'000) +
-                  " million instructions without waiting for anything: does it loop for ever?",
+                  " million instructions without waiting for anything: check for an infinite loop",
               "instructions"};
   }
 }

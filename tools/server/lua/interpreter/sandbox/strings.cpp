@@ -175,7 +175,7 @@ void append_replacement(std::string& to, lua_State* in, std::string_view subject
   else if (lua_isstring(in, -1) != 0)
     to.append(text_at(in, -1));
   else
-    raise_invalid(in, "wrong_type", std::string("a replacement is a text, not a ") + luaL_typename(in, -1));
+    raise_invalid(in, "wrong_type", std::string("a replacement must be a string, not a ") + luaL_typename(in, -1));
   lua_pop(in, 1);
 }
 

@@ -9,13 +9,14 @@ namespace bv::runtime {
 
 subscription_runner::subscription_runner(caf::actor_config& config, std::shared_ptr<event_handler> handler,
                                          const limits& bounds, deployments deployed, gateway& entities,
-                                         subscription_metrics& measured)
+                                         subscription_metrics& measured, storage::cursor_writer& cursors)
     : yielding_actor(config),
       handler_(std::move(handler)),
       wanted_(handler_->interests()),
       bounds_(bounds),
       deployed_(std::move(deployed)),
       log_store_(deployed_.journal),
+      cursors_(cursors),
       log_(deployed_.log),
       entities_(entities),
       measured_(measured),
@@ -110,7 +111,7 @@ void subscription_runner::try_later(event_window::entry& what, const event_windo
 void subscription_runner::move_cursor(followed_shard& of) {
   if (!of.led || !of.events.advance()) return;
   measured_.through[of.id.value] = of.events.cursor().value;
-  log_store_.write_cursor(handler_->name(), of.id, of.events.cursor());
+  cursors_.write(handler_->name(), of.id, of.events.cursor());
   if (tell_) tell_later();
 }
 

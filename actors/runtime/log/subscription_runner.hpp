@@ -16,6 +16,7 @@
 #include "actors/runtime/log/yielding_actor.hpp"
 #include "actors/runtime/metrics.hpp"
 #include "actors/runtime/note.hpp"
+#include "storage/backup/cursors.hpp"
 #include "storage/journal.hpp"
 
 namespace bv::runtime {
@@ -30,14 +31,15 @@ struct subscription_metrics {
 /// Brings the log's events to one handler. Each shard that this node leads is followed on its own: its events
 /// are handed over in order, a few at a time; the cursor moves past an event when it and all before it are done.
 ///
-///     read a page → hand over what its rules let → done (any order) → cursor moves → journal.write_cursor, the other nodes
+///     read a page → hand over what its rules let → done (any order) → cursor moves → cursor_writer, the other nodes
 ///
 /// Whoever leads next goes on at the cursor that it heard last: what was done after that is done once more.
 /// Runs on CAF's scheduler; takes run_action.
 class subscription_runner final : public yielding_actor {
  public:
   subscription_runner(caf::actor_config& config, std::shared_ptr<event_handler> handler, const limits& bounds,
-                      deployments deployed, gateway& entities, subscription_metrics& measured);
+                      deployments deployed, gateway& entities, subscription_metrics& measured,
+                      storage::cursor_writer& cursors);
   caf::behavior make_behavior() override;
   void on_exit() override { waker_.reset(); }
 
@@ -71,6 +73,7 @@ class subscription_runner final : public yielding_actor {
   const limits& bounds_;
   const deployments deployed_;
   storage::journal& log_store_;
+  storage::cursor_writer& cursors_;
   event_log& log_;
   gateway& entities_;
   subscription_metrics& measured_;

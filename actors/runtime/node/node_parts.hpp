@@ -37,6 +37,7 @@ struct node::parts {
   const std::shared_ptr<flight_recorder> flight;
   router ways;
   committed_log log;
+  storage::cursor_writer cursors{*store.log, [this] { return std::max(log.stamps().clock().latest(), time.now()); }};
   served_facts known{options.settings};
   page_cache pages{log, options.projections};
   const read_model_control read_models{ways, [this] { return known.statuses(); }};

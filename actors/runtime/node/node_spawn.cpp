@@ -167,7 +167,7 @@ result<void> node::parts::spawn_followers() {
   for (const auto& handler : options.handlers) {
     subscriptions.push_back(std::make_unique<subscription_metrics>(options.shards));
     followers.push_back(
-        system.spawn<subscription_runner>(handler, options.bounds, deployed, ways, *subscriptions.back()));
+        system.spawn<subscription_runner>(handler, options.bounds, deployed, ways, *subscriptions.back(), cursors));
   }
   if (!options.retention.rules.empty()) {
     recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));  // no shard's: it is busy for long

@@ -5,6 +5,8 @@
 
 #include "actors/runtime/replicas/shard_replica.hpp"
 
+#include "storage/backup/epoch.hpp"
+
 namespace bv::runtime {
 
 std::uint64_t cluster_survey::begin(std::vector<node_id> whom) {
@@ -38,7 +40,7 @@ shard_status status_of(const shard_standing& one) {
   constexpr auto relaxed = std::memory_order_relaxed;
   return {.leader = node_id{one.leader.load(relaxed)},
           .serving = one.serving.load(relaxed),
-          .term = storage::term_number{one.term.load(relaxed)},
+          .term = storage::term_number{storage::term_within_epoch(storage::term_number{one.term.load(relaxed)})},
           .committed = storage::log_index{one.committed.load(relaxed)},
           .taken_in = storage::log_index{one.taken_in.load(relaxed)},
           .repairing = one.repairing.load(relaxed),

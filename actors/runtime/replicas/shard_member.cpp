@@ -224,7 +224,7 @@ void shard_member::on_content(node_id, frames::cursor what) {
   if (replica_.serving() && !what.subscription.starts_with(deployment_cursor_prefix)) return;
   const auto known = around_.store.log->read_cursor(what.subscription, shard_);
   if (known && known->value < what.offset)
-    around_.store.log->write_cursor(what.subscription, shard_, storage::event_offset{what.offset});
+    cursors_.write(what.subscription, shard_, storage::event_offset{what.offset});
 }
 
 // --- How far the shard is -----------------------------------------------------------------------------------------

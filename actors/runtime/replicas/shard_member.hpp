@@ -9,6 +9,7 @@
 #include "actors/runtime/replicas/request_forwarder.hpp"
 #include "actors/runtime/replicas/shard_links.hpp"
 #include "actors/runtime/replicas/shard_replica.hpp"
+#include "storage/backup/cursors.hpp"
 
 namespace bv::runtime {
 
@@ -108,6 +109,8 @@ class shard_member final : private replication::transport {
   const storage::shard_id shard_;
   const cluster_place place_;
   const environment around_;
+  storage::cursor_writer cursors_{*around_.store.log,
+                                  [this] { return std::max(place_.stamps.clock().latest(), around_.time.now()); }};
   shard_replica replica_;
   replica_reconciler seats_;
   request_forwarder elsewhere_;

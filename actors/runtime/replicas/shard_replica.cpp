@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/mutation.hpp"
+#include "storage/backup/epoch.hpp"
 
 namespace bv::runtime {
 
@@ -188,7 +189,9 @@ void shard_replica::note_leadership() const {
   const auto who = leader_ == self_    ? "this node"
                    : leader_.value > 0 ? "node " + std::to_string(leader_.value)
                                        : "nobody";
-  around_.flight.note(flight_kind::election, {}, {shard_, "term " + std::to_string(term) + ": " + who + " leads"});
+  around_.flight.note(flight_kind::election, {},
+                      {shard_, "term " + std::to_string(storage::term_within_epoch(storage::term_number{term})) + ": " +
+                                   who + " leads"});
 }
 
 void shard_replica::publish() {

@@ -4,6 +4,7 @@
 
 #include "actors/runtime/replicas/shard_replica.hpp"
 #include "base/mutation.hpp"
+#include "storage/backup/epoch.hpp"
 
 namespace bv::runtime {
 
@@ -30,7 +31,8 @@ void shard_replica::serve_when_level() {
   role_ = role::serving;
   if (auto started = served_->start(); !started) return fail(started.error());
   if (group_->status().members.servers.size() > 1)
-    around_.notes({note_level::info, name() + " is led by this node, in term " + std::to_string(group_->term().value)});
+    around_.notes({note_level::info, name() + " is led by this node, in term " +
+                                         std::to_string(storage::term_within_epoch(group_->term()))});
   preference_at_ms_ = around_.host.now_ms() + between_preferences_ms;
   look_at_followers();
   publish();

@@ -22,12 +22,12 @@ bv::saga_definition gift() {
   return bv::saga<gift_asked>("gift", bv::version{1})
       .step("hold")
       .call(hold)
-      .or_else_undo(release)
+      .compensate(release)
       .step("transfer")
       .point_of_no_return()
       .call(settle)
       .call(earn)
-      .retry(bv::patiently);
+      .retry(bv::persistent_retry);
 }
 
 // Clients may choose the gift ID, so the saga ID also contains the card.

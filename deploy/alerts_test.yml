@@ -109,5 +109,5 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a, certificate: rpc}
             exp_annotations:
-              summary: The rpc certificate of a ends in 11d 0h 0m 0s
+              summary: The rpc certificate of a expires in 11d 0h 0m 0s
               description: Renew it; no restart is needed. See docs/operating/certificates.md.

@@ -1,7 +1,7 @@
-// What the shop adds to the roles of its contracts (docs/operating/policies.md). shop-access.csv has the answers.
+// Example policies for the shop (docs/operating/policies.md). shop-access.csv contains the test cases.
 
 @id("approvers-use-two-factors")
-@why("log in with a passkey or a second factor to approve of a payment")
+@why("log in with a passkey or a second factor to approve a payment")
 forbid (principal, action == Action::"intent.approve", resource)
 unless { principal.factors >= 2 };
 

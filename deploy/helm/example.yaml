@@ -28,7 +28,7 @@ data:
   node.toml: |
     [node]
     data_dir = "/var/lib/bitvelocity/data"
-    # Until the service has taken the pod from its list.
+    # Keep serving until the service has removed the pod from its endpoints.
     stop_delay_ms = 5000
     
     [http]
@@ -46,7 +46,7 @@ data:
     
     [auth]
     mode = "jwt"
-    # TLS ends at the ingress.
+    # The ingress terminates TLS.
     trust_network = true
     
     [access]
@@ -73,7 +73,7 @@ spec:
     - {name: http, port: 8080, targetPort: http}
 ---
 # Source: bitvelocity/templates/services.yaml
-# Gives each pod its name, also before it is ready: that takes the others.
+# Publishes DNS names before pods are ready, because nodes must reach each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -102,7 +102,7 @@ metadata:
 spec:
   serviceName: bv-nodes
   replicas: 3
-  # No node is ready without the others. Updates go one by one all the same.
+  # Start pods in parallel, because readiness needs a quorum. Updates still proceed one pod at a time.
   podManagementPolicy: Parallel
   minReadySeconds: 10
   updateStrategy:
@@ -118,10 +118,10 @@ spec:
         app.kubernetes.io/name: bitvelocity
         app.kubernetes.io/instance: "bv"
       annotations:
-        checksum/config: "96b284a341d2bb998e4ab76a6c04446cee237e4c7ad7930241443ce426171c40"
+        checksum/config: "7cc9f6fa2a44b38f7c82d2d4e7cf9f804bbadb51d7d1379fbaca28321e07b45f"
     spec:
       automountServiceAccountToken: false
-      # Of a service named bv they would make variables that a node takes for keys of its config.
+      # A service named bv would inject BV_* variables, which the node reads as config keys.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -140,7 +140,7 @@ spec:
                   app.kubernetes.io/name: bitvelocity
                   app.kubernetes.io/instance: "bv"
       initContainers:
-        # A node destroys the keys of erased people in its own copy: that is never overwritten.
+        # Never overwrite the node's key file: that would restore the keys of erased users.
         - name: keys
           image: "registry.example/bitvelocity:0.1.0"
           resources:
@@ -184,7 +184,7 @@ spec:
           ports:
             - {name: http, containerPort: 8080}
             - {name: cluster, containerPort: 9100}
-          # /healthz is there once the data folder is open, and asks nothing of the others: a node is not ended for their sake.
+          # /healthz responds once the data directory is open, and does not depend on other nodes.
           startupProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 2

@@ -118,11 +118,11 @@ class machines_test(unittest.TestCase):
         self.assertEqual(self.stands(), [("1", 0)] * 3)
 
         crash = f"pid={self.folder}/{{host}}/pid; kill -KILL $(cat $pid); while [ -e $pid ]; do sleep 0.05; done"
-        self.roll(1, r"a: the node has ended[\s\S]*all have 1 again", *upgrade, new, "--check", crash)
+        self.roll(1, r"a: the node exited[\s\S]*all nodes run 1 again", *upgrade, new, "--check", crash)
         self.assertEqual(self.stands(), [("1", 1), ("1", 0), ("1", 0)])
         output_of(binary(), "admin", "verify", "--from", next((self.folder / "c").glob("backup-*")))
 
-        self.roll(1, "b did not bear 2; all have 1 again", *upgrade, new, "--check", "test {host} != b")
+        self.roll(1, "b failed with version 2; all nodes run 1 again", *upgrade, new, "--check", "test {host} != b")
         self.assertEqual(self.stands(), [("1", 2), ("1", 1), ("1", 0)])
 
         self.roll(0, "the canary has 2", *upgrade, new, "--canary-only")
@@ -132,12 +132,12 @@ class machines_test(unittest.TestCase):
         self.roll(1, "after 1 s: ", "back", "--package", old, "--wait-s", 1)
         self.assertEqual(self.stands(), [("2", 2), ("1", 1), ("1", 0)], "no folder is given up while another node is away")
         self.on("b", "systemctl start bitvelocity")
-        self.roll(0, "all have 1", "back", "--package", old)
+        self.roll(0, "all nodes run 1", "back", "--package", old)
 
         before = shoppers.answered()
-        self.roll(0, "all have 2", *upgrade, new)
+        self.roll(0, "all nodes run 2", *upgrade, new)
         self.assertGreater(shoppers.answered(), before)
-        self.roll(1, "the way back is the backup", "back", "--package", old)
+        self.roll(1, "restore the backup to roll back", "back", "--package", old)
         self.assertEqual(self.stands(), [("2", 3), ("2", 1), ("2", 0)])
         shoppers.stop()
         at_rest(self)

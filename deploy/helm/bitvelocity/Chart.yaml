@@ -1,6 +1,6 @@
 apiVersion: v2
 name: bitvelocity
-description: A cluster of BitVelocity nodes, each with a volume of its own
+description: A cluster of BitVelocity nodes, each with a persistent volume
 type: application
 version: 0.1.0
 kubeVersion: ">=1.23.0-0"

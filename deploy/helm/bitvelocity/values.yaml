@@ -1,40 +1,40 @@
 # docs/operating/kubernetes.md
 
-# Made of deploy/container/Containerfile, with its tag. No registry has one.
+# Required: image name and tag. Build it from deploy/container/Containerfile; there is no public image.
 image: ""
 
-# The first three begin the cluster. One more waits for `bv admin join`; before one less, `bv admin remove`.
+# The first three nodes are the seeds. Run `bv admin join` after scaling up, and `bv admin remove` before scaling down.
 nodes: 3
 
-# A new image or config reaches only pods with this number or a higher one: nodes - 1 for a canary.
+# Updates apply only to pods with this ordinal or higher. Use nodes - 1 for a canary.
 partition: 0
 
 cluster:
-  # Fixed by the first start.
+  # Cannot change after the first start.
   shards: 16
-  # A secret with ca.crt, and POD.crt and POD.key of each pod.
+  # Name of the secret that contains ca.crt, and POD.crt and POD.key for each pod.
   secret: bitvelocity-cluster
-  # Of Kubernetes' names. Nodes know each other by these.
+  # The Kubernetes cluster's DNS domain, used in node addresses.
   domain: cluster.local
 
 auth:
-  # jwt, or dev, in which whoever reaches a pod is believed.
+  # jwt or dev. Mode dev trusts every caller.
   mode: jwt
-  # For jwt: where people reach the cluster, through an ingress that ends TLS.
+  # Required for jwt: the public URL, served by an ingress that terminates TLS.
   url: ""
-  # For jwt: a secret with access.keys, of `bv access init`.
+  # For jwt: name of the secret that contains access.keys, created by `bv access init`.
   secret: bitvelocity-access
 
 storage:
   size: 20Gi
-  # Empty: the default one.
+  # Empty selects the default storage class.
   class: ""
 
 resources:
   requests: {cpu: "1", memory: 1Gi}
 
-# No two pods on one machine. false: only if there is room.
+# Pod anti-affinity: true requires separate hosts, and false only prefers them.
 apart: true
 
-# As a container's `env`. Every key of the config is a variable: {name: BV_LOG_LEVEL, value: debug}.
+# Additional environment variables. Any config key can be set this way: {name: BV_LOG_LEVEL, value: debug}.
 env: []

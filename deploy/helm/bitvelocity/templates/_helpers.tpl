@@ -3,13 +3,13 @@ app.kubernetes.io/name: bitvelocity
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
-{{/* What follows a pod's name in the address by which the others know it. */}}
+{{/* The suffix that turns a pod name into its cluster address. */}}
 {{- define "bitvelocity.behind" -}}
 .{{ .Release.Name }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.cluster.domain }}:9100
 {{- end }}
 
 {{- define "bitvelocity.container" -}}
-image: {{ required "image: name one that is made of deploy/container/Containerfile" .Values.image | quote }}
+image: {{ required "image: specify an image built from deploy/container/Containerfile" .Values.image | quote }}
 resources: {{- toYaml .Values.resources | nindent 2 }}
 securityContext:
   allowPrivilegeEscalation: false
@@ -20,7 +20,7 @@ securityContext:
 {{- define "bitvelocity.config" -}}
 [node]
 data_dir = "/var/lib/bitvelocity/data"
-# Until the service has taken the pod from its list.
+# Keep serving until the service has removed the pod from its endpoints.
 stop_delay_ms = 5000
 
 [http]
@@ -38,12 +38,12 @@ authority = "/run/secrets/cluster/ca.crt"
 
 [auth]
 mode = {{ .Values.auth.mode | quote }}
-# TLS ends at the ingress.
+# The ingress terminates TLS.
 trust_network = true
 {{- if eq .Values.auth.mode "jwt" }}
 
 [access]
-url = {{ required "auth.url: say where people reach the cluster, as https://shop.example" .Values.auth.url | quote }}
+url = {{ required "auth.url: specify the public URL, such as https://shop.example" .Values.auth.url | quote }}
 key_file = "/var/lib/bitvelocity/access.keys"
 {{- end }}
 

@@ -7,7 +7,7 @@ metadata:
 spec:
   serviceName: {{ .Release.Name }}-nodes
   replicas: {{ .Values.nodes }}
-  # No node is ready without the others. Updates go one by one all the same.
+  # Start pods in parallel, because readiness needs a quorum. Updates still proceed one pod at a time.
   podManagementPolicy: Parallel
   minReadySeconds: 10
   updateStrategy:
@@ -22,7 +22,7 @@ spec:
         checksum/config: {{ include "bitvelocity.config" . | sha256sum | quote }}
     spec:
       automountServiceAccountToken: false
-      # Of a service named bv they would make variables that a node takes for keys of its config.
+      # A service named bv would inject BV_* variables, which the node reads as config keys.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -49,7 +49,7 @@ spec:
           {{- end }}
       {{- if $jwt }}
       initContainers:
-        # A node destroys the keys of erased people in its own copy: that is never overwritten.
+        # Never overwrite the node's key file: that would restore the keys of erased users.
         - name: keys
           {{- include "bitvelocity.container" . | nindent 10 }}
           command:
@@ -81,7 +81,7 @@ spec:
           ports:
             - {name: http, containerPort: 8080}
             - {name: cluster, containerPort: 9100}
-          # /healthz is there once the data folder is open, and asks nothing of the others: a node is not ended for their sake.
+          # /healthz responds once the data directory is open, and does not depend on other nodes.
           startupProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 2

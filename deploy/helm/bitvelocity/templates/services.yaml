@@ -8,7 +8,7 @@ spec:
   ports:
     - {name: http, port: 8080, targetPort: http}
 ---
-# Gives each pod its name, also before it is ready: that takes the others.
+# Publishes DNS names before pods are ready, because nodes must reach each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -55,6 +55,7 @@ auto run_user_code(const Name& name, const Code& code) -> decltype(code()) {
 /// Finds the calls in this process that do not return. Threads: one at a time.
 class hang_detector {
  public:
+  // tidy-allow: clock: only the type; the caller reads the clock
   using instant = std::chrono::steady_clock::time_point;
   static constexpr std::chrono::seconds threshold{5};
   /// A longer gap between two samples counts as this much: the whole process may have been suspended.

@@ -55,7 +55,7 @@ class changed_rules_test(unittest.TestCase):
         (self.folder / "tally.lua").write_text(RULES % (defaults | changes))
 
     def run_with(self, **changes):
-        if self.node.process:
+        if self.node.process and self.node.process.poll() is None:
             self.assertEqual(self.node.stop(), 0)
         self.write_rules(**changes)
         return self.node.start()

@@ -4,8 +4,8 @@ test('remote', remote_test, suite: 'tools')
 
 # With real processes. The example in TypeScript needs its compiler.
 remote_modules = custom_target('remote_modules', kwargs: npm_modules, input: ['../../../../web/package.json', '../../../../web/package-lock.json'])
-foreach name : ['remote_test', 'remote_faults_test']
-  test('e2e ' + name, python, args: files('../../../e2e' / name + '.py'), suite: 'e2e',
+foreach script : ['../../../e2e/remote_test.py', '../../../e2e/remote_faults_test.py']
+  test('e2e ' + fs.stem(script), python, args: files(script), suite: 'e2e',
     depends: [bv, remote_modules], timeout: 300,
     env: {'BV_BINARY': bv.full_path(), 'BV_NPM_MODULES': meson.current_build_dir() / 'node_modules', 'PYTHONDONTWRITEBYTECODE': '1'})
 endforeach

@@ -110,6 +110,7 @@ TEST_CASE_FIXTURE(fixture, "timers: a timer fires for as long as it is due, what
       CAPTURE(at.ns);
       hold("a", 3, at);
       if (restarted) world.crash_and_restart();
+      world.settle();
       world.advance(1s);
       CHECK(world.sum_of("a") == 0);
     }
@@ -237,6 +238,7 @@ TEST_CASE_FIXTURE(fixture, "revisions: untouched entities of all tenants get the
   world.crash_and_restart();
   world.work_in_background();
   CHECK(world.recoveries_waiting() == 8);
+  world.settle();
   world.advance(2s);
   CHECK(notes_with("recomputed 600 entities") == 1);
   CHECK(world.measured.entities_live.value() == 0);
@@ -272,6 +274,7 @@ TEST_CASE_FIXTURE(fixture, "revisions: an entity that cannot be loaded delays no
   source.revision = 1;
   source.throws_in = "evolve";
   restart();
+  world.settle();
   world.advance(5s);
   CHECK(firings() == 1);
   CHECK(notes_with("recomputed") == 0);

@@ -155,7 +155,7 @@ result<std::vector<runtime::logged_event>> read(capnp::List<wire::Event>::Reader
     BV_ASSIGN(auto entity, entity_key::parse(text_of(one.getEntity())));
     made.push_back({storage::shard_id{one.getShard()}, storage::event_offset{one.getOffset()}, std::move(entity),
                     one.getVersion(), one.getOrdinal(), bytes_of(one.getPayload()), timestamp{one.getAtNs()},
-                    text_of(one.getPrincipal()), text_of(one.getTrace()), text_of(one.getCorrelation()),
+                    text_of(one.getPrincipal()), text_of(one.getTrace()), text_of(one.getCorrelation()), timestamp{},
                     one.getEpoch()});
   }
   return made;

@@ -163,10 +163,7 @@ definition dead_letter_definition(std::string_view source, std::vector<const sch
   made.starts_parked = [contracts = std::move(contracts)](const void* input) {
     const auto& letter = *static_cast<const dead_letter*>(input);
     run::parked parked{to_fault(letter.fault, event_name(letter.event, contracts)), {}, {}};
-    // A stored rejection would answer the redrive too. Otherwise the command id stays the same, so that a redrive and
-    // a redelivery of the event have one effect together.
-    if (letter.call_number && runtime::is_refusal(letter.fault.kind) && letter.fault.kind != error_kind::invalid)
-      parked.refused = {0};
+    if (letter.call_number) parked.refused = {0};  // a redrive may use a new command id
     return parked;
   };
   auto& only = made.steps.emplace_back();

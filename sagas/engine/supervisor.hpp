@@ -56,6 +56,7 @@ class supervisor final : public runtime::companion {
   std::optional<result<bytes>> known_answer(const branch& one) const;
   void ask(const branch& one);
   void ask_entity(const branch& one);
+  void ask_redriven(const branch& one, bool under_first_id);
   void ask_service(const branch& one);
   void ask_saga(const branch& one);
   const run::member* member_of(const branch& one) const;

@@ -92,7 +92,7 @@ void supervisor::ask(const branch& one) {
   ++under_way_;
   engine_->measured.calls.add();
   switch (one.asked.to) {
-    case call::target::entity: return ask_entity(one);
+    case call::target::entity: return one.asked.command_id.empty() ? ask_entity(one) : ask_redriven(one, true);
     case call::target::service: return ask_service(one);
     case call::target::saga:
     case call::target::saga_end:
@@ -107,12 +107,24 @@ void supervisor::ask_entity(const branch& one) {
     return services_.after(
         {}, [this, epoch = epoch_, number, why = who.error()] { answered(epoch, number, failure(why)); });
   auto request = request_for(one, *who, one.asked.body);
-  services_.ask(std::move(request), [this, epoch = epoch_, number,
-                                     fallback = one.asked.otherwise](result<runtime::receipt> done) {
-    // Only the calls of a redriven reaction have fallbacks with command ids.
-    if (!done && is_refusal(done.error().kind) && fallback && !fallback->command_id.empty() && epoch == epoch_)
-      return ask_entity({number, *fallback});
+  services_.ask(std::move(request), [this, epoch = epoch_, number](result<runtime::receipt> done) {
     answered(epoch, number, done ? result<bytes>(bytes()) : failure(std::move(done).error()));
+  });
+}
+
+/// The call of a reaction's dead letter. A redelivery of the event to the fixed code may have made it already, so it is
+/// sent under the reaction's own command id first. A rejection of that may be the stored one: then a new id follows.
+void supervisor::ask_redriven(const branch& one, bool under_first_id) {
+  auto request = request_for(one, entity_key::trusted(self_.tenant(), one.asked.name, one.asked.id), one.asked.body);
+  const bool has_new_id = under_first_id && request.command_id != one.asked.command_id;
+  if (under_first_id) request.command_id = one.asked.command_id;
+  services_.ask(std::move(request), [this, epoch = epoch_, one, has_new_id](result<runtime::receipt> done) {
+    if (!done && is_refusal(done.error().kind) && epoch == epoch_) {
+      if (has_new_id) return ask_redriven(one, false);
+      if (const auto& fallback = one.asked.otherwise; fallback && !fallback->fault)
+        return ask_redriven({one.number, *fallback}, true);
+    }
+    answered(epoch, one.number, done ? result<bytes>(bytes()) : failure(std::move(done).error()));
   });
 }
 

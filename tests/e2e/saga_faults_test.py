@@ -91,6 +91,8 @@ class saga_faults_test(unittest.TestCase):
         self.expect_charges(node, [1])
         self.store(node, [2, 3])
         eventually("both are listed", lambda: len(get(node, "/api/deadletters")["items"]) == 2)
+        # Cursors are written with the next commit. Without one, the restart would redeliver the last event.
+        self.assertTrue(add(node, "charges", 0).ok)
         self.deploy(node, charging("charge"))
         letter = "reaction.lua_charge.start-charge-tally.e{}.1.0"
         operator = ("--connect", str(self.folder / "data/rpc.sock"), "--user", "boss")
@@ -101,7 +103,7 @@ class saga_faults_test(unittest.TestCase):
         self.bv("deadletters", "discard", letter.format(3), "--reason", "obsolete", *operator)
         eventually("the redriven start has run", lambda: get(node, "/api/sagas/charge-e2").get("status") == "completed")
         self.assertEqual(get(node, "/api/deadletters")["items"], [])
-        self.expect_charges(node, [1, 2])
+        self.expect_charges(node, [0, 1, 2])
 
     def test_a_renamed_saga_runs_over_history_only_if_asked_to(self):
         node = self.node(charging("charge"))

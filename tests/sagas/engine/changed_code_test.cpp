@@ -23,8 +23,9 @@ TEST_CASE("changed code: a run whose steps were reordered or renamed is parked b
       std::swap(changed.steps[0], changed.steps[1]);
     world.install({changed});
     world.crash();
-    const auto effects = world.effects();
     world.run_for(1s);
+    const auto effects = world.effects();
+    CHECK(effects.size() == 3);  // the first step's calls were in flight at the crash
     REQUIRE(world.tell("sale-B1", run::redrive{}));
     world.run_for(1s);
     REQUIRE(world.status("sale-B1") == run::status::parked);

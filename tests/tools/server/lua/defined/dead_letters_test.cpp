@@ -121,6 +121,17 @@ TEST_CASE("dead letters: after an exception, a redrive and a redelivery have one
   CHECK(node.letters().empty());
 }
 
+TEST_CASE("dead letters: a redrive does not repeat what a redelivery to the fixed code has done") {
+  relaying_node node;
+  node.react = [&] { return call_list{node.adding(13, "wrong")}; };
+  node.add("in", 1);
+  node.react = [&] { return call_list{node.adding(2)}; };
+  node.redeliver();
+  node.redrive();
+  CHECK(node.letters().empty());
+  CHECK(node.out() == R"({"seen":[2]})");
+}
+
 TEST_CASE("dead letters: none for an expected rejection, or for a redelivery to changed code") {
   relaying_node node;
   int number = 1;

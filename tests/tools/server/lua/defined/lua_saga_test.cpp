@@ -92,7 +92,7 @@ TEST_CASE("lua sagas: a bug in a step parks the saga with the reason") {
                                    {"return add(2), add(3)", "rules.lua:4: too many results"},
                                    {"return to('taly', 'a', {'add'})", "did you mean 'tally'?"},
                                    {"return {[5000] = add(1)}", "a list of at most 1000"},
-                                   {"return {'add'}", "a step returns to("}}) {
+                                   {"return {'add'}", "a step must return to("}}) {
     relay_run run(relay(first_step + step(body, "return {add(50), add(51)}")));
     CHECK_HAS(run.saga(), R"("status":"parked")");
     CHECK_HAS(run.saga(), told);

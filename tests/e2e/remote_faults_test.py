@@ -15,9 +15,11 @@ METER = """@0xb1e7c0a1d5f0f2a1;
 $Bv.aggregate(name = "meter", domain = "test");
 struct State { values @0 :List(Int64); ratio @1 :Float64; label @2 :Text; }
 struct Values { value @0 :Int64; factor @1 :Int64; label @2 :Text; }
-struct Command { union { exact @0 :Values; inexact @1 :Values; } }
+struct Inexact { value @0 :Int64; factor @1 :Int64; label @2 :Text; }
+struct Command { union { exact @0 :Values; inexact @1 :Inexact; } }
 struct Product { value @0 :Int64; label @1 :Text; }
-struct Event { union { stored @0 :Product; unused @1 :Product; } }
+struct Unused {}
+struct Event { union { stored @0 :Product; unused @1 :Unused; } }
 """ % "\n".join(line for line in CONTRACT.read_text().splitlines() if line.startswith(("using", "$Cxx")))
 
 METER_RULES = """require(process.argv[1]).serve({meter: {

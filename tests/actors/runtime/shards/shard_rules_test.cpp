@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <limits>
+#include <set>
 #include <stdexcept>
 
+#include "actors/runtime/user_code.hpp"
 #include "tests/actors/runtime/shard_world.hpp"
 
 namespace bv::test::editable {
@@ -21,6 +23,7 @@ struct rules_source {
   duration period{};  ///< each firing moves remind_at by this much
   bool frees = true;
   std::string throws_in;  ///< the function that throws if it meets the number 13
+  std::function<void()> on_call;
 };
 rules_source source;
 
@@ -30,6 +33,7 @@ struct contract : counter::contract {
 };
 
 void throw_if(std::string_view function, std::int64_t number) {
+  if (source.on_call) source.on_call();
   if (source.throws_in == function && number == 13) throw std::runtime_error("unlucky");
 }
 
@@ -189,6 +193,22 @@ TEST_CASE_FIXTURE(fixture, "rules: an exception fails one command and leaves no 
       world.send(id, counter::add{10}, "c1");
       CHECK(world.sum_of(id) == 17);
     }
+}
+
+TEST_CASE_FIXTURE(fixture, "rules: a call that hangs is known by its entity and command") {
+  std::set<std::string> named;
+  source.on_call = [&] {
+    runtime::hang_detector detector;
+    for (runtime::hang_detector::instant now; now.time_since_epoch() <= 5s; now += 1s)
+      for (const auto& name : detector.sample(now)) named.insert(name);
+  };
+  world.send("a", counter::add{1});
+  world.settle();
+  restart();
+  world.settle();
+  source.on_call = nullptr;
+  CHECK(named == std::set<std::string>{"command add of default/counter/a", "evolve of default/counter/a version 1",
+                                       "wake_up of default/counter/a", "command remind of default/counter/a"});
 }
 
 TEST_CASE_FIXTURE(fixture, "rules: requests that wait for a discarded entity are answered when the shard ends") {

@@ -148,6 +148,10 @@ backup_cut read_cut(const members& json, const std::vector<shard_extent>& shards
 
 }  // namespace
 
+bool backup_manifest::is_consistent_cut() const {
+  return !replicated || (cut && std::ranges::equal(cut->last, shards, {}, {}, &shard_extent::last));
+}
+
 std::string to_json(const backup_manifest& of) {
   std::string out = "{";
   put(out, "format", manifest_format);

@@ -52,7 +52,7 @@ struct backup_manifest {
   /// Within `shards`. A single node needs none: its shards share one write-ahead log.
   std::optional<backup_cut> cut;
   /// Whether the way it was made rules out effects without causes.
-  [[nodiscard]] bool is_consistent_cut() const { return !replicated || cut.has_value(); }
+  [[nodiscard]] bool is_consistent_cut() const;
   friend bool operator==(const backup_manifest&, const backup_manifest&) = default;
 };
 

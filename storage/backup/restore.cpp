@@ -131,7 +131,7 @@ result<void> cut_cursors(log_db& log, const restore_plan& plan) {
   const auto confirmed = has_whole_cut ? cut->cursors : std::vector<stored_cursor>{};
   auto limits = plan.shards;
   if (dropped_from && confirmed.empty() &&
-      !(plan.backup.is_consistent_cut() && cursor_history_covers(cursors, *dropped_from))) {
+      !((cut || !plan.backup.replicated) && cursor_history_covers(cursors, *dropped_from))) {
     auto earlier = plan.shards;
     BV_TRY(cut_before(log, earlier, *dropped_from - subscriptions_set_back));
     for (std::size_t i = 0; i < limits.size(); ++i) limits[i].last_offset = earlier[i].last_offset;
@@ -168,11 +168,14 @@ result<void> cut_log(const std::string& folder, const restore_plan& plan, const 
   return {};
 }
 
-result<void> check_causes(log_db& log, restore_plan plan, const restore_options& options) {
+result<void> make_consistent(log_db& log, restore_plan& plan, const restore_options& options);
+
+result<void> check_causes(log_db& log, restore_plan plan, restore_options options) {
   BV_ASSIGN(const auto orphans, find_orphans(log, plan.shards, options));
   if (orphans.empty()) return {};
   const auto requested = plan.events();
-  BV_ASSIGN(plan.shards, latest_consistent_cut(log, plan.shards, options));
+  options.policy = cut_policy::latest_consistent;
+  BV_TRY(make_consistent(log, plan, options));
   return failure(error_kind::conflict, "backup_inconsistent",
                  "the backup holds an effect without its cause: " + orphans.front().description +
                      ". `bv admin restore --consistent` restores the latest consistent cut, which has " +
@@ -181,26 +184,21 @@ result<void> check_causes(log_db& log, restore_plan plan, const restore_options&
 }
 
 /// Moves the requested ends of the shards back to a consistent cut, as far as the policy allows.
-result<void> make_consistent(const std::string& backup, restore_plan& plan, const restore_options& options) {
-  store_options how;
-  how.folder = backup;
-  how.shards = static_cast<std::uint16_t>(plan.shards.size());
-  how.cipher = options.task.cipher;
-  BV_ASSIGN(const auto log, log_db::open_to_read(how));
-  const bool as_is = options.policy == cut_policy::as_is;
+result<void> make_consistent(log_db& log, restore_plan& plan, const restore_options& options) {
+  const bool to_cut = plan.backup.cut && options.policy == cut_policy::latest_consistent;
   std::vector<left_out> unwanted;
-  for (std::uint16_t i = 0; i < how.shards; ++i) {
-    const auto last = plan.backup.cut && !as_is ? plan.backup.cut->last[i] : plan.backup.shards[i].last;
-    BV_ASSIGN(plan.shards[i], ending_at(*log, shard_id{i}, std::min(plan.shards[i].last, last)));
+  for (std::uint16_t i = 0; i < log.shards(); ++i) {
+    const auto last = to_cut ? plan.backup.cut->last[i] : plan.backup.shards[i].last;
+    BV_ASSIGN(plan.shards[i], ending_at(log, shard_id{i}, std::min(plan.shards[i].last, last)));
     unwanted.push_back({plan.shards[i].last.next(), last});
   }
   // An effect has a later stamp than its cause, so all shards end before the earliest batch that is left out.
-  BV_ASSIGN(const auto time, first_left_out(*log, unwanted));
-  if (time) BV_TRY(cut_before(*log, plan.shards, *time));
+  BV_ASSIGN(const auto time, first_left_out(log, unwanted));
+  if (time) BV_TRY(cut_before(log, plan.shards, *time));
   // An earlier point is checked in any backup: it may lie among batches that were stamped by plain wall clocks.
-  if (as_is || (!time && plan.backup.is_consistent_cut())) return {};
-  if (options.policy == cut_policy::check) return check_causes(*log, plan, options);
-  BV_ASSIGN(plan.shards, latest_consistent_cut(*log, plan.shards, options));
+  if (options.policy == cut_policy::as_is || (!time && (to_cut || plan.backup.is_consistent_cut()))) return {};
+  if (options.policy == cut_policy::check) return check_causes(log, plan, options);
+  BV_ASSIGN(plan.shards, latest_consistent_cut(log, plan.shards, options));
   return {};
 }
 
@@ -246,7 +244,12 @@ result<restore_plan> plan_restore(const std::string& backup, const restore_optio
               dropped.see(shard, batch);
             }));
   plan.shards = cuts.shards(plan.backup);
-  BV_TRY(make_consistent(backup, plan, options));
+  store_options how;
+  how.folder = backup;
+  how.shards = static_cast<std::uint16_t>(plan.shards.size());
+  how.cipher = options.task.cipher;
+  BV_ASSIGN(const auto log, log_db::open_to_read(how));
+  BV_TRY(make_consistent(*log, plan, options));
   BV_TRY(dropped.check(plan.shards));
   if (options.until && plan.events() == 0 && plan.events_left_out() > 0)
     return failure(

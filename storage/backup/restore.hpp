@@ -19,9 +19,9 @@ struct event_cause {
 using cause_finder = std::function<result<std::optional<event_cause>>(bytes_view entity, bytes_view payload)>;
 
 enum class cut_policy : std::uint8_t {
-  check,              ///< end at the backup's cut; without one, fail if an effect lacks its cause
-  latest_consistent,  ///< leave out as much as it takes instead of failing
-  as_is               ///< restore everything, also beyond the cut, and check nothing
+  check,              ///< fail if an effect is found to lack its cause
+  latest_consistent,  ///< end at the backup's cut, or else at the latest that can be found
+  as_is               ///< check nothing
 };
 
 /// Up to where. Nothing: all that the backup has.

@@ -70,7 +70,7 @@ TEST_CASE("backup causes: a saga's record after a missing record of its request 
   }
 }
 
-TEST_CASE("backup causes: a backup that goes beyond its cut is restored up to the cut") {
+TEST_CASE("backup causes: a backup that goes beyond its cut is checked, and offers that cut") {
   linked_log log;
   log.add(node::shard, 1);
   log.add(node::other, 2, "1");
@@ -78,7 +78,8 @@ TEST_CASE("backup causes: a backup that goes beyond its cut is restored up to th
   auto options = linked_log::ending_with(1, 2);
   options.cut = {timestamp{2}, linked_log::ending_with(1, 1).through};
   log.must_back_up(options);
-  CHECK(log.plan(cut_policy::check) == "1 1");
+  CHECK(log.plan(cut_policy::check) == "backup_inconsistent");
+  CHECK(log.plan(cut_policy::latest_consistent) == "1 1");
   CHECK(log.plan(cut_policy::as_is) == "1 2");
 }
 

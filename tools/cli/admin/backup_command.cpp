@@ -10,6 +10,7 @@
 #include "sagas/engine/domain.hpp"
 #include "storage/backup/epoch.hpp"
 #include "storage/backup/restore.hpp"
+#include "storage/backup/verify.hpp"
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/progress_line.hpp"
 #include "tools/cli/common/exit_codes.hpp"
@@ -69,15 +70,11 @@ storage::cause_finder delivery_causes(domain_list hosted) {
   };
 }
 
-/// Explains a summary that does not promise a consistent cut of all its events.
 void print_cut_notice(const storage::restore_plan& plan) {
-  if (!plan.backup.is_consistent_cut())
-    std::puts(
-        "note: this backup of a cluster records no consistent cut. No effect without its cause was found, but not all "
-        "of them can be detected; `bv admin restore --consistent` also leaves out the last events that are in doubt");
-  else if (plan.events_left_out() > 0)
-    std::printf("note: %llu events lie beyond the consistent cut; only `bv admin restore --as-is` restores them\n",
-                static_cast<unsigned long long>(plan.events_left_out()));
+  if (plan.backup.is_consistent_cut()) return;
+  std::puts(
+      "note: this backup is not known to be a consistent cut. No effect without its cause was found, but not all of "
+      "them can be detected; `bv admin restore --consistent` leaves out the last events that are in doubt");
 }
 
 result<storage::restore_options> point_of(const restore_command_options& asked) {
@@ -181,7 +178,10 @@ int run_verify_command(const verify_command_options& options) {
     storage::restore_options whole;
     whole.cause_of = delivery_causes(options.hosted);
     BV_ASSIGN(whole.task, task_shown_on(line, options.json, options.encryption_key_file));
-    BV_TRY(check_readable(options.from, options.hosted));
+    if (const auto readable = check_readable(options.from, options.hosted); !readable) {
+      BV_TRY(storage::verify_backup(options.from, whole.task));  // damage may be the reason
+      return failure(readable.error());
+    }
     return storage::plan_restore(options.from, whole);
   }();
   if (!seen) return give_up("verify", seen.error());

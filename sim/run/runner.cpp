@@ -177,7 +177,7 @@ bool runner::settle() {
   // Who is not answered is why, if anybody is.
   for (const auto& node : world_.nodes())
     for (const auto& one : node->unanswered_for(answer_max)) broken("answered", node->name() + " never answers " + one);
-  broken("settles", "still not at rest: " + restless());
+  broken("settles", "still not settled: " + restless());
   return false;
 }
 

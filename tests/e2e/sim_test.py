@@ -153,7 +153,7 @@ class sim_test(unittest.TestCase):
             scenario = Path(folder, "refused.toml")
             scenario.write_text(REFUSED_ON_THE_WAY)
             said = sim("run", str(scenario), "--no-shrink", code=1).stdout
-            self.assertIn("client ada ended at step 1 (it was refused: cart_empty", said)
+            self.assertIn("client ada ended at step 1 (it was rejected: cart_empty", said)
 
     def test_a_mistyped_sku_is_told_with_its_line_and_the_one_that_was_meant(self):
         with tempfile.TemporaryDirectory(prefix="bv-sim-") as folder:

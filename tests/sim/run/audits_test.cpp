@@ -87,7 +87,9 @@ TEST_CASE("audit: a timer is late only after faults and clock lag are accounted 
     audit.add(
         {.entity = entity_key::make(entity_key::default_tenant, "inventory", "MUG").value(),
          .committed_at = worlds_begin,
-         .events = {{.payload = inventory::contract::encode(inventory::event(inventory::reserved{"r", 1, due}))}}});
+         .events = {{.payload = inventory::contract::encode(
+                         inventory::event(inventory::initialised{"MUG", "P", 1, worlds_begin}))},
+                    {.payload = inventory::contract::encode(inventory::event(inventory::reserved{"r", 1, due}))}}});
     return !audit.late(now).empty();
   };
   CHECK(is_late(worlds_begin, {}, due + 2min));

@@ -283,7 +283,7 @@ TEST_CASE("client: what is required, and never came to its turn, fails the run a
     REQUIRE(world.violations.size() == 1);
     const auto& said = world.violations.front();
     CHECK(said.invariant == "awaited");
-    CHECK((said.what.find("ended at step 2 (it was refused: product_unknown") != std::string::npos) != optional);
+    CHECK((said.what.find("ended at step 2 (it was rejected: product_unknown") != std::string::npos) != optional);
   }
   clients_world world;
   world.start({of_a_mistyped_sku, receives});

@@ -3,7 +3,8 @@
 //
 // A saga that needs people is reported, but for two cases: the plan expects it (an expectation of the saga's status), or
 // the plan's faults have held it up for longer than its domain can wait for anything. Then no order of steps could have
-// done better: what was held for it may be gone.
+// done better: what was held for it may be gone. A plan with an outage gets no such allowance: it exists to show what
+// a long wait does.
 
 #include <algorithm>
 
@@ -32,7 +33,8 @@ bool may_delay(const plan& of) {
 
 /// How long a saga may wait before it needs people, as the domain says that it is of.
 std::optional<duration> wait_max(const plan& of, std::string_view definition) {
-  if (!of.hosted) return std::nullopt;
+  const auto is_outage = [](const fault& planned) { return std::holds_alternative<outage_fault>(planned.what); };
+  if (!of.hosted || std::ranges::any_of(of.faults, is_outage)) return std::nullopt;
   for (const auto& one : *of.hosted)
     if (one.playbook && one.playbook->sagas_wait_max > duration{} &&
         std::ranges::find(one.definitions, definition, &sagas::definition::name) != one.definitions.end())

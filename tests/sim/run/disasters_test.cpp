@@ -75,6 +75,11 @@ TEST_CASE("outage: the other nodes serve and fire timers on time, and a week tak
   CHECK(expired_after < 5min + 10s);
 }
 
+TEST_CASE("outage: a saga that it leaves parked fails the run") {
+  const auto what = with_tables(one_purchase(), fault_table("outage", "0s", "of = 'processor'\nlasts = '3h'"));
+  CHECK(violates(run_plan_here(what), "sagas_end", "saga/checkout-o1 is parked"));
+}
+
 TEST_CASE("outage: shrinking shortens it") {
   const auto what =
       with_tables(one_purchase(), fault_table("outage", "3s", "of = 'processor'\nlasts = '9d'\nhangs = true"));

@@ -80,7 +80,9 @@ TEST_CASE("batch: a command that breaks the contract never reaches the handler")
   REQUIRE_FALSE(refused);
   CHECK(refused.error().code == "below_min");
   CHECK(refused.error().context == "tickets");
-  CHECK(calls.add(show(), {first_show, 0, show().initial_state, {"rubbish"}}, 1).error().code == "event_unreadable");
+  CHECK(calls.add(show(), runtime::remote_type::evolution{first_show, 0, show().initial_state, {"rubbish"}}, 1)
+            .error()
+            .code == "event_unreadable");
   CHECK(calls.size_bytes() == 0);
 }
 

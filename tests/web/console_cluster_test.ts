@@ -27,7 +27,7 @@ test("three nodes bear the loss of one, and then the page says that they bear no
 
   await c!.restart("SIGKILL", async () => {
     await card("c").getByText("unreachable").waitFor();
-    await card("b").getByText("6 of 6 shards would have no majority").waitFor();
+    await card("b").getByText("6 of 6 shards would lose quorum").waitFor();
     assert.equal(await card("c").getByText("If it failed now").count(), 0);
     await eventually("others lead", async () => !(await roles("c")).includes("leads"));
     await judge(page, "console-cluster-short");

@@ -167,6 +167,6 @@ test("with logins, a customer has his own cart and is refused the rest", async (
   await page.goto("/console/entities/cart/bob");
   await press(page, "Example");
   await press(page, "Try");
-  for (const title of ["State", "History", "Command"]) await card(page, title).getByRole("alert").getByText("cart/bob is not").waitFor();
+  for (const title of ["State", "History", "Command"]) await card(page, title).getByRole("alert").getByText("cart/bob does not belong to").waitFor();
   await page.context().close();
 });

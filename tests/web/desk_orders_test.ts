@@ -34,9 +34,9 @@ test("days begin at the shop's midnight, also when its clocks are changed", () =
 test("the terms are set up, and a colleague's change is not overwritten", async () => {
   await fill(page, { Name: "Lindwurm Goods", Address: "Marktgasse 1\n04109 Leipzig", Country: "DE", "Time zone": zone, "Prices include the taxes": true });
   await button(page, "Add tax rate").click();
-  await fill(page.getByRole("group", { name: "tax rate 1" }), { Country: "DE", Called: "VAT", Percent: "7,5" });
+  await fill(page.getByRole("group", { name: "tax rate 1" }), { Country: "DE", Label: "VAT", Percent: "7,5" });
   await button(page, "Add shipping method").click();
-  await fill(page.getByRole("group", { name: "shipping method 1" }), { Called: "Parcel", Id: "parcel", Countries: "DE, AT", "Price (USD)": "0", "From (USD)": "1.234,50" });
+  await fill(page.getByRole("group", { name: "shipping method 1" }), { Label: "Parcel", Id: "parcel", Countries: "DE, AT", "Price (USD)": "0", "From (USD)": "1.234,50" });
   await button(page, "Add shipping rate").click();
   await fill(page.getByRole("group", { name: "shipping rate 2" }), { "Price (USD)": "4,90" });
   await look(page, "terms");

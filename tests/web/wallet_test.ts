@@ -98,14 +98,14 @@ test("a payment without an answer is called so, outlives a reload, and is paid o
   await told(page, "may still have succeeded");
   await judge(page, "wallet-unsure");
   await page.goto("/wallet");
-  await page.getByRole("link", { name: "No response" }).waitFor();
+  await page.getByRole("link", { name: "Outcome unknown" }).waitFor();
   await review(page, "dora", "10");
   await follow(page, "Look at it first");
   assert.equal(await balanceOf(node, "dan"), 40_00);
   passesOn = true;
   await press(page, "Try again");
   await eventually("dora has it", () => balanceOf(node, "dora"));
-  await told(page, "No response");
+  await told(page, "Outcome unknown");
   await page.unrouteAll({ behavior: "wait" });
   await Promise.all([page.waitForResponse(sends), press(page, "Try again")]);
   await told(page, "Sent");
@@ -127,7 +127,7 @@ test("a large payment waits; its approval is seen, and so is a refusal while one
   await told(page, "Waiting for approval");
   const second = paymentIn(page);
   await follow(page, "Back to the wallet");
-  await told(page, /\$550\.00.*\$200\.00 put aside/);
+  await told(page, /\$550\.00.*\$200\.00 on hold/);
   await page.getByRole("link", { name: "Waiting for approval" }).waitFor();
   await judge(page, "wallet-home");
   await api(node, "boss", "POST", `/api/payment-intents/${second}/refusal`, { reason: "not known to us" });

@@ -49,5 +49,5 @@ export function standingOfKept({ accepted, refusal }: Kept, sending: boolean): S
   if (refusal) return refused(reasonOf(inOurWords(refusal)));
   if (accepted) return { tone: "info", icon: clock, title: "Accepted", detail: "The outcome is not known yet." };
   if (sending) return { tone: "info", icon: clock, title: "Sending", detail: "No response so far. The wallet keeps trying, and pays only once." };
-  return { tone: "warn", icon: query, title: "No response", detail: "The payment may still have succeeded. Trying again here is safe: it is paid once at most." };
+  return { tone: "warn", icon: query, title: "Outcome unknown", detail: "The payment may still have succeeded. Trying again here is safe: it is paid once at most." };
 }

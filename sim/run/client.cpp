@@ -184,7 +184,7 @@ void client::attempt(const shared_conversation& about) {
   around_.history[about->operation].attempts = number;
   for (std::uint32_t i = 0; i < about->copies; ++i) send_copy(about);
   around_.in.time().after(around_.what.clients_patience.answer_within, [this, about, number] {
-    heard(about, number, failure(error_kind::timeout, "silence", "no answer came"));
+    heard(about, number, failure(error_kind::timeout, "silence", "no response"));
   });
 }
 
@@ -198,13 +198,13 @@ void client::send_copy(const shared_conversation& about) {
   const auto number = about->attempt;
   auto& node = node_for(number);
   const auto reply = [this, about, number, &node](result<decltype(operation::outcome)> said) {
-    around_.in.net().send(node.name(), here, "an answer",
+    around_.in.net().send(node.name(), here, "a response",
                           [this, about, number, said = std::move(said)] { heard(about, number, said); });
   };
   around_.in.net().send(here, node.name(), "a request", [this, about, reply, &node] {
     auto& asked = around_.history[about->operation];
     asked.reached = around_.in.time().now();
-    if (!node.up()) return reply(failure(error_kind::unavailable, "refused", "nobody listens there"));
+    if (!node.up()) return reply(failure(error_kind::unavailable, "refused", "connection refused"));
     if (asked.command.empty())
       return node.view({.entity = asked.entity,
                         .wanted = asked.stale ? runtime::consistency::stale : runtime::consistency::linearizable},
@@ -271,7 +271,7 @@ void client::conclude(const shared_conversation& about, decltype(operation::outc
   asked.outcome = std::move(outcome);
   if (!std::holds_alternative<operation::unknown>(asked.outcome)) asked.returned = around_.in.time().now();
   if (const auto* refused = std::get_if<operation::refused>(&asked.outcome))
-    tell("is refused: " + refused->why.code);
+    tell("is rejected: " + refused->why.code);
   else if (const auto* accepted = std::get_if<operation::accepted>(&asked.outcome))
     tell(asked.command + " is accepted, version " + std::to_string(accepted->version));
   about->then();

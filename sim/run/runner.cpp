@@ -37,7 +37,7 @@ runner::runner(const plan& what, const run_options& options)
                    },
                .unanswered =
                    [this](const std::string& node, const std::string& request) {
-                     broken("answered", node + " stops and does not answer " + request);
+                     broken("answered", node + " stopped without responding to " + request);
                    },
                .restored = [this](std::uint16_t system, const backup_image& backup,
                                   timestamp begun) { roll_back(system, backup, begun); },

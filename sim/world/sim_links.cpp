@@ -55,7 +55,7 @@ void sim_links::dial(const std::string& address) {
               const auto there = board.find(address);
               if (there == board.end()) return;
               if (const auto admitted = there->second->listener_->admit(hello); !admitted)
-                return net.send(address, me, "a refusal", [this, alive, why = admitted.error()] {
+                return net.send(address, me, "a rejection", [this, alive, why = admitted.error()] {
                   if (!alive.expired()) listener_->on_refused(why);
                 });
               net.send(address, me, "a welcome",
@@ -80,7 +80,7 @@ void sim_links::ping(const std::string& address, std::uint64_t number) {
                alive = std::weak_ptr(alive_)] {
                 const auto there = board.find(address);
                 if (there == board.end() || there->second->life_ != life) return;
-                net.send(address, me, "an answer to a ping", [this, address, number, alive] {
+                net.send(address, me, "a response to a ping", [this, address, number, alive] {
                   if (alive.expired()) return;
                   const auto found = links_.find(address);
                   if (found != links_.end() && found->second.number == number) found->second.heard = time_.now();

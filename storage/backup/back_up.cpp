@@ -139,9 +139,10 @@ result<void> prepare(const std::string& folder, bool& made) {
   made = fs::create_directories(folder, code);
   if (!code && !fs::is_empty(folder, code))
     return failure(error_kind::conflict, "backup_folder_not_empty",
-                   "a backup goes into an empty or new folder; this one holds something", folder);
+                   "the backup directory is not empty; choose an empty or new one", folder);
   if (code)
-    return failure(error_kind::unavailable, "disk_failed", "can't make the backup's folder: " + code.message(), folder);
+    return failure(error_kind::unavailable, "disk_failed", "cannot create the backup directory: " + code.message(),
+                   folder);
   return {};
 }
 
@@ -156,7 +157,7 @@ result<backup_manifest> back_up(const store& running, const std::string& folder,
   for (std::uint16_t i = 0; i < log.shards(); ++i)
     if (log.bounds(shard_id{i}).first > log_index{1})
       return failure(error_kind::invalid, "beginning_dropped",
-                     "retention dropped the beginning of the log; what is derived from it can't be computed again",
+                     "retention dropped the beginning of the log; the derived store cannot be rebuilt",
                      "shard " + std::to_string(i));
   bool made = false;
   BV_TRY(prepare(folder, made));

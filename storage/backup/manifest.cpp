@@ -174,7 +174,7 @@ result<backup_manifest> parse_manifest(std::string_view text) {
   if (body.size() == text.size() || text.substr(body.size()) != end_of(body))
     return damaged("the manifest's checksum does not match its text");
   const auto tape = schema::json_tape::parse(text);
-  if (!tape) return damaged("the manifest is no JSON: " + tape.error().message);
+  if (!tape) return damaged("the manifest is not valid JSON: " + tape.error().message);
   bool ok = true;
   const members root{tape->root(), ok};
   if (const auto format = root.number("format"); ok && format != manifest_format)
@@ -205,7 +205,7 @@ result<backup_manifest> parse_manifest(std::string_view text) {
   if (root.look("beside")) read_files("beside", read.beside, is_name_beside);
   if (const auto* cut = root.look("cut")) read.cut = read_cut({*cut, ok}, read.shards);
   if (!ok || !created || read.shards.empty() || read.shards.size() > 0xffff)
-    return damaged("the manifest lacks a member that this format has");
+    return damaged("the manifest lacks a required field");
   return read;
 }
 
@@ -214,7 +214,7 @@ result<backup_manifest> read_manifest(const std::string& folder) {
   std::error_code code;
   if (!std::filesystem::exists(path, code))
     return failure(error_kind::not_found, "not_a_backup",
-                   "the folder holds no manifest.json: it is no backup, or the backup into it did not finish", folder);
+                   "the directory has no manifest.json: it is not a backup, or the backup did not finish", folder);
   BV_ASSIGN(const auto text, read_small_file(path, manifest_size_max));
   return parse_manifest(text);
 }

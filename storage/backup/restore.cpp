@@ -35,7 +35,7 @@ result<void> check_until(const backup_manifest& backup, timestamp until) {
   if (until <= backup.created_at) return {};
   return failure(error_kind::invalid, "beyond_backup",
                  "the backup was made at " + to_rfc3339(backup.created_at) + ", before " + to_rfc3339(until) +
-                     ": take a later one, or name no time to restore all of it");
+                     ": use a later backup, or omit --until to restore all of it");
 }
 
 /// Finds where each shard is cut while the backup is verified.
@@ -78,13 +78,13 @@ result<void> check_target(const fs::path& data_dir) {
   std::error_code code;
   if (!fs::exists(data_dir, code)) return {};
   if (!fs::is_directory(data_dir, code) || !fs::is_empty(data_dir, code))
-    return failure(error_kind::conflict, "data_dir_not_empty", "a backup is restored into an empty or new folder only",
-                   data_dir.string());
+    return failure(error_kind::conflict, "data_dir_not_empty",
+                   "the data directory is not empty; restore into an empty or new one", data_dir.string());
   // A mount point can't be replaced by a folder that has its name.
   BV_ASSIGN(const bool mounted, is_mount_point(data_dir.string()));
   if (mounted)
     return failure(error_kind::invalid, "data_dir_is_mount_point",
-                   "a file system is mounted here; restore into a folder inside it, and name that as data_dir",
+                   "a file system is mounted here; restore into a subdirectory, and use that as data_dir",
                    data_dir.string());
   return {};
 }
@@ -254,7 +254,7 @@ result<restore_plan> plan_restore(const std::string& backup, const restore_optio
   if (options.until && plan.events() == 0 && plan.events_left_out() > 0)
     return failure(
         error_kind::invalid, "before_backup",
-        "all events of the backup are later than " + to_rfc3339(*options.until) + ": nothing would come back");
+        "all events of the backup are later than " + to_rfc3339(*options.until) + ": nothing would be restored");
   return plan;
 }
 

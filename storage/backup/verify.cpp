@@ -21,7 +21,7 @@ result<void> check_names(const std::string& folder, const backup_manifest& of) {
   for (fs::directory_iterator at(folder + "/log", code), end; !code && at != end; at.increment(code)) {
     const auto name = "log/" + at->path().filename().string();
     if (!std::ranges::binary_search(of.files, name, {}, &backup_file::name))
-      return damaged("the manifest does not know this file", name);
+      return damaged("this file is not listed in the manifest", name);
   }
   if (code) return damaged("the backup's files can't be listed: " + code.message(), "log");
   return {};
@@ -31,7 +31,7 @@ result<void> check_file(const std::string& folder, const backup_file& file, pace
   const auto path = folder + "/" + file.name;
   std::error_code code;
   const auto size = fs::file_size(path, code);
-  if (code) return damaged("a file of the backup is not there: " + code.message(), file.name);
+  if (code) return damaged("a file of the backup is missing: " + code.message(), file.name);
   if (size != file.size)
     return damaged(
         "a file of the backup has " + std::to_string(size) + " bytes instead of " + std::to_string(file.size),
@@ -43,7 +43,7 @@ result<void> check_file(const std::string& folder, const backup_file& file, pace
 
 result<void> check_shard(const shard_extent& expected, const shard_extent& found, shard_id shard) {
   if (found == expected) return {};
-  return damaged("the log is not what the manifest says: it has batches " + std::to_string(found.first.value) + " to " +
+  return damaged("the log does not match the manifest: it has batches " + std::to_string(found.first.value) + " to " +
                      std::to_string(found.last.value) + " instead of " + std::to_string(expected.first.value) + " to " +
                      std::to_string(expected.last.value) + ", or other bytes in them",
                  "shard " + std::to_string(shard.value));

@@ -144,7 +144,7 @@ result<bench_result> run_graphql_validate(const bench_options& options) {
   double count = 0;
   do {
     const auto written = graphql::parse(text, graphql::limits{}.tokens_max);
-    if (!written || !validate(**written, served->types, true).empty()) return check_failed("the document is refused");
+    if (!written || !validate(**written, served->types, true).empty()) return check_failed("the document was rejected");
     ++count;
   } while (wall_seconds() < begun + options.seconds);
   return bench_result{.name = "graphql-validate",

@@ -72,7 +72,7 @@ result<bench_result> run_beside(const bench_options& options, bench_result said,
   said.reference_value = (before.per_second() + after.per_second()) / 2;
   said.ratio = said.value / *said.reference_value;
   if (const auto failed = outcome.failed + before.failed + after.failed; failed > 0)
-    return check_failed(std::to_string(failed) + " requests were refused");
+    return check_failed(std::to_string(failed) + " requests were rejected");
   if (events != outcome.accepted) return check_failed("the node's event count differs from the clients' count");
   said.checks = {"every request was accepted", "one event in the log for each"};
   return said;

@@ -160,7 +160,7 @@ result<bench_result> run_transfers_batch(const bench_options& options) {
   const auto rejected = market->node().metrics().commands_rejected - rejected_before;
   if (single.failed + batches.failed + rejected > 0)
     return check_failed(std::to_string(single.failed) + " transfers and " + std::to_string(batches.failed) +
-                        " batches were not answered with 2xx, " + std::to_string(rejected) + " commands were refused");
+                        " batches did not return 2xx, " + std::to_string(rejected) + " commands were rejected");
   BV_TRY(check_books(*market));
   said.checks = {"every transfer was accepted, and has arrived", "all balances add up to 0", "no wallet is below 0"};
   return said;

@@ -152,7 +152,7 @@ void node::parts::spawn_facts_rounds() {
 result<void> node::parts::spawn_followers() {
   const std::lock_guard lock(beginning_or_end);
   if (stopping && !mutated("followers-start-after-stop"))
-    return failure(error_kind::unavailable, "node_stopping", "the node was told to stop while it started");
+    return failure(error_kind::unavailable, "node_stopping", "the node was stopped during startup");
   const auto close = [this](timestamp stamp, bool urgent) {
     if (links) caf::anon_send(closer, want_closed{stamp, urgent});
   };

@@ -123,7 +123,7 @@ TEST_CASE("log repair: it asks one server after the other, and says that it wait
   CHECK(one.sent.back().receiver == 3);
   one.time_ms += 60'000;
   one.run();
-  CHECK(one.told.back().find("waits") != std::string::npos);
+  CHECK(one.told.back().find("is waiting") != std::string::npos);
   CHECK(one.last() == log_index{5});
   CHECK_FALSE(one.outcome);
 }

@@ -200,7 +200,7 @@ result<std::uint64_t> failover_writers::stop() {
     p.thread.join();
   }
   if (!p.heard.refused.empty())
-    return failure(error_kind::internal, "check_failed", "a command was refused: " + p.heard.refused);
+    return failure(error_kind::internal, "check_failed", "a command was rejected: " + p.heard.refused);
   return p.heard.count;
 }
 

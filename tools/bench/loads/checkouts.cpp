@@ -170,7 +170,7 @@ result<bench_result> checkout_load::run(double seconds) {
   said.cpu_us_per_op = (cpu_seconds() - cpu_before) * 1e6 / done;
   said.p50_ms = quantile(seen.latencies_ms, 0.5);
   said.p99_ms = quantile(seen.latencies_ms, 0.99);
-  if (seen.refused > 0) return check_failed(std::to_string(seen.refused) + " checkouts were refused");
+  if (seen.refused > 0) return check_failed(std::to_string(seen.refused) + " checkouts were rejected");
   ordered_ += seen.begun;
   paid_ += seen.completed;
   BV_ASSIGN(const auto paid, audit_orders(in_, ordered_));

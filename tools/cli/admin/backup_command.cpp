@@ -120,7 +120,7 @@ void print_restored(const restore_command_options& asked, const json::object& sa
               asked.verify_only ? "would restore" : "restored", number(said, "events"), number(said, "events_left_out"),
               said.at("cursor").as_string().c_str());
   if (!asked.verify_only)
-    std::printf("start the node with BV_NODE_DATA_DIR=%s: it computes what is derived from the log, then serves\n",
+    std::printf("start the node with BV_NODE_DATA_DIR=%s: it rebuilds the derived store, then serves\n",
                 asked.data_dir.c_str());
 }
 
@@ -148,13 +148,14 @@ int run_backup_command(const backup_command_options& options) {
     print_json(*said);
   else
     std::printf("backup in %s: %s%s\n", said->at("folder").as_string().c_str(), text_of(*said).c_str(),
-                options.as_is ? "; what this node had, others may have had more" : "");
+                options.as_is ? "; local data only, other nodes may have newer events" : "");
   return exit_done;
 }
 
 int run_restore_command(const restore_command_options& options) {
   if (options.data_dir.empty() && !options.verify_only)
-    return give_up("restore", {error_kind::invalid, "data_dir_missing", "name the folder to make with --data-dir"});
+    return give_up("restore",
+                   {error_kind::invalid, "data_dir_missing", "specify the directory to create with --data-dir"});
   const auto point = point_of(options);
   if (!point) return give_up("restore", point.error());
   const auto made = [&]() -> result<storage::restore_plan> {

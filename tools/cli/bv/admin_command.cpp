@@ -142,12 +142,12 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
   restore->add_option("--from", back->from, "The backup directory")->required();
   restore->add_option("--through", back->through, "Restore only up to this cursor of /api/events")
       ->excludes(
-          restore->add_option("--until", back->until, "Nothing written after this time, as 2026-11-21T08:00:00Z"));
+          restore->add_option("--until", back->until, "Restore only up to this time, such as 2026-11-21T08:00:00Z"));
   auto* const consistent = restore->add_flag(
       "--consistent", back->consistent, "If the backup is not a consistent cut, restore its latest consistent cut");
   restore->add_flag("--as-is", back->as_is, "Restore everything, even effects whose causes are missing")
       ->excludes(consistent);
-  restore->add_flag("--verify-only", back->verify_only, "Say what would be restored, and write nothing");
+  restore->add_flag("--verify-only", back->verify_only, "Report what would be restored, and write nothing");
   restore->add_option("--encryption-key-file", back->encryption_key_file,
                       "The key file of an encrypted backup, as in [storage] encryption_key_file");
   restore->add_flag("--json", back->json, "Print the result as JSON");

@@ -60,7 +60,7 @@ void print(const payments::books& of, const std::vector<std::string>& wrong, con
   if (wrong.empty())
     how.write("The books balance: every transfer left one account and reached another, " +
               std::to_string(of.under_way()) +
-              " are on their way.\n"
+              " are in flight.\n"
               "All money came by top-ups.\n");
 }
 
@@ -120,7 +120,7 @@ result<void> run_ledger_verify(rpc::node_client& node, const client_manner& how)
   print(audit.proven(), problems, how);
   const auto wrong = problems.size();
   if (wrong == 0) return {};
-  return failure(error_kind::conflict, "ledger_wrong", std::to_string(wrong) + " things in the books don't add up");
+  return failure(error_kind::conflict, "ledger_wrong", std::to_string(wrong) + " discrepancies found in the ledger");
 }
 
 }  // namespace bv::tools

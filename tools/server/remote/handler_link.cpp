@@ -43,10 +43,10 @@ std::size_t size_of(const evolution& question) { return question.state.size() + 
 /// See runtime::is_call_backoff().
 error call_hangs(std::string why, std::chrono::milliseconds pause) {
   static_assert(hanging_calls::pause_min.count() > runtime::passing_retry_after_ms);
-  return {
-      error_kind::unavailable, "handler_unavailable",
-      "the handler does not answer this call for this entity; nothing was stored; retry later with the same command id",
-      std::move(why), static_cast<int>(std::max(pause, hanging_calls::pause_min).count())};
+  return {error_kind::unavailable, "handler_unavailable",
+          "the handler does not respond to this call for this entity; nothing was stored; retry later with the same "
+          "command id",
+          std::move(why), static_cast<int>(std::max(pause, hanging_calls::pause_min).count())};
 }
 
 std::string name_of_call(const handler_link::call& what) {

@@ -106,7 +106,7 @@ TEST_CASE("check: what is awaited is a field, and a value that it can have") {
   CHECK(awaiting("total", "5").find("specify a field, such as \"total.minor\"") != std::string::npos);
   CHECK(awaiting("total.minor", "5.5").find("not an integer") != std::string::npos);
   CHECK(awaiting("lines.sku", "MUG").find("specify an element, such as \"lines.0\"") != std::string::npos);
-  CHECK(awaiting("lines", "3").find("only \"[]\"") != std::string::npos);
+  CHECK(awaiting("lines", "3").find("only be compared with \"[]\"") != std::string::npos);
   CHECK(wrong_step(await_step{"inventory/MUG", "low", {"yes"}, 1s, false}).find("neither true nor false") !=
         std::string::npos);
   CHECK(wrong_step(await_step{"inventory/MUG", "reservations.0.id", {"x"}, 1s, false}).find("has no field") !=

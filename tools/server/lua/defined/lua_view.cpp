@@ -224,7 +224,7 @@ result<domain_view> make_lua_view(const actor_definition& what, const contracts_
   constexpr std::size_t name_size_max = 48;
   if (!is_name(what.name) || what.name.size() > name_size_max ||
       std::ranges::any_of(what.name, [](char c) { return c >= 'A' && c <= 'Z'; }))
-    return bad_declaration("name", "a view's name takes up to 48 small letters, digits and _");
+    return bad_declaration("name", "a view name must be up to 48 lowercase letters, digits and _");
   BV_TRY(only_known(what.declaration, {"row", "order", "on", "queries"}, "a view"));
   const auto made = std::make_shared<view_parts>();
   made->name = what.name;

@@ -40,11 +40,12 @@ result<wanted> read_arguments(const json::object& arguments) {
     } else if (key == "as_is" && value.is_bool()) {
       read.as_is = value.as_bool();
     } else {
-      return bad_arguments("a backup takes \"to\", a folder, \"rate_mb\", 1 to 1000000, and \"as_is\", true or false",
-                           std::string(key));
+      return bad_arguments(
+          "a backup takes \"to\", a directory, \"rate_mb\", 1 to 1000000, and \"as_is\", true or false",
+          std::string(key));
     }
   }
-  if (!fs::path(read.to).is_absolute()) return bad_arguments("name the backup's folder by its absolute path", "to");
+  if (!fs::path(read.to).is_absolute()) return bad_arguments("the backup directory must be an absolute path", "to");
   return read;
 }
 
@@ -55,7 +56,7 @@ result<void> check_apart(const std::string& to, const std::string& data_dir) {
   const auto [end, unused] = std::mismatch(folder.begin(), folder.end(), inside.begin(), inside.end());
   if (end != folder.end()) return {};
   return failure(error_kind::invalid, "backup_inside_data_dir",
-                 "the backup would be lost with the data folder that it lies in", to);
+                 "the backup directory must be outside the data directory", to);
 }
 
 tl::unexpected<error> backup_cancelled() {

@@ -179,7 +179,7 @@ TEST_CASE("config: access is not switched on by halves") {
 }
 
 TEST_CASE("config: what this version cannot do is refused, not ignored") {
-  CHECK(mentions(problem_of("[cluster]\nreplicas = 3\n"), "alone"));
+  CHECK(mentions(problem_of("[cluster]\nreplicas = 3\n"), "without seeds"));
   CHECK(mentions(problem_of("[cluster]\nseeds = [\"127.0.0.1:9101\"]\n"), "certificate"));
   CHECK(mentions(problem_of("[cluster]\nseeds = [\"9101\"]\ninsecure = true\n"), "HOST:PORT"));
   CHECK(mentions(problem_of("[cluster]\nseeds = [\"a:1\", \"a:1\"]\ninsecure = true\n"), "twice"));

@@ -15,8 +15,8 @@
 
 namespace bv {
 
-/// Begins a definition. Of the saga: `deadline`. Then for each `step`: `call` or `for_each`, with `compensate` and
-/// `ignore_rejection`; `await_signal`; `retry`, `timeout`, `point_of_no_return`.
+/// Starts a definition. `deadline` applies to the whole saga. Each `step` takes `call` or `for_each` (with `compensate`
+/// and `ignore_rejection`) or `await_signal`, and the options `retry`, `timeout` and `point_of_no_return`.
 using sagas::saga;
 
 /// A running saga keeps the version it started with. New sagas use the highest version that is not `dormant`.

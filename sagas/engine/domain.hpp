@@ -76,7 +76,7 @@ struct domain {
   std::vector<std::shared_ptr<sagas::downstream>> services;
   std::vector<runtime::command_request> sample_data;
   std::vector<configuration> configurations;
-  std::shared_ptr<const sim::playbook> playbook;  ///< null: the simulator knows its contracts alone
+  std::shared_ptr<const sim::playbook> playbook;  ///< null: the simulator uses only the contracts
   bool replays_history = false;
 };
 

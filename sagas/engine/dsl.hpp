@@ -43,11 +43,12 @@ class saga_builder {
     };
   }
 
-  // --- Of the saga ---
+  // --- Saga options ---
   /// A run that has not reached the point of no return by then is compensated; 0 means no deadline. The default is
   /// 30 seconds, plus the sum of the step timeouts if that is 30 seconds or more.
   saga_builder& deadline(duration after_start) { return deadline_ = after_start, *this; }
-  /// No run begins with this version yet: in a cluster, every node has to know it first (docs/develop/schema-evolution.md).
+  /// Starts no sagas with this version, so that it can first be deployed to all nodes
+  /// (docs/develop/schema-evolution.md).
   saga_builder& dormant() { return made_.dormant = true, *this; }
   /// Lets quick steps run ahead of the journal, see progress::checkpoints.
   saga_builder& journal_at_checkpoints() { return made_.journaled = progress::checkpoints, *this; }
@@ -93,7 +94,7 @@ class saga_builder {
     return *this;
   }
 
-  /// A rejection with this code is as good as done.
+  /// Treats a rejection with this code as success.
   saga_builder& ignore_rejection(std::string code) {
     last_act().tolerated.insert(std::move(code));
     return *this;
@@ -108,7 +109,7 @@ class saga_builder {
   saga_builder& timeout(duration whole_step) { return current().timeout = whole_step, *this; }
   saga_builder& attempt_timeout(duration one_attempt) { return current().answer_within = one_attempt, *this; }
   saga_builder& max_concurrency(std::size_t calls_max) { return current().at_once_max = calls_max, *this; }
-  /// From this step on the saga can't be cancelled and has no deadline: it goes on until it is done, or parked.
+  /// From this step on, the saga cannot be cancelled and has no deadline. It runs until it completes or is parked.
   saga_builder& point_of_no_return() { return current().point_of_no_return = true, *this; }
 
   // --- Earlier names of compensate, ignore_rejection, attempt_timeout and max_concurrency ---

@@ -9,7 +9,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import Node, binary, earlier_binary, eventually, temporary_folder
 from cluster import Cluster
 
 BIKES = """
@@ -73,10 +73,10 @@ class read_models_test(unittest.TestCase):
             node.wait_until_ready()
         return nodes
 
-    def send(self, node, command, dock, bike, headers=None):
+    def send(self, node, command, dock, bike):
         key = str(random.getrandbits(64))
         eventually("the command is accepted", lambda: node.request(
-            "POST", f"/api/actors/dock/{dock}/{command}", {"bike": bike}, user="ada", key=key, headers=headers).ok)
+            "POST", f"/api/actors/dock/{dock}/{command}", {"bike": bike}, user="ada", key=key).ok)
 
     def move_bikes(self, nodes):
         draws, expected = random.Random(1), {}
@@ -118,9 +118,21 @@ class read_models_test(unittest.TestCase):
             states = {item["state"] for item in json.loads(read_models(node, "--json").stdout)["items"]}
             self.assertEqual(states, {"running"})
 
+    def test_rows_are_right_on_every_node_after_a_rolling_upgrade(self):
+        nodes = self.start(*Cluster(self.folder, shards=4, program=earlier_binary()).nodes.values())
+        for node in nodes:
+            expected = self.move_bikes(nodes)
+            self.assertEqual(places(nodes[0]).keys(), expected.keys())
+            self.assertEqual(node.stop(), 0)
+            node.program = binary()
+            node.start()
+        for node in nodes:
+            eventually("the table is rebuilt", lambda: places(node) == expected)
+
     def test_only_an_operator_skips_and_only_the_failed_event(self):
         node, = self.start(Node(self.folder, {}))
-        self.send(node, "park", "d1", "poison", {"X-Tenant": "other"})
+        subprocess.run([binary(), "ask", "--connect", data_dir(node) / "rpc.sock", "--tenant", "other",
+                        "dock/d1", "park", '{"bike": "poison"}'], check=True, timeout=60)
         self.send(node, "park", "d2", "late")
         stopped = query(node)
         self.assertEqual((stopped.status, stopped.json["code"]), (503, "view_stopped"))

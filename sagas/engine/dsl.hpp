@@ -47,8 +47,7 @@ class saga_builder {
   /// A run that has not reached the point of no return by then is compensated; 0 means no deadline. The default is
   /// 30 seconds, plus the sum of the step timeouts if that is 30 seconds or more.
   saga_builder& deadline(duration after_start) { return deadline_ = after_start, *this; }
-  /// Starts no sagas with this version, so that it can first be deployed to all nodes
-  /// (docs/develop/schema-evolution.md).
+  /// Starts no sagas with this version, so that it can first be deployed to all nodes.
   saga_builder& dormant() { return made_.dormant = true, *this; }
   /// Lets quick steps run ahead of the journal, see progress::checkpoints.
   saga_builder& journal_at_checkpoints() { return made_.journaled = progress::checkpoints, *this; }

@@ -29,7 +29,12 @@ void read_model_control::resume(std::string_view name, std::optional<event_posit
                             : resumptions::command(resumptions::retry{});
   entities_.ask(
       {.entity = resumptions::key(name), .command = resumptions::contract::encode(command), .from = std::move(from)},
-      [done = std::move(done)](const result<receipt>& response) { done(response.map([](const auto&) {})); });
+      [done = std::move(done)](const result<receipt>& response) {
+        if (!response && response.error().code == "unknown_type")
+          return done(failure(error_kind::unavailable, "cluster_upgrading",
+                              "a node of an earlier version cannot store this request; finish the upgrade and retry"));
+        done(response.map([](const auto&) {}));
+      });
 }
 
 }  // namespace bv::runtime

@@ -35,16 +35,30 @@ result<void> raise_cursors(const deployments& node, const std::string& name, std
   return {};
 }
 
+/// The time of the event after `offset`; 0 if there is none or it cannot be read.
+timestamp time_after(event_log& log, storage::shard_id shard, std::uint64_t offset) {
+  const auto page = log.read_kept(shard, storage::event_offset{offset}, 1, {});
+  return page && !page->events.empty() ? page->events.front().at : timestamp{};
+}
+
 /// For a log of a version that recorded no deployments. A subscription without cursors may have been stuck on its first
-/// events. It is new only if another one has passed a page that could not have stopped it.
+/// events, or a crash may have lost its first cursor. It is new only if another one has passed a page that could not
+/// have stopped it, and a commit followed late enough to have stored its cursor.
 bool never_ran(const deployments& node, const event_handler& handler) {
-  if (node.broadcast) return false;  // its cursors may be on another node
+  if (node.broadcast) return false;                             // its cursors may be on another node
+  constexpr duration cursor_lag_max = std::chrono::seconds{1};  // ten times that of log_waker
+  timestamp last_commit;
+  for (storage::shard_id shard{0}; shard.value < node.log.shard_count(); ++shard.value)
+    if (const auto end = node.log.end(shard).value; end > 0)
+      last_commit = std::max(last_commit, time_after(node.log, shard, end - 1));
   const auto interests = handler.interests();
   for (storage::shard_id shard{0}; shard.value < node.log.shard_count(); ++shard.value) {
     const auto has_cursor = [&](const auto& other) {
       return node.journal.read_cursor(other->name(), shard).value_or(storage::event_offset{}).value > 0;
     };
-    if (std::ranges::none_of(node.handlers, has_cursor)) continue;
+    if (std::ranges::none_of(node.handlers, has_cursor) ||
+        last_commit - time_after(node.log, shard, 0) < cursor_lag_max)
+      continue;
     const auto page = node.log.read_kept(shard, {}, limits{}.log_page_size_bytes_max, interests);
     if (page && page->events.empty()) return true;
   }

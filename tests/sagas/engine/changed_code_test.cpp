@@ -58,10 +58,11 @@ TEST_CASE("deadline: the default covers a signal's timeout, and a shorter one is
 struct deployed_node final : runtime::event_log {
   std::uint16_t shard_count() const override { return 2; }
   storage::event_offset end(storage::shard_id) const override { return storage::event_offset{events}; }
-  result<runtime::event_page> read(storage::shard_id, storage::event_offset, std::size_t,
-                                   std::span<const runtime::event_interest>) override {
+  result<runtime::event_page> read(storage::shard_id, storage::event_offset after, std::size_t,
+                                   std::span<const runtime::event_interest> wanted) override {
     runtime::event_page page;
-    page.events.resize(wanted_events);
+    page.events.resize(wanted.empty() ? 1 : wanted_events);
+    for (auto& event : page.events) event.at = timestamp{} + between_events * static_cast<int>(after.value);
     return page;
   }
   result<std::vector<runtime::logged_event>> history(const entity_key&, std::uint64_t, std::size_t) override {
@@ -73,7 +74,7 @@ struct deployed_node final : runtime::event_log {
   /// Restarts with one more subscription, if it is named.
   void start(std::int64_t time, const std::string& added = {}) {
     started_at = {time};
-    if (!added.empty()) handlers.push_back(make_reactions(added, {}, {}));
+    if (!added.empty()) handlers.push_back(make_reactions(added, {sagas::reaction{"start", "dock", 0, false, {}}}, {}));
     REQUIRE(view().record());
   }
   /// Whether the newest subscription skips such an event of shard 0.
@@ -92,6 +93,7 @@ struct deployed_node final : runtime::event_log {
 
   std::uint64_t events = 10;
   std::size_t wanted_events = 0;
+  duration between_events = 1s;
   bool joins = false;
   timestamp started_at;
   storage::memory_disk disk{2};
@@ -121,6 +123,10 @@ TEST_CASE("deployments: in data of an earlier version, a subscription is new onl
   SUBCASE("it may be stuck on its first event") {
     node.progress("other");
     node.wanted_events = 1;
+  }
+  SUBCASE("a crash may have lost its first cursor") {
+    node.progress("other");
+    node.between_events = 10ms;
   }
   SUBCASE("it would have a cursor") {
     node.progress("other");

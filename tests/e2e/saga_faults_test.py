@@ -121,8 +121,13 @@ class saga_faults_test(unittest.TestCase):
         self.store(node, [6])
         self.expect_charges(node, range(7))
 
+        self.deploy(node, charging("charge"))
+        self.store(node, [7])
+        self.expect_charges(node, range(8))
+        self.assertIn("lua_charge was not deployed from", node.log)
+
         self.deploy(node, charging("replayed", "replay_history = true,"))
-        self.expect_charges(node, [*range(7)] * 2)
+        self.expect_charges(node, [*range(8)] * 2)
 
     def test_a_rolling_deployment_loses_no_event_when_the_first_node_dies(self):
         self.script.write_text(TALLY)

@@ -92,9 +92,58 @@ result<void> record_times(const deployments& node) {
   return raise_cursors(node, tracked_cursor(), 1);
 }
 
+std::string gap_cursor(const char* part, std::size_t number, const event_handler& handler) {
+  return deployment_cursor(part + ("/" + std::to_string(number)) + "/" + handler.name());
+}
+
+result<std::vector<skipped_history::period>> gaps_of(const deployments& node, const event_handler& handler,
+                                                     storage::shard_id shard) {
+  std::vector<skipped_history::period> gaps;
+  while (true) {
+    BV_ASSIGN(const auto removed, node.journal.read_cursor(gap_cursor("removed", gaps.size() + 1, handler), shard));
+    BV_ASSIGN(const auto returned, node.journal.read_cursor(gap_cursor("returned", gaps.size() + 1, handler), shard));
+    if (removed.value == 0 || returned.value == 0) return gaps;
+    gaps.push_back({decode_time(removed), decode_time(returned)});
+  }
+}
+
+result<void> record_gap(const deployments& node, const event_handler& handler, timestamp removed) {
+  BV_ASSIGN(const auto gaps, gaps_of(node, handler, {}));
+  // Another node may have recorded the same gap already.
+  const auto same = std::ranges::find_if(gaps, [&](const auto& gap) { return removed < gap.until; });
+  const auto number = static_cast<std::size_t>(same - gaps.begin()) + 1;
+  if (same == gaps.end())
+    node.notes({note_level::warning, "subscription " + handler.name() + " was not deployed from " +
+                                         to_rfc3339(removed) + " to " + to_rfc3339(node.started_at) +
+                                         " and skips the events of that time"});
+  BV_TRY(raise_cursors(node, gap_cursor("removed", number, handler), encode_time(removed)));
+  return raise_cursors(node, gap_cursor("returned", number, handler), encode_time(node.started_at));
+}
+
+/// Counts this start, and records a gap for each subscription that earlier starts had but the last one did not.
+result<void> record_start(const deployments& node) {
+  const auto start_cursor = [](storage::event_offset number) {
+    return deployment_cursor("start/" + std::to_string(number.value));
+  };
+  BV_ASSIGN(const auto starts, node.journal.read_cursor(deployment_cursor("starts"), {}));
+  for (const auto& handler : node.handlers) {
+    const auto seen_cursor = deployment_cursor("seen/" + handler->name());
+    BV_ASSIGN(const auto seen, node.journal.read_cursor(seen_cursor, {}));
+    if (seen.value > 0 && seen < starts && !handler->replays_history()) {
+      BV_ASSIGN(const auto removed, node.journal.read_cursor(start_cursor(seen.next()), {}));
+      if (decode_time(removed) > timestamp{}) BV_TRY(record_gap(node, *handler, decode_time(removed)));
+    }
+    node.journal.write_cursor(seen_cursor, {}, starts.next());
+  }
+  node.journal.write_cursor(start_cursor(starts.next()), {}, storage::event_offset{encode_time(node.started_at)});
+  node.journal.write_cursor(deployment_cursor("starts"), {}, starts.next());
+  return {};
+}
+
 }  // namespace
 
 result<void> deployments::record() const {
+  BV_TRY(record_start(*this));
   BV_ASSIGN(const auto tracked, greatest_cursor(*this, tracked_cursor()));
   // A node that joins first hears what the others have recorded; history_of() records the rest.
   if (joins_cluster && (tracked == 0 || log_is_empty(*this))) return {};
@@ -103,26 +152,34 @@ result<void> deployments::record() const {
 
 result<skipped_history> deployments::history_of(const event_handler& handler, storage::shard_id shard) const {
   if (handler.replays_history()) return skipped_history{};
-  if (mutated("restart-taken-for-deployment")) return skipped_history{started_at, log.end(shard)};
+  if (mutated("restart-taken-for-deployment")) return skipped_history{{{{}, started_at}}, log.end(shard)};
   BV_ASSIGN(auto stored, journal.read_cursor(time_cursor(handler), shard));
   if (stored.value == 0) {
     BV_TRY(record_times(*this));
     BV_ASSIGN(stored, journal.read_cursor(time_cursor(handler), shard));
   }
-  if (decode_time(stored) <= timestamp{}) return skipped_history{};
-  const auto end_cursor = deployment_cursor("end/" + handler.name());
+  BV_ASSIGN(auto periods, gaps_of(*this, handler, shard));
+  const auto end_cursor =
+      periods.empty() ? deployment_cursor("end/" + handler.name()) : gap_cursor("end", periods.size(), handler);
+  if (decode_time(stored) > timestamp{}) periods.push_back({{}, decode_time(stored)});
+  if (periods.empty()) return skipped_history{};
   BV_ASSIGN(auto end, journal.read_cursor(end_cursor, shard));
   if (const auto now = log.end(shard).next(); end.value == 0 || now < end) {  // a restore may have shortened the log
     end = now;
     journal.write_cursor(end_cursor, shard, end);
   }
-  return skipped_history{decode_time(stored), storage::event_offset{end.value - 1}};
+  return skipped_history{std::move(periods), storage::event_offset{end.value - 1}};
 }
 
 result<void> deployments::announce(const cursor_teller& send) const {
   BV_ASSIGN(const auto tracked, greatest_cursor(*this, tracked_cursor()));
   std::vector<std::string> names;
-  for (const auto& handler : handlers) names.insert(names.end(), {time_cursor(*handler), handler->name()});
+  for (const auto& handler : handlers) {
+    BV_ASSIGN(const auto gaps, gaps_of(*this, *handler, {}));
+    for (std::size_t number = 1; number <= gaps.size(); ++number)
+      names.insert(names.end(), {gap_cursor("removed", number, *handler), gap_cursor("returned", number, *handler)});
+    names.insert(names.end(), {time_cursor(*handler), handler->name()});
+  }
   if (tracked != 0) names.push_back(tracked_cursor());
   for (const auto& name : names)
     for (storage::shard_id shard{0}; shard.value < log.shard_count(); ++shard.value) {

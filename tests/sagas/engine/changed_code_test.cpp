@@ -114,6 +114,25 @@ TEST_CASE("deployments: only what was stored before the first start is history")
   CHECK(!node.skips(60, 11));  // the clock was set back
 }
 
+TEST_CASE("deployments: a subscription that returns skips from its first removal to its first return") {
+  deployed_node first, second;
+  for (auto* node : {&first, &second}) node->start(50, "saga");
+  for (const int round : {100, 200}) {
+    for (auto* node : {&first, &second}) node->handlers.clear();
+    second.start(round);
+    first.start(round + 10);
+    first.start(round + 20, "saga");
+    if (round == 100) second.hear(first);
+    second.start(round + 30, "saga");
+    first.hear(second);
+    second.hear(first);
+  }
+  for (auto* node : {&first, &second}) {
+    for (const int time : {100, 119, 200, 219}) CHECK(node->skips(time));
+    for (const int time : {99, 120, 199, 220}) CHECK(!node->skips(time));
+  }
+}
+
 TEST_CASE("deployments: in data of an earlier version, a subscription is new only if it cannot have run") {
   deployed_node node;
   node.handlers.push_back(make_reactions("other", {}, {}));

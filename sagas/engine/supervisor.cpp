@@ -203,14 +203,16 @@ void supervisor::count_outcome() {
     case run::status::completed: return counted.completed.add();
     case run::status::compensated: return counted.compensated.add();
     case run::status::cancelled: return counted.cancelled.add();
-    case run::status::parked:
+    case run::status::parked: {
       counted.parked.add();
-      return engine_->notes(
-          {runtime::note_level::error,
-           "a saga is parked: " + (latest_.current < latest_.steps.size() && latest_.steps[latest_.current].fault
-                                       ? latest_.steps[latest_.current].fault->message
-                                       : std::string()),
-           self_.text(), latest_.trace, latest_.correlation});
+      const auto fault = latest_.current < latest_.steps.size()
+                             ? latest_.steps[latest_.current].fault.value_or(run::fault{})
+                             : run::fault{};
+      return engine_->notes({runtime::note_level::error,
+                             "a saga is parked: step '" + fault.step + "' failed with " + fault.code + ": " +
+                                 fault.message + "; see `bv deadletters show " + std::string(self_.id()) + "`",
+                             self_.text(), latest_.trace, latest_.correlation});
+    }
     default: return;
   }
 }

@@ -2,6 +2,8 @@
 
 #include <sys/ioctl.h>
 #include <unistd.h>
+#include <array>
+#include <charconv>
 
 #include <algorithm>
 #include <boost/json.hpp>
@@ -16,6 +18,13 @@ namespace bv::repl {
 namespace {
 
 namespace json = boost::json;
+
+/// Boost.JSON writes 1.5 as 1.5E0.
+std::string scalar_text(const json::value& value) {
+  if (!value.is_double()) return json::serialize(value);
+  std::array<char, 32> digits{};
+  return {digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), value.get_double()).ptr};
+}
 
 std::string_view text_of(const json::value& of) { return {of.get_string().data(), of.get_string().size()}; }
 
@@ -39,7 +48,7 @@ std::optional<std::string> as_time(std::string_view text, bool with_milliseconds
 }
 
 table_cell cell_of(const json::value& of) {
-  if (of.is_number()) return {json::serialize(of), cell_kind::number};
+  if (of.is_number()) return {scalar_text(of), cell_kind::number};
   if (of.is_object())
     if (auto money = as_money(of.get_object())) return {*std::move(money), cell_kind::number};
   if (of.is_string())
@@ -218,7 +227,7 @@ std::string in_one_line(const json::value& what) {
       }
       return "[" + out + "]";
     }
-    default: return json::serialize(what);
+    default: return scalar_text(what);
   }
 }
 

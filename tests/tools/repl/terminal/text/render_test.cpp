@@ -49,7 +49,7 @@ TEST_CASE("render: money has as many decimals as its currency") {
 
 TEST_CASE("render: an object that only looks like money is shown as it is") {
   CHECK(shown(R"({"minor":1250,"currency":"USD","rate":2})") == "minor     1250\ncurrency  USD\nrate      2");
-  CHECK(shown(R"({"minor":1.5,"currency":"USD"})") == "minor     1.5E0\ncurrency  USD");
+  CHECK(shown(R"({"minor":1.5,"currency":"USD"})") == "minor     1.5\ncurrency  USD");
 }
 
 TEST_CASE("render: an event is a line that says when, who, what") {

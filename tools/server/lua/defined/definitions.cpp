@@ -267,6 +267,7 @@ result<std::vector<domain>> definitions::domains(const std::vector<domain>& comp
     for (const auto& [version, what] : versions) {
       BV_ASSIGN(auto one, make_lua_saga(what, known));
       own.definitions.push_back(std::move(one.steps));
+      if (own.definitions.back().dormant) continue;
       own.reactions = std::move(one.starts);  // new runs are of the newest
       own.replays_history = one.replays_history;
     }

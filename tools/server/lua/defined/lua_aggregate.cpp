@@ -94,6 +94,7 @@ class lua_aggregate final : public runtime::aggregate_type {
     auto& now = static_cast<encoded_state&>(state);
     now.wish.reset();
     return rules_->run([&](lua_State* in) {
+      pure_functions::tolerate_file_globals(in);
       push_message(in, contract_->state(), now.message);
       evolve_top(in, payload);
       now.message = message_at(in, -1, contract_->state(), "a state");

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <lua.hpp>
+#include <set>
 #include <utility>
 
 #include "base/text/text_file.hpp"
@@ -64,6 +65,15 @@ int note_definition(lua_State* in) {
   return 0;
 }
 
+std::set<std::string> global_names(lua_State* in) {
+  std::set<std::string> names;
+  lua_pushglobaltable(in);
+  for (lua_pushnil(in); lua_next(in, -2) != 0; lua_pop(in, 1))
+    if (lua_type(in, -2) == LUA_TSTRING) names.emplace(text_at(in, -2));
+  lua_pop(in, 1);
+  return names;
+}
+
 result<void> read_lua_file(const std::string& name, std::vector<written_definition>& found) {
   BV_ASSIGN(auto text, read_text_file(name, file_bytes_max));
   if (text.starts_with("#!")) text.erase(0, text.find('\n'));
@@ -78,7 +88,12 @@ result<void> read_lua_file(const std::string& name, std::vector<written_definiti
       lua_setglobal(in, std::string(word_for(kind)).c_str());
     }
     if (load_text(in, text, "@" + name) != LUA_OK) lua_error(in);
+    const auto built_in = global_names(in);
+    const auto first = found.size();
     lua_call(in, 0, 0);
+    for (const auto& global : global_names(in))
+      if (!built_in.contains(global))
+        for (auto i = first; i < found.size(); ++i) mark_file_global(found[i].what.rules, global);
   });
   if (done) return {};
   auto& why = done.error();

@@ -21,6 +21,7 @@ const char* const call_metatable = "call";
 constexpr char marks_fault = '!';
 constexpr std::size_t input_bytes_max = 262'144;  // the saga contract's
 constexpr std::size_t saga_steps_max = 100;
+constexpr std::int64_t step_attempts_max = 10'000;
 
 /// A bug in the script parks the saga. An id or a value that the target would reject comes from the saga's input,
 /// which no fix changes: that counts as the target's rejection.
@@ -160,25 +161,28 @@ result<duration> span_in(const json::object& of, const std::string& name, durati
   return std::chrono::round<duration>(std::chrono::duration<double>(seconds));
 }
 
+result<bool> flag_in(const json::object& table, const std::string& name, const std::string& where) {
+  const auto* value = table.if_contains(name);
+  if (value && !value->is_bool()) return bad_declaration(where + name, "it must be true or false");
+  return value != nullptr && value->get_bool();
+}
+
 result<sagas::step> step_of(const std::shared_ptr<const saga_parts>& of, int place, const json::value& said) {
   const auto where = "steps[" + std::to_string(place) + "]";
   const auto* declared = said.if_object();
   sagas::step made;
   made.name = declared ? text_in(*declared, "name") : "";
   if (declared)
-    BV_TRY(only_known(*declared,
-                      {"name", "call", "undo", "ignore_rejection", "even_if", "timeout", "point_of_no_return"},
-                      "a step", where));
+    BV_TRY(only_known(
+        *declared, {"name", "call", "undo", "ignore_rejection", "even_if", "timeout", "attempts", "point_of_no_return"},
+        "a step", where));
   const bool undone = declared && declared->contains("undo");
   if (made.name.empty() || !schema::is_utf8(made.name) || text_in(*declared, "call") != declared_function ||
       (undone && text_in(*declared, "undo") != declared_function))
     return bad_declaration(
         where, "write a step as in {name = \"hold\", call = function(input) … end, undo = function(input) … end}");
   BV_ASSIGN(made.timeout, span_in(*declared, "timeout", {}, where + "."));
-  if (const auto* final = declared->if_contains("point_of_no_return")) {
-    if (!final->is_bool()) return bad_declaration(where + ".point_of_no_return", "it must be true or false");
-    made.point_of_no_return = final->get_bool();
-  }
+  BV_ASSIGN(made.point_of_no_return, flag_in(*declared, "point_of_no_return", where + "."));
   auto& act = made.acts.emplace_back();
   for (const std::string key : {"ignore_rejection", "even_if"})
     if (const auto* codes = declared->if_contains(key))
@@ -210,6 +214,12 @@ result<std::vector<sagas::step>> steps_of(const std::shared_ptr<const saga_parts
       return bad_declaration("steps[" + std::to_string(place) + "].undo",
                              "steps at or after the point of no return cannot have `undo`");
     if (no_return) step.retry = sagas::default_undo_retry;  // giving up costs a person's time
+    if (const auto* attempts = one.get_object().if_contains("attempts")) {
+      if (!attempts->is_int64() || attempts->get_int64() < 1 || attempts->get_int64() > step_attempts_max)
+        return bad_declaration("steps[" + std::to_string(place) + "].attempts",
+                               "it must be an integer from 1 to " + std::to_string(step_attempts_max));
+      step.retry.attempts_max = static_cast<std::uint32_t>(attempts->get_int64());
+    }
     all.push_back(std::move(step));
   }
   return all;
@@ -252,17 +262,16 @@ result<lua_saga> make_lua_saga(const actor_definition& what, const contracts_by_
   if (what.name.empty() || what.name.size() > name_size_max ||
       what.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") != what.name.npos)
     return bad_declaration("name", "a saga name must be up to 48 lowercase letters, digits, _ and -");
-  BV_TRY(only_known(what.declaration, {"version", "deadline", "input", "starts", "replay_history", "steps"}, "a saga"));
+  BV_TRY(only_known(what.declaration, {"version", "dormant", "deadline", "input", "starts", "replay_history", "steps"},
+                    "a saga"));
   BV_ASSIGN(const auto of, parts_of(what, aggregates));
   lua_saga made;
   made.steps.name = what.name;
   BV_ASSIGN(made.steps.version, saga_version(what.declaration));
   BV_ASSIGN(made.steps.steps, steps_of(of, what.declaration.if_contains("steps")));
   BV_ASSIGN(made.steps.deadline, span_in(what.declaration, "deadline", sagas::default_deadline(made.steps.steps), ""));
-  if (const auto* replays = what.declaration.if_contains("replay_history")) {
-    if (!replays->is_bool()) return bad_declaration("replay_history", "it must be true or false");
-    made.replays_history = replays->get_bool();
-  }
+  BV_ASSIGN(made.replays_history, flag_in(what.declaration, "replay_history", ""));
+  BV_ASSIGN(made.steps.dormant, flag_in(what.declaration, "dormant", ""));
   made.steps.decode_input = [of](bytes_view given) -> result<sagas::saga_input> {
     if (given.starts_with(marks_fault) && schema::is_utf8(given)) return std::make_shared<const std::string>(given);
     BV_ASSIGN(const auto message, schema::to_message(*of->input, given));

@@ -46,11 +46,14 @@ std::pair<std::uint16_t, std::string> member_at(lua_State* in, int index, const 
   const std::string name(lua_istable(in, at) && lua_rawgeti(in, at, 1) == LUA_TSTRING ? text_at(in, -1) : "");
   lua_settop(in, top);
   const auto* member = root.find(camel_case(name));
+  const auto problem = [&] {
+    if (!name.empty()) return has_no(of, root, name);
+    return lua_istable(in, at) ? "this table does not start with a name"
+                               : std::string("found a ") + luaL_typename(in, at) + " value";
+  };
   if (!member && &root == &of.event_root())
-    raise_invalid(in, "unknown_event",
-                  "decide must return events, as in {\"issued\", percent = 10}; " + has_no(of, root, name));
-  if (!member)
-    raise_invalid(in, "unknown_command", "write a command as in {\"issue\", percent = 10}; " + has_no(of, root, name));
+    raise_invalid(in, "unknown_event", "decide must return events, as in {\"issued\", percent = 10}; " + problem());
+  if (!member) raise_invalid(in, "unknown_command", "write a command as in {\"issue\", percent = 10}; " + problem());
   lua_pushnil(in);
   lua_rawseti(in, at, 1);
   std::string text;

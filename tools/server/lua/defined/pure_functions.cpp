@@ -17,9 +17,38 @@
 namespace bv::repl {
 namespace {
 
-const char chunk_key = 0;    ///< its address, in the registry: the chunk that makes the functions
-const char globals_key = 0;  ///< likewise: the metatable of a call's own globals
-const char handler_key = 0;  ///< likewise: the first line of the handler that an error is blamed on; 0: none
+const char chunk_key = 0;     ///< its address, in the registry: the chunk that makes the functions
+const char globals_key = 0;   ///< likewise: the metatable of a call's own globals
+const char handler_key = 0;   ///< likewise: the first line of the handler that an error is blamed on; 0: none
+const char tolerant_key = 0;  ///< likewise: whether tolerate_file_globals() was called
+
+/// A comment, so that it is stored with the rules.
+std::string file_global_mark(std::string_view name) { return "\n-- global of the file: " + std::string(name) + "\n"; }
+
+void set_tolerant(lua_State* in, bool tolerant) {
+  lua_pushboolean(in, tolerant);
+  lua_rawsetp(in, LUA_REGISTRYINDEX, &tolerant_key);
+}
+
+/// __index of the globals. The upvalue is the text of the rules.
+int read_missing_global(lua_State* in) {
+  lua_rawgetp(in, LUA_REGISTRYINDEX, &tolerant_key);
+  if (lua_toboolean(in, -1) != 0 || lua_type(in, 2) != LUA_TSTRING) return 0;
+  const std::string name(text_at(in, 2));
+  if (text_at(in, lua_upvalueindex(1)).find(file_global_mark(name)) == std::string_view::npos) return 0;
+  raise_invalid(in, "script_failed", "attempt to read a nil value (global '" + name + "')");
+}
+
+void guard_globals(lua_State* in, std::string_view rules) {
+  set_tolerant(in, false);
+  lua_pushglobaltable(in);
+  lua_newtable(in);
+  push_text(in, rules);
+  lua_pushcclosure(in, read_missing_global, 1);
+  lua_setfield(in, -2, "__index");
+  lua_setmetatable(in, -2);
+  lua_pop(in, 1);
+}
 
 void blame_line(lua_State* in, int line) {
   lua_pushinteger(in, line);
@@ -57,6 +86,13 @@ void make_tellable(std::string& text) {
 
 }  // namespace
 
+void mark_file_global(rules_text& rules, std::string_view name) {
+  if (name.find_first_of("\r\n") == name.npos && rules.text.find(name) != std::string::npos)
+    rules.text += file_global_mark(name);
+}
+
+void pure_functions::tolerate_file_globals(lua_State* in) { set_tolerant(in, true); }
+
 void open_pure_lua(lua_State* in) {
   open_sandbox(in, false);
   open_values(in);
@@ -89,6 +125,7 @@ result<std::unique_ptr<machine>> pure_functions::make_machine(script_bounds limi
     lua_register(in, "reject", reject);
     blame_line(in, 0);  // creates the slot, so that setting it never allocates
     if (open_) open_(in);
+    guard_globals(in, rules_.text);
     if (load_text(in, rules_.text, "@" + chunk_name_) != LUA_OK) lua_error(in);
     lua_rawsetp(in, LUA_REGISTRYINDEX, &chunk_key);
     lua_newtable(in);
@@ -106,6 +143,7 @@ result<void> pure_functions::run(const work& what) const {
   const auto handler_line = lua_tointeger(taken->state(), -1);
   lua_pop(taken->state(), 1);
   blame_line(taken->state(), 0);
+  set_tolerant(taken->state(), false);
   {
     const std::lock_guard lock(mutex_);
     idle_.push_back(std::move(taken));

@@ -36,6 +36,9 @@ class pure_functions {
   /// The same, but raises an error with the text `usage` if the handler returns more than `results` values.
   static void call(lua_State* in, int arguments, int results, std::string_view usage);
 
+  /// Within run(): the globals of mark_file_global() read as nil, as they did when earlier versions stored events.
+  static void tolerate_file_globals(lua_State* in);
+
   /// A hash of the text of these functions and of the locals that they use. Their position does not count.
   [[nodiscard]] std::uint64_t fingerprint(std::initializer_list<const char*> names) const;
 
@@ -52,6 +55,9 @@ class pure_functions {
   mutable std::mutex mutex_;
   mutable std::vector<std::unique_ptr<machine>> idle_;  ///< one for each thread that called at the same time
 };
+
+/// Records that the definition's file assigns this global. Handlers do not see its value, so reading it is an error.
+void mark_file_global(rules_text& rules, std::string_view name);
 
 /// Lua as rules have it: without clock, chance and anything outside.
 void open_pure_lua(lua_State* in);

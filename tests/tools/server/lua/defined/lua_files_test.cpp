@@ -173,3 +173,14 @@ TEST_CASE("lua files: a read model needs causal order unless it declares entity 
   CHECK(order("order = 'entity', ") == runtime::event_order::per_entity);
   CHECK_HAS(fault_of_script(script("order = true, ")), R"("causal" or "entity")");
 }
+
+TEST_CASE("lua files: reading a global of the file is an error, except when stored events are replayed") {
+  scripted_node node(
+      "STEP = 2\naggregate('a', {state = {n = 'integer'}, commands = {go = {}}, events = {went = {}},\n"
+      "decide = function(_, _, context) return context.id == 'x' and {'went'} end,\n"
+      "evolve = function(s) s.n = unset or STEP or 1 end})");
+  const auto& type = *node.hosted.front().aggregates.front();
+  CHECK(type.replay(*type.create(), *schema::to_message(type.contract().event_root(), R"({"went": {}})")));
+  CHECK_HAS(node.ask("a/x", R"({"go": {}})"), "rules.lua:4: attempt to read a nil value (global 'STEP')");
+  CHECK_HAS(node.ask("a/y", R"({"go": {}})"), "found a boolean value");
+}

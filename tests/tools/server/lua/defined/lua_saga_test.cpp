@@ -68,6 +68,19 @@ TEST_CASE("lua sagas: what is not done by the deadline is undone") {
   CHECK(run.out() == R"({"seen":[1,-1]})");
 }
 
+TEST_CASE("lua sagas: a dormant version is known but starts no run") {
+  relay_run run(relay(step("return add(20)"), "version = 2, dormant = true, ", "return 'other', {n = 9}") +
+                relay(first_step));
+  CHECK(run.out() == R"({"seen":[1]})");
+  CHECK(run.here.application.engine().known.find("relay", 2));
+}
+
+TEST_CASE("lua sagas: a step sets its number of attempts") {
+  relay_run run(relay(step("", "", "attempts = 40, ")));
+  CHECK(run.here.application.engine().known.find("relay")->steps[0].retry.attempts_max == 40);
+  CHECK_HAS(fault_of_script(tally + relay(step("", "", "attempts = 0, "))), "steps[1].attempts");
+}
+
 TEST_CASE("lua sagas: new runs are of the newest version") {
   relay_run run(relay(step("return add(20)"), "version = 2, ") + relay(first_step));
   CHECK_HAS(run.saga(), R"("version":2)");

@@ -11,6 +11,8 @@
 namespace bv::storage {
 namespace {
 
+/// Part of the stored names: never change it.
+constexpr duration cursor_history_interval = std::chrono::seconds{1};
 constexpr std::string_view history_prefix = "history/", history_since = "history/since";
 
 std::int64_t history_interval_of(timestamp time) { return time.ns / cursor_history_interval.count(); }

@@ -20,8 +20,6 @@
 
 namespace bv::storage {
 
-inline constexpr duration cursor_history_interval = std::chrono::seconds{10};
-
 /// Writes subscription cursors and their history. The journal must outlive it. Threads: any.
 class cursor_writer {
  public:

@@ -20,7 +20,14 @@ term_number stored_term(journal& log, shard_id shard) {
   return std::max(log.bounds(shard).last_term, log.read_hard_state(shard).value_or(hard_state{}).term);
 }
 
-epoch_index::epoch_index(journal& log) : log_(log), epoch_at_start_(epoch_of(stored_term(log, shard_id{0}))) {}
+error foreign_epoch(std::uint64_t epoch) {
+  return {error_kind::invalid, "bad_cursor",
+          "the cursor is from restore epoch " + std::to_string(epoch) +
+              ", which is not part of this log; use a cursor from before that restore, or none"};
+}
+
+epoch_index::epoch_index(journal& log, std::uint16_t shard_count)
+    : log_(log), shard_count_(shard_count), epoch_at_start_(epoch_of(stored_term(log, shard_id{0}))) {}
 
 /// A node that started empty learns the epoch from the batches that it receives.
 std::uint64_t epoch_index::current() const {
@@ -28,11 +35,22 @@ std::uint64_t epoch_index::current() const {
 }
 
 result<event_offset> epoch_index::end_of(shard_id shard, std::uint64_t epoch) {
+  bool known = epoch == 0;
+  for (std::uint16_t i = 0; i < shard_count_ && !known; ++i) {
+    BV_ASSIGN(const auto other, boundary_after(shard_id{i}, epoch));
+    known = other.epoch_before == epoch;
+  }
+  if (!known) return failure(foreign_epoch(epoch));
+  BV_ASSIGN(const auto found, boundary_after(shard, epoch));
+  return found.last_before;
+}
+
+result<epoch_index::boundary> epoch_index::boundary_after(shard_id shard, std::uint64_t epoch) {
   const auto bounds = log_.bounds(shard);
-  if (epoch_of(bounds.last_term) <= epoch) return bounds.last_offset;
+  if (epoch_of(bounds.last_term) <= epoch) return boundary{shard, epoch_of(bounds.last_term), 0, bounds.last_offset};
   const std::lock_guard lock(mutex_);
   for (const auto& known : boundaries_)
-    if (known.shard == shard && known.epoch_before <= epoch && epoch < known.epoch_after) return known.last_before;
+    if (known.shard == shard && known.epoch_before <= epoch && epoch < known.epoch_after) return known;
   boundary found{shard, 0, 0, {}};
   for (auto low = bounds.first, high = bounds.last.next(); low < high;) {
     const log_index middle{low.value + (high.value - low.value) / 2};
@@ -48,7 +66,7 @@ result<event_offset> epoch_index::end_of(shard_id shard, std::uint64_t epoch) {
       high = middle;
     }
   }
-  return boundaries_.emplace_back(found).last_before;
+  return boundaries_.emplace_back(found);
 }
 
 }  // namespace bv::storage

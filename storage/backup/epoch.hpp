@@ -33,13 +33,17 @@ term_number term_after_restore(term_number highest, timestamp now);
 /// The highest term that a shard's batches or hard state contain.
 term_number stored_term(journal& log, shard_id shard);
 
+/// For a cursor of a restore that this log does not descend from. Where the two logs diverge is unknown.
+error foreign_epoch(std::uint64_t epoch);
+
 /// Finds the boundaries between the epochs of a journal, which must outlive it. Threads: any.
 class epoch_index {
  public:
-  explicit epoch_index(journal& log);
+  epoch_index(journal& log, std::uint16_t shard_count);
 
   [[nodiscard]] std::uint64_t current() const;
   /// The offset of the shard's last event of `epoch` or earlier. Reads the disk once for each boundary.
+  /// Error `bad_cursor` if no shard has a batch of that epoch.
   result<event_offset> end_of(shard_id shard, std::uint64_t epoch);
 
  private:
@@ -49,7 +53,10 @@ class epoch_index {
     event_offset last_before;
   };
 
+  result<boundary> boundary_after(shard_id shard, std::uint64_t epoch);
+
   journal& log_;
+  const std::uint16_t shard_count_;
   const std::uint64_t epoch_at_start_;
   std::mutex mutex_;
   std::vector<boundary> boundaries_;

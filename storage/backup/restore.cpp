@@ -59,6 +59,7 @@ class cutter {
 
  private:
   bool is_later(shard_id shard, const batch_reader& batch) const {
+    if (options_.through && epoch_of(batch.term()) > options_.through_epoch) return true;
     if (options_.through && shard.value < options_.through->size() && batch.event_count() > 0 &&
         batch.next_offset() > (*options_.through)[shard.value].next())
       return true;
@@ -125,7 +126,7 @@ result<void> cut_cursors(log_db& log, const restore_plan& plan) {
     const auto end = cut ? cut->time + duration{1} : plan.backup.created_at;
     dropped_from = std::min(dropped_from.value_or(end), end);
   }
-  BV_ASSIGN(const auto cursors, log.cursors([&](auto name) { return affects_restore(name, dropped_from); }));
+  BV_ASSIGN(auto cursors, log.cursors([&](auto name) { return affects_restore(name, dropped_from); }));
   const bool has_whole_cut =
       cut && std::ranges::equal(cut->last, plan.shards, std::less_equal{}, {}, &restored_shard::last);
   const auto confirmed = has_whole_cut ? cut->cursors : std::vector<stored_cursor>{};
@@ -136,7 +137,7 @@ result<void> cut_cursors(log_db& log, const restore_plan& plan) {
     BV_TRY(cut_before(log, earlier, *dropped_from - subscriptions_set_back));
     for (std::size_t i = 0; i < limits.size(); ++i) limits[i].last_offset = earlier[i].last_offset;
   }
-  for (const auto& [name, shard, offset] : restored_cursors(cursors, limits, dropped_from, confirmed))
+  for (const auto& [name, shard, offset] : restored_cursors(std::move(cursors), limits, dropped_from, confirmed))
     offset.value == 0 ? log.erase_cursor(name, shard) : log.put_cursor(name, shard, offset);
   return {};
 }
@@ -239,10 +240,13 @@ result<restore_plan> plan_restore(const std::string& backup, const restore_optio
   cutter cuts(options);
   restore_plan plan;
   dropped_records dropped;
+  bool has_epoch = options.through_epoch == 0;
   BV_ASSIGN(plan.backup, verify_backup(backup, options.task, [&](shard_id shard, const batch_reader& batch) {
               cuts.see(shard, batch);
               dropped.see(shard, batch);
+              has_epoch = has_epoch || epoch_of(batch.term()) == options.through_epoch;
             }));
+  if (!has_epoch) return failure(foreign_epoch(options.through_epoch));
   plan.shards = cuts.shards(plan.backup);
   store_options how;
   how.folder = backup;

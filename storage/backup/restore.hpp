@@ -33,6 +33,7 @@ enum class cut_policy : std::uint8_t {
 struct restore_options {
   /// By shard: no event after this offset comes back.
   std::optional<std::vector<event_offset>> through;
+  std::uint64_t through_epoch = 0;  ///< in which those offsets were read; error `bad_cursor` if the backup lacks it
   /// No batch that was written later comes back.
   std::optional<timestamp> until;
   cut_policy policy = cut_policy::check;

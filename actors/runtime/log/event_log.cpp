@@ -24,7 +24,7 @@ result<log_cursor> resume_cursor(event_log& log, std::string_view text) {
   if (text.empty() || (epoch != 0 && text == to_text(log_cursor{zeros(log.shard_count() + std::size_t{1})})))
     return log_cursor{zeros(log.shard_count()), epoch};
   BV_ASSIGN(auto cursor, parse_cursor(text, log.shard_count()));
-  if (cursor.epoch >= epoch) return cursor;
+  if (cursor.epoch == epoch) return cursor;
   for (std::uint16_t i = 0; i < log.shard_count(); ++i) {
     BV_ASSIGN(const auto end, log.end_of_epoch(storage::shard_id{i}, cursor.epoch));
     cursor.offsets[i] = std::min(cursor.offsets[i], end);

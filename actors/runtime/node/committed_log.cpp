@@ -101,7 +101,10 @@ error committed_log::gone(storage::shard_id shard, std::string_view type, storag
 }
 
 committed_log::committed_log(storage::store& store, std::uint16_t shard_count, bool clustered)
-    : store_(store), stamps_(shard_count, clustered), followers_(std::make_shared<followers>()) {
+    : store_(store),
+      epochs_(*store.log, shard_count),
+      stamps_(shard_count, clustered),
+      followers_(std::make_shared<followers>()) {
   for (std::uint16_t i = 0; i < shard_count; ++i) {
     shards_.push_back(std::make_unique<shard_end>(shard_count));
     shards_.back()->committed = store_.log->bounds(storage::shard_id{i}).last_offset.value;

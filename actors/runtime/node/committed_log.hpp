@@ -106,8 +106,8 @@ class committed_log final : public event_log, public commit_listener, public sto
   void remember(storage::shard_id shard, resume_hint hint);
 
   storage::store& store_;
+  storage::epoch_index epochs_;
   stamp_tracker stamps_;
-  storage::epoch_index epochs_{*store_.log};
   std::vector<std::unique_ptr<shard_end>> shards_;
   std::shared_ptr<followers> followers_;
 };

@@ -7,8 +7,8 @@ namespace {
 
 /// One event a minute for an hour. A subscription keeps up for 5 minutes, stalls, and keeps up from minute 45 on.
 struct stalled_subscription : backed_up {
-  stalled_subscription() {
-    step_ns = 60'000'000'000;
+  explicit stalled_subscription(duration step = std::chrono::minutes{1}) {
+    step_ns = step.count();
     cursor_writer writer(*now.log, [this] { return timestamp{now_ns + 1}; });
     for (std::uint64_t minute = 1; minute <= 60; ++minute) {
       write(shard, 1);
@@ -33,6 +33,12 @@ TEST_CASE("restored cursors: a point in time gets the cursor of that time, howev
   source.must_back_up();
   CHECK(source.cursor_after_restore(40) == 5);
   CHECK(source.cursor_after_restore(50) == 50);
+}
+
+TEST_CASE("restored cursors: work that was finished a second earlier is not repeated") {
+  stalled_subscription source(std::chrono::seconds{1});
+  source.must_back_up();
+  CHECK(source.cursor_after_restore(57) == 57);
 }
 
 TEST_CASE("restored cursors: the cursors of a cut apply only if the whole cut is restored") {

@@ -21,7 +21,7 @@ TEST_CASE("restore epoch: elections keep it, and every restore raises it to anot
 
 TEST_CASE("restore epoch: the index finds where each epoch ends") {
   backed_up source;
-  epoch_index index(*source.now.log);
+  epoch_index index(*source.now.log, 4);
   CHECK(index.current() == 0);
   const auto first = term_after_restore({}, backed_up::options().created_at), second = term_after_restore(first, {});
   log_index last;
@@ -31,10 +31,10 @@ TEST_CASE("restore epoch: the index finds where each epoch ends") {
   }
   REQUIRE(source.heard.wait_for(node::shard, last));
   CHECK(index.end_of(node::shard, 0)->value == 4);
-  CHECK(index.end_of(node::shard, epoch_of(first) - 1)->value == 4);
+  CHECK(index.end_of(node::shard, epoch_of(first) - 1).error().code == "bad_cursor");
   CHECK(index.end_of(node::shard, epoch_of(first))->value == 10);
   CHECK(index.end_of(node::shard, epoch_of(second))->value == 12);
-  CHECK(index.end_of(node::other, 0)->value == 0);
+  CHECK(index.end_of(node::other, epoch_of(first))->value == 0);
 }
 
 }  // namespace bv::storage

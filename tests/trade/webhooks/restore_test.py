@@ -5,7 +5,7 @@ import unittest
 from contextlib import closing
 from pathlib import Path
 
-from backup_test import said
+from backup_test import admin, said
 from bv_node import Node, binary, eventually, temporary_folder
 from cluster import Cluster, at_rest
 from event_stream import Stream
@@ -69,7 +69,24 @@ class restore_test(unittest.TestCase):
                                                node.folder / "data" / "rpc.sock"], timeout=60)
             self.assertEqual(json.loads(printed)["eventId"], new_id)
             ids.append(new_id)
-            cursors.append(message["id"])
+
+    def test_a_cursor_of_an_abandoned_restore_is_rejected(self):
+        abandoned = self.restored("abandoned", self.backup)
+        open_wallet(abandoned, "bob")
+        cursor = page(abandoned)[1]
+        node = self.restored("current", self.backup)
+        for number in range(20):
+            open_wallet(node, "bob" + "x" * number)
+        self.assertEqual(node.request("GET", f"/api/events?after={cursor}").json["code"], "bad_cursor")
+        self.assertEqual(abandoned.request("GET", f"/api/events?after={page(node)[1]}").json["code"], "bad_cursor")
+        own_cursor = page(node)[1]
+        plan = ("restore", "--from", self.back_up(node), "--verify-only")
+        self.assertIn("bad_cursor", admin(*plan, "--through", cursor, code=2).stderr)
+        self.assertGreater(said(*plan, "--through", own_cursor)["events"], 20)
+
+    def test_an_empty_restore_point_is_a_usage_error(self):
+        for option in ("--until", "--through"):
+            self.assertIn(option, admin("restore", "--from", self.backup, "--verify-only", option, "", code=2).stderr)
 
     def test_ids_of_several_restores_are_the_same_on_all_nodes_and_after_restarts(self):
         single = self.restored("single", self.backup)

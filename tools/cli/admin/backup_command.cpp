@@ -93,6 +93,7 @@ result<storage::restore_options> point_of(const restore_command_options& asked) 
   if (!asked.through.empty()) {
     BV_ASSIGN(const auto manifest, storage::read_manifest(asked.from));
     BV_ASSIGN(auto cursor, runtime::parse_cursor(asked.through, manifest.shards.size()));
+    point.through_epoch = cursor.epoch;
     point.through = std::move(cursor.offsets);
   }
   return point;

@@ -140,9 +140,15 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
   auto* restore =
       admin.add_subcommand("restore", "Restore a backup into a new data directory (--data-dir)")->fallthrough();
   restore->add_option("--from", back->from, "The backup directory")->required();
+  // An unset shell variable must not select the whole backup.
+  const auto not_empty = [](const std::string& value) -> std::string {
+    return value.empty() ? "the value is empty" : "";
+  };
   restore->add_option("--through", back->through, "Restore only up to this cursor of /api/events")
+      ->check(not_empty)
       ->excludes(
-          restore->add_option("--until", back->until, "Restore only up to this time, such as 2026-11-21T08:00:00Z"));
+          restore->add_option("--until", back->until, "Restore only up to this time, such as 2026-11-21T08:00:00Z")
+              ->check(not_empty));
   auto* const consistent = restore->add_flag(
       "--consistent", back->consistent, "If the backup is not a consistent cut, restore its latest consistent cut");
   restore->add_flag("--as-is", back->as_is, "Restore everything, even effects whose causes are missing")

@@ -2,8 +2,10 @@
 # covers: tools/server/node/data_folder/contract_rollback.cpp
 import shutil
 import unittest
+from datetime import datetime, timezone
 from pathlib import Path
 
+from backup_test import said
 from bv_node import Node, eventually, temporary_folder
 from cluster import Cluster
 
@@ -115,6 +117,24 @@ class changed_rules_test(unittest.TestCase):
             self.run_with()
             self.assertIn("rolled back", self.node.log)
             self.assertEqual((count(self.node, "a"), count(self.node, tally)), (1, 250))
+
+    def test_a_restore_rolls_back_the_contracts_that_its_events_do_not_need(self):
+        data, backup = self.node.folder / "data", self.folder / "backup"
+        second = {"events": "noted = {since = 2}"}
+        third = second | {"added": 'author = {"text", since = 3}'}
+        times = []
+        for changes, amount in (({}, 1), (second, 0), (third, 2)):
+            self.assertTrue(add(self.run_with(**changes), "a", amount))
+            times.append(datetime.now(timezone.utc).isoformat())
+        self.run_with(**third)
+        said("--data-dir", data, "backup", "--to", backup)
+        for time, changes, expected in zip(times, ({}, second, third), (1, 1, 3)):
+            self.node.stop()
+            shutil.rmtree(data)
+            said("restore", "--from", backup, "--data-dir", data, "--until", time)
+            if changes:
+                self.assert_no_rollback("schema_incompatible")
+            self.assertEqual(count(self.run_with(**changes), "a"), expected)
 
     def test_a_restart_with_the_new_contract_keeps_the_snapshots(self):
         self.assertTrue(add(self.run_with(), "a", 1))

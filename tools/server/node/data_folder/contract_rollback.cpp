@@ -7,6 +7,7 @@
 
 #include "protocols/cluster/certificates/whole_file.hpp"
 #include "protocols/schema/cluster/meanings.hpp"
+#include "storage/backup/files.hpp"
 #include "storage/coding.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/replay.hpp"
@@ -21,6 +22,15 @@ constexpr const char* unused_contracts_file = "contracts.unused";
 
 result<void> replace_contracts_file(const std::string& data_dir, const char* name, std::string_view content) {
   return cluster::write_whole_file(data_dir + "/" + name, content, 0644, cluster::existing::replace);
+}
+
+std::string earlier_contracts_file(std::size_t number) { return "contracts.earlier." + std::to_string(number); }
+
+std::size_t count_earlier_contracts(const std::string& data_dir) {
+  std::error_code ignored;
+  std::size_t count = 0;
+  while (std::filesystem::exists(data_dir + "/" + earlier_contracts_file(count + 1), ignored)) ++count;
+  return count;
 }
 
 /// Which of an aggregate's stored data other contracts describe completely.
@@ -136,19 +146,38 @@ bool has_unsettled_contracts(const std::string& data_dir) {
 
 result<void> settle_contracts(const std::string& data_dir, storage::journal& log, std::uint16_t shards) {
   if (!has_unsettled_contracts(data_dir)) return {};
-  const auto content = contracts_text(data_dir, previous_contracts_file), current = contracts_text(data_dir);
-  storage::decoder fields(content);
-  const std::string previous(fields.prefixed());
-  // If anything cannot be read, the current contracts stay, which is always safe.
-  const auto reader = meanings_in_text(previous, previous_contracts_file).value_or(std::nullopt);
-  const auto writer = meanings_in_text(current, contracts_file).value_or(std::nullopt);
-  if (reader && writer && previous != current &&
-      describes_log_since(described_by(*reader, *writer), fields, log, shards).value_or(false)) {
+  const auto current = contracts_text(data_dir), previous_path = data_dir + "/" + previous_contracts_file;
+  for (auto earlier = count_earlier_contracts(data_dir);; --earlier) {
+    const auto content = contracts_text(data_dir, previous_contracts_file), newer = contracts_text(data_dir);
+    storage::decoder fields(content);
+    const std::string previous(fields.prefixed());
+    // If anything cannot be read, the newer contracts stay, which is always safe.
+    const auto reader = meanings_in_text(previous, previous_contracts_file).value_or(std::nullopt);
+    const auto writer = meanings_in_text(newer, contracts_file).value_or(std::nullopt);
+    if (!reader || !writer || previous == newer) break;
+    if (!describes_log_since(described_by(*reader, *writer), fields, log, shards).value_or(false))
+      return storage::rename_durably(previous_path, data_dir + "/" + earlier_contracts_file(earlier + 1));
     BV_TRY(replace_contracts_file(data_dir, unused_contracts_file, current));
     BV_TRY(replace_contracts_file(data_dir, contracts_file, previous));
+    if (earlier == 0) break;
+    cluster::remove_for_good(previous_path);
+    BV_TRY(storage::rename_durably(data_dir + "/" + earlier_contracts_file(earlier), previous_path));
   }
-  cluster::remove_for_good(data_dir + "/" + previous_contracts_file);
+  cluster::remove_for_good(previous_path);
   return {};
+}
+
+std::vector<storage::small_file> contract_files_for_backup(const std::string& data_dir) {
+  std::vector<storage::small_file> files;
+  const auto add = [&](const std::string& name) {
+    if (auto text = contracts_text(data_dir, name.c_str()); !text.empty()) files.push_back({name, std::move(text)});
+  };
+  for (std::size_t number = 1, count = count_earlier_contracts(data_dir); number <= count; ++number)
+    add(earlier_contracts_file(number));
+  add(previous_contracts_file);
+  if (!files.empty()) files.back().name = previous_contracts_file;
+  add(contracts_file);
+  return files;
 }
 
 }  // namespace bv::tools

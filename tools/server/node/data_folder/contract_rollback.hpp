@@ -5,6 +5,9 @@
 //
 // So between runs `contracts` is what the stored data needs, which is all that any release checks. Snapshots may still
 // have the newer layout. `contracts.unused` describes them until the next start.
+//
+// If the old ones do not come back, their file becomes `contracts.earlier.N`. Backups include these files, so the first
+// start after a restore goes back through all contract changes that the restored log does not need.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +15,7 @@
 #include <vector>
 
 #include "protocols/schema/contract.hpp"
+#include "storage/backup/back_up.hpp"
 #include "storage/store.hpp"
 
 namespace bv::tools {
@@ -29,5 +33,8 @@ bool has_unsettled_contracts(const std::string& data_dir);
 
 /// Decides whether the previous contracts come back. Nothing may be appending to `log`. Errors: those of writing a file.
 result<void> settle_contracts(const std::string& data_dir, storage::journal& log, std::uint16_t shards);
+
+/// The contract files that belong in a backup, named so that a restored directory has unsettled contracts.
+std::vector<storage::small_file> contract_files_for_backup(const std::string& data_dir);
 
 }  // namespace bv::tools

@@ -12,7 +12,7 @@
 #include "base/version.hpp"
 #include "storage/backup/back_up.hpp"
 #include "storage/backup/epoch.hpp"
-#include "tools/server/node/data_folder/stored_contracts.hpp"
+#include "tools/server/node/data_folder/contract_rollback.hpp"
 #include "tools/server/node/operations/bad_arguments.hpp"
 
 namespace bv::tools {
@@ -93,7 +93,7 @@ class backup_operation final : public admin::operation {
     how.program = BV_VERSION;
     if (replicated_) BV_TRY(read.as_is ? end_at_committed(how) : end_at_closed_time(how, now.stop));
     BV_TRY(wait_until_durable(how.through, now.stop));
-    if (auto text = contracts_text(data_dir_); !text.empty()) how.beside.push_back({contracts_file, std::move(text)});
+    how.beside = contract_files_for_backup(data_dir_);
     how.task.bytes_per_s_max = read.bytes_per_s_max;
     how.task.stop = now.stop;
     how.task.on_progress = [&](const storage::backup_progress& seen) {

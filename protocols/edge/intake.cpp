@@ -40,7 +40,7 @@ result<taken_command> take_in(named_command said, const contract_book& contracts
   const auto* const command = contract.find_command(said.command);
   if (!command || command->internal)
     return failure(error_kind::not_found, "unknown_command",
-                   contract.name() + " has no command '" + std::string(said.command) + "'", "command");
+                   contract.name() + " has no public command '" + std::string(said.command) + "'", "command");
   taken_command taken{&contract, entity, {.entity = entity, .command_id = said.command_id}, {}};
   schema::message_draft draft(contract, *command);
   if (said.body) draft.set_body(*said.body);

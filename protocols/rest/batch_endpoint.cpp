@@ -57,7 +57,7 @@ result<command_line> members_of(const schema::json_node& line) {
     *into = member.text;
   }
   if (found.entity.empty() || found.command.empty())
-    return failure(error_kind::invalid, "missing_field", "must be given", found.entity.empty() ? "entity" : "command");
+    return failure(error_kind::invalid, "missing_field", "is required", found.entity.empty() ? "entity" : "command");
   return found;
 }
 

@@ -225,7 +225,7 @@ class any_command_endpoint final : public endpoint {
         return what->serve({asked.asked, {asked.values[1]}, asked.answer});
     const auto* contract = around_.door.contracts().find(type);
     if (!contract) return asked.answer.fail(unknown_type(type));
-    std::string message = std::string(type) + " has no command '" + std::string(command) + "'; it has ";
+    std::string message = std::string(type) + " has no public command '" + std::string(command) + "'; it has ";
     std::string_view separator;
     for (const auto& [known_type, known_command, what] : all_)
       if (known_type == type) message.append(std::exchange(separator, ", ")).append(known_command);

@@ -129,7 +129,7 @@ result<void> serve_trial(const inspecting& now, const call& asked) {
   const auto* const command = contract->find_command(asked.values[2]);
   if (!command || command->internal)
     return failure(error_kind::not_found, "unknown_command",
-                   contract->name() + " has no command '" + std::string(asked.values[2]) + "'");
+                   contract->name() + " has no public command '" + std::string(asked.values[2]) + "'");
   const auto& who = now.answer.who();
   schema::message_draft draft(*contract, *command);
   draft.set_body(asked.asked.body);

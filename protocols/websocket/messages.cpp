@@ -107,7 +107,7 @@ result<void> read_message(const schema::json_node& root, client_message& into) {
   std::string_view missing;
   if (!http::any_of(form->required, ',', [&](std::string_view name) { return !find_member(root, missing = name); }))
     return {};
-  return failure(error_kind::invalid, "missing_field", "must be given", std::string(missing));
+  return failure(error_kind::invalid, "missing_field", "is required", std::string(missing));
 }
 
 std::string message_head(std::string_view type, std::string_view id) {

@@ -56,7 +56,7 @@ void fault_driver::arm() {
 
 void fault_driver::heal() {
   armed_ = false;
-  tell("world", "heals");
+  tell("world", "all faults end");
   while (!lasting_.empty()) tell_over(lasting_.front());
   around_.in.net().heal();
   around_.in.processor().heal();

@@ -158,7 +158,7 @@ bool runner::put_props() {
 
 void runner::let_loose() {
   began_ = now();
-  outcome_.what_happened.add(now(), trace_kind::node, "world", "begins");
+  outcome_.what_happened.add(now(), trace_kind::node, "world", "scenario starts");
   for (std::size_t i = 0; i < what_.clients.size(); ++i)
     world_.time().after(what_.clients[i].start, [one = clients_[i].get()] { one->start(); });
   for (const auto& node : world_.nodes()) outcome_.journal_writes.push_back(node->disk().writes());

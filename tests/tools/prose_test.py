@@ -37,9 +37,10 @@ class prose_test(unittest.TestCase):
             "a.md": "The `door` serves /desk and this page.\nHe waits.\n",
             "a.cpp": '// "what he may do"\nauto door = saga.step("fill the shelf");\nfail("send it anew");',
             "a.capnp": '# what he may do\n$Bv.doc("What he may do")',
+            "a.toml": 'about = "What he may do"\n[[shelf]]',
             "a.tsx": "const text = `${shelf} is empty`;\n<p>Ask him again</p>",
             "tests/a.cpp": 'TEST_CASE("what he may do")',
-        }), ["a.capnp:2: [term]", "a.cpp:3: [term]", "a.md:2: [term]", "a.tsx:2: [term]"])
+        }), ["a.capnp:2: [term]", "a.cpp:3: [term]", "a.md:2: [term]", "a.toml:1: [term]", "a.tsx:2: [term]"])
 
 
 if __name__ == "__main__":

@@ -46,7 +46,7 @@ void inputs::take_variables(const definition& of, const schema::json_node* given
       else if (one.preset)
         put(variables_[one.name], *one.preset, type, {});
       else if (type.required())
-        wrong("must be given: " + type.text());
+        wrong("is required: " + type.text());
     } catch (const error& found) {
       auto why = schema::inside(found, one.name);
       why.message = "$" + why.context + " " + why.message;
@@ -87,7 +87,7 @@ void inputs::put_members(schema::tape_builder& to, const schema::json_node& give
     if (one.key != no_field) inside(one.key, [&] { put(to, one, def->type, one.key); });
   }
   for (const auto& def : type.inputs)
-    if (def.must_be_given() && !find_member(given, def.name)) wrong("must be given: " + def.type.text(), def.name);
+    if (def.must_be_given() && !find_member(given, def.name)) wrong("is required: " + def.type.text(), def.name);
   to.close();
 }
 

@@ -19,8 +19,7 @@ result<entity_key> entity_meant(const schema::aggregate_contract& of, const std:
   if (id.empty() && means_own(routes)) {
     BV_ASSIGN(id, required_principal(who));
   }
-  if (id.empty())
-    return failure(error_kind::invalid, "missing_field", "must be given: the id of the " + of.name(), "id");
+  if (id.empty()) return failure(error_kind::invalid, "missing_field", "is required: the id of the " + of.name(), "id");
   return entity_key::make(who.tenant(), of.name(), id);
 }
 

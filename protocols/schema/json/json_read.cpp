@@ -99,7 +99,7 @@ class writer {
       if (is_null(node) && !of.required) {
         BV_ASSIGN(node, meant_by_null(of, here));
       }
-      if (!node && of.required && complete) return at(here, "missing_field", "must be given");
+      if (!node && of.required && complete) return at(here, "missing_field", "is required");
       if (!is_inline(of.of)) {
         BV_TRY(write_pointer(pointers[of.slot], of, node, here));
       } else if (node) {

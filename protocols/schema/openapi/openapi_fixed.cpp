@@ -85,7 +85,7 @@ std::string_view fixed_components() {
     "Overloaded": {"description": "Too many requests; this one had no effect.",
       "headers": {"Retry-After": {"$ref": "#/components/headers/Retry-After"}},
       "content": {"application/problem+json": {"schema": {"$ref": "#/components/schemas/Problem"}}}},
-    "Unavailable": {"description": "The node is temporarily unavailable; the request had no effect.",
+    "Unavailable": {"description": "The node is temporarily unavailable. Treat a command's outcome as unknown, and retry with the same Idempotency-Key.",
       "headers": {"Retry-After": {"$ref": "#/components/headers/Retry-After"}},
       "content": {"application/problem+json": {"schema": {"$ref": "#/components/schemas/Problem"}}}},
     "TimedOut": {"description": "The deadline passed or the responsible node became unavailable; the outcome is unknown. Retrying with the same Idempotency-Key is safe.",

@@ -190,7 +190,7 @@ int run_verify_command(const verify_command_options& options) {
   if (options.json)
     print_json(summary_of(seen->backup));
   else
-    std::printf("sound: %s\n", text_of(summary_of(seen->backup)).c_str());
+    std::printf("backup is intact: %s\n", text_of(summary_of(seen->backup)).c_str());
   if (!options.json) print_cut_notice(*seen);
   return exit_done;
 }

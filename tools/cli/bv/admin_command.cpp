@@ -110,7 +110,7 @@ void add_flight(CLI::App& admin, const std::shared_ptr<const node_place>& place,
       ->add_option("--at-least-ms", asked->at_least_ms,
                    "List only operations that took at least this long; default 1, or 0 with --detail")
       ->check(CLI::Range(0.0, 1000.0 * flight_seconds_max));
-  flight->add_flag("--detail", asked->detail, "Record every hand-over, decision and commit from now on instead");
+  flight->add_flag("--detail", asked->detail, "Record every actor message, decision and commit from now on instead");
   flight->add_flag("--json", asked->json, "Print the result as JSON");
   flight->callback([asked, place, &call] {
     call.run = [asked, place] {
@@ -122,7 +122,9 @@ void add_flight(CLI::App& admin, const std::shared_ptr<const node_place>& place,
 
 void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place, invocation& call) {
   const auto wanted = std::make_shared<backup_command_options>();
-  auto* backup = admin.add_subcommand("backup", "Back up a running node's log into a directory")->fallthrough();
+  auto* backup =
+      admin.add_subcommand("backup", "Back up a running node's log; select the node with --data-dir or --config")
+          ->fallthrough();
   backup->add_option("--to", wanted->to, "An empty or new directory")->required();
   backup->add_option("--rate-mb", wanted->rate_mb, "Maximum read rate in MB per second")
       ->check(CLI::Range(1, 1'000'000));

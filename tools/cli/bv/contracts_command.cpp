@@ -45,8 +45,10 @@ void print_lines(const char* heading, const std::vector<std::string>& lines) {
 }
 
 void print_change(const std::string& folder, const schema::meaning_change& change) {
-  std::printf(change.keeps_all() ? "%s: this program can read all stored data correctly\n"
-                                 : "%s: this program would misread the stored data\n",
+  std::printf(change.keeps_all()
+                  ? "%s: this program can read all stored data of its compiled contracts; Lua and remote "
+                    "types are not checked here, see also `bv node --check`\n"
+                  : "%s: this program would misread the stored data\n",
               folder.c_str());
   print_lines("misread:", change.misread);
   print_lines("gone:", change.gone);

@@ -95,7 +95,7 @@ CLI::App* add_client(CLI::App& to, const std::string& name, const char* about, i
 
 void add_connection_options(CLI::App& to, connection_options& where) {
   to.add_option("--connect", where.address,
-                "The node: HOST:PORT, or the path of its socket; default: the one on this machine");
+                "The node's RPC address, such as 127.0.0.1:9200, or its socket path; default: the local node");
   auto* const user = to.add_option("--user", where.principal, "The user ID to act as")->capture_default_str();
   to.add_option("--token", where.token, "A bearer token, such as one from bv token")->excludes(user);
   to.add_flag("--tls", where.tls, "Use TLS");

@@ -298,8 +298,9 @@ void add_repl_command(CLI::App& app, invocation& call) {
                    "waits. docs/develop/simulator.md")
       ->excludes("--embedded");
   repl->add_option("--seed", asked->seed, "The simulation seed; default: the scenario's first")->needs("--sim");
-  repl->add_option("--lua", asked->node.lua_files,
-                   "A file whose definitions the embedded node or the simulated world hosts; docs/develop/lua.md")
+  repl->add_option(
+          "--lua", asked->node.lua_files,
+          "A Lua file of aggregates, views and sagas to load; requires --embedded or --sim; docs/develop/lua.md")
       ->allow_extra_args(false);
   add_connection_options(*repl, asked->where);
   repl->add_flag("--unsafe", asked->unsafe,

@@ -27,8 +27,10 @@ result<std::string> rpc_address(const std::string& address) {
     return failure(error_kind::invalid, "bad_address", "--connect: remove everything after the port: " + address);
   if (is_path) return "unix:" + address;
   if (auto host = config::parse_address(address); !host)
-    return failure(error_kind::invalid, "bad_address",
-                   "--connect: " + host.error().message + ", or the path of a node's socket");
+    return failure(
+        error_kind::invalid, "bad_address",
+        "--connect: " + host.error().message +
+            ". Use the node's RPC port (9200 by default), not its HTTP port, or the path of a node's socket");
   return address;
 }
 

@@ -136,7 +136,7 @@ void tell_failure(const told_run& about) {
   if (text) {
     std::printf("\n%s, seed %lu", about.scenario.name.c_str(), about.outcome.seed);
     if (about.outcome.failed_at.crash) std::printf(", %s", to_text(about.outcome.failed_at).c_str());
-    std::printf(", breaks\n");
+    std::printf(", violates these invariants:\n");
     for (const auto& one : about.outcome.violations) std::printf("  %s: %s\n", one.invariant.c_str(), one.what.c_str());
     std::printf("replay: %s\n", replay_command(about).c_str());
     std::fflush(stdout);
@@ -152,8 +152,8 @@ void tell_failure(const told_run& about) {
     const auto file = std::filesystem::path(about.options.out_folder) /
                       (about.scenario.name + "-seed" + std::to_string(about.outcome.seed) + ".toml");
     if (write_report(file, smaller) && text)
-      std::printf("shrunk: %s (%zu steps and faults of %zu, after %lu runs%s)\n", file.c_str(), size_of(shown), before,
-                  made.trials, made.complete ? "" : "; could be smaller still");
+      std::printf("shrunk: %s (%zu of %zu steps and faults remain, after %lu runs%s)\n", file.c_str(), size_of(shown),
+                  before, made.trials, made.complete ? "" : "; could be smaller still");
   }
   const auto made = render(about, shown, smaller);
   if (text)

@@ -132,7 +132,7 @@ TEST_CASE("batch: a lie about one call is named by its place, and costs that cal
       {R"("events":{},"state":{})", "events: must be an array"},
       {R"("events":[{"stolen":{}}],"state":{})", "events[0].stolen: "},
       {R"("events":[{"sold":{"order":"o1","count":0}}],"state":{})", "events[0].sold.count: "},
-      {R"("events":[{"sold":{"count":1}}],"state":{})", "events[0].sold.order: must be given"},
+      {R"("events":[{"sold":{"count":1}}],"state":{})", "events[0].sold.order: is required"},
       {R"("events":[{"sold":null,"opened":{}}],"state":{})", "events[0]: must have exactly one"},
       {R"("state":{},"events":[)" + many(sold_of(1), events_per_command_max + 1) + "]",
        "events: a command may produce at"},

@@ -40,8 +40,8 @@ int run_trace_command(const trace_options& options) {
 
 void add_trace_command(CLI::App& app, invocation& call) {
   const auto asked = std::make_shared<trace_options>();
-  auto* trace =
-      app.add_subcommand("trace", "Show one checkout or transfer as a timeline of hand-overs, decisions and fsyncs");
+  auto* trace = app.add_subcommand(
+      "trace", "Show one checkout or transfer as a timeline of actor messages, decisions and fsyncs");
   trace->add_option("name", asked->name, "The operation to trace; it runs on a dedicated idle node")
       ->required()
       ->check(CLI::IsMember({"checkout", "transfer"}));

@@ -64,7 +64,7 @@ TEST_CASE("lua aggregate: what a later version lacks is told by its name, with w
             .find("`seats_left` was removed; is `seat_left` its new name?") != std::string::npos);
   CHECK(later(R"({"film": "text"})", R"({})").find("`film` was removed. Keep the names") != std::string::npos);
   CHECK(later(R"({"row": "front | back"})", R"({"row": "back | front"})")
-            .find("state.row: its values were front | back: they stay") != std::string::npos);
+            .find("state.row: its values were front | back: keep them") != std::string::npos);
   CHECK(later(R"({"row": "front | back"})", R"({"row": "front | back | box"})").empty());
 }
 
@@ -90,7 +90,8 @@ TEST_CASE("lua aggregate: one with a single command and event can get more") {
 
 TEST_CASE("lua aggregate: a wrong declaration is told with its place") {
   CHECK(wrong(R"({})") == "state: an aggregate needs `state`, a table");
-  CHECK(wrong(R"({"state": {"a": "txt"}, "commands": {}, "events": {}})").starts_with("state.a: 'txt' is no kind"));
+  CHECK(wrong(R"({"state": {"a": "txt"}, "commands": {}, "events": {}})")
+            .starts_with("state.a: 'txt' is not a field type"));
   CHECK(wrong(R"({"state": {"a": {"1": "text", "maximum": 1}}, "commands": {}, "events": {}})")
             .starts_with("state.a: a field has min, max"));
   CHECK(wrong(R"({"state": {"A b": "text"}, "commands": {}, "events": {}})")

@@ -31,7 +31,7 @@ class rules_test(unittest.TestCase):
     def test_the_example_answers_as_its_table_says_and_the_demo_runs(self) -> None:
         node = self.started({"BV_ACCESS_POLICIES": EXAMPLES / "shop.cedar"}, EXAMPLES / "access.toml")
         table = (EXAMPLES / "shop-access.csv").read_text()
-        self.assertRegex(node.bv("access", "test", EXAMPLES / "shop-access.csv").stdout, r"^all \d\d answers")
+        self.assertRegex(node.bv("access", "test", EXAMPLES / "shop-access.csv").stdout, r"^all \d\d decisions")
         (saved := self.folder / "table.csv").write_bytes(("\ufeff" + table.replace(",allow", ",Deny", 1).replace("\n", "\r\n,,,\r\n")).encode())
         failed = node.bv("access", "test", saved)
         self.assertEqual((failed.returncode, failed.stdout.count("table.csv:3: expected deny, but allowed")), (1, 1), failed.stderr)

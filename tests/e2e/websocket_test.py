@@ -49,7 +49,7 @@ class websocket_test(unittest.TestCase):
             return refusals
 
         eventually("he is refused", lambda: len(flood()) > 500)
-        self.assertEqual(set(refusals), {"too many requests of noisy are in flight; nothing was done"})
+        self.assertEqual(set(refusals), {"too many requests from noisy are in flight; nothing was done"})
 
     def test_a_node_that_stops_answers_what_it_has_taken_and_says_when_to_come_back(self) -> None:
         self.start({})

@@ -69,7 +69,7 @@ TEST_CASE("flight recorder: a shard tells of hand-over, decision and commit") {
   CHECK(recorded_by(world.flight) == flight_lines{"hand-over command to default/counter/a",
                                                   "decision default/counter/a: added", "commit default/counter/a",
                                                   "hand-over command to default/counter/a",
-                                                  "decision default/counter/a refuses: below_zero"});
+                                                  "decision default/counter/a rejects: below_zero"});
 }
 
 TEST_CASE("flight recorder: a disk that stood still is found afterwards, with for how long") {

@@ -86,7 +86,7 @@ TEST_CASE("state: it is linearizable unless something else is asked for, and not
     const auto answer = s.ask("GET", path + wrong);
     CHECK(answer.status == 400);
     CHECK(holds(answer, R"("code":"consistency_unknown")"));
-    CHECK(holds(answer, "linearizable, the default, or stale"));
+    CHECK(holds(answer, "linearizable (the default) or stale"));
     CHECK(holds(answer, R"("path":"consistency")"));
   }
 }

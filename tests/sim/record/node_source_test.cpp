@@ -173,7 +173,7 @@ TEST_CASE("node source: a refusal is told in the node's words") {
   CHECK_EQ(said_to({503, "", R"({"code":"not_ready","detail":"it starts"})"}),
            "node_refused: the node responded with 503 to GET " + target + ": not_ready, it starts");
   CHECK(said_to({413, "", R"({"code":"history_too_long"})"}).find("--data-dir") != std::string::npos);
-  CHECK(said_to({500, "", "oops"}).find("answers 500") != std::string::npos);
+  CHECK(said_to({500, "", "oops"}).find("responded with 500") != std::string::npos);
   CHECK(said_to({200, "", "{}"}).find("not_a_node") == 0);
   CHECK(said_to({200, "", R"({"items":[{}]})"}).find("not_a_node") == 0);
   CHECK(

@@ -149,7 +149,7 @@ TEST_CASE("retention: a history says from where on it is kept") {
   const auto all = world.node->events().history(counter_key(name_of(1)), 0, 100);
   REQUIRE_FALSE(all);
   CHECK(all.error().code == "offset_dropped");
-  CHECK(all.error().message.find("from version 4 on") != std::string::npos);
+  CHECK(all.error().message.find("from version 4;") != std::string::npos);
   const auto kept = world.node->events().history(counter_key(name_of(1)), 3, 100);
   REQUIRE(kept);
   CHECK(kept->size() == 2);

@@ -34,7 +34,7 @@ TEST_CASE(
   const auto ann = credentials({}).identify({"http", "ann"}).value();
   REQUIRE(room.take(ann).has_value());
   const auto refused = room.take(ann).error();
-  CHECK(refused.message == "too many requests of ann are in flight; nothing was done");
+  CHECK(refused.message == "too many requests from ann are in flight; nothing was done");
   CHECK(refused.retry_after_ms > 0);
 }
 

@@ -134,7 +134,7 @@ TEST_CASE("compatibility: a field that is gone, renamed, renumbered or retyped")
   CHECK(after("struct Swept { at @0 :Int64 $Bv.instant; }", "struct Swept { at @0 :Int64; }") ==
         "shelf.Event.swept.at: was an instant\n");
   CHECK(after("names @0 :List(Text)", "names @0 :List(Data)") ==
-        path + ":FindThings answer.names: its type was List(Text), now it is List(Data)\n");
+        path + ":FindThings response.names: its type was List(Text), now it is List(Data)\n");
   CHECK(after("note @2 :Text $Bv.optional", "note @2 :Text") == "shelf.State.note: was optional\n");
   CHECK(after("$Bv.key(\"name\")", "$Bv.key(\"size\")").find("its key was 'name'") != std::string::npos);
   CHECK(after("note @2 :Text $Bv.optional", "note @2 :Text $Bv.optional $Bv.internal") ==

@@ -144,5 +144,5 @@ TEST_CASE("scenario: only every write can be crashed at exhaustively, at moments
 }
 
 TEST_CASE("scenario: shoppers need a shelf") {
-  CHECK(complains("[workload]\nusers = 3\n", "x.toml:2:1: [workload] needs at least one [[shelf]]"));
+  CHECK(complains("[workload]\nusers = 3\n", "x.toml:2:1: [workload] needs at least one `[[shelf]]`"));
 }

@@ -124,8 +124,8 @@ TEST_CASE("completion: nothing is offered where no name can stand") {
 TEST_CASE("completion: each candidate says what it is") {
   const auto found = complete("cart(\"alice\"):add_item{", 23, shop.words());
   REQUIRE(found.candidates.size() == 4);
-  CHECK(found.candidates[0].doc == "text · at most 64 long · as \"MUG-1\"");
-  CHECK(found.candidates[1].doc == "number · 1 to 1000 · as 2");
+  CHECK(found.candidates[0].doc == "text · at most 64 long · e.g. \"MUG-1\"");
+  CHECK(found.candidates[1].doc == "number · 1 to 1000 · e.g. 2");
   const auto commands = complete("cart(\"alice\"):cl", 16, shop.words());
   REQUIRE(commands.candidates.size() == 1);
   CHECK(commands.candidates[0].doc == "Empties the cart.");

@@ -27,7 +27,7 @@ TEST_CASE("facts known: a decision may not know what came after the question") {
 
 TEST_CASE("facts known: what was there before is known") {
   const auto found = mug_unknown_after(1ms).judge_by("facts_known");
-  CHECK(says(found, "ada's addItem of MUG to cart/ada, asked at"));
+  CHECK(says(found, "ada's addItem of MUG to cart/ada, sent at"));
   CHECK(says(found, "an unknown product, but the product has existed since"));
 }
 

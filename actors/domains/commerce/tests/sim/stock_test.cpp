@@ -129,7 +129,7 @@ TEST_CASE("stock: the dealings of very many are one correction, and it is said")
       told_of(made),
       "cart.itemAdded+0: inventory/MUG adjust {\"delta\":-500,\"reason\":\"bought and released by other orders\"}\n");
   REQUIRE_EQ(made.notes.size(), 1);
-  CHECK(made.notes.front().find("250 dealings") == 0);
+  CHECK(made.notes.front().find("250 stock changes") == 0);
 }
 
 TEST_CASE("stock: goods that came in and counts that were corrected are always there") {

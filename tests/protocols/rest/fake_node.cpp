@@ -79,7 +79,8 @@ result<runtime::receipt> fake_node::decide(const runtime::command_request& reque
   for (const auto& event : events) {
     receipt.events.push_back(event.ordinal);
     log.push_back({shard, storage::event_offset{log.size() + 1}, request.entity, ++one.version, event.ordinal,
-                   event.payload, about.now, request.from.principal, request.from.trace, request.from.correlation});
+                   event.payload, about.now, request.from.principal, request.from.trace, request.from.correlation,
+                   about.now});
   }
   receipt.version = one.version;
   if (!request.command_id.empty()) one.remembered[request.command_id] = {body, receipt};

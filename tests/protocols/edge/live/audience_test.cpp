@@ -23,7 +23,9 @@ class small_log final : public runtime::event_log, public runtime::gateway {
     const auto event = expired ? cart::event(cart::expired{now}) : cart::event(cart::cleared{now});
     all.push_back({shard, storage::event_offset{end(shard).value + 1},
                    entity_key::trusted(entity_key::default_tenant, "cart", std::to_string(owner)), 1,
-                   static_cast<std::uint16_t>(event.index()), cart::contract::encode(event), now});
+                   static_cast<std::uint16_t>(event.index()), cart::contract::encode(event),
+                   now + std::chrono::seconds{shard.value}});  // the leaders' clocks differ
+    all.back().stamp = now;
     logs_[shard.value].push_back(all.back());
   }
 

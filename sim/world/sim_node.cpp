@@ -293,7 +293,11 @@ std::optional<timestamp> sim_node::next_due() const {
 }
 
 void sim_node::pass_to(timestamp now) {
-  if (process_) turns_->pass_to(now - turns_since_);
+  if (!process_) return;
+  turns_->pass_to(now - turns_since_);
+  // A start may take no virtual time. Requests that waited during a pause must still be able to race with it.
+  if (process_->recovered || stopping_ || paused_until_ > now) return;
+  for (auto& [number, request] : std::exchange(process_->unread, {})) when_read(number, std::move(request));
 }
 
 node_load sim_node::load() const {

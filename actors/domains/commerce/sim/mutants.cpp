@@ -96,6 +96,7 @@ std::vector<mutant_hint> shop_mutant_hints() {
       {"cancel-races-confirm", {"swarm"}},
       {"parked-letter-lost", {"stock_gone_between_reserve_and_pay", "payment_hangs", "swarm"}},
       {"retry-not-armed", {"payment_hangs", "slow_disk", "swarm"}},
+      {"time-closed-before-commit", {"cluster_slow_network", "cluster_storm"}},
       {"restart-taken-for-deployment", {"crash_at_every_write", "swarm"}},
       {"follower-not-told-again", {"impatient_crowd", "swarm"}},
       {"breaker-never-half-opens", {"payment_hangs", "swarm"}},

@@ -32,7 +32,6 @@ std::vector<mutant> ledger_mutants() {
 std::vector<mutant_hint> ledger_mutant_hints() {
   return {
       {"debts-of-an-earlier-lead", {"hot_merchant"}},
-      {"time-closed-before-commit", {"restore_and_continue"}},
       {"backup-cut-not-closed", {"restore_and_continue"}},
   };
 }

@@ -121,7 +121,10 @@ class sim_test(unittest.TestCase):
         with tempfile.TemporaryDirectory(prefix="bv-sim-") as folder:
             lua, scenario = Path(folder, "dock.lua"), REGRESSIONS / "same_instant_timer.toml"
             lua.write_text(rules)
-            return sim("run", str(scenario), "--lua", str(lua), "--no-shrink", code=1).stdout
+            sim("check", str(scenario), "--lua", str(lua))
+            output = sim("run", str(scenario), "--lua", str(lua), "--no-shrink", code=1).stdout
+            self.assertIn(f"replay: bv sim run {scenario} --lua {lua} --seed 1", output)
+            return output
 
     def test_a_lua_error_fails_the_run(self):
         self.assertRegex(self.run_dock(DOCK.replace("<= 3", "<= 1")), r"handlers_succeed: .*overfull")
@@ -146,6 +149,9 @@ class sim_test(unittest.TestCase):
             self.assertNotIn("crash", smaller.read_text(), "no crash is needed for it")
             # It expects its violation: whoever replays it sees that it still fails.
             again = sim("run", str(smaller)).stdout
+            self.assertIn("every run violated it as expected", again)
+            smaller.write_text('name = "fixed"\nexpect_violation = "expected"\n')
+            self.assertIn("If the bug is fixed, remove that line.", sim("run", str(smaller), code=1).stdout)
             self.assertRegex(again.splitlines()[-1], r"^verdict failed seed 5 hash [0-9a-f]{32}$")
 
     def test_who_is_refused_fails_what_is_required_after_it(self):

@@ -31,6 +31,12 @@ class regressions_test(unittest.TestCase):
                 self.assertEqual(self.failing_seeds(scenario), [])
                 self.assertGreaterEqual(len(self.failing_seeds(scenario, "--plant", mutant)), FAILING_SEEDS_MIN)
 
+    def test_the_timeline_shows_the_run_with_the_mutant(self):
+        scenario = Path(__file__).parent / "regressions" / "late_authorization.toml"
+        done = subprocess.run([os.environ["BV_BINARY"], "sim", "run", scenario, "--no-shrink", "--plant",
+                               "late-authorization-holds"], capture_output=True, text=True, timeout=600)
+        self.assertIn("money_conserved", done.stdout.partition("timeline:")[2])
+
 
 if __name__ == "__main__":
     unittest.main()

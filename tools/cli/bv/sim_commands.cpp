@@ -17,21 +17,21 @@ struct sim_request {
   sim_run_options run;
   sim_mutants_options mutants;
   bool list_json = false;
-  std::string checked;  ///< a scenario
-  std::vector<std::string> lua_files;
 };
 
-int run_with_lua(sim_request asked) {
-  if (asked.lua_files.empty()) return run_sim_run_command(asked.run);
-  const auto hosted = repl::with_lua_files(asked.run.hosted, asked.lua_files);
+int run_with_lua(sim_run_options options, int (*command)(const sim_run_options&)) {
+  if (options.lua_files.empty()) return command(options);
+  const auto hosted = repl::with_lua_files(options.hosted, options.lua_files);
   if (!hosted) {
-    std::fprintf(stderr, "bv sim run: %s\n", describe(hosted.error()).c_str());
+    std::fprintf(stderr, "bv sim: %s\n", describe(hosted.error()).c_str());
     return exit_usage;
   }
-  asked.run.hosted = *hosted;
-  const int code = run_sim_run_command(asked.run);
-  if (code == exit_failed) std::fputs("To replay the failure, pass the same --lua.\n", stderr);
-  return code;
+  options.hosted = *hosted;
+  return command(options);
+}
+
+int check_sim_scenario(const sim_run_options& options) {
+  return run_sim_check_command(options.hosted, options.scenario);
 }
 
 void add_record(CLI::App& sim, invocation& call) {
@@ -76,10 +76,7 @@ void add_sim_commands(CLI::App& app, invocation& call) {
   run->add_flag("--json", options.json, "Print one JSON object per seed");
   run->add_flag("!--no-shrink", options.shrink, "Do not shrink a failing run");
   run->add_flag("--timeline", options.timeline, "Print the timeline even if the run passes");
-  run->add_option("--lua", asked->lua_files,
-                  "A Lua file with additional definitions for the nodes; docs/develop/lua.md")
-      ->allow_extra_args(false);
-  run->callback([asked, &call] { call.run = [asked] { return run_with_lua(*asked); }; });
+  run->callback([asked, &call] { call.run = [asked] { return run_with_lua(asked->run, run_sim_run_command); }; });
 
   add_record(*sim, call);
 
@@ -100,9 +97,13 @@ void add_sim_commands(CLI::App& app, invocation& call) {
   mutants->callback([asked, &call] { call.run = [asked] { return run_sim_mutants_command(asked->mutants); }; });
 
   auto* check = sim->add_subcommand("check", "Validate a scenario and report every problem");
-  check->add_option("scenario", asked->checked, "A file, or the name of a shipped one")->required();
-  check->callback(
-      [asked, &call] { call.run = [asked] { return run_sim_check_command(asked->run.hosted, asked->checked); }; });
+  check->add_option("scenario", options.scenario, "A file, or the name of a shipped one")->required();
+  for (auto* command : {run, check})
+    command
+        ->add_option("--lua", options.lua_files,
+                     "A Lua file with additional definitions for the nodes; docs/develop/lua.md")
+        ->allow_extra_args(false);
+  check->callback([asked, &call] { call.run = [asked] { return run_with_lua(asked->run, check_sim_scenario); }; });
 }
 
 }  // namespace bv::tools

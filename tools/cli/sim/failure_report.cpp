@@ -39,7 +39,9 @@ sim::plan failed_plan(const told_run& about) {
 }
 
 std::string replay_command(const told_run& about) {
-  return "bv sim run " + about.options.scenario + " --seed " + std::to_string(about.outcome.seed) +
+  std::string lua;
+  for (const auto& file : about.options.lua_files) lua.append(" --lua ").append(file);
+  return "bv sim run " + about.options.scenario + lua + " --seed " + std::to_string(about.outcome.seed) +
          (about.options.tier.empty() ? "" : " --tier " + about.options.tier) +
          (about.options.plant.empty() ? "" : " --plant " + about.options.plant);
 }
@@ -82,6 +84,7 @@ rendered render(const told_run& about, const sim::plan& what, const std::string&
   // Ours, not the child's: what dies does not tidy up.
   const sim::run_folder folder(about.campaign.folder);
   const auto tell = [&](const std::function<void(std::string_view)>& say) {
+    if (about.campaign.prepare) about.campaign.prepare();
     const bool for_console = about.options.trace_file.ends_with(".json");
     const auto watched = watch_run(what, folder.path(), for_console ? state_bytes_max : 0);
     if (!watched) return;

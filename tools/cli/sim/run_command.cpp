@@ -51,6 +51,14 @@ void print_verdict(const sim::scenario& of, const sim::seed_outcome& outcome, bo
   std::fflush(stdout);
 }
 
+/// With expect_violation, the exit code is the opposite of what the verdict suggests.
+void explain_expectation(const sim::scenario& scenario, bool met) {
+  if (scenario.expected.violation.empty()) return;
+  std::printf("%s has expect_violation = \"%s\"%s\n", scenario.file.c_str(), scenario.expected.violation.c_str(),
+              met ? ", and every run violated it as expected."
+                  : ", but a run did not violate it. If the bug is fixed, remove that line.");
+}
+
 /// Counts, and says where it stands if somebody watches.
 class tally {
  public:
@@ -117,6 +125,7 @@ int run_sim_run_command(const sim_run_options& options) {
   else if (!outcomes.empty())
     tell_run({*scenario, outcomes.back(), options, *campaign});
   if (!options.json && outcomes.size() > 1) sum.print();
+  if (!options.json) explain_expectation(*scenario, sum.unexpected() == 0);
   std::ranges::sort(outcomes, {}, &sim::seed_outcome::seed);
   for (const auto& one : outcomes) print_verdict(*scenario, one, options.json);
   return sum.unexpected() == 0 ? exit_done : exit_failed;

@@ -14,7 +14,7 @@ for (const path of ["protocols/schema/bv.capnp", "protocols/schema/common.capnp"
   put(`contracts/schema/${basename(path)}`, source(path));
 // An aggregate in a file of each name that the hand-written part uses, and in files whose names are alike.
 const words = new Set((source("tools/cli/sdk/api.ts") + source("tools/cli/sdk/runtime.ts")).match(/\b[A-Z]\w*/g));
-const files = [...words, "Aggregates", "Queries", "Client", "Blob", "default", "7", "a/twin", "b/twin", "b_twin", "b-twin"];
+const files = [...new Set([...words, "Aggregates", "Queries", "Client", "Blob", "default", "7", "a/twin", "b/twin", "b_twin", "b-twin"])];
 files.forEach((name, number) => put(`contracts/${name}.capnp`, `@0xb1e7c0a1d5e0${(0x1000 + number).toString(16)};
   using Bv = import "/protocols/schema/bv.capnp"; $Bv.aggregate(name = "n${number}", domain = "d");
   struct State { f${number} @0 :Text; } struct Command { union { a @0 :State; b @1 :State; } } struct Event { union { a @0 :State; b @1 :State; } }`));

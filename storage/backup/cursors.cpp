@@ -28,7 +28,8 @@ std::optional<history_key> parse_history_key(std::string_view name) {
   const auto slash = name.find('/');
   if (slash == name.npos) return std::nullopt;
   history_key key{0, name.substr(slash + 1)};
-  std::from_chars(name.data(), name.data() + slash, key.interval);
+  const auto digits = name.substr(0, slash);
+  std::from_chars(digits.data(), digits.data() + digits.size(), key.interval);
   return key;
 }
 

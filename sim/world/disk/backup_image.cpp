@@ -26,7 +26,7 @@ result<backup_image> backup_image::take(storage::journal& journal, const runtime
   constexpr std::size_t page_size_bytes = std::size_t{1} << 20;
   backup_image image;
   std::vector<storage::restored_shard> ends;
-  for (storage::shard_id shard; shard.value < cut.last.size(); ++shard.value) {
+  for (storage::shard_id shard; shard.value < static_cast<std::uint16_t>(cut.last.size()); ++shard.value) {
     auto& log = image.logs.emplace_back();
     auto& end = ends.emplace_back();
     while (end.last < cut.last[shard.value]) {
@@ -45,7 +45,7 @@ result<backup_image> backup_image::take(storage::journal& journal, const runtime
 }
 
 result<void> backup_image::restore_into(storage::journal& journal, timestamp now) const {
-  for (storage::shard_id shard; shard.value < logs.size(); ++shard.value)
+  for (storage::shard_id shard; shard.value < static_cast<std::uint16_t>(logs.size()); ++shard.value)
     BV_TRY(journal.write_hard_state(shard, {storage::term_after_restore(highest_term, now), 0}));
   struct : storage::journal_listener {
     void on_durable(storage::shard_id, storage::log_index) override {}

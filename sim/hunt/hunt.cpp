@@ -11,10 +11,11 @@ namespace {
 
 /// What is worth any number of seeds; most other scenarios do nearly the same under each.
 constexpr std::string_view workhorse = "swarm";
+/// One seed of every scenario costs more than most hunts, so the likely scenarios get a head start.
+constexpr std::uint64_t seed_of_all_scenarios = 30;
 
-/// Those that the mutant names, in its order, then the others;
-/// after the first round only those whose seeds differ much.
-std::vector<const scenario*> likeliest_first(const mutant& what, const std::vector<scenario>& all, bool first_round) {
+/// Those that the mutant names, in its order, then the workhorse or all others.
+std::vector<const scenario*> likeliest_first(const mutant& what, const std::vector<scenario>& all, bool with_all) {
   std::vector<const scenario*> order;
   const auto add = [&](const scenario& one) {
     if (std::ranges::find(order, &one) == order.end()) order.push_back(&one);
@@ -23,7 +24,7 @@ std::vector<const scenario*> likeliest_first(const mutant& what, const std::vect
     for (const auto& one : all)
       if (one.name == name) add(one);
   for (const auto& one : all)
-    if (first_round || one.name == workhorse) add(one);
+    if (with_all || one.name == workhorse) add(one);
   if (order.empty())
     for (const auto& one : all) add(one);
   return order;
@@ -60,7 +61,7 @@ result<hunted> hunt(const mutant& what, const hunt_options& options) {
   const auto campaign = campaign_with(what, options.campaign);
   hunted sum;
   for (std::uint64_t seed = 1; !sum.found && sum.cpu_seconds < options.cpu_seconds_max; ++seed)
-    for (const auto* const scenario : likeliest_first(what, options.scenarios, seed == 1)) {
+    for (const auto* const scenario : likeliest_first(what, options.scenarios, seed == (what.scenarios.empty() ? 1 : seed_of_all_scenarios))) {
       variant at;
       BV_TRY(run_seeds(*scenario, {seed, seed}, campaign, [&](const seed_outcome& outcome) {
         ++sum.seeds_tried;

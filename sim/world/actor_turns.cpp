@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/runtime/random.hpp"
+#include "base/assert.hpp"
 
 namespace bv::sim {
 
@@ -31,7 +32,10 @@ struct actor_turns::parts {
 };
 
 actor_turns::actor_turns(std::uint64_t seed, bool shuffle) : parts_(std::make_unique<parts>(seed, shuffle)) {}
-actor_turns::~actor_turns() = default;
+actor_turns::~actor_turns() {
+  // CAF would wait for it forever, without using the CPU time that limits a run.
+  BV_ASSERT(parts_->system.registry().running() == 0, "an actor outlives its node");
+}
 
 caf::actor_system& actor_turns::system() { return parts_->system; }
 

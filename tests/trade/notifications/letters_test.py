@@ -148,7 +148,7 @@ class letters_test(unittest.TestCase):
     def test_staff_sees_why_a_mail_has_not_left_and_sends_it_again(self) -> None:
         self.mails.replies = {"dee@example.com": "451 try later", "eli@example.com": "550 no such user"}
         deferred, refused = self.buy("dee"), self.buy("eli")
-        self.assertRegex(self.letter(deferred, "waiting")["why"], "answered 451")
+        self.assertRegex(self.letter(deferred, "waiting")["why"], "responded with 451")
         failed = self.letter(refused, "failed")
         self.assertEqual(self.ask("clerk", "GET", "/api/outbox?status=failed")["items"], [{**failed, "email": "eli@example.com"}])
         self.mails.replies = {}

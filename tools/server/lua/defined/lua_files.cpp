@@ -65,7 +65,7 @@ int note_definition(lua_State* in) {
   return 0;
 }
 
-std::set<std::string> global_names(lua_State* in) {
+std::set<std::string> defined_globals(lua_State* in) {
   std::set<std::string> names;
   lua_pushglobaltable(in);
   for (lua_pushnil(in); lua_next(in, -2) != 0; lua_pop(in, 1))
@@ -88,10 +88,10 @@ result<void> read_lua_file(const std::string& name, std::vector<written_definiti
       lua_setglobal(in, std::string(word_for(kind)).c_str());
     }
     if (load_text(in, text, "@" + name) != LUA_OK) lua_error(in);
-    const auto built_in = global_names(in);
+    const auto built_in = defined_globals(in);
     const auto first = found.size();
     lua_call(in, 0, 0);
-    for (const auto& global : global_names(in))
+    for (const auto& global : defined_globals(in))
       if (!built_in.contains(global))
         for (auto i = first; i < found.size(); ++i) mark_file_global(found[i].what.rules, global);
   });

@@ -1,6 +1,8 @@
 // What the rules of the shop can do wrong, and which of its scenarios show the platform's bugs.
 #include "sim/hunt/mutants.hpp"
 
+#include "sim/plan/playbook.hpp"
+
 namespace bv::sim {
 
 std::vector<mutant> shop_mutants() {
@@ -24,7 +26,7 @@ std::vector<mutant> shop_mutants() {
       {"clock-step-breaks-expiry",
        "After the clock steps back, reservations expire out of their order, and late.",
        "timers_fire",
-       {"reservation_expiry", "swarm"}},
+       {"stalled_checkout", "reservation_expiry", "swarm"}},
       {"refund-above-captured",
        "Earlier refunds are ignored when another refund is validated.",
        "money_conserved",
@@ -65,14 +67,14 @@ std::vector<mutant_hint> shop_mutant_hints() {
       {"stale-vote-counted", {"cluster_slow_network", "cluster_partitions", "cluster_storm"}},
       {"conflicting-tail-kept", {"cluster_partitions", "leader_crashes", "cluster_storm"}},
       {"unverified-tail-reported", {"cluster_partitions", "leader_crashes", "cluster_storm"}},
-      {"feed-leaves-an-entry-out", {"cluster_disk_faults", "leader_crashes", "cluster_storm"}},
+      {"feed-leaves-an-entry-out", {"members_change", "cluster_disk_faults", "leader_crashes", "cluster_storm"}},
       {"committed-cursor-ahead", {"leader_crashes", "cluster_storm"}},
       {"corrupt-log-cut-off", {"cluster_bit_rot"}},
       {"leaders-end-slept-through", {"cluster_leader_dies_asleep"}},
       {"deposed-leader-serves-read", {"cluster_deposed_leader", "cluster_sleeping_leader", "cluster_storm"}},
       {"deposed-leader-acknowledges", {"cluster_partitions", "leader_crashes", "cluster_storm"}},
       {"entity-hosted-twice", {"cluster_partitions", "leader_crashes", "cluster_storm"}},
-      {"served-before-level", {"leader_crashes", "cluster_partitions", "cluster_storm"}},
+      {"served-before-level", {"cluster_long_tail", "leader_crashes", "cluster_partitions", "cluster_storm"}},
       {"served-before-facts-level", {"cluster_new_goods", "rolling_restart"}},
       {"taken-in-twice", {"cluster_partitions", "rolling_restart", "cluster_storm"}},
       {"step-down-keeps-entities", {"cluster_partitions", "rolling_restart", "cluster_storm"}},
@@ -84,21 +86,21 @@ std::vector<mutant_hint> shop_mutant_hints() {
       {"standstill-forgotten", {"cluster_late_copies"}},
       {"stop-forgets-reads", {"cluster_bad_moments", "rolling_restart", "cluster_storm"}},
       {"stale-view-before-commit", {"cluster_partitions", "cluster_storm"}},
-      {"late-authorization-holds", {"cancel_while_paying", "swarm"}},
+      {"late-authorization-holds", {"stalled_checkout", "cancel_while_paying", "swarm"}},
       {"wake-up-put-off-too-far", {"cart_expiry", "swarm"}},
       {"processor-given-up-early", {"payment_hangs"}},
       {"step-asked-from-the-start", {"impatient_crowd", "swarm"}},
       {"unknown-outcome-under-new-id", {"crash_at_every_write", "slow_disk", "swarm"}},
       {"unknown-outcome-is-refusal", {"payment_hangs", "slow_disk", "swarm"}},
       {"undo-from-journaled-step", {"cancel_while_paying", "crash_at_every_write", "payment_hangs", "swarm"}},
-      {"deadline-not-persisted", {"payment_hangs", "crash_at_every_write", "swarm"}},
+      {"deadline-not-persisted", {"stalled_checkout", "payment_hangs", "crash_at_every_write", "swarm"}},
       {"deadline-past-point-of-no-return", {"slow_disk", "payment_hangs", "swarm"}},
       {"cancel-races-confirm", {"swarm"}},
       {"parked-letter-lost", {"stock_gone_between_reserve_and_pay", "payment_hangs", "swarm"}},
       {"retry-not-armed", {"payment_hangs", "slow_disk", "swarm"}},
       {"time-closed-before-commit", {"cluster_slow_network", "cluster_storm"}},
       {"restart-taken-for-deployment", {"crash_at_every_write", "swarm"}},
-      {"follower-not-told-again", {"impatient_crowd", "swarm"}},
+      {"follower-not-told-again", {"cancel_under_overload", "impatient_crowd", "swarm"}},
       {"breaker-never-half-opens", {"payment_hangs", "swarm"}},
       {"service-without-deadline", {"payment_hangs", "swarm"}},
       {"acknowledge-before-fsync", {"crash_at_every_write", "swarm"}},
@@ -128,7 +130,7 @@ std::vector<mutant_hint> shop_mutant_hints() {
       {"busy-entity-not-woken", {"reservation_expiry", "slow_disk", "swarm"}},
       {"early-wake-up-forgotten", {"cart_expiry", "reservation_expiry", "swarm"}},
       {"subscription-skips-unfinished", {"rush_hour", "flash_sale", "crash_at_every_write", "swarm"}},
-      {"subscription-drops-failed-event", {"flash_sale", "slow_disk", "swarm"}},
+      {"subscription-drops-failed-event", {"cancel_under_overload", "flash_sale", "slow_disk", "swarm"}},
       {"log-wake-up-lost", {"flash_sale", "swarm"}},
       {"projection-cursor-ahead", {"swarm"}},
       {"refused-by-stale-facts", {"fresh_products"}},

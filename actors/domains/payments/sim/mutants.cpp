@@ -1,6 +1,8 @@
 // What the rules of the ledger can do wrong, and which of its scenarios show the platform's bugs.
 #include "sim/hunt/mutants.hpp"
 
+#include "sim/plan/playbook.hpp"
+
 namespace bv::sim {
 
 std::vector<mutant> ledger_mutants() {
@@ -31,7 +33,8 @@ std::vector<mutant> ledger_mutants() {
 
 std::vector<mutant_hint> ledger_mutant_hints() {
   return {
-      {"debts-of-an-earlier-lead", {"hot_merchant"}},
+      {"new-leader-has-no-timers", {"leader_returns"}},
+      {"debts-of-an-earlier-lead", {"delivery_changes_hands", "hot_merchant"}},
       {"backup-cut-not-closed", {"restore_and_continue"}},
   };
 }

@@ -61,7 +61,8 @@ result<hunted> hunt(const mutant& what, const hunt_options& options) {
   const auto campaign = campaign_with(what, options.campaign);
   hunted sum;
   for (std::uint64_t seed = 1; !sum.found && sum.cpu_seconds < options.cpu_seconds_max; ++seed)
-    for (const auto* const scenario : likeliest_first(what, options.scenarios, seed == (what.scenarios.empty() ? 1 : seed_of_all_scenarios))) {
+    for (const auto* const scenario :
+         likeliest_first(what, options.scenarios, seed == (what.scenarios.empty() ? 1 : seed_of_all_scenarios))) {
       variant at;
       BV_TRY(run_seeds(*scenario, {seed, seed}, campaign, [&](const seed_outcome& outcome) {
         ++sum.seeds_tried;

@@ -30,10 +30,13 @@ bv::saga_definition gift() {
       .retry(bv::persistent_retry);
 }
 
-// Clients may choose the gift ID, so the saga ID also contains the card.
+// Clients may choose the gift ID, so the saga ID also contains the card. A second gift from the same card with the
+// same ID counts as a duplicate; without ignore_rejection it would become a dead letter.
 bv::reaction start_gift() {
   return bv::when<card::contract, gift_asked>(
-      "start-gift", [](const gift_asked& gift) { return bv::to_saga("gift", gift.from + "." + gift.gift_id, gift); });
+             "start-gift",
+             [](const gift_asked& gift) { return bv::to_saga("gift", gift.from + "." + gift.gift_id, gift); })
+      .ignore_rejection("saga_exists");
 }
 
 }  // namespace my_project

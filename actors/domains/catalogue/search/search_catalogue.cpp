@@ -72,7 +72,7 @@ class indexes {
   result<search::found> find(const browse::search_catalogue& query, const runtime::asking& from,
                              std::string_view tenant, const runtime::projection_view& view) {
     BV_ASSIGN(const auto wanted, row_at<progress>(view, progress_key(tenant)));
-    if (!wanted) return search::find({}, query, from.now, {});  // whoever has no products takes no memory
+    if (!wanted) return search::find({}, query, from.now, {});  // a tenant without products needs no index
     BV_ASSIGN(const auto sales, commerce::running_sale_prices(view, from, tenant));
     return of(tenant).find(query, from.now, sales, *wanted, tenant, view);
   }

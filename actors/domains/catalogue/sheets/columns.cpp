@@ -50,7 +50,7 @@ void add_named(std::vector<Named>& list, Named made) {
   list.push_back(std::move(made));
 }
 
-/// An export writes a number such as 1.50 behind an apostrophe, so that its zeros are kept.
+/// An export writes a number such as 1.50 after an apostrophe, so that its zeros are kept.
 bool is_verbatim_number(std::string_view cell) {
   return cell.size() > 1 && cell.front() == '\'' && cell.find_first_not_of("-.0123456789", 1) == cell.npos;
 }

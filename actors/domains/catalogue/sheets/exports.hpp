@@ -16,7 +16,7 @@ result<std::vector<line_read>> read_export(product_import::place& at, std::vecto
                                            const product_import::begin& file, const habits& formats,
                                            export_context& context);
 
-// The readers behind it. Each marks its columns in `header`, and returns one result for each row that it has read.
+// The readers that it uses. Each marks its columns in `header`, and returns one result for each row that it has read.
 
 /// Removes the rows of a product that may continue in the next chunk from `rows`, and keeps them in `at`.
 std::vector<line_read> read_shopify(export_header& header, const export_settings& settings, std::vector<csv_row>& rows,

@@ -43,7 +43,7 @@ struct export_context {
   parent_list new_parents;  ///< those of this chunk, which the caller keeps for later chunks
 };
 
-/// Error `cells_miscounted`: a separator in a text has moved the cells behind it, or the line is cut off.
+/// Error `cells_miscounted`: a separator in a text has moved the cells after it, or the line is cut off.
 result<void> check_cell_count(const std::vector<std::string>& cells, const std::vector<std::string>& headings);
 
 /// Error: `setting_invalid`.

@@ -58,7 +58,7 @@ bytes plain_jpeg(pixel colour, int format) {
   return file.substr(0, size);
 }
 
-/// 2 by 1 pixels of one colour, with more chunks behind the header.
+/// 2 by 1 pixels of one colour, with more chunks after the header.
 bytes plain_png(pixel colour, const std::vector<std::pair<bytes, bytes>>& chunks) {
   const std::array pixels{colour, colour};
   png_image png{.version = PNG_IMAGE_VERSION, .width = 2, .height = 1, .format = PNG_FORMAT_RGBA};

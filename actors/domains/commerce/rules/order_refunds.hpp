@@ -68,7 +68,7 @@ grant grant_for(const state& now, const unit_list& lines, std::string refund_id,
 /// The part of the surcharge for the remaining units that neither this refund nor an earlier one has deducted.
 std::int64_t shortfall_after(const state& now, const grant& granted);
 
-/// Whether the last cent has gone back. A free order is fully refunded when the customer keeps nothing.
+/// Whether the whole total has been refunded. A free order is fully refunded when the customer keeps nothing.
 bool is_fully_refunded(const state& now);
 
 /// What the merchant's words come to. Errors: `refund_unclear`, `units_unknown`, `amount_not_positive`,

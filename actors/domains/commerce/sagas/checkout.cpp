@@ -1,7 +1,7 @@
 // Checkout: the goods are held, the payment is authorized, the order is confirmed, the money is taken, and the goods
 // are the customer's. Until the capture is requested, everything is undone if a step is rejected or the deadline
-// passes. From then on nothing expires, and each call is repeated until it is answered. Only the provider's rejection
-// of the capture still undoes the order. See docs/adr/0029-waiting-payments.md.
+// passes. From then on nothing expires, and each call is repeated until it gets a response. Only the provider's
+// rejection of the capture still undoes the order. See docs/adr/0029-waiting-payments.md.
 
 #include "actors/domains/commerce/rules/orders/number.hpp"
 #include "actors/domains/commerce/sagas/calls.hpp"
@@ -157,7 +157,6 @@ std::optional<call> capture_at_provider(const purchase& of) {
 
 }  // namespace
 
-// One line a thing that happens.
 // clang-format off
 sagas::definition checkout() {
   return sagas::saga<purchase>("checkout", sagas::version{2})
@@ -189,7 +188,7 @@ sagas::definition checkout() {
           .call(capture_at_provider)
           .retry(processor::until_answered)
 
-      // A customer who cancels in between is heard by the cancel saga, which waits for the end of this one.
+      // A cancellation in between is handled by the cancel saga, which waits for this one to end.
       .step("fulfil")
           .call(unless_free<record_capture>)
           .call(mark_paid).ignore_rejection("order_request_pending")
@@ -203,7 +202,6 @@ sagas::definition checkout() {
 // deadline, not before: attempts of 5 s each would take longer.
 constexpr std::uint32_t attempts_beyond_the_deadline = 8;
 
-// One line a thing that happens.
 // clang-format off
 sagas::definition checkout_v1() {
   return sagas::saga<purchase>("checkout", sagas::version{1})
@@ -229,7 +227,7 @@ sagas::definition checkout_v1() {
           .call(capture)
           .retry(sagas::default_undo_retry)
 
-      // A customer who cancels in between is heard by the cancel saga, which waits for the end of this one.
+      // A cancellation in between is handled by the cancel saga, which waits for this one to end.
       .step("fulfil")
           .call(record_capture)
           .call(mark_paid).even_if("order_request_pending")

@@ -3,8 +3,8 @@
 //     paused <── pause ── active ── 410, or five days of failures ──> disabled
 //            ── resume ─>        <────────────── resume ─────────────
 //
-// The node also pauses an endpoint whose maker has lost the permissions for it. Whoever then updates or resumes it becomes
-// its maker.
+// The node also pauses an endpoint whose maker has lost the permissions for it. The next user to update or resume it
+// becomes its maker.
 //
 // Each report begins a new round, and so does whatever makes a courier's plans void. A report counts only in the round that
 // its courier knows: of two nodes that both believe that they lead, one is told to read the state again.

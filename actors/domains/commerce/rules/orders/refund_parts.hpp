@@ -11,9 +11,9 @@ namespace bv::commerce::order {
 /// Its own, or the one of an order that has none.
 bill bill_of(const state& now);
 
-/// On what a refund falls that the order does not have yet: first on the units and shipping that it was granted for, the
-/// rest on all that is left, in its ratio. No line gives back more money or tax than it has brought, and with its last cent
-/// all its tax. A discount that the kept goods no longer earn is a negative part at their own tax rate.
+/// Allocates a refund that the order has not recorded yet: first to the units and shipping that it was granted for,
+/// then proportionally to what remains. No line is refunded more money or tax than was paid for it, and a fully
+/// refunded line returns all its tax. A discount that the kept goods no longer earn is a negative part at their rate.
 std::vector<refund_part> refund_parts(const state& now, std::string_view refund_id, std::int64_t minor);
 
 /// Negative parts that take a chargeback back, in the ratio in which chargebacks were booked on the bill's lines.

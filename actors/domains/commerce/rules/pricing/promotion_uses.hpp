@@ -1,4 +1,4 @@
-// Whom a use of a promotion counts against. A guest is a new customer in every browser, so the e-mail address counts too.
+// Uses of a promotion are counted by customer and by e-mail address, since a guest is a new customer in every browser.
 #pragma once
 
 #include <string>

@@ -1,7 +1,8 @@
 # Folders add their files to these compilation units; each unit may use those above it.
 client_sources = []  # what the client library is made of: neither RocksDB nor CAF
 http_sources = []    # the edge, HTTP, REST and WebSocket
-links_sources = []   # RPC's server, the admin socket, outgoing HTTP and the links between nodes
+caf_net_sources = [] # BASP, and the links between nodes
+links_sources = []   # RPC's server, the admin socket and outgoing HTTP
 typed_sources = []   # GraphQL and gRPC
 access_sources = []  # authentication, and the outside services
 embedded_files = []  # generated; they contain the build directory's path, so ccache never has them
@@ -9,6 +10,7 @@ embedded_files = []  # generated; they contain the build directory's path, so cc
 # What protocols are made with.
 subdir('local')
 subdir('edge')
+subdir('basp')
 
 # One word a protocol: its folder (docs/internals/adding-a-protocol.md). Each may live on those before it, as REST does on HTTP's port.
 # A folder without `sources` is a library for those behind it.
@@ -60,7 +62,11 @@ http_dep = declare_dependency(dependencies: http_needs, link_with: [
   static_library('http', http_sources, cpp_args: http_args, cpp_pch: 'http/pch/http_pch.h', dependencies: http_needs),
   static_library('embedded_files', embedded_files, cpp_args: cold, dependencies: http_needs)])
 
-links_dep = declare_dependency(dependencies: http_dep,
+caf_net_needs = [http_dep, cpp.find_library('caf_io')]
+caf_net_dep = declare_dependency(dependencies: caf_net_needs,
+  link_with: static_library('caf_net', caf_net_sources, cpp_args: http_args, dependencies: caf_net_needs))
+
+links_dep = declare_dependency(dependencies: caf_net_dep,
   link_with: static_library('links', links_sources, cpp_args: http_args + kj_args, dependencies: http_dep))
 
 typed_dep = declare_dependency(dependencies: http_dep,

@@ -28,7 +28,7 @@ BUILT_ELSEWHERE = {"protocols/rpc/example/*": "tests/e2e/client_library_test.py,
 
 # Third-party headers and the only layers, or folders, that may see them; the tests of such a layer may too.
 LIBRARIES = [
-    (re.compile(r"^caf/"), "CAF", ["actors/runtime", "sagas/engine", "sim"]),
+    (re.compile(r"^caf/"), "CAF", ["actors/runtime", "sagas/engine", "sim", "protocols/basp", "protocols/cluster"]),
     (re.compile(r"^raft(/|\.h)"), "libraft", ["actors/replication"]),
     (re.compile(r"^rocksdb/"), "RocksDB", ["storage", "tools/bench"]),
     (re.compile(r"^boost/(asio|beast)"), "Beast/Asio", ["protocols/*", "tools/bench"]),

@@ -1,5 +1,9 @@
 #include "protocols/cluster/certificate_watch.hpp"
 
+#include <algorithm>
+
+#include "protocols/cluster/connection.hpp"
+
 namespace bv::cluster {
 
 void certificate_watch::look(instant now, milliseconds at_least) {
@@ -10,7 +14,7 @@ void certificate_watch::look(instant now, milliseconds at_least) {
   } else if (*refreshed) {
     world_.log.say(runtime::note_level::info,
                    "a new certificate was loaded; it expires at " + to_rfc3339(world_.proofs->own().not_after));
-    renewed_ = true;
+    std::ranges::for_each(world_.connections, &connection::mark_outdated);
     warned_ = {};
   }
 }
@@ -25,15 +29,12 @@ void certificate_watch::warn(instant now) {
                  "certificate_expires_soon: this node's certificate expires at " + to_rfc3339(ends));
 }
 
-void certificate_watch::tick(instant now, const std::vector<std::shared_ptr<dialed_link>>& dialed) {
-  look(now, world_.options().certificates_checked_every);
+void certificate_watch::tick(instant now) {
+  look(now, world_.options.certificates_checked_every);
   warn(now);
-  if (std::exchange(renewed_, false)) to_remake_.assign(dialed.begin(), dialed.end());
-  if (to_remake_.empty() || now - remade_ < world_.options().linger_timeout) return;
-  remade_ = now;
   // The next one only when this one has had its time: never without several links at once.
-  if (const auto next = to_remake_.back().lock()) next->remake();
-  to_remake_.pop_back();
+  if (now - remade_ < world_.options.linger_timeout) return;
+  if (std::ranges::any_of(world_.connections, &connection::drain_if_outdated)) remade_ = now;
 }
 
 }  // namespace bv::cluster

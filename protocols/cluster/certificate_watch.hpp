@@ -1,15 +1,11 @@
 #pragma once
 
-#include <memory>
-#include <vector>
-
-#include "protocols/cluster/dialed_link.hpp"
 #include "protocols/cluster/link_world.hpp"
 
 namespace bv::cluster {
 
-/// Sees to it that a node's certificate is the one in its files: takes new ones up, has the dialed
-/// links made anew with them, one at a time, and warns before the present one ends. Io thread.
+/// Keeps a node's certificate equal to the one in its files: loads new ones, makes the links reconnect with them one
+/// at a time, and warns before the current one expires. Io thread.
 class certificate_watch {
  public:
   static constexpr auto warned_before = std::chrono::hours(24 * 14), warned_every = std::chrono::hours(24);
@@ -19,15 +15,13 @@ class certificate_watch {
   explicit certificate_watch(link_world& world) : world_(world) {}
 
   void before_handshake(instant now) { look(now, looked_at_every); }
-  void tick(instant now, const std::vector<std::shared_ptr<dialed_link>>& dialed);
+  void tick(instant now);
 
  private:
   void look(instant now, milliseconds at_least);
   void warn(instant now);
 
   link_world& world_;
-  std::vector<std::weak_ptr<dialed_link>> to_remake_;
-  bool renewed_ = false;
   instant warned_{}, remade_{};
 };
 

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "protocols/cluster/address.hpp"
+#include "protocols/cluster/connection.hpp"
 
 namespace bv::cluster {
 namespace {
@@ -18,16 +19,14 @@ using asio::ip::tcp;
 using boost::system::error_code;
 using runtime::note_level;
 
-class tcp_dialed_link final : public dialed_link,
-                              public channel_listener,
-                              public std::enable_shared_from_this<tcp_dialed_link> {
+class tcp_dialed_link final : public dialed_link, public std::enable_shared_from_this<tcp_dialed_link> {
  public:
   tcp_dialed_link(link_world& world, std::string address)
       : world_(world),
         resolver_(world.place.io),
         socket_(world.place.io),
         timer_(world.place.io),
-        backoff_(world.options().backoff_min) {
+        backoff_(world.options.backoff_min) {
     status_.address = std::move(address);
   }
 
@@ -35,13 +34,11 @@ class tcp_dialed_link final : public dialed_link,
 
   void list(bool wanted) override;
   void tick(instant now) override;
-  void disconnect(runtime::node_id node) override;
   void parted(runtime::node_id node) override;
   void hurry() override;
-  void remake() override;
   void stop() override;
   [[nodiscard]] bool over() const override {
-    return !wanted_ && !remaking_ && status_.state != dial_state::up && status_.state != dial_state::dialing;
+    return !wanted_ && status_.state != dial_state::up && status_.state != dial_state::dialing;
   }
   [[nodiscard]] const dialed_status& status() const override { return status_; }
 
@@ -51,27 +48,22 @@ class tcp_dialed_link final : public dialed_link,
   void resolve(const host_port& where);
   void connect(std::vector<tcp::endpoint> places);
   void connected();
-  void on_ready() override { channel_->send(frame_kind::hello, encode_hello(world_.self)); }
-  void on_frame(frame_kind kind, bytes payload) override;
-  void on_ended(const error& why) override;
-  void on_hello(const bytes& payload);
-  void up();
-  void part(const error& why);
+  void on_established();
+  void on_ended(const error& why);
+  void note_peer();
   void failed(const error& why);
   void dial_after(milliseconds pause);
   milliseconds next_pause();
-  void hang_up(const error& why);
 
   link_world& world_;
   tcp::resolver resolver_;
   tcp::socket socket_;
   asio::steady_timer timer_;
-  std::unique_ptr<channel> channel_;
+  std::unique_ptr<connection> connection_;
   dialed_status status_;
-  runtime::node_hello other_;
-  bool wanted_ = true, connecting_ = false, remaking_ = false;
+  bool wanted_ = true, connecting_ = false;
   std::uint64_t attempt_ = 0;  ///< answers to earlier ones don't count
-  instant connect_until_, up_since_, pinged_;
+  instant connect_until_, up_since_;
   milliseconds backoff_;
 };
 
@@ -89,11 +81,11 @@ void tcp_dialed_link::dial() {
     return;
   }
   status_.state = dial_state::dialing;
-  channel_.reset();
+  connection_.reset();
   const auto where = parse_address(status_.address);
   if (!where) return failed(where.error());
   connecting_ = true;
-  connect_until_ = std::chrono::steady_clock::now() + world_.options().handshake_timeout;
+  connect_until_ = std::chrono::steady_clock::now() + world_.options.handshake_timeout;
   error_code no_number;
   const auto number = asio::ip::make_address(where->host, no_number);
   no_number ? resolve(*where) : connect({{number, where->port}});
@@ -125,101 +117,56 @@ void tcp_dialed_link::connected() {
   const int socket = socket_.release(why);
   if (why) return failed({error_kind::internal, "connect_failed", "can't take the socket: " + why.message()});
   world_.before_handshake();
-  channel_ = std::make_unique<channel>(world_.place, socket, world_.tls(), side::dials, *this);
-  channel_->start();
+  connection_ = std::make_unique<connection>(
+      world_, socket, side::dials, status_.address,
+      connection::observer{[this] { on_established(); }, [this](const error& reason) { on_ended(reason); }});
+  connection_->start();
 }
 
-void tcp_dialed_link::on_hello(const bytes& payload) {
-  if (status_.state != dial_state::dialing) return hang_up({error_kind::invalid, "protocol_broken", "a second hello"});
-  const auto met = meet(world_, payload, channel_->peer());
-  if (!met) return channel_->refuse(met.error());
-  other_ = met->hello;
-  status_.node = other_.node;
-  status_.name = other_.name;
-  if (!world_.directory.has(other_.node)) return up();
-  // Quietly: it has not begun.
-  channel_->close();
-  dial_after(world_.options().spare_retry);
-  status_.state = dial_state::spare;
-}
-
-void tcp_dialed_link::up() {
-  status_.state = dial_state::up;
+void tcp_dialed_link::note_peer() {
+  status_.node = connection_->other()->hello.node;
+  status_.name = connection_->other()->hello.name;
   status_.last_error.clear();
-  pinged_ = up_since_ = std::chrono::steady_clock::now();
-  world_.place.counts.links_up.fetch_add(1, relaxed);
-  world_.place.counts.links_made.fetch_add(1, relaxed);
-  const auto box = std::make_shared<outbox>(world_.options().queue_bytes_max, world_.options().queue_frames_max);
-  world_.directory.add(other_.node, box, [&io = world_.place.io, me = weak_from_this(), attempt = attempt_] {
-    asio::post(io, [me, attempt] {
-      const auto self = me.lock();
-      if (self && self->attempt_ == attempt && self->channel_) self->channel_->wake();
-    });
-  });
-  world_.log.say(note_level::info, "link to " + other_.name + " at " + status_.address + " is up");
-  world_.listener->on_link_up(other_);
-  channel_->introduced();
-  channel_->send(frame_kind::begin);
-  channel_->carry(box);
 }
 
-void tcp_dialed_link::on_frame(frame_kind kind, bytes payload) {
-  if (kind == frame_kind::hello) return on_hello(payload);
-  if (kind == frame_kind::pong) return;  // that it came is all
-  if (kind != frame_kind::refusal)
-    return hang_up({error_kind::invalid, "protocol_broken", "only responses are allowed on this link"});
-  const auto why = decode_refusal(payload);
-  world_.listener->on_refused(why);
-  hang_up(why);
-}
-
-void tcp_dialed_link::hang_up(const error& why) {
-  channel_->close();
-  on_ended(why);
+void tcp_dialed_link::on_established() {
+  note_peer();
+  status_.state = dial_state::up;
+  up_since_ = std::chrono::steady_clock::now();
 }
 
 void tcp_dialed_link::on_ended(const error& why) {
-  if (std::exchange(remaking_, false)) return dial_after(milliseconds(0));
-  if (status_.state == dial_state::up) {
-    const bool lasted = std::chrono::steady_clock::now() - up_since_ >= world_.options().backoff_max;
-    if (lasted) backoff_ = world_.options().backoff_min;
-    part(why);
-    return dial_after(next_pause());
+  const auto& how = world_.options;
+  if (why.code == "own_address") {
+    ++attempt_;
+    status_.state = dial_state::own;
+  } else if (why.code == "link_exists" && connection_->other()) {
+    note_peer();
+    // Without a link at this end, the other connection is not ready yet, or the peer has not noticed its end.
+    dial_after(world_.directory.has(status_.node) ? how.spare_retry : next_pause());
+    status_.state = dial_state::spare;
+  } else {
+    status_.last_error = why.code + ": " + why.message;
+    const bool lasted = connection_->established() && std::chrono::steady_clock::now() - up_since_ >= how.backoff_max;
+    if (lasted) backoff_ = how.backoff_min;
+    dial_after(why.code == "certificate_renewed" ? milliseconds(0) : next_pause());
   }
-  if (why.code != "own_address") return failed(why);
-  ++attempt_;
-  status_.state = dial_state::own;
 }
 
-/// The link is no more.
-void tcp_dialed_link::part(const error& why) {
-  status_.state = dial_state::waiting;
-  status_.last_error = why.code + ": " + why.message;
-  world_.place.counts.links_up.fetch_sub(1, relaxed);
-  world_.place.counts.links_lost.fetch_add(1, relaxed);
-  world_.directory.remove(other_.node);
-  world_.log.say(note_level::warning, "link to " + other_.name + " at " + status_.address, why,
-                 std::chrono::steady_clock::now());
-  world_.listener->on_link_down(other_.node);
-  if (!remaking_) world_.on_parted(other_.node);
-}
-
-/// Dialing did not lead to a link.
+/// No connection was made.
 void tcp_dialed_link::failed(const error& why) {
   connecting_ = false;
   error_code ignored;
   socket_.close(ignored);
   resolver_.cancel();
   status_.last_error = why.code + ": " + why.message;
-  if (channel_ && !is_loss(why) && why.kind != error_kind::timeout)
-    world_.place.counts.handshakes_refused.fetch_add(1, relaxed);
   world_.log.say(note_level::warning, "to " + status_.address, why, std::chrono::steady_clock::now());
   dial_after(next_pause());
 }
 
 milliseconds tcp_dialed_link::next_pause() {
   const auto pause = backoff_;
-  backoff_ = std::min(backoff_ * 2, world_.options().backoff_max);
+  backoff_ = std::min(backoff_ * 2, world_.options.backoff_max);
   // Half of it is drawn, so that nodes that lost each other at one moment don't dial at one moment.
   return pause / 2 + milliseconds(world_.random.below(static_cast<std::uint64_t>(pause.count() / 2 + 1)));
 }
@@ -239,38 +186,21 @@ void tcp_dialed_link::list(bool wanted) {
   if (wanted && idle) dial();
 }
 
-void tcp_dialed_link::disconnect(runtime::node_id node) {
-  if (status_.state == dial_state::up && other_.node == node)
-    hang_up({error_kind::unavailable, "disconnected", "this node closed the link"});
-}
-
 void tcp_dialed_link::parted(runtime::node_id node) {
-  if (status_.state == dial_state::spare && other_.node == node) dial_after(milliseconds(0));
+  if (status_.state == dial_state::spare && status_.node == node) dial_after(milliseconds(0));
 }
 
 /// Not after a link or a handshake has failed: two nodes would hurry each other without a pause.
 void tcp_dialed_link::hurry() {
-  if (status_.state == dial_state::waiting && !channel_) dial_after(milliseconds(0));
-}
-
-void tcp_dialed_link::remake() {
-  if (status_.state != dial_state::up) return;
-  remaking_ = true;
-  const error why{error_kind::unavailable, "certificate_renewed", "reconnecting with the new certificate"};
-  part(why);
-  channel_->finish(why);
+  if (status_.state == dial_state::waiting && !connection_) dial_after(milliseconds(0));
 }
 
 void tcp_dialed_link::tick(instant now) {
-  const auto& how = world_.options();
+  const auto& how = world_.options;
   if (connecting_ && now >= connect_until_)
     return failed({error_kind::timeout, "connect_timeout",
                    "no connection within " + std::to_string(how.handshake_timeout.count()) + " ms"});
-  if (channel_) channel_->tick(now);
-  if (status_.state != dial_state::up) return;
-  if (now - channel_->heard() < how.ping_interval || now - pinged_ < how.ping_interval) return;
-  pinged_ = now;
-  channel_->send(frame_kind::ping);
+  if (connection_) connection_->tick(now);
 }
 
 void tcp_dialed_link::stop() {
@@ -279,7 +209,7 @@ void tcp_dialed_link::stop() {
   socket_.close(ignored);
   resolver_.cancel();
   timer_.cancel();
-  if (channel_) channel_->close();
+  connection_.reset();
 }
 
 }  // namespace

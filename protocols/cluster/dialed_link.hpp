@@ -8,12 +8,11 @@
 
 namespace bv::cluster {
 
-/// The way to whatever node listens at one address: dialed for ever, and
-/// the link that carries frames there while there is one. Io thread.
+/// Dials one address again and again, and owns the connection that results. Io thread.
 ///
-///              hello is good, begin               the node is known by another address
+///            the handshake succeeds               the node is linked by another connection
 ///   dialing --------------------------> up      dialing ------------------------------> spare
-///    ^   | fails, is refused             |         ^   parts with that node, spare_retry  |
+///    ^   | fails, is refused             |         ^     that link ends, spare_retry      |
 ///    |   v                               | ends    +--------------------------------------+
 ///   waiting <----------------------------+       dialing ---> own: for good
 ///      backoff_min … backoff_max, drawn; or hurry
@@ -24,14 +23,10 @@ class dialed_link {
   /// Whether it goes on being dialed; a link that is up stays until it ends.
   virtual void list(bool wanted) = 0;
   virtual void tick(instant now) = 0;
-  /// Ends the link if it is with that node.
-  virtual void disconnect(runtime::node_id node) = 0;
   /// Parted with a node: dials if it waited for that.
   virtual void parted(runtime::node_id node) = 0;
   /// Dials now, if it pauses because nobody was there.
   virtual void hurry() = 0;
-  /// Ends the link once what is queued has gone, and makes it anew.
-  virtual void remake() = 0;
   /// Ends all; nobody is told.
   virtual void stop() = 0;
   /// It is not wanted, and there is nothing left of it.

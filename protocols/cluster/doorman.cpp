@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/cluster/accepted_link.hpp"
 #include "protocols/cluster/address.hpp"
+#include "protocols/cluster/connection.hpp"
 
 namespace bv::cluster {
 namespace {
@@ -31,7 +31,6 @@ class tcp_doorman final : public doorman {
     accept();
   }
   void tick(instant now) override;
-  void disconnect(runtime::node_id node) override;
   void close() override;
 
  private:
@@ -39,13 +38,13 @@ class tcp_doorman final : public doorman {
   void take(tcp::socket socket, const tcp::endpoint& from);
   void sweep();
   void make_room();
-  void begun(accepted_link& newer);
 
   tcp::acceptor acceptor_;
   asio::steady_timer pause_;
   std::uint16_t port_ = 0;
   link_world* world_ = nullptr;
-  std::vector<std::unique_ptr<accepted_link>> in_;  ///< the longest there first
+  std::vector<std::unique_ptr<connection>> in_;                        ///< the longest there first
+  std::shared_ptr<const bool> open_ = std::make_shared<const bool>();  ///< handlers may run after close()
 };
 
 result<void> tcp_doorman::listen(const std::string& where) {
@@ -77,8 +76,8 @@ result<void> tcp_doorman::listen(const std::string& where) {
 }
 
 void tcp_doorman::accept() {
-  acceptor_.async_accept([this](const error_code& why, tcp::socket socket) {
-    if (why == asio::error::operation_aborted) return;
+  acceptor_.async_accept([this, open = std::weak_ptr(open_)](const error_code& why, tcp::socket socket) {
+    if (open.expired()) return;
     if (!why) {
       error_code gone;
       const auto from = socket.remote_endpoint(gone);
@@ -87,16 +86,16 @@ void tcp_doorman::accept() {
     }
     // Out of descriptors, most likely: the connection stays in the queue and would come back at once.
     pause_.expires_after(out_of_descriptors_pause);
-    pause_.async_wait([this](const error_code& ended) {
-      if (!ended) accept();
+    pause_.async_wait([this, open](const error_code&) {
+      if (!open.expired()) accept();
     });
   });
 }
 
 void tcp_doorman::take(tcp::socket socket, const tcp::endpoint& from) {
   sweep();
-  if (in_.size() >= world_->options().connections_max) {
-    world_->place.counts.connections_turned_away.fetch_add(1, relaxed);
+  if (in_.size() >= world_->options.connections_max) {
+    world_->counts.connections_turned_away.fetch_add(1, relaxed);
     return;
   }
   make_room();
@@ -104,8 +103,8 @@ void tcp_doorman::take(tcp::socket socket, const tcp::endpoint& from) {
   error_code why;
   const int descriptor = socket.release(why);
   if (why) return;
-  in_.push_back(std::make_unique<accepted_link>(*world_, descriptor, from.address().to_string(),
-                                                [this](accepted_link& newer) { begun(newer); }));
+  in_.push_back(std::make_unique<connection>(*world_, descriptor, side::accepts, from.address().to_string(),
+                                             connection::observer{}));
   in_.back()->start();
 }
 
@@ -116,22 +115,14 @@ void tcp_doorman::sweep() {
 /// Strangers don't wait for each other: the one that took longest goes, so that who says nothing keeps
 /// nobody out. Of those who were admitted and are about to begin, one goes only if there are no others.
 void tcp_doorman::make_room() {
-  const auto strangers = std::ranges::count_if(in_, [](const auto& one) { return one->stranger(); });
-  if (static_cast<std::size_t>(strangers) < world_->options().handshakes_max) return;
-  world_->place.counts.connections_turned_away.fetch_add(1, relaxed);
-  auto longest = std::ranges::find_if(in_, [](const auto& one) { return one->stranger() && !one->other(); });
-  if (longest == in_.end()) longest = std::ranges::find_if(in_, [](const auto& one) { return one->stranger(); });
+  const auto strangers = std::ranges::count_if(in_, [](const auto& one) { return !one->established(); });
+  if (static_cast<std::size_t>(strangers) < world_->options.handshakes_max) return;
+  world_->counts.connections_turned_away.fetch_add(1, relaxed);
+  auto longest = std::ranges::find_if(in_, [](const auto& one) { return !one->established() && !one->other(); });
+  if (longest == in_.end()) longest = std::ranges::find_if(in_, [](const auto& one) { return !one->established(); });
   (*longest)->close({error_kind::overloaded, "too_many_strangers",
-                     "more than " + std::to_string(world_->options().handshakes_max) + " handshakes were pending"});
+                     "more than " + std::to_string(world_->options.handshakes_max) + " handshakes were pending"});
   sweep();
-}
-
-/// A node has one link to another: an earlier one is what is left of a link whose end was not noticed here.
-void tcp_doorman::begun(accepted_link& newer) {
-  for (const auto& one : in_) {
-    if (one.get() == &newer || one->stranger() || one->other()->hello.node != newer.other()->hello.node) continue;
-    one->close({error_kind::unavailable, "link_superseded", "the node opened a newer link"});
-  }
 }
 
 void tcp_doorman::tick(instant now) {
@@ -140,16 +131,11 @@ void tcp_doorman::tick(instant now) {
   sweep();
 }
 
-void tcp_doorman::disconnect(runtime::node_id node) {
-  for (const auto& one : in_)
-    if (one->other() && one->other()->hello.node == node)
-      one->close({error_kind::unavailable, "disconnected", "this node closed the link"});
-}
-
 void tcp_doorman::close() {
   error_code ignored;
   acceptor_.close(ignored);
   pause_.cancel();
+  open_.reset();
   in_.clear();
 }
 

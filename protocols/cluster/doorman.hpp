@@ -18,8 +18,6 @@ class doorman {
   /// Lets in from now on. `world` must outlive close().
   virtual void open(link_world& world) = 0;
   virtual void tick(instant now) = 0;
-  /// Ends the links that bring that node's frames.
-  virtual void disconnect(runtime::node_id node) = 0;
   virtual void close() = 0;
 };
 

@@ -10,20 +10,26 @@
 #include "protocols/cluster/channel/options.hpp"
 #include "protocols/cluster/channel/status.hpp"
 
+namespace caf {
+class actor_system;
+}
+
 namespace bv::cluster {
 
-/// The links of a node to the others over TCP, inside TLS 1.3 with certificates on
-/// both ends unless told otherwise (protocols/cluster/README.md). All calls to the
-/// listener come from one thread of its own. stop() must not be called from there.
+/// The links of a node to the others: CAF's BASP over TCP, inside TLS 1.3 with certificates on both ends unless told
+/// otherwise (protocols/cluster/README.md). All calls to the listener come from the thread of the actor system's
+/// middleman. stop() must not be called from there.
 ///
 /// connect() replaces the earlier list: an address that is not in it any more is not dialed again, and
 /// a link there lives until it ends. send() says false to a frame that is larger than frame_bytes_max.
 class links final : public runtime::interconnect {
  public:
-  /// Listens, and reads the certificates; nobody is let in before start(). `notes`:
-  /// from any thread. Errors: `bad_address`, `listen_failed`, `certificates_missing`,
-  /// `certificates_needless`, and those of credentials::load() and check_certificate().
-  static result<std::unique_ptr<links>> open(const link_options& options, runtime::note_handler notes);
+  /// Listens, and reads the certificates; nobody is let in before start(). `system` was configured by
+  /// basp::load_middleman(), and must outlive the links. `notes`: from any thread. Errors: `bad_address`,
+  /// `listen_failed`, `certificates_missing`, `certificates_needless`, and those of credentials::load() and
+  /// check_certificate().
+  static result<std::unique_ptr<links>> open(caf::actor_system& system, const link_options& options,
+                                             runtime::note_handler notes);
   /// stop()
   ~links() override;
 
@@ -36,6 +42,8 @@ class links final : public runtime::interconnect {
   void connect(std::vector<std::string> addresses) override;
   void disconnect(runtime::node_id other) override;
   bool send(runtime::node_id to, bytes frame) override;
+  bool send_ephemeral(runtime::node_id to, bytes frame) override;
+  [[nodiscard]] std::string_view transport(runtime::node_id to) const override;
   void stop() override;
 
   /// Any thread; at most a tick old.
@@ -44,8 +52,8 @@ class links final : public runtime::interconnect {
 
  private:
   struct parts;
-  explicit links(std::unique_ptr<parts> made);
-  std::unique_ptr<parts> parts_;
+  explicit links(std::shared_ptr<parts> made);
+  std::shared_ptr<parts> parts_;
 };
 
 }  // namespace bv::cluster

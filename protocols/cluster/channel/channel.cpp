@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "actors/runtime/cluster/interconnect.hpp"
 #include "protocols/cluster/channel/introduction.hpp"
 
 namespace bv::cluster {
@@ -19,9 +18,8 @@ timestamp wall_now() { return {std::chrono::nanoseconds(std::chrono::system_cloc
 channel::channel(const channel_place& place, int socket, ssl_ctx_st* tls, side which, channel_listener& to)
     : place_(place),
       to_(to),
-      began_(std::chrono::steady_clock::now()),
-      heard_(began_),
-      deadline_(began_ + place.options.handshake_timeout),
+      heard_(std::chrono::steady_clock::now()),
+      deadline_(heard_ + place.options.handshake_timeout),
       control_(preamble()),
       wire_(make_wire(place.io, socket, tls, which, static_cast<unsigned>(place.options.link_timeout.count()), *this)) {
   place_.counts.strangers.fetch_add(1, relaxed);
@@ -46,56 +44,50 @@ void channel::send(frame_kind kind, bytes_view payload) {
   pump();
 }
 
-void channel::introduced() {
+void channel::carry(carrier& to) {
   if (phase_ != phase::strangers) return;
   phase_ = phase::linked;
   heard_ = std::chrono::steady_clock::now();
   count_off();
-  reader_.allow_payloads(runtime::interconnect::frame_bytes_max);
-}
-
-void channel::carry(std::shared_ptr<outbox> from) {
-  from_ = std::move(from);
+  carrier_ = &to;
   pump();
 }
 
 void channel::pump() {
   if (!ready_ || writing_ || phase_ == phase::leaving || phase_ == phase::ended) return;
-  batch_.clear();
-  if (!control_.empty()) batch_.add_raw(std::exchange(control_, {}));
-  if (from_) from_->take(batch_);
-  if (batch_.empty()) {
+  control_writing_ = std::exchange(control_, {});
+  std::vector<bytes_view> parts{control_writing_, carrier_ && !deaf_ ? carrier_->next_write() : bytes_view()};
+  std::erase(parts, bytes_view());
+  if (parts.empty()) {
     if (finishing_) leave({});
     return;
   }
   writing_ = true;
-  wire_->write(batch_.parts());
+  wire_->write(std::move(parts));
 }
 
 void channel::on_written() {
   writing_ = false;
-  if (from_ && batch_.payload_frames() > 0) {
-    from_->written(batch_);
-    place_.counts.frames_sent.fetch_add(batch_.payload_frames(), relaxed);
-    place_.counts.bytes_sent.fetch_add(batch_.payload_bytes(), relaxed);
-  }
   pump();
 }
 
 void channel::on_bytes(bytes_view came) {
   if (deaf_) return;
   heard_ = std::chrono::steady_clock::now();
-  const auto read = reader_.read(came, [this](frame_kind kind, bytes payload) {
-    to_.on_frame(kind, std::move(payload));
-    return !deaf_ && phase_ != phase::ended;
-  });
-  if (!read) refuse(read.error());
+  if (!carrier_) {
+    const auto rest = reader_.read(came, [this](frame_kind kind, bytes payload) {
+      to_.on_frame(kind, std::move(payload));
+      return !deaf_ && phase_ == phase::strangers;
+    });
+    if (!rest) return refuse(rest.error());
+    came = *rest;
+  }
+  if (phase_ == phase::linked && !came.empty()) carrier_->on_bytes(came);
 }
 
 void channel::refuse(const error& why) {
   if (deaf_ || phase_ == phase::leaving || phase_ == phase::ended) return;
   deaf_ = true;
-  from_.reset();
   reason_ = why;
   if (!ready_) {
     // TLS tells its own reasons. Only who speaks none is told in the clear.
@@ -162,8 +154,10 @@ void channel::tick(instant now) {
     end({error_kind::timeout, "link_silent",
          "nothing was received for " + std::to_string(how.link_timeout.count()) + " ms"});
   } else if (peer() && peer()->not_after < wall_now()) {
-    refuse({error_kind::unauthenticated, "certificate_expired",
-            "the certificate of '" + peer()->subject + "' has expired"});
+    carrier_->reject({error_kind::unauthenticated, "certificate_expired",
+                      "the certificate of '" + peer()->subject + "' has expired"});
+  } else {
+    carrier_->tick(now);
   }
 }
 

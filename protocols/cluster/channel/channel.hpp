@@ -5,15 +5,13 @@
 #include <optional>
 #include <string>
 
+#include "protocols/cluster/channel/carrier.hpp"
 #include "protocols/cluster/channel/frame.hpp"
 #include "protocols/cluster/channel/options.hpp"
-#include "protocols/cluster/channel/outbox.hpp"
 #include "protocols/cluster/channel/status.hpp"
 #include "protocols/cluster/channel/wire.hpp"
 
 namespace bv::cluster {
-
-using instant = std::chrono::steady_clock::time_point;
 
 /// What a channel needs of its environment; all of it outlives the channel.
 struct channel_place {
@@ -27,14 +25,15 @@ class channel_listener {
  public:
   virtual ~channel_listener() = default;
   virtual void on_ready() = 0;
+  /// A frame of the handshake.
   virtual void on_frame(frame_kind kind, bytes payload) = 0;
   /// It has ended, for this reason. Once, and the last call.
   virtual void on_ended(const error& why) = 0;
 };
 
-/// Frames over one connection, and its end. Io thread.
+/// One connection: the frames of its handshake, then a carrier's bytes; its deadlines and its end. Io thread.
 ///
-///             introduced()             finish(), refuse()
+///               carry()                finish(), refuse()
 ///   strangers ------------> linked ------------------------> leaving ---> ended
 ///       | handshake_timeout   | link_timeout                   |            ^
 ///       +---------------------+--------------------------------+------------+
@@ -48,22 +47,21 @@ class channel final : public wire_listener {
 
   void start();
   void send(frame_kind kind, bytes_view payload = {});
-  /// The two ends know each other: payloads may come, and from here on silence means that the other end has gone.
-  void introduced();
-  /// Sends what is put into the box from now on; wake() when it says so.
-  void carry(std::shared_ptr<outbox> from);
+  /// Ends the handshake. `to` gets all further bytes, and from here on silence means that the other end has gone.
+  void carry(carrier& to);
+  /// The carrier has something to write.
   void wake() { pump(); }
-  /// Tells the other end why, and ends with that error.
+  /// Tells the other end why in a frame, and ends with that error.
   void refuse(const error& why);
   /// Sends what is queued, and ends with that error.
   void finish(const error& why);
+  /// Ends at once, with that error.
+  void end(const error& why);
   /// Ends at once, without a word to anybody.
   void close();
 
   /// Looks at what is due.
   void tick(instant now);
-  [[nodiscard]] bool lingers() const { return phase_ == phase::leaving; }
-  [[nodiscard]] instant began() const { return began_; }
   [[nodiscard]] instant heard() const { return heard_; }
   /// The other end's; null without TLS.
   [[nodiscard]] const certificate_facts* peer() const { return wire_->peer(); }
@@ -78,7 +76,6 @@ class channel final : public wire_listener {
   void on_lingered() override;
   void pump();
   void leave(std::string last_words);
-  void end(const error& why);
   void count_off();
 
   const channel_place& place_;
@@ -87,13 +84,11 @@ class channel final : public wire_listener {
   bool ready_ = false, writing_ = false, finishing_ = false;
   bool deaf_ = false;    ///< it was refused: what it still says doesn't count
   bool counted_ = true;  ///< among the strangers
-  const instant began_;
   instant heard_, deadline_;
   std::optional<error> reason_;  ///< of leaving
   frame_reader reader_;
-  std::string control_;  ///< frames of ours that wait
-  std::shared_ptr<outbox> from_;
-  write_batch batch_;
+  std::string control_, control_writing_;  ///< frames of ours that wait, and that are being written
+  carrier* carrier_ = nullptr;
   std::shared_ptr<wire> wire_;  // last: it ends first
 };
 

@@ -87,7 +87,7 @@ result<void> frame_reader::read_header(bytes_view& came) {
   return {};
 }
 
-result<void> frame_reader::read(bytes_view came, const frame_handler& each) {
+result<bytes_view> frame_reader::read(bytes_view came, const frame_handler& each) {
   if (preamble_seen_ < preamble_bytes) BV_TRY(read_preamble(came));
   while (!came.empty()) {
     if (header_seen_ < header_bytes) BV_TRY(read_header(came));
@@ -97,9 +97,9 @@ result<void> frame_reader::read(bytes_view came, const frame_handler& each) {
     came.remove_prefix(part.size());
     if (body_.size() < size_) break;
     header_seen_ = 0;
-    if (!each(kind_, std::exchange(body_, {}))) return {};
+    if (!each(kind_, std::exchange(body_, {}))) break;
   }
-  return {};
+  return came;
 }
 
 }  // namespace bv::cluster

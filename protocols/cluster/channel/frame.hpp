@@ -11,14 +11,13 @@
 
 namespace bv::cluster {
 
-// What goes over a connection, in both directions alike, all numbers little-endian:
+// The handshake of a connection, in both directions alike, all numbers little-endian:
 //
 //   "BVLINK", u16 version           once, so that a stranger is known by its first byte
 //   u32 size, u32 kind, u32 check   before each frame; check: low half of XXH3 over the eight bytes before it
 //   payload, `size` bytes
 //
-// The check finds a reader that has lost its place. The payload has none of ours: TLS has its own, and batches inside
-// frames carry theirs.
+// The check finds a reader that has lost its place. The payload has none of ours: TLS has its own.
 
 inline constexpr std::uint16_t protocol_version = 1;
 inline constexpr std::size_t preamble_bytes = 8, header_bytes = 12;
@@ -29,7 +28,8 @@ inline constexpr std::size_t answer_bytes_max = std::size_t{1}
 enum class frame_kind : std::uint32_t {
   hello = 1,
   refusal = 2,
-  begin = 3,  ///< the dialer's: from here on payloads may come
+  begin = 3,  ///< the sender's last frame of the handshake
+  // Only on the links of legacy/framed_link.hpp:
   ping = 4,
   pong = 5,
   payload = 6,
@@ -52,9 +52,9 @@ class frame_reader {
   /// Likewise of hellos; introduction_bytes_max before.
   void allow_hellos(std::size_t bytes_max) { hello_bytes_max_ = bytes_max; }
 
-  /// Calls `each` for every frame that is whole now. After an error, or after `each` has said no, the rest is lost.
+  /// Calls `each` for every frame that is whole now. If `each` says no, returns the bytes after that frame.
   /// Errors: `tls_unexpected`, `protocol_unknown`, `protocol_version_unknown`, `frame_malformed`, `frame_too_large`.
-  result<void> read(bytes_view came, const frame_handler& each);
+  result<bytes_view> read(bytes_view came, const frame_handler& each);
 
  private:
   result<void> read_preamble(bytes_view& came);

@@ -32,6 +32,7 @@ bytes encode_hello(const introduction& of) {
   said.has_log = of.hello.has_log;
   said.meaning = of.meaning;
   said.meanings = of.meanings;
+  said.caf_node = of.caf_node;
   return encoded::encode(said);
 }
 
@@ -45,7 +46,8 @@ result<introduction> decode_hello(bytes_view data) {
                        said.feature_level, said.members_version, said.has_log},
                       said.instance,
                       said.meaning,
-                      std::move(said.meanings)};
+                      std::move(said.meanings),
+                      std::move(said.caf_node)};
 }
 
 bytes encode_refusal(const error& why) {

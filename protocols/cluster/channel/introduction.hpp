@@ -15,6 +15,7 @@ struct introduction {
   std::uint64_t instance = 0;
   std::uint64_t meaning = 0;  ///< hash of its meanings; 0: it does not say
   bytes meanings;             ///< encoded schema::told::meanings; only if it was dialed by a node with another hash
+  bytes caf_node = {};        ///< its CAF node id, encoded; empty if it does not offer BASP
   friend bool operator==(const introduction&, const introduction&) = default;
 };
 

@@ -28,14 +28,16 @@ struct link_options {
   /// What stored events and states say to this node (schema::told::meanings, encoded). Who reads them as
   /// something else is kept away. Empty: that is not compared.
   bytes meanings;
+  /// False: links behave like those of releases before CAF carried them. For tests of rolling upgrades.
+  bool offers_caf = true;
 
   std::size_t queue_bytes_max = std::size_t{64} << 20;  ///< of frames that wait for one link; beyond: send() says false
   std::size_t queue_frames_max = 65'536;
 
-  milliseconds ping_interval{500};        ///< when nothing else shows that the other end lives
+  milliseconds ping_interval{500};        ///< between heartbeats; give it to basp::load_middleman() too
   milliseconds link_timeout{2'000};       ///< silent for so long: the link has ended
   milliseconds handshake_timeout{3'000};  ///< from connecting, or being connected to, until both are introduced
-  milliseconds linger_timeout{1'000};     ///< for the other end to read why it is refused
+  milliseconds linger_timeout{1'000};     ///< for the other end to read a refusal, or the last frames
   milliseconds backoff_min{50};           ///< before an address is dialed again; doubles up to:
   milliseconds backoff_max{2'000};
   /// Before an address is dialed again that led to a node with which there is a link by another address.

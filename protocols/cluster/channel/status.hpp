@@ -14,13 +14,13 @@ inline constexpr auto relaxed = std::memory_order_relaxed;
 
 /// What the links count, since start but for the gauges. Threads: any.
 struct link_counters {
-  std::atomic<std::int64_t> links_up{0};   ///< gauge: dialed, carrying frames to another node
-  std::atomic<std::int64_t> links_in{0};   ///< gauge: accepted, bringing a node's frames
+  std::atomic<std::int64_t> links_up{0};   ///< gauge: carrying frames to another node
+  std::atomic<std::int64_t> links_in{0};   ///< gauge: bringing a node's frames
   std::atomic<std::int64_t> strangers{0};  ///< gauge: connections that are not introduced yet, or are being sent away
-  std::atomic<std::uint64_t> frames_sent{0}, bytes_sent{0};  ///< given to the kernel; payloads only
+  std::atomic<std::uint64_t> frames_sent{0}, bytes_sent{0};  ///< taken from the queue; payloads only
   std::atomic<std::uint64_t> frames_received{0}, bytes_received{0};
   std::atomic<std::uint64_t> frames_refused{0};             ///< send() said false
-  std::atomic<std::uint64_t> links_made{0}, links_lost{0};  ///< dialed ones
+  std::atomic<std::uint64_t> links_made{0}, links_lost{0};  ///< of those that links_up counts
   std::atomic<std::uint64_t> handshakes_refused{0};         ///< by either end, with a reason
   std::atomic<std::uint64_t> connections_turned_away{0};    ///< over a bound
 };
@@ -37,7 +37,7 @@ enum class dial_state {
   dialing,
   up,
   waiting,  ///< to dial again
-  spare,    ///< the node there has a link by another address
+  spare,    ///< the node there has a link by another connection
   own,      ///< this node itself listens there
 };
 std::string_view to_string(dial_state state);

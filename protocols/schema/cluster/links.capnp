@@ -19,6 +19,7 @@ struct Hello {
   hasLog @7 :Bool $Bv.doc("The node's logs are not empty. It can found or belong to a cluster, but cannot join one.");
   meaning @8 :UInt64 $Bv.doc("Hash of the node's Meanings, the schemas of stored events and states; 0 if not reported.");
   meanings @9 :Data $Bv.doc("The full Meanings. Sent by the dialed node if the dialer's hash differs.");
+  cafNode @10 :Data $Bv.doc("The CAF node id that the sender's BASP handshake will have. Empty: it does not offer BASP.");
 }
 
 struct Refusal {

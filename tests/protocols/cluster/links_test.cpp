@@ -1,4 +1,4 @@
-// covers: protocols/cluster/accepted_link.cpp
+// covers: protocols/cluster/connection.cpp
 // covers: protocols/cluster/channel/channel.cpp
 // covers: protocols/cluster/dialed_link.cpp
 // covers: protocols/cluster/doorman.cpp

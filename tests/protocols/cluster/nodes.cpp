@@ -5,6 +5,8 @@
 #include <chrono>
 #include <cstdlib>
 
+#include "protocols/basp/middleman.hpp"
+
 namespace bv::cluster {
 namespace {
 
@@ -66,9 +68,17 @@ void hearing::on_link_up(const runtime::node_hello& to) {
 void hearing::on_link_down(runtime::node_id to) {
   heard([&] { up_[to.value] = false; });
 }
-void hearing::on_frame(runtime::node_id from, bytes frame) {
+void hearing::on_frame(runtime::node_id from, bytes frame, runtime::frame_credit credit) {
   if (on_each_frame) on_each_frame(from, frame);
-  heard([&] { frames_[from.value].push_back(std::move(frame)); });
+  heard([&] {
+    frames_[from.value].push_back(std::move(frame));
+    if (holds_credit_) held_.push_back(std::move(credit));
+  });
+}
+void hearing::hold_credit(bool holds) {
+  const std::lock_guard lock(guard_);
+  holds_credit_ = holds;
+  if (!holds) held_.clear();
 }
 void hearing::on_note(const runtime::note& what) {
   heard([&] {
@@ -130,9 +140,12 @@ link_options quick(std::optional<certificate_files> certificates) {
   return how;
 }
 
+test_system::test_system(milliseconds heartbeat_interval)
+    : scheduler(1, [=](auto& config) { basp::load_middleman(config, heartbeat_interval); }) {}
+
 test_node::test_node(std::string its_name, std::uint64_t its_id, link_options how)
-    : name(std::move(its_name)), id(its_id) {
-  auto opened = links::open(how, [this](const runtime::note& what) { heard.on_note(what); });
+    : name(std::move(its_name)), id(its_id), actors(how.ping_interval) {
+  auto opened = links::open(actors.system(), how, [this](const runtime::note& what) { heard.on_note(what); });
   REQUIRE_MESSAGE(opened, describe(opened.error()));
   net = std::move(*opened);
   const auto started = net->start({.node = node(id), .cluster = 7, .name = name, .address = address()}, heard);

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/runtime/node/node.hpp"
 #include "protocols/cluster/certificates/certificates.hpp"
 #include "protocols/cluster/links.hpp"
 
@@ -49,7 +50,7 @@ class hearing : public runtime::interconnect_listener {
   result<void> admit(const runtime::node_hello& other) override;
   void on_link_up(const runtime::node_hello& to) override;
   void on_link_down(runtime::node_id to) override;
-  void on_frame(runtime::node_id from, bytes frame) override;
+  void on_frame(runtime::node_id from, bytes frame, runtime::frame_credit credit) override;
   void on_note(const runtime::note& what);
 
   /// Waits until it holds; false after a long while.
@@ -63,6 +64,8 @@ class hearing : public runtime::interconnect_listener {
   std::vector<bytes> frames(std::uint64_t from);
   std::size_t calls();
   std::size_t ups(std::uint64_t node);
+  /// Like a shard that does not take its frames: keeps their credit until this is called with false.
+  void hold_credit(bool holds);
 
   std::function<result<void>(const runtime::node_hello&)> admits;
   std::function<void(runtime::node_id, bytes_view)> on_each_frame;
@@ -78,10 +81,18 @@ class hearing : public runtime::interconnect_listener {
   std::map<std::uint64_t, std::vector<bytes>> frames_;
   std::vector<std::string> notes_;
   std::size_t calls_ = 0;
+  bool holds_credit_ = false;
+  std::vector<runtime::frame_credit> held_;
 };
 
 /// Timeouts for tests: short, but a loaded machine must not trip over them.
 link_options quick(std::optional<certificate_files> certificates = {});
+
+/// An actor system with the middleman.
+class test_system : public runtime::scheduler {
+ public:
+  explicit test_system(milliseconds heartbeat_interval = link_options().ping_interval);
+};
 
 /// A node of a test: links with a listener.
 class test_node {
@@ -96,6 +107,7 @@ class test_node {
   std::string name;
   std::uint64_t id;
   hearing heard;
+  test_system actors;
   std::unique_ptr<links> net;
 };
 

@@ -66,7 +66,7 @@ TEST_CASE("refusals: a node that knows its name does not even listen with a cert
   const auto code_of = [&](const certificate_files& files) {
     auto how = quick(files);
     how.name = "a";
-    const auto opened = links::open(how, [](const runtime::note&) {});
+    const auto opened = links::open(w.b.actors.system(), how, [](const runtime::note&) {});
     return opened ? std::string("opened") : opened.error().code;
   };
   CHECK(code_of(w.ca.node("a")) == "opened");
@@ -161,7 +161,7 @@ TEST_CASE("refusals: a copied data folder is found out; the own address is given
 TEST_CASE("refusals: a node does not start with files that the others would refuse") {
   refusals_world w;
   const auto code_of = [&](const certificate_files& files) {
-    auto opened = links::open(quick(files), nullptr);
+    auto opened = links::open(w.b.actors.system(), quick(files), nullptr);
     return opened ? std::string() : opened.error().code;
   };
   auto files = w.ca.node("a");
@@ -173,16 +173,16 @@ TEST_CASE("refusals: a node does not start with files that the others would refu
   CHECK(code_of({files.key, files.key, files.authority}) == "certificate_unreadable");
   CHECK(code_of({files.certificate, files.key, files.key}) == "certificate_unreadable");
 
-  CHECK(links::open(link_options{}, nullptr).error().code == "certificates_missing");
+  CHECK(links::open(w.b.actors.system(), link_options{}, nullptr).error().code == "certificates_missing");
   auto both = quick(files);
   both.insecure = true;
-  CHECK(links::open(both, nullptr).error().code == "certificates_needless");
+  CHECK(links::open(w.b.actors.system(), both, nullptr).error().code == "certificates_needless");
 
   hearing heard;
-  auto opened = links::open(quick(files), nullptr);
+  auto opened = links::open(w.b.actors.system(), quick(files), nullptr);
   REQUIRE(opened);
   CHECK((*opened)->start({.node = node(1), .name = "b"}, heard).error().code == "certificate_name_mismatch");
-  opened = links::open(quick(w.ca.node("c", "client")), nullptr);
+  opened = links::open(w.b.actors.system(), quick(w.ca.node("c", "client")), nullptr);
   REQUIRE(opened);
   CHECK((*opened)->start({.node = node(1), .name = "c"}, heard).error().code == "certificate_role_mismatch");
 }

@@ -34,37 +34,41 @@ link_options hasty(const certificate_files& files) {
 
 }  // namespace
 
-TEST_CASE("renewal: links are made anew with the new certificate, and frames go on in order") {
-  for (const bool new_key : {false, true}) {
+TEST_CASE("renewal: the link reconnects with the new certificate, and loses no frame in either direction") {
+  for (const int variant : {0, 1, 2, 3}) {
+    const bool new_key = (variant & 1) != 0, renewer_decides = (variant & 2) != 0;
     CAPTURE(new_key);
+    CAPTURE(renewer_decides);
     const renewal_world w;
-    test_node a("a", 1, hasty(w.files_a)), b("b", 2, hasty(w.files_b));
+    test_node a("a", renewer_decides ? 1 : 3, quick(w.files_a)), b("b", 2, quick(w.files_b));
     a.connect({&b});
     b.connect({&a});
-    REQUIRE(a.heard.wait_up(2));
-    REQUIRE(b.heard.wait_up(1));
+    REQUIRE(a.heard.wait_up(b.id));
+    REQUIRE(b.heard.wait_up(a.id));
     std::atomic<bool> stop{false};
-    std::size_t sent = 0;
+    std::size_t sent_by_a = 0, sent_by_b = 0;
     std::thread sender([&] {
       while (!stop) {
-        if (a.net->send(node(2), std::to_string(sent))) ++sent;
+        if (a.net->send(node(b.id), std::to_string(sent_by_a))) ++sent_by_a;
+        if (b.net->send(node(a.id), std::to_string(sent_by_b))) ++sent_by_b;
         std::this_thread::yield();
       }
     });
-    REQUIRE(b.heard.wait_frames(1, 100));
+    CHECK(b.heard.wait_frames(a.id, 100));
     w.renew(w.files_a, new_key);
     CHECK(a.heard.wait_note("a new certificate was loaded"));
-    CHECK(a.heard.wait([&] { return a.net->counts().links_made == 2; }));
-    CHECK(a.heard.wait_up(2));
+    CHECK(a.heard.wait([&] { return a.net->counts().links_made == 2 && b.net->counts().links_made == 2; }));
     const auto before = b.net->counts().frames_received;
     CHECK(b.heard.wait([&] { return b.net->counts().frames_received > before + 100; }));
     stop = true;
     sender.join();
-    REQUIRE(b.heard.wait_frames(1, sent));
-    const auto came = b.heard.frames(1);
-    REQUIRE(came.size() == sent);
-    for (std::size_t i = 0; i < sent; ++i) REQUIRE(came[i] == std::to_string(i));
-    CHECK(b.net->counts().links_made == 1);
+    for (const auto& [to, from, sent] : {std::tuple(&b, a.id, sent_by_a), std::tuple(&a, b.id, sent_by_b)}) {
+      REQUIRE(to->heard.wait_frames(from, sent));
+      const auto came = to->heard.frames(from);
+      REQUIRE(came.size() == sent);
+      for (std::size_t i = 0; i < sent; ++i) REQUIRE(came[i] == std::to_string(i));
+      CHECK(to->net->counts().links_made == 2);
+    }
   }
 }
 

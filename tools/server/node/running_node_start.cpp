@@ -72,7 +72,7 @@ running_node::parts::parts(const node_config& chosen, program of, logger& to)
     : whole(std::move(of)),
       config(chosen),
       log(to),
-      actors(chosen.node.threads),
+      actors(chosen.node.threads, [&chosen](auto& system) { configure_networking(chosen, system); }),
       later(sagas::make_thread_timer()),
       cards(stripe::make_provider(config.others, time, *later, key_problems_to(log))),
       hosted(*whole.domains,
@@ -85,10 +85,11 @@ result<void> running_node::parts::find_seat(const folder_history& history, const
     const std::lock_guard lock(waits_mutex);
     return waits_for;
   }));
-  BV_ASSIGN(seat, take_seat(config, history, log, notes_to(log, "cluster"), {cancelled, [this](const error& what) {
-                                                                               const std::lock_guard lock(waits_mutex);
-                                                                               waits_for = what;
-                                                                             }}));
+  BV_ASSIGN(seat, take_seat(actors.system(), config, history, log, notes_to(log, "cluster"),
+                            {cancelled, [this](const error& what) {
+                               const std::lock_guard lock(waits_mutex);
+                               waits_for = what;
+                             }}));
   return {};
 }
 

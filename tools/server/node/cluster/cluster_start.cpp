@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/runtime/cluster/features.hpp"
+#include "protocols/basp/middleman.hpp"
 #include "protocols/schema/evolution/stored_meaning.hpp"
 #include "storage/backup/epoch.hpp"
 #include "tools/server/node/data_folder/identity.hpp"
@@ -59,12 +60,11 @@ error waits_for(const runtime::bootstrap& begins, const node_config& config) {
   return {error_kind::unavailable, "waits_for_seeds", text + missing, {}, 1000};
 }
 
-result<runtime::found_cluster> find_cluster(const node_config& config, const folder_history& history,
+result<runtime::found_cluster> find_cluster(std::unique_ptr<cluster::links> links, const node_config& config,
                                             const runtime::node_hello& self, logger& log,
                                             const runtime::note_handler& notes, const while_waiting& meanwhile) {
   constexpr auto between_looks = 50ms;
   constexpr auto between_words = 5s;
-  BV_ASSIGN(const auto links, cluster::links::open(link_options_of(config, history), notes));
   runtime::bootstrap begins(self, *links,
                             {.shards = config.cluster.shards,
                              .replicas = config.cluster.replicas,
@@ -106,8 +106,13 @@ std::uint64_t fresh_number() {
   return ((std::uint64_t{device()} << 31) ^ device()) | 1;
 }
 
-result<cluster_seat> take_seat(const node_config& config, const folder_history& history, logger& log,
-                               const runtime::note_handler& notes, const while_waiting& meanwhile) {
+void configure_networking(const node_config& config, caf::actor_system_config& actors) {
+  if (config.cluster.wanted()) basp::load_middleman(actors, cluster::link_options().ping_interval);
+}
+
+result<cluster_seat> take_seat(caf::actor_system& actors, const node_config& config, const folder_history& history,
+                               logger& log, const runtime::note_handler& notes, const while_waiting& meanwhile) {
+  const auto options = link_options_of(config, history);
   BV_ASSIGN(auto identity, own_identity(config.node.data_dir));
   if (!identity.copy.empty())
     return failure(error_kind::conflict, "data_folder_copied",
@@ -118,7 +123,8 @@ result<cluster_seat> take_seat(const node_config& config, const folder_history& 
   if (!identity.cluster) {
     auto self = hello_of(config, identity);
     self.has_log = history.has_log;
-    BV_ASSIGN(auto found, find_cluster(config, history, self, log, notes, meanwhile));
+    BV_ASSIGN(auto links, cluster::links::open(actors, options, notes));
+    BV_ASSIGN(auto found, find_cluster(std::move(links), config, self, log, notes, meanwhile));
     identity.cluster = std::move(found);
     BV_TRY(write_identity(config.node.data_dir, identity));
     log.write(log_level::info, "cluster", "belongs to a cluster",
@@ -127,7 +133,7 @@ result<cluster_seat> take_seat(const node_config& config, const folder_history& 
                {"history", std::to_string(identity.cluster->founded.history)}});
   }
   cluster_seat seat;
-  BV_ASSIGN(seat.links, cluster::links::open(link_options_of(config, history), notes));
+  BV_ASSIGN(seat.links, cluster::links::open(actors, options, notes));
   seat.options = {.self = hello_of(config, identity),
                   .net = seat.links.get(),
                   .addresses = config.cluster.seeds,

@@ -35,12 +35,15 @@ folder_history history_of(const storage::store& store, std::uint16_t shards,
 /// What random numbers this node is known by are drawn from.
 std::uint64_t fresh_number();
 
+/// Prepares the node's actor system for take_seat(): loads CAF's middleman if the config asks for a cluster.
+void configure_networking(const node_config& config, caf::actor_system_config& actors);
+
 /// Finds out which node of which cluster the data folder is; the first time it founds the cluster together
 /// with the other seeds, or is given its charter, and waits for that as long as it takes, unless it is
 /// cancelled. The folder must be locked by the caller. Errors: as runtime::bootstrap's and links::open's;
 /// `identity_corrupt`; `data_folder_copied`; `cancelled`.
-result<cluster_seat> take_seat(const node_config& config, const folder_history& history, logger& log,
-                               const runtime::note_handler& notes, const while_waiting& meanwhile);
+result<cluster_seat> take_seat(caf::actor_system& actors, const node_config& config, const folder_history& history,
+                               logger& log, const runtime::note_handler& notes, const while_waiting& meanwhile);
 
 /// The others have proven `why` this node must not go on (runtime::cluster_options::on_expelled).
 /// If its folder is a copy, take_seat() refuses it from now on: else it might be started again

@@ -150,6 +150,11 @@ void links::connect(std::vector<std::string> addresses) {
   parts_->post([addresses = std::move(addresses)](parts& p) { p.connect(addresses); });
 }
 
+bool links::dials(runtime::node_id other) const {
+  const std::lock_guard lock(parts_->guard);
+  return std::ranges::find(parts_->last_seen, other, &dialed_status::node) != parts_->last_seen.end();
+}
+
 void links::disconnect(runtime::node_id other) {
   parts_->post([other](parts& p) {
     for (auto* const one : p.world->connections)

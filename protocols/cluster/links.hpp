@@ -40,6 +40,8 @@ class links final : public runtime::interconnect {
   result<void> start(const runtime::node_hello& self, runtime::interconnect_listener& to) override;
   void announce(const runtime::node_hello& self) override;
   void connect(std::vector<std::string> addresses) override;
+  /// At most a tick old.
+  [[nodiscard]] bool dials(runtime::node_id other) const override;
   void disconnect(runtime::node_id other) override;
   bool send(runtime::node_id to, bytes frame) override;
   bool send_ephemeral(runtime::node_id to, bytes frame) override;

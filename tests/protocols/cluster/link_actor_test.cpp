@@ -107,6 +107,10 @@ TEST_CASE("link actor: one dial carries frames both ways, whichever node has the
     CHECK(dialer.net->transport(node(2)) == "caf");
     CHECK(listener.net->transport(node(dialer_id)) == "caf");
     CHECK(listener.net->transport(node(9)).empty());
+    CHECK(dialer.heard.wait([&] { return dialer.net->dials(node(2)); }));
+    CHECK_FALSE(listener.net->dials(node(dialer_id)));
+    listener.connect({&dialer});
+    CHECK(listener.heard.wait([&] { return listener.net->dials(node(dialer_id)); }));
   }
 }
 

@@ -57,8 +57,10 @@ class node_client {
   /// when it may have happened: asking again with the same command id is then safe.
   virtual runtime::gateway& entities() = 0;
 
-  /// `parameters` and the answer are messages of the query's two structs. Error `unknown_query`.
-  virtual void ask_query(std::string_view name, bytes parameters, answer_handler<bytes> answer) = 0;
+  /// `parameters` and the answer are messages of the query's two structs. An empty `tenant` selects the
+  /// credential's. Errors: `unknown_query`, `other_tenant`.
+  virtual void ask_query(std::string_view tenant, std::string_view name, bytes parameters,
+                         answer_handler<bytes> answer) = 0;
 
   /// Events of one entity after a version, oldest first, at most `count_max`.
   virtual void history(const entity_key& entity, std::uint64_t after_version, std::size_t count_max,

@@ -15,7 +15,7 @@ using Schema = import "/capnp/schema.capnp";
 $Cxx.namespace("bv::rpc::wire");
 
 const major :UInt16 = 1;
-const minor :UInt16 = 3;
+const minor :UInt16 = 4;
 
 interface Door {
   hello @0 (major :UInt16, minor :UInt16, principal :Text, program :Text, token :Text) -> (greeting :Greeting);
@@ -53,6 +53,8 @@ interface Node {
   # JSON, as GET /api/cluster gives it.
   tryOut @7 (command :Command) -> (answer :Answer);
   # What would come of it; nothing is stored. JSON, as POST /api/actors/{type}/{id}/{command}/try gives it (since 1.3).
+  queryInTenant @8 (tenant :Text, name :Text, parameters :Data) -> (answer :Answer);
+  # `query` runs in the credential's tenant. This is a separate method so that an older node rejects it (since 1.4).
 }
 
 # --- Contracts ---------------------------------------------------------------------------------------------------------------------

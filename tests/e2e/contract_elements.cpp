@@ -126,7 +126,7 @@ result<void> want(rpc::node_client& node, const json::object& wish) {
   if (kind == "query") {
     const auto& query = **std::ranges::find(node.queries(), text("name"), &schema::query_contract::name);
     BV_ASSIGN(const auto question, schema::to_message(query.parameters(), json::serialize(wish.at("body"))));
-    return outcome_of([&](auto answer) { return node.ask_query(query.name(), question, answer), nullptr; });
+    return outcome_of([&](auto answer) { return node.ask_query({}, query.name(), question, answer), nullptr; });
   }
   const auto& contract = **std::ranges::find(node.aggregates(), text("type"), &schema::aggregate_contract::name);
   const auto entity = entity_key::trusted("default", contract.name(), text("id"));

@@ -7,6 +7,7 @@
 #include "base/base64url.hpp"
 #include "base/text/split.hpp"
 #include "protocols/edge/principal.hpp"
+#include "protocols/edge/rights/authorize.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "protocols/schema/json/json_tape.hpp"
 #include "protocols/schema/vocabulary.hpp"
@@ -129,6 +130,16 @@ result<caller> credentials::speak_for(const caller& who, std::string_view princi
   }
   name(other, principal);
   return other;
+}
+
+result<caller> credentials::in_tenant(const caller& who, std::string_view tenant) {
+  BV_TRY(entity_key::make(tenant, "type", "id"));  // read models use the name as a key prefix
+  BV_TRY(check_tenant_access(who, tenant));
+  auto rights = who.is();
+  rights.tenant = tenant;
+  auto moved = who;
+  moved.is_ = std::make_shared<const bearer>(std::move(rights));
+  return moved;
 }
 
 caller credentials::imagine(bearer is) const {

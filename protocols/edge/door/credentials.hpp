@@ -36,6 +36,9 @@ class credentials {
   /// `who` as somebody else. Error `forbidden`, unless he could have said that name himself, or has the scope
   /// `customer:represent`: then he may do for him what he may do with everybody's.
   [[nodiscard]] result<caller> speak_for(const caller& who, std::string_view principal) const;
+  /// `who` with `tenant` as the tenant of its queries. Errors: `bad_address`; `other_tenant` if its credential is
+  /// limited to another tenant.
+  static result<caller> in_tenant(const caller& who, std::string_view tenant);
   /// Somebody who is not there, to see what he would be told.
   [[nodiscard]] caller imagine(bearer is) const;
   /// Error `token_expired`, also of one that was revoked.

@@ -28,9 +28,7 @@ result<void> check_tenant(const caller& who, const element& what, const entity_k
   const bool of_node =
       what.is == element::deed::cluster || what.is == element::deed::metrics || what.is == element::deed::resume;
   const auto whose = entity ? entity->tenant() : of_node ? entity_key::default_tenant : std::string_view(who.tenant());
-  if (who.is().all_tenants || whose == who.tenant()) return {};
-  return failure(error_kind::forbidden, "other_tenant",
-                 who.principal() + " belongs to the tenant " + who.tenant() + ", not to " + std::string(whose));
+  return check_tenant_access(who, whose);
 }
 
 error scope_missing(const caller& who, std::string_view scope) {
@@ -51,6 +49,12 @@ std::uintptr_t element::key() const {
   static_assert(alignof(schema::aggregate_contract) > static_cast<std::size_t>(deed::query));  // the last with a place
   const void* const place = command ? static_cast<const void*>(command) : asked ? static_cast<const void*>(asked) : of;
   return reinterpret_cast<std::uintptr_t>(place) + static_cast<std::uintptr_t>(is);
+}
+
+result<void> check_tenant_access(const caller& who, std::string_view tenant) {
+  if (who.is().all_tenants || tenant == who.tenant()) return {};
+  return failure(error_kind::forbidden, "other_tenant",
+                 who.principal() + " belongs to the tenant " + who.tenant() + ", not to " + std::string(tenant));
 }
 
 error not_yours(const caller& who, std::string_view scope, std::string_view entity) {

@@ -63,4 +63,7 @@ result<void> authorize_withheld(const caller& who, const schema::aggregate_contr
 /// What he is told who has the scope for his own only.
 error not_yours(const caller& who, std::string_view scope, std::string_view entity);
 
+/// Error `other_tenant` if the caller's credential is limited to another tenant.
+result<void> check_tenant_access(const caller& who, std::string_view tenant);
+
 }  // namespace bv::edge

@@ -74,6 +74,7 @@ struct json_client::parts {
   std::unique_ptr<remote_client> node;
   std::string tenant;
   std::chrono::milliseconds retry_for, patience;
+  std::string query_tenant = {};  ///< empty: the credential's
 
   [[nodiscard]] result<named_entity> find(std::string_view entity) const { return find_entity(*node, tenant, entity); }
 
@@ -98,6 +99,7 @@ result<std::unique_ptr<json_client>> json_client::connect(const std::string& add
   if (!how.authority.empty()) wanted.tls = tls_options{.authority = how.authority};
   BV_ASSIGN(auto node, remote_client::connect(address, std::move(wanted)));
   auto made = std::make_unique<parts>(parts{std::move(node), session.tenant, session.retry_for, how.patience});
+  if (session.token.empty() && session.tenant != entity_key::default_tenant) made->query_tenant = session.tenant;
   return std::unique_ptr<json_client>(new json_client(std::move(made)));
 }
 
@@ -165,7 +167,7 @@ result<std::string> json_client::query(std::string_view name, std::string_view p
   BV_ASSIGN(const auto* asked, find_query(*parts_->node, name));
   BV_ASSIGN(const auto message, schema::to_message(asked->parameters(), parameters));
   BV_ASSIGN(const auto found, attempts(parts_->retry_for).run<bytes>([&](auto answer) {
-    parts_->node->ask_query(name, message, std::move(answer));
+    parts_->node->ask_query(parts_->query_tenant, name, message, std::move(answer));
   }));
   return schema::to_json(asked->answer(), found);
 }

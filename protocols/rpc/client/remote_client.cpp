@@ -307,13 +307,20 @@ const std::vector<const schema::query_contract*>& remote_client::queries() const
 }
 runtime::gateway& remote_client::entities() { return *parts_; }
 
-void remote_client::ask_query(std::string_view name, bytes parameters, answer_handler<bytes> answer) {
+void remote_client::ask_query(std::string_view tenant, std::string_view name, bytes parameters,
+                              answer_handler<bytes> answer) {
   parts_->call<bytes>({}, std::move(answer),
-                      [name = std::string(name), parameters = std::move(parameters)](wire::Node::Client& node) {
-                        auto asked = node.queryRequest();
-                        asked.setName(name);
-                        asked.setParameters(data_of(parameters));
-                        return asked.send().then([](auto&& got) { return read(got.getAnswer()); });
+                      [tenant = std::string(tenant), name = std::string(name),
+                       parameters = std::move(parameters)](wire::Node::Client& node) {
+                        const auto send = [&](auto request) {
+                          request.setName(name);
+                          request.setParameters(data_of(parameters));
+                          return request.send().then([](auto&& got) { return read(got.getAnswer()); });
+                        };
+                        if (tenant.empty()) return send(node.queryRequest());
+                        auto request = node.queryInTenantRequest();
+                        request.setTenant(tenant);
+                        return send(kj::mv(request));
                       });
 }
 

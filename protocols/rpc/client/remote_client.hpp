@@ -59,7 +59,8 @@ class remote_client final : public node_client {
   [[nodiscard]] const std::vector<const schema::aggregate_contract*>& aggregates() const override;
   [[nodiscard]] const std::vector<const schema::query_contract*>& queries() const override;
   runtime::gateway& entities() override;
-  void ask_query(std::string_view name, bytes parameters, answer_handler<bytes> answer) override;
+  void ask_query(std::string_view tenant, std::string_view name, bytes parameters,
+                 answer_handler<bytes> answer) override;
   void history(const entity_key& entity, std::uint64_t after_version, std::size_t count_max,
                answer_handler<std::vector<runtime::logged_event>> answer) override;
   std::shared_ptr<void> follow(follow_request what, std::function<void(result<followed_events>)> seen) override;

@@ -45,10 +45,13 @@ const std::vector<const schema::aggregate_contract*>& local_client::aggregates()
 const std::vector<const schema::query_contract*>& local_client::queries() const { return parts_->queries; }
 runtime::gateway& local_client::entities() { return *entities_; }
 
-void local_client::ask_query(std::string_view name, bytes parameters, answer_handler<bytes> answer) {
+void local_client::ask_query(std::string_view tenant, std::string_view name, bytes parameters,
+                             answer_handler<bytes> answer) {
   const auto found = parts_->door.find_query(name);
   if (!found) return answer(failure(found.error()));
-  parts_->door.query(who_, **found, std::move(parameters), runtime::consistency::linearizable, std::move(answer));
+  const auto who = tenant.empty() ? who_ : edge::credentials::in_tenant(who_, tenant);
+  if (!who) return answer(failure(who.error()));
+  parts_->door.query(*who, **found, std::move(parameters), runtime::consistency::linearizable, std::move(answer));
 }
 
 void local_client::history(const entity_key& entity, std::uint64_t after_version, std::size_t count_max,

@@ -83,19 +83,10 @@ class session final : public wire::Node::Server {
         [](ViewContext& to, const auto& got) { write(got, to.getResults().initAnswer()); });
   }
 
-  kj::Promise<void> query(QueryContext context) override {
-    struct question {
-      std::string name;
-      bytes parameters;
-    };
-    const auto asked = context.getParams();
-    return answer<bytes>(
-        context, {"query", text_of(asked.getName())},
-        result<question>({text_of(asked.getName()), bytes_of(asked.getParameters())}),
-        [this](auto& what, auto handler) {
-          client_->ask_query(what.name, std::move(what.parameters), std::move(handler));
-        },
-        [](QueryContext& to, const auto& got) { write(got, to.getResults().initAnswer()); });
+  kj::Promise<void> query(QueryContext context) override { return run_query(context, {}); }
+
+  kj::Promise<void> queryInTenant(QueryInTenantContext context) override {
+    return run_query(context, text_of(context.getParams().getTenant()));
   }
 
   kj::Promise<void> history(HistoryContext context) override {
@@ -137,6 +128,22 @@ class session final : public wire::Node::Server {
   }
 
  private:
+  template <class Context>
+  kj::Promise<void> run_query(Context context, std::string tenant) {
+    struct question {
+      std::string tenant, name;
+      bytes parameters;
+    };
+    const auto asked = context.getParams();
+    return answer<bytes>(
+        context, {"query", text_of(asked.getName())},
+        result<question>({std::move(tenant), text_of(asked.getName()), bytes_of(asked.getParameters())}),
+        [this](auto& what, auto handler) {
+          client_->ask_query(what.tenant, what.name, std::move(what.parameters), std::move(handler));
+        },
+        [](Context& to, const auto& got) { write(got, to.getResults().initAnswer()); });
+  }
+
   static error stopping() { return {error_kind::unavailable, "stopping", "the node is stopping", {}}; }
 
   [[nodiscard]] result<void> admit() const {

@@ -16,7 +16,7 @@ class held_node : public node_client, public runtime::gateway {
   const std::vector<const schema::aggregate_contract*>& aggregates() const override { return aggregates_; }
   const std::vector<const schema::query_contract*>& queries() const override { return queries_; }
   runtime::gateway& entities() override { return *this; }
-  void ask_query(std::string_view, bytes, answer_handler<bytes> answer) override { answer(bytes()); }
+  void ask_query(std::string_view, std::string_view, bytes, answer_handler<bytes> answer) override { answer(bytes()); }
   void history(const entity_key&, std::uint64_t, std::size_t,
                answer_handler<std::vector<runtime::logged_event>> answer) override {
     answer(std::vector<runtime::logged_event>());

@@ -69,6 +69,7 @@ namespace {
 int run_client(const std::string& command, const client_place& asked, const client_action& act) {
   auto how = usual_manner(asked.json);
   how.tenant = asked.tenant.empty() ? usual_tenant(asked.where) : asked.tenant;
+  how.query_tenant = asked.tenant;
   how.timeout = std::chrono::milliseconds(static_cast<std::int64_t>(asked.timeout_s * 1000));
   const auto node = connect_to(asked.where, how.remark);
   if (!node) return tell_failure(command, node.error(), asked.json);

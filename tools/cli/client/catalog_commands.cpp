@@ -62,10 +62,12 @@ struct entity_at {
 template <class Page, class Query, class See>
 result<void> each_item(rpc::node_client& node, Query query, const client_manner& how, See see) {
   do {
-    BV_ASSIGN(const auto answer,
-              rpc::answer_to<bytes>(
-                  [&](auto told) { node.ask_query(contract_of(query).name(), encode(query), std::move(told)); },
-                  how.timeout));
+    BV_ASSIGN(const auto answer, rpc::answer_to<bytes>(
+                                     [&](auto told) {
+                                       node.ask_query(how.query_tenant, contract_of(query).name(), encode(query),
+                                                      std::move(told));
+                                     },
+                                     how.timeout));
     Page page;
     BV_TRY(decode(answer, page));
     for (auto& one : page.items) BV_TRY(see(one));
@@ -152,7 +154,9 @@ class import_run {
     catalogue::import_faults::downloaded_picture picture;
     BV_TRY(until([&]() -> result<bool> {
       const auto response = rpc::answer_to<bytes>(
-          [&](auto done) { import_.node.ask_query(contract_of(query).name(), encode(query), std::move(done)); },
+          [&](auto done) {
+            import_.node.ask_query(how_.query_tenant, contract_of(query).name(), encode(query), std::move(done));
+          },
           std::max(how_.timeout, download_timeout));
       if (!response && response.error().kind == error_kind::overloaded) return false;
       if (!response) return failure(response.error());

@@ -20,6 +20,7 @@ struct client_manner {
   std::function<void(std::string_view)> remark;  ///< for people, to standard error; a line without its end
   std::function<std::string()> fresh_id;         ///< that nobody else has
   std::function<timestamp()> now;
+  std::string query_tenant = {};  ///< empty without `--tenant`: queries then run in the credential's tenant
 };
 
 }  // namespace bv::tools

@@ -22,7 +22,8 @@ result<json::object> ask_page(rpc::node_client& node, const schema::query_contra
   BV_ASSIGN(auto message, schema::to_message(query.parameters(), json::serialize(parameters)));
   BV_ASSIGN(const auto told, rpc::answer_to<bytes>(
                                  [&](rpc::answer_handler<bytes> answer) {
-                                   node.ask_query(query.name(), std::move(message), std::move(answer));
+                                   node.ask_query(how.query_tenant, query.name(), std::move(message),
+                                                  std::move(answer));
                                  },
                                  how.timeout));
   BV_ASSIGN(const auto text, schema::to_json(query.answer(), told));

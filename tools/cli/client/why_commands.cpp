@@ -21,7 +21,8 @@ result<ruling> ask_why(rpc::node_client& node, const why_options& asked, const c
   if (!asked.roles.empty()) question.roles = asked.roles;
   if (!asked.input.empty()) question.input = asked.input;
   BV_ASSIGN(const auto told,
-            rpc::answer_to<bytes>([&](auto answer) { node.ask_query("Why", encode(question), answer); }, how.timeout));
+            rpc::answer_to<bytes>(
+                [&](auto answer) { node.ask_query(how.query_tenant, "Why", encode(question), answer); }, how.timeout));
   ruling found;
   return decode(told, found).map([&] { return found; });
 }

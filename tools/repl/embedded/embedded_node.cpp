@@ -86,8 +86,9 @@ class embedded_client final : public rpc::node_client, public runtime::gateway {
   void view(runtime::view_request request, runtime::view_handler answer) override {
     if (const auto to = now_or_fail(answer)) to->entities().view(std::move(request), std::move(answer));
   }
-  void ask_query(std::string_view name, bytes parameters, rpc::answer_handler<bytes> answer) override {
-    if (const auto to = now_or_fail(answer)) to->ask_query(name, std::move(parameters), std::move(answer));
+  void ask_query(std::string_view tenant, std::string_view name, bytes parameters,
+                 rpc::answer_handler<bytes> answer) override {
+    if (const auto to = now_or_fail(answer)) to->ask_query(tenant, name, std::move(parameters), std::move(answer));
   }
   void history(const entity_key& entity, std::uint64_t after_version, std::size_t count_max,
                rpc::answer_handler<std::vector<runtime::logged_event>> answer) override {

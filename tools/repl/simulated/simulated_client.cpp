@@ -113,10 +113,11 @@ void simulated_client::view(runtime::view_request request, runtime::view_handler
                                        [&](sim::sim_node& node, auto told) { node.view(std::move(request), told); });
 }
 
-void simulated_client::ask_query(std::string_view name, bytes parameters, rpc::answer_handler<bytes> answer) {
+void simulated_client::ask_query(std::string_view tenant, std::string_view name, bytes parameters,
+                                 rpc::answer_handler<bytes> answer) {
   answer(speaker().and_then([&](const sim::sim_node* node) {
     return node->answer(name, parameters, {.principal = principal_, .trace = {}, .correlation = {}},
-                        entity_key::default_tenant);
+                        tenant.empty() ? entity_key::default_tenant : tenant);
   }));
 }
 

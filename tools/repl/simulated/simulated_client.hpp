@@ -49,7 +49,8 @@ class simulated_client final : public rpc::node_client, public runtime::gateway 
   }
   [[nodiscard]] const std::vector<const schema::query_contract*>& queries() const override { return queries_; }
   runtime::gateway& entities() override { return *entities_; }
-  void ask_query(std::string_view name, bytes parameters, rpc::answer_handler<bytes> answer) override;
+  void ask_query(std::string_view tenant, std::string_view name, bytes parameters,
+                 rpc::answer_handler<bytes> answer) override;
   void history(const entity_key& entity, std::uint64_t after_version, std::size_t count_max,
                rpc::answer_handler<std::vector<runtime::logged_event>> answer) override;
   std::shared_ptr<void> follow(rpc::follow_request what,

@@ -43,8 +43,9 @@ class watched_client final : public rpc::node_client, public runtime::gateway {
   }
   [[nodiscard]] const std::vector<const schema::query_contract*>& queries() const override { return node_->queries(); }
   runtime::gateway& entities() override { return *this; }
-  void ask_query(std::string_view name, bytes parameters, rpc::answer_handler<bytes> answer) override {
-    node_->ask_query(name, std::move(parameters), std::move(answer));
+  void ask_query(std::string_view tenant, std::string_view name, bytes parameters,
+                 rpc::answer_handler<bytes> answer) override {
+    node_->ask_query(tenant, name, std::move(parameters), std::move(answer));
   }
   void history(const entity_key& entity, std::uint64_t after_version, std::size_t count_max,
                rpc::answer_handler<std::vector<runtime::logged_event>> answer) override {

@@ -75,7 +75,8 @@ TEST_CASE("remote client: everything that a node_client does, over TCP and over 
     CHECK(past->front().principal == "bob");
     CHECK(past->front().entity == coupon_key(id));
     const auto found = answer_of<bytes>([&](auto answer) {
-      client->ask_query("FindCoupons", encode(search::find_coupons{.min_percent = 1, .limit = 2}), std::move(answer));
+      client->ask_query({}, "FindCoupons", encode(search::find_coupons{.min_percent = 1, .limit = 2}),
+                        std::move(answer));
     });
     search::coupon_page page;
     REQUIRE(decode(*found, page).has_value());

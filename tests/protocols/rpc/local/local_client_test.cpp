@@ -51,7 +51,7 @@ TEST_CASE("local client: another principal has a client of his own") {
   const auto bob = world.client.for_principal("bob");
   REQUIRE(ask(*bob, issue("c1")).has_value());
   const auto found = answer_of<bytes>([&](auto answer) {
-    bob->ask_query("FindCoupons", encode(search::find_coupons{.min_percent = 1, .limit = 2}), std::move(answer));
+    bob->ask_query({}, "FindCoupons", encode(search::find_coupons{.min_percent = 1, .limit = 2}), std::move(answer));
   });
   REQUIRE(found.has_value());
   search::coupon_page page;
@@ -66,7 +66,7 @@ TEST_CASE("local client: another principal has a client of his own") {
 TEST_CASE("local client: what there is not is named, with what was meant") {
   local_world world;
   const auto query =
-      answer_of<bytes>([&](auto answer) { world.client.ask_query("FindCupons", {}, std::move(answer)); });
+      answer_of<bytes>([&](auto answer) { world.client.ask_query({}, "FindCupons", {}, std::move(answer)); });
   REQUIRE_FALSE(query.has_value());
   CHECK(query.error().code == "unknown_query");
   CHECK(query.error().message.find("FindCoupons") != std::string::npos);

@@ -37,7 +37,8 @@ class fake_node final : public rpc::node_client, public runtime::gateway {
     answer(with_->receipt);
   }
   void view(runtime::view_request, runtime::view_handler answer) override { answer(with_->view); }
-  void ask_query(std::string_view name, bytes parameters, rpc::answer_handler<bytes> answer) override {
+  void ask_query(std::string_view, std::string_view name, bytes parameters,
+                 rpc::answer_handler<bytes> answer) override {
     with_->queries.emplace_back(name);
     with_->parameters.push_back(std::move(parameters));
     answer(with_->answer);

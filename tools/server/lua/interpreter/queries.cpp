@@ -42,10 +42,13 @@ int ask_query(lua_State* in) {
   draft.set_body(body);
   const auto message = draft.finish();
   if (!message) raise(in, message.error());
+  const auto& current = around.work.who().tenant;
+  // The session's own tenant may be only a default, which differs from that of its token.
+  const auto tenant = current == around.options.tenant ? std::string() : current;
   return ask_patiently<bytes>(
       in, around.work,
-      [&node = around.asked(in), query, parameters = *message](rpc::answer_handler<bytes> answer) {
-        node.ask_query(query->name(), parameters, std::move(answer));
+      [&node = around.asked(in), tenant, query, parameters = *message](rpc::answer_handler<bytes> answer) {
+        node.ask_query(tenant, query->name(), parameters, std::move(answer));
       },
       [query](lua_State* to, const bytes& found) {
         const auto text = schema::to_json(query->answer(), found);

@@ -22,8 +22,9 @@ class pretend_node::somebody_else final : public rpc::node_client {
   const std::vector<const schema::aggregate_contract*>& aggregates() const override { return node_.aggregates(); }
   const std::vector<const schema::query_contract*>& queries() const override { return node_.queries(); }
   runtime::gateway& entities() override { return node_; }
-  void ask_query(std::string_view name, bytes parameters, rpc::answer_handler<bytes> answer) override {
-    node_.ask_query(name, std::move(parameters), [this, answer = std::move(answer)](result<bytes> found) {
+  void ask_query(std::string_view tenant, std::string_view name, bytes parameters,
+                 rpc::answer_handler<bytes> answer) override {
+    node_.ask_query(tenant, name, std::move(parameters), [this, answer = std::move(answer)](result<bytes> found) {
       node_.last_query += principal_;
       answer(std::move(found));
     });
@@ -188,7 +189,8 @@ void pretend_node::view(runtime::view_request request, runtime::view_handler ans
 }
 
 /// The same answer to each query: one page without rows, or with one saga.
-void pretend_node::ask_query(std::string_view name, bytes parameters, rpc::answer_handler<bytes> answer) {
+void pretend_node::ask_query(std::string_view, std::string_view name, bytes parameters,
+                             rpc::answer_handler<bytes> answer) {
   const auto found = std::ranges::find(queries_, name, [](const auto* one) { return std::string_view(one->name()); });
   later([this, of = *found, parameters = std::move(parameters), answer = std::move(answer)] {
     last_query = *schema::to_json(of->parameters(), parameters);

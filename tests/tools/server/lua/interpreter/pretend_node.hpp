@@ -33,7 +33,8 @@ class pretend_node final : public rpc::node_client, public runtime::gateway {
   /// Who names nobody is "dev".
   void ask(runtime::command_request request, runtime::receipt_handler answer) override;
   void view(runtime::view_request request, runtime::view_handler answer) override;
-  void ask_query(std::string_view name, bytes parameters, rpc::answer_handler<bytes> answer) override;
+  void ask_query(std::string_view tenant, std::string_view name, bytes parameters,
+                 rpc::answer_handler<bytes> answer) override;
   void history(const entity_key& entity, std::uint64_t after_version, std::size_t count_max,
                rpc::answer_handler<std::vector<runtime::logged_event>> answer) override;
   std::shared_ptr<void> follow(rpc::follow_request what,

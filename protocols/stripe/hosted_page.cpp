@@ -2,6 +2,7 @@
 
 #include "actors/runtime/refusal.hpp"
 #include "base/text/percent.hpp"
+#include "protocols/access/config/tenant_url.hpp"
 #include "protocols/access/crypto/json_members.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/schema/sagas/saga.hpp"
@@ -108,18 +109,12 @@ result<std::optional<std::string>> find_hosted_intent(const errand& task) {
 }  // namespace
 
 std::string return_origin(const config::values& chosen, const std::string& tenant) {
-  const auto& logins = chosen.of<access::settings>();
-  auto origin = chosen.of<settings>().return_url.empty() ? logins.url : chosen.of<settings>().return_url;
-  if (origin.empty()) {
-    auto listen = chosen.of<http::settings>().listen;
-    if (listen.host == "0.0.0.0" || listen.host == "::") listen.host = "localhost";
-    return listen.port == 0 ? "" : "http://" + to_text(listen);
-  }
-  const auto hosts = logins.tenants.find(tenant);
-  const auto server = http_client::parse_address(origin);
-  if (hosts == logins.tenants.end() || hosts->second.empty() || !server) return origin;
-  const bool default_port = server->port == (server->tls ? "443" : "80");
-  return (server->tls ? "https://" : "http://") + hosts->second.front() + (default_port ? "" : ":" + server->port);
+  auto logins = chosen.of<access::settings>();
+  if (const auto& configured = chosen.of<settings>().return_url; !configured.empty()) logins.url = configured;
+  if (!logins.url.empty()) return access::tenant_url(logins, tenant);
+  auto listen = chosen.of<http::settings>().listen;
+  if (listen.host == "0.0.0.0" || listen.host == "::") listen.host = "localhost";
+  return listen.port == 0 ? "" : "http://" + to_text(listen);
 }
 
 result<processor::acknowledgement> open_page(const errand& task) {

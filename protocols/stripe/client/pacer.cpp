@@ -9,6 +9,9 @@ constexpr double slowdown_factor = 0.7;
 /// Shares of the maximum rate.
 constexpr double rate_share_min = 0.05;
 constexpr double recovery_share_per_second = 0.01;
+/// An operation that times out leaves its slot unused. At a lower rate, the provider's threads would reserve slots
+/// faster than they pass, and no request would be sent again.
+constexpr double per_second_min = 1;
 
 }  // namespace
 
@@ -28,7 +31,7 @@ void pacer::on_throttled(const slot& used) {
   const std::lock_guard lock(mutex_);
   if (used.epoch != epoch_) return;
   ++epoch_;
-  per_second_ = std::max(per_second_max_ * rate_share_min, per_second_ * slowdown_factor);
+  per_second_ = std::max({per_second_min, per_second_max_ * rate_share_min, per_second_ * slowdown_factor});
 }
 
 double pacer::per_second() const {

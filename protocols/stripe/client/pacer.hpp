@@ -19,7 +19,7 @@ class pacer {
     std::uint64_t epoch = 0;  ///< the number of slowdowns before the reservation
   };
 
-  /// Starts at this rate, and stays between a twentieth of it and all of it.
+  /// Starts at this rate, which is at least 1. It slows down to a twentieth of it, but not below 1.
   explicit pacer(double per_second_max) : per_second_max_(per_second_max), per_second_(per_second_max) {}
 
   slot reserve(time_point now);

@@ -28,6 +28,14 @@ TEST_CASE("pacer: a burst of 429s slows it down once, and the rate stays within 
   CHECK(requests.per_second() == doctest::Approx(100));
 }
 
+TEST_CASE("pacer: with a low maximum, the slots of 32 throttled threads still fit into an operation's minute") {
+  pacer requests(5);
+  for (int i = 0; i < 20; ++i) requests.on_throttled(requests.reserve({}));
+  const pacer::time_point start{std::chrono::hours{1}};
+  for (int i = 1; i < 32; ++i) requests.reserve(start);
+  CHECK(requests.reserve(start).at < start + std::chrono::minutes{1});
+}
+
 TEST_CASE("pacer: it uses most of an unknown limit, and few requests are throttled") {
   constexpr int wanted = 3000;
   constexpr std::size_t threads = 32;

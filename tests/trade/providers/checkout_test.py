@@ -8,7 +8,7 @@ from stripe_node import PRICE, WITHIN_S, StripeNodeTest, eventually
 
 class hosted_page_test(StripeNodeTest):
     def setUp(self) -> None:
-        self.start()
+        self.start(BV_ACCESS_TENANTS="default alias.example")  # a further host must not replace the return URL
 
     def open_page(self, order: str, card: str | None = None) -> double.Object:
         self.order(order, hosted=True)

@@ -19,10 +19,10 @@ result<void> read_trace(const request& asked, runtime::caller& from);
 /// Both are views into the request.
 struct forwarded_address {
   std::string_view address;
-  std::string_view unreadable = {};  ///< a trusted proxy's entry that is no address; `address` is then that proxy's
+  std::string_view unreadable = {};  ///< a trusted proxy's entry that is invalid; `address` is then that proxy's
 };
-/// Whose request it is: its peer's, or for whom proxies say that they pass it on, as far as they are `trusted`. An entry
-/// of X-Forwarded-For may have a port, and brackets around an IPv6 address.
+/// The client's address: the peer's, or the one that `trusted` proxies report. An entry of X-Forwarded-For may have a
+/// port, and brackets around an IPv6 address.
 forwarded_address client_address(const request& asked, const std::vector<edge::network>& trusted);
 
 /// What its client shows: X-User-Id, `Authorization: Bearer`, a certificate. `cookies` is memory for those. Error `bad_user_id`.

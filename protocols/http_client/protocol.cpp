@@ -1,4 +1,4 @@
-// No way in: the table that all protocols share who send to URLs of users, and the downloads of imported pictures.
+// Opens no port. It provides the config table `[outbound]` and downloads the pictures of imported products.
 #include "protocols/edge/protocol.hpp"
 
 #include "protocols/http_client/authorities.hpp"

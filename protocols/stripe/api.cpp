@@ -147,7 +147,7 @@ result<http_client::answer> api::send(const http_client::request& request) {
   return response;
 }
 
-/// Stripe has not acted on a request that it answers with 429, so repeating it is safe.
+/// Stripe has not acted on a request that it rejects with 429, so repeating it is safe.
 result<http_client::answer> api::send_paced(const http_client::request& request, const deadline_check& is_late) {
   for (;;) {
     const auto slot = pacer_.reserve(std::chrono::steady_clock::now());

@@ -22,7 +22,7 @@ using fields = std::vector<std::pair<std::string, std::string>>;
 /// Stripe's REST API: forms go there, JSON comes back. Threads: any that may wait.
 ///
 /// A refusal is an error of kind conflict: `provider_refused`, with Stripe's code (for a card, its `decline_code`) as
-/// the context. All others may go better the next time, and leave open whether Stripe has acted: `provider_busy` (409,
+/// the context. All others may succeed when retried, and leave open whether Stripe has acted: `provider_busy` (409,
 /// 429), `provider_slow`, `provider_failed` (5xx), `provider_key_refused` (401, 403), `provider_unreachable`,
 /// `provider_unreadable`, `secret_unavailable`.
 class api {

@@ -45,7 +45,7 @@ result<intent_finder::finding> intent_finder::find_in_newest(session& stripe, co
     const auto read = intent_of(listed);
     if (!read.made_for) return true;
     const auto its_digest = read.made_for->digest();
-    if (read.at == intent::stage::held) remember(its_digest, read.id);  // its capture is about to come
+    if (read.at == intent::stage::held) remember(its_digest, read.id);  // it will be captured soon
     if (its_digest == digest) found.id = read.id;
     return !found.id;
   };

@@ -1,5 +1,5 @@
 // Stripe's way back into the node: POST /webhooks/stripe. Its signature is its credential, and all that it can cause is
-// that the node asks Stripe about the object that the event names. The way there is provider.hpp.
+// that the node asks Stripe about the object that the event names. provider.hpp sends the requests.
 #include "protocols/edge/protocol.hpp"
 
 #include "actors/runtime/clock.hpp"

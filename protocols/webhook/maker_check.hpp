@@ -8,8 +8,8 @@
 
 namespace bv::webhook {
 
-/// Tells whether the maker of a tenant's endpoint still has the permissions that creating it requires. An error means
-/// that this cannot be told now. The handler is called once, on any thread, and must not block.
+/// Checks whether the creator of a tenant's endpoint still has the permissions that creating it requires. An error
+/// means that this is unknown for now. The handler is called once, on any thread, and must not block.
 using maker_check = std::function<void(std::string_view tenant, const webhooks::endpoint::state& state,
                                        std::function<void(result<bool>)> answer)>;
 

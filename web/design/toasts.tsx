@@ -14,7 +14,7 @@ export function toast(text: string): void {
   setTimeout(() => (toasts.value = toasts.value.filter((other) => other !== one)), shownMs);
 }
 
-/** Once in an application, at its top: the way past its navigation to `#main`, whether payments are real, whether the node answers, and the toasts. */
+/** Render once, at the top of an application: the skip link to `#main`, the notices for test mode and a lost connection, and the toasts. */
 export const Announcements = (): JSX.Element => (
   <>
     <a class="skip button" href="#main">{t("Skip to the content")}</a>

@@ -8,7 +8,7 @@ interface Start {
   principal: string;
   roles: string[];
   scopes: string[];
-  /** Who takes card payments: "mock" or "stripe". */
+  /** The provider of card payments: "mock" or "stripe". */
   paymentProvider: string;
   applications: { address: string; title: string }[];
   /** The answer to the page's `bv-first`, at the application's own address. */

@@ -14,7 +14,7 @@ result<edge::bearer> current_user_rights(const environment& env, const edge::pas
 
 /// An app has at most the scopes that it is registered for and that the user has consented to.
 result<edge::bearer> current_app_rights(const environment& env, const edge::past_caller& caller) {
-  const auto name = caller.api_key.substr(edge::app_credential_prefix.size());
+  const auto name = caller.credential.substr(edge::app_credential_prefix.size());
   if (name == command_line_client) return current_user_rights(env, caller);  // the user themselves, as in a browser
   grounds unused;
   BV_ASSIGN(const auto user, active_person(env, caller.tenant, caller.principal, unused));
@@ -44,8 +44,8 @@ result<std::optional<edge::bearer>> current_rights(const environment& env, const
     rights.rests_on.clear();  // the result describes this moment
     return std::optional(std::move(rights));
   };
-  if (caller.api_key.starts_with(edge::app_credential_prefix)) return current_app_rights(env, caller).map(known);
-  if (!caller.api_key.empty()) return api_key_rights(env, caller.tenant, caller.api_key).map(known);
+  if (caller.credential.starts_with(edge::app_credential_prefix)) return current_app_rights(env, caller).map(known);
+  if (!caller.credential.empty()) return api_key_rights(env, caller.tenant, caller.credential).map(known);
   if (caller.principal.starts_with(person_prefix)) return current_user_rights(env, caller).map(known);
   if (caller.principal.starts_with(client_prefix)) return current_client_rights(env, caller).map(known);
   return std::nullopt;

@@ -15,7 +15,8 @@ namespace bv::access {
 result<std::string> parse_secret_place(std::string_view text);
 
 /// Reads secrets where they are, and again when they may have been renewed: a file each second, a vault as its table says.
-/// While its source is unavailable, the last value counts. A secret that was deleted there is forgotten. Threads: those that may wait.
+/// While its source is unavailable, the last value is used. A secret that was deleted there is discarded.
+/// Threads: those that may wait.
 class secrets {
  public:
   /// `authority`: who vouches for the vault. `warn` hears of each failure.

@@ -31,9 +31,9 @@ struct subject_entity {
 struct data_subject {
   std::string principal;            ///< the account, or else one of the guests
   std::vector<std::string> guests;  ///< the further principals
-  /// Principals that entered the same e-mail address but belong to somebody else, such as the buyer of a gift.
+  /// Principals that entered the same e-mail address but belong to another person, such as the buyer of a gift.
   std::vector<std::string> others;
-  /// Further addresses that the guests entered. They may belong to somebody who used the same browser.
+  /// Further addresses that the guests entered. They may belong to another person who used the same browser.
   std::vector<std::string> other_emails;
   std::vector<subject_entity> entities;
 };

@@ -100,7 +100,7 @@ result<response> take_choice(const visit& at, followed by) {
   if (has_codes) BV_TRY(use_second_factor(at, tenant, by.owner));
   BV_TRY(enrol(around, tenant, email, id, id));
   BV_TRY(around.kept.tell<person::contract>(tenant, id, person::use_link{epoch}, id));
-  // Whoever had taken over the account may have created keys. After the sessions, so that no new key can follow.
+  // An attacker may have created API keys. The sessions end first, so that they cannot create another.
   if (is_recovery(by)) BV_TRY(revoke_api_keys(around, tenant, id));
   BV_TRY(around.kept.tell<person::contract>(tenant, id, std::move(choice), id));
   BV_ASSIGN(by.owner.he, around.kept.look<person::contract>(tenant, id));

@@ -58,7 +58,7 @@ class personal_keys {
 /// The sender of an earlier command whose effect lasts, such as the creation of a webhook.
 struct past_caller {
   std::string tenant, principal;
-  std::string api_key;  ///< the ID of the key that it used, if any
+  std::string credential;  ///< its credential_name(): an API key's ID, `app:NAME`, or empty
 };
 
 /// Looks up the roles and scopes that a past caller has now, including every change acknowledged before the call. The
@@ -80,8 +80,8 @@ struct checks {
   rights_lookup current_rights = {};
   /// Looks up the guest principals that the caller had before logging in. The caller owns their entities too.
   std::function<void(const caller&, std::function<void(result<std::vector<std::string>>)>)> joined_guests = {};
-  /// Creates a bearer token that acts as `owner`, with one scope, for one entity, until the given time.
-  std::function<std::string(const entity_key&, std::string_view owner, std::string_view scope, timestamp until)>
+  /// Creates a bearer token that acts as `owner`, with space-separated scopes, for one entity, until the given time.
+  std::function<std::string(const entity_key&, std::string_view owner, std::string_view scopes, timestamp until)>
       link_token = {};
 };
 

@@ -52,7 +52,7 @@ std::array<throttle::meter, 2> throttle::meters_of(const caller& who, bool comma
       by_role = found->second == 0 ? 0 : std::max(found->second, by_role.value_or(0));
   if (by_role) his.of.count = *by_role;
   if (who.is().shown == proof::nothing)
-    his.of.count = 0;                                                    // all who show nothing have one name
+    his.of.count = 0;                                                    // anonymous callers share one principal
   else if (by_role && std::ranges::count(who.is().roles, "guest") == 0)  // a new guest identity costs nothing
     return {his};
   return {his, meter{command ? "commands-by-address" : "reads-by-address",

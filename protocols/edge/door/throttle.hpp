@@ -19,7 +19,7 @@ struct rate_limits {
   std::uint32_t commands_per_principal = 100, reads_per_principal = 100;
   std::uint32_t commands_per_address = 1000, reads_per_address = 1000;
   std::uint32_t logins_per_address = 60;  ///< forms of the provider, which cost a hash or a mail
-  /// Who has one of these roles has that many of each class, from whatever address; guests stay under its limit.
+  /// The limit of each class for callers with that role. It replaces the limit per address, except for guests.
   std::map<std::string, std::uint32_t> roles;
 };
 

@@ -1,4 +1,4 @@
-// The little that rules may know about a personal text: whether it is blank, and whether two users sent the same.
+// What handlers may know about a personal text: whether it is blank, and whether two users sent the same.
 #pragma once
 
 #include <functional>

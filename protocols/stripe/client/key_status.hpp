@@ -24,7 +24,7 @@ class key_status {
   /// `subject` is one of a bounded set.
   void report(const std::string& subject, const error& problem);
   void resolve(const std::string& subject);
-  /// A secret could not be read again. Its last value may still work, so only the listener hears of it, once a minute.
+  /// A secret could not be read again. Its last value may still work, so this only calls the listener, once a minute.
   void report_renewal_failure(const error& problem, std::chrono::steady_clock::time_point now);
 
   /// The distinct error codes, sorted.

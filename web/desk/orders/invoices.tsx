@@ -71,7 +71,7 @@ export function Invoices(): JSX.Element {
     <Page title="Invoices" about="Each opens as a page to print. Reports has them as CSV.">
       <Loaded from={papers}>
         {(page) => (
-          <List label="Invoices" heads={["Number", "Kind", "Issued", "Customer", "Amount", "Order"]} of={page} icon={sheet} none="Once the store settings are saved, each paid order gets an invoice.">
+          <List label="Invoices" heads={["Number", "Kind", "Issued", "Customer", "#Amount", "Order"]} of={page} icon={sheet} none="Once the store settings are saved, each paid order gets an invoice.">
             {(one) => (
               <tr key={one.number}>
                 <td class="whole"><PaperLink of={one} /></td>

@@ -24,6 +24,8 @@ constexpr std::size_t own_holds_max = 100, holds_of_sagas_max = 1'000, holds_max
 constexpr int next_turn_after_ms = 50;
 /// A saga sends it within moments; longer than any outage that it could wait for.
 constexpr duration settlement_held_for = std::chrono::days{30};
+/// A refund of an order cannot be compensated, so its hold must not expire. Version 0.2.0 has no value for "never".
+constexpr duration order_refund_held_for = std::chrono::years{100};
 
 using decision = result<std::vector<event>>;
 
@@ -63,6 +65,11 @@ result<void> require_receiver(const std::string& to, const money& amount, const 
   return {};
 }
 
+/// Whether a saga is returning money from the shop's account to a customer.
+bool is_order_refund(const state& now, const runtime::context& about) {
+  return about.principal.empty() && now.kind == kind::merchant && realm_of(now.id) == realm::shop;
+}
+
 /// The outside world gives what is wanted of it; how much all others may have of it bounds every sum.
 result<void> require_funds(const state& now, const money& amount, const runtime::context& about) {
   const auto least = now.kind == kind::outside ? -money_max : 0;
@@ -70,8 +77,7 @@ result<void> require_funds(const state& now, const money& amount, const runtime:
   if (there - amount.minor >= least) return {};
   auto why = to_text(in_currency(now, now.available)) + " is available, but " + to_text(amount) + " is required";
   // What the shop's sagas give back is owed, and the money that paid for it may still be on its way: they ask again.
-  if (about.principal.empty() && now.kind == kind::merchant && realm_of(now.id) == realm::shop)
-    return failure(error_kind::unavailable, "insufficient_funds", std::move(why));
+  if (is_order_refund(now, about)) return failure(error_kind::unavailable, "insufficient_funds", std::move(why));
   return rejected("insufficient_funds", std::move(why));
 }
 
@@ -94,12 +100,23 @@ result<void> require_room(const state& now, const runtime::context& about) {
       rejected("too_many_holds", "an account's owner has at most " + std::to_string(own_holds_max) + " holds"));
 }
 
+/// A refund of an order waits for the next minute, day or month, unless its amount alone exceeds a limit.
+result<void> require_limits_or_retry(const state& now, const money& amount, const runtime::context& about) {
+  auto allowed = require_within_limits(now, amount, about);
+  if (allowed || !is_order_refund(now, about)) return allowed;
+  state unused;
+  unused.kind = now.kind;
+  unused.currency = now.currency;
+  BV_TRY(require_within_limits(unused, amount, about));
+  return failure(error_kind::unavailable, allowed.error().code, allowed.error().message);
+}
+
 result<void> require_sendable(const state& now, const std::string& to, const money& amount,
                               const runtime::context& about) {
   BV_TRY(require_owner(now, about));
   BV_TRY(require_amount(now, amount));
   BV_TRY(require_receiver(to, amount, about));
-  BV_TRY(require_within_limits(now, amount, about));
+  BV_TRY(require_limits_or_retry(now, amount, about));
   return require_funds(now, amount, about);
 }
 
@@ -201,7 +218,8 @@ decision on(const state& now, const put_on_hold& wish, const runtime::context& a
   }
   BV_TRY(require_sendable(now, wish.to, wish.amount, about));
   BV_TRY(require_room(now, about));
-  const auto until = about.now + std::chrono::seconds(wish.seconds);
+  const auto until =
+      about.now + (is_order_refund(now, about) ? order_refund_held_for : std::chrono::seconds(wish.seconds));
   return std::vector<event>{
       held{hold{wish.hold_id, wish.to, wish.amount.minor, until, about.principal.empty()}, about.now}};
 }

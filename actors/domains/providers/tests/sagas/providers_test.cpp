@@ -9,6 +9,7 @@
 #include "actors/domains/commerce/contracts/product.hpp"
 #include "actors/domains/payments/tests/sagas/hand_run_market.hpp"
 #include "actors/domains/providers/contracts/differences.hpp"
+#include "actors/domains/providers/contracts/errands.hpp"
 #include "actors/domains/providers/contracts/failed_refunds.hpp"
 #include "protocols/schema/sagas/dispute.hpp"
 #include "sagas/processor/calls.hpp"
@@ -121,6 +122,47 @@ TEST_CASE("wallet: a refund waits until the shop has the money, for a week if ne
   here.advance(5min);
   here.rest();
   CHECK(here.balance_of("ada") == 40'00);
+}
+
+TEST_CASE("wallet: a refund is paid once, wherever an outage of two months interrupts it") {
+  shop here;
+  here.buy("o-1", provider::wallet);
+  bool interrupted = true;
+  for (int turns = 1; interrupted; ++turns) {
+    CAPTURE(turns);
+    const auto id = "r-" + std::to_string(turns);
+    const auto start = sagas::to_saga("wallet-repay", id, repayment{id, "ada", {1, "USD"}});
+    here.node->entities().ask(
+        sagas::to_request(start, entity_key::default_tenant, {}, {.source = runtime::origin::saga}),
+        [](const auto&) {});
+    for (int turn = 0; turn < turns && interrupted; ++turn) interrupted = here.actors.run_one().has_value();
+    here.advance(std::chrono::days{60});
+    here.rest();
+    REQUIRE(here.look<run::contract>(sagas::saga_id("wallet-repay", id)).status == run::status::completed);
+    REQUIRE(here.balance_of("ada") == 15'00 + turns);
+  }
+  CHECK(here.held_of("shop@USD") == 0);
+}
+
+TEST_CASE("wallet: a refund waits for the next day if the shop has reached its daily limit") {
+  shop here;
+  here.buy("o-1", provider::wallet);
+  here.tell<payments::limits::contract>("merchant", payments::limits::rules{.per_day = 10'00}, "operator");
+  for (const auto* id : {"r-1", "r-2"}) {
+    here.tell<payment::contract>("o-1", payment::make_refund{id, common::money{8'00, "USD"}}, "clerk");
+    here.rest();
+  }
+  CHECK(here.balance_of("ada") == 23'00);
+  here.advance(24h);
+  here.rest();
+  CHECK(here.balance_of("ada") == 31'00);
+
+  // Waiting would not help this amount, so its saga must park.
+  const payments::account::put_on_hold too_large{"r-3", "ada", {11'00, "USD"}};
+  const auto response = here.ask<payments::account::contract>("shop@USD", too_large, shop::as_saga);
+  REQUIRE_FALSE(response.has_value());
+  CHECK(response.error().code == "above_limit");
+  CHECK(response.error().kind == error_kind::conflict);
 }
 
 TEST_CASE("dispute: its order stands still, and what is lost is refunded in both books") {

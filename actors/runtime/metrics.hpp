@@ -68,4 +68,13 @@ struct shard_metrics {
   histogram batch_bytes;
 };
 
+/// A reading of a node's ephemeral_channel.
+struct ephemeral_counts {
+  std::uint64_t published = 0;  ///< on this node
+  std::uint64_t sent = 0;       ///< copies that a link to another node accepted
+  std::uint64_t delivered = 0;  ///< calls of local subscribers
+  std::uint64_t dropped = 0;    ///< copies that a link rejected, and invalid messages from other nodes
+  std::uint64_t subscriptions = 0;
+};
+
 }  // namespace bv::runtime

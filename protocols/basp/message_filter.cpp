@@ -18,7 +18,11 @@ constexpr std::size_t node_kind_bytes = 8, process_id_bytes = 4, node_id_bytes =
 constexpr std::size_t handshake_bytes_max = 4096, retained_buffer_bytes_max = std::size_t{1} << 20;
 constexpr std::size_t payload_size_offset = 4;
 /// An encoded caf::error: code 0, no category, and an empty message.
-constexpr std::string_view no_error("\0" "\0\0\0\0\0\0\0\0" "\0\0\3@<>", 15);
+constexpr std::string_view no_error(
+    "\0"
+    "\0\0\0\0\0\0\0\0"
+    "\0\0\3@<>",
+    15);
 
 /// Reads CAF's binary format. After a read past the end, failed() is true and every read returns nothing.
 class cursor {
@@ -196,7 +200,7 @@ auto message_filter::check_direct(bytes_view payload) -> result<verdict> {
   if (types == "+@error") return verdict::drop;
   for (std::size_t count = 0; !types.empty(); ++count) {
     const auto type = types.substr(0, types.find('+', 1));
-    if (count == list_items_max || !type.starts_with('+') || !skip_value(type.substr(1), in))
+    if (count == values_max || !type.starts_with('+') || !skip_value(type.substr(1), in))
       return not_allowed("a message with such types");
     types.remove_prefix(type.size());
   }

@@ -39,7 +39,9 @@ struct filter_rules {
 /// and errors, which ordinary CAF programs send. Everything else is an error.
 class message_filter {
  public:
-  static constexpr std::size_t header_bytes = 32, list_items_max = 4096;
+  static constexpr std::size_t header_bytes = 32;
+  /// These bound what CAF allocates for a message: an empty string is one byte on the wire.
+  static constexpr std::size_t values_max = 16, list_items_max = 4096;
   /// Gets a header and its payload, which may be empty, and may modify both. Returns whether to continue.
   using message_handler = std::function<bool(std::vector<char>& header, std::vector<char>& payload)>;
 

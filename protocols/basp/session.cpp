@@ -164,6 +164,8 @@ void session::stream_scribe::leave_broker() {
   if (detached()) return;
   parent()->context(&backend());
   detach(&backend(), true);
+  // Until BASP has handled that, it writes this connection's messages to a spare buffer, which it never empties.
+  later([this] { basp().wr_buf(hdl()).clear(); });
 }
 
 session::session(session_options options, session_listener& listener)

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/cluster/legacy/framed_link.hpp"
+#include "protocols/cluster/legacy_link.hpp"
 #include "protocols/cluster/link_actor.hpp"
 
 namespace bv::cluster {
@@ -90,7 +90,7 @@ void connection::establish() {
       rival->close({error_kind::unavailable, "link_superseded", "the node opened a newer link"});
   link_peer peer{*other_, side_ == side::dials ? address_ : other_->hello.address};
   carrier_ = uses_caf() ? spawn_link_actor(world_, channel_, std::move(peer), decides())
-                        : legacy::make_framed_link(world_, channel_, std::move(peer), side_);
+                        : make_legacy_link(world_, channel_, std::move(peer), side_);
   if (receives()) world_.counts.links_in.fetch_add(1, relaxed);
   channel_.carry(*carrier_);
   observer_.on_established();

@@ -19,7 +19,7 @@ namespace bv::cluster {
 ///              <-----------------------  begin              or the refusal `link_exists`
 ///   BASP client  <========================>      BASP server
 ///
-/// A peer whose hello has no CAF node id gets the handshake and the frames of legacy/framed_link.hpp.
+/// A peer whose hello has no CAF node id gets the handshake and the frames of legacy_link.hpp.
 class connection final : public channel_listener {
  public:
   /// Neither may destroy the connection.

@@ -5,5 +5,5 @@ caf_net_sources += files(
   'certificates/certificate_facts.cpp', 'certificates/certificates.cpp', 'certificates/whole_file.cpp',
   'channel/channel.cpp', 'channel/credentials.cpp', 'channel/frame.cpp', 'channel/introduction.cpp',
   'channel/outbox.cpp', 'channel/status.cpp', 'channel/tls_session.cpp', 'channel/wire.cpp',
-  'legacy/framed_link.cpp',
+  'legacy_link.cpp',
 )

@@ -11,6 +11,7 @@ void append_node(std::string& body, const runtime::peer_status& one) {
   schema::append_json_string(body += R"({"id":)", one.name);
   if (!one.address.empty()) schema::append_json_string(body += R"(,"address":)", one.address);
   schema::append_json_string(body += R"(,"standing":)", to_string(one.standing));
+  if (!one.transport.empty()) schema::append_json_string(body += R"(,"transport":)", one.transport);
   body += one.self ? R"(,"self":true)" : R"(,"self":false)";
   body += one.reached ? R"(,"reached":true},)" : R"(,"reached":false},)";
 }

@@ -36,23 +36,30 @@ void bootstrap::on_link_down(node_id to) {
 
 void bootstrap::tick() { look(); }
 
+bootstrap::hellos_by_name bootstrap::seeds_met() const {
+  auto seeds = met_;
+  std::erase_if(seeds, [this](const auto& entry) { return !net_.dials(entry.second.node); });
+  return seeds;
+}
+
 void bootstrap::look() {
   std::vector<node_id> ask;
   {
     const std::lock_guard lock(mutex_);
     if (outcome_) return;
-    for (const auto& [name, other] : met_)
+    const auto seeds = seeds_met();
+    for (const auto& [name, other] : seeds)
       if (other.cluster != 0) ask.push_back(other.node);
-    if (self_.has_log && ask.empty()) refuse_other_history();
+    if (self_.has_log && ask.empty()) refuse_other_history(seeds);
     if (outcome_) return;
-    if (ask.empty() && wanted_.seeds > 0 && met_.size() + 1 == wanted_.seeds) found();
+    if (ask.empty() && wanted_.seeds > 0 && seeds.size() + 1 == wanted_.seeds) found(seeds);
   }
   for (const auto who : ask) net_.send(who, frames::encode(frames::frame{0, frames::ask_charter{self_.node.value}}));
 }
 
-void bootstrap::refuse_other_history() {
-  const auto elder = std::ranges::find_if(met_, [](const auto& one) { return one.second.has_log; });
-  if (elder == met_.end()) return;
+void bootstrap::refuse_other_history(const hellos_by_name& seeds) {
+  const auto elder = std::ranges::find_if(seeds, [](const auto& one) { return one.second.has_log; });
+  if (elder == seeds.end()) return;
   outcome_ = failure(error_kind::conflict, "histories_differ",
                      "both this node and node " + elder->first +
                          " have a log, but a cluster can start from only one: restore the backup on one node, and "
@@ -61,9 +68,9 @@ void bootstrap::refuse_other_history() {
 }
 
 /// All seeds are there, and none belongs to a cluster.
-void bootstrap::found() {
-  const bool another_begins = std::ranges::any_of(met_, [](const auto& one) { return one.second.has_log; });
-  const bool first = met_.empty() || self_.name < met_.begin()->first;
+void bootstrap::found(const hellos_by_name& seeds) {
+  const bool another_begins = std::ranges::any_of(seeds, [](const auto& one) { return one.second.has_log; });
+  const bool first = seeds.empty() || self_.name < seeds.begin()->first;
   if (!self_.has_log && (another_begins || !first)) return;
   charter made{.cluster = wanted_.cluster,
                .shards = wanted_.shards,
@@ -71,12 +78,12 @@ void bootstrap::found() {
                .founders = {},
                .history = self_.has_log ? self_.node.value : 0};
   made.founders.push_back({self_.node.value, self_.name, self_.address});
-  for (const auto& [name, other] : met_) made.founders.push_back({other.node.value, name, other.address});
+  for (const auto& [name, other] : seeds) made.founders.push_back({other.node.value, name, other.address});
   std::ranges::sort(made.founders, {}, &founder::name);
   outcome_ = found_cluster{std::move(made), {}};
 }
 
-void bootstrap::on_frame(node_id, bytes data) {
+void bootstrap::on_frame(node_id, bytes data, frame_credit) {
   frames::frame arrived;
   if (!frames::decode(data, arrived)) return;
   auto* const given = std::get_if<frames::welcome>(&arrived.content);
@@ -148,9 +155,10 @@ std::string bootstrap::waits_for() const {
   const std::lock_guard lock(mutex_);
   if (!ways_told_.empty()) return "waiting for an operator to run bv admin join or replace on a cluster node";
   if (wanted_.seeds == 0) return "waiting for a node of the cluster to join";
+  const auto seeds = seeds_met();
   std::string met;
-  for (const auto& [name, other] : met_) met += (met.empty() ? "" : ", ") + name;
-  return "waiting for the seeds: " + std::to_string(met_.size()) + " of " +
+  for (const auto& [name, other] : seeds) met += (met.empty() ? "" : ", ") + name;
+  return "waiting for the seeds: " + std::to_string(seeds.size()) + " of " +
          std::to_string(std::max<std::size_t>(wanted_.seeds, 1) - 1) + " reached" +
          (met.empty() ? "" : " (" + met + ")");
 }

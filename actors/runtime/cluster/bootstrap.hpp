@@ -72,12 +72,16 @@ class bootstrap final : public interconnect_listener {
   result<void> admit(const node_hello& other) override;
   void on_link_up(const node_hello& to) override;
   void on_link_down(node_id to) override;
-  void on_frame(node_id from, bytes frame) override;
+  void on_frame(node_id from, bytes frame, frame_credit credit = {}) override;
 
  private:
+  using hellos_by_name = std::map<std::string, node_hello>;
+
+  /// The linked nodes that are seeds of this one. Any other node may have dialed in, such as one that wants to join.
+  [[nodiscard]] hellos_by_name seeds_met() const;
   void look();
-  void found();
-  void refuse_other_history();
+  void found(const hellos_by_name& seeds);
+  void refuse_other_history(const hellos_by_name& seeds);
   /// Nothing while it is to wait.
   [[nodiscard]] std::optional<result<found_cluster>> accept(frames::welcome given);
   /// What lets this node in, for people.
@@ -88,8 +92,8 @@ class bootstrap final : public interconnect_listener {
   const wishes wanted_;
   const note_handler notes_;
   mutable std::mutex mutex_;
-  std::map<std::string, node_hello> met_;  ///< by name
-  std::set<std::string> ways_told_;        ///< to whoever is to let it in; empty: it has not asked in vain
+  hellos_by_name met_;
+  std::set<std::string> ways_told_;  ///< to whoever is to let it in; empty: it has not asked in vain
   std::optional<result<found_cluster>> outcome_;
 };
 

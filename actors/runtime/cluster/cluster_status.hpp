@@ -33,6 +33,7 @@ struct peer_status {
   bool self = false;
   bool reached = false;  ///< frames can be sent to it
   members::standing standing = members::standing::active;
+  std::string transport;  ///< of the link to it (interconnect::transport); empty without one
   // These are known after node::survey() only.
   bool lives = false;                 ///< it answered, or somebody who did reaches it
   bool answers = false;               ///< when asked how it stands

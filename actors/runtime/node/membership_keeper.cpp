@@ -41,7 +41,7 @@ void membership_keeper::read_log() {
 }
 
 void membership_keeper::tick() {
-  around_.links.look_for_others();
+  around_.links.tick();
   if (!around_.log.led_here(shard_)) return silent_for_.clear();
   if (around_.kept.now()->version == 0) return found();
   look_around();

@@ -117,6 +117,7 @@ node_metrics node::metrics() const {
   for (const auto& one : parts_->measured) sum.add(*one);
   for (const auto& one : parts_->standings)
     sum.shards_mending += one->repairing.load(std::memory_order_relaxed) ? 1 : 0;
+  sum.ephemeral = parts_->ephemeral.counts();
   sum.projections = parts_->known.statuses();
   for (std::size_t i = 0; i < parts_->subscriptions.size(); ++i) {
     std::uint64_t behind = 0;
@@ -137,6 +138,8 @@ const membership* node::members() const { return parts_->who ? &*parts_->who : n
 
 gossip* node::others() { return parts_->links ? &*parts_->links : nullptr; }
 
+ephemeral_channel& node::ephemeral() { return parts_->ephemeral; }
+
 cluster_status node::cluster() const {
   cluster_status seen;
   if (!parts_->who) return seen;
@@ -146,7 +149,9 @@ cluster_status node::cluster() const {
   for (const auto& one : seen.members->state.nodes) {
     const node_id who{one.id};
     const bool self = who == parts_->options.cluster->self.node;
-    seen.nodes.push_back({who, one.name, one.address, self, self || parts_->links->reaches(who), one.standing});
+    const bool linked = !self && parts_->links->reaches(who);
+    seen.nodes.push_back({who, one.name, one.address, self, self || linked, one.standing});
+    if (linked) seen.nodes.back().transport = parts_->options.cluster->net->transport(who);
   }
   for (const auto& one : parts_->standings) seen.shards.push_back(status_of(*one));
   return seen;

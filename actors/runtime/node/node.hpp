@@ -30,18 +30,20 @@
 
 namespace caf {
 class actor_system;
-}
+class actor_system_config;
+}  // namespace caf
 
 namespace bv::runtime {
 
+class ephemeral_channel;
 class inspector;
 class read_model_control;
 
 /// CAF's scheduler as production runs it. The simulator brings an actor_system of its own instead.
 class scheduler {
  public:
-  /// `threads` 0: one for each core, two at least.
-  explicit scheduler(std::size_t threads);
+  /// `threads` 0: one for each core, two at least. `configure` may load modules, such as the middleman.
+  explicit scheduler(std::size_t threads, const std::function<void(caf::actor_system_config&)>& configure = {});
   ~scheduler();
   caf::actor_system& system();
 
@@ -123,6 +125,8 @@ class node {
   [[nodiscard]] const membership* members() const;
   /// Likewise.
   gossip* others();
+  /// Also works if the node is alone.
+  ephemeral_channel& ephemeral();
 
   /// Calls `done`, on some thread, once this node has everything that was committed anywhere
   /// in the cluster when this was called; at once if it is alone. Errors: `not_level`

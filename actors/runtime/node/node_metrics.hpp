@@ -17,6 +17,7 @@ struct node_metrics {
   std::int64_t entities_live = 0, in_flight = 0;
   std::int64_t shards_mending = 0;
   histogram::view command_us, batch_records, batch_bytes;
+  ephemeral_counts ephemeral;
   std::vector<projection_status> projections;
   std::vector<subscription_status> subscriptions;
 

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/runtime/cluster/ephemeral_channel.hpp"
 #include "actors/runtime/inspection/inspector.hpp"
 #include "actors/runtime/log/served_facts.hpp"
 #include "actors/runtime/log/subscription_runner.hpp"
@@ -44,6 +45,7 @@ struct node::parts {
   caf::actor closer;
   const inspector inside{{store, log, types, known, time, options.bounds}};
   durable_mailer mailer;
+  ephemeral_channel ephemeral{options.cluster ? options.cluster->net : nullptr};
   // These are there in a cluster.
   std::optional<membership> who;
   std::optional<shard_links> links;

@@ -66,6 +66,7 @@ void node::parts::spawn_shards() {
     links.emplace(options.cluster->self, *who, *options.cluster->net, time, options.notes);
     known.feature_level = [this] { return links->features().level(); };
     sight.emplace(time, *who, *links, standings);
+    links->carry(ephemeral);
     links->on_expelled(options.cluster->on_expelled);
     links->answer_with(
         [this] { return status_of(options.cluster->self.node, options.cluster->readiness(), standings); });

@@ -23,13 +23,16 @@ const auto scheduling_policy = caf::atom("sharing");
 }  // namespace
 
 struct scheduler::parts {
-  explicit parts(std::size_t threads) : system(configure(config, threads)) {}
+  using configurer = std::function<void(caf::actor_system_config&)>;
+  parts(std::size_t threads, const configurer& more) : system(configure(config, threads, more)) {}
 
-  static caf::actor_system_config& configure(caf::actor_system_config& config, std::size_t threads) {
+  static caf::actor_system_config& configure(caf::actor_system_config& config, std::size_t threads,
+                                             const configurer& more) {
     config.set("scheduler.max-throughput", messages_per_turn);
     config.set("scheduler.policy", scheduling_policy);
     // CAF itself would take at least four, which on two cores only take turns.
     config.set("scheduler.max-threads", threads > 0 ? threads : std::max(2u, std::thread::hardware_concurrency()));
+    if (more) more(config);
     return config;
   }
 
@@ -37,7 +40,8 @@ struct scheduler::parts {
   caf::actor_system system;
 };
 
-scheduler::scheduler(std::size_t threads) : parts_(std::make_unique<parts>(threads)) {}
+scheduler::scheduler(std::size_t threads, const std::function<void(caf::actor_system_config&)>& configure)
+    : parts_(std::make_unique<parts>(threads, configure)) {}
 
 // Our actors are gone by now. CAF ends its own, and its threads, by means that ThreadSanitizer can't see, because they
 // are inside its shared library: in builds with it, what this thread touches there is not looked at.

@@ -25,12 +25,15 @@
 
 namespace bv::runtime {
 
+class ephemeral_channel;
+
 // Mail from the links to a shard's actor.
 
 struct peer_frame {
   node_id from;
   frames::content content;
   bool in_heartbeat = false;  ///< with those of other shards: the answer can wait for this node's next heartbeat
+  frame_credit credit = {};   ///< released with this message, so a full mailbox slows the sender down
 };
 struct peer_link {
   node_id peer;
@@ -60,6 +63,8 @@ class shard_links final : public interconnect_listener, public gossip {
     stamps_ = &clock;
     closer_ = std::move(closer);
   }
+  /// Connects `channel` to the other nodes; before start(). It must outlive the links' last call.
+  void carry(ephemeral_channel& channel) { ephemeral_ = &channel; }
   /// What others hear who ask how this node stands; before start().
   void answer_with(std::function<frames::node_status()> own) { own_status_ = std::move(own); }
   /// Called once when the others have proven that this node must not go on; before start().
@@ -87,8 +92,10 @@ class shard_links final : public interconnect_listener, public gossip {
   /// To be asked once a heartbeat: who has been silent for `heartbeats_missed_max` of them. Each silence is told once.
   [[nodiscard]] std::vector<node_id> fallen_silent();
   static constexpr unsigned heartbeats_missed_max = 4;
-  /// To be called once a second. While a member is not reached, this asks one node that is, each time another, where
-  /// the members are: members that have moved together know each other's old address only.
+  /// Call it once a second: runs look_for_others() and repeats rejected announcements of the ephemeral channel.
+  void tick();
+  /// While a member is not reached, this asks one node that is, each time another, where the members are: members that
+  /// have moved together know each other's old address only.
   void look_for_others();
   static constexpr unsigned ticks_between_questions = 3;
   /// So long a member is looked for where others have said that they reach it, unless they say it again.
@@ -122,7 +129,7 @@ class shard_links final : public interconnect_listener, public gossip {
   void on_refused(const error& why) override;
   void on_link_up(const node_hello& to) override;
   void on_link_down(node_id to) override;
-  void on_frame(node_id from, bytes frame) override;
+  void on_frame(node_id from, bytes frame, frame_credit credit = {}) override;
 
  private:
   /// Nodes that are no members, as far as is known here, or members that have moved: the oldest is forgotten.
@@ -155,7 +162,7 @@ class shard_links final : public interconnect_listener, public gossip {
   void dial_all(const members::state& cluster);
   [[nodiscard]] frames::welcome welcome_for(node_id who, std::uint64_t question) const;
   void tell_all(const peer_link& news);
-  void on_heartbeat(node_id from, frames::beat what);
+  void on_heartbeat(node_id from, frames::beat what, const frame_credit& credit);
   void note_unreadable(node_id from, const std::string& why);
 
   membership& membership_;
@@ -184,6 +191,7 @@ class shard_links final : public interconnect_listener, public gossip {
   cluster_survey survey_;
   peer_clocks clocks_;
   hybrid_clock* stamps_ = nullptr;
+  ephemeral_channel* ephemeral_ = nullptr;
   caf::actor closer_;
   standstill standstill_;
 };

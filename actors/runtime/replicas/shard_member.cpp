@@ -252,7 +252,8 @@ void shard_member::on_facts_level(const std::vector<node_id>& told) {
   }
 }
 
-/// The leader forgets that this node is able whenever its own link hither is made anew, of which nothing is known here.
+/// A full queue may have rejected the notice. A leader of an earlier release also forgets it whenever it reconnects,
+/// which this node does not see.
 void shard_member::remind_leader() {
   if (stopping_ || !replica_.is_preferred()) return;
   const auto told = told_able_at_ms_.find(replica_.leader());

@@ -90,6 +90,8 @@ class shard_member final : private replication::transport {
   void on_content(node_id, const frames::gossip&) {}
   void on_content(node_id, const frames::ask_closed&) {}
   void on_content(node_id, const frames::closed&) {}
+  void on_content(node_id, const frames::interest&) {}
+  void on_content(node_id, const frames::ephemeral&) {}
   /// Why a request of another node is not for this shard, here and now.
   result<void> admit(const entity_key& who);
   void answer(node_id to, std::uint64_t number, frames::outcome outcome);

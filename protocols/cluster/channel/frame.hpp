@@ -29,7 +29,7 @@ enum class frame_kind : std::uint32_t {
   hello = 1,
   refusal = 2,
   begin = 3,  ///< the sender's last frame of the handshake
-  // Only on the links of legacy/framed_link.hpp:
+  // Only on the links of legacy_link.hpp:
   ping = 4,
   pong = 5,
   payload = 6,

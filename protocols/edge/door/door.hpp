@@ -12,6 +12,7 @@
 #include "protocols/edge/live/hub.hpp"
 
 namespace bv::runtime {
+class ephemeral_channel;
 class inspector;
 class read_model_control;
 struct event_position;
@@ -32,6 +33,7 @@ struct node_behind {
   runtime::gossip* others = nullptr;                         ///< null if the node is alone
   const runtime::inspector* inside = nullptr;                ///< null: nobody can look into it
   const runtime::read_model_control* read_models = nullptr;  ///< null: there are none
+  runtime::ephemeral_channel* ephemeral = nullptr;           ///< checks no authorization; null in tests only
 };
 
 struct door_options {

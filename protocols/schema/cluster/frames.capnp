@@ -182,6 +182,20 @@ struct Closed {
   leads @2 :List(ClosedShard);
 }
 
+# A change to the topics that the sender has subscribers for. A filter is a topic prefix, or a whole topic followed by
+# a zero byte. See actors/runtime/cluster/ephemeral_channel.hpp.
+struct Interest {
+  reset @0 :Bool $Bv.doc("Forget the sender's earlier filters first.");
+  added @1 :List(Data);
+  removed @2 :List(Data);
+}
+
+# A message for the subscribers of a topic. It is dropped if the link has a backlog.
+struct Ephemeral {
+  topic @0 :Data;
+  payload @1 :Data;
+}
+
 struct Content {
   union {
     replication @0 :Replication.Body;
@@ -199,6 +213,8 @@ struct Content {
     gossip @12 :Gossip;
     askClosed @13 :AskClosed;
     closed @14 :Closed;
+    interest @15 :Interest;
+    ephemeral @16 :Ephemeral;
   }
 }
 

@@ -172,6 +172,7 @@ std::string_view fixed_schemas() {
       "featureLevel": {"type": "integer", "description": "The feature level that all nodes support and use. Absent for a single node."},
       "nodes": {"type": "array", "items": {"type": "object",
         "properties": {"id": {"type": "string"}, "address": {"type": "string"}, "standing": {"type": "string", "description": "The node's membership status."},
+          "transport": {"type": "string", "description": "What carries the link to this node: caf, or legacy for a node of an earlier release. Absent without a link."},
           "self": {"type": "boolean", "description": "True for the responding node."}, "reached": {"type": "boolean", "description": "Whether the responding node can reach this node."}},
         "required": ["id", "standing", "self", "reached"]}},
       "shards": {"type": "array", "items": {"type": "object",

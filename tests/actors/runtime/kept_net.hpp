@@ -22,9 +22,13 @@ struct kept_net final : runtime::interconnect {
     sent.push_back(std::move(frame));
     return true;
   }
+  bool send_ephemeral(runtime::node_id to, bytes frame) override { return !backlog && send(to, std::move(frame)); }
+  std::string_view transport(runtime::node_id) const override { return carrier; }
   void stop() override {}
 
   runtime::node_id reachable{2};
+  bool backlog = false;
+  std::string_view carrier = "caf";
   std::vector<bytes> sent;
   runtime::interconnect_listener* listener = nullptr;
   std::uint64_t announced = 99;  ///< version of the members that it last said to know

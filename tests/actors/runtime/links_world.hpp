@@ -23,6 +23,8 @@ class listening_shard final : public runtime::mailed_actor {
     return {[this](const runtime::peer_frame& mail) {
               if (mail.in_heartbeat)
                 return heard_.push_back(number_ + "in a heartbeat from " + std::to_string(mail.from.value));
+              if (std::holds_alternative<runtime::frames::ask_closed>(mail.content))
+                return heard_.push_back(number_ + "asked to close");
               const auto& asked = std::get<runtime::frames::look>(mail.content);
               heard_.push_back(number_ + asked.entity + " from " + std::to_string(mail.from.value));
             },

@@ -28,6 +28,8 @@ class seat::wire final : public runtime::interconnect {
   void connect(std::vector<std::string>) override {}
   void disconnect(runtime::node_id) override {}
   void stop() override {}
+  bool send_ephemeral(runtime::node_id, bytes) override { return false; }
+  std::string_view transport(runtime::node_id) const override { return "caf"; }
   bool send(runtime::node_id to, bytes data) override {
     auto& world = of_.world_;
     runtime::frames::frame sent;

@@ -2,7 +2,7 @@
 // covers: protocols/basp/middleman.cpp
 // covers: protocols/basp/session.cpp
 // covers: protocols/cluster/credit_account.cpp
-// covers: protocols/cluster/legacy/framed_link.cpp
+// covers: protocols/cluster/legacy_link.cpp
 #include <doctest/doctest.h>
 
 #include "protocols/basp/middleman.hpp"

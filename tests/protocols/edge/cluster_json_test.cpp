@@ -14,6 +14,13 @@ TEST_CASE("cluster as JSON: a node that is alone leads its shards") {
         R"("shards":[{"shard":0,"leader":"n1","lastOffset":7},{"shard":1,"leader":"n1","lastOffset":7}]})");
 }
 
+TEST_CASE("cluster as JSON: a linked node has a transport") {
+  runtime::cluster_status seen;
+  seen.nodes = {{.node = runtime::node_id{2}, .name = "b", .reached = true, .transport = "caf"}};
+  CHECK(cluster_json(seen, edge::test::empty_log(0), "a") ==
+        R"({"nodes":[{"id":"b","standing":"active","transport":"caf","self":false,"reached":true}],"shards":[]})");
+}
+
 TEST_CASE("cluster as JSON: nodes by name, and who leads where") {
   const edge::test::empty_log log(2);
   runtime::cluster_status seen;

@@ -9,6 +9,8 @@ export interface Member {
   standing: string;
   self: boolean;
   reached: boolean;
+  /** Absent without a link. */
+  transport?: string;
 }
 
 export interface Shard {

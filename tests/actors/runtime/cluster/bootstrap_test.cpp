@@ -22,7 +22,11 @@ class sent_frames final : public interconnect {
     asked.emplace_back(to, std::holds_alternative<frames::ask_charter>(one.content));
     return true;
   }
+  bool send_ephemeral(node_id, bytes) override { return false; }
+  std::string_view transport(node_id) const override { return "caf"; }
+  bool dials(node_id other) const override { return other != not_a_seed; }
   void stop() override { stopped = true; }
+  node_id not_a_seed;
   bool stopped = false;
   std::vector<std::pair<node_id, bool>> asked;
 };
@@ -64,6 +68,23 @@ TEST_CASE("bootstrap: the first by name writes the charter once all seeds are th
   CHECK(made.founders == test::charter_of(test::three_nodes, 3).founders);
   CHECK(founded_by(made, node_id{2}));
   CHECK_FALSE(founded_by(made, node_id{4}));
+}
+
+TEST_CASE("bootstrap: a node that dials in does not count as a seed") {
+  bootstrap_world world(1);
+  world.net.not_a_seed = node_id{4};
+  auto visitor = test::hello_of(4);
+  SUBCASE("it wants to join") {}
+  SUBCASE("it has a log") { visitor.has_log = true; }
+  SUBCASE("it belongs to another cluster") { visitor.cluster = 7; }
+  world.begins.on_link_up(visitor);
+  world.begins.on_link_up(test::hello_of(2));
+  CHECK_FALSE(world.begins.outcome());
+  CHECK(world.begins.waits_for() == "waiting for the seeds: 1 of 2 reached (n2)");
+  world.begins.on_link_up(test::hello_of(3));
+  REQUIRE(world.begins.outcome().has_value());
+  CHECK((**world.begins.outcome()).founded.founders == test::charter_of(test::three_nodes, 3).founders);
+  CHECK(world.net.asked.empty());
 }
 
 TEST_CASE("bootstrap: a seed that went away again is missing") {

@@ -1,4 +1,4 @@
-// covers: actors/runtime/replicas/shard_links.cpp
+// covers: actors/runtime/replicas/shard_links_admission.cpp
 #include <doctest/doctest.h>
 
 #include <string>

@@ -26,6 +26,28 @@ TEST_CASE("shard links: a frame reaches the actor of its shard at the other node
   CHECK(there.noted.empty());
 }
 
+TEST_CASE("shard links: a frame's credit is released when every recipient has taken the frame") {
+  links_world here;
+  hybrid_clock stamps;
+  const auto closer = here.actors.system().spawn<test::listening_shard>(9, std::ref(here.heard));
+  here.all.push_back(closer);
+  here.links.stamp_with(stamps, closer);
+  frames::content content;
+  std::size_t recipients = 1;
+  SUBCASE("a shard") { content = frames::look{5, "default/counter/a", 100}; }
+  SUBCASE("the time closer") { content = frames::ask_closed{}; }
+  SUBCASE("the shards of a heartbeat") {
+    content = frames::beat{{{0, replication::append_answer{}}, {1, replication::append_answer{}}}};
+    recipients = 2;
+  }
+  std::optional<std::size_t> taken_at_release;
+  here.links.on_frame(node_id{2}, frames::encode(frames::frame{0, content}),
+                      frame_credit(&here, [&](const void*) { taken_at_release = here.heard.size(); }));
+  CHECK_FALSE(taken_at_release);
+  here.run();
+  CHECK(taken_at_release == recipients);
+}
+
 TEST_CASE("shard links: what a node understands is what it said of itself") {
   links_world here;
   auto earlier = test::hello_of(2, 7), same = test::hello_of(3, 7);

@@ -276,6 +276,17 @@ TEST_CASE("member: who stops is not given the lead back, once all understand tha
   CHECK(led_again == !understood);
 }
 
+TEST_CASE("member: the preferred leader repeats its notice to a leader that has forgotten it") {
+  member_world world;
+  world.settle();
+  world.run_for(500ms);
+  auto& leader = world.leader();
+  auto& preferred = world.other_than(leader);
+  leader.member().on_link(preferred.id, true);  // at this end only, as with a node of an earlier release
+  for (const auto& seat : world.seats) seat->replica().prefer(preferred.id);
+  CHECK(world.run_until([&] { return preferred.serves(); }));
+}
+
 TEST_CASE("member: who stops while its own requests are under way elsewhere waits for them, not for ever") {
   member_world world;
   world.settle();

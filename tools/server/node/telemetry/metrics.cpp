@@ -40,6 +40,12 @@ void add_runtime(metrics_page& page, const runtime::node_metrics& seen) {
   page.counter("wake_ups_total", "Durable timers that fired.", number(seen.wake_ups));
   page.histogram("batch_records", "Records in a shard's batch.", seen.batch_records);
   page.histogram("batch_bytes", "Size of a shard's batch.", seen.batch_bytes);
+  page.counters("ephemeral_messages_total", "Ephemeral messages by outcome.", "outcome",
+                {{"published", number(seen.ephemeral.published)},
+                 {"sent", number(seen.ephemeral.sent)},
+                 {"delivered", number(seen.ephemeral.delivered)},
+                 {"dropped", number(seen.ephemeral.dropped)}});
+  page.gauge("ephemeral_subscriptions", "Subscriptions to ephemeral topics.", number(seen.ephemeral.subscriptions));
 
   metrics_page::labelled behind, failed, rebuilding, rebuilt, followed, retries;
   for (const auto& one : seen.projections) {

@@ -30,10 +30,11 @@ class led_log final : public runtime::event_log {
 struct page_of_a_node {
   led_log log;
   runtime::cluster_status cluster;
+  runtime::ephemeral_counts ephemeral;
   std::optional<background_readings> background;
 
   [[nodiscard]] std::string text() const {
-    const runtime::node_metrics runtime;
+    const runtime::node_metrics runtime{.ephemeral = ephemeral};
     const bv::runtime::system_clock time;
     bv::runtime::flight_recorder flight(time);
     const commit_meter commits(flight);
@@ -63,6 +64,16 @@ runtime::shard_status led_by(std::uint64_t leader, std::uint64_t behind_2 = 0, s
 }
 
 }  // namespace
+
+TEST_CASE("metrics: ephemeral messages are counted by outcome") {
+  page_of_a_node node;
+  node.ephemeral = {.published = 1, .sent = 2, .delivered = 3, .dropped = 4, .subscriptions = 5};
+  CHECK(node.says(R"(bv_ephemeral_messages_total{outcome="published"} 1)"));
+  CHECK(node.says(R"(bv_ephemeral_messages_total{outcome="sent"} 2)"));
+  CHECK(node.says(R"(bv_ephemeral_messages_total{outcome="delivered"} 3)"));
+  CHECK(node.says(R"(bv_ephemeral_messages_total{outcome="dropped"} 4)"));
+  CHECK(node.says("bv_ephemeral_subscriptions 5"));
+}
 
 TEST_CASE("metrics: a node alone leads what it serves") {
   page_of_a_node node;

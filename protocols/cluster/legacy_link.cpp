@@ -1,4 +1,4 @@
-#include "protocols/cluster/legacy/framed_link.hpp"
+#include "protocols/cluster/legacy_link.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
@@ -6,12 +6,12 @@
 
 #include "base/assert.hpp"
 
-namespace bv::cluster::legacy {
+namespace bv::cluster {
 namespace {
 
-class framed_link final : public carrier {
+class legacy_link final : public carrier {
  public:
-  framed_link(link_world& world, channel& line, link_peer peer, side which)
+  legacy_link(link_world& world, channel& line, link_peer peer, side which)
       : world_(world),
         line_(&line),
         peer_(std::move(peer)),
@@ -21,7 +21,7 @@ class framed_link final : public carrier {
     reader_.allow_payloads(runtime::interconnect::frame_bytes_max);
   }
 
-  void report_up(const std::weak_ptr<framed_link>& self) {
+  void report_up(const std::weak_ptr<legacy_link>& self) {
     const auto wake = [&io = world_.place.io, self] {
       boost::asio::post(io, [self] {
         if (const auto link = self.lock(); link && link->line_) link->line_->wake();
@@ -104,10 +104,10 @@ class framed_link final : public carrier {
 
 }  // namespace
 
-std::shared_ptr<carrier> make_framed_link(link_world& world, channel& line, link_peer peer, side which) {
-  const auto link = std::make_shared<framed_link>(world, line, std::move(peer), which);
+std::shared_ptr<carrier> make_legacy_link(link_world& world, channel& line, link_peer peer, side which) {
+  const auto link = std::make_shared<legacy_link>(world, line, std::move(peer), which);
   if (which == side::dials) link->report_up(link);
   return link;
 }
 
-}  // namespace bv::cluster::legacy
+}  // namespace bv::cluster

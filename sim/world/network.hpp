@@ -27,6 +27,8 @@ class network {
   /// behind it. Only a cut loses it. `last_arrives` is the connection's own, and moves.
   void stream(const std::string& from, const std::string& to, timestamp& last_arrives, std::function<void()> arrive);
 
+  [[nodiscard]] bool is_cut(const std::string& from, const std::string& to) const { return between(from, to).cut; }
+
   /// What messages from `from` to `to` meet from now on.
   void set(const std::string& from, const std::string& to, const link_conditions& now);
   void reset(const std::string& from, const std::string& to) { links_.erase({from, to}); }

@@ -16,6 +16,7 @@ subdir('basp')
 # A folder without `sources` is a library for those behind it.
 protocols = [
   'tls',
+  'cluster',
   'http',
   'web',  # those behind it add their paths first
   'http_client',
@@ -24,6 +25,7 @@ protocols = [
   'graphql',
   'grpc',
   'rpc',
+  'caf_gateway',
   'admin',
   'smtp',
   'access',
@@ -50,9 +52,6 @@ foreach protocol : protocols
 endforeach
 configure_file(output: 'protocol_names.inc', input: 'protocol_names.inc.in', configuration: {'protocols': spoken})
 
-# Between the nodes of a cluster.
-subdir('cluster')
-
 client_needs = [schema_dep, capnp_rpc_dep, kj_tls_dep, openssl_dep, threads_dep]
 client_dep = declare_dependency(sources: rpc_schema[0], dependencies: client_needs,
   link_with: static_library('client', client_sources, cpp_args: kj_args, dependencies: client_needs))
@@ -69,6 +68,9 @@ caf_net_dep = declare_dependency(dependencies: caf_net_needs,
 links_dep = declare_dependency(dependencies: caf_net_dep,
   link_with: static_library('links', links_sources, cpp_args: http_args + kj_args, dependencies: http_dep))
 
+caf_gateway_dep = declare_dependency(dependencies: caf_net_dep,
+  link_with: static_library('caf_gateway', caf_gateway_sources, cpp_args: http_args, dependencies: caf_net_dep))
+
 typed_dep = declare_dependency(dependencies: http_dep,
   link_with: static_library('typed', typed_sources, dependencies: http_dep))
 
@@ -76,7 +78,7 @@ access_needs = [links_dep, identity_dep, notifications_dep, webhooks_dep]
 access_dep = declare_dependency(dependencies: access_needs, link_with: static_library('access', access_sources,
   dependencies: [access_needs, icu_dep, zint_dep, dependency('libargon2'), dependency('libcurl')]))
 
-protocol_needs += [access_dep, typed_dep]
+protocol_needs += [access_dep, caf_gateway_dep, typed_dep]
 protocols_dep = declare_dependency(dependencies: protocol_needs,
   link_with: static_library('protocols', protocol_sources, 'protocols.cpp', cpp_args: cold, dependencies: protocol_needs))
 

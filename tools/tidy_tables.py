@@ -24,11 +24,13 @@ PLATFORM_DOMAINS = ["identity", "notifications", "webhooks"]
 # Sources that no build file names, and who builds them.
 BUILT_ELSEWHERE = {"protocols/rpc/example/*": "tests/e2e/client_library_test.py, as a user does",
                    "tests/e2e/client_driver.cpp": "tests/e2e/client_library_test.py, with the installed library",
+                   "protocols/caf_gateway/example/*": "tests/e2e/caf_gateway_test.py, as a user does",
+                   "tests/protocols/caf_gateway/caf_driver.cpp": "tests/e2e/caf_gateway_test.py, with the public header",
                    "docs/examples/remote/*": "a node reads this contract when it starts"}
 
 # Third-party headers and the only layers, or folders, that may see them; the tests of such a layer may too.
 LIBRARIES = [
-    (re.compile(r"^caf/"), "CAF", ["actors/runtime", "sagas/engine", "sim", "protocols/basp", "protocols/cluster"]),
+    (re.compile(r"^caf/"), "CAF", ["actors/runtime", "sagas/engine", "sim", "protocols/basp", "protocols/caf_gateway", "protocols/cluster"]),
     (re.compile(r"^raft(/|\.h)"), "libraft", ["actors/replication"]),
     (re.compile(r"^rocksdb/"), "RocksDB", ["storage", "tools/bench"]),
     (re.compile(r"^boost/(asio|beast)"), "Beast/Asio", ["protocols/*", "tools/bench"]),

@@ -42,6 +42,7 @@ class client_library_test(unittest.TestCase):
     def test_the_program_is_installed_with_it(self) -> None:
         place, _ = install(self.folder)
         self.assertTrue(run(next(place.rglob("bin/bv")), "--version").startswith("bv "))
+        self.assertTrue(next(place.rglob("include/bitvelocity/caf_gateway.hpp")).is_file())
 
     def test_the_example_builds_elsewhere_and_fills_a_cart(self) -> None:
         place, environment = install(self.folder)

@@ -11,6 +11,10 @@ import zlib
 from hashlib import sha256
 from pathlib import Path
 
+sys.dont_write_bytecode = True
+sys.path.append(str(Path(__file__).parents[1] / "e2e"))
+import basp_bytes as basp
+
 
 def part(value: object) -> bytes:
     return base64.urlsafe_b64encode(json.dumps(value).encode()).rstrip(b"=")
@@ -26,11 +30,16 @@ def message(*words: int) -> bytes:
 
 SHEETS = Path(__file__).parents[1] / "trade/catalogue/sheets"
 EXAMPLES = json.loads((Path(__file__).parents[1] / "protocols/access/crypto/rfc_examples.json").read_text())
+BASP_NODES = basp.node_id(2) + basp.node_id(1)
 SEEDS: dict[str, list[bytes]] = {
     "http": [b"GET /api/cart?a=%20b&c HTTP/1.1\r\nHost: a\r\n\r\nPUT http://a/b HTTP/1.0\r\nContent-Length: 2\r\n\r\n{}",
              b"POST /a HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n2;x=y\r\n{}\r\n0\r\nA: b\r\n\r\n",
              b"HTTP/1.1 200 OK\r\nETag: \"1\"\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n\r\n"],
     "frames": [frame(0x01, b"caf\xc3") + frame(0x89, b"?") + frame(0x80, b"\xa9") + frame(0x88, b"\x03\xe8bye"), frame(0xc1, zlib.compress(b"aaaa" * 9, wbits=-15))],
+    "basp": [basp.frame(basp.CLIENT_HANDSHAKE, basp.node_id(2)) * 2 + basp.frame(basp.MONITOR, BASP_NODES, destination=7) + basp.request(7, "read", "cart/a")
+             + basp.frame(basp.DOWN, BASP_NODES + bytes(11) + basp.text(b"@<>"), source=9) + basp.frame(basp.HEARTBEAT),
+             basp.frame(basp.SERVER_HANDSHAKE, basp.node_id(2) + b"\1\1a" + bytes(8) + b"\1\1b", message_id=3)
+             + basp.frame(basp.DIRECT, bytes(3) + basp.text(b"@<>+@strvec+@u64+@i32+bool") + b"\2\1a\0" + bytes(13), source=9, destination=7)],
     "json": [b'{"everything": {"small": -7, "huge": 18446744073709551615, "exact": 1e3, "note": "\\u00e9\\ud83d\\ude00", "blob": "AAE=", "at": "2026-11-21T08:00:00.25+01:00",'
              b' "items": [{"sku": "a", "colour": "red", "price": {"minor": 1, "currency": "USD"}}], "flags": [true], "choice": {"left": {"weight": 1}}, "owner": "a"}}',
              b'{"type": "command", "id": 1, "entity": "cart/a", "command": {"clear": null}, "version": 3}', b'{"type": "subscribe", "id": "a", "types": ["cart"], "after": ""}'],

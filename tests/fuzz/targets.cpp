@@ -26,6 +26,7 @@
 #include "protocols/schema/personal.hpp"
 #include "protocols/websocket/frames.hpp"
 #include "protocols/websocket/messages.hpp"
+#include "tests/fuzz/basp_target.hpp"
 #include "tests/fuzz/catalogue_targets.hpp"
 #include "tests/protocols/schema/fixtures/sample.hpp"
 
@@ -179,6 +180,7 @@ extern "C" int LLVMFuzzerTestOneInput(const char* data, std::size_t size) {
   static const auto target = std::map<std::string_view, void (*)(std::string_view)>{
       {"http", fuzz_http},
       {"frames", fuzz_frames},
+      {"basp", fuzz::basp_stream},
       {"json", fuzz_json},
       {"wire", fuzz_wire},
       {"tokens", fuzz_tokens},

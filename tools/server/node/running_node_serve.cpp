@@ -30,6 +30,7 @@ result<void> running_node::parts::open_door() {
   edge::node_behind behind{
       node->entities(), node->events(), contracts(),     queries(),           [this] { return node->cluster(); },
       config.node.id,   node->others(), &node->inside(), &node->read_models()};
+  behind.ephemeral = &node->ephemeral();
   edge::door_options how{.guarded = {.operators = config.auth.operators,
                                      .in_flight_per_shard_max = config.runtime.in_flight_per_shard_max,
                                      .each = config.door}};

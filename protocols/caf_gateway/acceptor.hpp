@@ -1,0 +1,46 @@
+#pragma once
+
+#include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <functional>
+#include <list>
+#include <memory>
+#include <optional>
+
+#include "protocols/caf_gateway/connection.hpp"
+#include "protocols/edge/listening_socket.hpp"
+#include "protocols/tls/server_certificate.hpp"
+
+namespace bv::caf_gateway {
+
+/// Accepts connections, owns them, and gives them the time. It keeps itself alive until it has drained.
+/// Event loop only.
+class acceptor : public std::enable_shared_from_this<acceptor> {
+ public:
+  /// `certificate`: null for plaintext.
+  acceptor(caf::actor_system& system, server_context context, edge::listening_socket socket,
+           std::shared_ptr<tls::server_certificate> certificate);
+
+  void start();
+  /// Closes the port and shuts down each connection. Calls `on_drained` when all are closed.
+  void drain(std::function<void()> on_drained);
+
+ private:
+  void wait_for_client();
+  void accept();
+  void add_connection(int socket, std::string address);
+  void schedule_tick();
+  void tick();
+
+  caf::actor_system& system_;
+  const server_context context_;
+  std::optional<edge::listening_socket> socket_;  ///< empty while draining
+  const std::shared_ptr<tls::server_certificate> certificate_;
+  boost::asio::posix::stream_descriptor readiness_;  ///< borrows socket_
+  boost::asio::steady_timer timer_;
+  std::list<std::unique_ptr<connection>> connections_;
+  std::function<void()> on_drained_;
+  bool paused_ = false;  ///< accepting resumes at the next tick
+};
+
+}  // namespace bv::caf_gateway

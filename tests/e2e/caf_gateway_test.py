@@ -86,7 +86,8 @@ class with_logins_test(GatewayCase):
         command = [str(caf_clients.PROGRAMS / "order"), "127.0.0.1", str(port_of(self.node)), key, bobs_cart.partition("/")[2]]
         first, second = (subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT_S, check=True).stdout.splitlines() for _ in range(2))
         receipt = json.loads(first[1])
-        eventually("the order is paid", lambda: self.node.request("GET", receipt["location"], headers=bearer(key)).json["status"] in ("paid", "shipped"))
+        eventually("the order is paid",
+                   lambda: self.node.request("GET", receipt["location"], headers=bearer(key)).json["status"] in ("paid", "shipped"))
         self.assertRegex(first[2], "^not_yours: .*does not belong to")
         self.assertEqual(json.loads(second[1]), receipt | {"repeated": True})
         self.node.audited(wire="caf", outcome="not_yours")
@@ -164,7 +165,8 @@ class dev_mode_test(GatewayCase):
         self.assertEqual({writer.receive()[0] for _ in range(count)}, {"ok"})
         first, cursor = reader.batches(subscription, 1)
         rest, _ = reader.batches(subscription, count - sum(map(len, first)))
-        self.assertEqual(sorted(event["partitionKey"].rpartition("/")[2] for batch in first + rest for event in batch), sorted(f"p-{number}" for number in range(count)))
+        self.assertCountEqual([event["partitionKey"].rpartition("/")[2] for batch in first + rest for event in batch],
+                              [f"p-{number}" for number in range(count)])
         self.assertLessEqual(max(map(len, first + rest)), 64 * 1024 // 2000 + 1)
         resumed, _ = writer.batches(writer.subscribe("product", "", cursor), sum(map(len, rest)))
         self.assertCountEqual(sum(resumed, []), sum(rest, []))

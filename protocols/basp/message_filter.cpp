@@ -17,10 +17,10 @@ static_assert(message_filter::header_bytes == caf::io::basp::header_size);
 constexpr std::size_t node_kind_bytes = 8, process_id_bytes = 4, node_id_bytes = 32;
 constexpr std::size_t handshake_bytes_max = 4096, retained_buffer_bytes_max = std::size_t{1} << 20;
 constexpr std::size_t payload_size_offset = 4;
-/// An encoded caf::error: code 0, no category, and an empty message.
+/// An encoded caf::error: code 0, the empty atom as its category, and an empty message.
 constexpr std::string_view no_error(
     "\0"
-    "\0\0\0\0\0\0\0\0"
+    "\0\0\0\0\0\0\0\x0f"
     "\0\0\3@<>",
     15);
 

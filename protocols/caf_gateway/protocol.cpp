@@ -61,7 +61,7 @@ class service final : public edge::service {
     server_.emplace(door, env_.watch, counts_, std::move(socket), std::move(certificate));
     auto bound = own.listen;
     bound.port = port_;
-    env_.log("listening", {{"address", to_text(bound)}});
+    env_.log("serving CAF clients", {{"address", to_text(bound)}});
     return {};
   }
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from bv_node import Node, binary, eventually, temporary_folder
+from caf_clients import gateway_settings
 from web_socket import WebSocket
 from wires import WAYS, Wish, elements_of, names_its_entity, run, socket_of
 
@@ -22,7 +23,7 @@ def token(user: str, *scopes: str) -> str:
 
 class access_test(unittest.TestCase):
     def setUp(self) -> None:
-        self.node = Node(Path(self.enterContext(temporary_folder())), {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_HTTP_STREAMS_MAX": 10_000})
+        self.node = Node(Path(self.enterContext(temporary_folder())), {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_HTTP_STREAMS_MAX": 10_000, **gateway_settings()})
         self.addCleanup(self.node.close)
         self.node.start()
         for path, body in (("/api/wallets", {"currency": "USD"}), ("/api/top-ups", {"amount": USD}), ("/api/barcodes", {"account": OWNER}),

@@ -32,3 +32,12 @@ def request(destination: int, name: str, *strings: str, message_id: int = 1, sou
     """An atom followed by strings."""
     content = text(b"@<>+@atom" + b"+@str" * len(strings)) + atom(name) + b"".join(text(one.encode()) for one in strings)
     return frame(DIRECT, bytes(3) + content, message_id, source, destination)
+
+
+def error_code(payload: bytes) -> str:
+    """The code in a response of the gateway, or "" if the response is not an error."""
+    if not payload.startswith(bytes(3) + text(b"@<>+@error")):
+        return ""
+    values = payload.partition(text(b"@<>" + b"+@str" * 4 + b"+@i32"))[2]
+    after_kind = values[1 + values[0]:]
+    return after_kind[1:1 + after_kind[0]].decode()

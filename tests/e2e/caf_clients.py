@@ -15,6 +15,7 @@ from typing import Any
 
 import basp_bytes as basp
 from bv_node import ROOT, Node, temporary_folder
+from ports import free_ports
 
 TIMEOUT_S = 120
 PROGRAMS = Path()
@@ -31,6 +32,10 @@ def build_programs() -> None:
     [documented] = re.findall(r"^//   (g\+\+ .*)$", example.read_text(), re.M)
     for command in (documented, "g++ -std=c++20 caf_driver.cpp -o driver -lcaf_core -lcaf_io -lcaf_openssl"):
         subprocess.run([*command.split(), "-Iinclude", "-Wall", "-Wextra", "-Werror"], cwd=PROGRAMS, check=True, timeout=300)
+
+
+def gateway_settings() -> dict[str, Any]:
+    return {"BV_CAF_ENABLED": "true", "BV_CAF_LISTEN": f"127.0.0.1:{free_ports(1)[0]}"}
 
 
 def port_of(node: Node) -> int:

@@ -15,24 +15,19 @@ import subprocess
 import unittest
 from base64 import urlsafe_b64encode
 from pathlib import Path
-from typing import Any
 
 import basp_bytes as basp
 from bv_node import START_TIMEOUT_S, Node, binary, eventually, temporary_folder
 import caf_clients
-from caf_clients import TIMEOUT_S, Client, RawClient, build_programs, port_of
+from caf_clients import TIMEOUT_S, Client, RawClient, build_programs, gateway_settings, port_of
 from checked import Checked, bearer
-from ports import free_ports
+from cluster import Cluster
 
 MUG = '{"sku": "MUG-1"}'
 
 
 def setUpModule() -> None:
     build_programs()
-
-
-def gateway_settings() -> dict[str, Any]:
-    return {"BV_CAF_ENABLED": "true", "BV_CAF_LISTEN": f"127.0.0.1:{free_ports(1)[0]}"}
 
 
 def dev_token(user: str, scope: str, **claims: int) -> str:
@@ -71,7 +66,7 @@ class with_logins_test(GatewayCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.node = Checked.at(Path(cls.enterClassContext(temporary_folder())), gateway_settings())
+        cls.node = Checked.at(Path(cls.enterClassContext(temporary_folder())), gateway_settings() | {"BV_PAYMENTS_APPROVE_PERCENT": 100})
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
 
@@ -191,14 +186,6 @@ class dev_mode_test(GatewayCase):
         client.values("login", dev_token("di", "cart:manage"))
         self.assertEqual(client.error("next", subscription), "scopes_changed")
 
-    def test_requests_beyond_the_limit_are_rejected_and_all_get_a_response(self) -> None:
-        client, count = self.raw(), 5000
-        client.request("login", "")
-        client.socket.sendall(b"".join(basp.request(client.actor, "read", "cart/none", message_id=number + 1) for number in range(count)))
-        responses = [client.receive(basp.DIRECT) for _ in range(count)]
-        self.assertTrue(any(b"too_many_calls" in response for response in responses))
-        self.assertIn(b"not_found", client.request("read", "cart/none"))
-
     def test_bad_input_closes_only_its_own_connection(self) -> None:
         bystander, failed = self.user("eve"), self.metric("connections_failed_total")
         inputs = [lambda _: b"\xff" * 64,
@@ -272,6 +259,24 @@ class own_node_test(GatewayCase):
         self.assertEqual(self.node.stop(), 0)
         self.assertEqual(client.receive()[:3], ["error", "stopping", "unavailable"])
         self.assertRegex("\t".join(client.receive()), "^down\t.*user_shutdown")
+
+    def test_without_a_majority_requests_beyond_the_limit_are_rejected_and_all_get_a_response(self) -> None:
+        cluster = Cluster(self.folder(), shards=1)
+        self.addCleanup(cluster.close)
+        self.node = cluster.nodes["a"]
+        self.node.settings |= gateway_settings()
+        cluster.start()
+        client, count = self.raw(), 1500
+        client.request("login", "")
+        for name in "bc":
+            cluster.nodes[name].kill()
+        # Each command waits for a majority, so none of them frees its place.
+        client.socket.sendall(b"".join(basp.request(client.actor, "command", f"cart/c{number}", "clear", "{}", "", message_id=number + 1) for number in range(count)))
+        codes = [basp.error_code(client.receive(basp.DIRECT)) for _ in range(count)]
+        self.assertEqual(codes.count("too_many_calls"), count - 1024)
+        self.assertNotIn("", codes)
+        cluster.revive("b")
+        eventually("the same connection is served again", lambda: basp.error_code(client.request("read", "cart/none")) == "not_found")
 
     def test_plaintext_beyond_loopback_is_refused(self) -> None:
         node = Node(self.folder(), {"BV_CAF_ENABLED": "true", "BV_CAF_LISTEN": "0.0.0.0:0", "BV_AUTH_TRUST_NETWORK": "true"})

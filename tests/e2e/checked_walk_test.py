@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from bv_node import eventually, temporary_folder
+from caf_clients import gateway_settings
 from checked import Checked, bearer, code_of
 from web_socket import WebSocket
 from wires import WAYS, Wish, elements_of, names_its_entity
@@ -22,7 +23,7 @@ class checked_walk_test(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         cls.node = Checked.at(Path(cls.enterClassContext(temporary_folder())),
-                              {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_HTTP_STREAMS_MAX": 10_000, "BV_ACCESS_ROLES": "stranger *"})
+                              {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_HTTP_STREAMS_MAX": 10_000, "BV_ACCESS_ROLES": "stranger *", **gateway_settings()})
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
         cls.hers = cls.node.key(OWNER, "--role", "customer")
@@ -49,8 +50,8 @@ class checked_walk_test(unittest.TestCase):
     def test_without_a_token_there_is_the_catalogue_and_nothing_else(self) -> None:
         seen = set()
         for way, wish, code in self.walk(self.wishes, ""):
-            # The command line always says a name, and that is not believed.
-            public = wish["scope"] == "product:read" and way not in ("bv", "REPL")
+            # The command line always says a name, and that is not believed. The CAF gateway serves no anonymous client.
+            public = wish["scope"] == "product:read" and way not in ("bv", "REPL", "CAF")
             self.assertIn(code, ("", "not_found", "picture_unknown", "product_unknown") if public else ("login_required",), (way, wish))
             seen.add(way)
         self.assertEqual(seen, {name for ways in WAYS.values() for name in ways})

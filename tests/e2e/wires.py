@@ -5,12 +5,15 @@ import os
 import re
 import subprocess
 from collections.abc import Callable
+from contextlib import closing
 from itertools import takewhile
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote, urlencode
 
+from basp_bytes import error_code
 from bv_node import Node, binary
+from caf_clients import RawClient
 from web_socket import WebSocket
 
 TIMEOUT_S = 120
@@ -263,9 +266,27 @@ def repl(node: Node, wishes: list[Wish], token: str) -> list[str | None]:
     return [next(told) if expression(one) else None for one in wishes]
 
 
+def caf_gateway(node: Node, wishes: list[Wish], token: str) -> list[str | None]:
+    def request(wish: Wish) -> tuple[str, ...]:
+        if wish["kind"] == "query":
+            return "query", wish["name"], json.dumps(wish["body"])
+        if wish["kind"] == "command":
+            return "command", entity_of(wish), wish["command"], json.dumps(wish["body"]), ""
+        if wish["kind"] == "state":
+            return "read", entity_of(wish)
+        return "subscribe", wish.get("event", wish["type"]), entity_of(wish), ""
+
+    def ask(wish: Wish) -> str:
+        with closing(RawClient(node)) as client:
+            return error_code(client.request("login", token)) or error_code(client.request(*request(wish)))
+
+    return list(map(ask, wishes))
+
+
 # By the protocols of protocols/meson.build. Those without a way offer nothing of the contracts.
 WAYS: dict[str, dict[str, Way]] = {
     "tls": {},
+    "cluster": {},
     "http_client": {},
     "http": {"HTTP/2": one_by_one(http2)},
     "rest": {"own route": one_by_one(own_route), "generic route": one_by_one(generic_route), "batch": one_by_one(batch), "SSE": one_by_one(event_stream)},
@@ -273,6 +294,7 @@ WAYS: dict[str, dict[str, Way]] = {
     "graphql": {"GraphQL": one_by_one(graphql), "graphql-ws": graphql_socket},
     "grpc": {"gRPC": one_by_one(grpc), "gRPC-Web": one_by_one(grpc_web)},
     "rpc": {"RPC": rpc, "bv": one_by_one(command_line), "REPL": repl},
+    "caf_gateway": {"CAF": caf_gateway},
     "admin": {},
     "access": {},
     "webhook": {},

@@ -112,6 +112,7 @@ bool shard_links::speaks_with(node_id who) const {
 
 void shard_links::dial_all(const members::state& cluster) {
   std::vector<std::string> all;
+  all.reserve(cluster.nodes.size());
   for (const auto& one : cluster.nodes) all.push_back(one.address);
   {
     const std::lock_guard lock(mutex_);

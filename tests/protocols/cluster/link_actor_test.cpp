@@ -137,8 +137,8 @@ TEST_CASE("link actor: a listener that keeps its credit stops the sender, and ep
   a.connect({&b});
   REQUIRE(a.heard.wait_up(2));
   b.heard.hold_credit(true);
-  const bytes frame(64 * 1024 - interconnect::frame_overhead_bytes, 'x');
-  const auto window = interconnect::window_bytes / (64 * 1024);
+  constexpr std::size_t window = 64;
+  const bytes frame(interconnect::window_bytes / window - interconnect::frame_overhead_bytes, 'x');
   REQUIRE(a.net->send_ephemeral(node(2), frame));
   for (std::size_t i = 1; i < window; ++i) REQUIRE(a.net->send(node(2), frame));
   REQUIRE(b.heard.wait_frames(1, window));

@@ -110,7 +110,7 @@ TEST_CASE("ephemeral messages: a restarted node has lost its subscriptions and l
   }
 }
 
-TEST_CASE("ephemeral messages: a burst beyond the link's window is dropped, and commands continue") {
+TEST_CASE("ephemeral messages: a burst is dropped once the link has a backlog, and commands continue") {
   channel_cluster cluster(3);
   const auto rooms = cluster.subscribe(1, "room/");
   const bytes payload(runtime::ephemeral_channel::payload_bytes_max, 'x');
@@ -118,7 +118,7 @@ TEST_CASE("ephemeral messages: a burst beyond the link's window is dropped, and 
   const auto receipt = cluster.fill("MUG", 1);
   cluster.pass(1s);
   CHECK(accepted(receipt));
-  CHECK(cluster.counts().sent == sim_links::window_bytes / payload.size());
+  CHECK(cluster.counts().sent == sim_links::backlog_bytes / payload.size());
   CHECK(cluster.counts().dropped == 100 - cluster.counts().sent);
   CHECK(std::exchange(cluster.received, {}).size() == cluster.counts().sent);
   CHECK(cluster.publish("room/1", "a") == "1:a");
@@ -130,6 +130,7 @@ TEST_CASE("cluster status: a node reports the transport of each link that is up"
   cluster.pass(3s);
   std::vector<std::string> transports;
   const auto status = cluster.node(0).actors().cluster();
+  transports.reserve(status.nodes.size());
   for (const auto& peer : status.nodes) transports.push_back(peer.transport);
   CHECK(transports == std::vector<std::string>{"", "", "caf"});
 }

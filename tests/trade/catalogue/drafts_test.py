@@ -7,6 +7,7 @@ from typing import Any
 
 from bv_node import Node, binary, temporary_folder
 from web_socket import WebSocket
+from caf_clients import gateway_settings
 from wires import WAYS, elements_of, grpc_body, run, shown, socket_of
 
 HIDDEN = {"draft": {"draft": True}, "dated": {"from": "2100-01-01T00:00:00Z"}}
@@ -22,7 +23,8 @@ def names_in(events: list[Any]) -> list[str]:
 
 class drafts_test(unittest.TestCase):
     def setUp(self) -> None:
-        self.node = Node(Path(self.enterContext(temporary_folder())), {"BV_NODE_SAMPLE_DATA": "false", "BV_OUTBOUND_ALLOWED_NETWORKS": "127.0.0.1/32"})
+        self.node = Node(Path(self.enterContext(temporary_folder())), {"BV_NODE_SAMPLE_DATA": "false", "BV_OUTBOUND_ALLOWED_NETWORKS": "127.0.0.1/32",
+                                                                       **gateway_settings()})
         self.addCleanup(self.node.close)
         self.node.start()
         self.shopper, self.staff = token("product:read"), token("product:read", "catalogue:read")

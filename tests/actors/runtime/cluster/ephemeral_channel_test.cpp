@@ -107,6 +107,7 @@ TEST_CASE("ephemeral channel: subscriptions are bounded, and a change costs one 
   channel_pair nodes;
   auto& channel = nodes.subscriber.channel;
   std::vector<ephemeral_channel::subscription> held;
+  held.reserve(ephemeral_channel::subscriptions_max);
   for (std::size_t i = 0; i < ephemeral_channel::subscriptions_max; ++i)
     held.push_back(channel.subscribe(std::to_string(i), ignore_message).value());
   CHECK(channel.subscribe("extra", ignore_message).error().code == "too_many_subscriptions");
@@ -240,6 +241,7 @@ TEST_CASE("ephemeral channel: threads publish and subscribe concurrently") {
   std::atomic<int> received{0};
   const auto steady = channel.subscribe("room", [&](std::string_view, bytes_view) { ++received; }).value();
   std::vector<std::jthread> threads;
+  threads.reserve(4);
   for (int i = 0; i < 4; ++i)
     threads.emplace_back([&] {
       for (int round = 0; round < 1000; ++round) {

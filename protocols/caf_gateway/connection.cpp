@@ -55,7 +55,10 @@ void connection::on_written() {
   on_output();
 }
 
-void connection::on_broken(const error& why) { cluster::is_loss(why) ? close() : fail(why); }
+/// A timeout is the limit on writes without progress. Any other loss is an ordinary disconnect.
+void connection::on_broken(const error& why) {
+  cluster::is_loss(why) && why.kind != error_kind::timeout ? close() : fail(why);
+}
 
 void connection::tick(instant now) {
   switch (state_) {

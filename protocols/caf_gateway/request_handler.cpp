@@ -117,6 +117,7 @@ void request_handler::command(const command_message& message, responder<std::str
     }
     BV_ASSIGN(auto taken, edge::take_in(std::move(named), context_.door.contracts(), caller_->principal()));
     taken.request.expected_version = message.expected_version;
+    http::start_trace(taken.request.from);
     const auto render = [contract = taken.contract, entity = taken.entity,
                          made = taken.made](const runtime::receipt& receipt) {
       auto json = schema::receipt_json(*contract, entity, receipt.version, receipt.events, made, receipt.location);
@@ -229,6 +230,7 @@ bool request_handler::remove_subscription(std::uint64_t id, const error& why) {
 
 std::vector<std::uint64_t> request_handler::subscription_ids() const {
   std::vector<std::uint64_t> ids;
+  ids.reserve(subscriptions_.size());
   for (const auto& entry : subscriptions_) ids.push_back(entry.first);
   return ids;
 }

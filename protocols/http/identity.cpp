@@ -59,6 +59,11 @@ result<void> read_trace(const request& asked, runtime::caller& from) {
   return correlation ? edge::check_correlation(*correlation, "X-Correlation-Id") : result<void>();
 }
 
+void start_trace(runtime::caller& from) {
+  from.trace = continue_trace({});
+  from.correlation = schema::trace_id_of(from.trace);
+}
+
 forwarded_address client_address(const request& asked, const std::vector<edge::network>& trusted) {
   auto address = asked.peer;
   const auto is_proxy = [&] { return std::ranges::any_of(trusted, [&](const auto& one) { return one.has(address); }); };

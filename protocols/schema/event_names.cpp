@@ -41,6 +41,11 @@ bool names_event(const std::string& text, const aggregate_contract& contract, co
 
 result<std::vector<named_events>> find_events(std::span<const aggregate_contract* const> known,
                                               const std::vector<std::string>& texts) {
+  const auto too_long = [](const std::string& text) { return text.size() > event_name_bytes_max; };
+  if (texts.size() > event_names_max || std::ranges::any_of(texts, too_long))
+    return failure(error_kind::invalid, "unknown_event",
+                   "a filter has at most " + std::to_string(event_names_max) + " event names of at most " +
+                       std::to_string(event_name_bytes_max) + " bytes each");
   std::vector<named_events> found;
   std::vector<bool> used(texts.size());
   std::vector<std::string_view> names;

@@ -222,6 +222,24 @@ class dev_mode_test(GatewayCase):
             pass
         eventually("it is disconnected", lambda: self.metric("connections_failed_total") == failed + 1, 10)
 
+    def test_a_client_that_stops_reading_below_the_size_limit_is_disconnected_after_the_write_timeout(self) -> None:
+        client, failed = self.raw(), self.metric("connections_failed_total")
+        client.request("login", "")
+        client.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+        client.socket.sendall(basp.request(client.actor, "read", "x" * 1_000_000))
+        eventually("it is disconnected", lambda: self.metric("connections_failed_total") == failed + 1, 90)
+
+    def test_each_command_starts_a_trace(self) -> None:
+        client = self.user("tia")
+        subscription = client.subscribe("", "cart/tia")
+        for _ in range(2):
+            client.values("command", "cart/tia", "addItem", MUG, "")
+        events = [event for batch in client.batches(subscription, 2)[0] for event in batch]
+        self.assertNotEqual(events[0]["traceId"], events[1]["traceId"])
+        for event in events:
+            self.assertRegex(event["traceId"], "^[0-9a-f]{32}$")
+            self.assertEqual(event["correlationId"], event["traceId"])
+
     def test_connections_are_limited_and_leave_nothing_behind(self) -> None:
         def nothing_is_open() -> bool:
             return all(self.metric(name) == 0 for name in ("connections_open", "subscriptions_open", "actors_running"))
@@ -271,7 +289,8 @@ class own_node_test(GatewayCase):
         for name in "bc":
             cluster.nodes[name].kill()
         # Each command waits for a majority, so none of them frees its place.
-        client.socket.sendall(b"".join(basp.request(client.actor, "command", f"cart/c{number}", "clear", "{}", "", message_id=number + 1) for number in range(count)))
+        client.socket.sendall(b"".join(basp.request(client.actor, "command", f"cart/c{number}", "clear", "{}", "", message_id=number + 1)
+                                       for number in range(count)))
         codes = [basp.error_code(client.receive(basp.DIRECT)) for _ in range(count)]
         self.assertEqual(codes.count("too_many_calls"), count - 1024)
         self.assertNotIn("", codes)
@@ -282,8 +301,8 @@ class own_node_test(GatewayCase):
         node = Node(self.folder(), {"BV_CAF_ENABLED": "true", "BV_CAF_LISTEN": "0.0.0.0:0", "BV_AUTH_TRUST_NETWORK": "true"})
         node.spawn()
         self.addCleanup(node.process.kill)
-        self.assertNotEqual(node.process.wait(START_TIMEOUT_S), 0)
-        self.assertIn("insecure_listen", node.log)
+        self.assertEqual(node.process.wait(START_TIMEOUT_S), 2)
+        self.assertIn("set its certificate and key, or insecure = true", node.log)
 
     def test_tls_with_keys_client_certificates_and_renewal(self) -> None:
         folder = self.folder()

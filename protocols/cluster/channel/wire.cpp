@@ -69,7 +69,8 @@ class tcp_wire final : public wire, public std::enable_shared_from_this<tcp_wire
 
 error ended(const error_code& why) {
   if (why == asio::error::eof) return {error_kind::unavailable, "link_ended", "the peer closed the link"};
-  return {error_kind::unavailable, "link_broken", "the link broke: " + why.message()};
+  return {why == asio::error::timed_out ? error_kind::timeout : error_kind::unavailable, "link_broken",
+          "the link broke: " + why.message()};
 }
 
 void tcp_wire::start() {

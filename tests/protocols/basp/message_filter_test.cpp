@@ -178,8 +178,7 @@ TEST_CASE_FIXTURE(filter_fixture, "basp filter: nothing is relayed for a third n
 TEST_CASE_FIXTURE(filter_fixture, "basp filter: other types, streams and forwarding stacks are errors") {
   for (const auto& content :
        {caf::make_message(1.5), caf::make_message(caf::exit_msg{{}, caf::exit_reason::kill}),
-        caf::make_message(caf::atom("link"), caf::strong_actor_ptr{}),
-        caf::make_message(true, caf::make_message(true)),
+        caf::make_message(caf::atom("link"), caf::strong_actor_ptr{}), caf::make_message(true, caf::make_message(true)),
         caf::make_message(texts(message_filter::list_items_max + 1))}) {
     CAPTURE(to_string(content).substr(0, 80));
     const auto seen = after_handshake(direct(content));

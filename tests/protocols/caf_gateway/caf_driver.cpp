@@ -14,7 +14,7 @@ using words = std::vector<std::string>;
 void print(const caf::message& response) {
   if (response.match_elements<caf::error>()) {
     const auto details = details_of(response.get_as<caf::error>(0));
-    std::cout << "error\t" << details.code << '\t' << details.kind << '\t' << details.message << std::endl;
+    std::cout << "error\t" << details.code << '\t' << details.kind << '\t' << details.message << '\n' << std::flush;
     return;
   }
   std::cout << "ok";
@@ -26,7 +26,7 @@ void print(const caf::message& response) {
     else
       std::cout << '\t' << response.stringify(i);
   }
-  std::cout << std::endl;
+  std::cout << '\n' << std::flush;
 }
 
 /// The first word is an atom. "#7" is a 64-bit integer, and "~1.5" a double.
@@ -47,7 +47,9 @@ caf::message to_message(const words& line) {
 /// Sends each message as a request, and prints the responses and the gateway's exit reason as they arrive.
 caf::behavior requester(caf::event_based_actor* self, const caf::actor& gateway) {
   self->monitor(gateway);
-  self->set_down_handler([](caf::down_msg& down) { std::cout << "down\t" << to_string(down.reason) << std::endl; });
+  self->set_down_handler([](caf::down_msg& down) {
+    std::cout << "down\t" << to_string(down.reason) << '\n' << std::flush;
+  });
   const auto on_error = [](const caf::error& error) { print(caf::make_message(error)); };
   return {[=](const words& line) {
     auto id = self->new_request_id(caf::message_priority::normal);

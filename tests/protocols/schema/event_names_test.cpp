@@ -40,3 +40,11 @@ TEST_CASE("event names: one that means nothing is told, with the likely one") {
   CHECK(meant({"cart", "ordr"}) == "no event is called 'ordr'; did you mean 'order'?");
   CHECK(meant({"weather*"}) == "no event is called 'weather*'");
 }
+
+TEST_CASE("event names: their number and length are limited") {
+  const std::string rejection = "a filter has at most 1024 event names of at most 256 bytes each";
+  CHECK(meant(std::vector<std::string>(1024, "cart")) == meant({"cart"}));
+  CHECK(meant(std::vector<std::string>(1025, "cart")) == rejection);
+  CHECK(meant({std::string(256, '*')}) == meant({"*"}));
+  CHECK(meant({std::string(257, '*')}) == rejection);
+}

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <vector>
 
 #include "protocols/edge/listening_socket.hpp"
 #include "protocols/tls/settings.hpp"
@@ -14,22 +15,42 @@ std::filesystem::path marker_of(const node_config& config) {
   return std::filesystem::path(config.node.data_dir) / "guarded";
 }
 
-config_problems open_ports(const node_config& config, const program& of) {
-  config_problems found;
-  const bool in_the_clear = config.of<tls::settings>().certificate.empty();
-  if (config.auth.trust_network || !(config.auth.believes() || in_the_clear)) return found;
+/// A port that other machines can reach, and whose table does not set `insecure`.
+struct exposed_port {
+  std::string description;
+  bool plaintext = false;
+  bool requires_tls = false;  ///< unless its table sets `insecure`
+};
+
+std::vector<exposed_port> exposed_ports(const node_config& config, const program& of) {
+  std::vector<exposed_port> found;
   auto chosen = config.others;
   for (const auto& one : *of.protocols) {
     const auto* const at = one.listens ? one.listens(chosen) : nullptr;
     if (!at || edge::is_loopback(to_text(*at)) || (one.said_open && one.said_open(chosen))) continue;
-    found.push_back(
-        {error_kind::invalid, "open_to_network",
-         "[" + one.name + "] listen: other machines can reach " + to_text(*at) +
-             (config.auth.believes()
-                  ? ", and auth mode dev does not authenticate callers; without [tls] they can also read the traffic"
-                  : ", and without [tls] they can read passwords and tokens") +
-             ". Listen on 127.0.0.1, or set [auth] trust_network = true",
-         config.file.empty() ? "embedded default" : config.file});
+    const bool has_own_certificate = one.certificate && !one.certificate(chosen).empty();
+    found.push_back({"[" + one.name + "] listen: other machines can reach " + to_text(*at),
+                     !has_own_certificate && config.of<tls::settings>().certificate.empty(), one.said_open != nullptr});
+  }
+  return found;
+}
+
+error problem_in(const node_config& config, std::string code, std::string message) {
+  return {error_kind::invalid, std::move(code), std::move(message),
+          config.file.empty() ? "embedded default" : config.file};
+}
+
+config_problems open_ports(const node_config& config, const program& of) {
+  config_problems found;
+  if (config.auth.trust_network) return found;
+  for (const auto& port : exposed_ports(config, of)) {
+    if (!config.auth.believes() && !port.plaintext) continue;
+    std::string risk = ", and without [tls] they can read passwords and tokens";
+    if (config.auth.believes())
+      risk = std::string(", and auth mode dev does not authenticate callers") +
+             (port.plaintext ? "; without [tls] they can also read the traffic" : "");
+    found.push_back(problem_in(config, "open_to_network",
+                               port.description + risk + ". Listen on 127.0.0.1, or set [auth] trust_network = true"));
   }
   return found;
 }
@@ -42,6 +63,10 @@ config_problems check_exposure(const node_config& config, const program& of) {
       config.auth.believes() && std::filesystem::exists(std::filesystem::path(config.node.data_dir) / "log", absent) &&
       !std::filesystem::exists(marker_of(config), absent);
   auto problems = of_earlier_release ? config_problems{} : open_ports(config, of);
+  for (const auto& port : exposed_ports(config, of))
+    if (port.plaintext && port.requires_tls)
+      problems.push_back(problem_in(config, "insecure_listen",
+                                    port.description + ": set its certificate and key, or insecure = true"));
   if (const auto allowed = check_mock_payments(config, of); !allowed) problems.push_back(allowed.error());
   return problems;
 }

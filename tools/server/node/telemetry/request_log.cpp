@@ -10,6 +10,14 @@ std::string milliseconds_of(std::chrono::steady_clock::duration took) {
   return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10);
 }
 
+/// The client chooses the path, and with it the size of the line.
+std::string shortened(std::string_view path) {
+  std::size_t size = 1024;
+  if (path.size() <= size) return std::string(path);
+  while (size > 0 && (static_cast<unsigned char>(path[size]) & 0xc0) == 0x80) --size;  // inside a UTF-8 sequence
+  return std::string(path.substr(0, size)) + "...";
+}
+
 }  // namespace
 
 request_log::request_log(logger& log, std::string component, clock::time_point (*now)())
@@ -22,7 +30,7 @@ void request_log::answered(const edge::answered_request& what) {
   log_.write(what.failed ? log_level::warning : log_level::debug, component_,
              what.failed ? "request failed" : "request",
              {{what.method.empty() ? "" : "method", std::string(what.method)},
-              {what.path.empty() ? "" : "path", std::string(what.path)},
+              {what.path.empty() ? "" : "path", shortened(what.path)},
               {what.status == 0 ? "" : "status", std::to_string(what.status)},
               {what.code.empty() ? "" : "code", std::string(what.code)},
               {"took_ms", milliseconds_of(what.took)}},

@@ -61,3 +61,10 @@ TEST_CASE("request log: that no descriptor is left is told once a minute") {
   requests.out_of_descriptors();
   CHECK(lines_in(kept.text()) == 2);
 }
+
+TEST_CASE("request log: a long path is cut between two characters") {
+  kept_log kept(log_level::debug);
+  const std::string start(1023, 'x'), path = start + "é" + std::string(1'000'000, 'y');
+  request_log(kept.log(), "caf", test_clock).answered({.method = "read", .path = path});
+  CHECK(kept.text() == "debug caf: request method=read path=" + start + "... took_ms=0.0\n");
+}

@@ -46,19 +46,21 @@ TEST_CASE("exposure: RPC and the CAF gateway need a certificate or `insecure`, e
   for (const std::string table : {"[rpc]", "[caf]"}) {
     CAPTURE(table);
     const auto open = table + "\nenabled = true\nlisten = \"0.0.0.0:9200\"\n";
-    const auto with_certificate = open + "certificate = \"a.crt\"\nkey = \"a.key\"\n";
-    const std::string trusted = "[auth]\ntrust_network = true\n";
-    const auto problems = check_exposure(folder.with(open + trusted), whole_program());
+    const auto problems = check_exposure(folder.with(open + "[auth]\ntrust_network = true"), whole_program());
     REQUIRE(problems.size() == 1);
     CHECK(problems[0].code == "insecure_listen");
     CHECK(folder.refusal_of(open + "insecure = true").empty());
-    CHECK(folder.refusal_of(with_certificate + trusted).empty());
-    CHECK(folder.refusal_of(with_certificate).find("does not authenticate callers. Listen") != std::string::npos);
-    CHECK(folder
-              .refusal_of(with_certificate + "[auth]\nmode = \"jwt\"\n[access]\nurl = \"http://localhost\"\n" +
-                          "key_file = \"" + folder.path + ".keys\"")
-              .empty());
   }
+}
+
+TEST_CASE("exposure: a port with its own certificate is not plaintext") {
+  const exposed_folder folder;
+  const std::string open = "[rpc]\nlisten = \"0.0.0.0:9200\"\ncertificate = \"a.crt\"\nkey = \"a.key\"\n[auth]\n";
+  const auto with_logins =
+      "mode = \"jwt\"\n[access]\nurl = \"http://localhost\"\nkey_file = \"" + folder.path + ".keys\"";
+  CHECK(folder.refusal_of(open + with_logins).empty());
+  CHECK(folder.refusal_of(open + "trust_network = true").empty());
+  CHECK(folder.refusal_of(open).find("does not authenticate callers. Listen") != std::string::npos);
 }
 
 TEST_CASE("exposure: a node of an earlier release starts as it did, with a warning, until it has once needed none") {

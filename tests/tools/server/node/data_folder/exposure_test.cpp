@@ -45,7 +45,7 @@ TEST_CASE("exposure: RPC and the CAF gateway need a certificate or `insecure`, e
   const exposed_folder folder;
   for (const std::string table : {"[rpc]", "[caf]"}) {
     CAPTURE(table);
-    const auto open = table + "\nenabled = true\nlisten = \"0.0.0.0:9200\"\n";
+    const auto open = table + "\nenabled = true\nlisten = \"0.0.0.0:9400\"\n";
     const auto problems = check_exposure(folder.with(open + "[auth]\ntrust_network = true"), whole_program());
     REQUIRE(problems.size() == 1);
     CHECK(problems[0].code == "insecure_listen");

@@ -6,6 +6,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 #include <caf/binary_serializer.hpp>
+#include <caf/io/basp_broker.hpp>
 #include <caf/io/datagram_servant.hpp>
 #include <caf/io/doorman.hpp>
 #include <caf/io/middleman.hpp>
@@ -103,6 +104,13 @@ class asio_middleman final : public caf::io::middleman {
   void init(caf::actor_system_config& config) override {
     middleman::init(config);
     const_cast<caf::node_id&>(system().node()) = random_node_id();  // CAF has no setter; no actor exists yet
+  }
+  /// CAF leaves an ended broker's mailbox open. A heartbeat tick in it names BASP as its sender, and so would keep
+  /// BASP in memory.
+  void stop() override {
+    const auto broker = named_broker<caf::io::basp_broker>(caf::atom("BASP"));
+    middleman::stop();
+    caf::actor_cast<caf::io::basp_broker*>(broker)->scheduled_actor::cleanup({}, nullptr);
   }
 
  private:

@@ -9,7 +9,7 @@ namespace {
 
 /// The node and the actor are those that the seeds in fuzz_test.py address.
 std::string passed_basp_messages(std::string_view input, basp::role role, std::size_t piece) {
-  static test::caf_codec codec;
+  static auto& codec = *new test::caf_codec;  // never destroyed: an actor system needs thread-local data to stop
   basp::message_filter filter({role, codec.encode(test::numbered_node(1)), 7, 4096, 2});
   std::string passed;
   const auto decode = [&](std::vector<char>& header, std::vector<char>& payload) {

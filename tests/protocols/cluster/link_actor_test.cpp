@@ -1,5 +1,4 @@
 // Links over BASP: one connection per pair, credit, and peers of earlier releases. Real sockets.
-// covers: protocols/basp/middleman.cpp
 // covers: protocols/basp/session.cpp
 // covers: protocols/cluster/credit_account.cpp
 // covers: protocols/cluster/legacy_link.cpp

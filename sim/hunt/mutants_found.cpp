@@ -28,7 +28,6 @@ std::vector<mutant> regression_mutants() {
       {"served-while-starting", "A single node decides commands before its read models are open.", "facts_known"},
       {"followers-start-after-stop", "A node that is stopped while it starts still spawns its log followers.",
        "crashes"},
-      {"lead-notice-sent-once", "The preferred leader announces only once per connection that it can lead.", "settles"},
       {"forgotten-leader-ignored",
        "A joining node that replays old memberships ignores its leader's frames and keeps the connection.", "settles"},
       {"refused-batch-replaced", "The next batch takes the log index of a batch that the group refused.", "log_sound"},

@@ -1,5 +1,5 @@
-"""Nodes of two versions as one cluster: each is drained, and started again as the next version, under load. BV_EARLIER_BINARY can name the program of a
-release; without it, it is this one as it was some features ago."""
+"""Nodes of two versions as one cluster: each is drained, and started again as the next version, under load. BV_EARLIER_BINARY can name the program of
+release 0.1.0; without it, it is this one as it was some features ago."""
 import unittest
 
 from bv_node import binary, earlier_binary, eventually, temporary_folder

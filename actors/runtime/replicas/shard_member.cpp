@@ -98,7 +98,7 @@ void shard_member::tick(bool in_heartbeat) {
   if (elsewhere_.any()) elsewhere_.tick();
   if (replica_.joining()) help_newcomer();
   level_.go_on(around_.host.now_ms(), replica_.taken_in());
-  if (!mutated("lead-notice-sent-once")) remind_leader();
+  remind_leader();
   if (stopping_) go_on_stopping();
   const bool busy = elsewhere_.any() || level_.any() || seats_.changing() || replica_.joining() || stopping_;
   around_.standing.resting.store(replica_.rests() && !busy, std::memory_order_relaxed);

@@ -35,10 +35,7 @@ std::vector<exposed_port> exposed_ports(const node_config& config, const program
   return found;
 }
 
-error problem_in(const node_config& config, std::string code, std::string message) {
-  return {error_kind::invalid, std::move(code), std::move(message),
-          config.file.empty() ? "embedded default" : config.file};
-}
+std::string source_of(const node_config& config) { return config.file.empty() ? "embedded default" : config.file; }
 
 config_problems open_ports(const node_config& config, const program& of) {
   config_problems found;
@@ -49,8 +46,9 @@ config_problems open_ports(const node_config& config, const program& of) {
     if (config.auth.believes())
       risk = std::string(", and auth mode dev does not authenticate callers") +
              (port.plaintext ? "; without [tls] they can also read the traffic" : "");
-    found.push_back(problem_in(config, "open_to_network",
-                               port.description + risk + ". Listen on 127.0.0.1, or set [auth] trust_network = true"));
+    found.push_back({error_kind::invalid, "open_to_network",
+                     port.description + risk + ". Listen on 127.0.0.1, or set [auth] trust_network = true",
+                     source_of(config)});
   }
   return found;
 }
@@ -65,8 +63,8 @@ config_problems check_exposure(const node_config& config, const program& of) {
   auto problems = of_earlier_release ? config_problems{} : open_ports(config, of);
   for (const auto& port : exposed_ports(config, of))
     if (port.plaintext && port.requires_tls)
-      problems.push_back(problem_in(config, "insecure_listen",
-                                    port.description + ": set its certificate and key, or insecure = true"));
+      problems.push_back({error_kind::invalid, "insecure_listen",
+                          port.description + ": set its certificate and key, or insecure = true", source_of(config)});
   if (const auto allowed = check_mock_payments(config, of); !allowed) problems.push_back(allowed.error());
   return problems;
 }

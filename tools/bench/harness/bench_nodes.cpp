@@ -126,7 +126,7 @@ result<std::uint64_t> bench_nodes::events_at_rest() {
     BV_ASSIGN(const auto now, events_by_node());
     BV_ASSIGN(const auto own, events_of_cluster());
     const auto [fewest, most] = std::ranges::minmax(now);
-    if (fewest != most || std::exchange(events, most - own) != most - own) since = wall_seconds();
+    if (!own || fewest != most || std::exchange(events, most - *own) != most - *own) since = wall_seconds();
     return wall_seconds() - since >= rest_seconds;
   }));
   return events;
@@ -144,12 +144,15 @@ result<std::vector<std::uint64_t>> bench_nodes::events_by_node() {
 }
 
 /// What a cluster writes down about itself, now and then, is no event of a command's.
-result<std::uint64_t> bench_nodes::events_of_cluster() {
-  if (nodes_.size() == 1) return 0;
+/// Nothing while their shard is unavailable, as it can be just after a restart.
+result<std::optional<std::uint64_t>> bench_nodes::events_of_cluster() {
+  using count = std::optional<std::uint64_t>;
+  if (nodes_.size() == 1) return count{0};
   const std::string members = "/api/actors/cluster/members";
   BV_ASSIGN(const auto answer, http_client::get(nodes_[0].address(), members, {.within = one_look}));
-  if (const auto version = answer.version(); answer.status == 200 && version) return *version;
-  if (answer.status == 404) return 0;
+  if (const auto version = answer.version(); answer.status == 200 && version) return count{*version};
+  if (answer.status == 404) return count{0};
+  if (answer.status == 503) return count{};
   return failure(error_kind::unavailable, "not_at_rest",
                  "GET " + members + " is answered with " + std::to_string(answer.status));
 }

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -35,7 +36,7 @@ class bench_nodes {
   bench_nodes(processes::process_cluster nodes, std::uint16_t shards) : nodes_(std::move(nodes)), shards_(shards) {}
   result<void> wait_for_goods();
   result<std::vector<std::uint64_t>> events_by_node();
-  result<std::uint64_t> events_of_cluster();
+  result<std::optional<std::uint64_t>> events_of_cluster();
 
   processes::process_cluster nodes_;
   const std::uint16_t shards_;

@@ -22,10 +22,10 @@ using common::money;
 /// An account remembers so many: what its owner puts aside, what sagas are about to send, and settlements.
 constexpr std::size_t own_holds_max = 100, holds_of_sagas_max = 1'000, holds_max = 1'200;
 constexpr int next_turn_after_ms = 50;
-/// A saga sends it within moments; longer than any outage that it could wait for.
+/// Until the first part is sent. A settlement that expires before that has moved no money.
 constexpr duration settlement_held_for = std::chrono::days{30};
-/// A refund of an order cannot be compensated, so its hold must not expire. Version 0.2.0 has no value for "never".
-constexpr duration order_refund_held_for = std::chrono::years{100};
+/// For payments that cannot be compensated, so that their holds do not expire. Version 0.2.0 has no value for "never".
+constexpr duration held_until_sent = std::chrono::years{100};
 
 using decision = result<std::vector<event>>;
 
@@ -218,8 +218,7 @@ decision on(const state& now, const put_on_hold& wish, const runtime::context& a
   }
   BV_TRY(require_sendable(now, wish.to, wish.amount, about));
   BV_TRY(require_room(now, about));
-  const auto until =
-      about.now + (is_order_refund(now, about) ? order_refund_held_for : std::chrono::seconds(wish.seconds));
+  const auto until = about.now + (is_order_refund(now, about) ? held_until_sent : std::chrono::seconds(wish.seconds));
   return std::vector<event>{
       held{hold{wish.hold_id, wish.to, wish.amount.minor, until, about.principal.empty()}, about.now}};
 }
@@ -291,6 +290,12 @@ void let_go(state& now, const std::string& hold_id) {
   now.holds.erase(hold_id);
 }
 
+/// If the payout expired after its fee was sent, the next settlement would charge a fee on the same money.
+void keep_rest_of_settlement(state& now, const sent& fact) {
+  auto* const rest = now.holds.find(other_settlement_hold(fact.hold_id));
+  if (rest && rest->by_saga) rest->expires_at = fact.at + held_until_sent;
+}
+
 void note_delivery(state& now, std::uint16_t shard, std::uint64_t offset) {
   const auto found = std::ranges::find(now.delivered_until, shard, &place::shard);
   if (found == now.delivered_until.end())
@@ -308,7 +313,10 @@ void apply(state& now, const opened& fact) {
   now.opened_at = now.updated_at = fact.at;
 }
 void apply(state& now, const sent& fact) {
-  if (!fact.hold_id.empty()) let_go(now, fact.hold_id);
+  if (!fact.hold_id.empty()) {
+    let_go(now, fact.hold_id);
+    keep_rest_of_settlement(now, fact);
+  }
   count_spent(now.spent, fact.amount.minor, fact.at);
   move_to(now, fact.balance, fact.at);
 }

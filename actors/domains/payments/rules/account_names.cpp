@@ -32,4 +32,10 @@ std::string shop_account(std::string_view currency) { return std::string(shop).a
 std::string payout_hold(std::string_view settlement_id) { return std::string(settlement_id) + "~payout"; }
 std::string fee_hold(std::string_view settlement_id) { return std::string(settlement_id) + "~fee"; }
 
+std::string other_settlement_hold(std::string_view hold_id) {
+  const auto settlement_id = hold_id.substr(0, hold_id.rfind('~'));
+  if (hold_id == fee_hold(settlement_id)) return payout_hold(settlement_id);
+  return hold_id == payout_hold(settlement_id) ? fee_hold(settlement_id) : std::string();
+}
+
 }  // namespace bv::payments

@@ -27,5 +27,7 @@ std::string shop_account(std::string_view currency);
 /// The holds of a merchant's settlement.
 std::string payout_hold(std::string_view settlement_id);
 std::string fee_hold(std::string_view settlement_id);
+/// The payout's hold for the fee's, and the reverse. Empty for any other hold.
+std::string other_settlement_hold(std::string_view hold_id);
 
 }  // namespace bv::payments

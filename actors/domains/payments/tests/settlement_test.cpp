@@ -54,6 +54,27 @@ TEST_CASE("settlement: fee and payout are held at once, rounded for the merchant
   of.when(settle{"s-2"}).rejected("nothing_to_settle");
 }
 
+TEST_CASE("settlement: after one part is sent, the other does not expire") {
+  test::known_market market;
+  market.see<limits::contract>("limits", "merchant",
+                               limits::changed{"merchant", {.fee_basis_points = 150}, "boss", start});
+  const auto later = start + 24h * 400;
+  for (const auto& [first, second] : {std::pair{"s-1~fee", "s-1~payout"}, std::pair{"s-1~payout", "s-1~fee"}}) {
+    auto of = bakery(10'000, market);
+    of.when(settle{"s-1"});
+    of.by("").when(post{first, std::nullopt, std::nullopt});
+    CHECK(of.now_held().holds.size() == 1);
+    of.at(later).when(expire{}).without_effect();
+    of.when(post{second, std::nullopt, std::nullopt});
+    CHECK(of.now_held().balance == 0);
+  }
+  auto never_sent = bakery(10'000, market);
+  never_sent.when(settle{"s-1"});
+  CHECK(never_sent.now_held().available == 0);
+  never_sent.by("").at(later).when(expire{});
+  CHECK(never_sent.now_held().available == 10'000);
+}
+
 TEST_CASE("settlement: without a fee there is one part; there is none for others, or of nothing") {
   const test::known_market market;
   auto of = bakery(500, market);

@@ -42,6 +42,11 @@ class message_filter {
   static constexpr std::size_t header_bytes = 32;
   /// These bound what CAF allocates for a message: an empty string is one byte on the wire.
   static constexpr std::size_t values_max = 16, list_items_max = 4096;
+  struct header {
+    std::uint8_t operation = 0, flags = 0;
+    std::uint32_t payload_bytes = 0;
+    std::uint64_t message_id = 0, source = 0, destination = 0;
+  };
   /// Gets a header and its payload, which may be empty, and may modify both. Returns whether to continue.
   using message_handler = std::function<bool(std::vector<char>& header, std::vector<char>& payload)>;
 
@@ -50,13 +55,10 @@ class message_filter {
   /// After an error, or after `each` has returned false, the filter must not be used again. Errors: `basp_malformed`,
   /// `basp_too_large`, `basp_not_allowed`, and those of `admit`.
   result<void> read(bytes_view data, const message_handler& each);
+  /// During a call of `each`: the header as it arrived, decoded.
+  [[nodiscard]] const header& current_header() const { return header_; }
 
  private:
-  struct header {
-    std::uint8_t operation = 0, flags = 0;
-    std::uint32_t payload_bytes = 0;
-    std::uint64_t message_id = 0, source = 0, destination = 0;
-  };
   enum class verdict { pass, drop };
 
   result<void> read_header();

@@ -19,7 +19,6 @@
 #include "base/assert.hpp"
 
 namespace bv::basp {
-namespace {
 
 namespace asio = boost::asio;
 namespace network = caf::io::network;
@@ -88,6 +87,8 @@ class asio_multiplexer final : public network::multiplexer {
   unsigned turns_ = 0;
 };
 
+namespace {
+
 /// CAF's default comes from MAC addresses, the disk and the process id, so it repeats when a container restarts.
 caf::node_id random_node_id() {
   std::random_device random;
@@ -143,7 +144,7 @@ bytes encoded_node_id(caf::actor_system& system) {
   return {encoded.begin(), encoded.end()};
 }
 
-turn::turn(caf::actor_system& system) : system_(system) { multiplexer_of(system_).begin_turn(); }
-turn::~turn() { multiplexer_of(system_).end_turn(); }
+turn::turn(network::multiplexer& backend) : loop_(static_cast<asio_multiplexer&>(backend)) { loop_.begin_turn(); }
+turn::~turn() { loop_.end_turn(); }
 
 }  // namespace bv::basp

@@ -10,9 +10,14 @@ class io_context;
 namespace caf {
 class actor_system;
 class actor_system_config;
+namespace io::network {
+class multiplexer;
+}
 }  // namespace caf
 
 namespace bv::basp {
+
+class asio_multiplexer;
 
 /// Adds CAF's middleman to an actor system, with an Asio event loop on a thread of its own. This middleman cannot open
 /// sockets, so BASP only sees connections that were handed to it as a `session`. The system gets a random node id.
@@ -27,16 +32,17 @@ boost::asio::io_context& io_of(caf::actor_system& system);
 bytes encoded_node_id(caf::actor_system& system);
 
 /// Brokers that get a message while a turn exists run when the outermost turn ends, instead of in later iterations of
-/// the event loop. So a message passes from an actor through BASP to the socket in one iteration. Event loop only.
+/// the event loop. So a message passes from the socket through BASP to its actor in one iteration. Event loop only.
 class turn {
  public:
-  explicit turn(caf::actor_system& system);
+  /// `backend` is the middleman's.
+  explicit turn(caf::io::network::multiplexer& backend);
   ~turn();
   turn(const turn&) = delete;
   turn& operator=(const turn&) = delete;
 
  private:
-  caf::actor_system& system_;
+  asio_multiplexer& loop_;
 };
 
 }  // namespace bv::basp

@@ -9,6 +9,7 @@
 #include <caf/send.hpp>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "protocols/basp/middleman.hpp"
 
 namespace bv::basp {
@@ -17,6 +18,8 @@ namespace {
 /// BASP looks up the published actor by port while it takes a scribe, so all sessions can share one number.
 constexpr std::uint16_t published_port = 1;
 constexpr std::size_t retained_output_bytes_max = std::size_t{1} << 20;
+
+using operation = caf::io::basp::message_type;
 
 caf::io::connection_handle next_connection_handle() {
   static std::atomic<std::int64_t> next{1};
@@ -31,6 +34,8 @@ class session::stream_scribe final : public caf::io::scribe {
   stream_scribe(const session_options& options, session_listener& listener)
       : scribe(next_connection_handle()),
         system_(*options.local_actor->home_system),
+        backend_(system_.middleman().backend()),
+        local_actor_(options.local_actor.get()),
         broker_(system_.middleman().named_broker<caf::io::basp_broker>(caf::atom("BASP"))),
         listener_(&listener),
         expected_node_(options.peer_node),
@@ -41,6 +46,7 @@ class session::stream_scribe final : public caf::io::scribe {
   [[nodiscard]] const caf::actor& broker() const { return broker_; }
   [[nodiscard]] std::size_t output_bytes() const { return output_.size(); }
   void receive(bytes_view data);
+  void send(const caf::actor& to, const caf::message& content);
   bytes_view take_output();
   void close();
 
@@ -51,7 +57,7 @@ class session::stream_scribe final : public caf::io::scribe {
   /// BASP has already released its state for the connection.
   void graceful_shutdown() override {
     later([this] { fail({error_kind::invalid, "basp_closed", "CAF rejected a message of the peer"}); });
-    detach(&backend(), false);
+    detach(&backend_, false);
   }
   void ack_writes(bool) override {}
   void add_to_loop() override {}
@@ -60,19 +66,21 @@ class session::stream_scribe final : public caf::io::scribe {
   std::uint16_t port() const override { return 0; }
 
  private:
-  caf::io::network::multiplexer& backend() { return system_.middleman().backend(); }
   caf::io::basp_broker& basp() { return *caf::actor_cast<caf::io::basp_broker*>(broker_); }
   /// Runs `job` outside BASP's handlers, after the brokers that are already waiting.
   template <class Job>
   void later(Job job) {
-    backend().post([self = caf::io::scribe_ptr(this), job = std::move(job)] { job(); });
+    backend_.post([self = caf::io::scribe_ptr(this), job = std::move(job)] { job(); });
   }
   result<void> admit(bytes_view encoded_node);
   bool deliver(std::vector<char>& part);
+  bool deliver_direct(std::vector<char>& payload);
   void fail(const error& why);
   void leave_broker();
 
   caf::actor_system& system_;
+  caf::io::network::multiplexer& backend_;
+  const caf::weak_actor_ptr local_actor_;  ///< it may own the session
   const caf::actor broker_;
   session_listener* listener_;  ///< null once closed
   const bytes expected_node_;
@@ -114,8 +122,9 @@ void session::stream_scribe::receive(bytes_view data) {
     early_input_ += data;
     return;
   }
-  const turn brokers_run_afterwards(system_);
+  const turn brokers_run_afterwards(backend_);
   const auto read = filter_.read(data, [this](std::vector<char>& header, std::vector<char>& payload) {
+    if (operation{filter_.current_header().operation} == operation::direct_message) return deliver_direct(payload);
     return deliver(header) && (payload.empty() || deliver(payload));
   });
   // Deferred, so that the messages before the bad one are handled first.
@@ -128,8 +137,25 @@ void session::stream_scribe::receive(bytes_view data) {
 
 bool session::stream_scribe::deliver(std::vector<char>& part) {
   input_ = &part;
-  consume(&backend(), part.data(), part.size());
+  consume(&backend_, part.data(), part.size());
   return !detached();
+}
+
+/// A message for an actor changes nothing in the broker, so BASP can decode it without activating the broker twice.
+bool session::stream_scribe::deliver_direct(std::vector<char>& payload) {
+  const auto& from = filter_.current_header();
+  caf::io::basp::header header(operation::direct_message, from.flags, from.payload_bytes, from.message_id, from.source,
+                               from.destination);
+  const auto next = basp().instance.handle(&backend_, hdl(), header, &payload);
+  BV_ASSERT(!requires_shutdown(next), "BASP rejects a direct message only for its size, which the filter has checked");
+  return !detached();
+}
+
+void session::stream_scribe::send(const caf::actor& to, const caf::message& content) {
+  if (!listener_) return;
+  const bool was_pending = std::exchange(flush_pending_, true);  // so that BASP's flush() queues no job
+  basp().instance.dispatch(&backend_, local_actor_.lock(), {}, to.node(), to.id(), 0, caf::make_message_id(), content);
+  flush_pending_ = was_pending;
 }
 
 void session::stream_scribe::flush() {
@@ -162,8 +188,8 @@ void session::stream_scribe::close() {
 void session::stream_scribe::leave_broker() {
   if (peer_) basp().spawn_servers.erase(std::exchange(peer_, {}));
   if (detached()) return;
-  parent()->context(&backend());
-  detach(&backend(), true);
+  parent()->context(&backend_);
+  detach(&backend_, true);
   // Until BASP has handled that, it writes this connection's messages to a spare buffer, which it never empties.
   later([this] { basp().wr_buf(hdl()).clear(); });
 }
@@ -182,6 +208,7 @@ session::session(session_options options, session_listener& listener)
 
 session::~session() { close(); }
 void session::receive(bytes_view data) { scribe_->receive(data); }
+void session::send(const caf::actor& to, const caf::message& content) { scribe_->send(to, content); }
 bytes_view session::take_output() { return scribe_->take_output(); }
 std::size_t session::output_bytes() const { return scribe_->output_bytes(); }
 void session::close() { scribe_->close(); }

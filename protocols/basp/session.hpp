@@ -1,6 +1,7 @@
 #pragma once
 
 #include <caf/actor_control_block.hpp>
+#include <caf/fwd.hpp>
 #include <caf/intrusive_ptr.hpp>
 #include <cstddef>
 #include <set>
@@ -16,7 +17,7 @@ namespace bv::basp {
 class session_listener {
  public:
   virtual ~session_listener() = default;
-  /// take_output() has bytes. Called once for all messages of a turn.
+  /// take_output() has bytes. Called once for all messages of a turn, except those of send().
   virtual void on_output() = 0;
   /// The session has closed itself. Errors: those of message_filter, `basp_node_mismatch`, `basp_node_taken`,
   /// `basp_closed`, `link_overloaded`.
@@ -47,6 +48,10 @@ class session {
   session& operator=(const session&) = delete;
 
   void receive(bytes_view data);
+  /// Sends from the local actor to a remote one, as the actor's send() does, but without passing through BASP's
+  /// mailbox and without on_output(): the caller writes take_output(), and bounds what it sends. A client's first
+  /// message must use the actor's send(), which makes the actor addressable for the peer.
+  void send(const caf::actor& to, const caf::message& content);
   /// What BASP has written since the last call; valid until the next.
   bytes_view take_output();
   /// How much waits for take_output().

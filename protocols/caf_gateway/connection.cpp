@@ -46,8 +46,7 @@ void connection::on_bytes(bytes_view data) {
 
 void connection::on_output() {
   if (writing_ || session_->output_bytes() == 0) return;
-  writing_ = true;
-  wire_->write({session_->take_output()});
+  writing_ = !wire_->write({session_->take_output()});
 }
 
 void connection::on_written() {

@@ -17,7 +17,6 @@ namespace bv::cluster {
 namespace {
 
 using meet_atom = caf::atom_constant<caf::atom("meet")>;
-using frames_atom = caf::atom_constant<caf::atom("frames")>;
 using credit_atom = caf::atom_constant<caf::atom("credit")>;
 using last_atom = caf::atom_constant<caf::atom("last")>;
 
@@ -54,6 +53,11 @@ class link_actor final : public caf::io::broker, public carrier, public basp::se
   /// A function for any thread that makes the event loop call `member`.
   std::function<void()> on_event_loop(void (link_actor::*member)());
   void meet(const caf::strong_actor_ptr& remote);
+  template <class... Values>
+  void send_to_peer(Values&&... values) {
+    session_->send(remote_, caf::make_message(std::forward<Values>(values)...));
+    if (line_) line_->wake();
+  }
   void send_frames();
   void send_credit();
   void on_frames(std::vector<std::string>& frames);
@@ -91,9 +95,7 @@ std::function<void()> link_actor::on_event_loop(void (link_actor::*member)()) {
   return [&io = world_->place.io, self = self_, member] {
     boost::asio::post(io, [self, member] {
       const auto actor = self.lock();
-      if (!actor || !actor->line_) return;
-      const basp::turn writes_at_once(actor->home_system());
-      (*actor.*member)();
+      if (actor && actor->line_) (*actor.*member)();
     });
   };
 }
@@ -105,13 +107,14 @@ caf::behavior link_actor::make_behavior() {
     return caf::delegated<caf::message>{};
   });
   return {
+      // Without an atom, because CAF looks up the type of each value by name.
+      [this](std::vector<std::string>& frames) { on_frames(frames); },
       // BASP's response to a client.
       [this](const caf::node_id&, const caf::strong_actor_ptr& server, const std::set<std::string>&) {
         if (server) send(caf::actor_cast<caf::actor>(server), meet_atom::value);
         meet(server);
       },
       [this](meet_atom) { meet(current_sender()); },
-      [this](frames_atom, std::vector<std::string>& frames) { on_frames(frames); },
       [this](credit_atom, std::uint64_t cost) { on_credit(cost); },
       [this](last_atom) { on_last(); },
   };
@@ -128,10 +131,10 @@ void link_actor::meet(const caf::strong_actor_ptr& remote) {
 void link_actor::send_frames() {
   for (auto batch = box_->take(); !batch.empty(); batch = box_->take()) {
     world_->count_sent(batch);
-    send(remote_, frames_atom::value, std::move(batch));
+    send_to_peer(std::move(batch));
   }
   if (!reason_ || !box_->empty() || std::exchange(sent_last_, true)) return;
-  send(remote_, last_atom::value);
+  send_to_peer(last_atom::value);
   finish_if_drained();
 }
 
@@ -143,7 +146,7 @@ void link_actor::on_frames(std::vector<std::string>& frames) {
   }
 }
 
-void link_actor::send_credit() { send(remote_, credit_atom::value, std::uint64_t{credit_->collect()}); }
+void link_actor::send_credit() { send_to_peer(credit_atom::value, std::uint64_t{credit_->collect()}); }
 
 void link_actor::on_credit(std::uint64_t cost) {
   if (!box_->release(cost)) return protocol_broken("the peer returned more credit than it had");
@@ -156,7 +159,6 @@ void link_actor::drain(const error& why) {
   reason_ = why;
   deadline_ = std::chrono::steady_clock::now() + world_->options.linger_timeout;
   world_->link_down(peer_, box_.get(), why);
-  const basp::turn writes_at_once(home_system());
   send_frames();
 }
 
@@ -167,11 +169,7 @@ void link_actor::on_last() {
 }
 
 void link_actor::finish_if_drained() {
-  if (!sent_last_ || !got_last_) return;
-  // After BASP has written what this actor has sent.
-  backend().post([self = self_] {
-    if (const auto actor = self.lock(); actor && actor->line_) actor->line_->finish(*actor->reason_);
-  });
+  if (sent_last_ && got_last_ && line_) line_->finish(*reason_);
 }
 
 void link_actor::tick(instant now) {

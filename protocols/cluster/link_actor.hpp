@@ -9,7 +9,7 @@ namespace bv::cluster {
 // Each end of a link is a CAF actor on the middleman's thread. The two are remote actors to each other, and send:
 //
 //   meet             once, from the BASP client, so that the server learns its actor
-//   frames, [bytes]  what has queued, about 64 KiB at most. No timer delays a single frame
+//   [bytes]          frames: what has queued, about 64 KiB at most. No timer delays a single frame
 //   credit, u64      the cost of frames that the listener has released (runtime::interconnect)
 //   last             no more frames follow. The peer sends its own queue and `last`, and then both ends close
 //

@@ -54,16 +54,17 @@ void channel::carry(carrier& to) {
 }
 
 void channel::pump() {
-  if (!ready_ || writing_ || phase_ == phase::leaving || phase_ == phase::ended) return;
-  control_writing_ = std::exchange(control_, {});
-  std::vector<bytes_view> parts{control_writing_, carrier_ && !deaf_ ? carrier_->next_write() : bytes_view()};
-  std::erase(parts, bytes_view());
-  if (parts.empty()) {
-    if (finishing_) leave({});
-    return;
+  while (ready_ && !writing_ && phase_ != phase::leaving && phase_ != phase::ended) {
+    control_writing_ = std::exchange(control_, {});
+    std::vector<bytes_view> parts{control_writing_, carrier_ && !deaf_ ? carrier_->next_write() : bytes_view()};
+    std::erase(parts, bytes_view());
+    if (parts.empty()) {
+      if (finishing_) leave({});
+      return;
+    }
+    writing_ = true;
+    if (wire_->write(std::move(parts))) writing_ = false;
   }
-  writing_ = true;
-  wire_->write(std::move(parts));
 }
 
 void channel::on_written() {

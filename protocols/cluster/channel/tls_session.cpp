@@ -86,7 +86,7 @@ result<void> tls_session::feed(bytes_view came, const std::function<void(bytes_v
   if (!secured_) BV_TRY(shake_hands());
   if (!secured_) return {};
   plain_.resize(record_bytes_max);
-  for (;;) {
+  while (BIO_ctrl_pending(from_wire_) > 0 || SSL_pending(session_.get()) > 0) {
     ERR_clear_error();
     const int size = SSL_read(session_.get(), plain_.data(), static_cast<int>(plain_.size()));
     if (size > 0) {
@@ -96,6 +96,7 @@ result<void> tls_session::feed(bytes_view came, const std::function<void(bytes_v
     if (SSL_get_error(session_.get(), size) == SSL_ERROR_WANT_READ) return {};
     return failure(why_failed(size));
   }
+  return {};
 }
 
 certificate_facts tls_session::peer() const {

@@ -7,6 +7,7 @@
 #include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/write.hpp>
 #include <optional>
 #include <utility>
@@ -33,7 +34,7 @@ class tcp_wire final : public wire, public std::enable_shared_from_this<tcp_wire
   }
 
   void start() override;
-  void write(std::vector<bytes_view> parts) override;
+  bool write(std::vector<bytes_view> parts) override;
   [[nodiscard]] const certificate_facts* peer() const override { return peer_ ? &*peer_ : nullptr; }
   void linger(std::string last_words) override;
   void close() override;
@@ -46,6 +47,7 @@ class tcp_wire final : public wire, public std::enable_shared_from_this<tcp_wire
   void on_encrypted(bytes_view came);
   void advance();
   void fill_from_parts();
+  bool send_at_once();
   void send();
   void on_sent(const error_code& why);
   void broken(const error& why);
@@ -121,11 +123,28 @@ void tcp_wire::advance() {
   to_->on_ready();
 }
 
-void tcp_wire::write(std::vector<bytes_view> parts) {
+bool tcp_wire::write(std::vector<bytes_view> parts) {
   parts_ = std::move(parts);
   next_part_ = 0;
+  if (send_at_once()) return true;
   parts_pending_ = true;
   send();
+  return false;
+}
+
+/// Saves a short write its completion handler, and the event loop one poll. What remains is left for send().
+bool tcp_wire::send_at_once() {
+  if (!tls_ || sending_ || phase_ != phase::open) return false;
+  fill_from_parts();
+  if (phase_ != phase::open) return false;
+  error_code why;
+  encrypted_.erase(0, socket_.write_some(asio::buffer(encrypted_), why));
+  if (why && why != asio::error::would_block) {
+    // The kernel reports an error only once, and the caller does not expect on_broken() during write().
+    sending_ = true;
+    asio::post(socket_.get_executor(), [self = shared_from_this(), why] { self->on_sent(why); });
+  }
+  return encrypted_.empty() && next_part_ == parts_.size();
 }
 
 /// The next piece of the write that is under way.
@@ -150,7 +169,6 @@ void tcp_wire::send() {
     sending_ = true;
     return asio::async_write(socket_, all, sent);
   }
-  encrypted_.clear();
   if (tls_) {
     tls_->take_output(encrypted_);
     if (phase_ != phase::broken) fill_from_parts();
@@ -169,6 +187,7 @@ void tcp_wire::send() {
 
 void tcp_wire::on_sent(const error_code& why) {
   sending_ = false;
+  encrypted_.clear();
   if (phase_ == phase::closed) return;
   if (why) return phase_ == phase::lingering ? end_linger() : broken(ended(why));
   if (parts_pending_ && next_part_ == parts_.size() && phase_ != phase::broken) {

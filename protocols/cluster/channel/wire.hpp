@@ -25,7 +25,7 @@ class wire_listener {
   /// Bytes can be written now.
   virtual void on_ready() = 0;
   virtual void on_bytes(bytes_view came) = 0;
-  /// The last write() has gone to the kernel.
+  /// A write() that returned false has gone to the kernel.
   virtual void on_written() = 0;
   /// The other end has gone, or must. Once; nothing comes after it but for linger().
   virtual void on_broken(const error& why) = 0;
@@ -39,8 +39,9 @@ class wire {
 
   /// Begins: shakes hands, then reads for ever.
   virtual void start() = 0;
-  /// Writes all of them. They must stay until on_written(), and there is one write at a time.
-  virtual void write(std::vector<bytes_view> parts) = 0;
+  /// Writes all of them, and returns true if the kernel has taken them at once. Otherwise they must stay until
+  /// on_written(), and no other write may begin before it.
+  [[nodiscard]] virtual bool write(std::vector<bytes_view> parts) = 0;
   /// Who it is, if it is secured.
   [[nodiscard]] virtual const certificate_facts* peer() const = 0;
   /// Writes what TLS still has to say and `last_words` after it, as they are; sends no more, and reads until the other

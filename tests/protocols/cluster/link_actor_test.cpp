@@ -75,14 +75,17 @@ class scripted_peer {
   }
   /// `atom` is the value of caf::atom().
   void send(std::uint64_t atom, const std::string& more_types = "", const std::string& values = "") {
-    const auto types = "@<>+@atom" + more_types;
-    line_.say(
-        basp_message(2, 9, server_actor_,
-                     std::string(3, '\0') + static_cast<char>(types.size()) + types + big_endian(atom, 8) + values));
+    send_values("@<>+@atom" + more_types, big_endian(atom, 8) + values);
   }
+  void send_frames(const std::string& encoded_list) { send_values("@<>+@strvec", encoded_list); }
   stranger& line() { return line_; }
 
  private:
+  void send_values(const std::string& types, const std::string& values) {
+    line_.say(
+        basp_message(2, 9, server_actor_, std::string(3, '\0') + static_cast<char>(types.size()) + types + values));
+  }
+
   stranger line_;
   std::uint64_t server_actor_ = 0;
 };
@@ -207,7 +210,7 @@ TEST_CASE("link actor: a new process of a node replaces its link at once; the sa
   scripted_peer second(a, second_id, 2);
   second.shake_hands(second_id);
   second.send(atom_of("meet"));
-  second.send(atom_of("frames"), "+@strvec", "\x01\x02hi");
+  second.send_frames("\x01\x02hi");
   REQUIRE(a.heard.wait_frames(5, 1));
   CHECK(a.heard.wait_note("link_superseded"));
   CHECK(a.heard.ups(5) == 2);
@@ -236,8 +239,8 @@ TEST_CASE("link actor: a peer that breaks the protocol, or is silent, loses its 
   SUBCASE("frames beyond the window") {
     a.heard.hold_credit(true);
     static_assert(interconnect::window_bytes == 1 << 22);
-    peer.send(atom_of("frames"), "+@strvec", "\x01\x80\x80\x80\x02" + bytes(interconnect::window_bytes, 'x'));
-    peer.send(atom_of("frames"), "+@strvec", "\x01\x01x");
+    peer.send_frames("\x01\x80\x80\x80\x02" + bytes(interconnect::window_bytes, 'x'));
+    peer.send_frames("\x01\x01x");
     expected = "frames without credit";
   }
   SUBCASE("credit for nothing") {

@@ -88,8 +88,9 @@ test("a payment without an answer is called so, outlives a reload, and is paid o
   await Promise.all([openWallet(node, "dan", 40_00), openWallet(node, "dora")]);
   const page = await walletOf(t, "dan", "/wallet");
   // A proxy that fails: first before the node has the command, then after. Nor does it let the payment be read.
-  let passesOn = false;
+  let passesOn = false, repaired = false;
   await page.route("**/api/actors/intent/**", async (route) => {
+    if (repaired) return route.continue();
     if (passesOn) await route.fetch();
     await route.fulfill({ status: 500, body: "proxy error" });
   });
@@ -106,7 +107,11 @@ test("a payment without an answer is called so, outlives a reload, and is paid o
   await press(page, "Try again");
   await eventually("dora has it", () => balanceOf(node, "dora"));
   await told(page, "Outcome unknown");
-  await page.unrouteAll({ behavior: "wait" });
+  // Reads fail until the next attempt. Otherwise the page could learn the outcome, and offer no further attempt.
+  await page.route(sends, (route) => {
+    repaired = true;
+    return route.continue();
+  });
   await Promise.all([page.waitForResponse(sends), press(page, "Try again")]);
   await told(page, "Sent");
   assert.deepEqual([await balanceOf(node, "dan"), await balanceOf(node, "dora")], [30_00, 10_00]);

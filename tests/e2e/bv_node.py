@@ -81,7 +81,9 @@ class Node:
 
     def environment(self):
         settings = {"BV_NODE_DATA_DIR": self.folder / "data", "BV_HTTP_LISTEN": "127.0.0.1:0",
-                    "BV_LOG_FORMAT": "json", "BV_NODE_SAMPLE_DATA": "true", **self.settings}
+                    "BV_LOG_FORMAT": "json", "BV_NODE_SAMPLE_DATA": "true",
+                    "BV_PAYMENTS_APPROVE_PERCENT": 100,  # by default the mock provider declines one order in ten
+                    **self.settings}
         kept = {name: value for name, value in os.environ.items()
                 if not name.startswith(("BV_NODE_", "BV_HTTP_", "BV_LOG_", "BV_STORAGE_", "BV_RUNTIME_", "BV_RETENTION_", "BV_CLUSTER_"))}
         return {**kept, **{name: str(value) for name, value in settings.items()}}

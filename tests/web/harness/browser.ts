@@ -20,7 +20,7 @@ export const browser: Browser = await startBrowser();
 /** With the sample data, and a processor that approves of all. In mode `jwt` people log in. */
 export async function startShop(mode: "dev" | "jwt", settings: Settings = {}): Promise<RunningNode> {
   const believed = mode === "dev" ? { BV_AUTH_MODE: "dev", BV_ACCESS_URL: undefined, BV_ACCESS_KEY_FILE: undefined, BV_ACCESS_TENANTS: undefined } : {};
-  const node = await startNode({ ...believed, BV_NODE_SAMPLE_DATA: "true", BV_PAYMENTS_APPROVE_PERCENT: "100", ...settings });
+  const node = await startNode({ ...believed, BV_NODE_SAMPLE_DATA: "true", ...settings });
   if (settings["BV_NODE_SAMPLE_DATA"] !== "false") await eventually("the sample data is there", () => node.log().includes("sample data is there"));
   return node;
 }

@@ -51,7 +51,8 @@ export async function startNode(settings = {}) {
   const env = {
     ...process.env, ...Object.fromEntries(unlimited.map((name) => [`BV_RATES_${name}`, "0"])),
     BV_NODE_DATA_DIR: join(folder, "data"), BV_NODE_SAMPLE_DATA: "false", BV_HTTP_LISTEN: `127.0.0.1:${port}`, BV_RPC_LISTEN: "127.0.0.1:0",
-    BV_AUTH_MODE: "jwt", BV_ACCESS_URL: url, BV_ACCESS_KEY_FILE: join(folder, "access.keys"), BV_ACCESS_TENANTS: "acme", ...settings,
+    BV_AUTH_MODE: "jwt", BV_ACCESS_URL: url, BV_ACCESS_KEY_FILE: join(folder, "access.keys"), BV_ACCESS_TENANTS: "acme",
+    BV_PAYMENTS_APPROVE_PERCENT: "100", ...settings,
   };
   await new Promise((closed) => place.close(closed));
   let child, ended, log = "";

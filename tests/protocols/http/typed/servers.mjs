@@ -31,7 +31,7 @@ export const rest = (server, method, path, body, headers = {}) => fetch(server.u
 
 export async function startShop(settings = {}) {
   const node = await startNode({ BV_AUTH_MODE: "dev", BV_ACCESS_URL: undefined, BV_ACCESS_KEY_FILE: undefined, BV_ACCESS_TENANTS: undefined,
-    BV_NODE_SAMPLE_DATA: "true", BV_PAYMENTS_APPROVE_PERCENT: "100", ...settings });
+    BV_NODE_SAMPLE_DATA: "true", ...settings });
   await eventually("the sample data is there", () => node.log().includes("sample data is there"));
   await eventually("it is on the shelves", async () => (await (await rest(node, "GET", "/api/inventory?limit=200")).json()).items.some((one) => one.sku === "MUG-1" && one.onSale && one.available > 0));
   return node;

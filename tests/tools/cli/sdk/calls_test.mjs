@@ -10,7 +10,7 @@ import {
 } from "./workshop.mjs";
 
 const text = output(program, "client", "ts"), { connect, ProblemError } = await load("shop", text);
-const node = await startNode({ BV_PAYMENTS_APPROVE_PERCENT: "100" }), proxy = await startProxy(node);
+const node = await startNode(), proxy = await startProxy(node);
 const direct = (user) => connect({ url: node.url, user, retryForMs: 120_000 });
 const through = (user, more) => connect({ url: proxy.url, user, retryForMs: 120_000, ...more });
 const mug = { sku: "MUG-1" }, mugsOf = async (user) => accepted(await direct(user).state("cart")).lines[0]?.quantity ?? 0;

@@ -73,7 +73,7 @@ export async function startNode(settings = {}) {
   const data = mkdtempSync(join(folder, "node-"));
   const env = {
     ...process.env, BV_NODE_DATA_DIR: data, BV_NODE_SAMPLE_DATA: "true", BV_LOG_FORMAT: "json",
-    BV_HTTP_LISTEN: "127.0.0.1:0", BV_RPC_LISTEN: "127.0.0.1:0", ...settings,
+    BV_HTTP_LISTEN: "127.0.0.1:0", BV_RPC_LISTEN: "127.0.0.1:0", BV_PAYMENTS_APPROVE_PERCENT: "100", ...settings,
   };
   let child, ended, log;
   const node = {

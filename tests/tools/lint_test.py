@@ -21,8 +21,9 @@ FAULTS = {
 class lint_test(unittest.TestCase):
     def lint(self, files, exempt=""):
         with tempfile.TemporaryDirectory(prefix="bv-lint-") as folder:
-            unit = {"directory": f"{folder}/build", "file": "storage-unity0.cpp", "command": "c++ -I.. -std=c++20 --param=for-gcc=1"}
-            files = {"tools/lint_exempt.txt": exempt, "build/compile_commands.json": json.dumps([unit]),
+            units = [{"directory": f"{folder}/build", "file": source, "command": "c++ -I.. -std=c++20 --param=for-gcc=1"}
+                     for source in ("storage-unity0.cpp", "../sim/other.cpp")]
+            files = {"tools/lint_exempt.txt": exempt, "build/compile_commands.json": json.dumps(units),
                      "build/storage-unity0.cpp": f"#include<{folder}/storage/null.cpp>\n", **files}
             for name, text in files.items():
                 Path(folder, name).parent.mkdir(parents=True, exist_ok=True)
@@ -42,6 +43,17 @@ class lint_test(unittest.TestCase):
         status, output = self.lint(files, "".join("{}: {}\n".format(*name.rsplit("/", 1)) for name in FAULTS))
         self.assertEqual(status, 0, output)
         self.assertIn("clang-tidy: 1 files", output)
+
+    def test_units_may_use_the_same_name_and_each_is_still_checked(self):
+        text = "namespace {{ int* nothing() {{ return {}; }} }}\n"
+        status, output = self.lint({"storage/null.cpp": text.format("nullptr"), "sim/other.cpp": text.format("nullptr")})
+        self.assertEqual(status, 0, output)
+        status, output = self.lint({"storage/null.cpp": text.format(0), "sim/other.cpp": text.format(0)})
+        self.assertEqual((status, output.count("[modernize-use-nullptr")), (1, 2), output)
+
+    def test_a_file_that_does_not_compile_is_reported_once(self):
+        status, output = self.lint({"storage/null.cpp": "int number = unknown;\n", "sim/other.cpp": "int other = 1;\n"})
+        self.assertEqual((status, output.count("undeclared identifier 'unknown'")), (1, 1), output)
 
     def test_a_test_needs_no_type_annotations(self):
         status, output = self.lint({"tests/twice_test.py": "def twice(number):\n    return 2 * number\n"})

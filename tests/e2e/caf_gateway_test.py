@@ -12,6 +12,7 @@ import re
 import shutil
 import socket
 import subprocess
+import threading
 import unittest
 from base64 import urlsafe_b64encode
 from pathlib import Path
@@ -22,6 +23,8 @@ import caf_clients
 from caf_clients import TIMEOUT_S, Client, RawClient, build_programs, gateway_settings, port_of
 from checked import Checked, bearer
 from cluster import Cluster
+from remote_handlers import Puppet, each, selling
+from remote_test import CONTRACT as SHOW_CONTRACT
 
 MUG = '{"sku": "MUG-1"}'
 
@@ -278,7 +281,26 @@ class own_node_test(GatewayCase):
         self.assertEqual(client.receive()[:3], ["error", "stopping", "unavailable"])
         self.assertRegex("\t".join(client.receive()), "^down\t.*user_shutdown")
 
-    def test_without_a_majority_requests_beyond_the_limit_are_rejected_and_all_get_a_response(self) -> None:
+    def test_requests_beyond_the_limit_are_rejected_until_earlier_ones_complete(self) -> None:
+        folder, released = self.folder(), threading.Event()
+        handler = Puppet(folder / "handler", each(lambda call: selling(1)(call) if released.wait(120) else {}))
+        self.addCleanup(handler.close)
+        self.addCleanup(released.set)
+        self.node = Node(folder / "node", gateway_settings() | {
+            "BV_NODE_SAMPLE_DATA": "false", "BV_REMOTE_AGGREGATES": f"{SHOW_CONTRACT} {handler.address}",
+            "BV_REMOTE_TIMEOUT_MS": 60_000, "BV_RUNTIME_DEFAULT_DEADLINE_MS": 120_000})
+        self.addCleanup(self.node.close)
+        self.node.start()
+        client, limit, count = self.raw(), 1024, 1500
+        client.request("login", "")
+        client.socket.sendall(b"".join(
+            basp.request(client.actor, "command", f"show/s{number}", "sell", '{"order": "o"}', "", message_id=number + 1) for number in range(count)))
+        self.assertEqual({basp.error_code(client.receive(basp.DIRECT)) for _ in range(count - limit)}, {"too_many_calls"})
+        released.set()
+        self.assertEqual({basp.error_code(client.receive(basp.DIRECT)) for _ in range(limit)}, {""})
+        self.assertEqual(basp.error_code(client.request("read", "show/s0")), "")
+
+    def test_without_a_majority_every_command_gets_an_error(self) -> None:
         cluster = Cluster(self.folder(), shards=1)
         self.addCleanup(cluster.close)
         self.node = cluster.nodes["a"]
@@ -288,11 +310,9 @@ class own_node_test(GatewayCase):
         client.request("login", "")
         for name in "bc":
             cluster.nodes[name].kill()
-        # Each command waits for a majority, so none of them frees its place.
         client.socket.sendall(b"".join(basp.request(client.actor, "command", f"cart/c{number}", "clear", "{}", "", message_id=number + 1)
                                        for number in range(count)))
         codes = [basp.error_code(client.receive(basp.DIRECT)) for _ in range(count)]
-        self.assertEqual(codes.count("too_many_calls"), count - 1024)
         self.assertNotIn("", codes)
         cluster.revive("b")
         eventually("the same connection is served again", lambda: basp.error_code(client.request("read", "cart/none")) == "not_found")

@@ -18,7 +18,7 @@ sources = files(
   'domain.cpp',
   'rules/address.cpp', 'rules/cart_checkout.cpp', 'rules/lines.cpp', 'rules/order_refunds.cpp',
   'rules/sample_data.cpp', 'rules/shop_rules.cpp',
-  'rules/payment_methods.cpp', 'rules/payment_waits.cpp', 'sagas/waiting_payments.cpp',
+  'rules/payments/payment_methods.cpp', 'rules/payments/payment_waits.cpp', 'sagas/waiting_payments.cpp',
   'rules/orders/decisions.cpp', 'rules/orders/evolve.cpp', 'rules/orders/parcels.cpp',
   'rules/orders/refund_parts.cpp', 'rules/orders/returns.cpp',
   'rules/orders/refund_reports.cpp', 'sagas/pay_out.cpp',

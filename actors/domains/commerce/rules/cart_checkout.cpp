@@ -6,7 +6,7 @@
 
 #include "actors/common/text.hpp"
 #include "actors/domains/commerce/rules/address.hpp"
-#include "actors/domains/commerce/rules/payment_methods.hpp"
+#include "actors/domains/commerce/rules/payments/payment_methods.hpp"
 #include "actors/domains/commerce/rules/pricing/bills.hpp"
 #include "actors/domains/commerce/rules/pricing/promotion_uses.hpp"
 #include "actors/domains/commerce/rules/pricing/taxes.hpp"

@@ -12,7 +12,7 @@
 #include "actors/domains/commerce/rules/lines.hpp"
 #include "actors/domains/commerce/rules/orders/decisions.hpp"
 #include "actors/domains/commerce/rules/orders/refund_parts.hpp"
-#include "actors/domains/commerce/rules/payment_methods.hpp"
+#include "actors/domains/commerce/rules/payments/payment_methods.hpp"
 #include "actors/domains/commerce/rules/shop_rules.hpp"
 #include "actors/domains/commerce/views/orders_by_customer.hpp"
 #include "base/mutation.hpp"

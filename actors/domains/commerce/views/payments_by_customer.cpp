@@ -8,7 +8,7 @@
 #include "actors/common/listing.hpp"
 #include "actors/domains/commerce/commerce.hpp"
 #include "actors/domains/commerce/contracts/payment.hpp"
-#include "actors/domains/commerce/rules/payment_waits.hpp"
+#include "actors/domains/commerce/rules/payments/payment_waits.hpp"
 #include "actors/domains/commerce/views/payment_rows.hpp"
 #include "actors/domains/commerce/views/queries.hpp"
 #include "base/entity_key.hpp"

@@ -1,7 +1,8 @@
-// covers: actors/domains/commerce/rules/payment_methods.cpp, actors/domains/commerce/rules/payment_waits.cpp
+// covers: actors/domains/commerce/rules/payments/payment_methods.cpp
+// covers: actors/domains/commerce/rules/payments/payment_waits.cpp
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/rules/payment_methods.hpp"
+#include "actors/domains/commerce/rules/payments/payment_methods.hpp"
 #include "actors/domains/commerce/tests/sagas/shop_world.hpp"
 #include "actors/domains/commerce/tests/trade/open_shop.hpp"
 #include "actors/runtime/upgrading.hpp"

@@ -1,7 +1,7 @@
 // No provider moves the money of a bank transfer, so staff record both directions. What they have to repay is derived
 // from the status and the refunds. A transfer that arrives after the cancellation therefore needs no special case.
 
-#include "actors/domains/commerce/rules/payment_waits.hpp"
+#include "actors/domains/commerce/rules/payments/payment_waits.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "actors/domains/commerce/rules/payment_methods.hpp"
+#include "actors/domains/commerce/rules/payments/payment_methods.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -24,6 +24,7 @@ class subproject_test(AuthorTest):
         self.assertNotRegex(planned, r"commerce|payments|bitvelocity/tests/")
         self.typed("ninja -C build libparts.a", "shop")
         if os.environ.get("BV_LONG"):
+            self.typed("ninja -C build", "shop")
             contract.write_text(generated)  # `bv contracts compare` does not resolve imports of the platform's domains
             self.assertIn("100 seeds, 100 runs, 0 unexpected", self.typed("meson test -C build -v", "shop"))
 

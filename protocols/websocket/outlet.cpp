@@ -10,7 +10,8 @@ void outlet::wake_locked() {
   if (box_ && !std::exchange(woken_, true)) box_->push({who_, 0, {}});
 }
 
-bool outlet::offer(std::string_view own, std::string_view shared, bool packed, urgency how, std::atomic<bool>& over) {
+bool outlet::offer(std::string_view own, std::string_view shared, bool packed, urgency how, std::atomic<bool>& over,
+                   opcode of) {
   const std::lock_guard lock(guard_);
   if (closing_ || (how == urgency::last_word ? over.exchange(true) : over.load())) return false;
   const auto waiting = pending_.size() + taken_, size = own.size() + shared.size();
@@ -19,7 +20,7 @@ bool outlet::offer(std::string_view own, std::string_view shared, bool packed, u
     starved_ = true;
     return false;
   }
-  append_frame_head(pending_, opcode::text, size, packed);
+  append_frame_head(pending_, of, size, packed);
   pending_.append(own).append(shared);
   wake_locked();
   return true;

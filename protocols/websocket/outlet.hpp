@@ -28,8 +28,9 @@ class outlet {
     can_wait,   ///< only if it fits, or nothing else waits; else the conversation hears when there is room
     last_word,  ///< whatever waits; it is over before he can have read it
   };
-  /// A text in two parts, which are `packed` already or not at all. False if it is not taken, as never once it is `over`.
-  bool offer(std::string_view own, std::string_view shared, bool packed, urgency how, std::atomic<bool>& over);
+  /// A message in two parts, which are `packed` already or not at all. False if it is not taken, as never once it is `over`.
+  bool offer(std::string_view own, std::string_view shared, bool packed, urgency how, std::atomic<bool>& over,
+             opcode of = opcode::text);
   /// Runs `job` on the connection's thread, unless the connection has ended by then.
   void post(std::function<void()> job);
 

@@ -22,10 +22,12 @@ class checker;
 class domain_book;
 class event_source;
 class table_reader;
+class workload;
 struct entity_history;
 struct history_verdict;
 struct mutant;
 struct recording;
+struct workload_environment;
 
 /// Name and one sentence of an invariant.
 struct invariant_description {
@@ -81,6 +83,8 @@ struct playbook {
   std::vector<prop_kind> props;
   /// Reads tables of the domain's own, as [workload], and adds the clients that they stand for.
   void (*read_players)(table_reader& root, plan& drawn, std::uint64_t seed) = nullptr;
+  /// Creates clients that are code instead of scripts (sim/run/workload.hpp). Null if the plan has none.
+  std::unique_ptr<workload> (*make_workload)(const workload_environment& env) = nullptr;
   /// What is wrong with a plan that the contracts can't tell; contexts as check_scenario() has them.
   std::vector<error> (*check)(const plan& what) = nullptr;
   /// The id of one of the things that a crowd deals with, counted from 1; empty: as for any type.

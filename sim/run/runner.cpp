@@ -99,6 +99,7 @@ void runner::advance_to(timestamp limit) {
 
 bool runner::at_rest() {
   return std::ranges::all_of(clients_, [](const auto& one) { return one->done(); }) &&
+         std::ranges::all_of(workloads_, [](const auto& load) { return load->done(); }) &&
          board_.sagas_under_way().empty() && !faults_.busy() && world_.at_rest();
 }
 
@@ -110,6 +111,7 @@ std::string runner::restless() {
     if (!clients_[i]->done() && i < what_.clients.size()) add("client " + what_.clients[i].name);
   for (const auto& one : world_.nodes())
     if (world_.belongs(*one) && !one->at_rest()) add(one->name());
+  if (std::ranges::any_of(workloads_, [](const auto& load) { return !load->done(); })) add("a workload");
   if (faults_.busy()) add("a backup");
   return who;
 }
@@ -161,6 +163,11 @@ void runner::let_loose() {
   outcome_.what_happened.add(now(), trace_kind::node, "world", "scenario starts");
   for (std::size_t i = 0; i < what_.clients.size(); ++i)
     world_.time().after(what_.clients[i].start, [one = clients_[i].get()] { one->start(); });
+  const auto breach = [this](std::string_view invariant, const std::string& what) { breached(invariant, what); };
+  for (const auto* book : playbooks_of(what_.hosted))
+    if (auto load =
+            book->make_workload ? book->make_workload({what_, world_, outcome_.what_happened, breach}) : nullptr)
+      workloads_.emplace_back(std::move(load))->start();
   for (const auto& node : world_.nodes()) outcome_.journal_writes.push_back(node->disk().writes());
   faults_.arm();
   loose_ = true;

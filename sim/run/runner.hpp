@@ -11,6 +11,7 @@
 #include "sim/run/fault_driver.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/scoreboard.hpp"
+#include "sim/run/workload.hpp"
 #include "sim/world/world.hpp"
 
 namespace bv::sim {
@@ -88,6 +89,7 @@ class runner {
   fault_driver faults_;
   std::vector<std::unique_ptr<checker>> checkers_;
   std::vector<std::unique_ptr<client>> clients_;
+  std::vector<std::unique_ptr<workload>> workloads_;
   observations seen_;
   scoreboard board_;
   std::vector<observed_record> records_;  ///< in commit order, without those that a restore discarded

@@ -169,7 +169,7 @@ class shard_replica final : public shard_log, private replication::group_listene
   static constexpr std::size_t batches_per_turn_max = 64;
   static constexpr std::size_t page_bytes = std::size_t{1} << 20;
   /// Of snapshots whose batches are not taken in yet; beyond it they are dropped: the next one of the entity will do.
-  static constexpr std::size_t snapshot_bytes_max = std::size_t{8} << 20;
+  static constexpr std::size_t snapshot_bytes_max = std::size_t{32} << 20;
   /// What a leader does not finish in this time is left to the next one, with its outcome unknown.
   static constexpr std::uint64_t drain_ms_max = 1000;
   /// What was sent to a node may not have got there if its link was lost so soon after.

@@ -306,9 +306,10 @@ const contract_book& guard::contracts() const { return parts_->contracts; }
 
 const throttle* guard::limits() const { return parts_->with.limits.get(); }
 
-result<verdict> guard::allows(const caller& who, const element& what, const entity_key* entity) const {
+result<verdict> guard::allows(const caller& who, const element& what, const entity_key* entity,
+                              std::optional<bytes_view> input) const {
   BV_TRY(callers().check_time(who));
-  return parts_->weigh(parts_->rules().get(), {who, what, entity}).said;
+  return parts_->weigh(parts_->rules().get(), {who, what, entity, input}).said;
 }
 
 result<void> guard::count(const caller& who, bool command) const { return parts_->count(who, command); }

@@ -62,7 +62,8 @@ class guard {
   void view(const caller& who, runtime::view_request request, runtime::view_handler answer) const;
 
   /// weigh(), while his token lasts: a look, which is neither counted nor audited.
-  [[nodiscard]] result<verdict> allows(const caller& who, const element& what, const entity_key* entity) const;
+  [[nodiscard]] result<verdict> allows(const caller& who, const element& what, const entity_key* entity,
+                                       std::optional<bytes_view> input = {}) const;
   /// A request that is about no entity. `input`: the parameters of a query.
   [[nodiscard]] result<void> allow(const caller& who, const element& what, std::optional<bytes_view> input = {}) const;
   /// One that is: it finds out whose the entity is. If that has to be, and there is none yet: `not_found`.

@@ -11,6 +11,7 @@ embedded_files = []  # generated; they contain the build directory's path, so cc
 subdir('local')
 subdir('edge')
 subdir('basp')
+subdir('telemetry/formats')
 
 # One word a protocol: its folder (docs/internals/adding-a-protocol.md). Each may live on those before it, as REST does on HTTP's port.
 # A folder without `sources` is a library for those behind it.

@@ -28,6 +28,7 @@
 #include "protocols/websocket/messages.hpp"
 #include "tests/fuzz/basp_target.hpp"
 #include "tests/fuzz/catalogue_targets.hpp"
+#include "tests/fuzz/telemetry_target.hpp"
 #include "tests/protocols/schema/fixtures/sample.hpp"
 
 namespace {
@@ -188,6 +189,7 @@ extern "C" int LLVMFuzzerTestOneInput(const char* data, std::size_t size) {
       {"texts", fuzz_texts},
       {"graphql", fuzz_graphql},
       {"protobuf", fuzz_protobuf},
+      {"telemetry", fuzz::telemetry_payload},
       {"products", fuzz::product_file},
       {"pictures",
        fuzz::picture_file}}.at(std::getenv("BV_FUZZ"));

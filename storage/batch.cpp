@@ -304,20 +304,29 @@ result<void> verify_batch(bytes_view data) {
   return {};
 }
 
-result<bytes> drop_records(bytes_view batch, const state_finder& state_of) {
+std::size_t leading_events(std::span<const event_view> events, std::span<const std::uint16_t> ordinals) {
+  if (ordinals.empty()) return events.size();
+  const auto other = std::ranges::find_if(
+      events, [&](const event_view& event) { return std::ranges::find(ordinals, event.ordinal) == ordinals.end(); });
+  return static_cast<std::size_t>(other - events.begin());
+}
+
+result<bytes> drop_records(bytes_view batch, const state_finder& state_of, std::span<const std::uint16_t> ordinals) {
   BV_ASSIGN(const auto head, batch_reader::open(batch));
   if (head.is_control()) return bytes(batch);
   bytes kept(header_size, '\0');
   std::uint32_t records = 0;
   dropped_run run;
-  const auto end_run = [&] {
-    if (run.type.empty()) return;
+  const auto add = [&](const auto& put) {
     const auto start = kept.size();
     kept.append(record_head_size, '\0');
-    put_dropped(kept, run);
+    put();
     seal_record(kept, start);
-    run = {};
     ++records;
+  };
+  const auto end_run = [&] {
+    if (!run.type.empty()) add([&] { put_dropped(kept, run); });
+    run = {};
   };
   record_view record;
   std::vector<event_view> events;
@@ -327,7 +336,9 @@ result<bytes> drop_records(bytes_view batch, const state_finder& state_of) {
     BV_ASSIGN(const auto body, record_at(batch, at));
     if (!take_record(body, head.event_count(), record, events))
       return corrupt("the record at byte " + std::to_string(at) + " has a malformed field");
-    const auto state = record.dropped ? record.previous : state_of(record);
+    const auto expired = record.dropped ? events.size() : leading_events(events, ordinals);
+    const bool stays = expired == 0 && !events.empty();
+    const auto state = record.dropped ? record.previous : stays ? log_index{} : state_of(record);
     changed = changed || (!record.dropped && state.value != 0);
     const auto size = record_head_size + body.size();
     if (state.value == 0) {
@@ -338,8 +349,12 @@ result<bytes> drop_records(bytes_view batch, const state_finder& state_of) {
       const auto type = record.dropped ? record.entity : type_in_key(record.entity);
       if (run.type != type) end_run();
       run.type = type;
-      run.events += record.event_count;
+      run.events += expired;
       run.state_at = std::max(run.state_at, state);
+      if (expired < events.size()) {
+        end_run();
+        add([&] { put_record(kept, record, std::span(events).subspan(expired)); });
+      }
     }
     at += size;
   }

@@ -84,7 +84,12 @@ using state_finder = std::function<log_index(const record_view&)>;
 
 /// The batch without the records for which there is a state: readers see in their place how many events
 /// of which type there were, so all others keep their offsets, and their bytes. Errors as batch_reader's.
-result<bytes> drop_records(bytes_view batch, const state_finder& state_of);
+/// If `ordinals` is not empty, a record loses only its leading events of those kinds, and stays if it has others.
+result<bytes> drop_records(bytes_view batch, const state_finder& state_of,
+                           std::span<const std::uint16_t> ordinals = {});
+
+/// How many events at the start of a record have one of `ordinals`; all of them if `ordinals` is empty.
+std::size_t leading_events(std::span<const event_view> events, std::span<const std::uint16_t> ordinals);
 
 /// What a control batch holds: an entry that replication itself put into the log.
 struct control_view {

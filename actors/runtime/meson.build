@@ -13,7 +13,7 @@ runtime_sources = files(
   'entities/remote_type.cpp',
   'inspection/inspector.cpp', 'inspection/past.cpp', 'inspection/trace_search.cpp',
   'log/event_kinds.cpp', 'log/event_log.cpp', 'log/event_window.cpp', 'log/log_thread.cpp',
-  'log/recent_batches.cpp', 'log/retention.cpp',
+  'log/recent_batches.cpp', 'log/retention.cpp', 'node/retention_pass.cpp',
   'log/deployments.cpp', 'log/served_projection.cpp', 'log/subscription_runner.cpp',
   'node/cluster_sight.cpp', 'node/committed_log.cpp', 'node/facts_rounds.cpp', 'node/kinds_index.cpp',
   'node/membership_keeper.cpp', 'node/node.cpp', 'node/node_end.cpp', 'node/node_metrics.cpp', 'node/node_spawn.cpp',

@@ -77,6 +77,7 @@ application::application(const std::vector<domain>& domains, std::vector<std::sh
   for (const auto& each : domains) {
     append(aggregates_, each.aggregates);
     append(views_, each.views);
+    append(retention_, each.retention_rules);
     append(engine.definitions, each.definitions);
     append(engine.services, each.services);
     if (!each.reactions.empty())
@@ -96,6 +97,11 @@ void application::register_with(runtime::node_options& node) const {
   append(node.aggregates, aggregates_);
   for (const auto& one : views_) node.projections.push_back(one.rules);
   append(node.handlers, handlers_);
+  for (const auto& make : retention_)
+    for (auto& rule : make(node.settings)) {
+      rule.built_in = true;
+      node.retention.rules.push_back(std::move(rule));
+    }
 }
 
 query_handlers application::queries(const view_finder& find) const {

@@ -33,6 +33,7 @@ class application {
   std::shared_ptr<engine_parts> engine_;
   std::vector<std::shared_ptr<const runtime::aggregate_type>> aggregates_;
   std::vector<domain_view> views_;
+  std::vector<make_retention> retention_;
   std::vector<std::shared_ptr<runtime::event_handler>> handlers_;
 };
 

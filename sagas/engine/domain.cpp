@@ -65,6 +65,10 @@ domain domain::configured(configuration by) && {
   configurations.push_back(std::move(by));
   return std::move(*this);
 }
+domain domain::retention(make_retention rules) && {
+  retention_rules.push_back(std::move(rules));
+  return std::move(*this);
+}
 domain domain::simulated(std::shared_ptr<const sim::playbook> by) && {
   playbook = std::move(by);
   return std::move(*this);

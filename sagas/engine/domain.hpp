@@ -9,6 +9,7 @@
 #include "actors/runtime/entities/aggregate.hpp"
 #include "actors/runtime/gateway.hpp"
 #include "actors/runtime/log/projection.hpp"
+#include "actors/runtime/log/retention_rule.hpp"
 #include "actors/runtime/query.hpp"
 #include "actors/runtime/settings.hpp"
 #include "base/config/table.hpp"
@@ -39,6 +40,9 @@ struct configuration {
   result<runtime::settings> (*rows)(const config::values&);
 };
 
+/// Makes a domain's retention rules from the node's settings, which hold the rows of the domain's configuration.
+using make_retention = std::function<std::vector<runtime::retention_rule>(const runtime::settings&)>;
+
 /// One business domain: all that a node, the simulator and the tools know of it, said in one place. It is made of pure
 /// functions, so that many hosts can share it. Its functions add to it, and are called in a row (docs/internals/adding-a-domain.md).
 struct domain {
@@ -64,6 +68,8 @@ struct domain {
   domain sample(std::vector<runtime::command_request> commands) &&;
   /// Adds a table to the configuration file.
   domain configured(configuration by) &&;
+  /// Adds retention rules for the domain's own types. They apply without `[retention] keep`.
+  domain retention(make_retention rules) &&;
   /// Adds workloads and invariants for the simulator (sim/plan/playbook.hpp).
   domain simulated(std::shared_ptr<const sim::playbook> by) &&;
 
@@ -76,6 +82,7 @@ struct domain {
   std::vector<std::shared_ptr<sagas::downstream>> services;
   std::vector<runtime::command_request> sample_data;
   std::vector<configuration> configurations;
+  std::vector<make_retention> retention_rules;
   std::shared_ptr<const sim::playbook> playbook;  ///< null: the simulator uses only the contracts
   bool replays_history = false;
 };

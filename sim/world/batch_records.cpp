@@ -78,7 +78,7 @@ result<std::vector<observed_record>> batch_records(std::span<const schema::aggre
 
 namespace {
 
-/// All that the records say, each with its place before it.
+/// All that the records and their events say, each with its place before it.
 std::optional<std::vector<std::string>> texts_of(bytes_view data) {
   auto batch = storage::batch_reader::open(data);
   if (!batch) return std::nullopt;
@@ -89,9 +89,10 @@ std::optional<std::vector<std::string>> texts_of(bytes_view data) {
   std::vector<storage::event_view> events;
   while (const auto more = batch->next(record, events)) {
     if (!*more) return all;
-    std::string text = std::to_string(offset);
+    auto event_offset = offset;
     offset += record.event_count;
     if (record.dropped) continue;
+    std::string text = std::to_string(offset);  // its end, which stays when it loses leading events
     for (const auto part :
          {record.entity, record.reply, record.principal, record.trace, record.correlation, record.state})
       text.append("|").append(part);
@@ -100,9 +101,13 @@ std::optional<std::vector<std::string>> texts_of(bytes_view data) {
           static_cast<std::uint64_t>(record.wake_before.ns), static_cast<std::uint64_t>(record.wake_after.ns),
           record.command_id.high, record.command_id.low, record.body_hash})
       text.append("|").append(std::to_string(number));
-    for (const auto& event : events)
-      text.append("|").append(std::to_string(event.ordinal)).append(":").append(event.payload);
     all.push_back(std::move(text));
+    for (const auto& event : events)
+      all.push_back(std::to_string(event_offset++)
+                        .append(":")
+                        .append(std::to_string(event.ordinal))
+                        .append(":")
+                        .append(event.payload));
   }
   return std::nullopt;
 }

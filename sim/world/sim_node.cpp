@@ -19,10 +19,14 @@ constexpr std::uint64_t between_looks_ms = 4000;
 
 std::string node_name_of(std::uint16_t number) { return "n" + std::to_string(number + 1); }
 
-runtime::retention_options retention_of(const short_log& of) {
-  runtime::retention_options all{.rules = {}, .way_back = of.way_back, .rest = of.rest};
-  if (!of.type.empty()) all.rules.push_back({of.type, of.keep});
-  return all;
+/// Adds the plan's rule. If the type has built-in rules, the plan changes the shortest of them instead.
+void shorten_log(const short_log& wanted, runtime::retention_options& options) {
+  if (wanted.type.empty()) return;
+  options.rest = wanted.rest;
+  auto rule = std::ranges::find(options.rules, wanted.type, &runtime::retention_rule::type);
+  if (rule == options.rules.end()) rule = options.rules.insert(rule, {wanted.type});
+  rule->keep = wanted.keep;
+  rule->way_back = wanted.way_back;
 }
 
 }  // namespace
@@ -98,7 +102,7 @@ result<void> sim_node::start() {
                                 .handlers = {},
                                 .notes = notes_of_process(),
                                 .settings = what.settings,
-                                .retention = retention_of(what.ends),
+                                .retention = {},
                                 .cluster = place_in_cluster()};
   if (options.cluster) {
     starting->links = std::make_unique<sim_links>(name_, starts_, around_.time, *around_.net, *around_.board);
@@ -106,6 +110,7 @@ result<void> sim_node::start() {
     options.cluster->net = starting->links.get();
   }
   starting->hosted.register_with(options);
+  shorten_log(what.ends, options.retention);
   BV_TRY(check_retention(options.retention.rules, options.aggregates, options.projections));
   starting->actors = std::make_unique<runtime::node>(turns_->system(), starting->store, clock_, std::move(options));
   process_ = std::move(starting);

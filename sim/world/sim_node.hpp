@@ -146,7 +146,7 @@ class sim_node {
   bool stopping_ = false;
   timestamp paused_until_, stop_began_;
   std::map<std::uint16_t, storage::log_index> seen_;  ///< by shard: records up to there were handed on
-  /// Batches before retention, if there is any and no replica_book.
+  /// Batches before retention, if there is no replica_book.
   std::map<std::pair<storage::shard_id, storage::log_index>, bytes> whole_;
   std::unique_ptr<actor_turns> turns_;
   timestamp turns_since_;

@@ -26,7 +26,7 @@ void sim_node::see_batch(storage::shard_id shard, storage::log_index index, byte
   seen = index;
   auto records = decode(shard, index, data);
   BV_ASSERT(records, "the node writes a batch that can't be read");
-  if (!around_.what.ends.type.empty()) whole_.emplace(std::pair(shard, index), data);
+  if (!around_.replicas) whole_.emplace(std::pair(shard, index), data);
   for (auto& one : *records) around_.committed(std::move(one));
 }
 

@@ -39,6 +39,11 @@ class projection {
   virtual std::uint32_t revision() const = 0;
   virtual std::vector<event_interest> interests() const = 0;
   virtual event_order order() const { return event_order::causal; }
+  /// True if the rows are right although retention has dropped any of the events that its rules allow it to drop. The
+  /// read model is then given the remaining events, and its types may have retention rules.
+  virtual bool tolerates_retention() const { return false; }
+  /// False for large rows that are rarely read twice: get() then always reads the table.
+  virtual bool caches_rows() const { return true; }
   /// An error or an exception stops the read model at this event; the rest of the node continues.
   virtual result<void> apply(const logged_event& event, projection_rows& rows) const = 0;
 };

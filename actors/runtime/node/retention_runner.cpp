@@ -12,7 +12,14 @@ namespace bv::runtime {
 retention_runner::retention_runner(caf::actor_config& config, environment around)
     : mailed_actor(config), around_(std::move(around)), shard_count_(around_.shards.size()) {
   for (const auto& one : around_.handlers) followers_.push_back({one->name(), one->interests()});
-  for (const auto& rule : around_.wanted.rules) around_.wanted.rest = std::min(around_.wanted.rest, rule.keep / 2);
+  auto& options = around_.wanted;
+  for (auto& rule : options.rules) {
+    rule.way_back = rule.way_back.value_or(options.way_back);
+    options.rest = std::min(options.rest, rule.keep / 2);
+    if (rule.size_bytes_max > 0) options.rest = std::min(options.rest, std::max(*rule.way_back / 2, between_looks));
+  }
+  for (std::uint16_t shard = 0; shard < around_.shards.size(); ++shard)
+    for (const auto& rule : options.rules) places_.push_back({storage::shard_id{shard}, rule, !rule.built_in});
 }
 
 caf::behavior retention_runner::make_behavior() {
@@ -28,11 +35,6 @@ void retention_runner::in_background(std::function<void()> work) {
   caf::anon_send(around_.background, background_work{caf::actor_cast<caf::actor>(this), std::move(work)});
 }
 
-retention_pass::place retention_runner::place() const {
-  const auto& rules = around_.wanted.rules;
-  return {storage::shard_id{static_cast<std::uint16_t>(at_ / rules.size())}, rules[at_ % rules.size()]};
-}
-
 void retention_runner::rest() {
   later(around_.wanted.rest, [this] { begin_round(); });
 }
@@ -41,66 +43,83 @@ void retention_runner::begin_round() {
   at_ = 0;
   dropped_bytes_ = 0;
   if (around_.features && !around_.features->speaks(feature::retention)) return rest();
-  go_on();
+  // Built-in rules exist on every node. Where their types are not in use, a round is this one step.
+  in_background([this] {
+    for (auto& one : places_)
+      if (!one.has_entities) one.has_entities = !skip_unused_type(around_.store, one.shard, one.rule).value_or(false);
+    caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this] { begin_place(); }});
+  });
+}
+
+void retention_runner::begin_place() {
+  while (at_ < places_.size() && !places_[at_].has_entities) ++at_;
+  if (at_ == places_.size()) return end_round();
+  auto& current = places_[at_];
+  pass_.emplace(retention_pass::environment{around_.store, current.shard, current.rule, current.meter, followers_},
+                around_.time.now(), around_.wanted.rest);
+  current.rule.size_bytes_max > 0 ? measure() : go_on();
 }
 
 void retention_runner::go_on() {
-  if (at_ == shard_count_ * around_.wanted.rules.size()) return end_round();
-  around_.log.led_here(place().shard) ? look_for_states() : drop();
+  if (!around_.log.led_here(places_[at_].shard)) return drop();
+  step(&retention_pass::look_for_states, [this](const auto& seen) { on_states(seen); });
 }
 
 void retention_runner::next() {
   ++at_;
-  go_on();
+  begin_place();
 }
 
 /// What can't be read is looked at again in the next round; in a cluster it may be repaired by then.
 void retention_runner::stumble(const error& why) {
-  around_.notes({note_level::warning, "retention of '" + place().rule.type + "' is stalled in shard " +
-                                          std::to_string(place().shard.value) + ": " + describe(why)});
+  around_.notes({note_level::warning, "retention of '" + places_[at_].rule.type + "' is stalled in shard " +
+                                          std::to_string(places_[at_].shard.value) + ": " + describe(why)});
   next();
 }
 
-void retention_runner::look_for_states() {
-  in_background([this, at = place(), now = around_.time.now()] {
-    auto seen = std::make_shared<outcome>(retention_pass(around_.store, at, now).look_for_states());
-    caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this, seen] { on_states(std::move(*seen)); }});
+void retention_runner::step(outcome (retention_pass::*work)(), std::function<void(const retention_pass::found&)> then) {
+  in_background([this, work, then = std::move(then)] {
+    const auto done = std::make_shared<const outcome>((*pass_.*work)());
+    caf::anon_send(caf::actor_cast<caf::actor>(this),
+                   run_action{[this, done, then] { *done ? then(**done) : stumble(done->error()); }});
   });
 }
 
-void retention_runner::on_states(outcome seen) {
-  if (!seen) return stumble(seen.error());
-  if (!seen->more) return drop();
-  if (seen->without_state.empty()) return later(between_pages, [this] { go_on(); });
+void retention_runner::measure() {
+  step(&retention_pass::measure, [this](const auto& seen) {
+    if (!seen.more) return go_on();
+    later(between_pages, [this] { measure(); });
+  });
+}
+
+void retention_runner::on_states(const retention_pass::found& seen) {
+  if (!seen.more) return drop();
+  if (seen.without_state.empty()) return later(between_pages, [this] { go_on(); });
   auto all = std::make_shared<gathering>(
-      seen->without_state.size(), [this, self = caf::actor_cast<caf::actor>(this)](result<void> written) {
+      seen.without_state.size(), [this, self = caf::actor_cast<caf::actor>(this)](result<void> written) {
         caf::anon_send(self, run_action{[this, written] {
-                         // Another node may lead by now, and goes on.
-                         const bool moved = !written && (written.error().code == "not_leader" ||
-                                                         written.error().code == "leadership_lost");
-                         if (!written) return moved ? next() : stumble(written.error());
+                         // Another node may lead by now, or the rule's command asks to be sent again later.
+                         const bool temporary = !written && (written.error().code == "not_leader" ||
+                                                             written.error().code == "leadership_lost" ||
+                                                             written.error().kind == error_kind::overloaded);
+                         if (!written) return temporary ? next() : stumble(written.error());
                          later(between_looks, [this] { go_on(); });
                        }});
       });
-  const auto& shard = around_.shards[place().shard.value];
-  for (auto& who : seen->without_state)
-    caf::anon_send(shard, record_state{std::move(who), [all](result<void> one) { all->done(std::move(one)); }});
+  const auto& current = places_[at_];
+  for (const auto& who : seen.without_state)
+    caf::anon_send(
+        around_.shards[current.shard.value],
+        record_state{who, [all](result<void> one) { all->done(std::move(one)); }, current.rule.before_state});
 }
 
 void retention_runner::drop() {
-  in_background([this, at = place(), now = around_.time.now()] {
-    auto done =
-        std::make_shared<outcome>(retention_pass(around_.store, at, now).drop(followers_, around_.wanted.way_back));
-    caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this, done] { on_dropped(std::move(*done)); }});
+  step(&retention_pass::drop, [this](const auto& done) {
+    dropped_bytes_ += done.freed_bytes;
+    if (done.freed_bytes > 0) around_.log.forget(places_[at_].shard, done.through);
+    if (!done.more) return next();
+    later(between_pages, [this] { drop(); });
   });
-}
-
-void retention_runner::on_dropped(outcome done) {
-  if (!done) return stumble(done.error());
-  dropped_bytes_ += done->freed_bytes;
-  if (done->freed_bytes > 0) around_.log.forget(place().shard, done->through);
-  if (!done->more) return next();
-  later(between_pages, [this] { drop(); });
 }
 
 void retention_runner::end_round() {

@@ -3,15 +3,16 @@
 #include <caf/actor.hpp>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
 #include "actors/runtime/clock.hpp"
 #include "actors/runtime/cluster/features.hpp"
-#include "actors/runtime/log/retention.hpp"
 #include "actors/runtime/log/subscription.hpp"
 #include "actors/runtime/mailed_actor.hpp"
 #include "actors/runtime/node/committed_log.hpp"
+#include "actors/runtime/node/retention_pass.hpp"
 #include "actors/runtime/note.hpp"
 
 namespace bv::runtime {
@@ -19,7 +20,7 @@ namespace bv::runtime {
 /// Ends the logs of a node as its rules say: goes through shards
 /// and rules one after the other, a page at a time, then rests.
 ///
-///     next place → (if led here) states → drop → … → space given back → rest
+///     next place → size → (if led here) states → drop → … → space given back → rest
 ///
 /// What touches the disk runs on `background`, an actor that takes
 /// background_work. Runs on CAF's scheduler; takes run_action.
@@ -44,22 +45,31 @@ class retention_runner final : public mailed_actor {
 
  private:
   /// Others shall run as well, and the disk serve them.
-  static constexpr duration between_pages = std::chrono::milliseconds{20};
+  static constexpr duration between_pages = std::chrono::milliseconds{5};
   /// Until states that were asked for are committed.
   static constexpr duration between_looks = std::chrono::milliseconds{100};
   /// So much may lie about before files are gone through for it.
   static constexpr std::uint64_t unclaimed_bytes_max = std::uint64_t{64} << 20;
 
   using outcome = result<retention_pass::found>;
-  [[nodiscard]] retention_pass::place place() const;
+  /// A rule in one shard.
+  struct place {
+    storage::shard_id shard;
+    retention_rule rule;
+    bool has_entities = false;  ///< once true, it is not checked again
+    retention_meter meter = {};
+  };
+
   void rest();
   void begin_round();
+  void begin_place();
+  void measure();
   void go_on();
   void next();
-  void look_for_states();
-  void on_states(outcome seen);
+  void on_states(const retention_pass::found& seen);
   void drop();
-  void on_dropped(outcome done);
+  /// Runs a step of the current pass in the background, then `then` here unless it failed.
+  void step(outcome (retention_pass::*work)(), std::function<void(const retention_pass::found&)> then);
   void end_round();
   /// From that shard on.
   void reclaim(std::uint16_t shard);
@@ -71,7 +81,9 @@ class retention_runner final : public mailed_actor {
   environment around_;
   std::vector<log_follower> followers_;
   const std::size_t shard_count_;
-  std::size_t at_ = 0;  ///< place of this round
+  std::vector<place> places_;
+  std::size_t at_ = 0;                  ///< place of this round
+  std::optional<retention_pass> pass_;  ///< of that place
   std::uint64_t dropped_bytes_ = 0, unclaimed_bytes_ = 0;
 };
 

@@ -28,9 +28,11 @@ page_cache::page_cache(event_log& log, std::span<const std::shared_ptr<const pro
     : log_(log), interests_(combined_interests(read_models)), shards_(log.shard_count()) {}
 
 result<page_cache::shared_page> page_cache::read(storage::shard_id shard, storage::event_offset after,
-                                                 std::size_t size_bytes_max, std::span<const event_interest> wanted) {
+                                                 std::size_t size_bytes_max, std::span<const event_interest> wanted,
+                                                 bool passes_dropped) {
   if (auto page = read_shared(shard, after, size_bytes_max)) return page;
-  BV_ASSIGN(auto page, log_.read(shard, after, size_bytes_max, wanted));
+  BV_ASSIGN(auto page, passes_dropped ? log_.read_kept(shard, after, size_bytes_max, wanted)
+                                      : log_.read(shard, after, size_bytes_max, wanted));
   return std::make_shared<const event_page>(std::move(page));
 }
 

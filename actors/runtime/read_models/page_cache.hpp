@@ -19,9 +19,10 @@ class page_cache {
 
   event_log& log() { return log_; }
 
-  /// As event_log::read(), but the page may also hold events up to `after`, and events that are not wanted.
+  /// As event_log::read(), but the page may also hold events up to `after`, and events that are not wanted. With
+  /// `passes_dropped`, as event_log::read_kept().
   result<shared_page> read(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
-                           std::span<const event_interest> wanted);
+                           std::span<const event_interest> wanted, bool passes_dropped = false);
 
  private:
   /// Of all shards together.

@@ -49,13 +49,15 @@ projection_track::projection_track(std::string name, std::shared_ptr<storage::ta
       table_(std::move(table)),
       around_(std::move(around)),
       causal_(around_.rules.order() == event_order::causal),
-      merge_(around_.pages, around_.clock, around_.rules.interests()) {}
+      merge_(around_.pages, around_.clock, around_.rules.interests(),
+             around_.rules.tolerates_retention() || around_.rules.interests().empty()) {}
 
 result<std::unique_ptr<projection_track>> projection_track::open(storage::table_store& tables, std::string table_name,
                                                                  environment around) {
   BV_ASSIGN(auto stored, tables.open(table_name));
-  auto track = std::unique_ptr<projection_track>(new projection_track(
-      std::move(table_name), storage::make_cached_table(std::move(stored), cache_size_bytes_max), std::move(around)));
+  if (around.rules.caches_rows()) stored = storage::make_cached_table(std::move(stored), cache_size_bytes_max);
+  auto track = std::unique_ptr<projection_track>(
+      new projection_track(std::move(table_name), std::move(stored), std::move(around)));
   BV_TRY(track->load());
   return track;
 }

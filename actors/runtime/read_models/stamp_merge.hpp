@@ -23,8 +23,9 @@ class stamp_merge {
     std::optional<timestamp> waits_for;          ///< the stamp of the next event, which is not closed
   };
 
-  stamp_merge(page_cache& pages, const hybrid_clock& clock, std::vector<event_interest> wanted)
-      : pages_(pages), clock_(clock), wanted_(std::move(wanted)) {}
+  stamp_merge(page_cache& pages, const hybrid_clock& clock, std::vector<event_interest> wanted,
+              bool passes_dropped = false)
+      : pages_(pages), clock_(clock), wanted_(std::move(wanted)), passes_dropped_(passes_dropped) {}
 
   /// Continues after `cursor`. Must be called first, and after an error.
   void seek(log_cursor cursor);
@@ -55,6 +56,7 @@ class stamp_merge {
   page_cache& pages_;
   const hybrid_clock& clock_;
   const std::vector<event_interest> wanted_;
+  const bool passes_dropped_;  ///< events that retention has dropped are skipped, and no error
   log_cursor cursor_, ends_;
   std::vector<shard_position> positions_;
   std::size_t read_bytes_ = 0;  ///< in the current step

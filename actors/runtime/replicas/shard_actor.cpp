@@ -62,7 +62,7 @@ caf::behavior shard_actor::lone_behavior() {
       [this](const journal_failed& mail) { shard_->on_failed(mail.why); },
       [](const log_corrupted&) {},
       [this](recovery_done& mail) { on_recovered(mail); },
-      [this](record_state& mail) { shard_->record_state(mail.who, std::move(mail.done)); },
+      [this](record_state& mail) { shard_->record_state(mail.who, std::move(mail.done), std::move(mail.first)); },
       [](const run_action& mail) { mail.action(); },
       [this](stop_shard& mail) { shard_->stop(std::move(mail.stopped)); },
   };
@@ -81,7 +81,7 @@ caf::behavior shard_actor::member_behavior() {
       [&replica](const journal_failed& mail) { replica.on_journal_failed(mail.why); },
       [&replica](const log_corrupted& mail) { replica.on_corruption(mail.index, mail.why); },
       [this](recovery_done& mail) { on_recovered(mail); },
-      [this](record_state& mail) { shard_->record_state(mail.who, std::move(mail.done)); },
+      [this](record_state& mail) { shard_->record_state(mail.who, std::move(mail.done), std::move(mail.first)); },
       [](const run_action& mail) { mail.action(); },
       [this](stop_shard& mail) { member_->stop(std::move(mail.stopped)); },
       [this](const group_tick&) { member_->tick(true); },

@@ -48,6 +48,7 @@ struct recovery_done {
 struct record_state {
   entity_key who;
   std::function<void(result<void>)> done;
+  bytes first = {};
 };
 struct members_changed {
   membership::view_ptr now;

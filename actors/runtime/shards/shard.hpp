@@ -139,7 +139,8 @@ class shard {
   void deliver(admitted_view view);
   /// Writes the entity's whole state into the log, so that its records
   /// before may be dropped. `done` hears that it is on its way, or why not.
-  void record_state(const entity_key& who, std::function<void(result<void>)> done);
+  /// `first`, if not empty, is a command that is executed directly before; its rejection is the outcome.
+  void record_state(const entity_key& who, std::function<void(result<void>)> done, bytes first = {});
   /// Hands what is open to the log now.
   void seal() { pipeline_.seal(around_.time.now()); }
   /// Nothing is under way that only this node can end.
@@ -202,6 +203,7 @@ class shard {
               const std::vector<encoded_event>& events, const result<receipt>& answer);
   /// A record that changes nothing.
   [[nodiscard]] storage::record_view bare_record(const entity& who) const;
+  result<void> execute_own(entity& who, bytes command);
   void write_state(entity& who);
   static timestamp wake_to_register(entity& who, timestamp now);
   void take_snapshot(entity& who, timestamp now);

@@ -7,15 +7,42 @@
 
 namespace bv::runtime {
 
-void shard::record_state(const entity_key& who, std::function<void(result<void>)> done) {
+void shard::record_state(const entity_key& who, std::function<void(result<void>)> done, bytes first) {
   if (!serving())
     return done(failure(error_kind::unavailable, "not_leader", "this node is not currently serving the shard"));
-  with_entity(who, [this, done = std::move(done)](const result<entity*>& loaded) {
+  with_entity(who, [this, done = std::move(done), first = std::move(first)](const result<entity*>& loaded) {
     if (!loaded) return done(failure(loaded.error()));
     if (failed_) return done(failure(*failed_));
+    if (!first.empty() && !mutated("state-written-without-command"))
+      if (auto executed = execute_own(**loaded, first); !executed) return done(std::move(executed));
     write_state(**loaded);
     done({});
   });
+}
+
+/// Executes a command of the node itself, which has no ID and no response.
+result<void> shard::execute_own(entity& who, bytes command) {
+  const admitted_command own{
+      .request = {.entity = who.key,
+                  .command = std::move(command),
+                  .command_id = {},
+                  .from = {.principal = {}, .trace = {}, .correlation = {}, .source = origin::node},
+                  .deadline = {},
+                  .expected_version = {}},
+      .answer = {},
+      .admitted = around_.time.now()};
+  BV_ASSIGN(const auto events, run_rules(who, own.request,
+                                         context{.now = own.admitted,
+                                                 .self = who.key,
+                                                 .version = who.version,
+                                                 .principal = {},
+                                                 .command_id = {},
+                                                 .random = random_.next(),
+                                                 .known = around_.known}));
+  if (events.empty()) return {};
+  around_.measured.events.add(events.size());
+  record(who, own, {}, 0, events, receipt{});
+  return {};
 }
 
 void shard::write_state(entity& who) {

@@ -1,4 +1,4 @@
-// covers: actors/runtime/node/retention_runner.cpp
+// covers: actors/runtime/node/retention_pass.cpp actors/runtime/node/retention_runner.cpp
 // covers: actors/runtime/shards/shard_states.cpp
 #include "actors/runtime/log/retention.hpp"
 
@@ -236,6 +236,66 @@ TEST_CASE("retention: a log in which only some of the records are dropped says t
   }
 }
 
+TEST_CASE("retention: records beyond a rule's size limit are dropped before their age") {
+  constexpr std::uint64_t limit_bytes = 4000;
+  storage::memory_disk disk(log_count);
+  aging_world world(disk);
+  world.retention.rules = {
+      {.type = "counter", .keep = 100h, .way_back = 1min, .size_bytes_max = limit_bytes, .built_in = true}};
+  world.start({}, {});
+  const auto add = [&](int count) {
+    for (int i = 0; i < count; ++i) REQUIRE(world.add("only", 1, ""));
+  };
+  add(10);
+  world.age(1h);
+  CHECK(world.read_all().empty());
+  add(190);
+  world.age(1h);
+  const auto history = [&](std::uint64_t after) {
+    return world.node->events().history(counter_key("only"), after, 200);
+  };
+  CHECK_FALSE(history(200 - limit_bytes / 48));
+  CHECK(history(190));
+  CHECK(world.view("only").version == 200);
+}
+
+TEST_CASE("retention: an entity in constant use loses records although way_back is longer than keep") {
+  storage::memory_disk disk(log_count);
+  aging_world world(disk);
+  world.retention = {.rules = {{"counter", 10min}}, .way_back = 1h, .rest = 1min};
+  world.start({}, {});
+  for (int round = 0; round < 30; ++round) {
+    REQUIRE(world.add("busy", 1, ""));
+    world.age(5min);
+  }
+  CHECK(world.read_all() == "offset_dropped");
+}
+
+TEST_CASE("retention: a read model that tolerates retention is rebuilt from the remaining events") {
+  struct tolerant final : runtime::projection {
+    std::string name() const override { return "tolerant"; }
+    std::uint32_t revision() const override { return 1; }
+    std::vector<runtime::event_interest> interests() const override { return {{"counter"}}; }
+    bool tolerates_retention() const override { return true; }
+    result<void> apply(const runtime::logged_event& event, runtime::projection_rows& rows) const override {
+      rows.put("v" + std::to_string(event.version), "");
+      return {};
+    }
+  };
+  storage::memory_disk disk(log_count);
+  aging_world world(disk);
+  world.start({std::make_shared<tolerant>()}, {});
+  REQUIRE(world.add("a", 1, ""));
+  world.age(3h);
+  REQUIRE(world.add("a", 1, ""));
+  REQUIRE(world.node->rebuild("tolerant"));
+  world.age(5min);
+  const auto view = world.node->projection_of("tolerant");
+  CHECK(view->status().failed.empty());
+  CHECK_FALSE(view->get("v1").value());
+  CHECK(view->get("v2").value());
+}
+
 TEST_CASE("retention: what a read model is computed from must be kept, and a type must be known") {
   const std::vector<std::shared_ptr<const runtime::aggregate_type>> types{make_counter()};
   const std::vector<std::shared_ptr<const runtime::projection>> none, some{std::make_shared<sums>()};
@@ -246,4 +306,6 @@ TEST_CASE("retention: what a read model is computed from must be kept, and a typ
   CHECK(refused.error().code == "retention_impossible");
   CHECK(refused.error().message.find("'sums'") != std::string::npos);
   CHECK(runtime::check_retention(unknown, types, none).error().code == "unknown_type");
+  const std::vector<runtime::retention_rule> twice{{"counter", 1h}, {.type = "counter", .keep = 2h, .built_in = true}};
+  CHECK(runtime::check_retention(twice, types, none).error().code == "retention_impossible");
 }

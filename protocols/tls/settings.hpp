@@ -8,6 +8,7 @@ namespace bv::tls {
 struct settings {
   std::string certificate, key;
   std::string client_authority = {};  ///< whose certificates HTTP's clients may show; empty: none is asked for
+  bool device_certificates = false;   ///< clients may also present certificates of device groups' authorities
 };
 
 }  // namespace bv::tls

@@ -87,6 +87,7 @@ application::application(const std::vector<domain>& domains, std::vector<std::sh
       handlers_.push_back(make_delivery(one, notes));
       engine.definitions.push_back(dead_letters_of(one, contracts));
     }
+    for (const auto& make : each.subscribers) handlers_.push_back(make(notes));
   }
   engine_ = make_engine(std::move(engine));
   aggregates_.push_back(make_saga(engine_));

@@ -53,6 +53,10 @@ domain domain::delivery(sagas::delivery one) && {
   deliveries.push_back(std::move(one));
   return std::move(*this);
 }
+domain domain::subscriber(make_subscriber make) && {
+  subscribers.push_back(std::move(make));
+  return std::move(*this);
+}
 domain domain::service(std::shared_ptr<sagas::downstream> one) && {
   services.push_back(std::move(one));
   return std::move(*this);

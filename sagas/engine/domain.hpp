@@ -29,6 +29,9 @@ namespace bv {
 using make_query =
     std::function<std::unique_ptr<runtime::query_handler>(std::shared_ptr<const runtime::projection_view>)>;
 
+/// Creates one node's instance of a log consumer.
+using make_subscriber = std::function<std::shared_ptr<runtime::event_handler>(runtime::note_handler)>;
+
 struct domain_view {
   std::shared_ptr<const runtime::projection> rules;
   std::vector<make_query> queries;
@@ -62,6 +65,8 @@ struct domain {
   /// When the domain is first deployed, its reactions also handle all events stored before. By default they do not.
   domain replay_history() &&;
   domain delivery(sagas::delivery one) &&;
+  /// Adds a log consumer for what reactions and deliveries cannot express, such as one event with many receivers.
+  domain subscriber(make_subscriber make) &&;
   /// Adds an external service that the sagas call. The host supplies the payment processor.
   domain service(std::shared_ptr<sagas::downstream> one) &&;
   /// Adds idempotent commands that create sample data.
@@ -79,6 +84,7 @@ struct domain {
   std::vector<sagas::definition> definitions;
   std::vector<sagas::reaction> reactions;
   std::vector<sagas::delivery> deliveries;
+  std::vector<make_subscriber> subscribers;
   std::vector<std::shared_ptr<sagas::downstream>> services;
   std::vector<runtime::command_request> sample_data;
   std::vector<configuration> configurations;

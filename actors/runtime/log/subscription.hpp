@@ -19,6 +19,15 @@ struct follow_rules {
   bool one_by_one = false;
 };
 
+/// What a node offers to a handler that looks into read models or collects events before it acts.
+struct handler_host {
+  /// The served table of a read model; null if there is none of that name.
+  std::function<std::shared_ptr<const projection_view>(std::string_view name)> find_view;
+  /// Runs an action after a delay, never concurrently with begin(), handle() or another action. The action is dropped
+  /// if the node stops first. Threads: any.
+  std::function<void(duration delay, std::function<void()> action)> schedule = {};
+};
+
 /// Follows the log with a durable cursor a shard: each event at least once, in the order of its shard; after a
 /// crash some come again. What it causes must therefore carry ids made of the event's.
 class event_handler {
@@ -30,6 +39,8 @@ class event_handler {
   /// Whether a new name starts at the first event, or at the first one stored after it was deployed.
   virtual bool replays_history() const { return true; }
   virtual follow_rules rules() const { return {}; }
+  /// Called once, before begin() and handle().
+  virtual void attach(const handler_host&) {}
   /// This node leads a shard from now on, or does so again. What it was given before, and has not told
   /// to be done, is of no account: it comes again, unless another node has dealt with it meanwhile.
   virtual void begin(storage::shard_id) {}

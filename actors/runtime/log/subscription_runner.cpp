@@ -9,7 +9,8 @@ namespace bv::runtime {
 
 subscription_runner::subscription_runner(caf::actor_config& config, std::shared_ptr<event_handler> handler,
                                          const limits& bounds, deployments deployed, gateway& entities,
-                                         subscription_metrics& measured, storage::cursor_writer& cursors)
+                                         subscription_metrics& measured, storage::cursor_writer& cursors,
+                                         handler_host host)
     : yielding_actor(config),
       handler_(std::move(handler)),
       wanted_(handler_->interests()),
@@ -21,12 +22,21 @@ subscription_runner::subscription_runner(caf::actor_config& config, std::shared_
       entities_(entities),
       measured_(measured),
       notes_(deployed_.notes),
-      tell_(deployed_.broadcast) {}
+      tell_(deployed_.broadcast),
+      host_(std::move(host)) {}
 
 caf::behavior subscription_runner::make_behavior() {
   for (std::uint16_t i = 0; i < log_.shard_count(); ++i) {
     shards_.push_back({.id = storage::shard_id{i}, .events = event_window(handler_->rules())});
   }
+  // A weak reference, because this actor owns the handler.
+  host_.schedule = [address = address()](duration delay, std::function<void()> action) {
+    const auto self = caf::actor_cast<caf::actor>(address);
+    if (!self) return;
+    if (delay > duration::zero()) return caf::delayed_anon_send(self, delay, run_action{std::move(action)});
+    caf::anon_send(self, run_action{std::move(action)});
+  };
+  handler_->attach(host_);
   waker_.emplace(log_, caf::actor_cast<caf::actor>(this), wanted_, duration::zero(), [this] { step(); });
   return {[](const run_action& mail) { mail.action(); }};
 }

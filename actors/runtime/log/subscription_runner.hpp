@@ -39,7 +39,7 @@ class subscription_runner final : public yielding_actor {
  public:
   subscription_runner(caf::actor_config& config, std::shared_ptr<event_handler> handler, const limits& bounds,
                       deployments deployed, gateway& entities, subscription_metrics& measured,
-                      storage::cursor_writer& cursors);
+                      storage::cursor_writer& cursors, handler_host host);
   caf::behavior make_behavior() override;
   void on_exit() override { waker_.reset(); }
 
@@ -79,6 +79,7 @@ class subscription_runner final : public yielding_actor {
   subscription_metrics& measured_;
   const note_handler& notes_;
   const cursor_teller tell_;
+  handler_host host_;
   bool telling_ = false;
   std::vector<followed_shard> shards_;
   std::optional<log_waker> waker_;

@@ -166,10 +166,14 @@ result<void> node::parts::spawn_followers() {
         system.spawn<projection_runner>(rules, known.by_name.at(rules->name()),
                                         projection_runner::environment{options.bounds, *store.tables, pages,
                                                                        log.stamps(), close, options.notes, *flight}));
+  const handler_host host{[this](std::string_view name) -> std::shared_ptr<const projection_view> {
+    const auto found = known.by_name.find(name);
+    return found == known.by_name.end() ? nullptr : found->second;
+  }};
   for (const auto& handler : options.handlers) {
     subscriptions.push_back(std::make_unique<subscription_metrics>(options.shards));
-    followers.push_back(
-        system.spawn<subscription_runner>(handler, options.bounds, deployed, ways, *subscriptions.back(), cursors));
+    followers.push_back(system.spawn<subscription_runner>(handler, options.bounds, deployed, ways,
+                                                          *subscriptions.back(), cursors, host));
   }
   if (!options.retention.rules.empty()) {
     recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));  // no shard's: it is busy for long

@@ -33,6 +33,7 @@ protocols = [
   'webhook',
   'notifications',
   'stripe',
+  'mqtt',
 ]
 
 protocol_sources = []
@@ -79,7 +80,11 @@ access_needs = [links_dep, identity_dep, notifications_dep, webhooks_dep]
 access_dep = declare_dependency(dependencies: access_needs, link_with: static_library('access', access_sources,
   dependencies: [access_needs, icu_dep, zint_dep, dependency('libargon2'), dependency('libcurl')]))
 
-protocol_needs += [access_dep, caf_gateway_dep, typed_dep]
+mqtt_needs = [access_dep, mqtt_dep]
+mqtt_protocol_dep = declare_dependency(dependencies: mqtt_needs,
+  link_with: static_library('mqtt_protocol', mqtt_sources, cpp_args: http_args, dependencies: mqtt_needs))
+
+protocol_needs += [mqtt_protocol_dep, access_dep, caf_gateway_dep, typed_dep]
 protocols_dep = declare_dependency(dependencies: protocol_needs,
   link_with: static_library('protocols', protocol_sources, 'protocols.cpp', cpp_args: cold, dependencies: protocol_needs))
 

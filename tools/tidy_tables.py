@@ -14,12 +14,13 @@ UPWARDS = {("protocols/schema/generator", "protocols/schema"): "the words of con
 # Who may name a domain (`actors/domains/commerce/…`, `commerce::…`) beside the domains themselves. All others know it by its contracts alone.
 DOMAIN_KNOWN_IN = {
     "tests": "they try everything with the shop",
+    "protocols/mqtt": "it adds sockets to the broker, which is a domain so that the simulator runs it",
     "tools/bench": "it measures what the shop and the ledger do",
     "tools/cli/client": "the ledger's own commands",
     "tools/cli/library": "people and their logins are in every program",
 }
 # Every program has the contracts of these domains, so any folder above the domains may include them.
-PLATFORM_DOMAINS = ["identity", "notifications", "webhooks"]
+PLATFORM_DOMAINS = ["devices", "identity", "mqtt", "notifications", "telemetry", "webhooks"]
 
 # Sources that no build file names, and who builds them.
 BUILT_ELSEWHERE = {"protocols/rpc/example/*": "tests/e2e/client_library_test.py, as a user does",

@@ -8,10 +8,11 @@ domains = [
   'webhooks',
   'catalogue',
   'providers',
+  'mqtt',
 ]
 
 if not alone
-  domains = ['identity', 'notifications', 'webhooks']  # the platform's own
+  domains = ['identity', 'notifications', 'webhooks', 'mqtt']  # the platform's own
 endif
 
 domain_libs = []

@@ -303,7 +303,6 @@ guard::guard(runtime::gateway& behind, std::vector<const schema::aggregate_contr
 
 const credentials& guard::callers() const { return parts_->callers; }
 const contract_book& guard::contracts() const { return parts_->contracts; }
-
 const throttle* guard::limits() const { return parts_->with.limits.get(); }
 
 result<verdict> guard::allows(const caller& who, const element& what, const entity_key* entity,

@@ -76,7 +76,8 @@ class check {
         complain("plan_prop", "no domain has a [[" + each.kind + "]] like this");
         continue;
       }
-      if (auto named = find_entity(std::string(kind->type) + "/" + each.name, contracts_); !named)
+      if (auto named = find_entity(std::string(kind->type) + "/" + each.name, contracts_);
+          !named && !kind->type.empty())
         complain(named.error());
       if (!names.emplace(each.kind, each.name).second)
         complain("plan_name_taken",

@@ -4,6 +4,7 @@
 
 #include "actors/domains/identity/identity.hpp"
 #include "actors/domains/identity_simulation.hpp"
+#include "actors/domains/mqtt/mqtt.hpp"
 #include "actors/domains/webhooks/webhooks.hpp"
 #include "tools/cli/bv/command_line.hpp"
 #include "tools/server/program/platform.hpp"
@@ -13,6 +14,7 @@ namespace bv {
 int run(int count, char** words, const program_name& called, std::vector<domain> domains) {
   domains.push_back(identity::domain().simulated(identity::playbook()));
   domains.push_back(webhooks::domain());
+  domains.push_back(mqtt::domain());
   const tools::command_line shown{
       .name = called.name,
       .about = called.name + ": durable actors and sagas, on BitVelocity.",

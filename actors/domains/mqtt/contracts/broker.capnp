@@ -1,0 +1,227 @@
+# The MQTT broker of one tenant: its sessions, retained messages and the order of its messages (docs/adr/0030-mqtt-broker.md).
+@0xa504d5c694b70764;
+
+using Cxx = import "/capnp/c++.capnp";
+using Bv = import "/protocols/schema/bv.capnp";
+
+$Cxx.namespace("bv::mqtt::broker::wire");
+$Bv.aggregate(name = "bv_broker", domain = "mqtt");
+
+struct Message {
+  topic @0 :Text;
+  payload @1 :Data;
+  properties @2 :Data;        # forwarded MQTT 5 properties, encoded as in the packet
+  qos @3 :UInt8;
+  retain @4 :Bool;
+  lifetimeSeconds @5 :UInt32; # 0: it does not expire
+}
+
+struct Sequenced {
+  message @0 :Message;
+  sequence @1 :UInt64;        # counts the tenant's stored messages from 1
+  at @2 :Int64 $Bv.instant;
+  sender @3 :UInt64;          # a session's number; 0 for none
+}
+
+struct Will {
+  message @0 :Message;
+  delaySeconds @1 :UInt32;
+}
+
+struct Subscription {
+  filter @0 :Text;
+  qos @1 :UInt8;
+  noLocal @2 :Bool;
+  retainAsPublished @3 :Bool;
+  identifier @4 :UInt32;
+  since @5 :UInt64;           # it receives the messages after this sequence number
+  retainedThrough @6 :UInt64; # retained messages up to this sequence number are still to be sent; 0 for none
+  retainedAfter @7 :Text;     # the last topic whose retained message was sent
+  served @8 :Bool;            # a topic service supplies its messages
+  position @9 :Text;          # where that service continues
+}
+
+struct Delivery {
+  # A message that has a packet identifier and is not yet acknowledged.
+  sequence @0 :UInt64;
+  packetId @1 :UInt16;
+  qos @2 :UInt8;
+  retain @3 :Bool;
+  released @4 :Bool;          # PUBREC was received
+  identifiers @5 :List(UInt32);
+  group @6 :Text;             # the shared subscription that it came from
+  retainedTopic @7 :Text;     # set if it came from the retained messages
+}
+
+struct Session {
+  number @0 :UInt64;
+  epoch @1 :UInt64;           # of its latest connection; operations of earlier ones are rejected
+  lease @2 :UInt64;           # of the node that has its connection; 0 while it is disconnected
+  clientId @3 :Text;
+  principal @4 :Text;
+  address @5 :Text;
+  persistent @6 :Bool;        # it may outlive a connection, so its deliveries are stored
+  expirySeconds @7 :UInt32;
+  receiveMax @8 :UInt16;
+  changedAt @9 :Int64 $Bv.instant;  # when it last connected or disconnected
+  takeovers @10 :UInt16;      # in quick succession, from different addresses
+  will @11 :Will $Bv.optional;
+  subscriptions @12 :List(Subscription) $Bv.key("filter");
+  cursor @13 :UInt64;         # queued messages up to this sequence number have become deliveries
+  deliveries @14 :List(Delivery);
+  lastPacketId @15 :UInt16;
+  unreleased @16 :List(UInt16);  # packet identifiers of received QoS 2 messages, until PUBREL
+  qos2Count @17 :UInt64;      # of all received QoS 2 messages
+}
+
+struct Group {
+  # A shared subscription.
+  filter @0 :Text;
+  cursor @1 :UInt64;          # messages up to this sequence number were assigned to members
+  returned @2 :List(UInt64);  # of those, the ones whose member left before acknowledging them
+}
+
+struct Lease {
+  id @0 :UInt64;
+  node @1 :Text;
+  batch @2 :UInt64;           # the number of its last applied batch
+  expiresAt @3 :Int64 $Bv.instant;
+}
+
+struct Checkpoint {
+  # No queue or delivery needs a message up to this sequence number, or an event up to this offset of the shard.
+  sequence @0 :UInt64;
+  offset @1 :UInt64;
+}
+
+struct State $Bv.doc("The MQTT broker of a tenant. Its ID is main.") $Bv.scope("mqtt:inspect") {
+  sequence @0 :UInt64 $Bv.doc("The number of messages that were written to the journal.");
+  owner @1 :Text $Bv.owner $Bv.internal;  # always empty: topics other than the caller's own need a scope with ":any"
+  epoch @2 :UInt64 $Bv.internal;
+  checkpoint @3 :Checkpoint $Bv.internal;
+  leases @4 :List(Lease) $Bv.internal;
+  sessions @5 :List(Session) $Bv.internal;
+  groups @6 :List(Group) $Bv.internal;
+  retained @7 :List(Sequenced) $Bv.internal;
+}
+
+struct Open {
+  clientId @0 :Text;
+  principal @1 :Text;
+  address @2 :Text;
+  cleanStart @3 :Bool;
+  mayReplace @4 :Bool;        # the session of another principal
+  expirySeconds @5 :UInt32;
+  receiveMax @6 :UInt16;
+  will @7 :Will $Bv.optional;
+}
+struct Close { keepWill @0 :Bool; expirySeconds @1 :UInt32; }
+struct Send {
+  message @0 :Message;        # with an empty topic, only the packet identifier is recorded
+  packetId @1 :UInt16;        # of a QoS 2 message
+}
+struct Release { packetId @0 :UInt16; }
+struct AddSubscription { subscription @0 :Subscription; retainHandling @1 :UInt8; }
+struct RemoveSubscription { filter @0 :Text; }
+struct Advance {
+  # Progress through a subscription's retained messages, or in its topic service.
+  filter @0 :Text;
+  retainedThrough @1 :UInt64;
+  position @2 :Text;          # empty: all retained messages were sent
+}
+struct Assign { deliveries @0 :List(Delivery); cursor @1 :UInt64; }
+struct AssignShared { delivery @0 :Delivery; }
+struct Acknowledge { packetIds @0 :List(UInt16); }
+struct Receive { packetId @0 :UInt16; }
+struct Discard {}
+struct TrimGroup { filter @0 :Text; through @1 :UInt64; }
+
+struct Action {
+  union {
+    open @0 :Open;
+    close @1 :Close;
+    send @2 :Send;
+    release @3 :Release;
+    addSubscription @4 :AddSubscription;
+    removeSubscription @5 :RemoveSubscription;
+    advance @6 :Advance;
+    assign @7 :Assign;
+    assignShared @8 :AssignShared;
+    acknowledge @9 :Acknowledge;
+    receive @10 :Receive;
+    discard @11 :Discard;
+    trimGroup @12 :TrimGroup;
+    checkpoint @13 :Checkpoint;
+  }
+}
+
+struct Operation {
+  session @0 :UInt64;
+  epoch @1 :UInt64;
+  action @2 :Action;
+}
+
+struct Batch {
+  # The operations of one node. Batch 1 opens the lease and is empty; each later one renews it.
+  lease @0 :UInt64 $Bv.internal;
+  node @1 :Text $Bv.internal;
+  number @2 :UInt64 $Bv.internal;
+  stateBytesMax @3 :UInt32 $Bv.internal;
+  operations @4 :List(Operation) $Bv.internal;
+}
+
+struct Connect { clientId @0 :Text $Bv.maxLength(256) $Bv.example("\"sensor-1\""); }
+struct Subscribe { filter @0 :Text $Bv.minLength(1) $Bv.maxLength(1024) $Bv.example("\"hall/#\""); }
+struct Publish {
+  topic @0 :Text $Bv.minLength(1) $Bv.maxLength(1024) $Bv.example("\"hall/lamp\"");
+  payload @1 :Text $Bv.optional $Bv.maxLength(250000) $Bv.example("\"on\"");
+  qos @2 :UInt8 = 1 $Bv.max(2);
+  retain @3 :Bool;
+}
+struct Expire {}
+
+const brokerUnknown :Bv.Rejection = (code = "broker_unknown", why = "The broker's ID is main.");
+const badTopic :Bv.Rejection = (code = "bad_topic", why = "The topic has a wildcard, has too many levels or is reserved.");
+const brokerFull :Bv.Rejection = (code = "broker_full", why = "Sessions and retained messages have reached their size limit.");
+const mqttOnly :Bv.Rejection = (code = "mqtt_only", why = "This needs an MQTT connection.");
+const leaseExpired :Bv.Rejection = (code = "lease_expired", why = "The node did not renew its lease in time.");
+
+struct Command {
+  union {
+    publish @0 :Publish $Bv.scope("mqtt:publish") $Bv.rejects([.brokerUnknown, .badTopic, .brokerFull])
+        $Bv.doc("Publishes a message to MQTT subscribers. Also the permission to publish over MQTT.");
+    subscribe @1 :Subscribe $Bv.scope("mqtt:subscribe") $Bv.rejects([.mqttOnly])
+        $Bv.doc("The permission to subscribe to a topic filter over MQTT.");
+    connect @2 :Connect $Bv.scope("mqtt:connect") $Bv.rejects([.mqttOnly])
+        $Bv.doc("The permission to connect over MQTT.");
+    apply @3 :Batch $Bv.internal $Bv.rejects([.leaseExpired]) $Bv.doc("Sent by a node that has MQTT clients.");
+    expire @4 :Expire $Bv.internal $Bv.timer $Bv.doc("Sent when a lease, session, will or retained message is due.");
+  }
+}
+
+struct Applied $Bv.doc("A batch of MQTT operations was applied.") {
+  at @0 :Int64 $Bv.instant;
+  batch @1 :Batch $Bv.internal;
+  # With these outcomes, the messages can be read from the event without the state before it.
+  sequenceBefore @2 :UInt64 $Bv.internal;
+  rejected @3 :List(UInt32) $Bv.internal;  # indexes of operations
+  wills @4 :List(Sequenced) $Bv.internal;
+}
+
+struct Event {
+  union {
+    applied @0 :Applied;
+    timerFired @1 :TimerFired;
+  }
+}
+
+struct TimerFired $Bv.doc("Leases, sessions, wills or retained messages were due.") { result @0 :Applied $Bv.internal; }
+
+struct Forwarded {
+  # A QoS 0 message on its way to another node. It is never stored.
+  message @0 :Message;
+  sender @1 :UInt64;
+  member @2 :UInt64;          # with `group`: only this session receives it
+  group @3 :Text;
+}
+struct ForwardedBatch { tenant @0 :Text; messages @1 :List(Forwarded); }

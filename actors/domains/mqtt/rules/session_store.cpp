@@ -1,0 +1,87 @@
+#include "actors/domains/mqtt/rules/session_store.hpp"
+
+#include <algorithm>
+
+#include "actors/domains/mqtt/packets/topics.hpp"
+#include "actors/domains/mqtt/rules/sizes.hpp"
+
+namespace bv::mqtt {
+
+timestamp deadline_of(const broker::session& session) {
+  const auto seconds = std::min(session.expiry_seconds, session.will ? session.will->delay_seconds : UINT32_MAX);
+  return session.changed_at + std::chrono::seconds{seconds};
+}
+
+timestamp expiry_of(const broker::sequenced& message) {
+  const auto seconds = message.message.lifetime_seconds;
+  return seconds == 0 ? timestamp{} : message.at + std::chrono::seconds{seconds};
+}
+
+broker::applied& applied_in(broker::event& event) {
+  auto* const fired = std::get_if<broker::timer_fired>(&event);
+  return fired ? fired->result : std::get<broker::applied>(event);
+}
+
+session_store::session_store(broker::state stored)
+    : sequence_(stored.sequence), epoch_(stored.epoch), checkpoint_(stored.checkpoint) {
+  for (auto& lease : stored.leases) leases_[lease.id] = std::move(lease);
+  for (const auto& group : stored.groups)
+    groups_[group.filter] = {group.cursor, {group.returned.begin(), group.returned.end()}, {}};
+  for (auto& message : stored.retained) {
+    used_bytes_ += size_bytes(message.message);
+    if (expiry_of(message) != timestamp{}) retained_deadlines_.emplace(expiry_of(message), message.message.topic);
+    auto& entry = retained_[message.message.topic];
+    entry = std::move(message);
+  }
+  for (auto& each : stored.sessions) {
+    auto& session = sessions_[each.number];
+    session = std::move(each);
+    by_client_id_[session.client_id] = &session;
+    if (session.lease == 0) session_deadlines_.emplace(deadline_of(session), session.number);
+    used_bytes_ +=
+        session_bytes(session.client_id, session.principal) + size_bytes(session.will) + 2 * session.unreleased.size();
+    for (const auto& delivery : session.deliveries) used_bytes_ += size_bytes(delivery);
+    for (const auto& subscription : session.subscriptions) {
+      used_bytes_ += size_bytes(subscription);
+      if (is_shared(subscription.filter)) groups_[subscription.filter].members.insert(session.number);
+    }
+  }
+}
+
+broker::state session_store::to_state() const {
+  broker::state state{.sequence = sequence_, .epoch = epoch_, .checkpoint = checkpoint_};
+  for (const auto& [id, lease] : leases_) state.leases.push_back(lease);
+  for (const auto& [number, session] : sessions_) state.sessions.push_back(session);
+  for (const auto& [filter, group] : groups_)
+    state.groups.push_back({filter, group.cursor, {group.returned.begin(), group.returned.end()}});
+  for (const auto& [topic, message] : retained_) state.retained.push_back(message);
+  return state;
+}
+
+timestamp session_store::next_due() const {
+  timestamp next;
+  const auto consider = [&](timestamp due) { next = next == timestamp{} ? due : std::min(next, due); };
+  for (const auto& [id, lease] : leases_) consider(lease.expires_at);
+  if (!session_deadlines_.empty()) consider(session_deadlines_.begin()->first);
+  if (!retained_deadlines_.empty()) consider(retained_deadlines_.begin()->first);
+  return next;
+}
+
+const broker::lease* session_store::find_lease(std::uint64_t id) const {
+  const auto found = leases_.find(id);
+  return found == leases_.end() ? nullptr : &found->second;
+}
+
+const broker::session* session_store::find_session(std::string_view client_id) const {
+  const auto found = by_client_id_.find(client_id);
+  return found == by_client_id_.end() ? nullptr : found->second;
+}
+
+bool session_store::can_retain(const broker::message& message, std::size_t state_bytes_max) const {
+  const auto old = retained_.find(message.topic);
+  const auto freed = old == retained_.end() ? 0 : size_bytes(old->second.message);
+  return message.payload.empty() || size_bytes(message) <= freed ||
+         used_bytes_ + size_bytes(message) - freed <= state_bytes_max;
+}
+
+}  // namespace bv::mqtt

@@ -1,0 +1,31 @@
+// Upper bounds of encoded sizes. They limit the broker's state and its batches.
+#pragma once
+
+#include <cstddef>
+
+#include "actors/domains/mqtt/contracts/broker.hpp"
+
+namespace bv::mqtt {
+
+/// The state is replicated in one frame of at most 32 MiB, and deliveries may exceed this limit by a quarter.
+inline constexpr std::uint32_t state_bytes_limit = 20U << 20U;
+
+inline std::size_t size_bytes(const broker::message& message) {
+  return 128 + message.topic.size() + message.payload.size() + message.properties.size();
+}
+inline std::size_t size_bytes(const std::optional<broker::will>& will) { return will ? size_bytes(will->message) : 0; }
+
+inline std::size_t size_bytes(const broker::subscription& subscription) {
+  return 96 + subscription.filter.size() + subscription.retained_after.size() + subscription.position.size();
+}
+
+inline std::size_t size_bytes(const broker::delivery& delivery) {
+  return 64 + 4 * delivery.identifiers.size() + delivery.group.size() + delivery.retained_topic.size();
+}
+
+/// Of a session without its lists and its will.
+inline std::size_t session_bytes(std::string_view client_id, std::string_view principal) {
+  return 272 + client_id.size() + principal.size();
+}
+
+}  // namespace bv::mqtt

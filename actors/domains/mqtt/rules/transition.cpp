@@ -1,0 +1,131 @@
+#include "actors/domains/mqtt/rules/transition.hpp"
+
+#include <algorithm>
+
+#include "actors/domains/mqtt/rules/sizes.hpp"
+#include "base/mutation.hpp"
+#include "base/overloaded.hpp"
+
+namespace bv::mqtt {
+
+void session_store::apply(broker::applied& event, store_observer& observer) {
+  transition(*this, event, observer).run();
+}
+
+void session_store::transition::run() {
+  event_.sequence_before = store_.sequence_;
+  event_.rejected.clear();
+  event_.wills.clear();
+  if (event_.batch.lease != 0) renew_lease();
+  end_what_is_due();
+  std::uint32_t index = 0;
+  for (const auto& operation : event_.batch.operations) {
+    const auto result = perform(operation);
+    if (is_failure(result.code)) event_.rejected.push_back(index);
+    observer_.on_result(index++, result);
+  }
+}
+
+void session_store::transition::renew_lease() {
+  const auto& batch = event_.batch;
+  if (batch.number == 1) {
+    // The node has restarted, or has given up its connections.
+    const auto earlier =
+        std::ranges::find(store_.leases_, batch.node, [](const auto& entry) { return entry.second.node; });
+    if (earlier != store_.leases_.end()) end_lease(earlier->first);
+  }
+  store_.leases_[batch.lease] = {batch.lease, batch.node, batch.number, event_.at + lease_time};
+}
+
+void session_store::transition::end_lease(std::uint64_t id) {
+  store_.leases_.erase(id);
+  for (auto next = store_.sessions_.begin(); next != store_.sessions_.end();) {
+    auto& session = (next++)->second;
+    if (session.lease != id) continue;
+    if (mutated("mqtt-will-lost-with-node")) drop_will(session);
+    disconnect(session, reason::server_unavailable);
+    schedule(session);
+  }
+}
+
+void session_store::transition::end_what_is_due() {
+  for (auto next = store_.leases_.begin(); next != store_.leases_.end();)
+    if (const auto& lease = (next++)->second; lease.expires_at <= event_.at) end_lease(lease.id);
+  auto& sessions = store_.session_deadlines_;
+  while (!sessions.empty() && sessions.begin()->first <= event_.at) {
+    auto& session = store_.sessions_.at(sessions.begin()->second);
+    sessions.erase(sessions.begin());
+    schedule(session);
+  }
+  auto& retained = store_.retained_deadlines_;
+  while (!retained.empty() && retained.begin()->first <= event_.at)
+    remove_retained(std::string(retained.begin()->second));
+}
+
+operation_result session_store::transition::perform(const broker::operation& operation) {
+  const auto found = store_.sessions_.find(operation.session);
+  auto* const named = found == store_.sessions_.end() ? nullptr : &found->second;
+  auto* const connected = named && named->epoch == operation.epoch && named->lease != 0 ? named : nullptr;
+  const auto act =
+      overloaded{[&](const broker::open& action) { return open(action); },
+                 [&](const broker::send& action) -> operation_result {
+                   return {connected || operation.session == 0 ? on(connected, action) : reason::session_taken_over};
+                 },
+                 [&](const broker::assign_shared& action) -> operation_result { return {on(connected, action)}; },
+                 [&](const broker::discard&) -> operation_result {
+                   if (named) end_session(*named, reason::quota_exceeded);
+                   return {};
+                 },
+                 [&](const broker::trim_group& action) -> operation_result { return {trim(action)}; },
+                 [&](const broker::checkpoint& action) -> operation_result {
+                   if (action.offset > store_.checkpoint_.offset) store_.checkpoint_ = action;
+                   return {};
+                 },
+                 [&](const auto& action) -> operation_result {
+                   return {connected ? on(*connected, action) : reason::session_taken_over};
+                 }};
+  return std::visit(act, operation.action);
+}
+
+void session_store::transition::publish(const broker::message& message, std::uint64_t sender) {
+  const message_origin origin{++store_.sequence_, event_.at, sender};
+  if (message.retain) remove_retained(message.topic);
+  if (message.retain && !message.payload.empty()) {
+    const auto& kept = store_.retained_[message.topic] = {message, origin.sequence, origin.at, sender};
+    store_.used_bytes_ += size_bytes(message);
+    if (message.lifetime_seconds > 0) store_.retained_deadlines_.emplace(expiry_of(kept), message.topic);
+  }
+  observer_.on_message(message, origin);
+}
+
+void session_store::transition::remove_retained(const std::string& topic) {
+  const auto found = store_.retained_.find(topic);
+  if (found == store_.retained_.end()) return;
+  store_.used_bytes_ -= size_bytes(found->second.message);
+  store_.retained_deadlines_.erase({expiry_of(found->second), topic});
+  store_.retained_.erase(found);
+}
+
+reason session_store::transition::on(broker::session* sender, const broker::send& action) {
+  const auto& message = action.message;
+  if (message.retain && !store_.can_retain(message, event_.batch.state_bytes_max)) return reason::quota_exceeded;
+  if (sender && action.packet_id != 0) {
+    constexpr std::size_t unreleased_guaranteed = 32;  // even if the state is full
+    if (sender->unreleased.size() >= unreleased_guaranteed && !has_room(2)) return reason::quota_exceeded;
+    ++sender->qos2_count;
+    if (!mutated("mqtt-packet-id-not-stored")) {
+      sender->unreleased.push_back(action.packet_id);
+      store_.used_bytes_ += 2;
+    }
+  }
+  if (!message.topic.empty()) publish(message, sender ? sender->number : 0);
+  return reason::success;
+}
+
+reason session_store::transition::on(broker::session& session, const broker::release& action) {
+  const auto removed = std::erase(session.unreleased, action.packet_id);
+  store_.used_bytes_ -= 2 * removed;
+  return removed > 0 ? reason::success : reason::packet_id_not_found;
+}
+
+}  // namespace bv::mqtt

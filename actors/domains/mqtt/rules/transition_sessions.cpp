@@ -1,0 +1,171 @@
+// Sessions, wills and subscriptions (MQTT 5, sections 3.1.2.4, 3.1.2.5, 3.1.4 and 3.8.4).
+#include <algorithm>
+
+#include "actors/domains/mqtt/packets/packet.hpp"
+#include "actors/domains/mqtt/packets/topics.hpp"
+#include "actors/domains/mqtt/rules/sizes.hpp"
+#include "actors/domains/mqtt/rules/transition.hpp"
+
+namespace bv::mqtt {
+namespace {
+
+constexpr std::size_t subscriptions_per_session_max = 10'000;
+
+/// Two devices with one client ID would disconnect each other forever. After this many takeovers, each within the
+/// window and from another address, the connected one keeps the session until the window has passed.
+constexpr std::uint16_t takeovers_max = 5;
+constexpr duration takeover_window = std::chrono::seconds{30};
+
+}  // namespace
+
+reason session_store::transition::check_takeover(broker::session& previous, const broker::open& action) const {
+  if (previous.principal != action.principal && !action.may_replace) return reason::not_authorized;
+  const bool contested =
+      previous.lease != 0 && previous.address != action.address && event_.at - previous.changed_at < takeover_window;
+  if (contested && previous.takeovers >= takeovers_max) return reason::connection_rate_exceeded;
+  previous.takeovers = contested ? static_cast<std::uint16_t>(previous.takeovers + 1) : 0;
+  return reason::success;
+}
+
+operation_result session_store::transition::open(const broker::open& action) {
+  const auto found = store_.by_client_id_.find(action.client_id);
+  auto* session = found == store_.by_client_id_.end() ? nullptr : found->second;
+  const auto needed = size_bytes(action.will) + (session ? 0 : session_bytes(action.client_id, action.principal));
+  const auto freed = session ? size_bytes(session->will) : 0;
+  if (needed > freed && !has_room(needed - freed)) return {reason::quota_exceeded};
+  if (const auto code = session ? check_takeover(*session, action) : reason::success; is_failure(code)) return {code};
+
+  const std::uint16_t takeovers = session ? session->takeovers : 0;
+  const bool resumed =
+      session && !action.clean_start && session->expiry_seconds > 0 && session->principal == action.principal;
+  if (resumed) {
+    if (session->lease != 0) disconnect(*session, reason::session_taken_over);
+    store_.session_deadlines_.erase({deadline_of(*session), session->number});
+    if (session->will && session->will->delay_seconds == 0) publish_will(*session);
+    drop_will(*session);
+  } else {
+    if (session) end_session(*session, reason::session_taken_over);
+    session = &create_session(action);
+  }
+  session->epoch = ++store_.epoch_;
+  session->lease = event_.batch.lease;
+  session->address = action.address;
+  session->expiry_seconds = action.expiry_seconds;
+  session->receive_max = action.receive_max;
+  session->changed_at = event_.at;
+  session->takeovers = takeovers;
+  session->will = action.will;
+  store_.used_bytes_ += size_bytes(action.will);
+  observer_.on_connected(*session);
+  return {reason::success, session, resumed};
+}
+
+broker::session& session_store::transition::create_session(const broker::open& action) {
+  const auto number = ++store_.epoch_;
+  auto& session = store_.sessions_[number];
+  session.number = number;
+  session.client_id = action.client_id;
+  session.principal = action.principal;
+  session.persistent = action.expiry_seconds > 0;
+  session.cursor = store_.sequence_;
+  store_.by_client_id_[session.client_id] = &session;
+  store_.used_bytes_ += session_bytes(action.client_id, action.principal);
+  return session;
+}
+
+void session_store::transition::disconnect(broker::session& session, reason why) {
+  observer_.on_disconnected(session, why);
+  session.lease = 0;
+  session.changed_at = event_.at;
+  return_shared(session);
+}
+
+/// For a disconnected session without a deadline: does what is due, and sets the next deadline.
+void session_store::transition::schedule(broker::session& session) {
+  if (session.will && deadline_of(session) <= event_.at) publish_will(session);
+  if (deadline_of(session) <= event_.at) return end_session(session, reason::success);
+  store_.session_deadlines_.emplace(deadline_of(session), session.number);
+}
+
+void session_store::transition::publish_will(broker::session& session) {
+  publish(session.will->message, 0);
+  event_.wills.push_back({session.will->message, store_.sequence_, event_.at, 0});
+  drop_will(session);
+}
+
+void session_store::transition::drop_will(broker::session& session) {
+  store_.used_bytes_ -= size_bytes(session.will);
+  session.will.reset();
+}
+
+void session_store::transition::end_session(broker::session& session, reason why) {
+  if (session.lease != 0) disconnect(session, why);
+  store_.session_deadlines_.erase({deadline_of(session), session.number});
+  while (!session.subscriptions.empty()) on(session, broker::remove_subscription{session.subscriptions.front().filter});
+  if (session.will) publish_will(session);
+  for (const auto& delivery : session.deliveries) store_.used_bytes_ -= size_bytes(delivery);
+  store_.used_bytes_ -= session_bytes(session.client_id, session.principal) + 2 * session.unreleased.size();
+  observer_.on_session_ended(session);
+  store_.by_client_id_.erase(session.client_id);
+  store_.sessions_.erase(std::uint64_t{session.number});
+}
+
+reason session_store::transition::on(broker::session& session, const broker::close& action) {
+  if (!action.keep_will) drop_will(session);
+  session.expiry_seconds = action.expiry_seconds;
+  disconnect(session, reason::success);
+  schedule(session);
+  return reason::success;
+}
+
+reason session_store::transition::on(broker::session& session, const broker::add_subscription& action) {
+  auto subscription = action.subscription;
+  const auto* const old = session.subscriptions.find(subscription.filter);
+  if (!old && (session.subscriptions.size() >= subscriptions_per_session_max || !has_room(size_bytes(subscription))))
+    return reason::quota_exceeded;
+  subscription.since = old ? old->since : store_.sequence_;
+  const auto handling = static_cast<retain_handling>(action.retain_handling);
+  const bool shared = is_shared(subscription.filter);
+  if (!shared && !subscription.served &&
+      (handling == retain_handling::send || (handling == retain_handling::send_if_new && !old))) {
+    subscription.retained_through = store_.sequence_;
+  } else if (old && session.persistent) {
+    subscription.retained_through = old->retained_through;
+    subscription.retained_after = old->retained_after;
+  }
+  if (old && subscription.position.empty()) subscription.position = old->position;
+  if (old) store_.used_bytes_ -= size_bytes(*old);
+  store_.used_bytes_ += size_bytes(subscription);
+  if (shared) {
+    auto& group = store_.groups_.try_emplace(subscription.filter, shared_group{store_.sequence_, {}, {}}).first->second;
+    group.members.insert(session.number);
+  }
+  const auto granted = static_cast<reason>(subscription.qos);
+  observer_.on_subscribed(session, session.subscriptions.put(std::move(subscription)));
+  return granted;
+}
+
+reason session_store::transition::on(broker::session& session, const broker::remove_subscription& action) {
+  const auto* const subscription = session.subscriptions.find(action.filter);
+  if (!subscription) return reason::no_subscription_existed;
+  if (const auto group = store_.groups_.find(action.filter); group != store_.groups_.end()) {
+    group->second.members.erase(session.number);
+    if (group->second.members.empty()) store_.groups_.erase(group);
+  }
+  observer_.on_unsubscribed(session, *subscription);
+  store_.used_bytes_ -= size_bytes(*subscription);
+  session.subscriptions.erase(action.filter);
+  return reason::success;
+}
+
+reason session_store::transition::on(broker::session& session, const broker::advance& action) {
+  auto* const subscription = session.subscriptions.find(action.filter);
+  if (!subscription || subscription->retained_through != action.retained_through) return reason::success;
+  store_.used_bytes_ -= size_bytes(*subscription);
+  (subscription->served ? subscription->position : subscription->retained_after) = action.position;
+  if (action.position.empty()) subscription->retained_through = 0;
+  store_.used_bytes_ += size_bytes(*subscription);
+  return reason::success;
+}
+
+}  // namespace bv::mqtt

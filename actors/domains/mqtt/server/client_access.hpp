@@ -1,0 +1,68 @@
+#pragma once
+
+#include <any>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "actors/domains/mqtt/contracts/broker.hpp"
+#include "actors/domains/mqtt/packets/packet.hpp"
+
+namespace bv::mqtt {
+
+class connection;
+
+/// An outcome, with an explanation for the client.
+struct verdict {
+  reason code = reason::success;
+  std::string detail = {};
+  /// Of a failure: the client should send the message again, so the connection closes without an acknowledgement.
+  bool temporary = false;
+};
+/// Is called once, on any thread.
+using completion = std::function<void(verdict)>;
+/// Runs a job on the server's thread if the connection is still open. Any thread.
+using connection_handle = std::function<void(std::function<void(connection&)>)>;
+
+/// What a transport knows about a client.
+struct peer {
+  std::string address;
+  std::any proof = {};  ///< for `authenticate`, such as a certificate
+};
+
+/// Who is behind a topic: the broker with its subscribers, a topic service, or both.
+enum class route : std::uint8_t { broker, service, both };
+
+/// The permissions of one authenticated client, and the services behind its topics. Server's thread only.
+class client_access {
+ public:
+  virtual ~client_access() = default;
+
+  /// Before any other call.
+  virtual void attach(connection_handle) {}
+  /// Fails when the credential has expired or was revoked.
+  [[nodiscard]] virtual verdict check() const { return {}; }
+  [[nodiscard]] virtual verdict may_publish(std::string_view /*topic*/) const { return {}; }
+  [[nodiscard]] virtual verdict may_subscribe(std::string_view /*filter*/) const { return {}; }
+
+  [[nodiscard]] virtual route route_of(std::string_view /*topic*/) const { return route::broker; }
+  /// The message is valid during the call. `key` is the same each time a QoS 2 message is sent, and otherwise empty.
+  virtual void handle(const message_view&, std::string_view /*key*/, completion done) { done({}); }
+
+  /// Who supplies the messages of a filter. A service does so through connection::push().
+  [[nodiscard]] virtual route source_of(std::string_view /*filter*/) const { return route::broker; }
+  /// Called for each SUBSCRIBE to a filter with a service, and when its session is resumed.
+  virtual void start(const broker::subscription&, completion done) { done({}); }
+  virtual void stop(std::string_view /*filter*/) {}
+};
+
+struct login {
+  verdict result;
+  std::string tenant = {}, principal = {};
+  bool may_replace = false;  ///< the sessions of other principals
+  std::shared_ptr<client_access> access = {};
+};
+using login_handler = std::function<void(login)>;
+
+}  // namespace bv::mqtt

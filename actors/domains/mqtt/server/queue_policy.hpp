@@ -1,0 +1,34 @@
+// Decides from a node's copy of the queues which operations it proposes. The store has the last word.
+#pragma once
+
+#include <vector>
+
+#include "actors/domains/mqtt/server/environment.hpp"
+#include "actors/domains/mqtt/server/router.hpp"
+
+namespace bv::mqtt {
+
+/// Assigns the backlog of shared subscriptions to connected members in turn, in at most about `size_bytes_max`. A group
+/// is dispatched by the node of its first connected member. `one_each`: a member gets at most one message at a time.
+std::vector<broker::operation> dispatch_groups(router& queues, const session_store& store, std::uint64_t lease,
+                                               std::size_t size_bytes_max, bool one_each);
+
+struct limit_breach {
+  broker::operation remedy;
+  std::string name;  ///< a client ID, or the filter of a shared subscription
+  std::string_view limit;
+};
+
+struct queue_survey {
+  std::vector<limit_breach> breaches;
+  broker::checkpoint checkpoint;
+  std::size_t memory_bytes = 0;
+};
+
+/// Finds the queues beyond a limit, and the oldest message that is still needed.
+queue_survey survey_queues(router& queues, const session_store& store, const server_options& options, timestamp now);
+
+/// The queues that may have had messages up to `lost_through`, which the journal no longer has.
+std::vector<limit_breach> queues_with_gap(const session_store& store, std::uint64_t lost_through);
+
+}  // namespace bv::mqtt

@@ -1,0 +1,19 @@
+#include "actors/domains/mqtt/sim/mqtt_workload.hpp"
+#include "actors/domains/mqtt_simulation.hpp"
+#include "sim/hunt/mutants.hpp"
+
+namespace bv::mqtt {
+
+std::vector<sim::mutant> broker_mutants();  // mutants.cpp
+
+std::shared_ptr<const sim::playbook> playbook() {
+  sim::playbook all;
+  all.props = client_kinds();
+  all.make_workload = make_workload;
+  all.invariants = delivery_invariants();
+  all.mutants = broker_mutants;
+  all.scenarios = scenarios();
+  return std::make_shared<const sim::playbook>(std::move(all));
+}
+
+}  // namespace bv::mqtt

@@ -1,0 +1,140 @@
+#include "protocols/mqtt/authenticator.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "actors/domains/devices/contracts/device_principal.hpp"
+#include "actors/domains/mqtt/packets/topics.hpp"
+#include "actors/domains/mqtt/rules/session_store.hpp"
+#include "protocols/edge/principal.hpp"
+
+namespace bv::mqtt {
+namespace {
+
+/// `devices/ID` for a device and `users/NAME` for others, with everything below. A filter is within it only if its
+/// first two levels are these.
+bool is_below_own_prefix(const edge::caller& who, std::string_view topic) {
+  const auto device = devices::device_of(who.principal());
+  topic_levels levels(topic);
+  if (levels.next() != (device ? "devices" : "users") || who.is().shown == edge::proof::nothing) return false;
+  const auto name = levels.next();
+  return name == device.value_or(who.principal()) && name != "+" && name != "#";
+}
+
+}  // namespace
+
+class authenticator::access final : public client_access {
+ public:
+  access(const authenticator& host, edge::caller who) : host_(host), who_(std::move(who)) {}
+  ~access() override {
+    for (const auto& [filter, open] : feeds_) open->close();
+  }
+
+  void attach(connection_handle client) override { client_ = std::move(client); }
+
+  verdict check() const override {
+    if (who_.is().revoked()) return {reason::not_authorized, "the credential was revoked"};
+    if (who_.expires_at() != timestamp{} && who_.lapsed(edge::machine_time()))
+      return {reason::maximum_connect_time, "the credential has expired"};
+    return {};
+  }
+
+  verdict may_publish(std::string_view topic) const override {
+    return decide("publish", broker::publish{.topic = std::string(topic)}, topic);
+  }
+
+  verdict may_subscribe(std::string_view filter) const override {
+    if (source_of(filter) == route::service) return {};  // its service decides
+    return decide("subscribe", broker::subscribe{std::string(filter)}, filter);
+  }
+
+  route route_of(std::string_view topic) const override {
+    const auto* const service = find(&topic_service::route_of, topic);
+    return service ? service->route_of(topic) : route::broker;
+  }
+
+  void handle(const message_view& message, std::string_view key, completion done) override {
+    find(&topic_service::route_of, message.topic)->handle({who_, message, key, client_}, std::move(done));
+  }
+
+  route source_of(std::string_view filter) const override {
+    const auto* const service = find(&topic_service::source_of, filter);
+    return service ? service->source_of(filter) : route::broker;
+  }
+
+  void start(const broker::subscription& subscription, completion done) override {
+    stop(subscription.filter);
+    const auto& opened = feeds_[subscription.filter] = std::make_shared<feed>(client_, subscription.filter);
+    find(&topic_service::source_of, subscription.filter)->start(who_, subscription, opened, std::move(done));
+  }
+
+  void stop(std::string_view filter) override {
+    if (const auto found = feeds_.find(filter); found != feeds_.end()) feeds_.extract(found).mapped()->close();
+  }
+
+ private:
+  topic_service* find(route (topic_service::*claims)(std::string_view) const, std::string_view topic) const {
+    for (const auto& service : host_.services_)
+      if ((*service.*claims)(topic) != route::broker) return service.get();
+    return nullptr;
+  }
+
+  verdict decide(std::string_view command, const broker::command& input, std::string_view topic) const {
+    auto ruling = host_.weigh(who_, command, input);
+    const auto owns = [&](const auto& service) { return service->is_own(who_, topic); };
+    if (ruling == edge::verdict::if_his_own && !is_below_own_prefix(who_, topic) &&
+        std::ranges::none_of(host_.services_, owns))
+      ruling = failure(edge::not_yours(who_, "mqtt:" + std::string(command), "the topic " + std::string(topic)));
+    if (ruling) return {};
+    const auto& contract = broker::contract::reflection();
+    host_.door_.entities().audit(who_, edge::element::command_of(contract, *contract.find_command(command)), nullptr,
+                                 &ruling.error());
+    return {reason::not_authorized, describe(ruling.error())};
+  }
+
+  const authenticator& host_;
+  const edge::caller who_;
+  connection_handle client_;
+  std::map<std::string, std::shared_ptr<feed>, std::less<>> feeds_;
+};
+
+authenticator::authenticator(edge::door& door, std::vector<std::unique_ptr<topic_service>> services)
+    : door_(door), services_(std::move(services)) {}
+
+result<edge::verdict> authenticator::weigh(const edge::caller& who, std::string_view command,
+                                           const broker::command& input) const {
+  const auto& contract = broker::contract::reflection();
+  return door_.entities().allows(who, edge::element::command_of(contract, *contract.find_command(command)), nullptr,
+                                 broker::encode(input));
+}
+
+login authenticator::admit(const result<edge::caller>& who, const std::string& client_id) const {
+  const auto ruling = who ? weigh(*who, "connect", broker::connect{client_id}) : failure(who.error());
+  if (ruling)
+    return {
+        {}, who->tenant(), who->principal(), *ruling == edge::verdict::granted, std::make_shared<access>(*this, *who)};
+  auto rejection = verdict_of(ruling.error());
+  if (!who && !rejection.temporary) rejection.code = reason::bad_credentials;
+  return {std::move(rejection)};
+}
+
+void authenticator::authenticate(const connect_packet& packet, const peer& from, login_handler done) const {
+  const auto& callers = door_.callers();
+  const auto& proof = std::any_cast<const transport_proof&>(from.proof);
+  edge::credential shown{.wire = wire_name, .address = from.address};
+  if (proof.certified) shown.certified = proof.certified();
+  // Some clients have only a user name field.
+  const auto token = packet.password.empty() && !callers.believes() && shown.certified.empty() && !proof.who
+                         ? packet.user_name
+                         : packet.password;
+  if (callers.is_ours(token)) shown.token = token;
+  if (callers.believes() && shown.token.empty() && edge::believed_principal(packet.user_name, "user name"))
+    shown.user = packet.user_name;
+  const std::string client_id(packet.client_id);
+  if (proof.who && shown.token.empty() && shown.user.empty()) return done(admit(*proof.who, client_id));
+  callers.identify(shown, [this, client_id, done = std::move(done)](const result<edge::caller>& who) {
+    done(admit(who, client_id));
+  });
+}
+
+}  // namespace bv::mqtt

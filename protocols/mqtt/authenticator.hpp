@@ -1,0 +1,40 @@
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "protocols/edge/door/door.hpp"
+#include "protocols/mqtt/topic_service.hpp"
+
+namespace bv::mqtt {
+
+inline constexpr std::string_view wire_name = "mqtt";
+
+/// What a transport puts in peer::proof.
+struct transport_proof {
+  std::function<std::string_view()> certified = {};  ///< of TLS, after the handshake
+  std::optional<edge::caller> who = {};              ///< of the HTTP request that opened a WebSocket
+};
+
+/// Identifies clients and checks their topics through the API gateway.
+class authenticator {
+ public:
+  /// `door` must outlive it, and it must outlive its clients.
+  authenticator(edge::door& door, std::vector<std::unique_ptr<topic_service>> services);
+
+  /// As server_environment::authenticate.
+  void authenticate(const connect_packet& packet, const peer& from, login_handler done) const;
+
+ private:
+  class access;
+
+  [[nodiscard]] login admit(const result<edge::caller>& who, const std::string& client_id) const;
+  /// How the contract and the policies rule on one of the broker's commands.
+  [[nodiscard]] result<edge::verdict> weigh(const edge::caller& who, std::string_view command,
+                                            const broker::command& input) const;
+
+  edge::door& door_;
+  const std::vector<std::unique_ptr<topic_service>> services_;
+};
+
+}  // namespace bv::mqtt

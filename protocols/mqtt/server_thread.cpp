@@ -1,0 +1,89 @@
+#include "protocols/mqtt/server_thread.hpp"
+
+#include <boost/asio/post.hpp>
+#include <csignal>
+#include <future>
+#include <mutex>
+
+namespace bv::mqtt {
+
+struct server_thread::gate {
+  std::mutex guard;
+  boost::asio::io_context* io = nullptr;  ///< null once the thread has ended
+};
+
+server_thread::server_thread(server_environment env, server_counters& counts, std::size_t connections_max)
+    : gate_(std::make_shared<gate>()), connections_max_(connections_max) {
+  gate_->io = &io_;
+  env.post = poster();
+  env.uptime = [] { return std::chrono::steady_clock::now().time_since_epoch(); };
+  server_.emplace(std::move(env), counts);
+  thread_ = std::thread([this] {
+    // OpenSSL writes to sockets without MSG_NOSIGNAL.
+    sigset_t blocked;
+    sigemptyset(&blocked);
+    sigaddset(&blocked, SIGPIPE);
+    pthread_sigmask(SIG_BLOCK, &blocked, nullptr);
+    const auto busy = boost::asio::make_work_guard(io_);
+    io_.run();
+  });
+}
+
+server_thread::~server_thread() { stop(); }
+
+std::function<bool(server_thread::job)> server_thread::poster() const {
+  return [open = gate_](job work) {
+    const std::lock_guard lock(open->guard);
+    if (open->io) boost::asio::post(*open->io, std::move(work));
+    return open->io != nullptr;
+  };
+}
+
+void server_thread::run(const job& work) {
+  std::promise<void> done;
+  boost::asio::post(io_, [&] {
+    work();
+    done.set_value();
+  });
+  done.get_future().wait();
+}
+
+void server_thread::add(std::shared_ptr<transport> client) {
+  transports_.insert(std::move(client));
+  if (!ticking_) schedule_tick();
+}
+
+void server_thread::schedule_tick() {
+  ticking_ = true;
+  timer_.expires_after(server::tick_interval);
+  timer_.async_wait([this](const boost::system::error_code&) {
+    server_->tick();
+    ticking_ = false;
+    if (server_->has_timers()) schedule_tick();
+  });
+}
+
+void server_thread::stop_when_idle(std::chrono::steady_clock::time_point latest) {
+  if ((server_->idle() && transports_.empty()) || std::chrono::steady_clock::now() >= latest) {
+    while (!transports_.empty()) std::shared_ptr(*transports_.begin())->abort();
+    return io_.stop();
+  }
+  stop_timer_.expires_after(std::chrono::milliseconds{5});
+  stop_timer_.async_wait([this, latest](const boost::system::error_code&) { stop_when_idle(latest); });
+}
+
+void server_thread::stop() {
+  constexpr std::chrono::seconds drain_time_max{2};
+  if (!thread_.joinable()) return;
+  boost::asio::post(io_, [this, latest = std::chrono::steady_clock::now() + drain_time_max] {
+    server_->shut_down();
+    stop_when_idle(latest);
+  });
+  thread_.join();
+  std::unique_lock lock(gate_->guard);
+  gate_->io = nullptr;
+  lock.unlock();
+  server_.reset();
+}
+
+}  // namespace bv::mqtt

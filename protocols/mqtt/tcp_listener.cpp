@@ -1,0 +1,155 @@
+#include "protocols/mqtt/tcp_listener.hpp"
+
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <bit>
+#include <cerrno>
+
+#include "protocols/edge/addresses.hpp"
+#include "protocols/edge/descriptors.hpp"
+#include "protocols/http/core/client_socket.hpp"
+#include "protocols/mqtt/authenticator.hpp"
+
+namespace bv::mqtt {
+namespace {
+
+constexpr std::size_t idle_read_bytes = 256, busy_read_bytes = std::size_t{64} << 10U;
+/// For a closed connection's last packets to leave, and for its client to close too.
+constexpr std::chrono::seconds linger_time{2};
+
+class tcp_transport final : public transport, public std::enable_shared_from_this<tcp_transport> {
+ public:
+  tcp_transport(server_thread& home, int socket, openssl::session tls)
+      : home_(home), socket_(home.io(), socket, std::move(tls)) {}
+
+  void start(std::string address) {
+    peer from{std::move(address), transport_proof{[this] { return socket_.certified(); }}};
+    client_.emplace(home_.host(), std::move(from), [this] { advance(); });
+    read();
+  }
+
+  void abort() override {
+    if (!client_) return;
+    linger_.reset();
+    socket_.close();
+    client_.reset();
+    home_.remove(shared_from_this());
+  }
+
+ private:
+  void advance() {
+    write();
+    if (client_->closed() && !linger_) abort_after(linger_time);
+    if (client_->closed() && !blocked_) finish();
+    if (!reading_ && !input_ended_ && (client_->closed() || client_->wants_input())) read();
+  }
+
+  /// Closing a socket that has unread input resets it, and the client might lose its last packets.
+  void finish() {
+    if (!std::exchange(finished_, true)) socket_.end_writing();
+    if (input_ended_) abort_after({});
+  }
+
+  void abort_after(duration delay) {
+    linger_ = std::make_unique<boost::asio::steady_timer>(home_.io(), delay);
+    linger_->async_wait([self = shared_from_this()](const boost::system::error_code& cancelled) {
+      if (!cancelled) self->abort();
+    });
+  }
+
+  void read() {
+    const auto size = std::clamp(std::bit_ceil(2 * last_read_bytes_), idle_read_bytes, busy_read_bytes);
+    if (buffer_.size() != size) bytes(size, '\0').swap(buffer_);
+    reading_ = true;
+    socket_.read(buffer_, [self = shared_from_this()](std::size_t count) { self->on_read(count); });
+  }
+
+  void on_read(std::size_t count) {
+    if (!client_) return;
+    reading_ = false;
+    last_read_bytes_ = count == buffer_.size() ? 4 * count : count;
+    input_ended_ = count == 0;
+    input_ended_ ? client_->end_input() : client_->receive({buffer_.data(), count});
+    if (client_->closed() && finished_) advance();
+  }
+
+  void write() {
+    while (!blocked_ && !finished_) {
+      if (sent_bytes_ == sending_.size()) {
+        sent_bytes_ = 0;
+        client_->take_output(sending_);
+        if (sending_.empty()) return;
+      }
+      // After a failed write, the packets that have arrived are still processed.
+      const auto rest = bytes_view(sending_).substr(sent_bytes_);
+      const auto count = socket_.write(rest).value_or(rest.size());
+      sent_bytes_ += count;
+      blocked_ = count == 0;
+      if (blocked_)
+        socket_.when_writable([self = shared_from_this()](bool writable) {
+          self->blocked_ = false;
+          writable && self->client_ ? self->advance() : self->abort();
+        });
+    }
+  }
+
+  server_thread& home_;
+  http::client_socket socket_;
+  std::optional<connection> client_;
+  std::unique_ptr<boost::asio::steady_timer> linger_;
+  bytes buffer_, sending_;
+  std::size_t last_read_bytes_ = 0, sent_bytes_ = 0;
+  bool reading_ = false, blocked_ = false, input_ended_ = false, finished_ = false;
+};
+
+}  // namespace
+
+tcp_listener::tcp_listener(server_thread& home, edge::listening_socket socket,
+                           std::shared_ptr<tls::server_certificate> certificate, edge::server_watch* watch)
+    : home_(home),
+      socket_(std::move(socket)),
+      certificate_(std::move(certificate)),
+      watch_(watch),
+      readiness_(home.io(), socket_.get()),
+      pause_(home.io()) {
+  accept_waiting();
+}
+
+tcp_listener::~tcp_listener() { readiness_.release(); }
+
+void tcp_listener::accept_waiting() {
+  constexpr int accepted_at_once_max = 256;
+  const auto resume = [this, alive = std::weak_ptr(alive_)](const boost::system::error_code&) {
+    if (!alive.expired()) accept_waiting();
+  };
+  for (int count = 0; count < accepted_at_once_max; ++count) {
+    sockaddr_storage from{};
+    socklen_t size = sizeof from;
+    const int socket =
+        ::accept4(socket_.get(), reinterpret_cast<sockaddr*>(&from), &size, SOCK_CLOEXEC | SOCK_NONBLOCK);
+    if (socket < 0 && (errno == EAGAIN || errno == ECONNABORTED || errno == EINTR)) break;
+    const bool scarce = socket < 0 || edge::descriptors_left(socket) < edge::descriptors_kept;
+    if (scarce && watch_) watch_->out_of_descriptors();
+    if (socket < 0) {
+      // The client stays in the queue, and the socket stays readable.
+      pause_.expires_after(server::tick_interval);
+      return pause_.async_wait(resume);
+    }
+    auto address = edge::address_text(from);
+    if (scarce || home_.is_full()) {
+      home_.host().reject_connection(address);
+      ::close(socket);
+      continue;
+    }
+    const int enabled = 1;
+    ::setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &enabled, sizeof enabled);  // for clients without a keep-alive
+    const auto client = std::make_shared<tcp_transport>(home_, socket, certificate_ ? certificate_->accept() : nullptr);
+    home_.add(client);
+    client->start(std::move(address));
+  }
+  readiness_.async_wait(readiness_.wait_read, resume);
+}
+
+}  // namespace bv::mqtt

@@ -1,0 +1,71 @@
+#include "protocols/mqtt/topic_service.hpp"
+
+#include "actors/domains/mqtt/server/connection.hpp"
+
+namespace bv::mqtt {
+
+bool feed::offer(broker::message message, std::string position) {
+  constexpr std::size_t buffered_bytes_max = std::size_t{256} << 10U;
+  const auto size = size_bytes(message);
+  const std::lock_guard lock(guard_);
+  starved_ = buffered_bytes_ >= buffered_bytes_max;
+  if (starved_ || closed_) return false;
+  buffered_bytes_ += size;
+  const auto on_taken = [self = shared_from_this(), size] {
+    std::unique_lock taken_lock(self->guard_);
+    self->buffered_bytes_ -= size;
+    if (self->buffered_bytes_ > buffered_bytes_max / 2 || !std::exchange(self->starved_, false)) return;
+    taken_lock.unlock();
+    self->notify();
+  };
+  client_([self = shared_from_this(), pushed = pushed_message{filter_, std::move(message), std::move(position),
+                                                              on_taken}](connection& client) mutable {
+    if (!self->closed_) client.push(std::move(pushed));
+  });
+  return true;
+}
+
+void feed::advance(std::string position) {
+  client_([self = shared_from_this(), position = std::move(position)](connection& client) {
+    if (!self->closed_) client.push_position(self->filter_, position);
+  });
+}
+
+void feed::fail(const error& why) {
+  client_([self = shared_from_this(), outcome = verdict_of(why)](connection& client) {
+    if (!self->closed_) client.discard_session(outcome.code, self->filter_ + ": " + outcome.detail);
+  });
+}
+
+void feed::on_change(std::function<void()> changed) {
+  const std::lock_guard lock(guard_);
+  changed_ = std::move(changed);
+}
+
+void feed::notify() {
+  std::unique_lock lock(guard_);
+  const auto changed = closed_ ? std::exchange(changed_, {}) : changed_;
+  lock.unlock();
+  if (changed) changed();
+}
+
+void feed::close() {
+  closed_ = true;
+  notify();
+}
+
+verdict verdict_of(const error& why) {
+  auto detail = describe(why);
+  switch (why.kind) {
+    case error_kind::unauthenticated:
+    case error_kind::forbidden: return {reason::not_authorized, std::move(detail)};
+    case error_kind::invalid: return {reason::payload_format_invalid, std::move(detail)};
+    case error_kind::too_large: return {reason::quota_exceeded, std::move(detail)};
+    case error_kind::overloaded:
+    case error_kind::unavailable:
+    case error_kind::timeout: return {reason::server_busy, std::move(detail), true};
+    default: return {reason::implementation_error, std::move(detail)};
+  }
+}
+
+}  // namespace bv::mqtt

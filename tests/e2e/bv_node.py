@@ -83,9 +83,10 @@ class Node:
         settings = {"BV_NODE_DATA_DIR": self.folder / "data", "BV_HTTP_LISTEN": "127.0.0.1:0",
                     "BV_LOG_FORMAT": "json", "BV_NODE_SAMPLE_DATA": "true",
                     "BV_PAYMENTS_APPROVE_PERCENT": 100,  # by default the mock provider declines one order in ten
+                    **({"BV_MQTT_LISTEN": "127.0.0.1:0"} if "BV_MQTT_ENABLED" in self.settings else {}),
                     **self.settings}
         kept = {name: value for name, value in os.environ.items()
-                if not name.startswith(("BV_NODE_", "BV_HTTP_", "BV_LOG_", "BV_STORAGE_", "BV_RUNTIME_", "BV_RETENTION_", "BV_CLUSTER_"))}
+                if not name.startswith(("BV_NODE_", "BV_HTTP_", "BV_LOG_", "BV_STORAGE_", "BV_RUNTIME_", "BV_RETENTION_", "BV_CLUSTER_", "BV_MQTT_"))}
         return {**kept, **{name: str(value) for name, value in settings.items()}}
 
     def spawn(self):
@@ -157,6 +158,12 @@ class Node:
     def find_port(self):
         line = self.log_line("serving")
         return int(line["address"].rpartition(":")[2]) if line else 0
+
+    @property
+    def mqtt_port(self):
+        """Needs BV_MQTT_ENABLED in the settings. Each start takes another free port."""
+        line = eventually("the node serves MQTT", lambda: self.log_line("serving MQTT"), START_TIMEOUT_S)
+        return int(line["address"].rpartition(":")[2])
 
     def request(self, method, path, body=None, user=None, key=None, headers=None, timeout_s=REQUEST_TIMEOUT_S):
         """One request on a connection of its own. Raises Unreachable if no whole answer came."""

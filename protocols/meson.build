@@ -20,6 +20,7 @@ protocols = [
   'cluster',
   'http',
   'web',  # those behind it add their paths first
+  'telemetry',
   'http_client',
   'rest',
   'websocket',
@@ -80,7 +81,7 @@ access_needs = [links_dep, identity_dep, notifications_dep, webhooks_dep]
 access_dep = declare_dependency(dependencies: access_needs, link_with: static_library('access', access_sources,
   dependencies: [access_needs, icu_dep, zint_dep, dependency('libargon2'), dependency('libcurl')]))
 
-mqtt_needs = [access_dep, mqtt_dep]
+mqtt_needs = [access_dep, mqtt_dep, ingestion_dep]
 mqtt_protocol_dep = declare_dependency(dependencies: mqtt_needs,
   link_with: static_library('mqtt_protocol', mqtt_sources, cpp_args: http_args, dependencies: mqtt_needs))
 

@@ -8,11 +8,12 @@ domains = [
   'webhooks',
   'catalogue',
   'providers',
+  'telemetry',
   'mqtt',
 ]
 
 if not alone
-  domains = ['identity', 'notifications', 'webhooks', 'mqtt']  # the platform's own
+  domains = ['identity', 'notifications', 'webhooks', 'telemetry', 'mqtt']  # the platform's own
 endif
 
 domain_libs = []

@@ -9,16 +9,19 @@
 #include "protocols/mqtt/contract_topics.hpp"
 #include "protocols/mqtt/settings.hpp"
 #include "protocols/mqtt/tcp_listener.hpp"
+#include "protocols/mqtt/telemetry_topics.hpp"
 #include "protocols/mqtt/websocket_endpoint.hpp"
 
 namespace bv::mqtt {
 namespace {
 
 /// The first service that claims a topic gets it.
-std::vector<std::unique_ptr<topic_service>> make_topic_services(edge::door& door, const edge::environment& env) {
+std::vector<std::unique_ptr<topic_service>> make_topic_services(edge::door& door, const edge::environment& env,
+                                                                const telemetry::ingestor& points) {
   std::vector<std::unique_ptr<topic_service>> services;
   services.push_back(make_request_topics(door, env.watch));
   services.push_back(make_event_topics(door));
+  services.push_back(make_telemetry_topics(points));
   return services;
 }
 
@@ -79,7 +82,8 @@ class service final : public edge::service {
                      address);
     BV_ASSIGN(auto socket, edge::listening_socket::open(address));
     port_ = socket.port();
-    access_.emplace(door, make_topic_services(door, env_));
+    points_.emplace(door.entities(), door.log().entities, env_.config);
+    access_.emplace(door, make_topic_services(door, env_, *points_));
     thread_.emplace(server_environment_of(own), counts_, own.connections_max);
     const auto on_forwarded = [this, post = thread_->poster()](std::string_view, bytes_view data) {
       post([this, data = bytes(data)] { thread_->host().on_forwarded(data); });
@@ -108,6 +112,7 @@ class service final : public edge::service {
     const auto total = [&](const char* name, const counter& of, const char* help) {
       page.counter(name, help, static_cast<double>(of.value()));
     };
+    if (points_ && points_->available()) points_->measure(page, "telemetry_mqtt");
     gauge("mqtt_connections_open", counts_.connections_open, "Open connections.");
     gauge("mqtt_sessions", counts_.sessions, "Sessions in the cluster, of the tenants that this node has served.");
     gauge("mqtt_retained_messages", counts_.retained, "Retained messages of those tenants.");
@@ -160,6 +165,7 @@ class service final : public edge::service {
   server_counters counts_;
   log_budget warnings_, client_errors_;
   std::uint16_t port_ = 0;
+  std::optional<telemetry::ingestor> points_;
   std::optional<authenticator> access_;
   std::optional<server_thread> thread_;
   std::optional<tcp_listener> listener_;

@@ -9,6 +9,7 @@ extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], '
   'bench_test': ['bench'], 'sim_test': ['one-thread'], 'record_test': ['one-thread'],
   'backup_cut_rounds': ['rounds'], 'manual_test': ['answers'], 'rest_guide_test': ['answers'], 'released_backups_test': ['answers'],
   'crash_rounds': ['rounds'], 'transfer_rounds': ['rounds'], 'chaos_test': ['rounds', 'long-rounds'],
+  'telemetry_kills_test': ['rounds', 'long-rounds'],
   'cluster_backup_test': ['rounds', 'long-rounds'], 'year_of_a_cluster_test': ['rounds', 'long-rounds']}
 # With the seconds that each may take.
 foreach name, seconds : {
@@ -57,6 +58,8 @@ foreach name, seconds : {
   'saga_faults_test': 300,
   'shop_test': 180,
   'sim_test': 600,
+  'telemetry_kills_test': 600,
+  'telemetry_test': 180,
   'terminal_test': 120,
   'tls_test': 180,
   'trade_test': 300,

@@ -287,6 +287,7 @@ def caf_gateway(node: Node, wishes: list[Wish], token: str) -> list[str | None]:
 WAYS: dict[str, dict[str, Way]] = {
     "tls": {},
     "cluster": {},
+    "telemetry": {},  # its routes are in no contract; telemetry_test.py checks their authorization
     "http_client": {},
     "http": {"HTTP/2": one_by_one(http2)},
     "rest": {"own route": one_by_one(own_route), "generic route": one_by_one(generic_route), "batch": one_by_one(batch), "SSE": one_by_one(event_stream)},

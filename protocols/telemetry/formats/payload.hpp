@@ -5,7 +5,7 @@
 
 #include "base/result.hpp"
 #include "base/time.hpp"
-#include "protocols/telemetry/point_sink.hpp"
+#include "protocols/telemetry/formats/point_sink.hpp"
 
 /// Parsers of telemetry payloads (docs/reference/telemetry-formats.md). They do no I/O and no authorization, and their
 /// cost is linear in the size of the payload.

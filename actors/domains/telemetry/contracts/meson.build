@@ -1,0 +1,4 @@
+# protocols/telemetry includes these.
+foreach name : aggregates + ['series']
+  contracts += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
+endforeach

@@ -1,0 +1,34 @@
+#include "protocols/mqtt/telemetry_topics.hpp"
+
+#include <utility>
+
+namespace bv::mqtt {
+namespace {
+
+class telemetry_topics final : public topic_service {
+ public:
+  explicit telemetry_topics(telemetry::ingestor store) : store_(std::move(store)) {}
+
+  route route_of(std::string_view topic) const override { return store_.match(topic) ? route::both : route::broker; }
+
+  void handle(const topic_request& request, completion done) override {
+    const auto topic = store_.match(request.message.topic);
+    if (!topic) return done({});
+    store_.ingest(
+        request.who, *topic, request.message.payload,
+        [done = std::move(done)](const result<telemetry::write_outcome>& outcome) { done(verdict_of(outcome)); });
+  }
+
+  bool is_own(const edge::caller& who, std::string_view topic) const override { return store_.is_own(who, topic); }
+
+ private:
+  const telemetry::ingestor store_;
+};
+
+}  // namespace
+
+std::unique_ptr<topic_service> make_telemetry_topics(telemetry::ingestor store) {
+  return std::make_unique<telemetry_topics>(std::move(store));
+}
+
+}  // namespace bv::mqtt

@@ -1,0 +1,67 @@
+#include "protocols/telemetry/checking_sink.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "actors/domains/telemetry/contracts/settings.hpp"
+#include "base/hash.hpp"
+
+namespace bv::telemetry {
+
+std::optional<std::int64_t> arrival_clock::next_ms(std::string_view device, std::int64_t now_ms) {
+  auto& last_ms = last_ms_[hash64(device) % last_ms_.size()];
+  for (auto last = last_ms.load();;) {
+    const bool clock_stepped_back = last > now_ms + 2 * second_ms;
+    const auto next = clock_stepped_back ? now_ms : std::max(now_ms, last + 1);
+    if (next > now_ms + second_ms) return std::nullopt;
+    if (last_ms.compare_exchange_weak(last, next)) return next;
+  }
+}
+
+checking_sink::checking_sink(timestamp now, duration keep_points, arrival_clock& clock, device_check may_write)
+    : now_ms_(to_ms(now)),
+      oldest_ms_(std::max<std::int64_t>(1, to_ms(now - keep_points))),
+      clock_(clock),
+      may_write_(std::move(may_write)) {}
+
+void checking_sink::select(std::string_view device) {
+  if (device_ == device) return;
+  device_ = device;
+  allowed_ = may_write_(device);
+  partition_ = partition_of(device);
+  arrival_ms_.reset();
+}
+
+void checking_sink::point(std::string_view device, std::string_view series, timestamp at, double value) {
+  constexpr double magnitude_max = 1e290;  // so that no sum overflows
+  select(device);
+  if (!allowed_) return reject(device, series, allowed_.error().code, allowed_.error().message);
+  if (!(std::abs(value) <= magnitude_max))
+    return reject(device, series, "value_too_large", "the magnitude of a value may be at most 1e290");
+  auto at_ms = to_ms(at);
+  if (at == arrival()) {
+    if (!arrival_ms_) arrival_ms_ = clock_.next_ms(device, now_ms_);
+    if (!arrival_ms_)
+      return reject(device, series, "points_too_frequent",
+                    "above 1,000 messages a second, points need their own times");
+    at_ms = *arrival_ms_;
+  }
+  if (at_ms < oldest_ms_)
+    return reject(
+        device, series, "point_too_old",
+        to_rfc3339(at) + " is older than [telemetry] keep_points; check the device's clock and the unit of the time");
+  if (at_ms > now_ms_ + to_ms(clock_lead_max))
+    return reject(device, series, "point_in_future",
+                  to_rfc3339(at) + " is more than an hour ahead; check the device's clock and time zone");
+  points_.add(partition_, device, series, at_ms, value);
+}
+
+// A caller cannot add to the counts of a device that it may not write for.
+void checking_sink::reject(std::string_view device, std::string_view series, std::string_view code,
+                           std::string_view message) {
+  if (!device.empty()) select(device);
+  points_.reject({std::string(device), std::string(series), std::string(code), std::string(message)},
+                 !device.empty() && allowed_);
+}
+
+}  // namespace bv::telemetry

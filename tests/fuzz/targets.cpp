@@ -28,6 +28,7 @@
 #include "protocols/websocket/messages.hpp"
 #include "tests/fuzz/basp_target.hpp"
 #include "tests/fuzz/catalogue_targets.hpp"
+#include "tests/fuzz/mqtt_target.hpp"
 #include "tests/fuzz/telemetry_target.hpp"
 #include "tests/protocols/schema/fixtures/sample.hpp"
 
@@ -190,6 +191,7 @@ extern "C" int LLVMFuzzerTestOneInput(const char* data, std::size_t size) {
       {"graphql", fuzz_graphql},
       {"protobuf", fuzz_protobuf},
       {"telemetry", fuzz::telemetry_payload},
+      {"mqtt", fuzz::mqtt_stream},
       {"products", fuzz::product_file},
       {"pictures",
        fuzz::picture_file}}.at(std::getenv("BV_FUZZ"));

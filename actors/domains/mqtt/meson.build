@@ -2,9 +2,9 @@
 aggregates = ['broker']
 subdir('contracts')
 
-sources = files(
+mqtt_packet_sources = files('packets/decode.cpp', 'packets/encode.cpp', 'packets/topics.cpp', 'packets/wire.cpp')
+sources = mqtt_packet_sources + files(
   'domain.cpp',
-  'packets/decode.cpp', 'packets/encode.cpp', 'packets/topics.cpp', 'packets/wire.cpp',
   'rules/session_store.cpp', 'rules/transition.cpp', 'rules/transition_deliveries.cpp', 'rules/transition_sessions.cpp',
   'server/batch_writer.cpp', 'server/connection.cpp', 'server/connection_deliver.cpp', 'server/connection_publish.cpp',
   'server/connection_session.cpp', 'server/connection_subscribe.cpp', 'server/log_follower.cpp', 'server/outbox.cpp',

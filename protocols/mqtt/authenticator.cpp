@@ -110,9 +110,11 @@ result<edge::verdict> authenticator::weigh(const edge::caller& who, std::string_
 
 login authenticator::admit(const result<edge::caller>& who, const std::string& client_id) const {
   const auto ruling = who ? weigh(*who, "connect", broker::connect{client_id}) : failure(who.error());
-  if (ruling)
-    return {
-        {}, who->tenant(), who->principal(), *ruling == edge::verdict::granted, std::make_shared<access>(*this, *who)};
+  if (ruling) {
+    const bool for_any = who->reach_of("mqtt:connect") == edge::reach::any;
+    const bool is_own_id = devices::device_of(who->principal()) == client_id;
+    return {{}, who->tenant(), who->principal(), for_any || is_own_id, !for_any, std::make_shared<access>(*this, *who)};
+  }
   auto rejection = verdict_of(ruling.error());
   if (!who && !rejection.temporary) rejection.code = reason::bad_credentials;
   return {std::move(rejection)};

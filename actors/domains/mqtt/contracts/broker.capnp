@@ -21,6 +21,7 @@ struct Sequenced {
   sequence @1 :UInt64;        # counts the tenant's stored messages from 1
   at @2 :Int64 $Bv.instant;
   sender @3 :UInt64;          # a session's number; 0 for none
+  quota @4 :Text;             # of a retained message: as in its sender's session
 }
 
 struct Will {
@@ -72,6 +73,7 @@ struct Session {
   lastPacketId @15 :UInt16;
   unreleased @16 :List(UInt16);  # packet identifiers of received QoS 2 messages, until PUBREL
   qos2Count @17 :UInt64;      # of all received QoS 2 messages
+  quota @18 :Text;            # the principal whose quota it counts towards; empty for none
 }
 
 struct Group {
@@ -114,6 +116,7 @@ struct Open {
   expirySeconds @5 :UInt32;
   receiveMax @6 :UInt16;
   will @7 :Will $Bv.optional;
+  quota @8 :Text;
 }
 struct Close { keepWill @0 :Bool; expirySeconds @1 :UInt32; }
 struct Send {
@@ -168,6 +171,7 @@ struct Batch {
   number @2 :UInt64 $Bv.internal;
   stateBytesMax @3 :UInt32 $Bv.internal;
   operations @4 :List(Operation) $Bv.internal;
+  quotaBytes @5 :UInt32 $Bv.internal;
 }
 
 struct Connect { clientId @0 :Text $Bv.maxLength(256) $Bv.example("\"sensor-1\""); }

@@ -32,9 +32,9 @@ decision on(const session_store& store, publish& cmd, const runtime::context& ct
   if (is_reserved(cmd.topic)) return malformed("bad_topic", "topics below $bv, $SYS and $share are reserved");
   BV_TRY(common::require_no_nodes_of_0_2(ctx));
   message published{std::move(cmd.topic), std::move(cmd.payload).value_or(""), {}, cmd.qos, cmd.retain};
-  if (published.retain && !store.can_retain(published, state_bytes_limit))
-    return rejected("broker_full", "sessions and retained messages have reached their size limit");
   batch one{.state_bytes_max = state_bytes_limit};
+  if (published.retain && !store.can_retain(published, {}, one))
+    return rejected("broker_full", "sessions and retained messages have reached their size limit");
   one.operations.push_back({.action = send{std::move(published)}});
   return event{before_outcomes(std::move(one), ctx)};
 }

@@ -28,7 +28,7 @@ session_store::session_store(broker::state stored)
   for (const auto& group : stored.groups)
     groups_[group.filter] = {group.cursor, {group.returned.begin(), group.returned.end()}, {}};
   for (auto& message : stored.retained) {
-    used_bytes_ += size_bytes(message.message);
+    charge(message.quota, size_bytes(message));
     if (expiry_of(message) != timestamp{}) retained_deadlines_.emplace(expiry_of(message), message.message.topic);
     auto& entry = retained_[message.message.topic];
     entry = std::move(message);
@@ -38,11 +38,11 @@ session_store::session_store(broker::state stored)
     session = std::move(each);
     by_client_id_[session.client_id] = &session;
     if (session.lease == 0) session_deadlines_.emplace(deadline_of(session), session.number);
-    used_bytes_ +=
-        session_bytes(session.client_id, session.principal) + size_bytes(session.will) + 2 * session.unreleased.size();
+    charge(session.quota, session_bytes(session.client_id, session.principal) + size_bytes(session.will) +
+                              2 * session.unreleased.size());
     for (const auto& delivery : session.deliveries) used_bytes_ += size_bytes(delivery);
     for (const auto& subscription : session.subscriptions) {
-      used_bytes_ += size_bytes(subscription);
+      charge(session.quota, size_bytes(subscription));
       if (is_shared(subscription.filter)) groups_[subscription.filter].members.insert(session.number);
     }
   }
@@ -77,11 +77,30 @@ const broker::session* session_store::find_session(std::string_view client_id) c
   return found == by_client_id_.end() ? nullptr : found->second;
 }
 
-bool session_store::can_retain(const broker::message& message, std::size_t state_bytes_max) const {
+void session_store::charge(const std::string& quota, std::size_t size_bytes) {
+  used_bytes_ += size_bytes;
+  if (!quota.empty() && size_bytes > 0) bytes_by_quota_[quota] += size_bytes;
+}
+
+void session_store::refund(const std::string& quota, std::size_t size_bytes) {
+  used_bytes_ -= size_bytes;
+  if (!quota.empty() && size_bytes > 0 && (bytes_by_quota_.at(quota) -= size_bytes) == 0) bytes_by_quota_.erase(quota);
+}
+
+bool session_store::is_within(std::string_view quota, std::size_t added_bytes, const broker::batch& limits) const {
+  const auto used = bytes_by_quota_.find(quota);
+  return quota.empty() || (used == bytes_by_quota_.end() ? 0 : used->second) + added_bytes <= limits.quota_bytes;
+}
+
+bool session_store::can_retain(const broker::message& message, std::string_view quota,
+                               const broker::batch& limits) const {
+  if (message.payload.empty()) return true;
+  const auto needed = size_bytes(message) + quota.size();
   const auto old = retained_.find(message.topic);
-  const auto freed = old == retained_.end() ? 0 : size_bytes(old->second.message);
-  return message.payload.empty() || size_bytes(message) <= freed ||
-         used_bytes_ + size_bytes(message) - freed <= state_bytes_max;
+  const auto freed = old == retained_.end() ? 0 : std::min(needed, size_bytes(old->second));
+  const auto added_to_quota = freed > 0 && old->second.quota == quota ? needed - freed : needed;
+  return (needed == freed || used_bytes_ + needed - freed <= limits.state_bytes_max) &&
+         (added_to_quota == 0 || is_within(quota, added_to_quota, limits));
 }
 
 }  // namespace bv::mqtt

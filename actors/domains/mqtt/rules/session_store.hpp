@@ -82,10 +82,15 @@ class session_store {
   [[nodiscard]] const broker::checkpoint& checkpoint() const { return checkpoint_; }
   /// An upper bound of the encoded size.
   [[nodiscard]] std::size_t used_bytes() const { return used_bytes_; }
-  [[nodiscard]] bool can_retain(const broker::message& message, std::size_t state_bytes_max) const;
+  [[nodiscard]] bool can_retain(const broker::message& message, std::string_view quota,
+                                const broker::batch& limits) const;
 
  private:
   class transition;
+
+  void charge(const std::string& quota, std::size_t size_bytes);
+  void refund(const std::string& quota, std::size_t size_bytes);
+  [[nodiscard]] bool is_within(std::string_view quota, std::size_t added_bytes, const broker::batch& limits) const;
 
   std::uint64_t sequence_ = 0, epoch_ = 0;
   broker::checkpoint checkpoint_;
@@ -98,6 +103,7 @@ class session_store {
   std::unordered_map<std::string_view, broker::session*> by_client_id_;
   std::set<std::pair<timestamp, std::uint64_t>> session_deadlines_;
   std::set<std::pair<timestamp, std::string>> retained_deadlines_;
+  by_name<std::size_t> bytes_by_quota_;  ///< without deliveries
   std::size_t used_bytes_ = 0;
 };
 

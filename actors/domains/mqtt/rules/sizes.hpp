@@ -9,9 +9,14 @@ namespace bv::mqtt {
 
 /// The state is replicated in one frame of at most 32 MiB, and deliveries may exceed this limit by a quarter.
 inline constexpr std::uint32_t state_bytes_limit = 20U << 20U;
+/// What a principal with permission for only its own topics may store, so that it cannot fill the state for all.
+inline constexpr std::uint32_t quota_bytes_limit = 128U << 10U;
 
 inline std::size_t size_bytes(const broker::message& message) {
-  return 128 + message.topic.size() + message.payload.size() + message.properties.size();
+  return 136 + message.topic.size() + message.payload.size() + message.properties.size();
+}
+inline std::size_t size_bytes(const broker::sequenced& retained) {
+  return size_bytes(retained.message) + retained.quota.size();
 }
 inline std::size_t size_bytes(const std::optional<broker::will>& will) { return will ? size_bytes(will->message) : 0; }
 
@@ -25,7 +30,7 @@ inline std::size_t size_bytes(const broker::delivery& delivery) {
 
 /// Of a session without its lists and its will.
 inline std::size_t session_bytes(std::string_view client_id, std::string_view principal) {
-  return 272 + client_id.size() + principal.size();
+  return 288 + client_id.size() + 2 * principal.size();
 }
 
 }  // namespace bv::mqtt

@@ -26,6 +26,12 @@ void session_store::transition::run() {
   }
 }
 
+bool session_store::transition::has_room(std::string_view quota, std::size_t size_bytes, bool persistent) const {
+  const std::size_t limit = event_.batch.state_bytes_max;
+  return store_.used_bytes_ + size_bytes <= limit + (persistent ? 0 : limit / 8) &&
+         store_.is_within(quota, size_bytes, event_.batch);
+}
+
 void session_store::transition::renew_lease() {
   const auto& batch = event_.batch;
   if (batch.number == 1) {
@@ -87,12 +93,13 @@ operation_result session_store::transition::perform(const broker::operation& ope
   return std::visit(act, operation.action);
 }
 
-void session_store::transition::publish(const broker::message& message, std::uint64_t sender) {
+void session_store::transition::publish(const broker::message& message, std::uint64_t sender,
+                                        const std::string& quota) {
   const message_origin origin{++store_.sequence_, event_.at, sender};
   if (message.retain) remove_retained(message.topic);
   if (message.retain && !message.payload.empty()) {
-    const auto& kept = store_.retained_[message.topic] = {message, origin.sequence, origin.at, sender};
-    store_.used_bytes_ += size_bytes(message);
+    const auto& kept = store_.retained_[message.topic] = {message, origin.sequence, origin.at, sender, quota};
+    store_.charge(quota, size_bytes(kept));
     if (message.lifetime_seconds > 0) store_.retained_deadlines_.emplace(expiry_of(kept), message.topic);
   }
   observer_.on_message(message, origin);
@@ -101,30 +108,31 @@ void session_store::transition::publish(const broker::message& message, std::uin
 void session_store::transition::remove_retained(const std::string& topic) {
   const auto found = store_.retained_.find(topic);
   if (found == store_.retained_.end()) return;
-  store_.used_bytes_ -= size_bytes(found->second.message);
+  store_.refund(found->second.quota, size_bytes(found->second));
   store_.retained_deadlines_.erase({expiry_of(found->second), topic});
   store_.retained_.erase(found);
 }
 
 reason session_store::transition::on(broker::session* sender, const broker::send& action) {
   const auto& message = action.message;
-  if (message.retain && !store_.can_retain(message, event_.batch.state_bytes_max)) return reason::quota_exceeded;
+  const auto quota = sender ? sender->quota : std::string();
+  if (message.retain && !store_.can_retain(message, quota, event_.batch)) return reason::quota_exceeded;
   if (sender && action.packet_id != 0) {
     constexpr std::size_t unreleased_guaranteed = 32;  // even if the state is full
-    if (sender->unreleased.size() >= unreleased_guaranteed && !has_room(2)) return reason::quota_exceeded;
+    if (sender->unreleased.size() >= unreleased_guaranteed && !has_room(quota, 2, false)) return reason::quota_exceeded;
     ++sender->qos2_count;
     if (!mutated("mqtt-packet-id-not-stored")) {
       sender->unreleased.push_back(action.packet_id);
-      store_.used_bytes_ += 2;
+      store_.charge(sender->quota, 2);
     }
   }
-  if (!message.topic.empty()) publish(message, sender ? sender->number : 0);
+  if (!message.topic.empty()) publish(message, sender ? sender->number : 0, quota);
   return reason::success;
 }
 
 reason session_store::transition::on(broker::session& session, const broker::release& action) {
   const auto removed = std::erase(session.unreleased, action.packet_id);
-  store_.used_bytes_ -= 2 * removed;
+  store_.refund(session.quota, 2 * removed);
   return removed > 0 ? reason::success : reason::packet_id_not_found;
 }
 

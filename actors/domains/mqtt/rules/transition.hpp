@@ -18,13 +18,12 @@ class session_store::transition {
   void end_lease(std::uint64_t id);
   void end_what_is_due();
   operation_result perform(const broker::operation& operation);
-  void publish(const broker::message& message, std::uint64_t sender);
+  void publish(const broker::message& message, std::uint64_t sender, const std::string& quota);
   void remove_retained(const std::string& topic);
   reason on(broker::session* sender, const broker::send& action);
   reason on(broker::session& session, const broker::release& action);
-  [[nodiscard]] bool has_room(std::size_t size_bytes) const {
-    return store_.used_bytes_ + size_bytes <= event_.batch.state_bytes_max;
-  }
+  /// What ends with its connection may use a reserve, so that clients can still connect when the state is full.
+  [[nodiscard]] bool has_room(std::string_view quota, std::size_t size_bytes, bool persistent) const;
 
   // transition_sessions.cpp
   operation_result open(const broker::open& action);

@@ -11,6 +11,10 @@ namespace {
 
 constexpr std::size_t subscriptions_per_session_max = 10'000;
 
+/// Timers publish wills without a batch. The reserve is as in has_room().
+const broker::batch will_limits{.state_bytes_max = state_bytes_limit + state_bytes_limit / 8,
+                                .quota_bytes = 2 * quota_bytes_limit};
+
 /// Two devices with one client ID would disconnect each other forever. After this many takeovers, each within the
 /// window and from another address, the connected one keeps the session until the window has passed.
 constexpr std::uint16_t takeovers_max = 5;
@@ -32,7 +36,8 @@ operation_result session_store::transition::open(const broker::open& action) {
   auto* session = found == store_.by_client_id_.end() ? nullptr : found->second;
   const auto needed = size_bytes(action.will) + (session ? 0 : session_bytes(action.client_id, action.principal));
   const auto freed = session ? size_bytes(session->will) : 0;
-  if (needed > freed && !has_room(needed - freed)) return {reason::quota_exceeded};
+  if (needed > freed && !has_room(action.quota, needed - freed, !session && action.expiry_seconds > 0))
+    return {reason::quota_exceeded};
   if (const auto code = session ? check_takeover(*session, action) : reason::success; is_failure(code)) return {code};
 
   const std::uint16_t takeovers = session ? session->takeovers : 0;
@@ -55,7 +60,7 @@ operation_result session_store::transition::open(const broker::open& action) {
   session->changed_at = event_.at;
   session->takeovers = takeovers;
   session->will = action.will;
-  store_.used_bytes_ += size_bytes(action.will);
+  store_.charge(session->quota, size_bytes(action.will));
   observer_.on_connected(*session);
   return {reason::success, session, resumed};
 }
@@ -66,10 +71,11 @@ broker::session& session_store::transition::create_session(const broker::open& a
   session.number = number;
   session.client_id = action.client_id;
   session.principal = action.principal;
+  session.quota = action.quota;
   session.persistent = action.expiry_seconds > 0;
   session.cursor = store_.sequence_;
   store_.by_client_id_[session.client_id] = &session;
-  store_.used_bytes_ += session_bytes(action.client_id, action.principal);
+  store_.charge(session.quota, session_bytes(action.client_id, action.principal));
   return session;
 }
 
@@ -88,13 +94,16 @@ void session_store::transition::schedule(broker::session& session) {
 }
 
 void session_store::transition::publish_will(broker::session& session) {
-  publish(session.will->message, 0);
-  event_.wills.push_back({session.will->message, store_.sequence_, event_.at, 0});
+  auto message = session.will->message;
   drop_will(session);
+  // Wills are accepted when they are set, so those that are retained could otherwise grow the state without limit.
+  message.retain = message.retain && store_.can_retain(message, session.quota, will_limits);
+  publish(message, 0, session.quota);
+  event_.wills.push_back({std::move(message), store_.sequence_, event_.at, 0, {}});
 }
 
 void session_store::transition::drop_will(broker::session& session) {
-  store_.used_bytes_ -= size_bytes(session.will);
+  store_.refund(session.quota, size_bytes(session.will));
   session.will.reset();
 }
 
@@ -104,7 +113,7 @@ void session_store::transition::end_session(broker::session& session, reason why
   while (!session.subscriptions.empty()) on(session, broker::remove_subscription{session.subscriptions.front().filter});
   if (session.will) publish_will(session);
   for (const auto& delivery : session.deliveries) store_.used_bytes_ -= size_bytes(delivery);
-  store_.used_bytes_ -= session_bytes(session.client_id, session.principal) + 2 * session.unreleased.size();
+  store_.refund(session.quota, session_bytes(session.client_id, session.principal) + 2 * session.unreleased.size());
   observer_.on_session_ended(session);
   store_.by_client_id_.erase(session.client_id);
   store_.sessions_.erase(std::uint64_t{session.number});
@@ -121,7 +130,8 @@ reason session_store::transition::on(broker::session& session, const broker::clo
 reason session_store::transition::on(broker::session& session, const broker::add_subscription& action) {
   auto subscription = action.subscription;
   const auto* const old = session.subscriptions.find(subscription.filter);
-  if (!old && (session.subscriptions.size() >= subscriptions_per_session_max || !has_room(size_bytes(subscription))))
+  if (!old && (session.subscriptions.size() >= subscriptions_per_session_max ||
+               !has_room(session.quota, size_bytes(subscription), session.persistent)))
     return reason::quota_exceeded;
   subscription.since = old ? old->since : store_.sequence_;
   const auto handling = static_cast<retain_handling>(action.retain_handling);
@@ -134,8 +144,8 @@ reason session_store::transition::on(broker::session& session, const broker::add
     subscription.retained_after = old->retained_after;
   }
   if (old && subscription.position.empty()) subscription.position = old->position;
-  if (old) store_.used_bytes_ -= size_bytes(*old);
-  store_.used_bytes_ += size_bytes(subscription);
+  if (old) store_.refund(session.quota, size_bytes(*old));
+  store_.charge(session.quota, size_bytes(subscription));
   if (shared) {
     auto& group = store_.groups_.try_emplace(subscription.filter, shared_group{store_.sequence_, {}, {}}).first->second;
     group.members.insert(session.number);
@@ -153,7 +163,7 @@ reason session_store::transition::on(broker::session& session, const broker::rem
     if (group->second.members.empty()) store_.groups_.erase(group);
   }
   observer_.on_unsubscribed(session, *subscription);
-  store_.used_bytes_ -= size_bytes(*subscription);
+  store_.refund(session.quota, size_bytes(*subscription));
   session.subscriptions.erase(action.filter);
   return reason::success;
 }
@@ -161,10 +171,10 @@ reason session_store::transition::on(broker::session& session, const broker::rem
 reason session_store::transition::on(broker::session& session, const broker::advance& action) {
   auto* const subscription = session.subscriptions.find(action.filter);
   if (!subscription || subscription->retained_through != action.retained_through) return reason::success;
-  store_.used_bytes_ -= size_bytes(*subscription);
+  store_.refund(session.quota, size_bytes(*subscription));
   (subscription->served ? subscription->position : subscription->retained_after) = action.position;
   if (action.position.empty()) subscription->retained_through = 0;
-  store_.used_bytes_ += size_bytes(*subscription);
+  store_.charge(session.quota, size_bytes(*subscription));
   return reason::success;
 }
 

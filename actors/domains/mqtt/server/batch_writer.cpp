@@ -44,7 +44,8 @@ void batch_writer::count(const broker::action& action, std::ptrdiff_t change) {
 
 void batch_writer::flush() {
   if (in_flight() || pending_.empty()) return;
-  broker::command command = broker::batch{lease_, env_.node, committed_ + 1, env_.options.state_bytes_max};
+  broker::command command =
+      broker::batch{lease_, env_.node, committed_ + 1, env_.options.state_bytes_max, {}, quota_bytes_limit};
   auto& operations = std::get<broker::batch>(command).operations;
   // The batch that opens a lease is empty, because a late copy of it is applied again if the lease has ended.
   for (std::size_t size = 0; has_lease() && sealed_ < pending_.size(); ++sealed_) {

@@ -61,6 +61,7 @@ struct login {
   verdict result;
   std::string tenant = {}, principal = {};
   bool may_replace = false;  ///< the sessions of other principals
+  bool has_quota = false;
   std::shared_ptr<client_access> access = {};
 };
 using login_handler = std::function<void(login)>;

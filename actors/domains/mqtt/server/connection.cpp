@@ -20,7 +20,9 @@ void release_if_empty(bytes& buffer) {
 }
 
 std::string_view explanation_of(reason code) {
-  return code == reason::quota_exceeded ? "sessions, subscriptions and retained messages have reached their limit" : "";
+  return code == reason::quota_exceeded
+             ? "the subscriptions and retained messages of this user or tenant have reached their limit"
+             : "";
 }
 
 }  // namespace
@@ -200,8 +202,7 @@ void connection::on_result(const ticket& waiter, const operation_result& result)
 
 void connection::send_responses() {
   while (!closed() && !responses_.empty() && responses_.front().waits == 0) {
-    auto next = std::move(responses_.front());
-    responses_.pop_front();
+    auto next = responses_.take();
     ++first_response_;
     unconfirmed_bytes_ -= next.size_bytes;
     send_response(next);

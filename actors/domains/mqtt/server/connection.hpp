@@ -7,7 +7,6 @@
 // Input pauses while too much is unconfirmed, so a fast client fills its own socket buffer.
 #pragma once
 
-#include <deque>
 #include <list>
 #include <map>
 #include <set>
@@ -169,7 +168,7 @@ class connection final : private broker_client {
   tenant_broker* broker_ = nullptr;
   subscriber* subscriber_ = nullptr;  ///< while it is open
 
-  std::deque<response> responses_;
+  fifo<response> responses_;
   std::uint64_t first_response_ = 1, qos2_count_ = 0;
   std::uint64_t last_ordered_response_ = 0;  ///< a QoS 0 message waits until this one has left
   std::size_t unconfirmed_bytes_ = 0, accounted_bytes_ = 0;

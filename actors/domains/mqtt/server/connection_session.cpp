@@ -11,7 +11,7 @@ constexpr std::size_t client_id_bytes_max = 256;
 std::string_view why_not_opened(reason code) {
   if (code == reason::not_authorized) return "another user has a session with this client ID";
   if (code == reason::connection_rate_exceeded) return "another device uses this client ID; give each device its own";
-  return "sessions and retained messages have reached their size limit";
+  return "the sessions and retained messages of this user or tenant have reached their size limit";
 }
 
 std::string_view why_disconnected(reason code) {
@@ -58,6 +58,7 @@ void connection::on_login(const login& outcome) {
   auto& request = handshake_->request;
   request.principal = outcome.principal;
   request.may_replace = outcome.may_replace;
+  if (outcome.has_quota) request.quota = outcome.principal;
   if (request.will) {
     const auto& topic = request.will->message.topic;
     if (is_reserved(topic) || access_->route_of(topic) == route::service)

@@ -78,7 +78,7 @@ void outbox::add(flight message) {
   if (delivery.released || (delivery.qos == 2 && !message.message)) {
     delivery.released = true;
     append_ack(data_, {packet_type::pubrel, delivery.packet_id}, protocol_);  // the window never holds it back
-    flights_.insert(flights_.begin() + static_cast<std::ptrdiff_t>(sent_++), std::move(message));
+    flights_.insert(sent_++, std::move(message));
     return;
   }
   if (delivery.packet_id == 0) delivery.packet_id = take_packet_id();
@@ -108,12 +108,10 @@ void outbox::complete(std::uint16_t packet_id) {
 }
 
 void outbox::finish(std::size_t index) {
-  const auto entry = flights_.begin() + static_cast<std::ptrdiff_t>(index);
-  const auto packet_id = entry->delivery.packet_id;
+  const auto finished = flights_.take(index);
+  const auto packet_id = finished.delivery.packet_id;
   (packet_id <= stored_packet_id_max ? completed_ : free_packet_ids_).push_back(packet_id);
-  const auto notify = std::move(entry->on_acknowledged);
-  flights_.erase(entry);
-  if (notify) notify();
+  if (finished.on_acknowledged) finished.on_acknowledged();
 }
 
 }  // namespace bv::mqtt

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <deque>
 #include <map>
 #include <optional>
 
@@ -61,7 +60,7 @@ class outbox {
   const runtime::clock& clock_;
   server_counters& counts_;
   bytes data_;
-  std::deque<flight> flights_;  ///< the first `sent_` were sent
+  fifo<flight> flights_;  ///< the first `sent_` were sent
   std::size_t sent_ = 0, window_ = 1;
   std::vector<std::uint16_t> completed_, free_packet_ids_;
   std::map<std::string, std::uint16_t, std::less<>> aliases_;

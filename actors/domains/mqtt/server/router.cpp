@@ -30,10 +30,7 @@ broker::message copy_of(const message_view& message) {
           message.lifetime_s};
 }
 
-void subscriber::pop() {
-  queue_bytes -= size_bytes(queue.front().message->message);
-  queue.pop_front();
-}
+void subscriber::pop() { queue_bytes -= size_bytes(queue.take().message->message); }
 
 router::router(const session_store& store) : store_(store) {
   for (const auto& [number, session] : store.sessions()) {
@@ -51,7 +48,7 @@ router::router(const session_store& store) : store_(store) {
 message_ptr router::share(const broker::message& message, const message_origin& origin) const {
   const auto size = size_bytes(message);
   *message_bytes_ += size;
-  return {new queued_message{{message, origin.sequence, origin.at, origin.sender}, position_},
+  return {new queued_message{{message, origin.sequence, origin.at, origin.sender, {}}, position_},
           [size, total = message_bytes_](const queued_message* released) {
             *total -= size;
             delete released;

@@ -3,7 +3,7 @@
 // client can resume anywhere at once. Queues share their messages.
 #pragma once
 
-#include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -12,6 +12,7 @@
 #include "actors/domains/mqtt/packets/filter_tree.hpp"
 #include "actors/domains/mqtt/packets/packet.hpp"
 #include "actors/domains/mqtt/rules/session_store.hpp"
+#include "actors/domains/mqtt/server/fifo.hpp"
 
 namespace bv::mqtt {
 
@@ -50,7 +51,7 @@ class receiver {
 struct subscriber {
   const broker::session* session = nullptr;
   receiver* client = nullptr;  ///< null unless it is connected to this node
-  std::deque<queue_entry> queue;
+  fifo<queue_entry> queue;
   std::size_t queue_bytes = 0;
   std::map<std::uint16_t, message_ptr> in_flight;  ///< of stored deliveries, by packet identifier
 

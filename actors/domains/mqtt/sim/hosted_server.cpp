@@ -30,7 +30,12 @@ server_environment hosted_server::environment(const sim::workload_environment& e
           .forward = [](std::string_view, bytes_view) {},  // QoS 0 may be lost
           .authenticate =
               [](const connect_packet&, const peer&, const login_handler& done) {
-                done({{}, std::string(entity_key::default_tenant), "client", false, std::make_shared<client_access>()});
+                done({{},
+                      std::string(entity_key::default_tenant),
+                      "client",
+                      false,
+                      true,
+                      std::make_shared<client_access>()});
               },
           .warn = note,
           .on_client_error = note,

@@ -1,6 +1,6 @@
 #include "actors/domains/mqtt/sim/simulated_client.hpp"
 
-#include "actors/domains/mqtt/sim/client_packets.hpp"
+#include "actors/domains/mqtt/packets/client_packets.hpp"
 
 namespace bv::mqtt {
 namespace {

@@ -27,7 +27,7 @@ struct store_fixture : store_observer {
   }
 
   broker::applied apply(std::vector<broker::operation> operations) {
-    broker::applied event{now, {lease, "n1", ++batches, state_bytes_max, std::move(operations)}};
+    broker::applied event{now, {lease, "n1", ++batches, state_bytes_max, std::move(operations), 2000}};
     store.apply(event, *this);
     return event;
   }
@@ -128,9 +128,31 @@ TEST_CASE("session store: when it is full, retained messages can still be replac
   CHECK(retain("a", 1400) == reason::success);
   CHECK(retain("b", 100) == reason::quota_exceeded);
   CHECK_FALSE(f.open(persistent("b")));
+  f.state_bytes_max = 2100;
+  CHECK(f.open({.client_id = "cleaner"}));
   CHECK(retain("a", 1400) == reason::success);
   CHECK(retain("a", 0) == reason::success);
   CHECK(retain("b", 100) == reason::success);
+}
+
+TEST_CASE("session store: a principal with a quota cannot take the room of others") {
+  store_fixture f;
+  const auto open_as = [&](const char* principal, const char* client_id) {
+    auto request = persistent(client_id);
+    request.principal = request.quota = principal;
+    return f.open(request);
+  };
+  const auto retain = [&](const broker::session& session, const char* topic, std::size_t size) {
+    return f.act(session, broker::send{{topic, bytes(size, 'x'), {}, 1, true}});
+  };
+  const auto& ada = *open_as("ada", "a");
+  CHECK(retain(ada, "a/1", 1500) == reason::success);
+  CHECK(retain(ada, "a/2", 1) == reason::quota_exceeded);
+  CHECK(f.act(ada, broker::add_subscription{{"a/#"}}) == reason::quota_exceeded);
+  CHECK_FALSE(open_as("ada", "b"));
+  CHECK(retain(*open_as("bob", "b"), "b/1", 1500) == reason::success);
+  CHECK(retain(ada, "a/1", 0) == reason::success);
+  CHECK(open_as("ada", "c"));
 }
 
 TEST_CASE("session store: a gap in the journal ends only the sessions that may have lost a message") {
@@ -156,7 +178,7 @@ broker::operation random_operation(const session_store& store, runtime::random_s
   shared.group = "$share/g/#";
   const broker::action actions[] = {
       broker::open{name.substr(0, 256), "ada", "::1", small(3) == 0, false, small(5), 10,
-                   broker::will{message, small(4)}},
+                   broker::will{message, small(4)}, small(2) == 0 ? "ada" : ""},
       broker::close{small(2) == 0, small(5)},
       broker::send{message, small(4)},
       broker::send{message},

@@ -3,8 +3,8 @@
 
 #include <set>
 
+#include "actors/domains/mqtt/packets/client_packets.hpp"
 #include "actors/domains/mqtt/packets/filter_tree.hpp"
-#include "actors/domains/mqtt/sim/client_packets.hpp"
 #include "actors/runtime/random.hpp"
 
 namespace bv::mqtt {

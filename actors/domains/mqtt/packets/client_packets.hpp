@@ -1,4 +1,4 @@
-// The packets that only a client sends, in MQTT 5.
+// The packets that only a client sends, in MQTT 5, for the simulator, tests and benchmarks.
 #pragma once
 
 #include "actors/domains/mqtt/packets/packet.hpp"

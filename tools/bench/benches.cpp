@@ -2,6 +2,7 @@
 
 #include "tools/bench/catalogue/catalogue_bench.hpp"
 #include "tools/bench/growth/growth.hpp"
+#include "tools/bench/mqtt/mqtt_bench.hpp"
 #include "tools/bench/trade/trade.hpp"
 #include "tools/bench/webhooks/webhooks_bench.hpp"
 
@@ -22,6 +23,10 @@ const std::vector<bench>& benches() {
       {"websocket-fan-out", "one event to 10,000 WebSockets", run_websocket_fan_out},
       {"websocket-memory", "memory of 10,000 idle WebSockets", run_websocket_memory},
       {"websocket-tls-memory", "memory of 10,000 idle WebSockets with TLS", run_websocket_tls_memory},
+      {"mqtt-qos0", "64-byte MQTT messages from 8 publishers to one subscriber, 160 in flight", run_mqtt_qos0},
+      {"mqtt-qos1", "the same with QoS 1 and fsync, 1,024 in flight", run_mqtt_qos1},
+      {"mqtt-memory", "memory of 10,000 idle MQTT devices", run_mqtt_memory},
+      {"mqtt-reconnect", "10,000 MQTT devices resume their sessions after a kill -9", run_mqtt_reconnect},
       {"webhooks", "events of 640 carts to one quick receiver, signed and in order", run_webhooks},
       {"graphql-catalogue", "a page with 20 products and the cart, by GraphQL", run_graphql_catalogue},
       {"graphql-product", "a page with a product, four like it and the cart", run_graphql_product},

@@ -1,5 +1,6 @@
 subdir('catalogue')
 subdir('growth')
+subdir('mqtt')
 subdir('webhooks')
 bench_sources = files(
   'access_bench.cpp', 'benches.cpp', 'checkout_bench.cpp', 'cluster_failover_bench.cpp', 'cluster_idle_bench.cpp',
@@ -13,4 +14,4 @@ bench_sources = files(
   'loads/carts.cpp', 'loads/checked_shop.cpp', 'loads/checkouts.cpp', 'loads/shop.cpp',
   'trade/sale_bench.cpp', 'trade/taxed_bench.cpp',
 )
-bench_sources += [catalogue_sources, growth_sources, webhooks_bench_sources]
+bench_sources += [catalogue_sources, growth_sources, mqtt_bench_sources, webhooks_bench_sources]

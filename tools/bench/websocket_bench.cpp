@@ -1,11 +1,9 @@
 // What WebSockets cost a node, which is a process of its own: commands, one event for very many, and being there at all.
 #include <openssl/ssl.h>
-#include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <ctime>
-#include <fstream>
 
 #include "actors/runtime/clock.hpp"
 #include "protocols/cluster/certificates/certificates.hpp"
@@ -59,12 +57,6 @@ result<double> bare_write_us(std::size_t connections, std::size_t size_bytes) tr
   return spent * 1e6 / static_cast<double>(rounds * connections);
 } catch (const boost::system::system_error& fault) {
   return failure(error_kind::unavailable, "http_load_failed", fault.what());
-}
-
-double resident_bytes(int pid) {
-  double pages = 0, resident_pages = 0;  // proc(5)
-  std::ifstream("/proc/" + std::to_string(pid) + "/statm") >> pages >> resident_pages;
-  return resident_pages * static_cast<double>(::sysconf(_SC_PAGESIZE));
 }
 
 /// Until the node lets a listener in. With TLS nobody else here could ask it whether it is ready.

@@ -181,6 +181,12 @@ result<std::vector<std::string>> bench_nodes::leaders() {
 
 result<void> bench_nodes::stop() { return nodes_.stop(stopped_within); }
 
+double resident_bytes(int pid) {
+  double pages = 0, resident_pages = 0;  // proc(5)
+  std::ifstream("/proc/" + std::to_string(pid) + "/statm") >> pages >> resident_pages;
+  return resident_pages * static_cast<double>(::sysconf(_SC_PAGESIZE));
+}
+
 processes::variable_list room_for(std::uint64_t listeners) {
   tools::raise_limit_of_open_files();
   const auto room = std::to_string(listeners + 100);

@@ -49,6 +49,9 @@ inline constexpr std::uint16_t cluster_shards = 16;
 /// Between two looks at nodes that are not yet as they shall be.
 inline constexpr std::chrono::milliseconds between_looks{50};
 
+/// The resident memory of a process.
+double resident_bytes(int pid);
+
 /// The settings of a node that takes so many listeners. This process may have as many files from here on.
 processes::variable_list room_for(std::uint64_t listeners);
 

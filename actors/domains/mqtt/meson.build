@@ -11,5 +11,5 @@ sources = mqtt_packet_sources + files(
   'server/queue_policy.cpp', 'server/router.cpp', 'server/server.cpp', 'server/tenant_broker.cpp',
 )
 sim_sources = files('sim/hosted_server.cpp', 'sim/mqtt_workload.cpp', 'sim/mutants.cpp', 'sim/playbook.cpp', 'sim/simulated_client.cpp')
-scenarios = files('scenarios/mqtt_lossy_clients.toml', 'scenarios/mqtt_node_loss.toml')
+scenarios = files('scenarios/mqtt_journal_gap.toml', 'scenarios/mqtt_lossy_clients.toml', 'scenarios/mqtt_node_loss.toml')
 tests = files('tests/packets_test.cpp')

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/mutation.hpp"
+
 namespace bv::mqtt {
 namespace {
 
@@ -90,7 +92,7 @@ void tenant_broker::on_loaded(std::uint64_t offset) {
   queues_->move_to({offset, log_bytes_});
   if (replayed_through_ < store_->sequence()) lost_through_ = store_->sequence();
   // Before any client resumes such a session.
-  enforce(queues_with_gap(*store_, lost_through_));
+  if (!mutated("mqtt-gap-ignored")) enforce(queues_with_gap(*store_, lost_through_));
   enforce(survey_queues(*queues_, *store_, env_.options, env_.clock.now()).breaches);
   for (const auto& [connection, client] : std::map(clients_)) client->on_broker_loaded();
 }

@@ -17,6 +17,7 @@ constexpr std::string_view publisher_table = "mqtt_publisher", subscriber_table 
 constexpr sim::invariant_description all_delivered{
     "mqtt_delivered",
     "Every acknowledged MQTT message and every will reaches each subscriber, or one member of a group."};
+constexpr sim::invariant_description session_kept{"mqtt_session_kept", "A persistent MQTT session is always resumed."};
 constexpr sim::invariant_description delivered_once{"mqtt_once", "No subscriber receives a QoS 2 message twice."};
 constexpr sim::invariant_description delivered_in_order{
     "mqtt_in_order", "A subscriber first receives the messages of one publisher in the order in which they were sent."};
@@ -28,6 +29,7 @@ enum number : std::uint8_t { qos_number, drops_number, messages_number, shared_n
 struct inbox {
   std::set<std::string> payloads, exactly_once;
   std::map<std::string, std::uint64_t> last_by_topic;
+  bool was_told_of_loss = false;
 };
 
 class mqtt_workload final : public sim::workload {
@@ -59,13 +61,19 @@ class mqtt_workload final : public sim::workload {
                                std::function<void(const message_view&)> on_message) {
     plan.qos = static_cast<std::uint8_t>(client.numbers[qos_number]);
     plan.drop_per_mille = static_cast<std::uint64_t>(client.numbers[drops_number]);
-    simulated_client::callbacks with{
-        std::bind_front(&mqtt_workload::server_of, this),
-        [this](const std::string& payload) { acknowledged_.insert(payload); }, std::move(on_message),
-        [this, name = client.name] { env_.breach(all_delivered.name, name + " has lost its session"); }};
+    simulated_client::callbacks with{std::bind_front(&mqtt_workload::server_of, this),
+                                     [this](const std::string& payload) { acknowledged_.insert(payload); },
+                                     std::move(on_message),
+                                     std::bind_front(&mqtt_workload::on_session_lost, this, client.name)};
     auto& added = to.emplace_back(env_, std::move(plan), std::move(with));
     added.connect();
     return added;
+  }
+
+  /// The subscriber knows that it has missed messages.
+  void on_session_lost(const std::string& name) {
+    env_.breach(session_kept.name, name + " has lost its session");
+    if (const auto found = inboxes_.find(name); found != inboxes_.end()) found->second.was_told_of_loss = true;
   }
 
   void add_subscriber(const sim::prop& client) {
@@ -108,7 +116,8 @@ class mqtt_workload final : public sim::workload {
   [[nodiscard]] std::string first_missing() const {
     for (const auto& [name, received] : inboxes_)
       for (const auto& payload : acknowledged_)
-        if (!received.payloads.contains(payload)) return name + " never received \"" + payload + "\"";
+        if (!received.was_told_of_loss && !received.payloads.contains(payload))
+          return name + " never received \"" + payload + "\"";
     return {};
   }
 
@@ -152,7 +161,7 @@ std::vector<sim::prop_kind> client_kinds() {
 
 std::vector<sim::invariant> delivery_invariants() {
   std::vector<sim::invariant> all;
-  for (const auto& about : {all_delivered, delivered_once, delivered_in_order})
+  for (const auto& about : {all_delivered, session_kept, delivered_once, delivered_in_order})
     all.push_back({about, [about](const sim::plan&) { return std::make_unique<reported_by_workload>(about.name); }});
   return all;
 }

@@ -29,6 +29,10 @@ std::vector<sim::mutant> broker_mutants() {
        "The wills of a failed node's clients are not published.",
        "mqtt_delivered",
        {"mqtt_node_loss"}},
+      {"mqtt-gap-ignored",
+       "A session is resumed although retention has dropped some of its queue.",
+       "mqtt_delivered",
+       {"mqtt_journal_gap"}},
       {"mqtt-queue-not-rebuilt", "A restarted node starts with empty queues.", "mqtt_delivered", {"mqtt_node_loss"}},
   };
 }

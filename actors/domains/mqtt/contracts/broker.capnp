@@ -74,6 +74,7 @@ struct Session {
   unreleased @16 :List(UInt16);  # packet identifiers of received QoS 2 messages, until PUBREL
   qos2Count @17 :UInt64;      # of all received QoS 2 messages
   quota @18 :Text;            # the principal whose quota it counts towards; empty for none
+  replacesLost @19 :Bool;     # its client may not know yet that its session was discarded
 }
 
 struct Group {

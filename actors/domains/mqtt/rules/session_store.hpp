@@ -39,7 +39,7 @@ class store_observer {
   virtual ~store_observer() = default;
   virtual void on_result(std::size_t /*operation*/, const operation_result&) {}
   virtual void on_message(const broker::message&, const message_origin&) {}
-  virtual void on_connected(const broker::session&) {}
+  virtual void on_session_created(const broker::session&) {}
   virtual void on_disconnected(const broker::session&, reason) {}
   virtual void on_session_ended(const broker::session&) {}
   virtual void on_subscribed(const broker::session&, const broker::subscription&) {}

@@ -79,7 +79,7 @@ operation_result session_store::transition::perform(const broker::operation& ope
                  },
                  [&](const broker::assign_shared& action) -> operation_result { return {on(connected, action)}; },
                  [&](const broker::discard&) -> operation_result {
-                   if (named) end_session(*named, reason::quota_exceeded);
+                   if (named) discard(*named);
                    return {};
                  },
                  [&](const broker::trim_group& action) -> operation_result { return {trim(action)}; },
@@ -121,6 +121,7 @@ reason session_store::transition::on(broker::session* sender, const broker::send
     constexpr std::size_t unreleased_guaranteed = 32;  // even if the state is full
     if (sender->unreleased.size() >= unreleased_guaranteed && !has_room(quota, 2, false)) return reason::quota_exceeded;
     ++sender->qos2_count;
+    sender->replaces_lost = false;
     if (!mutated("mqtt-packet-id-not-stored")) {
       sender->unreleased.push_back(action.packet_id);
       store_.charge(sender->quota, 2);

@@ -34,6 +34,7 @@ class session_store::transition {
   void publish_will(broker::session& session);
   void drop_will(broker::session& session);
   void end_session(broker::session& session, reason why);
+  void discard(broker::session& session);
   reason on(broker::session& session, const broker::close& action);
   reason on(broker::session& session, const broker::add_subscription& action);
   reason on(broker::session& session, const broker::remove_subscription& action);

@@ -5,6 +5,7 @@
 #include "actors/domains/mqtt/packets/topics.hpp"
 #include "actors/domains/mqtt/rules/sizes.hpp"
 #include "actors/domains/mqtt/rules/transition.hpp"
+#include "base/mutation.hpp"
 
 namespace bv::mqtt {
 namespace {
@@ -41,8 +42,9 @@ operation_result session_store::transition::open(const broker::open& action) {
   if (const auto code = session ? check_takeover(*session, action) : reason::success; is_failure(code)) return {code};
 
   const std::uint16_t takeovers = session ? session->takeovers : 0;
-  const bool resumed =
+  const bool continues =
       session && !action.clean_start && session->expiry_seconds > 0 && session->principal == action.principal;
+  const bool resumed = continues && !session->replaces_lost;
   if (resumed) {
     if (session->lease != 0) disconnect(*session, reason::session_taken_over);
     store_.session_deadlines_.erase({deadline_of(*session), session->number});
@@ -51,6 +53,7 @@ operation_result session_store::transition::open(const broker::open& action) {
   } else {
     if (session) end_session(*session, reason::session_taken_over);
     session = &create_session(action);
+    session->replaces_lost = continues;
   }
   session->epoch = ++store_.epoch_;
   session->lease = event_.batch.lease;
@@ -61,7 +64,6 @@ operation_result session_store::transition::open(const broker::open& action) {
   session->takeovers = takeovers;
   session->will = action.will;
   store_.charge(session->quota, size_bytes(action.will));
-  observer_.on_connected(*session);
   return {reason::success, session, resumed};
 }
 
@@ -76,6 +78,7 @@ broker::session& session_store::transition::create_session(const broker::open& a
   session.cursor = store_.sequence_;
   store_.by_client_id_[session.client_id] = &session;
   store_.charge(session.quota, session_bytes(action.client_id, action.principal));
+  observer_.on_session_created(session);
   return session;
 }
 
@@ -119,6 +122,22 @@ void session_store::transition::end_session(broker::session& session, reason why
   store_.sessions_.erase(std::uint64_t{session.number});
 }
 
+/// The CONNACK that tells the client may itself be lost. So an empty session takes this one's place, and is reported as
+/// absent until the client has put something in it.
+void session_store::transition::discard(broker::session& session) {
+  const broker::open request{.client_id = session.client_id,
+                             .principal = session.principal,
+                             .expiry_seconds = session.expiry_seconds,
+                             .quota = session.quota};
+  end_session(session, reason::quota_exceeded);
+  if (request.expiry_seconds == 0 || mutated("mqtt-loss-told-once")) return;
+  auto& marker = create_session(request);
+  marker.replaces_lost = true;
+  marker.expiry_seconds = request.expiry_seconds;
+  marker.changed_at = event_.at;
+  schedule(marker);
+}
+
 reason session_store::transition::on(broker::session& session, const broker::close& action) {
   if (!action.keep_will) drop_will(session);
   session.expiry_seconds = action.expiry_seconds;
@@ -133,6 +152,7 @@ reason session_store::transition::on(broker::session& session, const broker::add
   if (!old && (session.subscriptions.size() >= subscriptions_per_session_max ||
                !has_room(session.quota, size_bytes(subscription), session.persistent)))
     return reason::quota_exceeded;
+  session.replaces_lost = false;
   subscription.since = old ? old->since : store_.sequence_;
   const auto handling = static_cast<retain_handling>(action.retain_handling);
   const bool shared = is_shared(subscription.filter);

@@ -156,7 +156,7 @@ void connection::close(reason code, std::string_view detail) {
 }
 
 void connection::discard_session(reason code, std::string_view detail) {
-  expiry_s_ = 0;
+  if (subscriber_) submit(broker::discard{});
   close(code, detail);
 }
 

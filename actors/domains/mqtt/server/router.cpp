@@ -34,7 +34,7 @@ void subscriber::pop() { queue_bytes -= size_bytes(queue.take().message->message
 
 router::router(const session_store& store) : store_(store) {
   for (const auto& [number, session] : store.sessions()) {
-    router::on_connected(session);
+    router::on_session_created(session);
     for (const auto& subscription : session.subscriptions) router::on_subscribed(session, subscription);
     auto& target = subscriber_of(session);
     for (const auto& delivery : session.deliveries)
@@ -152,7 +152,7 @@ void router::replay(const broker::message& message, const message_origin& origin
   awaited_.erase(awaited_.begin(), last);
 }
 
-void router::on_connected(const broker::session& session) { subscribers_[session.number].session = &session; }
+void router::on_session_created(const broker::session& session) { subscribers_[session.number].session = &session; }
 
 void router::on_disconnected(const broker::session& session, reason why) {
   if (auto* const client = std::exchange(subscriber_of(session).client, nullptr)) client->on_disconnected(why);

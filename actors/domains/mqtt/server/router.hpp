@@ -99,7 +99,7 @@ class router : public store_observer {
   [[nodiscard]] message_ptr share(const broker::message& message, const message_origin& origin) const;
 
   void on_message(const broker::message& message, const message_origin& origin) override;
-  void on_connected(const broker::session& session) override;
+  void on_session_created(const broker::session& session) override;
   void on_disconnected(const broker::session& session, reason why) override;
   void on_session_ended(const broker::session& session) override;
   void on_subscribed(const broker::session& session, const broker::subscription& subscription) override;

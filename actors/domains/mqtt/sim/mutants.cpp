@@ -33,6 +33,10 @@ std::vector<sim::mutant> broker_mutants() {
        "A session is resumed although retention has dropped some of its queue.",
        "mqtt_delivered",
        {"mqtt_journal_gap"}},
+      {"mqtt-loss-told-once",
+       "A client that misses one CONNACK never learns that its session was discarded.",
+       "mqtt_delivered",
+       {"mqtt_journal_gap"}},
       {"mqtt-queue-not-rebuilt", "A restarted node starts with empty queues.", "mqtt_delivered", {"mqtt_node_loss"}},
   };
 }

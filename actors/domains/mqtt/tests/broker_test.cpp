@@ -155,6 +155,18 @@ TEST_CASE("session store: a principal with a quota cannot take the room of other
   CHECK(open_as("ada", "c"));
 }
 
+TEST_CASE("session store: a discarded session is reported as absent until its client has subscribed again") {
+  store_fixture f;
+  f.act(*f.open(persistent("a")), broker::discard{});
+  f.open(persistent("a"));
+  CHECK_FALSE(f.last.resumed);
+  const auto& session = *f.open(persistent("a"));
+  CHECK_FALSE(f.last.resumed);
+  f.act(session, broker::add_subscription{{"t", 1}});
+  f.open(persistent("a"));
+  CHECK(f.last.resumed);
+}
+
 TEST_CASE("session store: a gap in the journal ends only the sessions that may have lost a message") {
   store_fixture f;
   for (const std::uint8_t qos : {std::uint8_t{0}, std::uint8_t{1}})

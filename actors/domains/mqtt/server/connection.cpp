@@ -7,6 +7,8 @@ namespace {
 
 constexpr std::size_t responses_max = std::size_t{4} * connection::receive_max;
 constexpr std::size_t unconfirmed_bytes_max = std::size_t{1} << 20U;
+/// Then the input pauses for one commit, so that a stream of QoS 0 messages leaves the journal again.
+constexpr std::size_t stored_followers_max = 256;
 /// It has room for the longest will and password.
 constexpr std::size_t connect_bytes_max = std::size_t{160} << 10U;
 /// Above this, a client that does not read is no longer read from. It is more than its messages can fill.
@@ -46,6 +48,7 @@ void connection::wake() {
 }
 
 bool connection::has_capacity() const {
+  if (stored_followers_ >= stored_followers_max && has_uncommitted_packets()) return false;
   return phase_ == phase::awaiting_connect ||
          (phase_ == phase::open && !congested_ && !in_service_ && responses_.size() < responses_max &&
           unconfirmed_bytes_ < unconfirmed_bytes_max && out_.size_bytes() < unsent_bytes_max);
@@ -159,6 +162,7 @@ void connection::submit(broker::action action, ticket waiter) {
   if (waiter.connection != 0) {
     ++response_of(waiter).waits;
     last_ordered_response_ = std::max(last_ordered_response_, waiter.response);
+    stored_followers_ = 0;
   }
   broker_->submit({session().number, session().epoch, std::move(action)}, waiter);
   congested_ = congested_ || broker_->congested(id_);
@@ -215,7 +219,6 @@ void connection::send_response(response& next) {
   if (next.type == packet_type::suback || next.type == packet_type::unsuback)
     return append_filter_ack(out_.data(), next.type, next.packet_id, next.codes, protocol_, properties);
   if (next.size_bytes > 0 && is_failure(code)) host_.counts().rejected.add();
-  if (next.held) broker_->route_now(view_of(*next.held), session().number);
   if (next.type == packet_type::none) return;
   if (next.temporary) return close(code, next.detail);
   if (next.type == packet_type::pubrec && is_failure(code)) unreleased_.erase(next.packet_id);

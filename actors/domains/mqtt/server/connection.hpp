@@ -80,8 +80,7 @@ class connection final : private broker_client {
     std::uint32_t waits = 0;
     bytes codes = bytes(1, '\0');  ///< one per filter in SUBACK and UNSUBACK
     std::string detail = {};
-    std::size_t size_bytes = 0;                  ///< of its message
-    std::unique_ptr<broker::message> held = {};  ///< with QoS 0; it must not overtake earlier packets
+    std::size_t size_bytes = 0;  ///< of its message
     bool temporary = false;
   };
 
@@ -100,6 +99,7 @@ class connection final : private broker_client {
   bytes_view parse(bytes_view input);
   void dispatch(bytes_view data, bool is_connect);
   [[nodiscard]] bool has_capacity() const;
+  [[nodiscard]] bool has_uncommitted_packets() const { return last_ordered_response_ >= first_response_; }
   ticket add_response(packet_type type, std::uint16_t packet_id);
   response& response_of(const ticket& waiter) { return responses_[waiter.response - first_response_]; }
   void submit(broker::action action, ticket waiter = {});
@@ -170,7 +170,8 @@ class connection final : private broker_client {
 
   fifo<response> responses_;
   std::uint64_t first_response_ = 1, qos2_count_ = 0;
-  std::uint64_t last_ordered_response_ = 0;  ///< a QoS 0 message waits until this one has left
+  std::uint64_t last_ordered_response_ = 0;  ///< of the last packet that became an operation
+  std::size_t stored_followers_ = 0;         ///< QoS 0 messages in a row that were stored only to keep their order
   std::size_t unconfirmed_bytes_ = 0, accounted_bytes_ = 0;
   std::set<std::uint16_t> unreleased_;
   std::vector<std::string> aliases_;

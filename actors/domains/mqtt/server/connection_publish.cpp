@@ -62,21 +62,20 @@ ticket connection::add_message_response(packet_type type, std::uint16_t packet_i
   return waiter;
 }
 
+/// A message goes through the journal if it must be stored, or if it would otherwise overtake an earlier packet.
 void connection::publish_unacknowledged(const message_view& message, route to) {
-  const bool is_stored =
+  const bool must_store =
       message.retain || message.payload.size() + message.properties.size() > tenant_broker::unstored_bytes_max;
-  const bool is_next = responses_.empty() || last_ordered_response_ < first_response_;
-  if (to != route::service && !is_stored && is_next) {
-    broker_->route_now(message, session().number);
-    if (to == route::broker) return;
-  }
-  // A response without a packet limits what is pending, and keeps the order.
+  const bool is_stored = to != route::service && (must_store || has_uncommitted_packets());
+  if (to != route::service && !is_stored) broker_->route_now(message, session().number);
+  if (to == route::broker && !is_stored) return;
+  // A response without a packet limits what is pending.
   const auto waiter = add_message_response(packet_type::none, 0, message);
   if (to != route::broker) access_->handle(message, {}, await(waiter));
-  if (to == route::service || (!is_stored && is_next)) return;
-  if (is_stored) return submit(broker::send{copy_of(message)}, waiter);
-  response_of(waiter).held = std::make_unique<broker::message>(copy_of(message));
-  last_ordered_response_ = waiter.response;
+  if (!is_stored) return;
+  const auto followers = must_store ? 0 : stored_followers_ + 1;
+  submit(broker::send{copy_of(message)}, waiter);
+  stored_followers_ = followers;
 }
 
 void connection::publish_exactly_once(const message_view& message, route to, const ticket& waiter) {

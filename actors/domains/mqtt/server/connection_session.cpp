@@ -163,8 +163,6 @@ void connection::discard_session(reason code, std::string_view detail) {
 void connection::end_session(bool keep_will) {
   if (std::exchange(phase_, phase::closed) == phase::closed) return;
   if (subscriber_) {
-    for (auto& waiting : responses_)
-      if (waiting.held) submit(broker::send{std::move(*waiting.held)});
     save_progress();
     submit(broker::close{keep_will, expiry_s_});
     std::exchange(subscriber_, nullptr)->client = nullptr;

@@ -39,6 +39,13 @@ struct Successor {
   untracked @2 :Bool;
 }
 
+struct ShelfCount {
+  sensor @0 :Text $Bv.minLength(1) $Bv.maxLength(256);
+  sequence @1 :UInt64 $Bv.doc("Grows with each count of the sensor.");
+  units @2 :UInt32 $Bv.max(1000000);
+  removed @3 :Bool $Bv.doc("The sensor no longer counts this SKU.");
+}
+
 struct State $Bv.doc("The current stock of one SKU.")
     $Bv.route(method = "GET", path = "/api/inventory/{id}") $Bv.scope("inventory:read") $Bv.method("QueryStock")
     $Bv.grants(role = "staff", scopes = ["inventory:read", "inventory:write", "inventory:reserve"]) {
@@ -58,6 +65,8 @@ struct State $Bv.doc("The current stock of one SKU.")
   ownedSince @11 :Int64 $Bv.instant $Bv.internal $Bv.doc("When this product took over the SKU; absent for the SKU's first product.");
   holds @12 :List(HeldUnits) $Bv.key("id") $Bv.internal $Bv.doc("Open reservations that do not expire.");
   untracked @13 :Bool $Bv.doc("The SKU never sells out: a reservation adds the units that are missing.");
+  shelves @14 :List(ShelfCount) $Bv.key("sensor") $Bv.internal $Bv.doc("The last count of each shelf sensor.");
+  unpicked @15 :Int64 $Bv.internal $Bv.doc("Sold units that the shelf sensors still count.");
 }
 
 struct Initialise {
@@ -148,12 +157,15 @@ struct Command {
     hold @9 :Hold $Bv.internal
         $Bv.doc("Reserves units for a saga until it commits or releases them. Idempotent.")
         $Bv.rejects([.skuUnknown, .skuRetired, .outOfStock, .reservationConflict, .tooManyReservations]);
+    count @10 :ShelfCount $Bv.internal
+        $Bv.doc("Sets the available units from a shelf sensor's count. No effect unless the sequence number is new.")
+        $Bv.rejects([.skuUnknown]);
   }
 }
 
 struct Initialised { sku @0 :Text; productId @1 :Text; quantity @2 :UInt32; at @3 :Int64 $Bv.instant; untracked @4 :Bool; }
 struct Received { quantity @0 :UInt32; reference @1 :Text $Bv.optional; at @2 :Int64 $Bv.instant; }
-struct Adjusted { delta @0 :Int64; reason @1 :Text; at @2 :Int64 $Bv.instant; tracking @3 :Text $Bv.optional $Bv.doc("tracked or untracked, if it changed."); }
+struct Adjusted { delta @0 :Int64; reason @1 :Text; at @2 :Int64 $Bv.instant; tracking @3 :Text $Bv.optional $Bv.doc("tracked or untracked, if it changed."); shelf @4 :ShelfCount $Bv.optional $Bv.doc("The count, if a shelf sensor caused the adjustment."); }
 struct Reserved { reservationId @0 :Text; quantity @1 :UInt32; expiresAt @2 :Int64 $Bv.instant $Bv.doc("Absent for a hold, which does not expire."); by @3 :Text $Bv.doc("The principal that made the reservation; empty for a checkout."); }
 struct Released { reservationId @0 :Text; quantity @1 :UInt32; at @2 :Int64 $Bv.instant; writtenOff @3 :Bool $Bv.doc("The units belonged to a removed product and are no longer for sale."); }
 struct Committed { reservationId @0 :Text; quantity @1 :UInt32; at @2 :Int64 $Bv.instant; }

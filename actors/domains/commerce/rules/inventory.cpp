@@ -6,6 +6,9 @@
 //
 // When a SKU passes to another product, what is held for buyers of the former one still is theirs. If they
 // don't take it, or send it back, it is written off.
+//
+// Shelf sensors count the available, the reserved and the sold units that nobody has picked yet. A falling count is
+// first attributed to the last of these, because the sale has already deducted them.
 
 #include <algorithm>
 
@@ -86,6 +89,29 @@ decision on(const state& now, const adjust& wish, const runtime::context& about)
   BV_TRY(check_room(now, wish.delta));
   std::vector<event> events{adjusted{wish.delta, wish.reason, about.now, switches ? wish.tracking : std::nullopt}};
   if (now.untracked != switches) return events;  // it is untracked afterwards
+  return with_alert(std::move(events), now, now.sku, available, rules_of(about), about.now);
+}
+
+/// The unpicked units after a sensor's count.
+std::int64_t unpicked_after(const state& now, const shelf_count& count) {
+  const auto* const before = now.shelves.find(count.sensor);
+  if (count.removed) return now.shelves.size() > 1 ? now.unpicked : 0;
+  const auto taken = before ? std::int64_t{before->units} - count.units : 0;
+  return now.unpicked - std::clamp<std::int64_t>(taken, 0, now.unpicked);
+}
+
+decision on(const state& now, const shelf_count& count, const runtime::context& about) {
+  BV_TRY(require_known(now));
+  const auto* const before = now.shelves.find(count.sensor);
+  if (before ? count.sequence <= before->sequence : count.removed) return std::vector<event>{};
+  std::int64_t on_shelves = count.removed ? 0 : count.units;
+  for (const auto& shelf : now.shelves)
+    if (&shelf != before) on_shelves += shelf.units;
+  const auto unpicked = mutated("shelf-counts-sold-twice") ? 0 : unpicked_after(now, count);
+  const bool applies = !now.untracked && !(count.removed && now.shelves.size() == 1);
+  const auto available = applies ? std::max<std::int64_t>(0, on_shelves - now.reserved - unpicked) : now.available;
+  std::vector<event> events{adjusted{available - now.available, "shelf sensor", about.now, std::nullopt, count}};
+  if (!applies) return events;
   return with_alert(std::move(events), now, now.sku, available, rules_of(about), about.now);
 }
 
@@ -239,6 +265,10 @@ void set_untracked(state& now, bool untracked) {
   if (untracked) now.low = false;
 }
 
+void forget_unpicked(state& now, std::int64_t units) {
+  now.unpicked -= std::clamp<std::int64_t>(units, 0, now.unpicked);
+}
+
 void apply(state& now, const initialised& fact) {
   set_untracked(now, fact.untracked);
   if (!now.sku.empty()) now.owned_since = fact.at;
@@ -258,6 +288,13 @@ void apply(state& now, const adjusted& fact) {
   if (fact.tracking) set_untracked(now, fact.tracking == "untracked");
   now.received += fact.delta;
   shelve(now, fact.delta);
+  // Staff who add units correct a pick that the sensor has missed.
+  if (!fact.shelf) return forget_unpicked(now, fact.delta);
+  now.unpicked = unpicked_after(now, *fact.shelf);
+  if (fact.shelf->removed)
+    now.shelves.erase(fact.shelf->sensor);
+  else
+    now.shelves.put(*fact.shelf);
 }
 void apply(state& now, const reserved& fact) {
   shelve(now, -std::int64_t{fact.quantity});
@@ -281,6 +318,7 @@ void apply(state& now, const released& fact) {
 void apply(state& now, const committed& fact) {
   close_reservation(now, fact.reservation_id, fact.quantity);
   now.sold += fact.quantity;
+  if (!now.shelves.empty()) now.unpicked += fact.quantity;
 }
 void apply(state& now, const reservation_expired& fact) {
   close_reservation(now, fact.reservation_id, fact.quantity);
@@ -288,6 +326,7 @@ void apply(state& now, const reservation_expired& fact) {
 }
 void apply(state& now, const restocked& fact) {
   now.sold -= fact.quantity;
+  forget_unpicked(now, fact.quantity);
   free(now, fact.quantity, fact.written_off);
 }
 void apply(state& now, const retired& fact) {

@@ -27,6 +27,20 @@ void close_hold(commerce::inventory::state& now, const std::string& id, std::int
   now.reserved -= units;
 }
 
+void pick(commerce::inventory::state& now, std::int64_t units) {
+  if (units > 0) now.unpicked = now.unpicked > units ? now.unpicked - units : 0;
+}
+
+void note_count(commerce::inventory::state& now, const commerce::inventory::shelf_count& count) {
+  if (count.removed) {
+    now.shelves.erase(count.sensor);
+    if (now.shelves.empty()) now.unpicked = 0;
+    return;
+  }
+  if (const auto* last = now.shelves.find(count.sensor)) pick(now, std::int64_t{last->units} - count.units);
+  now.shelves.put(count);
+}
+
 }  // namespace
 
 void fold(commerce::cart::state& now, const commerce::cart::event& happened) {
@@ -72,6 +86,7 @@ void fold(commerce::inventory::state& now, const commerce::inventory::event& hap
                      if (fact.tracking) now.untracked = fact.tracking == "untracked";
                      now.received += fact.delta;
                      put_on_shelf(now, fact.delta);
+                     fact.shelf ? note_count(now, *fact.shelf) : pick(now, fact.delta);
                    },
                    [&](const reserved& fact) {
                      put_on_shelf(now, -std::int64_t{fact.quantity});
@@ -98,9 +113,11 @@ void fold(commerce::inventory::state& now, const commerce::inventory::event& hap
                    [&](const committed& fact) {
                      close_hold(now, fact.reservation_id, fact.quantity);
                      now.sold += fact.quantity;
+                     now.unpicked += now.shelves.empty() ? 0 : fact.quantity;
                    },
                    [&](const restocked& fact) {
                      now.sold -= fact.quantity;
+                     pick(now, fact.quantity);
                      if (fact.written_off)
                        now.received -= fact.quantity;
                      else

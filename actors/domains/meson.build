@@ -10,10 +10,11 @@ domains = [
   'providers',
   'telemetry',
   'mqtt',
+  'devices',
 ]
 
 if not alone
-  domains = ['identity', 'notifications', 'webhooks', 'telemetry', 'mqtt']  # the platform's own
+  domains = ['identity', 'notifications', 'webhooks', 'telemetry', 'mqtt', 'devices']  # the platform's own
 endif
 
 domain_libs = []

@@ -5,6 +5,7 @@ what happens in a run on purpose, refresh them:
     BV_BINARY=build/bv python3 tests/e2e/sim_test.py --refresh
 """
 # covers: actors/domains/mqtt/sim/*.cpp
+# covers: actors/domains/devices/sim/*.cpp
 import json
 import os
 import subprocess

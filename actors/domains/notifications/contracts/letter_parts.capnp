@@ -11,6 +11,7 @@ enum Topic {
   parcels @1;   # sent, delivered
   returns @2;   # and refunds
   webhooks @3;  # an endpoint is disabled, or works again
+  alerts @4;    # a device's alert rule was triggered
 }
 
 enum BlockKind {

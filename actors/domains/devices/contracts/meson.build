@@ -1,0 +1,4 @@
+# protocols/access and protocols/devices include these.
+foreach name : aggregates + ['fleet']
+  contracts += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
+endforeach

@@ -1,0 +1,16 @@
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "sagas/engine/reaction.hpp"
+
+namespace bv::devices {
+
+/// What follows from a monitor's events: alerts, their notifications, and counts for the inventory.
+std::vector<sagas::reaction> reactions();
+
+/// Brings committed telemetry, and changes of rules, shelves and devices, to the monitors.
+std::shared_ptr<runtime::event_handler> make_monitor_feed(runtime::note_handler notes);
+
+}  // namespace bv::devices

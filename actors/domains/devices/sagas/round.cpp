@@ -1,0 +1,132 @@
+#include "actors/domains/devices/sagas/round.hpp"
+
+#include <algorithm>
+
+#include "actors/domains/devices/contracts/device.hpp"
+#include "actors/domains/devices/rules/evaluation.hpp"
+#include "actors/domains/devices/views/registry.hpp"
+#include "actors/domains/telemetry/contracts/points.hpp"
+#include "actors/runtime/log/interest_in.hpp"
+
+namespace bv::devices {
+namespace {
+
+using targets = std::vector<alert_rule::target>;
+
+/// The devices and groups whose plans an event of a rule or shelf changes. Some may be empty.
+result<targets> targets_of(const runtime::logged_event& event) {
+  if (event.entity.type() == alert_rule::contract::reflection().name()) {
+    alert_rule::event change;
+    BV_TRY(alert_rule::contract::decode(event.payload, change));
+    if (const auto* const evt = std::get_if<alert_rule::defined>(&change))
+      return targets{evt->previous, {evt->definition.device, evt->definition.group}};
+    return targets{std::get<alert_rule::removed>(change).previous};
+  }
+  shelf::event change;
+  BV_TRY(shelf::contract::decode(event.payload, change));
+  if (const auto* const evt = std::get_if<shelf::mapped>(&change))
+    return targets{{evt->previous_device, ""}, {evt->mapping.device, ""}};
+  return targets{{std::get<shelf::removed>(change).previous_device, ""}};
+}
+
+}  // namespace
+
+std::vector<runtime::event_interest> round_interests() {
+  using runtime::interest_in;
+  return {telemetry::batch_interest(), interest_in<alert_rule::contract>(), interest_in<shelf::contract>(),
+          interest_in<device::contract, device::registered, device::moved, device::disabled, device::enabled,
+                      device::removed>()};
+}
+
+void monitor_input::watch(const monitor::plan& plan) {
+  for (const auto& [series, scored] : monitor::watched_series(plan)) arrivals_.try_emplace(series);
+}
+
+void monitor_input::add(std::string_view series, monitor::point point, timestamp arrived_at) {
+  if (auto& [name, latest] = *arrivals_.begin(); name.empty()) latest = std::max(latest, arrived_at);
+  const auto found = arrivals_.find(series);
+  if (found == arrivals_.end()) return;
+  found->second = std::max(found->second, arrived_at);
+  points_.push_back({&found->first, point});
+}
+
+bool monitor_input::has_news() const {
+  return std::ranges::any_of(arrivals_, [](const auto& series) { return series.second != timestamp{}; });
+}
+
+monitor::observe monitor_input::take_command(monitor::plan plan) {
+  monitor::observe command{std::move(plan), {}};
+  for (const auto& [name, arrived_at] : arrivals_)
+    if (arrived_at != timestamp{}) command.series.put({name, arrived_at, {}});
+  auto end = points_.end();
+  if (points_.size() > points_per_command_max) {
+    std::ranges::stable_sort(points_, {}, [](const series_point& entry) { return entry.point.time; });
+    end = points_.begin() + points_per_command_max;
+  }
+  for (auto next = points_.begin(); next != end; ++next)
+    command.series.find(*next->series)->points.push_back(next->point);
+  points_.erase(points_.begin(), end);
+  return command;
+}
+
+result<void> round::add(const runtime::logged_event& event) {
+  const auto tenant = event.entity.tenant();
+  auto& inputs = tenants_[std::string(tenant)];
+  if (event.entity.type() == telemetry::batch_interest().type) return add_batch(event, inputs);
+  if (event.entity.type() == device::contract::reflection().name()) return add_device_change(event, inputs);
+  BV_ASSIGN(const auto changed, targets_of(event));
+  for (const auto& target : changed) BV_TRY(replan(tenant, target, inputs));
+  return {};
+}
+
+result<void> round::add_batch(const runtime::logged_event& event, tenant_inputs& inputs) const {
+  const auto tenant = event.entity.tenant();
+  BV_ASSIGN(const auto attached, read_counter(registry_, tenant, "attached"));
+  if (attached == 0) return {};
+  result<void> lookups;
+  const auto wanted = [&](std::string_view device) {
+    auto found = inputs.devices.find(device);
+    if (found != inputs.devices.end()) return found->second.watches();
+    const auto plan = plan_for(registry_, tenant, device);
+    if (!plan) lookups = failure(plan.error());
+    auto& input = inputs.devices[std::string(device)];
+    if (plan) input.watch(*plan);
+    return input.watches();
+  };
+  BV_TRY(telemetry::for_each_point(event, wanted, [&](auto device, auto series, timestamp time, double value) {
+    inputs.devices.find(device)->second.add(series, {time, value}, event.at);
+  }));
+  return lookups;
+}
+
+result<void> round::add_device_change(const runtime::logged_event& event, tenant_inputs& inputs) const {
+  if (event.ordinal == schema::ordinal_of<device::event, device::registered>()) {
+    BV_ASSIGN(const auto plan, plan_for(registry_, event.entity.tenant(), event.entity.id()));
+    if (plan.rules.empty() && plan.shelves.empty()) return {};  // such a device needs no monitor
+  }
+  inputs.replanned.emplace(event.entity.id());
+  return {};
+}
+
+result<void> round::replan(std::string_view tenant, const alert_rule::target& target, tenant_inputs& inputs) const {
+  if (!target.device.empty()) inputs.replanned.insert(target.device);
+  if (target.group.empty() || !inputs.replanned_groups.insert(target.group).second) return {};
+  BV_ASSIGN(const auto members, members_of(registry_, tenant, target.group));
+  inputs.replanned.insert(members.begin(), members.end());
+  return {};
+}
+
+std::map<entity_key, monitor_input> round::finish() && {
+  std::map<entity_key, monitor_input> all;
+  for (auto& [tenant, inputs] : tenants_) {
+    const auto key_of = [&name = tenant](std::string_view device) {
+      return entity_key::trusted(name, monitor::contract::reflection().name(), device);
+    };
+    for (auto& [device, input] : inputs.devices)
+      if (input.has_news()) all.emplace(key_of(device), std::move(input));
+    for (const auto& device : inputs.replanned) all.try_emplace(key_of(device));
+  }
+  return all;
+}
+
+}  // namespace bv::devices

@@ -1,0 +1,21 @@
+#include "actors/domains/devices/contracts/group.hpp"
+
+#include "actors/domains/devices/tests/known_fleet.hpp"
+
+namespace bv::devices::group {
+
+TEST_CASE("device group: only an empty one is removed, and its key and CA go with it") {
+  test::scenario<contract> story(make_group(), "hall");
+  const std::string hash(64, 'a'), pem = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
+  story.when(set_key{hash}).rejected("device_group_unknown", error_kind::not_found);
+  story.when(put{"Hall"}).then({created{"Hall", test::start}}).when(put{"Lobby"}).then({renamed{"Lobby"}});
+  story.when(set_key{hash}).then({key_set{hash, test::start}}).when(set_authority{pem}).then({authority_set{pem}});
+  story.when(set_authority{pem + "-----BEGIN PRIVATE KEY-----"}).rejected("pattern_mismatch", error_kind::invalid);
+  know(story.facts(), registry_table::counters, "group/hall", fleet::counter{1});
+  story.when(remove{}).rejected("device_group_not_empty");
+  know(story.facts(), registry_table::counters, "group/hall", fleet::counter{0});
+  story.when(remove{}).then({removed{}}).when(put{"Hall"});
+  CHECK(story.now_held() == state{"Hall", test::start});
+}
+
+}  // namespace bv::devices::group

@@ -6,11 +6,11 @@
 #include "actors/runtime/cluster/features.hpp"
 #include "protocols/access/callers/account_guards.hpp"
 #include "protocols/access/callers/current_rights.hpp"
-#include "protocols/access/callers/joined_guests.hpp"
 #include "protocols/access/callers/link_tokens.hpp"
 #include "protocols/access/configured_mailer.hpp"
 #include "protocols/access/oauth/oauth.hpp"
 #include "protocols/access/pages/pages.hpp"
+#include "protocols/access/store/joined_guests.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/http_client/guard.hpp"
 

@@ -10,6 +10,7 @@
 #include "protocols/mqtt/settings.hpp"
 #include "protocols/mqtt/tcp_listener.hpp"
 #include "protocols/mqtt/telemetry_topics.hpp"
+#include "protocols/mqtt/twin_topics.hpp"
 #include "protocols/mqtt/websocket_endpoint.hpp"
 
 namespace bv::mqtt {
@@ -21,6 +22,10 @@ std::vector<std::unique_ptr<topic_service>> make_topic_services(edge::door& door
   std::vector<std::unique_ptr<topic_service>> services;
   services.push_back(make_request_topics(door, env.watch));
   services.push_back(make_event_topics(door));
+  if (door.contracts().find("bv_device")) {
+    services.push_back(make_twin_patches(door));
+    services.push_back(make_twin_deltas(door));
+  }
   services.push_back(make_telemetry_topics(points));
   return services;
 }

@@ -1,5 +1,5 @@
 # What all who speak TLS share, and the table [tls].
-client_sources += files('openssl.cpp', 'server_certificate.cpp', 'watched_files.cpp')
+client_sources += files('client_identity.cpp', 'openssl.cpp', 'server_certificate.cpp', 'watched_files.cpp')
 
 sources = files('protocol.cpp')
 tests = files('tests/protocol_test.cpp')

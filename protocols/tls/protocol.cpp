@@ -8,6 +8,8 @@ namespace {
 config::problems check(const settings& chosen) {
   if (chosen.certificate.empty() && !chosen.client_authority.empty())
     return {config::refused("client_authority needs certificate and key").value()};
+  if (chosen.certificate.empty() && chosen.device_certificates)
+    return {config::refused("device_certificates needs certificate and key").value()};
   if (chosen.certificate.empty() == chosen.key.empty()) return {};
   return {config::refused("certificate and key must be set together; only one of them is given").value()};
 }
@@ -26,6 +28,7 @@ edge::protocol protocol() {
                           .key("certificate", config::file(), &settings::certificate)
                           .key("key", config::file(), &settings::key)
                           .key("client_authority", config::file(), &settings::client_authority)
+                          .key("device_certificates", config::boolean(), &settings::device_certificates)
                           .check(check)
                           .files(check_files),
           .certificate = [](const config::values& all) { return all.of<settings>().certificate; },

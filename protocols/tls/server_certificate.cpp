@@ -29,9 +29,13 @@ result<void> ask_for_certificates(SSL_CTX& context, const std::string& authority
     return failure(error_kind::invalid, "certificate_unreadable", openssl::last_words(), authority);
   SSL_CTX_set_client_CA_list(&context, SSL_load_client_CA_file(authority.c_str()));  // browsers offer no others then
   SSL_CTX_set_verify(&context, SSL_VERIFY_PEER, nullptr);
-  // Without it a session with a certificate can't be resumed, and the attempt fails.
-  SSL_CTX_set_session_id_context(&context, reinterpret_cast<const unsigned char*>("bv"), 2);
   return {};
+}
+
+/// The handshake continues after a failed verification. client_identity() then marks the certificate as unverified.
+void accept_any_certificate(SSL_CTX& context) {
+  SSL_CTX_set_client_CA_list(&context, nullptr);
+  SSL_CTX_set_verify(&context, SSL_VERIFY_PEER, [](int, X509_STORE_CTX*) { return 1; });
 }
 
 }  // namespace
@@ -56,6 +60,9 @@ result<void> server_certificate::read() {
   if (!how_.protocols.empty()) SSL_CTX_set_alpn_select_cb(made.get(), choose_protocol, &how_.protocols);
   BV_TRY(openssl::use_certificate(*made, files_.certificate, files_.key));
   if (!files_.client_authority.empty()) BV_TRY(ask_for_certificates(*made, files_.client_authority));
+  if (files_.device_certificates) accept_any_certificate(*made);
+  // Without it a session with a certificate can't be resumed, and the attempt fails.
+  SSL_CTX_set_session_id_context(made.get(), reinterpret_cast<const unsigned char*>("bv"), 2);
   context_ = std::move(made);
   return {};
 }

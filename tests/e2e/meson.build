@@ -28,6 +28,7 @@ foreach name, seconds : {
   'credential_lifetime_test': 300,
   'cut_messages_test': 240,
   'description_test': 400,
+  'devices_test': 120,
   'disk_full_test': 600,
   'encryption_test': 240,
   'flight_test': 240,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/domains/devices/contracts/device_principal.hpp"
 #include "base/sha256.hpp"
 #include "protocols/edge/principal.hpp"
 
@@ -30,7 +31,8 @@ result<std::string> principal_of(const json::object& claims, const issuer_settin
   if (subject.find('~') != subject.npos || !edge::believed_principal(principal, ""))
     principal = from.prefix + "~" + to_hex(sha256(subject).substr(0, 16));
   bool anothers = principal == edge::anonymous || principal == "operator";
-  for (const auto prefix : {person_prefix, guest_prefix, client_prefix}) anothers |= principal.starts_with(prefix);
+  for (const auto prefix : {person_prefix, guest_prefix, client_prefix, devices::principal_prefix})
+    anothers |= principal.starts_with(prefix);
   for (const auto& other : chosen.issuers)
     anothers |= other.url != from.url && !other.prefix.empty() && principal.starts_with(other.prefix);
   if (anothers || !edge::believed_principal(principal, ""))

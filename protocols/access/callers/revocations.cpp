@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/domains/devices/contracts/device.hpp"
+#include "actors/domains/devices/contracts/group.hpp"
 #include "actors/domains/identity/contracts/apikey.hpp"
 #include "actors/domains/identity/contracts/client.hpp"
 #include "actors/domains/identity/contracts/grant.hpp"
@@ -15,11 +17,17 @@ namespace {
 
 std::vector<runtime::event_interest> what_revokes() {
   using namespace identity;
+  namespace device = devices::device;
+  namespace group = devices::group;
   using runtime::interest_in;
   return {interest_in<person::contract, person::sessions_ended, person::consent_withdrawn, person::roles_set,
                       person::suspended, person::erased>(),
-          interest_in<grant::contract, grant::ended>(), interest_in<apikey::contract, apikey::revoked>(),
-          interest_in<client::contract>(), interest_in<issuer::contract>()};
+          interest_in<grant::contract, grant::ended>(),
+          interest_in<apikey::contract, apikey::revoked>(),
+          interest_in<client::contract>(),
+          interest_in<issuer::contract>(),
+          interest_in<device::contract, device::token_revoked, device::disabled, device::moved, device::removed>(),
+          interest_in<group::contract, group::authority_set, group::removed>()};
 }
 
 }  // namespace

@@ -5,8 +5,11 @@
 #include "base/sha256.hpp"
 #include "protocols/access/callers/api_keys.hpp"
 #include "protocols/access/callers/cookies.hpp"
+#include "protocols/access/callers/device_credentials.hpp"
 #include "protocols/access/callers/link_tokens.hpp"
+#include "protocols/access/crypto/device_secrets.hpp"
 #include "protocols/edge/principal.hpp"
+#include "protocols/tls/client_identity.hpp"
 
 namespace bv::access {
 namespace {
@@ -16,6 +19,14 @@ constexpr duration kept_briefly = std::chrono::minutes{5};
 
 /// A cookie is no token.
 bytes hash_of_cookie(std::string_view value) { return sha256(value) + "c"; }
+/// A certificate is public, so the same bytes must not be found as a token.
+bytes hash_of_certificate(bytes_view der) { return sha256(der) + "x"; }
+
+/// Empty unless the caller presents a certificate that only a device group's CA can vouch for.
+bytes_view device_certificate(const edge::credential& shown) {
+  return shown.certified.starts_with(tls::unverified_prefix) ? shown.certified.substr(tls::unverified_prefix.size())
+                                                             : "";
+}
 
 }  // namespace
 
@@ -38,11 +49,14 @@ verifier::proven verifier::nobody_at(std::string_view host) const {
 
 verifier::proven verifier::known(const edge::credential& shown) {
   const auto cookie = find_cookie(around_.chosen, shown.cookies, session_cookie);
-  if (shown.token.empty()) {
+  const auto certificate = device_certificate(shown);
+  if (shown.token.empty() && certificate.empty()) {
     if (const auto found = certified_.find(shown.certified); found != certified_.end()) return found->second;
     if (cookie.empty()) return nobody_at(shown.host);
   }
-  const auto hash = shown.token.empty() ? hash_of_cookie(cookie) : sha256(shown.token);
+  const auto hash = !shown.token.empty()  ? sha256(shown.token)
+                    : certificate.empty() ? hash_of_cookie(cookie)
+                                          : hash_of_certificate(certificate);
   const auto now = edge::machine_time();
   const std::lock_guard lock(guard_);
   const auto found = kept_.find(hash);
@@ -84,6 +98,7 @@ result<verifier::proven> verifier::check_cookie(const std::string& value, const 
 void verifier::check_token(const std::string& token, const answer_handler& answer) {
   const auto hash = sha256(token);
   if (token.starts_with(api_key_prefix)) return answer(keep(hash, check_api_key(around_, token)));
+  if (token.starts_with(device_token_prefix)) return answer(keep(hash, check_device_token(around_, token)));
   if (token.starts_with(link_token_prefix)) return answer(keep(hash, check_link_token(around_, token)));
   auto read = jws::read(token);
   if (!read) return answer(failure(read.error()));
@@ -101,10 +116,12 @@ void verifier::check_token(const std::string& token, const answer_handler& answe
 
 void verifier::look_up(const edge::credential& shown, answer_handler answer) {
   // What has changed while it was looked at is looked at once more: mostly it still stands, with other roles.
-  const auto look = [this, token = std::string(shown.token),
+  const auto look = [this, token = std::string(shown.token), certificate = bytes(device_certificate(shown)),
                      cookie = std::string(find_cookie(around_.chosen, shown.cookies, session_cookie)),
                      nobody = nobody_at(shown.host)](const answer_handler& then) {
-    token.empty() ? then(check_cookie(cookie, nobody)) : check_token(token, then);
+    if (!token.empty()) return check_token(token, then);
+    if (certificate.empty()) return then(check_cookie(cookie, nobody));
+    then(keep(hash_of_certificate(certificate), check_device_certificate(around_, certificate)));
   };
   const bool taken = waiting_.run(
       [=] { look([=](result<proven> is) { is && (*is)->revoked() ? look(answer) : answer(std::move(is)); }); });

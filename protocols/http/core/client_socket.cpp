@@ -8,6 +8,8 @@
 #include <array>
 #include <utility>
 
+#include "protocols/tls/client_identity.hpp"
+
 namespace bv::http {
 namespace {
 
@@ -73,16 +75,7 @@ std::string_view client_socket::agreed_protocol() const {
 }
 
 std::string_view client_socket::certified() {
-  if (certified_) return *certified_;
-  certified_.emplace();
-  const auto* const shown =
-      tls_ && SSL_get_verify_result(tls_.get()) == X509_V_OK ? SSL_get0_peer_certificate(tls_.get()) : nullptr;
-  const auto* const subject = shown ? X509_get_subject_name(shown) : nullptr;
-  if (const int at = subject ? X509_NAME_get_index_by_NID(subject, NID_commonName, -1) : -1; at >= 0) {
-    const auto* const name = X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at));
-    certified_->assign(reinterpret_cast<const char*>(ASN1_STRING_get0_data(name)),
-                       static_cast<std::size_t>(ASN1_STRING_length(name)));
-  }
+  if (!certified_) certified_ = tls_ ? tls::client_identity(*tls_) : std::string();
   return *certified_;
 }
 

@@ -1,4 +1,4 @@
-#include "protocols/access/callers/joined_guests.hpp"
+#include "protocols/access/store/joined_guests.hpp"
 
 #include "actors/domains/identity/contracts/person.hpp"
 #include "protocols/access/config/settings.hpp"

@@ -1,0 +1,140 @@
+#include "protocols/devices/credential_routes.hpp"
+
+#include "actors/domains/devices/contracts/device.hpp"
+#include "actors/domains/devices/contracts/device_principal.hpp"
+#include "actors/domains/devices/contracts/group.hpp"
+#include "base/sha256.hpp"
+#include "protocols/access/crypto/device_secrets.hpp"
+#include "protocols/access/crypto/json_members.hpp"
+#include "protocols/access/crypto/symmetric.hpp"
+#include "protocols/edge/ids.hpp"
+
+namespace bv::devices {
+namespace {
+
+using access::secret_owner;
+
+constexpr std::size_t provisioning_body_size_bytes_max = 4096, nonce_size_bytes_min = 16;
+
+/// Responds with the secret once its hash is committed.
+runtime::receipt_handler reveal(const http::reply& answer, boost::json::object secret) {
+  return [answer, secret = std::move(secret)](const result<runtime::receipt>& stored) {
+    if (!stored) return answer.fail(stored.error());
+    answer.send(std::move(http::json_response(201, boost::json::serialize(secret)).add("Cache-Control", "no-store")));
+  };
+}
+
+boost::json::object describe_token(const std::string& token) {
+  return {{"id", token_id(access::hash_of_secret(token))}, {"token", token}};
+}
+
+/// The ID lets a node resend the command after a leader change.
+template <class Contract>
+result<runtime::command_request> request_to(const secret_owner& owner, const typename Contract::command_type& command,
+                                            runtime::caller from) {
+  BV_ASSIGN(auto entity, entity_key::make(owner.tenant, Contract::reflection().name(), owner.id));
+  return runtime::command_request{.entity = std::move(entity),
+                                  .command = Contract::encode(command),
+                                  .command_id = "devices/" + edge::random_hex(16),
+                                  .from = std::move(from)};
+}
+
+/// POST /api/bv/devices/{id}/tokens and POST /api/bv/device-groups/{id}/key
+class secret_endpoint final : public http::endpoint {
+ public:
+  secret_endpoint(const edge::guard& door, std::string_view prefix) : door_(door), prefix_(prefix) {}
+
+  void serve(const http::call& call) const override {
+    const auto& who = call.answer.who();
+    const secret_owner owner{who.tenant(), std::string(call.values.front())};
+    const auto secret = access::make_device_secret(prefix_, owner, edge::random_hex(access::device_secret_size_bytes));
+    const auto hash = access::hash_of_secret(secret);
+    const bool is_token = prefix_ == access::device_token_prefix;
+    auto request = is_token ? request_to<device::contract>(owner, device::add_token{hash}, call.answer.from())
+                            : request_to<group::contract>(owner, group::set_key{hash}, call.answer.from());
+    if (!request) return call.answer.fail(request.error());
+    door_.ask(who, *std::move(request),
+              reveal(call.answer, is_token ? describe_token(secret) : boost::json::object{{"key", secret}}));
+  }
+
+ private:
+  const edge::guard& door_;
+  const std::string_view prefix_;
+};
+
+struct provisioning {
+  secret_owner group;
+  std::string key_hash, token;
+  runtime::command_request enrolment;
+};
+
+error bad_key() {
+  return {error_kind::unauthenticated, "bad_token",
+          "send a device group's current provisioning key in the header Authorization: Bearer"};
+}
+
+/// With a nonce the token is a function of the request, so a device whose response was lost can repeat it.
+result<provisioning> read_provisioning(const http::request& asked, runtime::caller from) {
+  constexpr std::string_view scheme = "Bearer ";
+  const auto header = asked.headers.get("Authorization");
+  const auto key = http::same_token(header.substr(0, scheme.size()), scheme) ? header.substr(scheme.size()) : "";
+  const auto group = access::owner_of_secret(access::provisioning_key_prefix, key);
+  if (!group) return failure(bad_key());
+  const auto body =
+      asked.body.size() <= provisioning_body_size_bytes_max ? access::parse_object(asked.body) : std::nullopt;
+  const secret_owner owner{group->tenant, body ? access::text_in(*body, "device") : ""};
+  if (owner.id.empty())
+    return failure(error_kind::invalid, "malformed_json",
+                   R"(send {"device": "ID"}, optionally with "name" and "nonce")");
+  const auto nonce = access::text_in(*body, "nonce");
+  if (body->contains("nonce") && nonce.size() < nonce_size_bytes_min)
+    return failure(error_kind::invalid, "too_short", "a nonce is a random string of at least 16 characters", "nonce");
+  const auto secret = nonce.empty()
+                          ? edge::random_bytes(access::device_secret_size_bytes)
+                          : access::hmac(key, owner.id + "/" + nonce).substr(0, access::device_secret_size_bytes);
+  auto token = access::make_device_secret(access::device_token_prefix, owner, to_hex(secret));
+  from.principal = principal_of(owner.id);
+  from.source = runtime::origin::node;
+  const device::enrol command{group->id, access::text_in(*body, "name"), access::hash_of_secret(token)};
+  BV_ASSIGN(auto enrolment, request_to<device::contract>(owner, command, std::move(from)));
+  return provisioning{*group, access::hash_of_secret(key), std::move(token), std::move(enrolment)};
+}
+
+/// POST /api/bv/provision
+class provisioning_endpoint final : public http::endpoint {
+ public:
+  explicit provisioning_endpoint(runtime::gateway& entities) : entities_(entities) {}
+  http::visitors is_for() const override { return http::visitors::anybody; }
+
+  void serve(const http::call& call) const override {
+    auto wanted = read_provisioning(call.asked, call.answer.from());
+    if (!wanted) return call.answer.fail(wanted.error());
+    auto group_key = entity_key::trusted(wanted->group.tenant, group::contract::reflection().name(), wanted->group.id);
+    entities_.view(
+        {.entity = std::move(group_key)}, [&entities = entities_, answer = call.answer,
+                                           wanted = *std::move(wanted)](const result<runtime::entity_view>& seen) {
+          group::state current;
+          if (const auto read =
+                  seen.and_then([&](const auto& view) { return group::contract::decode(view.state, current); });
+              !read)
+            return answer.fail(read.error());
+          if (!access::same_secret(current.key_hash, wanted.key_hash)) return answer.fail(bad_key());
+          entities.ask(wanted.enrolment, reveal(answer, describe_token(wanted.token)));
+        });
+  }
+
+ private:
+  runtime::gateway& entities_;
+};
+
+}  // namespace
+
+result<void> add_credential_routes(http::route_table& routes, const edge::guard& door, runtime::gateway& entities) {
+  BV_TRY(routes.add(http::method::post, "/api/bv/devices/{id}/tokens",
+                    std::make_unique<secret_endpoint>(door, access::device_token_prefix)));
+  BV_TRY(routes.add(http::method::post, "/api/bv/device-groups/{id}/key",
+                    std::make_unique<secret_endpoint>(door, access::provisioning_key_prefix)));
+  return routes.add(http::method::post, "/api/bv/provision", std::make_unique<provisioning_endpoint>(entities));
+}
+
+}  // namespace bv::devices

@@ -260,3 +260,13 @@ test("where the tax depends on the state, the checkout offers a list of them", a
   await page.getByText("Includes Sales tax 7.25").waitFor();
   await judge(page, "shop-regions");
 });
+
+test("an open product page follows a shelf sensor", async (t) => {
+  await api(node, "mia", "POST", "/api/catalog/products", { sku: "JAM-1", name: "Jam", category: "pantry", price: usd(1200), initialStock: 5 });
+  await api(node, "mia", "PUT", "/api/bv/devices/scale", {});
+  await api(node, "mia", "PUT", "/api/bv/shelves/jam", { device: "scale", series: "jars", sku: "JAM-1", settleSeconds: 1 });
+  const page = await open(t, "jo", "/shop/products/JAM-1"), now = Math.floor(Date.now() / 1000);
+  await page.getByText("In stock", { exact: true }).waitFor();
+  await api(node, "mia", "POST", "/api/bv/telemetry/devices/scale", [{ time: now - 5, jars: 0 }, { time: now, jars: 0 }]);
+  await page.getByText("Sold out", { exact: true }).waitFor();
+});

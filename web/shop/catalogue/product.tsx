@@ -77,6 +77,16 @@ function useDescription(text: string | undefined): void {
   }, [text]);
 }
 
+const stockPollMs = 3000;
+
+/** Reads the article again while the page is visible. It polls because a visitor may not subscribe to inventory events. */
+function useLiveStock(again: () => void): void {
+  useEffect(() => {
+    const timer = setInterval(() => document.visibilityState === "visible" && navigator.onLine && again(), stockPollMs);
+    return () => clearInterval(timer);
+  }, [again]);
+}
+
 /** Until its own page has come, a variant is shown with the texts of the one before. */
 function variantOf({ article, variants }: Browse.ArticlePage, sku: string): Browse.Article {
   const other = article.sku !== sku && variants.find((one) => one.sku === sku);
@@ -88,6 +98,7 @@ export function Product({ sku }: { sku: string }): JSX.Element {
   const [, navigate] = useLocation(), chosen = new URLSearchParams(useSearch()).get("variant") || sku;
   const page = useAnswer((signal) => askArticle(chosen, signal), [chosen, language.value], true), sales = useAnswer(askSales, []);
   useDescription(page.value?.article.description);
+  useLiveStock(page.again);
 
   if (page.problem && !page.value)
     return (

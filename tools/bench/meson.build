@@ -1,6 +1,7 @@
 subdir('catalogue')
 subdir('growth')
 subdir('mqtt')
+subdir('nab')
 subdir('webhooks')
 bench_sources = files(
   'access_bench.cpp', 'benches.cpp', 'checkout_bench.cpp', 'cluster_failover_bench.cpp', 'cluster_idle_bench.cpp',

@@ -148,7 +148,30 @@ void shard_member::deliver(request_forwarder::request what) {
 }
 
 void shard_member::serve(request_forwarder::request what) {
+  if (auto* const command = std::get_if<admitted_command>(&what)) announce_when_committed(*command);
   std::visit([this](auto& one) { served_->deliver(std::move(one)); }, what);
+}
+
+void shard_member::announce_when_committed(admitted_command& command) {
+  if (!command.request.from.principal.empty() || !command.request.command_id.empty()) return;
+  command.answer = [this, answer = std::move(command.answer)](result<receipt> said) {
+    if (said && replica_.serving())
+      for (const auto& server : replica_.status().members.servers) {
+        if (server.id == place_.self.value) continue;
+        owed_commits_[node_id{server.id}] = replica_.committed();
+        announce_commit(node_id{server.id});
+      }
+    answer(std::move(said));
+  };
+}
+
+void shard_member::announce_commit(node_id to) {
+  const auto owed = owed_commits_.find(to);
+  if (owed == owed_commits_.end()) return;
+  const auto follower = replica_.serving() ? replica_.group().follower(to) : std::nullopt;
+  if (follower && follower->match < owed->second) return;  // its next response may confirm the batch
+  owed_commits_.erase(owed);
+  if (follower) tell_committed(to);
 }
 
 // --- Frames ------------------------------------------------------------------------------------------------------
@@ -174,6 +197,7 @@ void shard_member::on_frame(node_id from, frames::content what, bool in_heartbea
 void shard_member::on_content(node_id from, replication::body what) {
   const bool is_heartbeat = in_heartbeat_ && std::holds_alternative<replication::append_request>(what);
   replica_.receive({shard_.value, from.value, place_.self.value, std::move(what)});
+  announce_commit(from);
   if (is_heartbeat) return tick(true);  // the heartbeat_timer leaves its own out
   if (level_.any()) level_.go_on(around_.host.now_ms(), replica_.taken_in());
 }
@@ -198,7 +222,7 @@ void shard_member::on_content(node_id from, frames::ask what) {
   auto asked = from_frame(std::move(what), now);
   const auto admitted = asked ? admit(asked->entity) : failure(asked.error());
   if (!admitted) return answer(from, number, to_frame(result<receipt>(failure(admitted.error()))));
-  served_->deliver(admitted_command{
+  serve(admitted_command{
       *std::move(asked),
       [this, from, number](result<receipt> said) { answer(from, number, to_frame(std::move(said))); }, now, taken_in});
 }

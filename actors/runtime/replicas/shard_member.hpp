@@ -101,6 +101,9 @@ class shard_member final : private replication::transport {
   void on_end(std::uint64_t number, storage::log_index committed);
   /// Of the leader: a follower learns how far the log is committed now, and not with the next heartbeat.
   void tell_committed(node_id to);
+  /// A node's own commands without an ID come from components that wait for their events in the log, on every node.
+  void announce_when_committed(admitted_command& command);
+  void announce_commit(node_id to);
   void help_newcomer();
   void tell_whether_able(node_id to, bool able);
   void remind_leader();
@@ -121,7 +124,8 @@ class shard_member final : private replication::transport {
   std::function<void()> stopped_;
   bool stopping_ = false, in_heartbeat_ = false, asked_for_newcomer_ = false;
   std::uint64_t stop_until_ms_ = 0;
-  std::map<node_id, std::uint64_t> told_able_at_ms_;  ///< over the link that there is now
+  std::map<node_id, std::uint64_t> told_able_at_ms_;    ///< over the link that there is now
+  std::map<node_id, storage::log_index> owed_commits_;  ///< to followers that do not have that batch yet
 };
 
 }  // namespace bv::runtime

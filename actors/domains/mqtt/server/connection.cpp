@@ -57,7 +57,7 @@ bool connection::has_capacity() const {
 bool connection::wants_input() const { return !input_ended_ && !has_whole_packet_ && has_capacity(); }
 
 void connection::receive(bytes_view data) {
-  if (closed()) return;
+  if (closed() || !check_credential()) return;
   if (input_.empty()) {
     input_ = parse(data);
   } else {
@@ -111,6 +111,7 @@ void connection::dispatch(bytes_view data, bool is_connect) {
 void connection::on(const ping_packet&) { append_packet(out_.data(), packet_type::pingresp, {}); }
 
 void connection::take_output(bytes& into) {
+  check_credential();
   const bool was_full = !out_.has_room();
   into.clear();
   if (!out_.data().empty()) into.swap(out_.data());
@@ -121,6 +122,7 @@ void connection::take_output(bytes& into) {
 }
 
 void connection::flush() {
+  check_credential();
   if (phase_ == phase::open) send_responses();
   if (has_whole_packet_ && has_capacity()) {
     input_.erase(0, input_.size() - parse(input_).size());
@@ -135,6 +137,15 @@ void connection::flush() {
   changed_();
 }
 
+bool connection::check_credential() {
+  if (phase_ != phase::open) return true;
+  const auto valid = access_->check();
+  if (!is_failure(valid.code)) return true;
+  out_.data().clear();  // it has whole packets, and some may be from after the credential ended
+  close(valid.code, valid.detail);
+  return false;
+}
+
 void connection::tick(duration now) {
   if (closed()) return;
   if (phase_ != phase::open) {
@@ -146,8 +157,7 @@ void connection::tick(duration now) {
   if (std::exchange(heard_, false) || (!has_capacity() && out_.size_bytes() < unsent_bytes_max)) heard_at_ = now;
   if (keep_alive_s_ > 0 && now - heard_at_ >= std::chrono::milliseconds{1500} * keep_alive_s_)
     return close(reason::keep_alive_timeout, "no packet arrived within one and a half times the keep-alive interval");
-  if (const auto valid = access_->check(); is_failure(valid.code)) return close(valid.code, valid.detail);
-  if (now - checked_at_ < permission_check_interval) return;
+  if (!check_credential() || now - checked_at_ < permission_check_interval) return;
   checked_at_ = now;
   check_permissions();
 }

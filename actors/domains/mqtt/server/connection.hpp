@@ -96,6 +96,8 @@ class connection final : private broker_client {
 
   // connection.cpp
   void wake();
+  /// Closes the connection if its credential has ended.
+  bool check_credential();
   bytes_view parse(bytes_view input);
   void dispatch(bytes_view data, bool is_connect);
   [[nodiscard]] bool has_capacity() const;

@@ -1,11 +1,45 @@
 // How a commit reaches the journal's database, and the disk.
 #include "base/mutation.hpp"
+#include "storage/rocks/bounded_iterator.hpp"
 #include "storage/rocks/files/wal.hpp"
 #include "storage/rocks/log_db.hpp"
 #include "storage/rocks/log_keys.hpp"
 #include "storage/rocks/status.hpp"
 
 namespace bv::storage {
+namespace {
+
+bool mostly_garbage(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* batches) {
+  constexpr std::uint64_t garbage_bytes_min = std::uint64_t{8} << 20;
+  rocksdb::ColumnFamilyMetaData files;
+  db.GetColumnFamilyMetaData(batches, &files);
+  std::uint64_t total_bytes = 0, garbage_bytes = 0;
+  for (const auto& file : files.blob_files) {
+    total_bytes += file.total_blob_bytes;
+    garbage_bytes += file.garbage_blob_bytes;
+  }
+  return garbage_bytes >= garbage_bytes_min && garbage_bytes > total_bytes / 2;
+}
+
+/// A blob file has batches of all shards, and one that stays keeps the whole file. This copies those that stay, which
+/// costs less than writing the garbage did.
+result<void> rewrite_blobs(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* batches) {
+  // A compaction that meets a corrupt batch makes the database read-only, so all of them are read first.
+  auto reading = walk_options();
+  reading.fill_cache = false;
+  std::unique_ptr<rocksdb::Iterator> batch(db.NewIterator(reading, batches));
+  for (batch->SeekToFirst(); batch->Valid();) batch->Next();
+  BV_TRY(checked(batch->status(), "can't read the batches that stay"));
+  batch.reset();
+  rocksdb::CompactRangeOptions options;
+  options.exclusive_manual_compaction = false;
+  options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
+  options.blob_garbage_collection_policy = rocksdb::BlobGarbageCollectionPolicy::kForce;
+  options.blob_garbage_collection_age_cutoff = 1;
+  return checked(db.CompactRange(options, batches, nullptr, nullptr), "can't reclaim dropped batches");
+}
+
+}  // namespace
 
 void log_db::begin() {
   pending_.Clear();
@@ -83,7 +117,8 @@ result<void> log_db::reclaim(shard_id shard, log_index until) {
   const rocksdb::Slice low(from), high(end);
   rocksdb::CompactRangeOptions options;
   options.exclusive_manual_compaction = false;
-  return checked(db_->CompactRange(options, batches_, &low, &high), "can't reclaim dropped batches");
+  BV_TRY(checked(db_->CompactRange(options, batches_, &low, &high), "can't reclaim dropped batches"));
+  return mostly_garbage(*db_, batches_) ? rewrite_blobs(*db_, batches_) : result<void>{};
 }
 
 }  // namespace bv::storage

@@ -187,6 +187,28 @@ TEST_CASE("batch: what stands for dropped records is said, and by how many event
   CHECK(record.entity == "default/cart/b");
 }
 
+TEST_CASE("batch: a record loses only its leading events of the given kinds") {
+  batch_builder builder(log_index{1}, event_offset{1});
+  record_view record;
+  record.entity = "default/cart/a";
+  record.version = 3;
+  builder.add(record, std::vector<event_view>{{0, "short"}, {1, "long"}, {0, "behind"}});
+  const auto whole = std::move(builder).finish(term_number{1}, timestamp{1});
+  const auto state_of = [](const record_view&) { return log_index{2}; };
+  const std::vector<std::uint16_t> first{0}, second{1};
+  CHECK(drop_records(whole, state_of, second).value() == whole);
+  const auto less = drop_records(whole, state_of, first).value();
+  CHECK(drop_records(less, state_of, first).value() == less);
+  auto reader = batch_reader::open(less);
+  std::vector<event_view> events;
+  REQUIRE(*reader->next(record, events));
+  CHECK((record.dropped && record.event_count == 1));
+  REQUIRE(*reader->next(record, events));
+  CHECK(record.version == 3);
+  REQUIRE(events.size() == 2);
+  CHECK(events.front().payload == "long");
+}
+
 TEST_CASE("batch: a state is kept as it is, in a format that an older program refuses") {
   batch_builder builder(log_index{1}, event_offset{1});
   builder.add({.entity = "default/cart/a",

@@ -48,6 +48,29 @@ void check_refusal(const node&, recording_listener& heard, std::uint64_t index, 
 
 }  // namespace
 
+TEST_CASE("rocks journal: a batch that stays does not keep the space of replaced ones in its file") {
+  constexpr std::size_t large_bytes = std::size_t{1} << 20;
+  constexpr std::uint64_t count = 12;
+  node n;
+  n.must_open();
+  n.fill(1, 1, node::other);
+  n.fill(1, count, node::shard, large_bytes);
+  REQUIRE(n.now.log->reclaim(node::shard));  // flushes them to one file
+  std::vector<log_entry> small;
+  for (std::uint64_t i = 1; i <= count; ++i) small.push_back({log_index{i}, simple_batch(i, i)});
+  REQUIRE(n.now.log->replace(node::shard, std::move(small)));
+  REQUIRE(n.now.log->reclaim(node::shard));
+  REQUIRE(n.now.close());
+  n.now = {};
+  n.must_open();
+  std::uintmax_t blob_bytes = 0;
+  for (const auto& file : std::filesystem::directory_iterator(n.log()))
+    if (file.path().extension() == ".blob") blob_bytes += file.file_size();
+  CHECK(blob_bytes < large_bytes);
+  n.check_log(count);
+  n.check_log(1, node::other);
+}
+
 TEST_CASE("rocks journal: what queues during one fsync is the next commit, and each shard hears of it once") {
   node n;
   n.must_open();

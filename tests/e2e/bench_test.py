@@ -16,6 +16,7 @@ NAMES = ["journal", "encryption", "commands", "hot", "http", "access-http", "acc
          "graphql-catalogue", "graphql-product", "graphql-orders", "graphql-validate", "grpc-commands",
          "rpc-throughput", "rpc-latency", "transfers-spread", "transfers-hot", "transfers-batch", "script-throughput", "script-latency", "latency",
          "checkout", "checkout-http", "checkout-taxed", "sale", "catalogue-import", "catalogue-search", "memory", "recovery", "recovery-hot",
+         "telemetry", "telemetry-cluster", "telemetry-storage", "telemetry-chart",
          "growth-entities", "growth-shards", "growth-state", "growth-journal", "growth-history", "growth-rare", "cluster-throughput", "cluster-latency", "cluster-failover", "cluster-idle", "cluster-transfer", "sim"]
 KEYS = {"name", "value", "unit", "reference", "reference_value", "ratio", "p50_ms", "p99_ms", "cpu_us_per_op", "in_flight",
         "durability", "seed", "build", "checks", "curves"}

@@ -149,6 +149,7 @@ class telemetry_test(unittest.TestCase):
         for node in cluster.nodes.values():
             node.wait_until_ready()
         points = {self.now_ms - 10_000 * i: i / 100 for i in range(2000)}
+        eventually("the new cluster has raised its feature level", lambda: min(cluster.feature_levels().values()) >= 6)
         self.assertTrue(write(cluster.nodes["b"], "d", points).ok)
         eventually("every node has dropped the batch", lambda: all(batches_dropped(node) for node in cluster.nodes.values()))
         new = cluster.nodes["d"] = cluster.newcomer("d")

@@ -3,6 +3,7 @@
 #include "tools/bench/catalogue/catalogue_bench.hpp"
 #include "tools/bench/growth/growth.hpp"
 #include "tools/bench/mqtt/mqtt_bench.hpp"
+#include "tools/bench/telemetry/telemetry_bench.hpp"
 #include "tools/bench/trade/trade.hpp"
 #include "tools/bench/webhooks/webhooks_bench.hpp"
 
@@ -49,6 +50,11 @@ const std::vector<bench>& benches() {
       {"catalogue-import", "import a CSV of 100,000 products, until all are in stock and searchable",
        run_catalogue_import},
       {"catalogue-search", "p99 of searches with facets in 100,000 products, over HTTP", run_catalogue_search},
+      {"telemetry", "durable points over HTTP, 5,000 a request, beside VictoriaMetrics", run_telemetry},
+      {"telemetry-cluster", "durable points over HTTP to three nodes", run_telemetry_cluster},
+      {"telemetry-storage", "log and derived bytes per point; an hour of readings per requested second",
+       run_telemetry_storage},
+      {"telemetry-chart", "30 days of a series by the hour, with ten times the series stored", run_telemetry_chart},
       {"memory", "a million carts, live and passivated", run_memory},
       {"recovery", "start with a million carts on disk", run_recovery},
       {"recovery-hot", "the first read of a cart that was in use until a kill -9", run_recovery_hot},

@@ -2,6 +2,7 @@ subdir('catalogue')
 subdir('growth')
 subdir('mqtt')
 subdir('nab')
+subdir('telemetry')
 subdir('webhooks')
 bench_sources = files(
   'access_bench.cpp', 'benches.cpp', 'checkout_bench.cpp', 'cluster_failover_bench.cpp', 'cluster_idle_bench.cpp',
@@ -15,4 +16,4 @@ bench_sources = files(
   'loads/carts.cpp', 'loads/checked_shop.cpp', 'loads/checkouts.cpp', 'loads/shop.cpp',
   'trade/sale_bench.cpp', 'trade/taxed_bench.cpp',
 )
-bench_sources += [catalogue_sources, growth_sources, mqtt_bench_sources, webhooks_bench_sources]
+bench_sources += [catalogue_sources, growth_sources, mqtt_bench_sources, telemetry_bench_sources, webhooks_bench_sources]

@@ -1,0 +1,1 @@
+telemetry_bench_sources = files('sensor_fleet.cpp', 'telemetry_bench.cpp', 'telemetry_storage_bench.cpp')

@@ -1,0 +1,45 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "actors/runtime/random.hpp"
+#include "base/result.hpp"
+#include "protocols/http_client/client.hpp"
+
+namespace bv::bench {
+
+/// Synthetic devices with five series each: a temperature and a humidity with one decimal that drift, a noisy pressure
+/// with two decimals, a meter that counts up, and a switch.
+class sensor_fleet {
+ public:
+  static constexpr std::size_t series_per_device = 5;
+
+  /// The devices are called `prefix` and their number.
+  sensor_fleet(std::string prefix, std::size_t device_count, std::uint64_t seed);
+
+  /// Appends one line of line protocol per device.
+  void read(std::int64_t at_ms, std::string& lines);
+  /// Writes the readings of [from, until) to a node, in requests of about 1.5 MB.
+  result<void> backfill(const http_client::address& node, std::int64_t from_ms, std::int64_t until_ms,
+                        std::int64_t interval_ms);
+
+ private:
+  const std::string prefix_;
+  runtime::random_source random_;
+  std::vector<std::array<std::int64_t, series_per_device>> levels_;
+};
+
+/// The text of a request that InfluxDB, VictoriaMetrics and a node all accept.
+std::string influx_request(std::string_view lines);
+
+/// The path of a device's temperature chart from that time on.
+std::string chart_path(const std::string& device, std::int64_t from_ms, std::int64_t until_ms, std::string_view step);
+/// Fails unless the hour roll-ups of the device's temperature count `expected` points.
+result<void> check_point_count(const http_client::address& node, const std::string& device, std::uint64_t expected);
+
+std::int64_t wall_ms();
+
+}  // namespace bv::bench

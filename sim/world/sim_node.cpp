@@ -26,7 +26,7 @@ void shorten_log(const short_log& wanted, runtime::retention_options& options) {
   auto rule = std::ranges::find(options.rules, wanted.type, &runtime::retention_rule::type);
   if (rule == options.rules.end()) rule = options.rules.insert(rule, {wanted.type});
   rule->keep = wanted.keep;
-  rule->way_back = wanted.way_back;
+  rule->way_back = options.way_back = wanted.way_back;
 }
 
 }  // namespace

@@ -4,7 +4,7 @@ from datetime import datetime
 from bv_node import Answer, Node
 
 BASE = "/api/bv/telemetry"
-SHORT_BATCHES = {"BV_TELEMETRY_KEEP_BATCHES": "1s", "BV_TELEMETRY_WAY_BACK": "1s"}
+SHORT_BATCHES = {"BV_TELEMETRY_KEEP_BATCHES": "1s", "BV_RETENTION_WAY_BACK": "1s"}
 EVERYTHING = "series=level&from=2020-01-01T00:00:00Z&until=2200-01-01T00:00:00Z"
 
 

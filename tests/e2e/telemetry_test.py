@@ -130,7 +130,7 @@ class telemetry_test(unittest.TestCase):
         data, backup = node.folder / "data", self.folder / "backup"
         node.kill()
         shutil.rmtree(data / "derived")
-        node.settings["BV_TELEMETRY_WAY_BACK"] = "10m"  # a backup fails if records are dropped while it starts
+        node.settings["BV_RETENTION_WAY_BACK"] = "10m"  # a backup fails if records are dropped while it starts
         check_series(node.start(), device, points)
         admin("--data-dir", data, "backup", "--to", backup)
         self.assertEqual(node.stop(), 0)

@@ -15,7 +15,7 @@ namespace bv::runtime {
 struct retention_rule {
   std::string type;
   duration keep{};
-  /// Records are dropped once the state that replaces them is this old. Empty: `[retention] way_back`.
+  /// Replaces a longer `[retention] way_back` while the type exceeds the size limit of its first rule in a shard.
   std::optional<duration> way_back = {};
   /// If the records that the rule covers exceed this size in a shard's log, the oldest expire before `keep`. They still
   /// wait for `way_back` and for subscriptions. 0: no limit.

@@ -56,11 +56,12 @@ result<bool> skip_unused_type(storage::store& store, storage::shard_id shard, co
   return true;
 }
 
-retention_pass::retention_pass(environment around, timestamp now, duration rest)
+retention_pass::retention_pass(environment around, timestamp now, const retention_options& options)
     : around_(around),
       cursor_name_(cursor_name_of(around.rule)),
       now_(now),
-      rest_(rest),
+      rest_(options.rest),
+      way_back_(options.way_back),
       end_(around.store.derived->through(around.shard)) {}
 
 result<void> retention_pass::each_record(bytes_view batch, const record_visitor& visit) const {
@@ -84,7 +85,8 @@ result<retention_pass::found> retention_pass::measure() {
   BV_ASSIGN(const auto dropped, log.read_cursor(dropped_cursor(cursor_name_), around_.shard));
   const auto bounds = log.bounds(around_.shard);
   const auto from = std::max({around_.meter.measured.next(), log_index{dropped.value + 1}, bounds.first});
-  if (!bounds.sound || from > std::min(end_, bounds.last)) return found{};
+  if (!bounds.sound || from > std::min(end_, bounds.last))
+    return found{.over_limit = around_.meter.overdue.value > dropped.value};
   BV_ASSIGN(const auto page, log.read(around_.shard, from, page_bytes));
   for (const auto& one : page) {
     if (one.index > end_) break;
@@ -172,8 +174,7 @@ result<retention_pass::found> retention_pass::look_for_states() {
       BV_ASSIGN(auto entity, entity_key::parse(record.entity));
       BV_ASSIGN(const auto state, state_of(record));
       BV_ASSIGN(const auto since, state.value == 0 ? timestamp{} : written_at(state));
-      if (requested_.contains(entity) ||
-          (state.value > 0 && since > now_ - *around_.rule.way_back - rounds_to_drop * rest_))
+      if (requested_.contains(entity) || (state.value > 0 && since > now_ - way_back_ - rounds_to_drop * rest_))
         waits = true;
       else
         missing.insert(std::move(entity));
@@ -200,7 +201,7 @@ result<storage::event_offset> retention_pass::passed_by_followers() const {
 
 result<bool> retention_pass::settled(log_index state) {
   BV_ASSIGN(const auto since, written_at(state));
-  if (since > now_ - *around_.rule.way_back) return false;
+  if (since > now_ - way_back_) return false;
   if (state <= around_.store.derived->durable_through(around_.shard)) return true;
   must_flush_ = true;
   return false;

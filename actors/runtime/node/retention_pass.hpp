@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <functional>
 #include <map>
@@ -41,19 +42,23 @@ class retention_pass {
   struct environment {
     storage::store& store;
     storage::shard_id shard;
-    const retention_rule& rule;  ///< its `way_back` is set
+    const retention_rule& rule;
     retention_meter& meter;
     std::span<const log_follower> followers;  ///< of all types
   };
   struct found {
     bool more = false;  ///< another page may have something
     std::vector<entity_key> without_state = {};
+    bool over_limit = false;  ///< the log still has records that exceed the size limit
     std::uint64_t freed_bytes = 0;
     storage::log_index through = {};  ///< records were dropped up to there
   };
 
-  /// The pass covers what has expired at `now`, so it ends although the log keeps growing. `rest`: between two rounds.
-  retention_pass(environment around, timestamp now, duration rest);
+  /// The pass covers what has expired at `now`, so it ends although the log keeps growing.
+  retention_pass(environment around, timestamp now, const retention_options& options);
+
+  /// From now on, waits only for the rule's own `way_back`.
+  void hurry() { way_back_ = std::min(way_back_, around_.rule.way_back.value_or(way_back_)); }
 
   /// Adds the next page to the meter.
   result<found> measure();
@@ -83,7 +88,8 @@ class retention_pass {
   const environment around_;
   const std::string cursor_name_;
   const timestamp now_;
-  const duration rest_;
+  const duration rest_;  ///< between two rounds
+  duration way_back_;
   const storage::log_index end_;  ///< of the log when the pass began
   bool must_flush_ = false;       ///< a state is old enough, but a crash could lose its position
   std::map<bytes, storage::log_index, std::less<>> states_;  ///< by entity, for the current page

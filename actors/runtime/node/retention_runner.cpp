@@ -13,10 +13,10 @@ retention_runner::retention_runner(caf::actor_config& config, environment around
     : mailed_actor(config), around_(std::move(around)), shard_count_(around_.shards.size()) {
   for (const auto& one : around_.handlers) followers_.push_back({one->name(), one->interests()});
   auto& options = around_.wanted;
-  for (auto& rule : options.rules) {
-    rule.way_back = rule.way_back.value_or(options.way_back);
+  for (const auto& rule : options.rules) {
     options.rest = std::min(options.rest, rule.keep / 2);
-    if (rule.size_bytes_max > 0) options.rest = std::min(options.rest, std::max(*rule.way_back / 2, between_looks));
+    if (rule.size_bytes_max > 0 && rule.way_back)
+      options.rest = std::min(options.rest, std::max(*rule.way_back / 2, between_looks));
   }
   for (std::uint16_t shard = 0; shard < around_.shards.size(); ++shard)
     for (const auto& rule : options.rules) places_.push_back({storage::shard_id{shard}, rule, !rule.built_in});
@@ -56,8 +56,13 @@ void retention_runner::begin_place() {
   if (at_ == places_.size()) return end_round();
   auto& current = places_[at_];
   pass_.emplace(retention_pass::environment{around_.store, current.shard, current.rule, current.meter, followers_},
-                around_.time.now(), around_.wanted.rest);
-  current.rule.size_bytes_max > 0 ? measure() : go_on();
+                around_.time.now(), around_.wanted);
+  if (current.rule.size_bytes_max > 0) return measure();
+  // The type's other rules follow: over its limit, no state stays the newest for as long as they would wait.
+  const auto* const before = at_ > 0 ? &places_[at_ - 1] : nullptr;
+  over_limit_ = over_limit_ && before && before->shard == current.shard && before->rule.type == current.rule.type;
+  if (over_limit_) pass_->hurry();
+  go_on();
 }
 
 void retention_runner::go_on() {
@@ -87,8 +92,10 @@ void retention_runner::step(outcome (retention_pass::*work)(), std::function<voi
 
 void retention_runner::measure() {
   step(&retention_pass::measure, [this](const auto& seen) {
-    if (!seen.more) return go_on();
-    later(between_pages, [this] { measure(); });
+    if (seen.more) return later(between_pages, [this] { measure(); });
+    over_limit_ = seen.over_limit;
+    if (over_limit_) pass_->hurry();
+    go_on();
   });
 }
 

@@ -83,6 +83,7 @@ class retention_runner final : public mailed_actor {
   const std::size_t shard_count_;
   std::vector<place> places_;
   std::size_t at_ = 0;                  ///< place of this round
+  bool over_limit_ = false;             ///< the type of that place
   std::optional<retention_pass> pass_;  ///< of that place
   std::uint64_t dropped_bytes_ = 0, unclaimed_bytes_ = 0;
 };

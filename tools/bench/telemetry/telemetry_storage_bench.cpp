@@ -1,6 +1,6 @@
-// A node seals its partitions about once an hour. Here it does so within seconds, and each hour of readings is written
-// after the previous one was sealed, so the blocks are as large as in production. The figure is the size of the log
-// and the derived store together, after the batches were dropped and both were compacted.
+// A busy node seals a series every few hundred points. Here retention seals within seconds, and each hour of readings is
+// written after the previous one was sealed, which gives blocks of 360 points. The figure is the size of the log and the
+// derived store together, after the batches were dropped and both were compacted.
 #include <rocksdb/db.h>
 
 #include <boost/json/parse.hpp>
@@ -77,7 +77,7 @@ result<stored_size> measure_storage(const bench_options& options, std::size_t de
                              .names = {"a"},
                              .replicas = 1,
                              .log_level = "warning",
-                             .variables = {{"BV_TELEMETRY_KEEP_BATCHES", "2s"}, {"BV_TELEMETRY_WAY_BACK", "1s"}}}));
+                             .variables = {{"BV_TELEMETRY_KEEP_BATCHES", "2s"}, {"BV_RETENTION_WAY_BACK", "1s"}}}));
   BV_TRY(nodes.start(patience));
   sensor_fleet fleet("sensor-", device_count, options.seed);
   const auto first_ms = wall_ms() - hours * hour_ms;

@@ -240,6 +240,7 @@ TEST_CASE("retention: records beyond a rule's size limit are dropped before thei
   constexpr std::uint64_t limit_bytes = 4000;
   storage::memory_disk disk(log_count);
   aging_world world(disk);
+  world.retention.way_back = 24h;
   world.retention.rules = {
       {.type = "counter", .keep = 100h, .way_back = 1min, .size_bytes_max = limit_bytes, .built_in = true}};
   world.start({}, {});
@@ -259,6 +260,20 @@ TEST_CASE("retention: records beyond a rule's size limit are dropped before thei
   CHECK(world.view("only").version == 200);
 }
 
+TEST_CASE("retention: within its size limit, a built-in rule keeps the node's window for restores") {
+  storage::memory_disk disk(log_count);
+  aging_world world(disk);
+  world.retention = {
+      .rules = {{.type = "counter", .keep = 10min, .way_back = 1min, .size_bytes_max = 1 << 20, .built_in = true}},
+      .way_back = 5h};
+  world.start({}, {});
+  work(world, 0, 3);
+  world.age(5h);
+  CHECK(world.read_all().empty());
+  world.age(1h);
+  CHECK(world.read_all() == "offset_dropped");
+}
+
 TEST_CASE("retention: an entity in constant use loses records although way_back is longer than keep") {
   storage::memory_disk disk(log_count);
   aging_world world(disk);
@@ -271,7 +286,7 @@ TEST_CASE("retention: an entity in constant use loses records although way_back 
   CHECK(world.read_all() == "offset_dropped");
 }
 
-TEST_CASE("retention: a read model that tolerates retention is rebuilt from the remaining events") {
+TEST_CASE("retention: a read model that tolerates retention is built from the remaining events") {
   struct tolerant final : runtime::projection {
     std::string name() const override { return "tolerant"; }
     std::uint32_t revision() const override { return 1; }
@@ -283,12 +298,16 @@ TEST_CASE("retention: a read model that tolerates retention is rebuilt from the 
     }
   };
   storage::memory_disk disk(log_count);
+  {
+    aging_world before(disk);
+    before.start({}, {});
+    REQUIRE(before.add("a", 1, ""));
+    before.age(3h);
+    REQUIRE(before.add("a", 1, ""));
+  }
   aging_world world(disk);
+  world.time.advance(3h);
   world.start({std::make_shared<tolerant>()}, {});
-  REQUIRE(world.add("a", 1, ""));
-  world.age(3h);
-  REQUIRE(world.add("a", 1, ""));
-  REQUIRE(world.node->rebuild("tolerant"));
   world.age(5min);
   const auto view = world.node->projection_of("tolerant");
   CHECK(view->status().failed.empty());

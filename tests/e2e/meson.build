@@ -74,6 +74,7 @@ foreach name, seconds : {
   test('e2e ' + name, python, args: files(name + '.py'), suite: ['e2e'] + extra_suites.get(name, []), env: e2e_environment, depends: [bv, bv_earlier],
     is_parallel: name != 'bench_test', timeout: seconds)
 endforeach
+subdir('mqtt')
 # What it walks, the node itself tells.
 contract_elements = executable('contract_elements', 'contract_elements.cpp', include_directories: root_inc, dependencies: [client_dep, typed_dep, boost_dep])
 foreach name, suites : {'door_test': ['e2e'], 'access_test': ['e2e', 'answers'], 'checked_walk_test': ['e2e', 'answers']}

@@ -1,0 +1,267 @@
+"""Malformed packets, the limits of docs/api/mqtt.md, metrics and configuration errors."""
+import socket
+import subprocess
+import unittest
+
+from broker_case import MQTT, BrokerCase, metric, numbers, pending, receive_texts, texts
+from bv_node import Node, binary, eventually
+from mqtt_client import Closed, WebSocketClient
+from mqtt_packets import V5, V311, Type, Will, ack_packet, connect_packet, frame, prefixed, publish_packet, subscribe_packet, variable
+
+PACKET_BYTES_MAX = 1_040_000
+INVALID_PACKETS = {
+    "packet type 0": (b"\x00\x00", 0x81),
+    "five length bytes": (b"\x30\xff\xff\xff\xff\x01", 0x81),
+    "QoS 3": (frame(Type.PUBLISH, prefixed("a") + b"\x00\x01\x00", 6), 0x81),
+    "DUP with QoS 0": (publish_packet(V5, "a", duplicate=True), 0x81),
+    "truncated topic": (frame(Type.PUBLISH, b"\x00\x09ab"), 0x81),
+    "invalid UTF-8": (publish_packet(V5, b"a\xc3\x28"), 0x81),
+    "surrogate": (publish_packet(V5, b"a\xed\xa0\x80"), 0x81),
+    "U+0000": (publish_packet(V5, "a\0"), 0x81),
+    "unknown property": (frame(Type.PUBLISH, prefixed("a") + b"\x02\x7f\x00"), 0x81),
+    "property of another packet": (publish_packet(V5, "a", session_expiry=1), 0x81),
+    "properties longer than the packet": (frame(Type.PUBLISH, prefixed("a") + b"\x10\x01\x01"), 0x81),
+    "SUBSCRIBE without its flags": (b"\x80" + subscribe_packet(V5, 1, ("a",), 0)[1:], 0x81),
+    "PUBREL without its flags": (frame(Type.PUBREL, b"\x00\x01"), 0x81),
+    "reserved subscription option": (subscribe_packet(V5, 1, ("a",), 0x40), 0x81),
+    "PINGREQ with a body": (frame(Type.PINGREQ, b"\x00"), 0x81),
+    "second CONNECT": (connect_packet(V5), 0x82),
+    "CONNACK": (frame(Type.CONNACK, bytes(3)), 0x82),
+    "AUTH": (frame(Type.AUTH), 0x82),
+    "packet identifier 0": (publish_packet(V5, "a", qos=1), 0x82),
+    "PUBACK with identifier 0": (ack_packet(Type.PUBACK, 0), 0x82),
+    "empty topic": (publish_packet(V5, ""), 0x82),
+    "repeated property": (frame(Type.PUBLISH, prefixed("a") + b"\x04\x01\x01\x01\x01"), 0x82),
+    "subscription identifier in PUBLISH": (publish_packet(V5, "a", subscription_ids=[1]), 0x82),
+    "wildcard in the response topic": (publish_packet(V5, "a", response_topic="#"), 0x82),
+    "SUBSCRIBE without filters": (subscribe_packet(V5, 1, (), 0), 0x82),
+    "subscription identifier 0": (subscribe_packet(V5, 1, ("a",), 0, subscription_ids=[0]), 0x82),
+    "shared with No Local": (subscribe_packet(V5, 1, ("$share/g/a",), 4), 0x82),
+    "wildcard in a topic": (publish_packet(V5, "a/+"), 0x90),
+    "topic of 1,025 bytes": (publish_packet(V5, "a" * 1025), 0x90),
+    "topic of 65 levels": (publish_packet(V5, "/" * 64), 0x90),
+    "reserved topic with QoS 0": (publish_packet(V5, "$SYS/a"), 0x90),
+    "alias 0": (publish_packet(V5, "a", topic_alias=0), 0x94),
+    "alias 65": (publish_packet(V5, "a", topic_alias=65), 0x94),
+    "the header of an oversized packet": (b"\x30" + variable(PACKET_BYTES_MAX - 3), 0x95),
+    "a whole oversized packet": (publish_packet(V5, "a", bytes(PACKET_BYTES_MAX)), 0x95),
+}
+
+
+class default_limits_test(BrokerCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.start_shared_node()
+
+    def test_an_invalid_packet_gets_its_reason_code_and_affects_only_its_connection(self) -> None:
+        bystander = self.subscriber("a", "bystander")
+        for name, (data, code) in INVALID_PACKETS.items():
+            with self.subTest(name):
+                client = self.client()
+                client.send(data)
+                disconnect = client.wait_closed()
+                self.assertEqual((disconnect.type, hex(disconnect.code)), (Type.DISCONNECT, hex(code)))
+                self.assertTrue(disconnect.properties["reason_string"])
+                bystander.publish("bystander", name)
+                self.assertEqual(bystander.receive().text, name)
+
+    def test_version_3_1_1_is_closed_without_a_code_and_the_reason_is_logged(self) -> None:
+        self.start_own_node()  # the log takes 60 such lines per minute
+        for name, data in (("wildcard", publish_packet(V311, "#")), ("reserved", publish_packet(V311, "$SYS/a", qos=1, packet_id=1))):
+            client = self.client(f"old-{name}", V311)
+            client.send(data)
+            self.assertEqual((client.wait_closed().type, list(client.unread)), (Type.CLOSED, []))
+            eventually("it is logged", lambda: any(f'"client":"old-{name}"' in line and '"why":"' in line for line in self.node.log.splitlines()))
+
+    def test_an_invalid_connect_is_rejected(self) -> None:
+        valid = connect_packet(V5, "x")
+        for data, code in ((valid[:9] + b"\x03" + valid[10:], 0x81), (connect_packet(V5, receive_maximum=0), 0x82),
+                           (connect_packet(V5, "x" * 257), 0x85), (connect_packet(V5, authentication_method="SCRAM-SHA-1"), 0x8C)):
+            client = self.open()
+            client.send(data)
+            self.assertEqual((client.expect(Type.CONNACK).code, client.wait_closed().type), (code, Type.CLOSED))
+        client = self.open(V311)
+        client.send(connect_packet(6))
+        self.assertEqual(client.expect(Type.CONNACK).code, 1)
+        for data in (frame(Type.PINGREQ), b"GET / HTTP/1.1\r\n\r\n", valid.replace(b"MQTT", b"HTTP")):
+            client = self.open()
+            client.send(data)
+            self.assertEqual(client.next().type, Type.CLOSED)
+
+    def test_values_at_the_limits_are_accepted(self) -> None:
+        client = self.persistent("x" * 256)
+        self.assertEqual(client.connack.properties, {"receive_maximum": 1024, "maximum_packet_size": PACKET_BYTES_MAX, "topic_alias_maximum": 64})
+        self.assertEqual(client.subscribe("b" * 1024, "/" * 63, "b" * 1025, "/" * 64), [1, 1, 0x8F, 0x8F])
+        largest = bytes(PACKET_BYTES_MAX - len(publish_packet(V5, "b" * 1024, qos=1)) - 1)
+        self.assertEqual(len(publish_packet(V5, "b" * 1024, largest, 1)), PACKET_BYTES_MAX)
+        self.assertEqual([client.publish("b" * 1024, largest, retain=True).code, client.publish("/" * 63).code], [0, 0])
+        self.assertEqual([len(each.payload) for each in pending(client)], [len(largest), 0])
+
+    def test_reserved_topics_are_rejected(self) -> None:
+        client = self.client()
+        for topic in ("$SYS/a", "$SYS", "$share/g/a", "$bv"):
+            self.assertEqual([client.publish(topic, qos=qos).code for qos in (1, 2)], [0x90] * 2, topic)
+        self.assertEqual(client.publish("$SYSTEM/a").code, 0)
+        self.assertEqual(self.client(request_problem_information=0).publish("$SYS/a").properties, {})
+
+    def test_a_client_has_at_most_1024_unreleased_messages(self) -> None:
+        client = self.client()
+        for _ in range(1024):
+            client.send_publish("unreleased", qos=2)
+        self.assertEqual({client.expect(Type.PUBREC).code for _ in range(1024)}, {0})
+        client.send_publish("unreleased", qos=2)
+        self.assertEqual(client.wait_closed().code, 0x93)
+
+    def test_qos_1_beyond_1024_is_acknowledged_in_order(self) -> None:
+        client, identifiers = self.client(), range(1, 6001)
+        client.send(b"".join(publish_packet(V5, "burst", qos=1, packet_id=identifier) for identifier in identifiers))
+        self.assertEqual([client.expect(Type.PUBACK).packet_id for _ in identifiers], list(identifiers))
+
+    def test_a_session_has_at_most_10000_subscriptions(self) -> None:
+        client = self.client()
+        self.assertEqual(set(client.subscribe(*(f"many/{number}" for number in range(10_000)))), {1})
+        self.assertEqual(client.subscribe("many/more", "many/0"), [0x97, 1])
+        client.unsubscribe("many/0")
+        self.assertEqual(client.subscribe("many/more"), [1])
+
+    def test_session_expiry_is_lowered_to_30_days(self) -> None:
+        self.assertEqual(self.client(session_expiry=0xFFFFFFFF).connack.properties["session_expiry"], 30 * 24 * 3600)
+
+    def test_a_subscriber_that_does_not_read_loses_qos_0_only_and_delays_nobody(self) -> None:
+        slow, fast, publisher = self.subscriber("slow"), self.subscriber("slow"), self.client()
+        slow.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 16)
+        dropped, sent = metric(self.node, "messages_dropped_total"), 0
+        while metric(self.node, "messages_dropped_total") == dropped:
+            self.assertLess(sent, 2000, "80 MB are waiting for one subscriber")
+            for _ in range(50):
+                publisher.send_publish("slow", bytes(40_000))
+                fast.receive()
+            sent += 50
+        self.publish_all("slow", numbers(3))
+        self.assertEqual(receive_texts(fast, 3), numbers(3))
+        received = pending(slow)
+        self.assertEqual(texts(received[-3:]), numbers(3))
+        self.assertEqual(len(received) - 3, sent - (metric(self.node, "messages_dropped_total") - dropped))
+        self.assertGreater((len(received) - 3) * 40_000, 4 << 20)
+
+
+class configured_limits_test(BrokerCase):
+    def logged(self, *parts: str) -> None:
+        eventually(f"the log has {parts}", lambda: any(all(part in line for part in parts) for line in self.node.log.splitlines()))
+
+    def test_a_full_queue_ends_a_session_and_trims_a_group(self) -> None:
+        node = self.start_own_node(BV_MQTT_QUEUE_BYTES_MAX=10_000)
+        self.offline_session("overflowing", "big")
+        self.offline_session("modest", "small")
+        self.offline_session("member", "$share/g/big")
+        stalled = self.subscriber("big", receive_maximum=1)
+        self.publish_all("small", ["kept"])
+        self.publish_all("big", [number.ljust(1000) for number in numbers(20)])
+        self.assertEqual(stalled.wait_closed().code, 0x97)
+        self.logged("a session was ended", '"overflowing"', "queue_bytes_max")
+        self.logged("a shared subscription dropped", "$share/g/big")
+        eventually("the backlog is within its limit", lambda: 0 < metric(node, "queue_bytes") < 13_000)
+        self.assertEqual([self.persistent("overflowing").connack.session_present for _ in range(2)], [False] * 2, "a CONNACK can be lost")
+        self.persistent("overflowing").subscribe("big")
+        self.assertTrue(self.persistent("overflowing").connack.session_present)
+        self.assertEqual(texts(pending(self.persistent("modest"))), ["kept"])
+        member = self.persistent("member")
+        oldest = int(member.receive().text)
+        self.assertIn(oldest, range(10, 15))
+        self.assertEqual([int(text) for text in receive_texts(member, 19 - oldest)], list(range(oldest + 1, 20)))
+        self.assertEqual(metric(node, "sessions_discarded_total"), 2)
+
+    def test_the_largest_queue_ends_when_all_queues_are_too_large(self) -> None:
+        self.start_own_node(BV_MQTT_ALL_QUEUES_BYTES_MAX=50_000)
+        for name, size in (("smaller", 20_000), ("larger", 40_000)):
+            self.offline_session(name, name)
+            self.publish_all(name, ["x" * size])
+        self.logged("a session was ended", '"larger"', "all_queues_bytes_max")
+        self.assertEqual([self.persistent(name).connack.session_present for name in ("smaller", "larger")], [True, False])
+
+    def test_sessions_and_retained_messages_take_at_most_20_mib(self) -> None:
+        node = self.start_own_node()
+        client, stored, old, stored_bytes = self.client(), self.persistent("stored"), self.client(version=V311), 0
+        for size in (1_000_000, 100_000, 10_000, 1000, 100, 1):
+            while (code := client.publish(f"full/{stored_bytes}", bytes(size), retain=True).code) == 0:
+                stored_bytes += size
+                self.assertLess(stored_bytes, 20 << 20)
+            self.assertEqual(code, 0x97)
+        self.assertGreater(stored_bytes, (20 << 20) - 20_000)
+        self.assertEqual([self.open().connect("new", session_expiry=60).code, *stored.subscribe("n" * 200)], [0x97, 0x97])
+        self.subscriber("sessions/that/end/with/their/connection/have/a/reserve")
+        self.assertRaises(Closed, old.publish, "full/more", bytes(1000), retain=True)
+        response = node.request("POST", "/api/actors/bv_broker/main/publish", {"topic": "full/more", "payload": "x" * 1000, "retain": True}, "ann")
+        self.assertEqual(response.json["code"], "broker_full")
+        self.assertEqual([client.publish("not/retained", bytes(1000)).code, client.publish("full/0", retain=True).code], [0, 0])
+        self.persistent("new")
+
+    def test_connection_packet_keep_alive_and_expiry_settings(self) -> None:
+        node = self.start_own_node(BV_MQTT_CONNECTIONS_MAX=2, BV_MQTT_PACKET_SIZE_BYTES_MAX=1024, BV_MQTT_KEEP_ALIVE_S_MAX=60,
+                                   BV_MQTT_SESSION_EXPIRY_S_MAX=0, BV_MQTT_WEBSOCKET="false")
+        self.assertEqual(self.enterContext(WebSocketClient(node.port)).status, 404)
+        client, old = self.persistent("lowered", keep_alive=61), self.persistent("old", V311)
+        self.assertLessEqual({"maximum_packet_size": 1024, "server_keep_alive": 60, "session_expiry": 0}.items(), client.connack.properties.items())
+        self.assertEqual(self.open().next().type, Type.CLOSED)
+        self.logged("connections_max")
+        client.send_publish("a", bytes(1024))
+        self.assertEqual(client.wait_closed().code, 0x95)
+        client.close()
+        old.disconnect()
+        eventually("both are closed", lambda: metric(node, "connections_open") == 0)
+        self.assertFalse(self.persistent("old", V311).connack.session_present)
+
+    def test_metrics(self) -> None:
+        node = self.start_own_node()
+        device = self.persistent("sensor-0001", will=Will("devices/sensor-0001/status", "offline", retain=True))
+        device.subscribe("devices/sensor-0001/commands/#", "announcements/#")
+        device.publish("devices/sensor-0001/status", "online", retain=True)
+        eventually("a device takes about 1 KB", lambda: 800 < metric(node, "state_bytes") < 1200)
+        device.publish("announcements/1")
+        device.receive()
+        device.publish("$SYS/a")
+        self.open().connect("x" * 257)
+        failing = self.client()
+        failing.send(b"\x00\x00")
+        failing.wait_closed()
+        failing.close()
+        expected = {"connections_open": 1, "connections_total": 2, "connections_rejected_total": 1, "connections_failed_total": 1, "sessions": 1,
+                    "retained_messages": 1, "messages_received_total": 3, "messages_rejected_total": 1, "messages_sent_total": 1}
+        eventually("the gauges are current", lambda: metric(node, "connections_open") == metric(node, "sessions") == 1)
+        self.assertEqual({name: metric(node, name) for name in expected}, expected)
+
+
+class config_test(BrokerCase):
+    def test_invalid_settings_are_reported_with_their_file(self) -> None:
+        config = self.folder() / "bv.toml"
+        for lines, expected in (("enable = true", "enabled"), ("packet_size_bytes_max = 1040001", "1040000"), ('listen = "1883x"', "listen"),
+                                ("queue_age_s_max = 604801", "604800"), (f'certificate = "{config}"', "must be set together"),
+                                (f'certificate = "{config}"\nkey = "{config}"\ninsecure = true', "contradict"),
+                                (f'enabled = true\ncertificate = "{config}"\nkey = "{config}"', "certificate")):
+            with self.subTest(lines):
+                config.write_text(f"[mqtt]\n{lines}\n")
+                done = subprocess.run([binary(), "node", "--config", config, "--check"], capture_output=True, text=True, timeout=60)
+                self.assertEqual(done.returncode, 2, done.stderr)
+                self.assertIn(expected, done.stderr)
+                self.assertIn("bv.toml", done.stderr)
+
+    def test_a_node_does_not_start_on_a_used_port_or_in_plaintext_beyond_loopback(self) -> None:
+        used = self.enterContext(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
+        # The port is in use in both cases, so not even a faulty node listens beyond loopback.
+        for address, expected in ((f"127.0.0.1:{used}", f"127.0.0.1:{used}"), (f"0.0.0.0:{used}", "insecure = true")):
+            node = Node(self.folder(), MQTT | {"BV_MQTT_LISTEN": address})
+            node.spawn()
+            self.addCleanup(node.stop)
+            self.assertNotEqual(node.process.wait(60), 0)
+            self.assertIn(expected, node.log)
+
+    def test_the_broker_is_off_by_default(self) -> None:
+        node = Node(self.folder(), {"BV_NODE_SAMPLE_DATA": "false"})
+        self.addCleanup(node.close)
+        node.start()
+        self.assertIsNone(node.log_line("serving MQTT"))
+        self.assertEqual(self.enterContext(WebSocketClient(node.port)).status, 404)
+
+
+if __name__ == "__main__":
+    unittest.main()

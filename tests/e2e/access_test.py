@@ -23,7 +23,7 @@ def token(user: str, *scopes: str) -> str:
 
 class access_test(unittest.TestCase):
     def setUp(self) -> None:
-        self.node = Node(Path(self.enterContext(temporary_folder())), {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_HTTP_STREAMS_MAX": 10_000, **gateway_settings()})
+        self.node = Node(Path(self.enterContext(temporary_folder())), {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_HTTP_STREAMS_MAX": 10_000, "BV_MQTT_ENABLED": "true", **gateway_settings()})
         self.addCleanup(self.node.close)
         self.node.start()
         for path, body in (("/api/wallets", {"currency": "USD"}), ("/api/top-ups", {"amount": USD}), ("/api/barcodes", {"account": OWNER}),
@@ -35,7 +35,12 @@ class access_test(unittest.TestCase):
         self.wishes = [{**one, "id": self.ids.get(one.get("type", ""), OWNER)} for one in elements_of(self.node) if not one.get("internal")]
 
     def events(self, headers: dict[str, str] | None = None) -> list[Wish]:
-        events: list[Wish] = self.node.request("GET", "/api/events?limit=1000", headers=headers).json["items"]
+        """All but those that MQTT connections cause."""
+        events: list[Wish] = []
+        page = self.node.request("GET", "/api/events?limit=1000", headers=headers).json
+        while page["items"]:
+            events += [one for one in page["items"] if one["partitionKey"] != "bv_broker/main"]
+            page = self.node.request("GET", "/api/events?limit=1000&after=" + page["cursor"], headers=headers).json
         return events
 
     def her_entities(self) -> dict[str, str]:
@@ -76,6 +81,9 @@ class access_test(unittest.TestCase):
         self.assertLessEqual({"cart", "order", "payment", "account", "barcode", "intent"}, {one["type"] for one in self.wishes if one.get("owned")} & set(self.ids))
         # This mode makes no API keys: checked_walk_test.py has one.
         hers = [{**one, "routes": [route for route in one.get("routes", []) if "{id}" in route["path"]]} for one in self.wishes if one.get("owned") and one["type"] != "bv_apikey"]
+        # The only broker belongs to nobody.
+        self.assertTrue(self.node.request("POST", "/api/actors/bv_broker/main/publish", {"topic": "first"}, OWNER).ok)
+        hers = [{**one, "id": "main"} if one["type"] == "bv_broker" else one for one in hers]
         for way, wish, code in self.walk(hers, stranger):
             # RPC follows types, not entities: of those that have their owner's id he is sent his own.
             if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_person", "bv_recipient")):

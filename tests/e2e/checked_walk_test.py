@@ -23,7 +23,8 @@ class checked_walk_test(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         cls.node = Checked.at(Path(cls.enterClassContext(temporary_folder())),
-                              {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_HTTP_STREAMS_MAX": 10_000, "BV_ACCESS_ROLES": "stranger *", **gateway_settings()})
+                              {"BV_PAYMENTS_APPROVE_PERCENT": 100, "BV_HTTP_STREAMS_MAX": 10_000, "BV_ACCESS_ROLES": "stranger *",
+                               "BV_MQTT_ENABLED": "true", **gateway_settings()})
         cls.addClassCleanup(cls.node.close)
         cls.node.start()
         cls.hers = cls.node.key(OWNER, "--role", "customer")
@@ -34,12 +35,16 @@ class checked_walk_test(unittest.TestCase):
         eventually("her sagas have ended", lambda: [one["status"] for one in cls.node.request("GET", "/api/sagas", headers=staff).json["items"]] == ["completed"] * 2)
         eventually("her letter is dealt with", lambda: all(f".{event}.v1" in "".join(cls.events()) for event in ("attempted", "told")))
         cls.ids = dict(line.split('"partitionKey":"')[1].split('"')[0].split("/") for line in cls.events() if OWNER in line) | {"account": OWNER, "bv_apikey": cls.hers.split("_")[2]}
+        # The only broker belongs to nobody.
+        cls.node.told("ask", "bv_broker/main", "publish", '{"topic": "first"}')
+        cls.ids["bv_broker"] = "main"
         cls.wishes = [{**one, "id": cls.ids.get(one.get("type", ""), OWNER)} for one in elements_of(cls.node) if not one.get("internal")]
 
     @classmethod
     def events(cls) -> list[str]:
-        """Of the default tenant, but for those that being refused causes."""
-        return [line for line in cls.node.bv("events", "--json").stdout.splitlines() if '"tenantId":"default"' in line and '"eventType":"identity.' not in line]
+        """Of the default tenant, but for those that being refused or an MQTT connection causes."""
+        return [line for line in cls.node.bv("events", "--json").stdout.splitlines() if '"tenantId":"default"' in line and '"eventType":"identity.' not in line
+                and '"partitionKey":"bv_broker/main"' not in line]
 
     def walk(self, wishes: list[Wish], token: str, without: tuple[str, ...] = ()) -> Iterator[tuple[str, Wish, str]]:
         before = self.events()
@@ -50,8 +55,8 @@ class checked_walk_test(unittest.TestCase):
     def test_without_a_token_there_is_the_catalogue_and_nothing_else(self) -> None:
         seen = set()
         for way, wish, code in self.walk(self.wishes, ""):
-            # The command line always says a name, and that is not believed. The CAF gateway serves no anonymous client.
-            public = wish["scope"] == "product:read" and way not in ("bv", "REPL", "CAF")
+            # The command line always says a name, and that is not believed. The CAF gateway and MQTT serve no anonymous client.
+            public = wish["scope"] == "product:read" and way not in ("bv", "REPL", "CAF", "MQTT")
             self.assertIn(code, ("", "not_found", "picture_unknown", "product_unknown") if public else ("login_required",), (way, wish))
             seen.add(way)
         self.assertEqual(seen, {name for ways in WAYS.values() for name in ways})

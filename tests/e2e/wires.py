@@ -14,6 +14,8 @@ from urllib.parse import quote, urlencode
 from basp_bytes import error_code
 from bv_node import Node, binary
 from caf_clients import RawClient
+from mqtt_client import Client
+from mqtt_packets import Packet, Type
 from web_socket import WebSocket
 
 TIMEOUT_S = 120
@@ -283,6 +285,27 @@ def caf_gateway(node: Node, wishes: list[Wish], token: str) -> list[str | None]:
     return list(map(ask, wishes))
 
 
+def mqtt(node: Node, wishes: list[Wish], token: str) -> list[str | None]:
+    """A reason string starts with the error code."""
+    def code_of(response: Packet) -> str:
+        return str(response.properties["reason_string"].partition(":")[0]) if response.code >= 0x80 else ""
+
+    def ask(wish: Wish) -> str:
+        if wish["kind"] == "query":
+            return code_of(client.publish(f"$bv/queries/{wish['name']}", json.dumps(wish["body"])))
+        if wish["kind"] == "command":
+            return code_of(client.publish(f"$bv/commands/{entity_of(wish)}/{wish['command']}", json.dumps(wish["body"])))
+        if wish["kind"] == "state":
+            return code_of(client.publish(f"$bv/state/{entity_of(wish)}"))
+        event = re.sub(r"_(\w)", lambda letter: letter[1].upper(), wish["event"].split(".")[2]) if "event" in wish else "#"
+        client.send_subscribe(f"$bv/events/{entity_of(wish)}/{event}", options=0)
+        return code_of(client.expect(Type.SUBACK))
+
+    with Client(node.mqtt_port) as client:
+        rejection = code_of(client.connect(password=token or None))
+        return [rejection or ask(wish) for wish in wishes]
+
+
 # By the protocols of protocols/meson.build. Those without a way offer nothing of the contracts.
 WAYS: dict[str, dict[str, Way]] = {
     "tls": {},
@@ -296,6 +319,7 @@ WAYS: dict[str, dict[str, Way]] = {
     "grpc": {"gRPC": one_by_one(grpc), "gRPC-Web": one_by_one(grpc_web)},
     "rpc": {"RPC": rpc, "bv": one_by_one(command_line), "REPL": repl},
     "caf_gateway": {"CAF": caf_gateway},
+    "mqtt": {"MQTT": mqtt},
     "admin": {},
     "access": {},
     "webhook": {},

@@ -11,7 +11,7 @@ from web_socket import WebSocket
 from wires import WAYS, Wish, elements_of, names_its_entity, run, socket_of
 
 OF_EVERYBODY = ("ListOrders", "PickingList", "ListInvoices", "PrintInvoice", "SalesReport", "TaxByRate", "OrdersAsCsv", "InvoicesAsCsv", "ListKeys", "ListPeople", "ListLetters", "PreviewLetter", "Why",
-                "ListFailedRefunds", "ListTransfersToRepay")
+                "ListFailedRefunds", "ListTransfersToRepay", "ListBvDevices", "ListBvDeviceGroups")
 OWNER = "ann-of-the-walk"
 AT_THE_DOOR = {"scope_missing", "not_yours"}
 USD = {"minor": 5_00, "currency": "USD"}
@@ -29,6 +29,7 @@ class access_test(unittest.TestCase):
         for path, body in (("/api/wallets", {"currency": "USD"}), ("/api/top-ups", {"amount": USD}), ("/api/barcodes", {"account": OWNER}),
                            ("/api/cart/items", {"sku": "MUG-1"}), ("/api/orders", {"language": "en"})):
             self.assertTrue(self.node.request("POST", path, body, OWNER).ok, path)
+        self.assertTrue(self.node.request("PUT", f"/api/bv/devices/{OWNER}", {}, OWNER).ok)
         eventually("her letter is dealt with", lambda: {"attempted", "told"} <= {one["eventType"].split(".")[2] for one in self.events()})
         self.ids = eventually("her sagas have ended", self.her_entities)
         # An id of hers where the type has owners; of a type that she has nothing of, the one that would be hers.
@@ -112,10 +113,12 @@ class access_test(unittest.TestCase):
         self.assertEqual(line.next()["event"]["partitionKey"], "cart/eve")
 
     def test_with_its_scope_she_gets_through_the_door(self) -> None:
-        for way, wish, code in self.walk(self.wishes, token(OWNER, *{one["scope"] for one in self.wishes})):
-            of_everybody = wish.get("name") in OF_EVERYBODY or (way == "RPC" and wish["kind"] == "events" and wish["owned"])
-            if not of_everybody:
-                self.assertNotIn(code, AT_THE_DOOR, (way, wish))
+        owner_of = lambda wish: f"bv_device:{OWNER}" if wish.get("type") == "bv_device" else OWNER  # a device owns itself
+        for owner in sorted(set(map(owner_of, self.wishes))):
+            for way, wish, code in self.walk([one for one in self.wishes if owner_of(one) == owner], token(owner, *{one["scope"] for one in self.wishes})):
+                of_everybody = wish.get("name") in OF_EVERYBODY or (way == "RPC" and wish["kind"] == "events" and wish["owned"])
+                if not of_everybody:
+                    self.assertNotIn(code, AT_THE_DOOR, (way, wish))
 
 
 if __name__ == "__main__":

@@ -31,6 +31,7 @@ class checked_walk_test(unittest.TestCase):
         for path, body in (("/api/wallets", {"currency": "USD"}), ("/api/top-ups", {"amount": USD}), ("/api/barcodes", {"account": OWNER}),
                            ("/api/cart/items", {"sku": "MUG-1"}), ("/api/orders", {"language": "en"})):
             assert cls.node.request("POST", path, body, headers=bearer(cls.hers)).ok, path
+        assert cls.node.request("PUT", f"/api/bv/devices/{OWNER}", {}, headers=bearer(cls.node.key("installer", "--role", "admin"))).ok
         staff = bearer(cls.node.key("clerk", "--role", "staff"))
         eventually("her sagas have ended", lambda: [one["status"] for one in cls.node.request("GET", "/api/sagas", headers=staff).json["items"]] == ["completed"] * 2)
         eventually("her letter is dealt with", lambda: all(f".{event}.v1" in "".join(cls.events()) for event in ("attempted", "told")))

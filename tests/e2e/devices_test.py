@@ -82,7 +82,8 @@ class fleet_test(unittest.TestCase):
         self.assertEqual(device.publish(topic, '{"done": true}', qos=2).code, 0)
         self.assertEqual(json.loads(self.admin("GET", f"{DEVICES}/counter")["reported"]["json"]), {"n": 49, "after49": 1, "done": True})
         self.assertEqual([device.publish(topic, payload).code for payload in ("", "[1]", b'{"a": "\xff"}', "{" * 40000)], [PAYLOAD_INVALID] * 4)
-        self.assertEqual([device.publish(f"devices/{path}", "{}").code for path in ("other/twin/reported", "counter/twin/desired")], [NOT_AUTHORIZED] * 2)
+        self.assertEqual([device.publish(f"devices/{path}", "{}").code for path in ("other/twin/reported", "counter/twin/desired")],
+                         [NOT_AUTHORIZED] * 2)
         self.assertEqual(device.subscribe("devices/other/twin/desired", "devices/other/#", "devices/+/twin/desired"), [NOT_AUTHORIZED] * 3)
         self.admin("POST", f"{DEVICES}/counter/disable")
         self.assertEqual(device.wait_closed().code, NOT_AUTHORIZED)
@@ -139,9 +140,13 @@ class fleet_test(unittest.TestCase):
         self.admin("PUT", f"{GROUPS}/meters", {"name": "Meters"})
         old_key, key = (self.admin("POST", f"{GROUPS}/meters/key")["key"] for _ in range(2))
         request = {"device": "meter-1", "name": "Cellar", "nonce": "0123456789abcdef"}
-        provision = lambda with_key, **more: self.ask(with_key, "POST", "/api/bv/provision", request | more)
+
+        def provision(with_key: str, **more: str) -> Answer:
+            return self.ask(with_key, "POST", "/api/bv/provision", request | more)
+
         self.assertEqual([code_of(provision(wrong)) for wrong in (old_key, self.admin_key, "")], ["bad_token"] * 3)
-        self.assertEqual([provision(key, **bad).status for bad in ({"nonce": "short"}, {"device": ""}, {"device": "a/b"}, {"device": "a+b"})], [400] * 4)
+        self.assertEqual([provision(key, **bad).status for bad in ({"nonce": "short"}, {"device": ""}, {"device": "a/b"}, {"device": "a+b"})],
+                         [400] * 4)
         first = provision(key)
         self.assertEqual((first.status, first.headers["cache-control"]), (201, "no-store"))
         self.assertEqual(provision(key).json, first.json, "a repeated request gets the same token")
@@ -154,10 +159,14 @@ class fleet_test(unittest.TestCase):
 
     def test_an_alert_is_mailed_acknowledged_and_cleared(self) -> None:
         token, staff = self.device("freezer"), self.node.key("sam", "--role", "staff")
-        self.admin("PUT", "/api/bv/alert-rules/warm", {"name": "Too warm", "device": "freezer", "severity": "critical", "notify": [{"email": "ops@example.com"}],
+        self.admin("PUT", "/api/bv/alert-rules/warm", {"name": "Too warm", "device": "freezer", "severity": "critical",
+                                                       "notify": [{"email": "ops@example.com"}],
                                                        "conditions": [{"kind": "above", "series": "temperature", "value": -15}]})
         self.send(token, "freezer", temperature=-3.5)
-        open_alerts = lambda: self.ask(staff, "GET", "/api/bv/alerts?open=true&device=freezer").json["items"]
+
+        def open_alerts() -> Any:
+            return self.ask(staff, "GET", "/api/bv/alerts?open=true&device=freezer").json["items"]
+
         path = "/api/bv/alerts/" + eventually("the alert is raised", open_alerts)[0]["id"]
         mail, = eventually("it is mailed", self.node.mails)
         for text in ("To: ops@example.com", "Subject: [critical] Too warm: freezer", "temperature is -3.5, above -15"):
@@ -169,10 +178,15 @@ class fleet_test(unittest.TestCase):
 
     def test_a_shelf_adjusts_the_inventory_once_across_repeats_and_a_crash(self) -> None:
         token = self.device("scale")
-        self.admin("POST", "/api/catalog/products", {"sku": "JAM", "name": "Jam", "category": "food", "price": {"minor": 900, "currency": "USD"}, "initialStock": 50})
-        available = lambda: self.ask(self.admin_key, "GET", "/api/inventory/JAM").json.get("available")
+        self.admin("POST", "/api/catalog/products", {"sku": "JAM", "name": "Jam", "category": "food", "price": {"minor": 900, "currency": "USD"},
+                                                     "initialStock": 50})
+
+        def available() -> Any:
+            return self.ask(self.admin_key, "GET", "/api/inventory/JAM").json.get("available")
+
         eventually("the SKU exists", available)
-        self.admin("PUT", "/api/bv/shelves/jam", {"device": "scale", "series": "grams", "sku": "JAM", "unitWeight": 450, "tare": 100, "settleSeconds": 1})
+        self.admin("PUT", "/api/bv/shelves/jam", {"device": "scale", "series": "grams", "sku": "JAM", "unitWeight": 450, "tare": 100,
+                                                  "settleSeconds": 1})
         now_s = int(time.time())
         for age_s, grams in [(20, 9110), (15, 9090)]:
             self.send(token, "scale", time=now_s - age_s, grams=grams)

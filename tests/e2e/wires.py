@@ -311,6 +311,7 @@ WAYS: dict[str, dict[str, Way]] = {
     "tls": {},
     "cluster": {},
     "telemetry": {},  # its routes are in no contract; telemetry_test.py checks their authorization
+    "devices": {},  # its routes are in no contract; devices_test.py checks their authorization
     "http_client": {},
     "http": {"HTTP/2": one_by_one(http2)},
     "rest": {"own route": one_by_one(own_route), "generic route": one_by_one(generic_route), "batch": one_by_one(batch), "SSE": one_by_one(event_stream)},

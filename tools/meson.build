@@ -7,10 +7,11 @@ subdir('cli')
 if alone
   subdir('bench')
   subdir('chaos')
+  subdir('cli/devices')
   subdir('cli/new')
   subdir('cli/bv/own')
 
-  own_needs = [cli_dep, domains_dep]
+  own_needs = [cli_dep, domains_dep, simulated_devices_dep]
   own_dep = declare_dependency(dependencies: own_needs,
     link_with: static_library('own', own_sources, cpp_args: cold, dependencies: own_needs))
   bench_dep = declare_dependency(dependencies: own_dep,

@@ -7,7 +7,7 @@ e2e_environment = environment({'BV_BINARY': bv.full_path(), 'BV_EARLIER_BINARY':
 # through the node that others take as well.
 extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], 'contracts_test': ['answers'], 'shop_test': ['answers'], 'trade_test': ['answers'], 'week_of_a_shop_test': ['answers'],
   'bench_test': ['bench'], 'sim_test': ['one-thread'], 'record_test': ['one-thread'],
-  'backup_cut_rounds': ['rounds'], 'manual_test': ['answers'], 'rest_guide_test': ['answers'], 'released_backups_test': ['answers'],
+  'backup_cut_rounds': ['rounds'], 'devices_simulate_test': ['answers'], 'manual_test': ['answers'], 'rest_guide_test': ['answers'], 'released_backups_test': ['answers'],
   'crash_rounds': ['rounds'], 'transfer_rounds': ['rounds'], 'chaos_test': ['rounds', 'long-rounds'],
   'telemetry_kills_test': ['rounds', 'long-rounds'],
   'cluster_backup_test': ['rounds', 'long-rounds'], 'year_of_a_cluster_test': ['rounds', 'long-rounds']}
@@ -29,6 +29,7 @@ foreach name, seconds : {
   'cut_messages_test': 240,
   'description_test': 400,
   'devices_test': 120,
+  'devices_simulate_test': 180,
   'disk_full_test': 600,
   'encryption_test': 240,
   'flight_test': 240,

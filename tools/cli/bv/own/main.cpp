@@ -9,6 +9,7 @@
 #include "tools/cli/bv/own/bench_command.hpp"
 #include "tools/cli/bv/own/catalog_command.hpp"
 #include "tools/cli/bv/own/chaos_command.hpp"
+#include "tools/cli/bv/own/devices_command.hpp"
 #include "tools/cli/bv/own/new_command.hpp"
 #include "tools/cli/bv/own/trace_command.hpp"
 #include "tools/cli/client/ledger_commands.hpp"
@@ -63,6 +64,7 @@ void add_own_commands(CLI::App& app, invocation& call) {
   add_chaos_commands(app, call);
   add_ledger(app, call);
   add_catalog_commands(app, call);
+  add_devices_commands(app, call);
 }
 
 }  // namespace

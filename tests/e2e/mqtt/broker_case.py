@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from bv_node import Node, temporary_folder
+from bv_node import Node, earlier_binary, eventually, temporary_folder
 from cluster import Cluster
 from mqtt_client import Client
 from mqtt_packets import V5, Packet
@@ -43,18 +43,23 @@ def numbers(count: int) -> list[str]:
     return [str(number) for number in range(count)]
 
 
-def start_cluster(case: unittest.TestCase | type[unittest.TestCase], mqtt_ports: Sequence[int] = (0, 0, 0)) -> Cluster:
-    """Three nodes, which end with the test or with its class."""
+def start_cluster(case: unittest.TestCase | type[unittest.TestCase], mqtt_ports: Sequence[int] = (0, 0, 0),
+                  upgraded: bool = True) -> Cluster:
+    """Three nodes, which end with the test or with its class. Unless `upgraded`, the last has the feature level of release 0.2."""
     add_cleanup = case.addClassCleanup if isinstance(case, type) else case.addCleanup
     folder = temporary_folder()
     add_cleanup(folder.cleanup)
     cluster = Cluster(folder.name, shards=2)
     add_cleanup(cluster.close)
+    if not upgraded:
+        cluster.nodes["c"].program = earlier_binary()
     for node, port in zip(cluster.nodes.values(), mqtt_ports):
         node.settings |= MQTT | {"BV_MQTT_LISTEN": f"127.0.0.1:{port}"}
         node.spawn()
     for node in cluster.nodes.values():
         node.wait_until_ready()
+    if upgraded:
+        eventually("the new cluster has raised its feature level", lambda: min(cluster.feature_levels().values()) > 1)
     return cluster
 
 

@@ -1,5 +1,7 @@
 """Commands, states, queries and events below `$bv/`, and publishing from other protocols."""
+import itertools
 import json
+import re
 import subprocess
 import unittest
 from typing import Any
@@ -144,6 +146,30 @@ class contract_topics_test(BrokerCase):
         self.assertEqual(second.subscribe(events, user_properties=[("after", cursor)]), [1])
         self.assertEqual(second.receive().topic, "$bv/events/product/cursor/removed")
         self.assertEqual(self.client().subscribe(events, user_properties=[("after", "nonsense")]), [0x83])
+
+    def test_subscribing_again_loses_no_event(self) -> None:
+        """MQTT-3.8.4-4. The client is further behind than the broker buffers."""
+        events, names = "$bv/events/product/behind/updated", [f"Mug {number}" for number in range(600)]
+        self.create("behind")
+        client, writer = self.subscriber(events, receive_maximum=1), self.client()
+        for name in names:
+            writer.send_publish("$bv/commands/product/behind/update", json.dumps({"name": name}), 1)
+        self.assertEqual({writer.expect(Type.PUBACK).code for _ in names}, {0})
+        client.subscribe(events)
+        writer.publish("$bv/commands/product/behind/update", '{"name": "Last"}')
+        received = itertools.takewhile(lambda text: '"Last"' not in text, iter(lambda: client.receive().text, None))
+        self.assertEqual(list(dict.fromkeys(re.findall(r"Mug \d+", "".join(received)))), names)
+
+    def test_the_suback_follows_the_commit_of_the_starting_position(self) -> None:
+        node, names = self.start_own_node(), [f"mug-{number}" for number in range(3)]
+        for name in names:
+            self.persistent(name).subscribe("$bv/events/product/+/created")
+            node.kill()
+            node.start()
+        self.create("missed")
+        consumers = [self.persistent(name) for name in names]
+        self.create("later")
+        self.assertEqual([consumer.receive().topic for consumer in consumers], ["$bv/events/product/missed/created"] * 3)
 
     def test_invalid_and_shared_event_filters_are_rejected(self) -> None:
         filters = ("$bv/events/nothing/#", "$bv/events/product/+/exploded", "$bv/commands/#", "$share/g/$bv/events/#")

@@ -1,5 +1,5 @@
-mqtt_environment = {'BV_BINARY': bv.full_path(), 'PYTHONDONTWRITEBYTECODE': '1', 'PYTHONPATH': meson.project_source_root() / 'tests/e2e',
-  'NODE_MODULES': meson.current_build_dir() / 'node_modules'}
+mqtt_environment = {'BV_BINARY': bv.full_path(), 'BV_EARLIER_BINARY': bv_earlier.full_path(), 'PYTHONDONTWRITEBYTECODE': '1',
+  'PYTHONPATH': meson.project_source_root() / 'tests/e2e', 'NODE_MODULES': meson.current_build_dir() / 'node_modules'}
 foreach name, suites : {
   'contract_topics_test': [],
   'kill_rounds': ['rounds', 'long-rounds'],
@@ -11,7 +11,7 @@ foreach name, suites : {
   'sessions_test': [],
   'timers_test': [],
 }
-  test('mqtt ' + name, python, args: files(name + '.py'), suite: ['e2e'] + suites, env: mqtt_environment, depends: bv,
+  test('mqtt ' + name, python, args: files(name + '.py'), suite: ['e2e'] + suites, env: mqtt_environment, depends: [bv, bv_earlier],
     timeout: name == 'kill_rounds' ? 900 : 300)
 endforeach
 

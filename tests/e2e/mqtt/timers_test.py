@@ -5,11 +5,11 @@ import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any
 
 from broker_case import MQTT, BrokerCase, metric, pending, start_cluster, texts
 from bv_node import Node, eventually, temporary_folder
 from checked import Checked
+from mqtt_client import Client
 from mqtt_packets import V311, Type, Will, connect_packet
 
 
@@ -139,9 +139,14 @@ class timers_test(BrokerCase):
             other.process.send_signal(signal.SIGCONT)
         self.assertEqual(eventually("it accepts connections again", self.try_to_connect).publish("majority").code, 0)
 
-    def try_to_connect(self) -> Any:
+    def test_connections_are_rejected_while_a_node_has_release_0_2(self) -> None:
+        self.node = start_cluster(self, upgraded=False).nodes["a"]
+        self.assertEqual(self.open().connect().code, 0x88)
+        eventually("the reason is logged", lambda: "cluster_upgrading" in self.node.log)
+
+    def try_to_connect(self) -> Client | None:
         client = self.open()
-        return client.connect().code == 0 and client
+        return client if client.connect().code == 0 else None
 
 
 class ConcurrentSuite(unittest.TestSuite):

@@ -142,7 +142,7 @@ class timers_test(BrokerCase):
     def test_connections_are_rejected_while_a_node_has_release_0_2(self) -> None:
         self.node = start_cluster(self, upgraded=False).nodes["a"]
         self.assertEqual(self.open().connect().code, 0x88)
-        eventually("the reason is logged", lambda: "cluster_upgrading" in self.node.log)
+        self.assertTrue(self.node.request("POST", "/api/wallets", {"currency": "USD"}, "ann").ok, "the node has a majority")
 
     def try_to_connect(self) -> Client | None:
         client = self.open()

@@ -1,0 +1,110 @@
+# Queries of the series store.
+@0x90c1f2471cad7a79;
+
+using Cxx = import "/capnp/c++.capnp";
+using Bv = import "/protocols/schema/bv.capnp";
+
+$Cxx.namespace("bv::telemetry::series::wire");
+
+const notOwner :Bv.Rejection = (code = "not_owner", why = "Another device's telemetry requires the scope telemetry:read:any.");
+const seriesUnknown :Bv.Rejection = (code = "series_unknown", why = "The device has no such series.");
+const windowEmpty :Bv.Rejection = (code = "window_empty", why = "The window ends before it begins.");
+const timeZoneUnknown :Bv.Rejection = (code = "time_zone_unknown", why = "The IANA database has no such time zone.");
+const tooManyBuckets :Bv.Rejection = (code = "too_many_buckets", why = "The step divides the range into more than 10,000 buckets.");
+
+struct TelemetryPoint {
+  at @0 :Int64 $Bv.instant;
+  value @1 :Float64;
+}
+
+struct TelemetrySeries {
+  name @0 :Text;
+  latest @1 :TelemetryPoint $Bv.optional $Bv.doc("The point with the greatest time. Absent once all points have expired.");
+}
+
+struct ListDeviceSeries $Bv.doc("A device's series by name, each with its latest value.") $Bv.rejects([.notOwner])
+    $Bv.route(method = "GET", path = "/api/bv/telemetry/devices/{device}/series") $Bv.scope("telemetry:read") $Bv.answers("DeviceSeriesList") {
+  device @0 :Text $Bv.entityId $Bv.example("\"shelf-7\"");
+}
+
+struct DeviceSeriesList {
+  items @0 :List(TelemetrySeries);
+  lag @1 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
+}
+
+struct ListLastSeen $Bv.doc("The time of the latest point of each of the given devices. Devices without points are omitted.") $Bv.rejects([.notOwner])
+    $Bv.route(method = "GET", path = "/api/bv/telemetry/last-seen") $Bv.scope("telemetry:read") $Bv.answers("LastSeenList") {
+  devices @0 :List(Text) $Bv.maxLength(200) $Bv.example("[\"shelf-7\"]");
+}
+
+struct DeviceLastSeen {
+  device @0 :Text;
+  at @1 :Int64 $Bv.instant;
+}
+
+struct LastSeenList {
+  items @0 :List(DeviceLastSeen);
+  lag @1 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
+}
+
+struct ReadSeriesPoints $Bv.doc("The points of a series in [from, until), oldest first.") $Bv.rejects([.notOwner, .seriesUnknown, .windowEmpty])
+    $Bv.route(method = "GET", path = "/api/bv/telemetry/devices/{device}/points") $Bv.scope("telemetry:read") $Bv.answers("SeriesPoints") {
+  device @0 :Text $Bv.entityId $Bv.example("\"shelf-7\"");
+  series @1 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.example("\"temperature\"");
+  from @2 :Int64 $Bv.instant $Bv.doc("Inclusive. Defaults to 24 hours before until.");
+  until @3 :Int64 $Bv.instant $Bv.doc("Exclusive. Defaults to the end of the current minute.");
+  limit @4 :UInt32 = 1000 $Bv.min(1) $Bv.max(100000);
+}
+
+struct SeriesPoints {
+  items @0 :List(TelemetryPoint);
+  nextFrom @1 :Int64 $Bv.instant $Bv.doc("Set if the limit was reached: the from of the next page.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
+}
+
+struct ReadSeriesBuckets $Bv.doc("Count, minimum, maximum, mean and sum of a series per step in [from, until). Empty buckets are omitted.")
+    $Bv.rejects([.notOwner, .seriesUnknown, .windowEmpty, .timeZoneUnknown, .tooManyBuckets])
+    $Bv.route(method = "GET", path = "/api/bv/telemetry/devices/{device}/buckets") $Bv.scope("telemetry:read") $Bv.answers("SeriesBuckets") {
+  device @0 :Text $Bv.entityId $Bv.example("\"shelf-7\"");
+  series @1 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.example("\"temperature\"");
+  from @2 :Int64 $Bv.instant $Bv.doc("Inclusive. Defaults to 24 hours before until.");
+  until @3 :Int64 $Bv.instant $Bv.doc("Exclusive. Defaults to the end of the current minute.");
+  step @4 :Text $Bv.optional $Bv.pattern("[1-9][0-9]{0,3}[smhd]") $Bv.example("\"1h\"")
+      $Bv.doc("Such as 10s, 5m, 1h or 1d. Days are calendar days in timeZone; other steps count from 1970 in UTC.");
+  maxBuckets @5 :UInt32 = 720 $Bv.min(1) $Bv.max(5000) $Bv.doc("Without a step, the smallest common step that fits into the range at most this often is used.");
+  timeZone @6 :Text $Bv.optional $Bv.maxLength(64) $Bv.example("\"Europe/Berlin\"") $Bv.doc("An IANA name. Defaults to UTC.");
+}
+
+struct TelemetryBucket {
+  at @0 :Int64 $Bv.instant $Bv.doc("The start of the step.");
+  count @1 :UInt64;
+  min @2 :Float64;
+  max @3 :Float64;
+  mean @4 :Float64;
+  sum @5 :Float64;
+}
+
+struct SeriesBuckets {
+  step @0 :Text;
+  items @1 :List(TelemetryBucket);
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
+}
+
+struct TelemetryRejection {
+  code @0 :Text;
+  count @1 :UInt64;
+  lastAt @2 :Int64 $Bv.instant;
+  series @3 :Text $Bv.doc("The series of the last such point; may be empty.");
+  message @4 :Text $Bv.doc("Why the last such point was rejected.");
+}
+
+struct ListRejectedPoints $Bv.doc("How many points of a device were rejected, by reason.") $Bv.rejects([.notOwner])
+    $Bv.route(method = "GET", path = "/api/bv/telemetry/devices/{device}/rejections") $Bv.scope("telemetry:read") $Bv.answers("RejectedPointsList") {
+  device @0 :Text $Bv.entityId $Bv.example("\"shelf-7\"");
+}
+
+struct RejectedPointsList {
+  total @0 :UInt64;
+  items @1 :List(TelemetryRejection);
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
+}

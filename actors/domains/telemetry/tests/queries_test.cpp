@@ -10,6 +10,7 @@ namespace {
 
 std::vector<std::uint64_t> counts_of(const std::vector<bucket>& buckets) {
   std::vector<std::uint64_t> counts;
+  counts.reserve(buckets.size());
   for (const auto& one : buckets) counts.push_back(one.count);
   return counts;
 }
@@ -92,14 +93,14 @@ TEST_CASE("series: days are calendar days, of 23, 24 or 25 hours (thingsboard 13
     if (sealed) store.seal();
     const auto spring =
         store.buckets(ms_at("2026-03-28T00:00:00+01:00"), ms_at("2026-03-31T00:00:00+02:00"), "1d", "Europe/Berlin");
-    CHECK(counts_of(spring) == std::vector<std::uint64_t>{24 * 60, 23 * 60, 24 * 60});
+    CHECK(counts_of(spring) == std::vector<std::uint64_t>{24UL * 60, 23UL * 60, 24UL * 60});
     const auto autumn =
         store.buckets(ms_at("2026-10-24T15:00:00+02:00"), ms_at("2026-10-27T00:00:00+01:00"), "1d", "Europe/Berlin");
-    CHECK(counts_of(autumn) == std::vector<std::uint64_t>{9 * 900, 25 * 900, 24 * 900});
+    CHECK(counts_of(autumn) == std::vector<std::uint64_t>{9UL * 900, 25UL * 900, 24UL * 900});
     CHECK(autumn.at(0).at_ms == ms_at("2026-10-24T00:00:00+02:00"));
     const auto nepal =
         store.buckets(ms_at("2026-10-23T00:00:00+05:45"), ms_at("2026-10-25T00:00:00+05:45"), "1d", "Asia/Kathmandu");
-    CHECK(counts_of(nepal) == std::vector<std::uint64_t>{18 * 900 + 225, 24 * 900});
+    CHECK(counts_of(nepal) == std::vector<std::uint64_t>{18UL * 900 + 225, 24UL * 900});
   }
 }
 

@@ -54,7 +54,7 @@ class telemetry_kills_test(unittest.TestCase):
 
         def wait_for_progress() -> None:
             before = [len(device.acknowledged) for device in devices]
-            eventually("every device is acknowledged again", lambda: all(len(one.acknowledged) >= count + 50 for one, count in zip(devices, before)), 60)
+            eventually("every device makes progress", lambda: all(len(one.acknowledged) >= count + 50 for one, count in zip(devices, before)), 60)
 
         for _ in range(KILLS):
             wait_for_progress()

@@ -51,12 +51,12 @@ result<boost::json::object> node_api::send(const std::string& method, const std:
   const auto deadline = std::chrono::steady_clock::now() + options_.retry_for;
   // Signals are only received during a wait, so the first attempt has a short one too.
   std::chrono::milliseconds pause = 1ms;
-  for (bool retrying = false;; retrying = true) {
+  for (bool outage = false;;) {
     signals_.wait(pause);
     if (signals_.came()) return failure(error_kind::unavailable, "cancelled", "interrupted");
     const auto response = connection_.ask(request);
     if (response && !is_temporary(response->status)) {
-      if (retrying) log_("resumed");
+      if (outage) log_("resumed");
       has_responded_ = true;
       auto object = access::parse_object(response->body);
       if (response->status / 100 == 2 && object) return *std::move(object);
@@ -66,7 +66,9 @@ result<boost::json::object> node_api::send(const std::string& method, const std:
     if (!response && !has_responded_) cause.message += "; start a node with bv node, or check --url";
     if ((!response && !has_responded_) || std::chrono::steady_clock::now() >= deadline)
       return failure(std::move(cause));
-    if (!retrying) log_(describe(cause) + "; retrying");
+    // At a rate limit nearly every request waits, so that is logged only once.
+    auto& logged = response && response->status == 429 ? has_been_throttled_ : outage;
+    if (!std::exchange(logged, true)) log_(describe(cause) + "; retrying");
     pause = std::clamp(pause * 2, retry_pause_min, retry_pause_max);
   }
 }

@@ -44,7 +44,7 @@ class node_api {
   http_client::connection connection_;
   chaos::interruption& signals_;
   log_function log_;
-  bool has_responded_ = false;
+  bool has_responded_ = false, has_been_throttled_ = false;
 };
 
 }  // namespace bv::tools::devices

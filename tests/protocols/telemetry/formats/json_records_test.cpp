@@ -24,7 +24,7 @@ TEST_CASE("json: all spellings of a time give the same time") {
        {"1772351998.5", "1772351998500", "1772351998500000", "1772351998500000000", R"("1772351998500")",
         R"("2026-03-01T07:59:58.5Z")", R"("2026-03-01T06:59:58.5-0100")", R"("2026-03-01 08:59:58.500+01:00")"})
     for (const std::string key : {"time", "timestamp", "ts"})
-      CHECK(points_of(R"({"a": 1, ")" + key + "\": " + time + "}") == "d a=1@-1.5; ");
+      CHECK(points_of((R"({"a": 1, ")" + key).append("\": ").append(time).append("}")) == "d a=1@-1.5; ");
   CHECK(points_of(R"({"a": 1, "time": null})") == "d a=1; ");
 }
 

@@ -23,7 +23,8 @@ struct recording_sink final : point_sink {
 
   void point(std::string_view device, std::string_view series, timestamp time, double value) override {
     points.append(device).append(" ").append(series).append("=").append(shortest(value));
-    if (time != arrival) points += "@" + shortest(static_cast<double>((time.ns / 1000) - (arrival.ns / 1000)) / 1e6);
+    const auto offset_us = (time.ns / 1000) - (arrival.ns / 1000);
+    if (time != arrival) points += "@" + shortest(static_cast<double>(offset_us) / 1e6);
     points += "; ";
   }
   void reject(std::string_view device, std::string_view series, std::string_view code,

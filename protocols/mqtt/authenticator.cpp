@@ -21,6 +21,11 @@ bool is_below_own_prefix(const edge::caller& who, std::string_view topic) {
   return name == device.value_or(who.principal()) && name != "+" && name != "#";
 }
 
+edge::element action_of(std::string_view command) {
+  const auto& contract = broker::contract::reflection();
+  return edge::element::command_of(contract, *contract.find_command(command));
+}
+
 }  // namespace
 
 class authenticator::access final : public client_access {
@@ -40,7 +45,7 @@ class authenticator::access final : public client_access {
   }
 
   verdict may_publish(std::string_view topic) const override {
-    return decide("publish", broker::publish{.topic = std::string(topic)}, topic);
+    return decide("publish", broker::publish{std::string(topic)}, topic);
   }
 
   verdict may_subscribe(std::string_view filter) const override {
@@ -80,16 +85,13 @@ class authenticator::access final : public client_access {
   }
 
   verdict decide(std::string_view command, const broker::command& input, std::string_view topic) const {
-    auto ruling = host_.weigh(who_, command, input);
     const auto owns = [&](const auto& service) { return service->is_own(who_, topic); };
-    if (ruling == edge::verdict::if_his_own && !is_below_own_prefix(who_, topic) &&
-        std::ranges::none_of(host_.services_, owns))
-      ruling = failure(edge::not_yours(who_, "mqtt:" + std::string(command), "the topic " + std::string(topic)));
-    if (ruling) return {};
-    const auto& contract = broker::contract::reflection();
-    host_.door_.entities().audit(who_, edge::element::command_of(contract, *contract.find_command(command)), nullptr,
-                                 &ruling.error());
-    return {reason::not_authorized, describe(ruling.error())};
+    auto action = action_of(command);
+    action.for_other_users = !is_below_own_prefix(who_, topic) && std::ranges::none_of(host_.services_, owns);
+    auto ruling = host_.weigh(who_, action, input);
+    if (!ruling && ruling.error().code == "not_yours")
+      ruling = failure(edge::not_yours(who_, action.scope, "the topic " + std::string(topic)));
+    return ruling ? verdict{} : verdict{reason::not_authorized, describe(ruling.error())};
   }
 
   const authenticator& host_;
@@ -101,15 +103,15 @@ class authenticator::access final : public client_access {
 authenticator::authenticator(edge::door& door, std::vector<std::unique_ptr<topic_service>> services)
     : door_(door), services_(std::move(services)) {}
 
-result<edge::verdict> authenticator::weigh(const edge::caller& who, std::string_view command,
-                                           const broker::command& input) const {
-  const auto& contract = broker::contract::reflection();
-  return door_.entities().allows(who, edge::element::command_of(contract, *contract.find_command(command)), nullptr,
-                                 broker::encode(input));
+result<void> authenticator::weigh(const edge::caller& who, const edge::element& action,
+                                  const broker::command& input) const {
+  const auto ruling = door_.entities().allows(who, action, nullptr, broker::encode(input));
+  if (!ruling) door_.entities().audit(who, action, nullptr, &ruling.error());
+  return ruling.map([](edge::verdict) {});
 }
 
 login authenticator::admit(const result<edge::caller>& who, const std::string& client_id) const {
-  const auto ruling = who ? weigh(*who, "connect", broker::connect{client_id}) : failure(who.error());
+  const auto ruling = who ? weigh(*who, action_of("connect"), broker::connect{client_id}) : failure(who.error());
   if (ruling) {
     const bool for_any = who->reach_of("mqtt:connect") == edge::reach::any;
     const bool is_own_id = devices::device_of(who->principal()) == client_id;

@@ -29,9 +29,9 @@ class authenticator {
   class access;
 
   [[nodiscard]] login admit(const result<edge::caller>& who, const std::string& client_id) const;
-  /// How the contract and the policies rule on one of the broker's commands.
-  [[nodiscard]] result<edge::verdict> weigh(const edge::caller& who, std::string_view command,
-                                            const broker::command& input) const;
+  /// How the contract and the policies rule on one of the broker's commands. A rejection is audited.
+  [[nodiscard]] result<void> weigh(const edge::caller& who, const edge::element& action,
+                                   const broker::command& input) const;
 
   edge::door& door_;
   const std::vector<std::unique_ptr<topic_service>> services_;

@@ -34,6 +34,7 @@ struct element {
   const schema::aggregate_contract* of = nullptr;
   const schema::command_type* command = nullptr;
   const schema::query_contract* asked = nullptr;
+  bool for_other_users = false;  ///< set by a protocol that knows the owner itself, as MQTT does of a topic
 
   /// As policies and the audit trail call it: cart.clear, cart.read, query.ListOrders, node.cluster.
   [[nodiscard]] std::string name() const;
@@ -43,7 +44,7 @@ struct element {
     return is == deed::command || is == deed::notify || is == deed::make_key || is == deed::resume;
   }
   /// It shows what belongs to others.
-  [[nodiscard]] bool everybodys() const { return asked && asked->everybodys(); }
+  [[nodiscard]] bool everybodys() const { return for_other_users || (asked && asked->everybodys()); }
 };
 
 enum class verdict : std::uint8_t {

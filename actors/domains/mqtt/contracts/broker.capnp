@@ -99,13 +99,12 @@ struct Checkpoint {
 
 struct State $Bv.doc("The MQTT broker of a tenant. Its ID is main.") $Bv.scope("mqtt:inspect") {
   sequence @0 :UInt64 $Bv.doc("The number of messages that were written to the journal.");
-  owner @1 :Text $Bv.owner $Bv.internal;  # always empty: topics other than the caller's own need a scope with ":any"
-  epoch @2 :UInt64 $Bv.internal;
-  checkpoint @3 :Checkpoint $Bv.internal;
-  leases @4 :List(Lease) $Bv.internal;
-  sessions @5 :List(Session) $Bv.internal;
-  groups @6 :List(Group) $Bv.internal;
-  retained @7 :List(Sequenced) $Bv.internal;
+  epoch @1 :UInt64 $Bv.internal;
+  checkpoint @2 :Checkpoint $Bv.internal;
+  leases @3 :List(Lease) $Bv.internal;
+  sessions @4 :List(Session) $Bv.internal;
+  groups @5 :List(Group) $Bv.internal;
+  retained @6 :List(Sequenced) $Bv.internal;
 }
 
 struct Open {
@@ -177,7 +176,8 @@ struct Batch {
 
 struct Connect { clientId @0 :Text $Bv.maxLength(256) $Bv.example("\"sensor-1\""); }
 struct Subscribe { filter @0 :Text $Bv.minLength(1) $Bv.maxLength(1024) $Bv.example("\"hall/#\""); }
-struct Publish {
+struct Publish { topic @0 :Text $Bv.minLength(1) $Bv.maxLength(1024) $Bv.example("\"hall/lamp\""); }
+struct Broadcast {
   topic @0 :Text $Bv.minLength(1) $Bv.maxLength(1024) $Bv.example("\"hall/lamp\"");
   payload @1 :Text $Bv.optional $Bv.maxLength(250000) $Bv.example("\"on\"");
   qos @2 :UInt8 = 1 $Bv.max(2);
@@ -193,14 +193,16 @@ const leaseExpired :Bv.Rejection = (code = "lease_expired", why = "The node did 
 
 struct Command {
   union {
-    publish @0 :Publish $Bv.scope("mqtt:publish") $Bv.rejects([.brokerUnknown, .badTopic, .brokerFull])
-        $Bv.doc("Publishes a message to MQTT subscribers. Also the permission to publish over MQTT.");
+    publish @0 :Publish $Bv.scope("mqtt:publish") $Bv.rejects([.mqttOnly])
+        $Bv.doc("The permission to publish to a topic over MQTT.");
     subscribe @1 :Subscribe $Bv.scope("mqtt:subscribe") $Bv.rejects([.mqttOnly])
         $Bv.doc("The permission to subscribe to a topic filter over MQTT.");
     connect @2 :Connect $Bv.scope("mqtt:connect") $Bv.rejects([.mqttOnly])
         $Bv.doc("The permission to connect over MQTT.");
     apply @3 :Batch $Bv.internal $Bv.rejects([.leaseExpired]) $Bv.doc("Sent by a node that has MQTT clients.");
     expire @4 :Expire $Bv.internal $Bv.timer $Bv.doc("Sent when a lease, session, will or retained message is due.");
+    broadcast @5 :Broadcast $Bv.scope("mqtt:broadcast") $Bv.rejects([.brokerUnknown, .badTopic, .brokerFull])
+        $Bv.doc("Publishes a message to any MQTT topic, without an MQTT connection.");
   }
 }
 

@@ -25,7 +25,7 @@ decision on(const session_store& store, batch& cmd, const runtime::context& ctx)
   return event{before_outcomes(std::move(cmd), ctx)};
 }
 
-decision on(const session_store& store, publish& cmd, const runtime::context& ctx) {
+decision on(const session_store& store, broadcast& cmd, const runtime::context& ctx) {
   if (ctx.self.id() != broker_id) return unknown("broker_unknown", "the broker's ID is main");
   if (!is_valid_topic(cmd.topic) || cmd.topic.find('\0') != cmd.topic.npos)
     return malformed("bad_topic", std::string(topic_rule));
@@ -43,6 +43,10 @@ decision on(const session_store& store, expire&, const runtime::context& ctx) {
   const auto due = store.next_due();
   if (due == timestamp{} || due > ctx.now) return std::nullopt;
   return event{timer_fired{before_outcomes({}, ctx)}};
+}
+
+decision on(const session_store&, publish&, const runtime::context&) {
+  return rejected("mqtt_only", "without an MQTT connection, use the command broadcast");
 }
 
 decision on(const session_store&, subscribe&, const runtime::context&) {

@@ -67,10 +67,12 @@ class authenticator::access final : public client_access {
     return service ? service->source_of(filter) : route::broker;
   }
 
-  void start(const broker::subscription& subscription, completion done) override {
+  void start(const broker::subscription& subscription, bool repositioned, completion done) override {
+    auto* const service = find(&topic_service::source_of, subscription.filter);
+    if (service->is_stream() && !repositioned && feeds_.contains(subscription.filter)) return done({});
     stop(subscription.filter);
     const auto& opened = feeds_[subscription.filter] = std::make_shared<feed>(client_, subscription.filter);
-    find(&topic_service::source_of, subscription.filter)->start(who_, subscription, opened, std::move(done));
+    service->start(who_, subscription, opened, std::move(done));
   }
 
   void stop(std::string_view filter) override {

@@ -52,6 +52,8 @@ class event_topics final : public topic_service {
     return filter.starts_with("$bv/") ? route::service : route::broker;
   }
 
+  bool is_stream() const override { return true; }
+
   void start(const edge::caller& who, const broker::subscription& subscription, std::shared_ptr<feed> to,
              completion done) override {
     auto wanted = events_of(subscription.filter, who);
@@ -59,16 +61,18 @@ class event_topics final : public topic_service {
         subscription.position.empty() ? ends_of(door_.log().events) : door_.cursor(subscription.position, "after");
     if (!wanted) return done({reason::topic_filter_invalid, describe(wanted.error())});
     if (!after) return done({reason::implementation_error, describe(after.error())});
-    if (subscription.position.empty()) to->advance(to_text(*after));
+    const auto position = subscription.position.empty() ? to_text(*after) : std::string();
     const auto listen = [this, to, filter = subscription.filter, after = *after](const edge::clearance& cleared) {
       return door_.listen(cleared, after, [&](std::function<void()> changed) {
         to->on_change(std::move(changed));
         return std::make_unique<event_listener>(to, filter);
       });
     };
-    door_.clear(who, *std::move(wanted), [listen, done = std::move(done)](const result<edge::clearance>& cleared) {
-      done(verdict_of(cleared.and_then(listen)));
-    });
+    door_.clear(who, *std::move(wanted),
+                [listen, position, done = std::move(done)](const result<edge::clearance>& cleared) {
+                  const auto started = cleared.and_then(listen);
+                  done(started ? verdict{.position = position} : verdict_of(started.error()));
+                });
   }
 
  private:

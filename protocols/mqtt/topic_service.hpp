@@ -72,6 +72,9 @@ class topic_service {
     done({});
   }
 
+  /// Whether a repeated SUBSCRIBE leaves its feed running, instead of starting it again.
+  [[nodiscard]] virtual bool is_stream() const { return false; }
+
   /// Whether a topic, or all that a filter matches, belongs to the caller although it is outside its own prefix.
   [[nodiscard]] virtual bool is_own(const edge::caller&, std::string_view /*topic*/) const { return false; }
 };

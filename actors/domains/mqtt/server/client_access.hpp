@@ -19,6 +19,7 @@ struct verdict {
   std::string detail = {};
   /// Of a failure: the client should send the message again, so the connection closes without an acknowledgement.
   bool temporary = false;
+  std::string position = {};  ///< where a subscription has started; it is stored before the SUBACK
 };
 /// Is called once, on any thread.
 using completion = std::function<void(verdict)>;
@@ -52,8 +53,9 @@ class client_access {
 
   /// Who supplies the messages of a filter. A service does so through connection::push().
   [[nodiscard]] virtual route source_of(std::string_view /*filter*/) const { return route::broker; }
-  /// Called for each SUBSCRIBE to a filter with a service, and when its session is resumed.
-  virtual void start(const broker::subscription&, completion done) { done({}); }
+  /// Called for each SUBSCRIBE to a filter with a service, and when its session is resumed. `repositioned`: the
+  /// SUBSCRIBE named a position.
+  virtual void start(const broker::subscription&, bool /*repositioned*/, completion done) { done({}); }
   virtual void stop(std::string_view /*filter*/) {}
 };
 

@@ -82,6 +82,7 @@ class connection final : private broker_client {
     std::string detail = {};
     std::size_t size_bytes = 0;  ///< of its message
     bool temporary = false;
+    bool names_position = false;  ///< of a SUBSCRIBE
   };
 
   struct handshake {

@@ -26,6 +26,7 @@ void connection::on(const subscribe_packet& packet) {
   auto& suback = response_of(waiter);
   suback.codes.assign(packet.filters.size(), '\0');
   const auto position = find_user_property(packet.user_properties, "after").substr(0, position_bytes_max);
+  suback.names_position = !position.empty();
   for (const auto& request : packet.filters) {
     if (const auto allowed = check_filter(request.filter); is_failure(allowed.code)) {
       suback.codes[waiter.slot] = static_cast<char>(allowed.code);
@@ -74,15 +75,17 @@ void connection::on_unsubscribed(const broker::subscription& subscription) {
 /// Without a waiter, the session was resumed.
 void connection::start_service(const broker::subscription& subscription, const ticket& waiter) {
   if (is_shared(subscription.filter) || access_->source_of(subscription.filter) == route::broker) return;
-  auto on_started = [filter = subscription.filter, resumed = waiter.connection == 0](connection& self,
-                                                                                     const verdict& outcome) {
+  const bool resumed = waiter.connection == 0;
+  const auto pending = resumed ? add_response(packet_type::none, 0) : waiter;
+  auto on_started = [filter = subscription.filter, resumed, pending](connection& self, const verdict& outcome) {
+    if (!outcome.position.empty()) self.submit(broker::advance{filter, 0, outcome.position}, pending);
     if (!is_failure(outcome.code)) return;
     if (!resumed) return self.submit(broker::remove_subscription{filter});
     const auto detail = filter + ": " + outcome.detail;
     outcome.temporary ? self.close(outcome.code, detail) : self.discard_session(outcome.code, detail);
   };
-  access_->start(subscription,
-                 await(waiter.connection == 0 ? add_response(packet_type::none, 0) : waiter, std::move(on_started)));
+  const bool repositioned = response_of(pending).names_position;
+  access_->start(subscription, repositioned, await(pending, std::move(on_started)));
 }
 
 }  // namespace bv::mqtt

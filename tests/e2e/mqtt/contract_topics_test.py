@@ -190,16 +190,16 @@ class contract_topics_test(BrokerCase):
 
     def test_other_protocols_publish_with_a_command(self) -> None:
         live = self.subscriber("hall/#", options=2)
-        command = [binary(), "ask", "bv_broker/main", "publish", '{"topic": "hall/lamp", "payload": "off", "retain": true}']
+        command = [binary(), "ask", "bv_broker/main", "broadcast", '{"topic": "hall/lamp", "payload": "off", "retain": true}']
         subprocess.run([*command, "--connect", self.node.folder / "data" / "rpc.sock"], check=True, capture_output=True, timeout=60)
         for qos in (0, 2):
-            self.assertTrue(self.node.request("POST", "/api/actors/bv_broker/main/publish", {"topic": "hall/door", "qos": qos}, "ann").ok)
+            self.assertTrue(self.node.request("POST", "/api/actors/bv_broker/main/broadcast", {"topic": "hall/door", "qos": qos}, "ann").ok)
         self.assertEqual([(each.topic, each.text, each.qos) for each in pending(live)],
                          [("hall/lamp", "off", 1), ("hall/door", "", 0), ("hall/door", "", 2)])
         self.assertEqual(texts(pending(self.subscriber("hall/#"))), ["off"])
-        for path, body, code in (("main/publish", {"topic": "a/#"}, "bad_topic"), ("main/publish", {"topic": "$bv/events/a"}, "bad_topic"),
-                                 ("other/publish", {"topic": "a"}, "broker_unknown"), ("main/connect", {"clientId": "a"}, "mqtt_only"),
-                                 ("main/subscribe", {"filter": "a"}, "mqtt_only")):
+        for path, body, code in (("main/broadcast", {"topic": "a/#"}, "bad_topic"), ("main/broadcast", {"topic": "$bv/events/a"}, "bad_topic"),
+                                 ("other/broadcast", {"topic": "a"}, "broker_unknown"), ("main/connect", {"clientId": "a"}, "mqtt_only"),
+                                 ("main/publish", {"topic": "a"}, "mqtt_only"), ("main/subscribe", {"filter": "a"}, "mqtt_only")):
             self.assertEqual(self.node.request("POST", "/api/actors/bv_broker/" + path, body, "ann").json["code"], code)
 
 

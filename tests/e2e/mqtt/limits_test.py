@@ -191,7 +191,7 @@ class configured_limits_test(BrokerCase):
         self.assertEqual([self.open().connect("new", session_expiry=60).code, *stored.subscribe("n" * 200)], [0x97, 0x97])
         self.subscriber("sessions/that/end/with/their/connection/have/a/reserve")
         self.assertRaises(Closed, old.publish, "full/more", bytes(1000), retain=True)
-        response = node.request("POST", "/api/actors/bv_broker/main/publish", {"topic": "full/more", "payload": "x" * 1000, "retain": True}, "ann")
+        response = node.request("POST", "/api/actors/bv_broker/main/broadcast", {"topic": "full/more", "payload": "x" * 1000, "retain": True}, "ann")
         self.assertEqual(response.json["code"], "broker_full")
         self.assertEqual([client.publish("not/retained", bytes(1000)).code, client.publish("full/0", retain=True).code], [0, 0])
         self.persistent("new")

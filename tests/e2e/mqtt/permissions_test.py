@@ -101,17 +101,17 @@ class jwt_test(BrokerCase):
         self.assertEqual((new.wait_closed().code, old.subscribe("#")), (0x87, [0x80]))
         self.assertRaises(Closed, old.publish, "users/bob/a")
 
-    def test_the_publish_command_has_the_same_permissions(self) -> None:
+    def test_the_broadcast_command_needs_its_own_scope(self) -> None:
         def status(topic: str, name: str) -> int:
-            return int(self.node.request("POST", "/api/actors/bv_broker/main/publish", {"topic": topic}, headers=bearer(self.keys[name])).status)
+            return int(self.node.request("POST", "/api/actors/bv_broker/main/broadcast", {"topic": topic}, headers=bearer(self.keys[name])).status)
 
         self.assertEqual([status("users/bob/a", "ann"), status("users/bob/a", "root")], [403, 200])
         ann = self.client(password=self.keys["ann"])
-        self.assertEqual(ann.publish("$bv/commands/bv_broker/main/publish", '{"topic": "users/bob/a"}').code, 0x87)
+        self.assertEqual(ann.publish("$bv/commands/bv_broker/main/broadcast", '{"topic": "users/bob/a"}').code, 0x87)
 
-    def test_the_publish_command_is_also_checked_before_a_tenants_first_connection(self) -> None:
+    def test_the_broadcast_command_is_also_checked_before_a_tenants_first_connection(self) -> None:
         member = bearer(self.node.key("ann", "--role", "member", "--tenant", "unused"))
-        response = self.node.request("POST", "/api/actors/bv_broker/main/publish", {"topic": "users/bob/a", "retain": True}, headers=member)
+        response = self.node.request("POST", "/api/actors/bv_broker/main/broadcast", {"topic": "users/bob/a", "retain": True}, headers=member)
         self.assertEqual(response.status, 403, response.body)
 
     def test_a_client_id_belongs_to_its_principal(self) -> None:

@@ -82,9 +82,6 @@ class access_test(unittest.TestCase):
         self.assertLessEqual({"cart", "order", "payment", "account", "barcode", "intent"}, {one["type"] for one in self.wishes if one.get("owned")} & set(self.ids))
         # This mode makes no API keys: checked_walk_test.py has one.
         hers = [{**one, "routes": [route for route in one.get("routes", []) if "{id}" in route["path"]]} for one in self.wishes if one.get("owned") and one["type"] != "bv_apikey"]
-        # The only broker belongs to nobody.
-        self.assertTrue(self.node.request("POST", "/api/actors/bv_broker/main/broadcast", {"topic": "first"}, OWNER).ok)
-        hers = [{**one, "id": "main"} if one["type"] == "bv_broker" else one for one in hers]
         for way, wish, code in self.walk(hers, stranger):
             # RPC follows types, not entities: of those that have their owner's id he is sent his own.
             if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_person", "bv_recipient")):

@@ -36,9 +36,6 @@ class checked_walk_test(unittest.TestCase):
         eventually("her sagas have ended", lambda: [one["status"] for one in cls.node.request("GET", "/api/sagas", headers=staff).json["items"]] == ["completed"] * 2)
         eventually("her letter is dealt with", lambda: all(f".{event}.v1" in "".join(cls.events()) for event in ("attempted", "told")))
         cls.ids = dict(line.split('"partitionKey":"')[1].split('"')[0].split("/") for line in cls.events() if OWNER in line) | {"account": OWNER, "bv_apikey": cls.hers.split("_")[2]}
-        # The only broker belongs to nobody.
-        cls.node.told("ask", "bv_broker/main", "broadcast", '{"topic": "first"}')
-        cls.ids["bv_broker"] = "main"
         cls.wishes = [{**one, "id": cls.ids.get(one.get("type", ""), OWNER)} for one in elements_of(cls.node) if not one.get("internal")]
 
     @classmethod

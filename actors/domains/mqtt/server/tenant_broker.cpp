@@ -212,7 +212,8 @@ void tenant_broker::tick() {
   const auto now = env_.uptime();
   if (loaded_ ? writer_.waited() > stall_time_max : now - progress_at_ > stall_time_max)
     return on_failure({error_kind::unavailable, "broker_unavailable",
-                       "this node cannot write to the journal; it may have no majority", writer_.last_error()});
+                       "this node cannot write to the journal: " +
+                           (writer_.last_error().empty() ? "it may have no majority" : writer_.last_error())});
   follower_.tick();
   writer_.tick();
   if (loaded_ && now - maintained_at_ >= maintenance_interval) maintain(now);

@@ -51,6 +51,11 @@ class monitor_feed final : public runtime::event_handler {
     std::function<void(result<void>)> done;
     bool in_round = false;
   };
+  struct monitor_job {
+    entity_key entity;
+    monitor_input input;
+    bytes command;  ///< taken from the input, and not yet accepted
+  };
   using inputs = std::map<entity_key, monitor_input>;
 
   /// A completion handler for any thread that continues on the subscription's.
@@ -90,50 +95,61 @@ class monitor_feed final : public runtime::event_handler {
 
   void distribute(const result<void>& current) {
     auto collected = current.and_then([this] { return collect(); });
-    if (collected)
-      unsent_ = *std::move(collected);
-    else
+    if (!collected) {
       fail(collected.error());
+      return finish_round();
+    }
+    for (auto& [entity, input] : *collected)
+      unsent_.push_back(std::make_shared<monitor_job>(monitor_job{entity, std::move(input), {}}));
+    window_ = commands_in_flight_max;
     send_more();
   }
 
   void send_more() {
-    while (!unsent_.empty() && in_flight_ < commands_in_flight_max)
-      send(std::make_shared<inputs::node_type>(unsent_.extract(unsent_.begin())));
+    for (; !unsent_.empty() && in_flight_ < window_; unsent_.pop_front()) send(unsent_.front());
     if (in_flight_ == 0) finish_round();
   }
 
   /// The commands have no ID, so that those that change nothing are not journaled.
-  void send(const std::shared_ptr<inputs::node_type>& job) {
-    const auto& entity = job->key();
-    auto plan = plan_for(*registry_, entity.tenant(), entity.id());
-    if (!plan) return fail(plan.error());
+  void send(const std::shared_ptr<monitor_job>& job) {
+    if (job->command.empty()) {
+      auto plan = plan_for(*registry_, job->entity.tenant(), job->entity.id());
+      if (!plan) return fail(plan.error());
+      job->command = monitor::contract::encode(monitor::command(job->input.take_command(*std::move(plan))));
+    }
     ++in_flight_;
-    entities_->ask(
-        {.entity = entity,
-         .command = monitor::contract::encode(monitor::command(job->mapped().take_command(*std::move(plan)))),
-         .command_id = {},
-         .from = {.principal = {}, .trace = {}, .correlation = {}, .source = runtime::origin::saga},
-         .deadline = {},
-         .expected_version = {}},
-        continuation<runtime::receipt>([this, job](const result<runtime::receipt>& outcome) {
-          --in_flight_;
-          if (!outcome)
-            on_error(job->key(), outcome.error());
-          else if (job->mapped().has_points())
-            send(job);
-          send_more();
-        }));
+    entities_->ask({.entity = job->entity,
+                    .command = job->command,
+                    .command_id = {},
+                    .from = {.principal = {}, .trace = {}, .correlation = {}, .source = runtime::origin::saga},
+                    .deadline = {},
+                    .expected_version = {}},
+                   continuation<runtime::receipt>([this, job](const result<runtime::receipt>& outcome) {
+                     --in_flight_;
+                     outcome ? on_success(job) : on_error(job, outcome.error());
+                     send_more();
+                   }));
   }
 
-  /// A monitor that can never accept its command must not stop the alerts of the other devices.
-  void on_error(const entity_key& entity, const error& why) {
-    if (!runtime::is_refusal(why.kind) && why.code != "handler_failed") return fail(why);
-    note(runtime::note_level::error, "a device's points were not evaluated: " + describe(why), entity.text());
+  void on_success(const std::shared_ptr<monitor_job>& job) {
+    window_ = std::min(window_ + 1, commands_in_flight_max);
+    job->command.clear();
+    if (job->input.has_points()) unsent_.push_back(job);
+  }
+
+  void on_error(const std::shared_ptr<monitor_job>& job, const error& why) {
+    // A monitor that can never accept its command must not stop the alerts of the other devices.
+    if (runtime::is_refusal(why.kind) || why.code == "handler_failed" || mutated("monitor-command-not-repeated"))
+      return note(runtime::note_level::error, "a device's points were not evaluated: " + describe(why),
+                  job->entity.text());
+    if (why.kind != error_kind::overloaded || in_flight_ == 0) return fail(why);
+    // Repeating the round would fill the shard with the same first devices again.
+    window_ = in_flight_;
+    unsent_.push_back(job);
   }
 
   void fail(const error& why) {
-    if (mutated("monitor-round-not-repeated") || std::exchange(failed_, true)) return;
+    if (std::exchange(failed_, true)) return;
     if (++failed_rounds_ % failed_rounds_per_warning == 0)
       note(runtime::note_level::warning, "the evaluation of alert rules is delayed: " + describe(why), {});
   }
@@ -160,8 +176,8 @@ class monitor_feed final : public runtime::event_handler {
   decltype(runtime::handler_host::schedule) schedule_;
   runtime::gateway* entities_ = nullptr;
   std::map<std::uint16_t, std::deque<waiting_event>> waiting_;  ///< by shard
-  inputs unsent_;
-  std::size_t in_flight_ = 0;
+  std::deque<std::shared_ptr<monitor_job>> unsent_;
+  std::size_t in_flight_ = 0, window_ = commands_in_flight_max;  ///< the window shrinks while shards are overloaded
   std::uint64_t rounds_ = 0, failed_rounds_ = 0;
   bool running_ = false;
   bool resting_ = false;  ///< the last round started less than round_interval ago

@@ -17,7 +17,8 @@ bv::domain domain() {
       .reaction(reactions())
       .subscriber(make_monitor_feed)
       .retention([](const runtime::settings&) {
-        return std::vector<runtime::retention_rule>{{.type = "bv_monitor", .keep = 1h, .way_back = 10min}};
+        return std::vector<runtime::retention_rule>{
+            {.type = "bv_monitor", .keep = 1h, .way_back = 10min, .size_bytes_max = 256U << 20U}};
       });
 }
 

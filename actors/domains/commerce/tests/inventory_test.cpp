@@ -309,16 +309,22 @@ TEST_CASE("inventory: a shelf's count sets the stock once, and a sold unit is no
   story.when(shelf_count{"a", 1, 50}).rejected("sku_unknown", error_kind::not_found);
   story.given({hundred}).when(shelf_count{"a", 1, 50}).then({adjusted{-50, "shelf sensor", start, {}, {{"a", 1, 50}}}});
   story.when(reserve{"r-1", 3}).when(commit{"r-1"}).when(reserve{"r-2", 2});
-  CHECK(story.when(shelf_count{"a", 2, 60}).counts() == counts{55, 2, 3});  // refilled before the pick
-  CHECK(story.when(shelf_count{"a", 3, 57}).counts() == counts{55, 2, 3});  // picked
-  CHECK(story.when(shelf_count{"a", 4, 56}).counts() == counts{54, 2, 3});  // taken without an order
+  story.when(shelf_count{"a", 2, 60});
+  CHECK(story.counts() == counts{55, 2, 3});  // refilled before the pick
+  story.when(shelf_count{"a", 3, 57});
+  CHECK(story.counts() == counts{55, 2, 3});  // picked
+  story.when(shelf_count{"a", 4, 56});
+  CHECK(story.counts() == counts{54, 2, 3});  // taken without an order
   story.when(shelf_count{"a", 4, 56}).without_effect().when(shelf_count{"a", 3, 57}).without_effect();
   story.when(commit{"r-2"}).when(restock{"o-2", 2});  // cancelled before the pick
-  CHECK(story.when(shelf_count{"a", 5, 55}).counts() == counts{55, 0, 3});
+  story.when(shelf_count{"a", 5, 55});
+  CHECK(story.counts() == counts{55, 0, 3});
   story.when(reserve{"r-3", 4}).when(commit{"r-3"}).when(adjust{4, "picked and refilled at once"});
-  CHECK(story.when(shelf_count{"a", 6, 54}).counts() == counts{54, 0, 7});
+  story.when(shelf_count{"a", 6, 54});
+  CHECK(story.counts() == counts{54, 0, 7});
   story.when(reserve{"r-4", 5});
-  CHECK(story.when(shelf_count{"a", 7, 1}).counts() == counts{0, 5, 7});
+  story.when(shelf_count{"a", 7, 1});
+  CHECK(story.counts() == counts{0, 5, 7});
   CHECK(story.now_held().low);
 }
 
@@ -326,11 +332,14 @@ TEST_CASE("inventory: the shelves of a SKU add up, and removing the last one kee
   stock_story story;
   story.given({hundred}).when(shelf_count{"a", 9, 30}).when(shelf_count{"b", 2, 40});
   CHECK(story.counts() == counts{70, 0, 0});
-  CHECK(story.when(shelf_count{"a", 10, 0, true}).counts() == counts{40, 0, 0});
-  CHECK(story.when(shelf_count{"b", 3, 0, true}).counts() == counts{40, 0, 0});
+  story.when(shelf_count{"a", 10, 0, true});
+  CHECK(story.counts() == counts{40, 0, 0});
+  story.when(shelf_count{"b", 3, 0, true});
+  CHECK(story.counts() == counts{40, 0, 0});
   story.when(shelf_count{"b", 4, 0, true}).without_effect();
   story.when(adjust{0, "made to order", "untracked"});
-  CHECK(story.when(shelf_count{"a", 11, 5}).counts() == counts{40, 0, 0});
+  story.when(shelf_count{"a", 11, 5});
+  CHECK(story.counts() == counts{40, 0, 0});
 }
 
 TEST_CASE("inventory: a hot SKU with half a million open reservations stays quick") {

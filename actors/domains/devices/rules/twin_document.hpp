@@ -9,7 +9,7 @@
 
 namespace bv::devices {
 
-inline constexpr std::size_t twin_size_bytes_max = 8 * 1024;
+inline constexpr std::size_t twin_size_bytes_max = 8192;
 inline constexpr std::size_t twin_depth_max = 10;
 
 /// A JSON value as a merge patch (RFC 7396) sees it: an object, or anything else as a whole. Values are equal if their

@@ -49,6 +49,7 @@ notifications::content content_of(const alert::raised& evt) {
 /// A notification's ID is made of the alert's, so a repeated event finds it there.
 std::vector<sagas::call> notify(const alert::raised& evt) {
   std::vector<sagas::call> calls;
+  calls.reserve(evt.notify.size());
   for (const auto& [user, email] : evt.notify)
     calls.push_back(sagas::to<letter::contract>(
         to_hex(hash128("bv_alert/" + evt.alert + "/" + std::to_string(calls.size()))),

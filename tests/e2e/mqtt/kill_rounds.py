@@ -60,7 +60,7 @@ class MovingClient(threading.Thread):
         for _ in range(self.random.randrange(PACKETS_PER_CONNECTION_MAX)):
             packet = client.next()
             if packet.type in (Type.CLOSED, Type.DISCONNECT):
-                assert packet.code in (0, 0x88, 0x8B), packet
+                assert packet.code in (0, 0x89, 0x8B), packet
                 raise Closed(packet)
             self.handle(client, packet)
 

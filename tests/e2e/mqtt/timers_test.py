@@ -134,7 +134,7 @@ class timers_test(BrokerCase):
             publisher.send_publish("minority", qos=qos)
         newcomer = self.open()
         self.assertEqual(newcomer.connect().code, 0x88)
-        self.assertEqual([(client.wait_closed().code, list(client.unread)) for client in (publisher, subscriber)], [(0x88, [])] * 2)
+        self.assertEqual([(client.wait_closed().code, list(client.unread)) for client in (publisher, subscriber)], [(0x89, [])] * 2)
         for other in others:
             other.process.send_signal(signal.SIGCONT)
         self.assertEqual(eventually("it accepts connections again", self.try_to_connect).publish("majority").code, 0)

@@ -30,6 +30,28 @@ std::size_t remaining_length(const publish_packet& packet, version protocol) {
   return size + variable_integer_size(properties) + properties;
 }
 
+/// Each type of packet has its own set of reason codes (table 2-6 of MQTT 5), and some clients fail on any other.
+char code_in(packet_type type, reason code) {
+  using namespace std::string_view_literals;
+  const auto choose = [code](std::string_view allowed, reason otherwise) {
+    const auto byte = static_cast<char>(code);
+    return allowed.find(byte) != allowed.npos ? byte : static_cast<char>(otherwise);
+  };
+  const auto other = reason::unspecified_error;
+  switch (type) {
+    case packet_type::connack:
+      return choose("\x00\x81\x82\x83\x84\x85\x86\x87\x88\x89\x8C\x90\x95\x97\x99\x9F"sv, other);
+    case packet_type::puback:
+    case packet_type::pubrec: return choose("\x00\x83\x87\x90\x97\x99"sv, other);
+    case packet_type::suback: return choose("\x00\x01\x02\x83\x87\x8F\x97\x9E"sv, other);
+    case packet_type::unsuback: return choose("\x00\x11\x83\x87\x8F"sv, other);
+    case packet_type::disconnect:
+      return choose("\x81\x82\x83\x87\x89\x8B\x8D\x8E\x8F\x90\x93\x94\x95\x97\x99\x9E\x9F\xA0"sv,
+                    code == reason::server_unavailable ? reason::server_busy : other);
+    default: return choose("\x00"sv, reason::packet_id_not_found);  // PUBREL and PUBCOMP
+  }
+}
+
 /// The return code of a CONNACK before version 5.
 char connect_return_code(reason code) {
   switch (code) {
@@ -76,7 +98,7 @@ void append_ack(bytes& to, const ack_packet& packet, version protocol, bytes_vie
   bytes body;
   append_two_bytes(body, packet.packet_id);
   if (protocol == version::v5 && (packet.code != reason::success || !properties.empty())) {
-    body += static_cast<char>(packet.code);
+    body += code_in(packet.type, packet.code);
     append_properties(body, properties);
   }
   append_packet(to, packet.type, body);
@@ -84,7 +106,7 @@ void append_ack(bytes& to, const ack_packet& packet, version protocol, bytes_vie
 
 void append_connack(bytes& to, bool session_present, reason code, version protocol, bytes_view properties) {
   bytes body{static_cast<char>(session_present && protocol != version::v3_1),
-             protocol == version::v5 ? static_cast<char>(code) : connect_return_code(code)};
+             protocol == version::v5 ? code_in(packet_type::connack, code) : connect_return_code(code)};
   if (protocol == version::v5) append_properties(body, properties);
   append_packet(to, packet_type::connack, body);
 }
@@ -95,7 +117,7 @@ void append_filter_ack(bytes& to, packet_type type, std::uint16_t packet_id, byt
   append_two_bytes(body, packet_id);
   if (protocol == version::v5) {
     append_properties(body, properties);
-    body += codes;
+    for (const char code : codes) body += code_in(type, static_cast<reason>(code));
   } else if (type == packet_type::suback) {
     for (const char code : codes)
       body += static_cast<char>(std::min(static_cast<reason>(code), reason::unspecified_error));
@@ -105,7 +127,7 @@ void append_filter_ack(bytes& to, packet_type type, std::uint16_t packet_id, byt
 
 void append_disconnect(bytes& to, reason code, version protocol, bytes_view properties) {
   if (protocol != version::v5) return;
-  bytes body(1, static_cast<char>(code));
+  bytes body(1, code_in(packet_type::disconnect, code));
   append_properties(body, properties);
   append_packet(to, packet_type::disconnect, body);
 }

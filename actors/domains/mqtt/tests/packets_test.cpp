@@ -69,6 +69,19 @@ TEST_CASE("packets: each invalid packet has the reason code of the standard") {
   }
 }
 
+TEST_CASE("packets: a reason code that the type of packet does not have is replaced") {
+  bytes sent;
+  append_disconnect(sent, reason::server_unavailable, version::v5, {});
+  append_ack(sent, {packet_type::puback, 1, reason::session_taken_over}, version::v5);
+  append_ack(sent, {packet_type::pubcomp, 1, reason::session_taken_over}, version::v5);
+  append_filter_ack(sent, packet_type::suback, 1, "\x01\x89\x87", version::v5);
+  CHECK(sent ==
+        "\xE0\x02\x89\x00"
+        "\x40\x04\x00\x01\x80\x00"
+        "\x70\x04\x00\x01\x92\x00"
+        "\x90\x06\x00\x01\x00\x01\x80\x87"s);
+}
+
 TEST_CASE("packets: a CONNECT is rejected wherever it is cut") {
   const auto packet =
       encode_connect({.client_id = "sensor", .session_expiry_s = 60, .will = message_view{"gone", "yes", {}, 1}});

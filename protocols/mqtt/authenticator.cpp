@@ -116,8 +116,10 @@ login authenticator::admit(const result<edge::caller>& who, const std::string& c
   const auto ruling = who ? weigh(*who, action_of("connect"), broker::connect{client_id}) : failure(who.error());
   if (ruling) {
     const bool for_any = who->reach_of("mqtt:connect") == edge::reach::any;
+    const bool has_quota = who->reach_of("mqtt:publish") != edge::reach::any;
     const bool is_own_id = devices::device_of(who->principal()) == client_id;
-    return {{}, who->tenant(), who->principal(), for_any || is_own_id, !for_any, std::make_shared<access>(*this, *who)};
+    return {
+        {}, who->tenant(), who->principal(), for_any || is_own_id, has_quota, std::make_shared<access>(*this, *who)};
   }
   auto rejection = verdict_of(ruling.error());
   if (!who && !rejection.temporary) rejection.code = reason::bad_credentials;

@@ -155,9 +155,9 @@ class service final : public edge::service {
             .on_client_error =
                 [this](std::string_view client_id, std::string_view address, std::string_view why) {
                   if (!client_errors_.take()) return;
-                  env_.log("a connection was closed", {{"client", std::string(client_id)},
-                                                       {"address", std::string(address)},
-                                                       {"why", std::string(why)}});
+                  env_.log("a client was rejected", {{"client", std::string(client_id)},
+                                                     {"address", std::string(address)},
+                                                     {"why", std::string(why)}});
                 },
             .node = node_->name,
             .seed = std::uint64_t{entropy()} << 32U | entropy(),

@@ -99,7 +99,14 @@ class jwt_test(BrokerCase):
         new, old = self.client(password=self.keys["ann"]), self.client(version=V311, user="ann", password=self.keys["ann"])
         new.send_publish("users/bob/a")
         self.assertEqual((new.wait_closed().code, old.subscribe("#")), (0x87, [0x80]))
+        old.send_publish("tasmota/discovery/AABBCC/config", "{}", retain=True)
+        old.publish("users/ann/still-connected")
+        self.assertEqual(pending(self.subscriber("tasmota/#", password=self.keys["root"])), [])
         self.assertRaises(Closed, old.publish, "users/bob/a")
+
+    def test_a_gateway_has_no_quota(self) -> None:
+        gateway = self.client(password=self.node.key("zigbee", "--role", "device_gateway"))
+        self.assertEqual([gateway.publish("bridge/devices", payload, retain=True).code for payload in ("x" * 200_000, "")], [0, 0])
 
     def test_the_broadcast_command_needs_its_own_scope(self) -> None:
         def status(topic: str, name: str) -> int:

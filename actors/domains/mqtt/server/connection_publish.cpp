@@ -40,6 +40,9 @@ void connection::on(const publish_packet& packet) {
   }
   if (const auto allowed = check_topic(message.topic); is_failure(allowed.code)) {
     host_.counts().rejected.add();
+    // Firmware that announces itself on a fixed topic would otherwise never stay connected.
+    if (message.qos == 0 && protocol_ != version::v5)
+      return host_.env().on_client_error(client_id_, peer_.address, "a message was dropped: " + allowed.detail);
     // Without a negative acknowledgement, closing is the only way to tell the client.
     if (message.qos == 0 || protocol_ != version::v5) return close(allowed.code, allowed.detail);
     auto& rejection = response_of(add_response(type, packet.packet_id));

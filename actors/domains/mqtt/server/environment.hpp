@@ -65,7 +65,7 @@ struct server_environment {
   /// The packet is valid during the call. The handler is called once, on any thread.
   std::function<void(const connect_packet&, const peer&, login_handler)> authenticate;
   std::function<void(std::string_view message, std::string_view client_id, std::string_view detail)> warn;
-  /// A connection was closed for a reason that its client can correct. Clients before version 5 are not told why.
+  /// A connection was closed, or a message dropped, for a reason that the client can correct. Clients before version 5 are not told why.
   std::function<void(std::string_view client_id, std::string_view address, std::string_view why)> on_client_error;
   std::string node;
   std::uint64_t seed = 0;  ///< different for each start of a node

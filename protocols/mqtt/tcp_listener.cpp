@@ -15,7 +15,7 @@
 namespace bv::mqtt {
 namespace {
 
-constexpr std::size_t idle_read_bytes = 256, busy_read_bytes = std::size_t{64} << 10U;
+constexpr std::size_t idle_read_bytes = 128, busy_read_bytes_min = 1024, busy_read_bytes = std::size_t{64} << 10U;
 /// For a closed connection's last packets to leave, and for its client to close too.
 constexpr std::chrono::seconds linger_time{2};
 
@@ -60,7 +60,8 @@ class tcp_transport final : public transport, public std::enable_shared_from_thi
   }
 
   void read() {
-    const auto size = std::clamp(std::bit_ceil(2 * last_read_bytes_), idle_read_bytes, busy_read_bytes);
+    const auto wanted = std::bit_ceil(2 * last_read_bytes_);
+    const auto size = wanted < busy_read_bytes_min ? idle_read_bytes : std::min(wanted, busy_read_bytes);
     if (buffer_.size() != size) bytes(size, '\0').swap(buffer_);
     reading_ = true;
     socket_.read(buffer_, [self = shared_from_this()](std::size_t count) { self->on_read(count); });
@@ -69,7 +70,7 @@ class tcp_transport final : public transport, public std::enable_shared_from_thi
   void on_read(std::size_t count) {
     if (!client_) return;
     reading_ = false;
-    last_read_bytes_ = count == buffer_.size() ? 4 * count : count;
+    last_read_bytes_ = count == buffer_.size() ? 8 * count : count;
     input_ended_ = count == 0;
     input_ended_ ? client_->end_input() : client_->receive({buffer_.data(), count});
     if (client_->closed() && finished_) advance();

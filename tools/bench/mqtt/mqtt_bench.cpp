@@ -202,6 +202,7 @@ result<bench_result> run_mqtt_memory(const bench_options& options) {
   const auto before = resident_bytes(node.nodes[0].pid());
   mqtt_clients devices(node.port.number());
   BV_TRY(connect_devices(devices, count, false));
+  let_pass(std::chrono::duration<double>(options.seconds));  // the allocator returns freed memory over ten seconds
   return bench_result{.name = "mqtt-memory",
                       .value = std::max(1.0, resident_bytes(node.nodes[0].pid()) - before) / static_cast<double>(count),
                       .unit = "bytes a device",

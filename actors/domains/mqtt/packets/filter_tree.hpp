@@ -30,16 +30,21 @@ class filter_tree {
 
  private:
   struct node {
-    Value value;
+    std::unique_ptr<Value> value;  ///< most nodes have none
     std::map<std::string, std::unique_ptr<node>, std::less<>> named;
     std::unique_ptr<node> one_level, all_levels;
 
-    [[nodiscard]] bool empty() const { return value.empty() && named.empty() && !one_level && !all_levels; }
+    [[nodiscard]] bool empty() const { return !value && named.empty() && !one_level && !all_levels; }
   };
 
   template <class Change>
   static void update(node& parent, topic_levels levels, Change& change) {
-    if (levels.done()) return change(parent.value);
+    if (levels.done()) {
+      if (!parent.value) parent.value = std::make_unique<Value>();
+      change(*parent.value);
+      if (parent.value->empty()) parent.value.reset();
+      return;
+    }
     const std::string level(levels.next());
     auto& child = level == "+" ? parent.one_level : level == "#" ? parent.all_levels : parent.named[level];
     if (!child) child = std::make_unique<node>();
@@ -51,8 +56,8 @@ class filter_tree {
 
   template <class Visit>
   static void match(const node& parent, topic_levels levels, bool with_wildcards, Visit& visit) {
-    if (with_wildcards && parent.all_levels) visit(parent.all_levels->value);
-    if (levels.done()) return parent.value.empty() ? void() : visit(parent.value);
+    if (with_wildcards && parent.all_levels) visit(*parent.all_levels->value);
+    if (levels.done()) return parent.value ? visit(*parent.value) : void();
     const auto child = parent.named.find(levels.next());
     if (child != parent.named.end()) match(*child->second, levels, true, visit);
     if (with_wildcards && parent.one_level) match(*parent.one_level, levels, true, visit);

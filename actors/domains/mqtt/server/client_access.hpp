@@ -23,8 +23,21 @@ struct verdict {
 };
 /// Is called once, on any thread.
 using completion = std::function<void(verdict)>;
+
 /// Runs a job on the server's thread if the connection is still open. Any thread.
-using connection_handle = std::function<void(std::function<void(connection&)>)>;
+class connection_handle {
+ public:
+  using job = std::function<void(connection&)>;
+  using runner = std::function<void(std::uint64_t id, job)>;
+
+  connection_handle() = default;
+  connection_handle(std::shared_ptr<const runner> run, std::uint64_t id) : run_(std::move(run)), id_(id) {}
+  void operator()(job work) const { (*run_)(id_, std::move(work)); }
+
+ private:
+  std::shared_ptr<const runner> run_;
+  std::uint64_t id_ = 0;
+};
 
 /// What a transport knows about a client.
 struct peer {

@@ -13,12 +13,10 @@ constexpr std::size_t stored_followers_max = 256;
 constexpr std::size_t connect_bytes_max = std::size_t{160} << 10U;
 /// Above this, a client that does not read is no longer read from. It is more than its messages can fill.
 constexpr std::size_t unsent_bytes_max = std::size_t{8} << 20U;
-/// What an idle connection keeps of a buffer.
-constexpr std::size_t kept_buffer_bytes = 256;
 constexpr duration permission_check_interval = std::chrono::seconds{10};
 
 void release_if_empty(bytes& buffer) {
-  if (buffer.empty() && buffer.capacity() > kept_buffer_bytes) bytes().swap(buffer);
+  if (buffer.empty()) bytes().swap(buffer);
 }
 
 std::string_view explanation_of(reason code) {

@@ -150,7 +150,7 @@ class connection final : private broker_client {
   void deliver_pushed();
   void save_progress();
   template <class Take>
-  void scan_retained(Take take);
+  std::vector<broker::advance> scan_retained(Take take);
   void send_now(const message_view& message, std::span<const std::uint32_t> identifiers) override;
   void on_queued() override { wake(); }
   void on_assigned(const broker::delivery& delivery, message_ptr message) override;
@@ -183,7 +183,6 @@ class connection final : private broker_client {
 
   const broker::subscription* last_subscribed_ = nullptr;  ///< by the operation that is being applied
   std::map<std::string, retained_scan> scans_;             ///< by filter
-  std::vector<broker::advance> progress_;                  ///< of the scans; it is submitted after their deliveries
   std::list<pushed_message> pushed_;
   std::map<std::string, std::string> positions_;  ///< by filter; not yet submitted
 

@@ -34,9 +34,11 @@ void connection::on_assigned(const broker::delivery& delivery, message_ptr messa
   wake();
 }
 
-/// Offers the retained messages of new subscriptions in the order of their topics, until `take` returns false.
+/// Offers the retained messages of new subscriptions in the order of their topics, until `take` returns false. Returns
+/// the progress of a persistent session, which is to be stored after the deliveries.
 template <class Take>
-void connection::scan_retained(Take take) {
+std::vector<broker::advance> connection::scan_retained(Take take) {
+  std::vector<broker::advance> progress;
   const auto& retained = broker_->store().retained();
   for (; !scans_.empty(); scans_.erase(scans_.begin())) {
     auto& [filter, scan] = *scans_.begin();
@@ -58,9 +60,10 @@ void connection::scan_retained(Take take) {
       scan.after = topic;
     }
     if (session().persistent && (!stopped || !scan.after.empty()))
-      progress_.push_back({filter, scan.through, stopped ? scan.after : ""});
-    if (stopped) return;
+      progress.push_back({filter, scan.through, stopped ? scan.after : ""});
+    if (stopped) break;
   }
+  return progress;
 }
 
 /// Of a session that is not persistent.
@@ -92,13 +95,13 @@ void connection::propose_deliveries(std::size_t size_bytes_max, bool one_each) {
     assignment.deliveries.push_back(std::move(delivery));
     return true;
   };
-  scan_retained(take);
+  auto progress = scan_retained(take);
   for (const auto& entry : subscriber_->queue) {
     if (!scans_.empty() || !take(*entry.message, delivery_of(entry))) break;
     assignment.cursor = entry.message->sequence;
   }
   if (!assignment.deliveries.empty()) submit(std::move(assignment));
-  for (auto& step : std::exchange(progress_, {})) submit(std::move(step));
+  for (auto& step : progress) submit(std::move(step));
 }
 
 void connection::deliver() {

@@ -7,7 +7,12 @@
 namespace bv::mqtt {
 
 server::server(server_environment env, server_counters& counts)
-    : env_(std::move(env)), counts_(counts), random_(env_.seed) {}
+    : env_(std::move(env)), counts_(counts), random_(env_.seed) {
+  runner_ = std::make_shared<const connection_handle::runner>(
+      [this, post = env_.post](std::uint64_t id, connection_handle::job job) {
+        post([this, id, job = std::move(job)] { run(id, job); });
+      });
+}
 
 std::uint64_t server::add(connection& client) {
   connections_[++last_id_] = &client;
@@ -20,13 +25,9 @@ void server::remove(std::uint64_t id) {
   counts_.connections_open.set(connections_.size());
 }
 
-connection_handle server::handle_of(std::uint64_t id) {
-  return [this, id, post = env_.post](std::function<void(connection&)> job) {
-    post([this, id, job = std::move(job)] {
-      const auto found = connections_.find(id);
-      if (found != connections_.end() && !found->second->closed()) job(*found->second);
-    });
-  };
+void server::run(std::uint64_t id, const connection_handle::job& job) {
+  const auto found = connections_.find(id);
+  if (found != connections_.end() && !found->second->closed()) job(*found->second);
 }
 
 tenant_broker& server::broker_of(const std::string& tenant) {

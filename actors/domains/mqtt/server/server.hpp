@@ -37,7 +37,7 @@ class server {
   void remove(std::uint64_t id);
   /// Asks for a call of connection::flush().
   void wake(std::uint64_t id);
-  [[nodiscard]] connection_handle handle_of(std::uint64_t id);
+  [[nodiscard]] connection_handle handle_of(std::uint64_t id) const { return {runner_, id}; }
   tenant_broker& broker_of(const std::string& tenant);
   std::string make_client_id();
   /// For decoding the current packet.
@@ -51,6 +51,7 @@ class server {
   [[nodiscard]] bool memory_is_short() const { return buffered_bytes_ > std::size_t{256} << 20U; }
 
  private:
+  void run(std::uint64_t id, const connection_handle::job& job);
   void schedule_flush();
   void flush();
   void measure();
@@ -58,6 +59,7 @@ class server {
   const server_environment env_;
   server_counters& counts_;
   runtime::random_source random_;
+  std::shared_ptr<const connection_handle::runner> runner_;
   std::map<std::string, std::unique_ptr<tenant_broker>> tenants_;
   std::map<std::uint64_t, connection*> connections_;
   std::vector<std::uint64_t> awake_;

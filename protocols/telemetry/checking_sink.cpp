@@ -32,6 +32,18 @@ void checking_sink::select(std::string_view device) {
   arrival_ms_.reset();
 }
 
+std::optional<std::int64_t> checking_sink::arrival_ms_of(std::string_view series) {
+  constexpr std::size_t series_per_millisecond_max = 4096;
+  const auto name = hash64(series);
+  if (!arrival_ms_ || arrived_series_.size() == series_per_millisecond_max ||
+      std::ranges::binary_search(arrived_series_, name)) {
+    arrival_ms_ = clock_.next_ms(*device_, now_ms_);
+    arrived_series_.clear();
+  }
+  arrived_series_.insert(std::ranges::lower_bound(arrived_series_, name), name);
+  return arrival_ms_;
+}
+
 void checking_sink::point(std::string_view device, std::string_view series, timestamp at, double value) {
   constexpr double magnitude_max = 1e290;  // so that no sum overflows
   select(device);
@@ -40,11 +52,11 @@ void checking_sink::point(std::string_view device, std::string_view series, time
     return reject(device, series, "value_too_large", "the magnitude of a value may be at most 1e290");
   auto at_ms = to_ms(at);
   if (at == arrival()) {
-    if (!arrival_ms_) arrival_ms_ = clock_.next_ms(device, now_ms_);
-    if (!arrival_ms_)
+    const auto given_ms = arrival_ms_of(series);
+    if (!given_ms)
       return reject(device, series, "points_too_frequent",
-                    "above 1,000 messages a second, points need their own times");
-    at_ms = *arrival_ms_;
+                    "above 1,000 readings a second, points need their own times");
+    at_ms = *given_ms;
   }
   if (at_ms < oldest_ms_)
     return reject(

@@ -5,6 +5,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "actors/domains/telemetry/contracts/write_queue.hpp"
 #include "protocols/telemetry/formats/point_sink.hpp"
@@ -42,6 +43,8 @@ class checking_sink final : public point_sink {
 
  private:
   void select(std::string_view device);
+  /// The selected device's untimed points share a millisecond until a series occurs again.
+  std::optional<std::int64_t> arrival_ms_of(std::string_view series);
 
   const std::int64_t now_ms_, oldest_ms_;
   arrival_clock& clock_;
@@ -52,6 +55,7 @@ class checking_sink final : public point_sink {
   result<void> allowed_;
   unsigned partition_ = 0;
   std::optional<std::int64_t> arrival_ms_;
+  std::vector<std::uint64_t> arrived_series_;  ///< sorted hashes of the names that have a point at `arrival_ms_`
 };
 
 }  // namespace bv::telemetry

@@ -53,6 +53,25 @@ class telemetry_test(unittest.TestCase):
         self.assertEqual([one["device"] for one in node.request("GET", f"{BASE}/last-seen?devices=a&devices=b&devices=c").json["items"]], ["a", "b"])
         self.assertIn(b"bv_telemetry_http_points_accepted_total 1003", node.request("GET", "/metrics").body)
 
+    def test_each_untimed_reading_of_a_payload_is_stored_or_rejected(self) -> None:
+        node = self.node().start()
+        self.assertEqual(node.request("POST", f"{BASE}/devices/a", [{"level": n, "other": n} for n in (1, 2, 3)]).json["accepted"], 6)
+        self.assertEqual(list(points_of(node, "a").values()), [1, 2, 3])
+        times = {one["latest"]["at"] for one in node.request("GET", f"{BASE}/devices/a/series").json["items"]}
+        self.assertEqual(len(times), 1, "the fields of a record share their time")
+        flood = node.request("POST", f"{BASE}/devices/b", [{"level": n} for n in range(1500)])
+        self.assertEqual((flood.json["accepted"], set(codes(flood))), (len(points_of(node, "b")), {"points_too_frequent"}))
+
+    def test_devices_with_series_are_listed_in_pages(self) -> None:
+        node = self.node().start()
+        names = {f"d{n}" for n in range(150)} | {"d", "d.1"}
+        node.request("POST", BASE, [{"device": name, "a": 1, "b/c": 2} for name in names])
+        pages = [node.request("GET", f"{BASE}/devices?limit=2").json]
+        while cursor := pages[-1].get("nextCursor"):
+            pages.append(node.request("GET", f"{BASE}/devices?limit=50&cursor={cursor}").json)
+        self.assertCountEqual([one for page in pages for one in page["items"]], [{"id": name, "series": 2} for name in names])
+        self.assertEqual([len(page["items"]) for page in pages], [2, 50, 50, 50])
+
     def test_rejected_points_are_counted_per_device_with_their_reason(self) -> None:
         node = self.node(BV_TELEMETRY_SERIES_PER_DEVICE_MAX=2).start()
         hour = 3_600_000
@@ -80,7 +99,7 @@ class telemetry_test(unittest.TestCase):
         self.assertEqual(node.request("GET", f"{BASE}/devices/b/rejections").json["total"], 0)
         self.assertEqual(node.request("POST", BASE, both, headers=gateway).json["accepted"], 2)
         self.assertTrue(node.request("GET", f"{BASE}/devices/a/points?series=t", headers=own).ok)
-        for path in ("devices/b/series", "devices/b/points?series=t", "devices/b/buckets?series=t", "devices/b/rejections", "last-seen?devices=b"):
+        for path in ("devices/b/series", "devices/b/points?series=t", "devices/b/buckets?series=t", "devices/b/rejections", "last-seen?devices=b", "devices"):
             self.assertEqual(node.request("GET", f"{BASE}/{path}", headers=own).json["code"], "not_owner", path)
         self.assertEqual(node.request("DELETE", f"{BASE}/devices/a/series", headers=own).json["code"], "scope_missing")
         reader = bearer("ann", "telemetry:read:any")

@@ -77,12 +77,33 @@ std::string series_of_subtopic(std::string subtopic) {
   return subtopic.empty() ? "value" : subtopic;
 }
 
+/// Replaces the bare `nan` and `inf` of a failed sensor, which are not JSON, with null.
+std::string with_nulls(std::string_view text) {
+  constexpr std::array words{"nan"sv, "-nan"sv, "inf"sv, "-inf"sv};
+  std::string json;
+  for (bool quoted = false; !text.empty();) {
+    const auto* const word =
+        quoted ? words.end() : std::ranges::find_if(words, [&](auto known) { return text.starts_with(known); });
+    if (word != words.end()) {
+      json += "null";
+      text.remove_prefix(word->size());
+      continue;
+    }
+    const auto next = text.substr(0, quoted && text.front() == '\\' ? 2 : 1);
+    quoted = quoted != (next == "\"");
+    json += next;
+    text.remove_prefix(next.size());
+  }
+  return json;
+}
+
 result<void> write_tasmota(const std::string& subtopic, std::string_view text, point_writer& writer) {
   if (subtopic != "SENSOR" && subtopic != "STATE") {
     writer.write(subtopic == "LWT" ? "online" : subtopic, parse_text_value(text));
     return {};
   }
-  BV_ASSIGN(const auto tape, parse_object(text));
+  const auto json = with_nulls(text);
+  BV_ASSIGN(const auto tape, parse_object(json));
   use_device_time(tape.root(), "Time", writer);
   std::string path;
   flatten(tape.root(), path, {.skips_text = true, .skipped_keys = tasmota_skipped_keys}, writer);

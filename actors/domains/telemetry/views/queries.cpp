@@ -87,6 +87,34 @@ result<series::last_seen_list> list_last_seen(const series::list_last_seen& quer
   return list;
 }
 
+/// Merges the first devices of each partition, in the order of their keys.
+result<series::telemetry_devices_page> list_devices(const series::list_telemetry_devices& query, const asking& from,
+                                                    std::string_view tenant, const projection_view& view) {
+  if (!from.principal.empty() && !from.has_scope("telemetry:read:any"))
+    return failure(error_kind::forbidden, "not_owner", "listing devices requires the scope telemetry:read:any");
+  std::map<std::string, std::uint32_t> series_counts;  // by "DEVICE/"
+  for (unsigned partition = 0; partition < partition_count; ++partition) {
+    const row_keys keys(partition_key(tenant, partition));
+    auto prefix = keys.series({}, {});
+    prefix.pop_back();
+    const auto first = query.cursor ? keys.series(*query.cursor, "\xff") : prefix;
+    BV_TRY(view.scan(first, prefix + '\xff', false, [&](bytes_view key, bytes_view) {
+      key.remove_prefix(prefix.size());
+      const std::string device(key.substr(0, key.find('/') + 1));
+      ++series_counts[device];
+      if (series_counts.size() > query.limit + 1) series_counts.erase(std::prev(series_counts.end()));
+      return series_counts.contains(device);
+    }));
+  }
+  series::telemetry_devices_page page;
+  for (const auto& [device, count] : series_counts)
+    if (page.items.size() < query.limit)
+      page.items.push_back({device.substr(0, device.size() - 1), count});
+    else
+      page.next_cursor = page.items.back().id;
+  return page;
+}
+
 result<series::device_series_list> list_series(const series::list_device_series& query, const asking& from,
                                                std::string_view tenant, const projection_view& view) {
   using response = series::device_series_list;
@@ -172,8 +200,8 @@ make_query query_from(result<Response> (*answer)(const Query&, const asking&, st
 }  // namespace
 
 std::vector<make_query> series_queries() {
-  return {query_from(list_series), query_from(list_last_seen), query_from(read_points), query_from(read_chart),
-          query_from(list_rejections)};
+  return {query_from(list_series), query_from(list_last_seen),  query_from(read_points),
+          query_from(read_chart),  query_from(list_rejections), query_from(list_devices)};
 }
 
 }  // namespace bv::telemetry

@@ -34,6 +34,7 @@ TEST_CASE("profiles: Tasmota's sensors, relays and will become points") {
   CHECK(published("stat/attic/POWER2", "OFF") == "attic POWER2=0; ");
   CHECK(published("tele/attic/LWT", "Offline") == "attic online=0; ");
   CHECK(published("tele/attic/SENSOR", R"({"Time":)") == "attic !malformed_json; ");
+  CHECK(published("tele/attic/SENSOR", R"({"a":nan,"b":[-inf,2],"\"nan":3})") == "attic b.1=2; attic \"nan=3; ");
 }
 
 TEST_CASE("profiles: a device's time is used if it has a zone and its clock is set") {

@@ -32,6 +32,23 @@ struct DeviceSeriesList {
   lag @1 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
+struct ListTelemetryDevices $Bv.doc("The devices that have series, whether or not they are registered.") $Bv.rejects([.notOwner])
+    $Bv.route(method = "GET", path = "/api/bv/telemetry/devices") $Bv.scope("telemetry:read") $Bv.answers("TelemetryDevicesPage") {
+  cursor @0 :Text $Bv.optional $Bv.maxLength(100) $Bv.doc("The nextCursor of the previous page.");
+  limit @1 :UInt32 = 50 $Bv.min(1) $Bv.max(200);
+}
+
+struct TelemetryDevice {
+  id @0 :Text;
+  series @1 :UInt32 $Bv.doc("How many series it has.");
+}
+
+struct TelemetryDevicesPage {
+  items @0 :List(TelemetryDevice);
+  nextCursor @1 :Text $Bv.optional $Bv.doc("Absent on the last page.");
+  lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
+}
+
 struct ListLastSeen $Bv.doc("The time of the latest point of each of the given devices. Devices without points are omitted.") $Bv.rejects([.notOwner])
     $Bv.route(method = "GET", path = "/api/bv/telemetry/last-seen") $Bv.scope("telemetry:read") $Bv.answers("LastSeenList") {
   devices @0 :List(Text) $Bv.maxLength(200) $Bv.example("[\"shelf-7\"]");

@@ -66,6 +66,8 @@ test("the twin shows what is pending, and an edit does not overwrite another one
   await look("twin");
   await patch("reported", '{"led": {"on": true}}');
   await row(page, "led.on").getByText("Applied").waitFor();
+  await command(button(page, "Edit desired state"), { "Desired state": '{"iccid": 8944500212345678912}' });
+  await row(page, "iccid").getByText("8944500212345678912").waitFor();
 
   await button(page, "Edit desired state").click();
   await patch("desired", '{"other": 1}');
@@ -166,6 +168,19 @@ test("the fleet of the simulator is searched and filtered", async () => {
   await chart("temperature").getByText("Freezer too warm").waitFor();
   await page.goto("/devices/fleet/nobody");
   await page.getByRole("heading", { name: "There is no such device" }).waitFor();
+});
+
+test("an unregistered sender is found, charted and registered", async () => {
+  await api(node, "gateway", "POST", "/api/bv/telemetry/devices/plug~c3~bc", { power: 12 });
+  await page.goto("/devices");
+  await link(page, "All senders").click();
+  await row(page, "plug~c3~bc").waitFor();
+  await look("senders");
+  await link(page, "plug~c3~bc").click();
+  await chart("power").waitFor();
+  await look("unregistered");
+  await command(button(page, "Register device"), { Name: "Plug" });
+  await page.getByRole("heading", { name: "Plug", exact: true }).waitFor();
 });
 
 test("with logins, each role is offered what it may do", async () => {

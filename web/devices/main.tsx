@@ -12,13 +12,14 @@ import { RulesPage } from "./alerts/rules";
 import { DevicePage } from "./device/device_page";
 import { FleetPage } from "./fleet/fleet_page";
 import { GroupsPage } from "./fleet/groups_page";
+import { SendersPage } from "./fleet/senders_page";
 import { bell, chip, layers } from "./icons";
 import { can } from "./permissions";
 import "../desk/desk.css";
 import "./devices.css";
 
 const places: Place[] = [
-  { name: "Fleet", href: "/devices", icon: chip },
+  { name: "Fleet", href: "/devices", icon: chip, alsoAt: "/devices/senders" },
   { name: "Groups", href: "/devices/groups", icon: layers },
   ...(can.readAlerts ? [
     { name: "Alerts", href: "/devices/alerts", icon: bell },
@@ -37,7 +38,7 @@ const NoPermission = (): JSX.Element => (
 );
 
 const views = {
-  "": FleetPage, "/fleet/:id": DevicePage, "/groups": GroupsPage,
+  "": FleetPage, "/fleet/:id": DevicePage, "/senders": SendersPage, "/groups": GroupsPage,
   "/alerts": AlertsPage, "/rules": RulesPage, "/rules/:id": EditRulePage, "/new-rule": NewRulePage,
 };
 

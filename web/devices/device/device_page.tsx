@@ -20,6 +20,7 @@ import { Rejections } from "./rejections";
 import { Twin } from "./twin";
 
 const tabs: Record<string, string> = { telemetry: "Telemetry", twin: "Twin", ...(can.readAlerts && { alerts: "Alerts" }), rejected: "Rejected points", credentials: "Credentials" };
+const telemetryTabs = { telemetry: "Telemetry", rejected: "Rejected points" };
 
 const Summary = ({ id, device }: { id: string; device: Device.State }): JSX.Element => (
   <div class="row">
@@ -41,12 +42,32 @@ const DeviceAlerts = ({ id }: { id: string }): JSX.Element => (
   </>
 );
 
+/** An ID that is not registered may still have telemetry. */
+function Unregistered({ id, onRegistered }: { id: string; onRegistered: () => void }): JSX.Element {
+  const series = useAnswer((signal) => node.query("ListDeviceSeries", { device: id }, { signal }), [id]), tab = useChoice("tab", telemetryTabs);
+  if (series.problem || series.value?.items.length === 0)
+    return <Page title="There is no such device" about={`No device is registered with the ID ${id}.`}><p><Link href="/devices">Back to the fleet</Link></p></Page>;
+  const register = can.manageDevices && (
+    <CommandButton label="Register device" class="primary" title="Register the device" verb="Register" says="The device is registered." onDone={onRegistered}
+      send={(typed, how) => node.ask(`bv_device/${id}`, "put", typedDevice(typed), how)}>
+      <DeviceFields of={{ group: "" }} />
+    </CommandButton>
+  );
+  return (
+    <Page title={id} about="This device is not registered, so it has no twin and no alerts." acts={register}>
+      <div class="stack device">
+        <Tabs label="Device" name="tab" options={telemetryTabs} />
+        {tab === "telemetry" ? <Telemetry device={id} /> : <Rejections device={id} />}
+      </div>
+    </Page>
+  );
+}
+
 function DeviceView({ id }: { id: string }): JSX.Element {
   const entity = `bv_device/${id}` as const, tab = useChoice("tab", tabs);
   const answer = useAnswer((signal) => node.state(entity, { signal }), [id]), known = answer.value;
   useChanges(answer, { entity });
-  if (answer.problem?.status === 404)
-    return <Page title="There is no such device" about={`No device is registered with the ID ${id}.`}><p><Link href="/devices">Back to the fleet</Link></p></Page>;
+  if (answer.problem?.status === 404) return <Unregistered id={id} onRegistered={answer.again} />;
   const edit = known && can.manageDevices && (
     <CommandButton label="Edit" title="Edit the device" verb="Save" says="The device is saved." onDone={answer.again} send={(typed, how) => node.ask(entity, "put", typedDevice(typed), how)}>
       <DeviceFields of={known} />

@@ -12,13 +12,13 @@ import { node } from "../../shared/node";
 import type { Outcome } from "../../shared/use_answer";
 import { chip } from "../icons";
 import { can } from "../permissions";
-import { hasInexactNumber, isObject, mergePatch, parseSection, propertiesOf } from "./twin_json";
+import { hasInexactNumber, isObject, mergePatch, parseExactly, parseSection, propertiesOf } from "./twin_json";
 
 /** `before` is the section that the edit began with, so that somebody else's change is not overwritten. */
 async function desire(id: string, before: Device.TwinSection, typed: Typed, how: AskOptions): Promise<Outcome<unknown>> {
   let after: unknown;
   try {
-    after = JSON.parse(typed.text("desired") || "{}");
+    after = parseExactly(typed.text("desired") || "{}");
   } catch (fault) {
     return mistake(`this is not valid JSON: ${(fault as Error).message}`);
   }

@@ -2,11 +2,19 @@
 
 export type JsonObject = Record<string, unknown>;
 
-export const isObject = (value: unknown): value is JsonObject => typeof value === "object" && value !== null && !Array.isArray(value);
+/** Older browsers have neither these functions nor a reviver's `source`, and round large integers. */
+const raw = JSON as { rawJSON?: (text: string) => unknown; isRawJSON?: (value: unknown) => boolean };
+
+export const isObject = (value: unknown): value is JsonObject => typeof value === "object" && value !== null && !Array.isArray(value) && !raw.isRawJSON?.(value);
 const member = (object: unknown, key: string): unknown => (isObject(object) && Object.hasOwn(object, key) ? object[key] : undefined);
 const keysOf = (...objects: unknown[]): string[] => [...new Set(objects.flatMap((object) => (isObject(object) ? Object.keys(object) : [])))].sort();
 
-export const parseSection = (json: string): JsonObject => JSON.parse(json || "{}") as JsonObject;
+/** As JSON.parse, but JSON.stringify writes integers above 2^53 with their original digits. */
+export const parseExactly = (json: string): unknown =>
+  JSON.parse(json, (_key, value: unknown, { source = "" }: { source?: string } = {}) =>
+    raw.rawJSON && /^-?\d+$/.test(source) && !Number.isSafeInteger(value) ? raw.rawJSON(source) : value);
+
+export const parseSection = (json: string): JsonObject => parseExactly(json || "{}") as JsonObject;
 
 /** The JSON merge patch (RFC 7396) that turns `before` into `after`. */
 export function mergePatch(before: JsonObject, after: JsonObject): JsonObject {

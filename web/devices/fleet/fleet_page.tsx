@@ -80,7 +80,7 @@ export function FleetPage(): JSX.Element {
   usePolling(fleet, pollMs);
   usePolling(groups, 5 * pollMs);
   return (
-    <Page title="Fleet" acts={can.manageDevices && <RegisterButton group={group} />}
+    <Page title="Fleet" acts={<><Link class="button" href="/devices/senders">All senders</Link>{can.manageDevices && <RegisterButton group={group} />}</>}
       about={totals && `${some(Number(totals.devices), "device")}, ${some(Number(totals.openAlerts), "open alert")}`}>
       <div class="filters">
         <Search label="Search devices" placeholder="ID, name or tag" />

@@ -1,7 +1,7 @@
 """Device credentials, twins, alerts and shelf sensors on a real node."""
 # covers: protocols/devices/credential_routes.cpp, protocols/devices/protocol.cpp, protocols/tls/client_identity.cpp
 # covers: protocols/access/callers/device_credentials.cpp, protocols/access/crypto/device_secrets.cpp
-# covers: protocols/mqtt/twin_deltas.cpp, protocols/mqtt/twin_patches.cpp
+# covers: protocols/mqtt/twin_deltas.cpp, protocols/mqtt/twin_patches.cpp, actors/domains/devices/sagas/shelf_claims.cpp
 import http.client
 import json
 import ssl
@@ -198,6 +198,39 @@ class fleet_test(unittest.TestCase):
         eventually("the stock follows the shelf", lambda: available() == 18)
         events = self.admin("GET", "/api/actors/inventory/JAM/events")["items"]
         self.assertEqual([event["payload"]["delta"] for event in events[1:]], [-30, -2])
+
+    def test_an_order_claims_its_units_on_the_shelf_until_it_ships_or_is_cancelled(self) -> None:
+        token, buyer = self.device("tray"), self.node.key("buyer", "--role", "customer")
+        self.admin("POST", "/api/catalog/products", {"sku": "TEA", "name": "Tea", "category": "food", "price": {"minor": 900, "currency": "USD"},
+                                                     "initialStock": 50})
+
+        def expect(units: int) -> None:
+            eventually(f"{units} are available", lambda: self.ask(self.admin_key, "GET", "/api/inventory/TEA").json.get("available") == units)
+
+        def count(units: int, available: int) -> None:
+            self.send(token, "tray", units=units)
+            expect(available)
+
+        def buy(units: int) -> str:
+            self.assertTrue(self.ask(buyer, "POST", "/api/cart/items", {"sku": "TEA", "quantity": units}).ok)
+            order = "/api/orders/" + self.ask(buyer, "POST", "/api/orders", {}).headers["location"].rpartition("/")[2]
+            eventually("the order is paid", lambda: self.ask(buyer, "GET", order).json.get("status") == "paid")
+            eventually("the cart is empty", lambda: not self.ask(buyer, "GET", "/api/cart").json["lines"])
+            return str(order)
+
+        expect(50)
+        self.admin("PUT", "/api/bv/shelves/tea", {"device": "tray", "series": "units", "sku": "TEA", "settleSeconds": 1})
+        count(12, available=12)
+        first, second = buy(3), buy(4)
+        count(8, available=1)  # three of the first order and one of the second are picked
+        self.admin("POST", f"{second}/parcels", {"lines": [{"sku": "TEA", "quantity": 1}]})
+        expect(2)
+        self.assertTrue(self.ask(buyer, "POST", f"{first}/cancel", {}).ok)
+        expect(5)
+        self.assertTrue(self.ask(buyer, "POST", f"{second}/cancel-lines", {"lines": [{"sku": "TEA", "quantity": 1}]}).ok)
+        expect(6)
+        self.admin("POST", f"{second}/ship", {})
+        count(9, available=9)  # two are picked and three put back
 
 
 class certificate_test(unittest.TestCase):

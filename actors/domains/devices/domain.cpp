@@ -16,6 +16,7 @@ bv::domain domain() {
       .view(make_alerts(), {make_list_alerts})
       .reaction(reactions())
       .subscriber(make_monitor_feed)
+      .subscriber([](const runtime::note_handler&) { return make_shelf_claims(); })
       .retention([](const runtime::settings&) {
         return std::vector<runtime::retention_rule>{
             {.type = "bv_monitor", .keep = 1h, .way_back = 10min, .size_bytes_max = 256U << 20U}};

@@ -11,7 +11,7 @@ endif
 sources = files(
   'domain.cpp',
   'rules/anomaly_detector.cpp', 'rules/evaluation.cpp', 'rules/twin_document.cpp',
-  'sagas/monitor_feed.cpp', 'sagas/reactions.cpp', 'sagas/round.cpp',
+  'sagas/monitor_feed.cpp', 'sagas/reactions.cpp', 'sagas/round.cpp', 'sagas/shelf_claims.cpp',
   'views/alerts.cpp', 'views/lists.cpp', 'views/registry.cpp',
 )
 sim_sources = files(

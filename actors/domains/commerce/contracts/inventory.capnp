@@ -46,6 +46,12 @@ struct ShelfCount {
   removed @3 :Bool $Bv.doc("The sensor no longer counts this SKU.");
 }
 
+struct ShelfClaim $Bv.doc("Sold units that an order has yet to ship.") {
+  id @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.doc("The reservation that was committed.");
+  quantity @1 :UInt32;
+  shipped @2 :UInt32 $Bv.doc("The units that the order has shipped so far.");
+}
+
 struct State $Bv.doc("The current stock of one SKU.")
     $Bv.route(method = "GET", path = "/api/inventory/{id}") $Bv.scope("inventory:read") $Bv.method("QueryStock")
     $Bv.grants(role = "staff", scopes = ["inventory:read", "inventory:write", "inventory:reserve"]) {
@@ -66,7 +72,10 @@ struct State $Bv.doc("The current stock of one SKU.")
   holds @12 :List(HeldUnits) $Bv.key("id") $Bv.internal $Bv.doc("Open reservations that do not expire.");
   untracked @13 :Bool $Bv.doc("The SKU never sells out: a reservation adds the units that are missing.");
   shelves @14 :List(ShelfCount) $Bv.key("sensor") $Bv.internal $Bv.doc("The last count of each shelf sensor.");
-  unpicked @15 :Int64 $Bv.internal $Bv.doc("Sold units that the shelf sensors still count.");
+  unpicked @15 :Int64 $Bv.internal $Bv.doc("Sold units whose removal no count has shown yet.");
+  sensed @16 :Bool $Bv.internal $Bv.doc("A shelf sensor has counted this SKU. From then on, each sale adds a claim.");
+  claims @17 :List(ShelfClaim) $Bv.key("id") $Bv.internal;
+  claimed @18 :Int64 $Bv.internal $Bv.doc("The sum of the claims.");
 }
 
 struct Initialise {
@@ -160,12 +169,15 @@ struct Command {
     count @10 :ShelfCount $Bv.internal
         $Bv.doc("Sets the available units from a shelf sensor's count. No effect unless the sequence number is new.")
         $Bv.rejects([.skuUnknown]);
+    reduceClaim @11 :ShelfClaim $Bv.internal
+        $Bv.doc("Lowers an order's claim on the shelves to this quantity. No effect unless the claim is larger.")
+        $Bv.rejects([.reservationConflict]);
   }
 }
 
 struct Initialised { sku @0 :Text; productId @1 :Text; quantity @2 :UInt32; at @3 :Int64 $Bv.instant; untracked @4 :Bool; }
 struct Received { quantity @0 :UInt32; reference @1 :Text $Bv.optional; at @2 :Int64 $Bv.instant; }
-struct Adjusted { delta @0 :Int64; reason @1 :Text; at @2 :Int64 $Bv.instant; tracking @3 :Text $Bv.optional $Bv.doc("tracked or untracked, if it changed."); shelf @4 :ShelfCount $Bv.optional $Bv.doc("The count, if a shelf sensor caused the adjustment."); }
+struct Adjusted { delta @0 :Int64; reason @1 :Text; at @2 :Int64 $Bv.instant; tracking @3 :Text $Bv.optional $Bv.doc("tracked or untracked, if it changed."); shelf @4 :ShelfCount $Bv.optional $Bv.doc("The count, if a shelf sensor caused the adjustment."); claim @5 :ShelfClaim $Bv.optional $Bv.doc("What remains of an order's claim, if its reduction caused the adjustment."); }
 struct Reserved { reservationId @0 :Text; quantity @1 :UInt32; expiresAt @2 :Int64 $Bv.instant $Bv.doc("Absent for a hold, which does not expire."); by @3 :Text $Bv.doc("The principal that made the reservation; empty for a checkout."); }
 struct Released { reservationId @0 :Text; quantity @1 :UInt32; at @2 :Int64 $Bv.instant; writtenOff @3 :Bool $Bv.doc("The units belonged to a removed product and are no longer for sale."); }
 struct Committed { reservationId @0 :Text; quantity @1 :UInt32; at @2 :Int64 $Bv.instant; }

@@ -6,19 +6,18 @@
 //
 // When a SKU passes to another product, what is held for buyers of the former one still is theirs. If they
 // don't take it, or send it back, it is written off.
-//
-// Shelf sensors count the available, the reserved and the sold units that nobody has picked yet. A falling count is
-// first attributed to the last of these, because the sale has already deducted them.
 
 #include <algorithm>
 
 #include "actors/domains/commerce/commerce.hpp"
 #include "actors/domains/commerce/contracts/inventory.hpp"
 #include "actors/domains/commerce/rules/inventory_limits.hpp"
+#include "actors/domains/commerce/rules/shelf_stock.hpp"
 #include "actors/domains/commerce/rules/shop_rules.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
+#include "base/overloaded.hpp"
 
 namespace bv::commerce::inventory {
 namespace {
@@ -92,27 +91,56 @@ decision on(const state& now, const adjust& wish, const runtime::context& about)
   return with_alert(std::move(events), now, now.sku, available, rules_of(about), about.now);
 }
 
-/// The unpicked units after a sensor's count.
-std::int64_t unpicked_after(const state& now, const shelf_count& count) {
-  const auto* const before = now.shelves.find(count.sensor);
-  if (count.removed) return now.shelves.size() > 1 ? now.unpicked : 0;
-  const auto taken = before ? std::int64_t{before->units} - count.units : 0;
-  return now.unpicked - std::clamp<std::int64_t>(taken, 0, now.unpicked);
+/// Completes an adjustment that changes a count or a claim. `shelves` is how many sensors the SKU has afterwards.
+std::vector<event> follow_shelves(const state& now, adjusted change, const shelf_stock& stock, std::size_t shelves,
+                                  const runtime::context& about) {
+  if (now.untracked || shelves == 0) return {std::move(change)};
+  const auto available = stock.available(now.reserved);
+  change.delta = available - now.available;
+  return with_alert({std::move(change)}, now, now.sku, available, rules_of(about), about.now);
 }
 
-decision on(const state& now, const shelf_count& count, const runtime::context& about) {
+decision on(const state& now, shelf_count count, const runtime::context& about) {
   BV_TRY(require_known(now));
   const auto* const before = now.shelves.find(count.sensor);
   if (before ? count.sequence <= before->sequence : count.removed) return std::vector<event>{};
-  std::int64_t on_shelves = count.removed ? 0 : count.units;
-  for (const auto& shelf : now.shelves)
-    if (&shelf != before) on_shelves += shelf.units;
-  const auto unpicked = mutated("shelf-counts-sold-twice") ? 0 : unpicked_after(now, count);
-  const bool applies = !now.untracked && !(count.removed && now.shelves.size() == 1);
-  const auto available = applies ? std::max<std::int64_t>(0, on_shelves - now.reserved - unpicked) : now.available;
-  std::vector<event> events{adjusted{available - now.available, "shelf sensor", about.now, std::nullopt, count}};
-  if (!applies) return events;
-  return with_alert(std::move(events), now, now.sku, available, rules_of(about), about.now);
+  if (count.removed) count.units = 0;
+  return follow_shelves(now, {0, "shelf sensor", about.now, {}, count}, shelf_stock_after(now, count),
+                        now.shelves.size() + (before ? 0 : 1) - (count.removed ? 1 : 0), about);
+}
+
+decision on(const state& now, const shelf_claim& rest, const runtime::context& about) {
+  if (now.holds.find(rest.id))
+    return failure(error_kind::unavailable, "reservation_conflict", "the checkout has not committed these units yet");
+  const auto* const claim = now.claims.find(rest.id);
+  if (!claim || claim->quantity <= rest.quantity) return std::vector<event>{};
+  return follow_shelves(now, {0, "order shipped or cancelled", about.now, {}, {}, rest}, shelf_stock_after(now, rest),
+                        now.shelves.size(), about);
+}
+
+/// Units that `events` free become available only as far as the shelves hold them.
+void limit_to_shelves(const state& now, std::vector<event>& events, const runtime::context& about) {
+  if (now.shelves.empty() || now.untracked || mutated("release-ignores-shelves")) return;
+  std::int64_t freed = 0, taken = 0, closed = 0;
+  bool alerted = false;
+  const auto close = [&](const auto& fact) {
+    closed += fact.quantity;
+    freed += fact.written_off ? 0 : fact.quantity;
+  };
+  for (const auto& happened : events)
+    std::visit(
+        overloaded{[&](const released& fact) { close(fact); }, [&](const reservation_expired& fact) { close(fact); },
+                   [&](const restocked& fact) { freed += fact.written_off ? 0 : fact.quantity; },
+                   [&](const reserved& fact) { taken += fact.quantity; },
+                   [&](const reorder_needed&) { alerted = true; }, [](const auto&) {}},
+        happened);
+  const auto limit = shelf_stock_of(now).available(now.reserved - closed + taken);
+  const auto excess = now.available + freed - taken - limit;
+  if (freed == 0 || excess <= 0) return;
+  events.push_back(adjusted{-excess, "not on the shelves", about.now});
+  const bool low = alerted || (now.low && now.available + freed <= now.reorder_point);
+  if (const auto point = rules_of(about).reorder_point; !low && limit <= point)
+    events.push_back(reorder_needed{now.sku, limit, about.now, point});
 }
 
 /// Whether units that come back are not made available. Orders do not change an untracked count in either direction.
@@ -172,7 +200,7 @@ decision set_aside(const state& now, const reserve& wish, bool expires, const ru
   if (available < wish.quantity && !mutated("check-then-reserve"))
     return runtime::for_now(rejected("out_of_stock", std::to_string(available) + " units are available, but " +
                                                          std::to_string(wish.quantity) + " were requested"));
-  if (now.reservations.size() + now.holds.size() >= reservations_max)
+  if (now.reservations.size() + now.holds.size() + now.claims.size() >= reservations_max)
     return runtime::for_now(rejected("too_many_reservations",
                                      "a SKU has at most " + std::to_string(reservations_max) + " open reservations"));
   const auto rules = rules_of(about);
@@ -265,8 +293,19 @@ void set_untracked(state& now, bool untracked) {
   if (untracked) now.low = false;
 }
 
-void forget_unpicked(state& now, std::int64_t units) {
-  now.unpicked -= std::clamp<std::int64_t>(units, 0, now.unpicked);
+void note_count(state& now, const shelf_count& count) {
+  now.unpicked = shelf_stock_after(now, count).unpicked;
+  now.sensed = true;
+  now.shelves.put(count);
+  if (count.removed) now.shelves.erase(count.sensor);
+}
+
+void note_claim(state& now, const shelf_claim& rest) {
+  const auto stock = shelf_stock_after(now, rest);
+  now.claimed = stock.claimed;
+  now.unpicked = stock.unpicked;
+  now.claims.put(rest);
+  if (rest.quantity == 0) now.claims.erase(rest.id);
 }
 
 void apply(state& now, const initialised& fact) {
@@ -288,13 +327,8 @@ void apply(state& now, const adjusted& fact) {
   if (fact.tracking) set_untracked(now, fact.tracking == "untracked");
   now.received += fact.delta;
   shelve(now, fact.delta);
-  // Staff who add units correct a pick that the sensor has missed.
-  if (!fact.shelf) return forget_unpicked(now, fact.delta);
-  now.unpicked = unpicked_after(now, *fact.shelf);
-  if (fact.shelf->removed)
-    now.shelves.erase(fact.shelf->sensor);
-  else
-    now.shelves.put(*fact.shelf);
+  if (fact.shelf) note_count(now, *fact.shelf);
+  if (fact.claim) note_claim(now, *fact.claim);
 }
 void apply(state& now, const reserved& fact) {
   shelve(now, -std::int64_t{fact.quantity});
@@ -318,7 +352,10 @@ void apply(state& now, const released& fact) {
 void apply(state& now, const committed& fact) {
   close_reservation(now, fact.reservation_id, fact.quantity);
   now.sold += fact.quantity;
-  if (!now.shelves.empty()) now.unpicked += fact.quantity;
+  if (!now.sensed) return;
+  now.claims.put({fact.reservation_id, fact.quantity, 0});
+  now.claimed += fact.quantity;
+  now.unpicked += fact.quantity;
 }
 void apply(state& now, const reservation_expired& fact) {
   close_reservation(now, fact.reservation_id, fact.quantity);
@@ -326,7 +363,6 @@ void apply(state& now, const reservation_expired& fact) {
 }
 void apply(state& now, const restocked& fact) {
   now.sold -= fact.quantity;
-  forget_unpicked(now, fact.quantity);
   free(now, fact.quantity, fact.written_off);
 }
 void apply(state& now, const retired& fact) {
@@ -342,7 +378,9 @@ void apply(state& now, const succeeding& fact) { now.successor = fact.successor;
 }  // namespace
 
 result<std::vector<event>> decide(const state& now, const command& asked, const runtime::context& about) {
-  return std::visit([&](const auto& one) { return on(now, one, about); }, asked);
+  auto events = std::visit([&](const auto& one) { return on(now, one, about); }, asked);
+  if (events) limit_to_shelves(now, *events, about);
+  return events;
 }
 
 void evolve(state& now, const event& happened) {

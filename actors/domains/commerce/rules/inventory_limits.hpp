@@ -5,7 +5,7 @@
 
 namespace bv::commerce {
 
-/// Open reservations of one SKU.
+/// Open reservations and shelf claims of one SKU.
 inline constexpr std::size_t reservations_max = 1'000'000;
 
 /// Reservations that one firing of the timer frees at most; it fires again at once for the rest.

@@ -4,6 +4,7 @@
 
 #include "actors/domains/commerce/contracts/order.hpp"
 #include "actors/domains/commerce/rules/lines.hpp"
+#include "base/hash.hpp"
 #include "base/keyed_list.hpp"
 
 /// What of an order can go back, in goods and in money.
@@ -28,6 +29,11 @@ inline constexpr std::string_view refund_prefix = "order-refund-";
 /// People can't call a refund so.
 inline bool is_made_by_saga(std::string_view refund_id) {
   return ends_payment(refund_id) || refund_id.starts_with(refund_prefix);
+}
+
+/// The reservation under which the inventory sells the replacement goods of an exchange.
+inline std::string exchange_reservation(const std::string& order_id, const std::string& return_id) {
+  return "exchange~" + to_hex(hash128(order_id + "/" + return_id));
 }
 
 /// The order's units but for these.

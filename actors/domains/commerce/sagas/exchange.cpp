@@ -1,17 +1,15 @@
 // An exchange: other goods are set aside for those that have come back. No money moves.
 
+#include "actors/domains/commerce/rules/order_refunds.hpp"
 #include "actors/domains/commerce/sagas/calls.hpp"
 #include "actors/runtime/upgrading.hpp"
-#include "base/hash.hpp"
 
 namespace bv::commerce_sagas {
 namespace {
 
 using namespace std::chrono_literals;
 
-std::string reservation_for(const exchange& of) {
-  return "exchange~" + to_hex(hash128(of.order_id + "/" + of.return_id));
-}
+std::string reservation_for(const exchange& of) { return order::exchange_reservation(of.order_id, of.return_id); }
 
 call hold_replacement(const exchange& of, const order::units& some) {
   return to<inventory::contract>(some.sku, inventory::hold{reservation_for(of), some.quantity});

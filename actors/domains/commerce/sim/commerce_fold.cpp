@@ -27,18 +27,25 @@ void close_hold(commerce::inventory::state& now, const std::string& id, std::int
   now.reserved -= units;
 }
 
-void pick(commerce::inventory::state& now, std::int64_t units) {
-  if (units > 0) now.unpicked = now.unpicked > units ? now.unpicked - units : 0;
+void note_count(commerce::inventory::state& now, const commerce::inventory::shelf_count& count) {
+  if (const auto* last = now.shelves.find(count.sensor)) now.unpicked -= last->units;
+  now.unpicked = std::min(now.claimed, std::max<std::int64_t>(0, now.unpicked + count.units));
+  now.sensed = true;
+  now.shelves.put(count);
+  if (count.removed) now.shelves.erase(count.sensor);
 }
 
-void note_count(commerce::inventory::state& now, const commerce::inventory::shelf_count& count) {
-  if (count.removed) {
-    now.shelves.erase(count.sensor);
-    if (now.shelves.empty()) now.unpicked = 0;
-    return;
-  }
-  if (const auto* last = now.shelves.find(count.sensor)) pick(now, std::int64_t{last->units} - count.units);
-  now.shelves.put(count);
+void note_claim(commerce::inventory::state& now, const commerce::inventory::shelf_claim& rest) {
+  const auto* const claim = now.claims.find(rest.id);
+  if (!claim) return;
+  const auto shipped_unseen = std::max<std::int64_t>(0, now.unpicked - now.claimed);
+  const std::int64_t ended = claim->quantity - rest.quantity;
+  const auto shipped_now =
+      rest.shipped > claim->shipped ? std::min<std::int64_t>(ended, rest.shipped - claim->shipped) : 0;
+  now.claimed -= ended;
+  now.unpicked = std::min(now.unpicked, now.claimed + shipped_unseen + shipped_now);
+  now.claims.put(rest);
+  if (rest.quantity == 0) now.claims.erase(rest.id);
 }
 
 }  // namespace
@@ -86,7 +93,8 @@ void fold(commerce::inventory::state& now, const commerce::inventory::event& hap
                      if (fact.tracking) now.untracked = fact.tracking == "untracked";
                      now.received += fact.delta;
                      put_on_shelf(now, fact.delta);
-                     fact.shelf ? note_count(now, *fact.shelf) : pick(now, fact.delta);
+                     if (fact.shelf) note_count(now, *fact.shelf);
+                     if (fact.claim) note_claim(now, *fact.claim);
                    },
                    [&](const reserved& fact) {
                      put_on_shelf(now, -std::int64_t{fact.quantity});
@@ -113,11 +121,13 @@ void fold(commerce::inventory::state& now, const commerce::inventory::event& hap
                    [&](const committed& fact) {
                      close_hold(now, fact.reservation_id, fact.quantity);
                      now.sold += fact.quantity;
-                     now.unpicked += now.shelves.empty() ? 0 : fact.quantity;
+                     if (!now.sensed) return;
+                     now.claims.put({fact.reservation_id, fact.quantity, 0});
+                     now.claimed += fact.quantity;
+                     now.unpicked += fact.quantity;
                    },
                    [&](const restocked& fact) {
                      now.sold -= fact.quantity;
-                     pick(now, fact.quantity);
                      if (fact.written_off)
                        now.received -= fact.quantity;
                      else

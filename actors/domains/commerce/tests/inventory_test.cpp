@@ -303,28 +303,54 @@ TEST_CASE("inventory: the stock of a SKU is bounded") {
   story.when(adjust{1, "found"}).rejected("stock_above_maximum");
 }
 
-// With a scan or a copy in any command this takes hours instead of seconds.
-TEST_CASE("inventory: a shelf's count sets the stock once, and a sold unit is not deducted again when it is picked") {
+TEST_CASE("inventory: a shelf's count sets the stock once, and never makes a sold unit available") {
   stock_story story;
   story.when(shelf_count{"a", 1, 50}).rejected("sku_unknown", error_kind::not_found);
   story.given({hundred}).when(shelf_count{"a", 1, 50}).then({adjusted{-50, "shelf sensor", start, {}, {{"a", 1, 50}}}});
-  story.when(reserve{"r-1", 3}).when(commit{"r-1"}).when(reserve{"r-2", 2});
-  story.when(shelf_count{"a", 2, 60});
-  CHECK(story.counts() == counts{55, 2, 3});  // refilled before the pick
-  story.when(shelf_count{"a", 3, 57});
-  CHECK(story.counts() == counts{55, 2, 3});  // picked
-  story.when(shelf_count{"a", 4, 56});
-  CHECK(story.counts() == counts{54, 2, 3});  // taken without an order
-  story.when(shelf_count{"a", 4, 56}).without_effect().when(shelf_count{"a", 3, 57}).without_effect();
-  story.when(commit{"r-2"}).when(restock{"o-2", 2});  // cancelled before the pick
-  story.when(shelf_count{"a", 5, 55});
-  CHECK(story.counts() == counts{55, 0, 3});
-  story.when(reserve{"r-3", 4}).when(commit{"r-3"}).when(adjust{4, "picked and refilled at once"});
-  story.when(shelf_count{"a", 6, 54});
-  CHECK(story.counts() == counts{54, 0, 7});
-  story.when(reserve{"r-4", 5});
-  story.when(shelf_count{"a", 7, 1});
-  CHECK(story.counts() == counts{0, 5, 7});
+  story.when(reserve{"o-1", 2}).when(commit{"o-1"}).when(shelf_count{"a", 2, 0}).when(shelf_count{"a", 3, 9});
+  CHECK(story.counts() == counts{7, 0, 2});  // the crate was lifted and put back
+  story.when(shelf_count{"a", 3, 9}).without_effect().when(shelf_count{"a", 2, 0}).without_effect();
+  story.when(shelf_count{"a", 4, 0, true}).when(reserve{"o-2", 1}).when(commit{"o-2"}).when(shelf_count{"a", 5, 9});
+  CHECK(story.counts() == counts{6, 0, 3});  // sold while the sensor was disabled
+}
+
+TEST_CASE("inventory: shipping ends a claim, whether the count shows the pick before, afterwards or never") {
+  stock_story story;
+  story.given({hundred}).when(shelf_count{"a", 1, 9}).when(hold{"o-1", 2});
+  story.when(shelf_claim{"o-1", 0, 2}).rejected("reservation_conflict", error_kind::unavailable);
+  story.when(commit{"o-1"}).when(shelf_count{"a", 2, 7});
+  CHECK(story.counts() == counts{5, 0, 2});
+  story.when(shelf_claim{"o-1", 1, 1}).when(shelf_claim{"o-1", 1, 1}).without_effect();
+  CHECK(story.counts() == counts{6, 0, 2});
+  story.when(shelf_claim{"o-1", 0, 2}).when(shelf_claim{"o-1", 1, 1}).without_effect();
+  CHECK(story.counts() == counts{7, 0, 2});
+  story.when(hold{"o-2", 3}).when(commit{"o-2"}).when(shelf_claim{"o-2", 0, 3});
+  CHECK(story.counts() == counts{4, 0, 5});
+  story.when(shelf_count{"a", 3, 4});
+  CHECK(story.counts() == counts{4, 0, 5});
+  story.when(hold{"o-3", 2}).when(commit{"o-3"}).when(shelf_count{"a", 4, 12});  // picked and refilled at once
+  story.when(shelf_claim{"o-3", 0, 2}).when(shelf_count{"a", 5, 13});
+  CHECK(story.counts() == counts{13, 0, 7});
+}
+
+TEST_CASE("inventory: a cancelled order frees only its own units, and only once they are on the shelf") {
+  stock_story story;
+  story.given({hundred}).when(shelf_count{"a", 1, 12}).when(hold{"a", 3}).when(commit{"a"});
+  story.when(shelf_count{"a", 2, 9}).when(hold{"b", 2}).when(commit{"b"});
+  story.when(restock{"a", 3}).when(shelf_claim{"a", 0, 0});
+  CHECK(story.counts() == counts{7, 0, 2});
+  story.when(shelf_count{"a", 3, 12});
+  CHECK(story.counts() == counts{10, 0, 2});
+  story.when(shelf_claim{"b", 0, 0}).when(restock{"b", 2});  // in the other order
+  CHECK(story.counts() == counts{12, 0, 0});
+}
+
+TEST_CASE("inventory: a released reservation frees no more than the shelf holds") {
+  stock_story story;
+  story.given({hundred}).when(shelf_count{"a", 1, 26}).when(reserve{"r-1", 24}).when(shelf_count{"a", 2, 1});
+  CHECK(story.counts() == counts{0, 24, 0});
+  story.when(release{"r-1"});
+  CHECK(story.counts() == counts{1, 0, 0});
   CHECK(story.now_held().low);
 }
 
@@ -342,6 +368,7 @@ TEST_CASE("inventory: the shelves of a SKU add up, and removing the last one kee
   CHECK(story.counts() == counts{40, 0, 0});
 }
 
+// With a scan or a copy in any command this takes hours instead of seconds.
 TEST_CASE("inventory: a hot SKU with half a million open reservations stays quick") {
   constexpr int open = 500'000;
   const auto type = make_inventory();

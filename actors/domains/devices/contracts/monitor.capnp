@@ -27,6 +27,7 @@ struct SeriesStatus {
   score @3 :Float64 $Bv.doc("The newest point's anomaly score, if a rule needs it.");
   arrivedAt @4 :Int64 $Bv.instant $Bv.doc("When the last point was stored.");
   heardAt @5 :Int64 $Bv.instant $Bv.doc("When the monitor received that point, or began to watch the series. Silence counts from here.");
+  removedAt @6 :Int64 $Bv.instant $Bv.doc("When the series was last removed from the store.");
 }
 
 struct Pending $Bv.doc("A change that takes effect if it lasts.") {
@@ -38,6 +39,7 @@ struct RuleStatus {
   id @0 :Text;
   alert @1 :Text $Bv.doc("The alert that was raised for the current occurrence; empty if there is none.");
   pending @2 :Pending $Bv.optional;
+  graceUntil @3 :Int64 $Bv.instant $Bv.doc("After an outage, silence raises no alert before this time.");
 }
 
 struct ShelfStatus {
@@ -64,6 +66,7 @@ struct SeriesPoints {
   name @0 :Text;
   arrivedAt @1 :Int64 $Bv.instant;
   points @2 :List(Point);
+  removedAt @3 :Int64 $Bv.instant $Bv.doc("Set if the series was removed before these points.");
 }
 
 struct Observe {

@@ -24,19 +24,17 @@ constexpr double shelf_units_max = 1'000'000;
 /// A reading keeps its count until it is this many units away, so that noise around one half changes nothing.
 constexpr double shelf_hysteresis_units = 0.75;
 
+/// How long a device may need to reconnect and send after an outage.
+duration outage_grace(const condition& test) {
+  constexpr std::chrono::seconds grace_max{300};
+  return std::min(std::chrono::seconds{test.silent_seconds}, grace_max);
+}
+
 struct reading {
   timestamp time;
   std::string_view series;
   double value;
 };
-
-std::vector<reading> in_time_order(const decltype(observe::series)& input) {
-  std::vector<reading> all;
-  for (const auto& series : input)
-    for (const auto& [time, value] : series.points) all.push_back({time, series.name, value});
-  std::ranges::stable_sort(all, {}, &reading::time);
-  return all;
-}
 
 /// Whether a point with this time proves that the change has lasted.
 bool has_lasted(const std::optional<pending>& change, timestamp point_time) {
@@ -66,11 +64,36 @@ class evaluation {
     for (const auto& [id, mapping] : current.plan.shelves) shelves_.push_back({mapping, *current.shelves.find(id)});
   }
 
-  void note_arrival(const series_points& input) {
-    auto* const series = series_.find(input.name);
-    if (!series || input.arrived_at <= series->arrived_at) return;
-    series->arrived_at = input.arrived_at;
-    series->heard_at = when_.now;
+  /// Notes removals and arrivals, and returns the points in the order of their times.
+  std::vector<reading> admit(const decltype(observe::series)& input) {
+    std::vector<reading> all;
+    for (const auto& news : input) {
+      auto* const series = series_.find(news.name);
+      if (!series) continue;
+      if (news.removed_at > series->removed_at)
+        *series = {news.name, {}, 0, 0, series->arrived_at, series->heard_at, news.removed_at};
+      if (news.arrived_at < series->removed_at) continue;  // delivered again
+      for (const auto& [time, value] : news.points) all.push_back({time, news.name, value});
+      if (news.arrived_at <= series->arrived_at) continue;
+      series->arrived_at = news.arrived_at;
+      series->heard_at = when_.now;
+    }
+    std::ranges::stable_sort(all, {}, &reading::time);
+    return all;
+  }
+
+  /// The end of a grace period starts no other, so timers that are always late cannot suppress an alert.
+  void allow_for_outage() {
+    const auto is_late = [this](timestamp timer) {
+      return before_.evaluated_at < timer && timer + timer_grace < when_.now;
+    };
+    for (auto& rule : rules_)
+      for (const auto& test : rule.definition.conditions) {
+        if (rule.active || test.kind != condition_kind::silent) continue;
+        const auto& series = *series_.find(test.series);
+        if (is_late(outage_probe(test, series)) || is_late(silence_deadline(test, series)))
+          rule.status.grace_until = std::max(rule.status.grace_until, when_.now + outage_grace(test) + timer_grace);
+      }
   }
 
   /// Readings with one time, which a rule with several conditions must see together.
@@ -148,7 +171,7 @@ class evaluation {
       if (shelf.mapping.series == point.series) weigh(shelf, point);
   }
 
-  [[nodiscard]] bool holds(const condition& test) const {
+  [[nodiscard]] bool holds(const rule_run& rule, const condition& test) const {
     const auto& series = *series_.find(test.series);
     const bool has_value = series.time != timestamp{};
     switch (test.kind) {
@@ -159,13 +182,13 @@ class evaluation {
       case condition_kind::anomaly: return series.score >= (test.value > 0 ? test.value : default_anomaly_threshold);
       case condition_kind::silent: break;
     }
-    return silence_deadline(test, series) <= when_.now;
+    return silence_deadline(test, series) <= when_.now && (rule.active || rule.status.grace_until <= when_.now);
   }
 
   /// `point_time` is 0 if no point is the cause.
   void judge(rule_run& rule, timestamp point_time) {
     const auto& tests = rule.definition.conditions;
-    const auto holding = std::ranges::count_if(tests, [this](const condition& test) { return holds(test); });
+    const auto holding = std::ranges::count_if(tests, [&](const condition& test) { return holds(rule, test); });
     const bool matches = rule.definition.match == alert_rule::match::any ? holding > 0 : holding == std::ssize(tests);
     if (matches == rule.active) return rule.status.pending.reset();
     const auto seconds = matches ? rule.definition.raise_after_seconds : rule.definition.clear_after_seconds;
@@ -178,7 +201,7 @@ class evaluation {
     rule.status.pending.reset();
     if (!rule.active || !rule.first_cause.empty()) return;
     for (const auto& test : rule.definition.conditions)
-      if (holds(test))
+      if (holds(rule, test))
         rule.first_cause +=
             (rule.first_cause.empty() ? "" : "; ") + describe_condition(test, *series_.find(test.series));
     if (rule.first_cause.empty()) rule.first_cause = "the conditions held until the last point";
@@ -186,7 +209,7 @@ class evaluation {
 
   /// Occurrences within one command share an alert, so that a noisy series cannot raise one per point.
   void announce(rule_run& rule) {
-    auto& [id, alert, change] = rule.status;
+    auto& [id, alert, change, grace_until] = rule.status;
     if (alert.empty() && !rule.first_cause.empty()) {
       alert = to_hex(hash128(fmt::format("{}/{}/{}", when_.device, id, next_version())));
       const auto& defined = rule.definition;
@@ -259,10 +282,14 @@ timestamp silence_deadline(const condition& test, const series_status& series) {
   return series.heard_at + std::chrono::seconds{test.silent_seconds} + timer_grace;
 }
 
+timestamp outage_probe(const condition& test, const series_status& series) {
+  return silence_deadline(test, series) - outage_grace(test) / 2;
+}
+
 std::vector<event> evaluate(const state& current, const decltype(observe::series)& input, const occasion& when) {
   evaluation run(current, when);
-  for (const auto& series : input) run.note_arrival(series);
-  const auto readings = in_time_order(input);
+  const auto readings = run.admit(input);
+  run.allow_for_outage();
   for (auto first = readings.begin(); first != readings.end();) {
     const auto last =
         std::find_if(first, readings.end(), [&](const reading& next) { return next.time != first->time; });

@@ -20,6 +20,9 @@ std::map<std::string, bool, std::less<>> watched_series(const plan& current);
 /// When a `silent` condition begins to hold.
 timestamp silence_deadline(const alert_rule::condition& test, const series_status& series);
 
+/// A timer that runs before that deadline. If either is late, the node was down and the device could not reach it.
+timestamp outage_probe(const alert_rule::condition& test, const series_status& series);
+
 /// One command of a monitor.
 struct occasion {
   timestamp now;

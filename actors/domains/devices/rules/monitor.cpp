@@ -100,11 +100,16 @@ timestamp next_deadline(const state& current) {
     if (rule.pending && !mutated("duration-waits-for-point")) consider(rule.pending->due_at);
   for (const auto& shelf : current.shelves)
     if (shelf.pending) consider(shelf.pending->due_at);
+  const auto consider_new = [&](timestamp at) {
+    if (at > current.evaluated_at) consider(at);
+  };
+  for (const auto& rule : current.rules) consider_new(rule.grace_until);
   for (const auto& rule : current.plan.rules)
-    for (const auto& test : rule.definition.conditions)
-      if (test.kind == alert_rule::condition_kind::silent)
-        if (const auto at = silence_deadline(test, *current.series.find(test.series)); at > current.evaluated_at)
-          consider(at);
+    for (const auto& test : rule.definition.conditions) {
+      if (test.kind != alert_rule::condition_kind::silent) continue;
+      consider_new(outage_probe(test, *current.series.find(test.series)));
+      consider_new(silence_deadline(test, *current.series.find(test.series)));
+    }
   return earliest;
 }
 

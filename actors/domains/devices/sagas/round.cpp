@@ -5,6 +5,7 @@
 #include "actors/domains/devices/contracts/device.hpp"
 #include "actors/domains/devices/rules/evaluation.hpp"
 #include "actors/domains/devices/views/registry.hpp"
+#include "actors/domains/telemetry/contracts/partition.hpp"
 #include "actors/domains/telemetry/contracts/points.hpp"
 #include "actors/runtime/log/interest_in.hpp"
 
@@ -12,6 +13,17 @@ namespace bv::devices {
 namespace {
 
 using targets = std::vector<alert_rule::target>;
+
+/// The time by which rules order a point. One from the future would hide the points that follow it, so it is placed in
+/// the millisecond before its arrival, where the points of a batch keep their order.
+timestamp evaluation_time(timestamp time, timestamp arrived_at) {
+  constexpr std::chrono::seconds clock_skew_max{2};
+  constexpr std::chrono::milliseconds resolution{1};
+  constexpr std::int64_t compression = 4'000'000;  // a point is at most an hour ahead
+  if (time <= arrived_at + clock_skew_max) return time;
+  const auto millisecond = arrived_at - duration{arrived_at.ns} % resolution;
+  return std::min(millisecond, millisecond - resolution + (time - arrived_at) / compression);
+}
 
 /// The devices and groups whose plans an event of a rule or shelf changes. Some may be empty.
 result<targets> targets_of(const runtime::logged_event& event) {
@@ -33,31 +45,40 @@ result<targets> targets_of(const runtime::logged_event& event) {
 
 std::vector<runtime::event_interest> round_interests() {
   using runtime::interest_in;
-  return {telemetry::batch_interest(), interest_in<alert_rule::contract>(), interest_in<shelf::contract>(),
+  namespace partition = telemetry::partition;
+  return {interest_in<partition::contract, partition::appended, partition::series_removed>(),
+          interest_in<alert_rule::contract>(), interest_in<shelf::contract>(),
           interest_in<device::contract, device::registered, device::moved, device::disabled, device::enabled,
                       device::removed>()};
 }
 
 void monitor_input::watch(const monitor::plan& plan) {
-  for (const auto& [series, scored] : monitor::watched_series(plan)) arrivals_.try_emplace(series);
+  for (const auto& [series, scored] : monitor::watched_series(plan)) series_.try_emplace(series);
 }
 
 void monitor_input::add(std::string_view series, monitor::point point, timestamp arrived_at) {
-  if (auto& [name, latest] = *arrivals_.begin(); name.empty()) latest = std::max(latest, arrived_at);
-  const auto found = arrivals_.find(series);
-  if (found == arrivals_.end()) return;
-  found->second = std::max(found->second, arrived_at);
-  points_.push_back({&found->first, point});
+  if (auto& [name, all] = *series_.begin(); name.empty()) all.arrived_at = std::max(all.arrived_at, arrived_at);
+  const auto found = series_.find(series);
+  if (found == series_.end()) return;
+  found->second.arrived_at = std::max(found->second.arrived_at, arrived_at);
+  points_.push_back({&found->first, {evaluation_time(point.time, arrived_at), point.value}});
+}
+
+void monitor_input::remove(std::string_view series, timestamp at) {
+  const auto found = series_.find(series);
+  if (found == series_.end()) return;
+  found->second.removed_at = at;
+  std::erase_if(points_, [&](const series_point& entry) { return entry.series == &found->first; });
 }
 
 bool monitor_input::has_news() const {
-  return std::ranges::any_of(arrivals_, [](const auto& series) { return series.second != timestamp{}; });
+  return std::ranges::any_of(series_, [](const auto& series) { return series.second.any(); });
 }
 
 monitor::observe monitor_input::take_command(monitor::plan plan) {
   monitor::observe command{std::move(plan), {}};
-  for (const auto& [name, arrived_at] : arrivals_)
-    if (arrived_at != timestamp{}) command.series.put({name, arrived_at, {}});
+  for (const auto& [name, news] : series_)
+    if (news.any()) command.series.put({name, news.arrived_at, {}, news.removed_at});
   auto end = points_.end();
   if (points_.size() > points_per_command_max) {
     std::ranges::stable_sort(points_, {}, [](const series_point& entry) { return entry.point.time; });
@@ -72,14 +93,14 @@ monitor::observe monitor_input::take_command(monitor::plan plan) {
 result<void> round::add(const runtime::logged_event& event) {
   const auto tenant = event.entity.tenant();
   auto& inputs = tenants_[std::string(tenant)];
-  if (event.entity.type() == telemetry::batch_interest().type) return add_batch(event, inputs);
+  if (event.entity.type() == telemetry::batch_interest().type) return add_telemetry(event, inputs);
   if (event.entity.type() == device::contract::reflection().name()) return add_device_change(event, inputs);
   BV_ASSIGN(const auto changed, targets_of(event));
   for (const auto& target : changed) BV_TRY(replan(tenant, target, inputs));
   return {};
 }
 
-result<void> round::add_batch(const runtime::logged_event& event, tenant_inputs& inputs) const {
+result<void> round::add_telemetry(const runtime::logged_event& event, tenant_inputs& inputs) const {
   const auto tenant = event.entity.tenant();
   BV_ASSIGN(const auto attached, read_counter(registry_, tenant, "attached"));
   if (attached == 0) return {};
@@ -93,6 +114,14 @@ result<void> round::add_batch(const runtime::logged_event& event, tenant_inputs&
     if (plan) input.watch(*plan);
     return input.watches();
   };
+  namespace partition = telemetry::partition;
+  if (event.ordinal == schema::ordinal_of<partition::event, partition::series_removed>()) {
+    partition::event removal;
+    BV_TRY(partition::contract::decode(event.payload, removal));
+    for (const auto& series : std::get<partition::series_removed>(removal).series)
+      if (wanted(series.device)) inputs.devices.at(series.device).remove(series.name, event.at);
+    return lookups;
+  }
   BV_TRY(telemetry::for_each_point(event, wanted, [&](auto device, auto series, timestamp time, double value) {
     inputs.devices.find(device)->second.add(series, {time, value}, event.at);
   }));

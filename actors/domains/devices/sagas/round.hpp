@@ -21,9 +21,11 @@ class monitor_input {
  public:
   /// Selects the series to keep. Without any, the monitor gets only its plan.
   void watch(const monitor::plan& plan);
-  [[nodiscard]] bool watches() const { return !arrivals_.empty(); }
+  [[nodiscard]] bool watches() const { return !series_.empty(); }
   void add(std::string_view series, monitor::point point, timestamp arrived_at);
-  /// Whether a watched series has received a point.
+  /// Drops the points of a series that was removed from the store, and tells the monitor.
+  void remove(std::string_view series, timestamp at);
+  /// Whether a watched series has received a point or was removed.
   [[nodiscard]] bool has_news() const;
 
   /// Removes the oldest points, at most points_per_command_max, and returns them as a command.
@@ -32,10 +34,14 @@ class monitor_input {
 
  private:
   struct series_point {
-    const std::string* series;  ///< a key of `arrivals_`
+    const std::string* series;  ///< a key of `series_`
     monitor::point point;
   };
-  std::map<std::string, timestamp, std::less<>> arrivals_;
+  struct series_news {
+    timestamp arrived_at, removed_at;
+    [[nodiscard]] bool any() const { return arrived_at != timestamp{} || removed_at != timestamp{}; }
+  };
+  std::map<std::string, series_news, std::less<>> series_;
   std::vector<series_point> points_;
 };
 
@@ -54,7 +60,7 @@ class round {
     std::set<std::string> replanned, replanned_groups;
   };
 
-  result<void> add_batch(const runtime::logged_event& event, tenant_inputs& inputs) const;
+  result<void> add_telemetry(const runtime::logged_event& event, tenant_inputs& inputs) const;
   result<void> add_device_change(const runtime::logged_event& event, tenant_inputs& inputs) const;
   result<void> replan(std::string_view tenant, const alert_rule::target& target, tenant_inputs& inputs) const;
 

@@ -1,7 +1,9 @@
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/domains/commerce/contracts/order.hpp"
 #include "actors/domains/devices/contracts/monitor.hpp"
 #include "actors/domains/devices/sim/fleet_book.hpp"
 #include "actors/domains/devices/sim/simulation.hpp"
@@ -16,13 +18,8 @@ namespace inventory = commerce::inventory;
 /// One SKU, from its events.
 struct stock_model {
   std::int64_t unsold = 0, reserved = 0;  ///< the first includes the second
-  std::int64_t awaiting_pick = 0;
-  std::map<std::string, std::int64_t> shelves;
-  bool untracked = false;
-
-  void pick(std::int64_t units) {
-    awaiting_pick = std::max<std::int64_t>(0, awaiting_pick - std::max<std::int64_t>(0, units));
-  }
+  std::map<std::string, std::int64_t> shelves, claims;
+  bool untracked = false, sensed = false;
 
   void take(const inventory::initialised& evt) {
     unsold += evt.quantity;
@@ -35,20 +32,19 @@ struct stock_model {
   void take(const inventory::committed& evt) {
     reserved -= evt.quantity;
     unsold -= evt.quantity;
-    if (!shelves.empty()) awaiting_pick += evt.quantity;
+    if (sensed) claims[evt.reservation_id] = evt.quantity;
   }
   void take(const inventory::restocked& evt) {
     if (!evt.written_off) unsold += evt.quantity;
-    pick(evt.quantity);
   }
   void take(const inventory::adjusted& evt) {
     unsold += evt.delta;
     if (evt.tracking) untracked = evt.tracking == "untracked";
-    if (!evt.shelf) return pick(evt.delta);
-    if (!evt.shelf->removed)
-      return pick(std::exchange(shelves[evt.shelf->sensor], evt.shelf->units) - evt.shelf->units);
-    shelves.erase(evt.shelf->sensor);
-    if (shelves.empty()) awaiting_pick = 0;
+    if (evt.claim) claims[evt.claim->id] = evt.claim->quantity;
+    if (!evt.shelf) return;
+    sensed = true;
+    shelves[evt.shelf->sensor] = evt.shelf->units;
+    if (evt.shelf->removed) shelves.erase(evt.shelf->sensor);
   }
   void take(const auto&) {}
   void release(const auto& evt) {
@@ -56,9 +52,10 @@ struct stock_model {
     if (evt.written_off) unsold -= evt.quantity;
   }
 
-  /// What `unsold` must be right after a count.
+  /// What `unsold` must be right after a count, and may be at most after units were freed.
   [[nodiscard]] std::int64_t counted() const {
-    std::int64_t units = -awaiting_pick;
+    std::int64_t units = 0;
+    for (const auto& [order, claimed] : claims) units -= claimed;
     for (const auto& [sensor, count] : shelves) units += count;
     return shelves.empty() || untracked ? unsold : std::max(units, reserved);
   }
@@ -77,18 +74,25 @@ class shelves_checker final : public sim::judge {
         if (const auto* const count = std::get_if<monitor::counted>(&evt))
           ++system.unapplied[{count->sensor, count->sequence}];
       });
-    if (record.entity.type() != "inventory" || !has_sensors_) return;
+    if (!has_sensors_) return;
+    if (record.entity.type() == "order") take_order(record, system.ended_orders);
+    if (record.entity.type() != "inventory") return;
     auto& stock = system.stocks[std::string(record.entity.id())];
+    bool counts = false, frees = false;
     sim::for_each_event<inventory::contract>(record, [&](const inventory::event& evt) {
       std::visit([&](const auto& fact) { stock.take(fact); }, evt);
       const auto* const adjusted = std::get_if<inventory::adjusted>(&evt);
+      frees = frees || (adjusted && adjusted->claim) || std::holds_alternative<inventory::released>(evt) ||
+              std::holds_alternative<inventory::reservation_expired>(evt) ||
+              std::holds_alternative<inventory::restocked>(evt);
       if (!adjusted || !adjusted->shelf) return;
+      counts = true;
       --system.unapplied[{adjusted->shelf->sensor, adjusted->shelf->sequence}];
-      if (stock.unsold != stock.counted())
-        report(found, record.committed_at,
-               sim::place_of(record) + ": it has " + std::to_string(stock.unsold) +
-                   " unsold units, but its shelves have " + std::to_string(stock.counted()));
     });
+    if (counts ? stock.unsold != stock.counted() : frees && stock.unsold > stock.counted())
+      report(found, record.committed_at,
+             sim::place_of(record) + ": it has " + std::to_string(stock.unsold) +
+                 " unsold units, but its shelves have " + std::to_string(stock.counted()));
   }
 
   void at_end(const sim::observations& all, std::vector<sim::violation>& found) override {
@@ -98,6 +102,7 @@ class shelves_checker final : public sim::judge {
           report(found, all.now,
                  "count " + std::to_string(count.second) + " of " + count.first + " took effect " +
                      std::to_string(1 - balance) + " times");
+      check_claims(system, all.now, found);
       for (const auto& [id, entry] : system.book.shelves) {
         const auto& shelf = entry.value;
         const auto value = system.book.value_since(shelf.device, shelf.series, entry.committed_at);
@@ -117,7 +122,24 @@ class shelves_checker final : public sim::judge {
     fleet_book book;
     std::map<std::string, stock_model> stocks;
     std::map<std::pair<std::string, std::uint64_t>, int> unapplied;  ///< by sensor and sequence number
+    std::set<std::string> ended_orders;
   };
+
+  static void take_order(const sim::observed_record& record, std::set<std::string>& ended) {
+    namespace order = commerce::order;
+    sim::for_each_event<order::contract>(record, [&](const order::event& evt) {
+      if (std::holds_alternative<order::shipped>(evt) || std::holds_alternative<order::cancelled>(evt) ||
+          std::holds_alternative<order::refunded>(evt))
+        ended.emplace(record.entity.id());
+    });
+  }
+
+  void check_claims(const system_state& system, timestamp now, std::vector<sim::violation>& found) {
+    for (const auto& [sku, stock] : system.stocks)
+      for (const auto& [order, claimed] : stock.claims)
+        if (claimed > 0 && system.ended_orders.contains(order))
+          report(found, now, "order " + order + " has ended, but still claims units of " + sku);
+  }
 
   const sim::plan& plan_;
   const bool has_sensors_ = !sim::props_called(plan_, "level_sensor").empty();
@@ -127,9 +149,10 @@ class shelves_checker final : public sim::judge {
 }  // namespace
 
 sim::invariant shelves_count_once() {
-  return {{shelves_checker::invariant_name,
-           "Each count of a shelf reaches the inventory once, and no unit is deducted both when sold and when picked."},
-          [](const sim::plan& of) -> std::unique_ptr<sim::checker> { return std::make_unique<shelves_checker>(of); }};
+  return {
+      {shelves_checker::invariant_name,
+       "Each count of a shelf reaches the inventory once, and no more is available than the shelves hold unclaimed."},
+      [](const sim::plan& of) -> std::unique_ptr<sim::checker> { return std::make_unique<shelves_checker>(of); }};
 }
 
 }  // namespace bv::devices

@@ -135,8 +135,9 @@ TEST_CASE("monitor: an upload of old points is judged by their times, and its oc
 
 TEST_CASE("monitor: silence is a timer that starts with the rule and with each arrival (thingsboard#12755)") {
   watched_device device(plan_with({{condition_kind::silent, "", 0, 2700}}));
-  CHECK(device.wakes_at() == start + 45min + timer_grace);
+  CHECK(device.wakes_at() == start + 45min - 150s + timer_grace);  // the probe for an outage
   CHECK(device.measure(10min, 1, "other") == nothing);
+  CHECK(device.wake_up() == nothing);
   CHECK(device.wakes_at() == start + 55min + timer_grace);
   CHECK(device.wake_up() == raised);
   CHECK(device.detail == "no data for 2700 s");
@@ -150,10 +151,40 @@ TEST_CASE("monitor: silence is a timer that starts with the rule and with each a
 TEST_CASE("monitor: when a point and the silence timer cross, no alert stays open (thingsboard#7909)") {
   const auto silence = plan_with({{condition_kind::silent, "t", 0, 60}});
   watched_device timer_first(silence), point_first(silence);
+  for (auto* const device : {&timer_first, &point_first}) CHECK(device->wake_up() == nothing);
   CHECK(timer_first.wake_up() == raised);
   CHECK(timer_first.measure(60s + timer_grace, 1) == cleared);
   CHECK(point_first.measure(60s + timer_grace, 1) == nothing);
   CHECK(point_first.send(wake{}) == nothing);
+}
+
+TEST_CASE("monitor: after an outage, a device has time to send before it counts as silent (thingsboard#13715)") {
+  const auto silence = plan_with({{condition_kind::silent, "", 0, 15}});
+  for (const auto outage : {15s, 16s, 17s, 32s, 86'400s}) {
+    watched_device healthy(silence), dead(silence);
+    for (auto* const device : {&healthy, &dead}) {
+      device->now = start + outage;
+      CHECK(device->send(wake{}) == nothing);
+      if (device->wakes_at() < start + outage + 2s) CHECK(device->wake_up() == nothing);
+      CHECK(device->wakes_at() == start + outage + 15s + timer_grace);
+    }
+    CHECK(healthy.measure(outage + 10s, 1) == nothing);
+    CHECK(healthy.wake_up() == nothing);
+    dead.now = dead.wakes_at() + 1min;  // late again
+    CHECK(dead.send(wake{}) == raised);
+  }
+}
+
+TEST_CASE("monitor: a removed series has no value, and neither the removal nor its old points act twice") {
+  watched_device device(plan_with({above_ten}));
+  CHECK(device.measure(5s, 11) == raised);
+  const auto old_points = device.last;
+  const observe removal{{}, {{"t", {}, {}, start + 6s}}};
+  CHECK(device.send(removal) == cleared);
+  CHECK(device.send(old_points) == nothing);
+  device.now = start + 7s;
+  CHECK(device.upload({{1s, 12}}) == raised);
+  CHECK(device.send(removal) == nothing);
 }
 
 TEST_CASE("monitor: a newer plan keeps the alerts of its rules and clears the others, and an older plan is ignored") {

@@ -94,6 +94,9 @@ struct registry_writer {
     const monitor::planned_shelf made{id, evt.mapping};
     rows.put(key_in(table::shelves), encode(made));
     BV_TRY(count("sku/" + evt.mapping.sku, 1));
+    // These never fall, because claims outlast the shelves.
+    BV_TRY(count("sensed", 1));
+    BV_TRY(count("sensed/" + evt.mapping.sku, 1));
     return change_plan(evt.mapping.device, "", 1, [&](auto& plan) { plan.shelves.put(made); });
   }
   result<void> operator()(const shelf::removed& evt) const {
@@ -138,7 +141,7 @@ struct registry_writer {
 class registry_projection final : public runtime::projection {
  public:
   std::string name() const override { return std::string(registry_name); }
-  std::uint32_t revision() const override { return 1; }
+  std::uint32_t revision() const override { return 2; }
   std::vector<runtime::event_interest> interests() const override {
     using runtime::interest_in;
     return {interest_in<device::contract, device::registered, device::described, device::moved, device::disabled,

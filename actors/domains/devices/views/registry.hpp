@@ -23,7 +23,7 @@ inline constexpr char groups = 'g';    ///< <group>: its row
 inline constexpr char rules = 'r';     ///< <rule>: its definition
 inline constexpr char shelves = 's';   ///< <shelf>: its mapping
 inline constexpr char attached = 'a';  ///< <device>/<group>, one of them empty: a plan with its rules and shelves
-inline constexpr char counters = 'c';  ///< devices, attached, generation, group/<group>, sku/<sku>
+inline constexpr char counters = 'c';  ///< devices, attached, generation, group/<group>, sku/<sku>, sensed[/<sku>]
 }  // namespace registry_table
 
 // For decisions.

@@ -27,10 +27,10 @@ struct fleet_node : test::hand_run_node {
     tell<device::contract>("lamp", device::put{"Lamp", "", {}});
   }
 
-  /// Points at steps of 1 ms, of which the last is now.
-  void send(const std::string& device, const std::vector<double>& values) {
+  /// Points at steps of 1 ms, of which the last is `lead` from now.
+  void send(const std::string& device, const std::vector<double>& values, duration lead = {}) {
     telemetry::chunk_writer chunk;
-    auto at_ms = time.now().ns / 1'000'000 - std::ssize(values);
+    auto at_ms = (time.now() + lead).ns / 1'000'000 - std::ssize(values);
     for (const auto value : values) chunk.add(device, "t", ++at_ms, value);
     const auto partition = telemetry::partition_key("default", telemetry::partition_of(device));
     tell<telemetry::partition::contract>(std::string(partition.id()), telemetry::partition::append{chunk.finish(), {}},
@@ -104,6 +104,22 @@ TEST_CASE("fleet: a group's rule raises an alert with one notification, for its 
   const auto history = fleet.answer<fleet::bv_alerts_page>(fleet::list_bv_alerts{.device = "f1"}).items;
   REQUIRE(history.size() == 2);
   CHECK((history[0] == open().at(0) && history[1].cleared_by == "ada"));
+}
+
+TEST_CASE("fleet: a point from the future hides no later one, and removing a series clears its alert") {
+  fleet_node fleet;
+  fleet.watch_cold_rooms({condition_kind::above, "t", 8});
+  fleet.send("f1", {1}, 58min);
+  fleet.send("f1", {9});
+  fleet.send("f2", {1});
+  fleet.send("f2", {9}, 58min);
+  CHECK(fleet.alerting() == names{"f1", "f2"});
+  const auto partition = telemetry::partition_key("default", telemetry::partition_of("f1"));
+  fleet.tell<telemetry::partition::contract>(std::string(partition.id()), telemetry::partition::forget{"f1", {}}, "");
+  CHECK(fleet.alerting() == names{"f2"});
+  fleet.send("f1", {9}, -1min);
+  fleet.send("f2", {1});
+  CHECK(fleet.alerting() == names{"f1"});
 }
 
 TEST_CASE("fleet: a silence rule reaches devices that never send, and follows the group's members") {

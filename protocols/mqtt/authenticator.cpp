@@ -58,6 +58,11 @@ class authenticator::access final : public client_access {
     return service ? service->route_of(topic) : route::broker;
   }
 
+  bool serves_will(std::string_view topic) const override {
+    const auto* const service = find(&topic_service::route_of, topic);
+    return service && service->accepts_will(who_, topic);
+  }
+
   void handle(const message_view& message, std::string_view key, completion done) override {
     find(&topic_service::route_of, message.topic)->handle({who_, message, key, client_}, std::move(done));
   }
@@ -124,6 +129,13 @@ login authenticator::admit(const result<edge::caller>& who, const std::string& c
   auto rejection = verdict_of(ruling.error());
   if (!who && !rejection.temporary) rejection.code = reason::bad_credentials;
   return {std::move(rejection)};
+}
+
+void authenticator::serve_will(std::string_view tenant, const broker::sequenced& will, completion done) const {
+  for (const auto& service : services_)
+    if (service->route_of(will.message.topic) != route::broker)
+      return service->handle_will(tenant, will, std::move(done));
+  done({});  // its profile was removed
 }
 
 void authenticator::authenticate(const connect_packet& packet, const peer& from, login_handler done) const {

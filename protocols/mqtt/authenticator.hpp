@@ -24,6 +24,8 @@ class authenticator {
 
   /// As server_environment::authenticate.
   void authenticate(const connect_packet& packet, const peer& from, login_handler done) const;
+  /// As server_environment::serve_will.
+  void serve_will(std::string_view tenant, const broker::sequenced& will, completion done) const;
 
  private:
   class access;

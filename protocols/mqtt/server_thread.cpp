@@ -24,7 +24,7 @@ server_thread::server_thread(server_environment env, server_counters& counts, st
     sigemptyset(&blocked);
     sigaddset(&blocked, SIGPIPE);
     pthread_sigmask(SIG_BLOCK, &blocked, nullptr);
-    const auto busy = boost::asio::make_work_guard(io_);
+    schedule_tick();
     io_.run();
   });
 }
@@ -48,18 +48,11 @@ void server_thread::run(const job& work) {
   done.get_future().wait();
 }
 
-void server_thread::add(std::shared_ptr<transport> client) {
-  transports_.insert(std::move(client));
-  if (!ticking_) schedule_tick();
-}
-
 void server_thread::schedule_tick() {
-  ticking_ = true;
   timer_.expires_after(server::tick_interval);
   timer_.async_wait([this](const boost::system::error_code&) {
     server_->tick();
-    ticking_ = false;
-    if (server_->has_timers()) schedule_tick();
+    schedule_tick();
   });
 }
 

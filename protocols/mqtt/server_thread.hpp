@@ -41,7 +41,7 @@ class server_thread {
   [[nodiscard]] boost::asio::io_context& io() { return io_; }
   [[nodiscard]] server& host() { return *server_; }
   [[nodiscard]] bool is_full() const { return transports_.size() >= connections_max_; }
-  void add(std::shared_ptr<transport> client);
+  void add(std::shared_ptr<transport> client) { transports_.insert(std::move(client)); }
   void remove(const std::shared_ptr<transport>& client) { transports_.erase(client); }
 
  private:
@@ -57,7 +57,6 @@ class server_thread {
   std::optional<server> server_;
   std::set<std::shared_ptr<transport>> transports_;
   std::thread thread_;
-  bool ticking_ = false;
 };
 
 }  // namespace bv::mqtt

@@ -159,6 +159,7 @@ class service final : public edge::service {
                                                      {"address", std::string(address)},
                                                      {"why", std::string(why)}});
                 },
+            .serve_will = std::bind_front(&authenticator::serve_will, &*access_),
             .node = node_->name,
             .seed = std::uint64_t{entropy()} << 32U | entropy(),
             .options = options_of(own)};

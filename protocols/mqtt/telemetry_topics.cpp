@@ -19,6 +19,19 @@ class telemetry_topics final : public topic_service {
         [done = std::move(done)](const result<telemetry::write_outcome>& outcome) { done(verdict_of(outcome)); });
   }
 
+  bool accepts_will(const edge::caller& who, std::string_view topic) const override {
+    const auto matched = store_.match(topic);
+    return matched && store_.may_write(who, matched->device);
+  }
+
+  void handle_will(std::string_view tenant, const broker::sequenced& will, completion done) override {
+    const auto topic = store_.match(will.message.topic);
+    if (!topic) return done({});
+    store_.ingest_authorized(
+        tenant, *topic, will.message.payload, will.at,
+        [done = std::move(done)](const result<telemetry::write_outcome>& outcome) { done(verdict_of(outcome)); });
+  }
+
   bool is_own(const edge::caller& who, std::string_view topic) const override { return store_.is_own(who, topic); }
 
  private:

@@ -53,6 +53,7 @@ struct ingestor::parts : std::enable_shared_from_this<parts> {
   [[nodiscard]] result<void> check(const edge::caller& who, std::string_view scope, std::string_view device) const;
   /// As check(), and audits a denial. Without a device, checks only that the caller has the scope.
   [[nodiscard]] result<void> admit(const edge::caller& who, std::string_view scope, std::string_view device) const;
+  void parse_topic(const topic_match& topic, std::string_view payload, timestamp arrival, checking_sink& sink) const;
   void store(const edge::caller& who, std::string_view device, const std::function<result<void>(checking_sink&)>& parse,
              write_handler done);
 
@@ -87,6 +88,15 @@ result<void> ingestor::parts::admit(const edge::caller& who, std::string_view sc
   if (!allowed && allowed.error().kind != error_kind::invalid)
     gateway.audit(who, element_for(scope), nullptr, &allowed.error());
   return allowed;
+}
+
+void ingestor::parts::parse_topic(const topic_match& topic, std::string_view payload, timestamp arrival,
+                                  checking_sink& sink) const {
+  const bool any_format = topic.matched == &profiles.front();
+  if (!any_format)
+    parse_message(topic, payload, arrival, sink);
+  else if (const auto parsed = parse_payload(std::nullopt, payload, {topic.device, arrival}, sink); !parsed)
+    sink.reject(topic.device, {}, parsed.error().code, parsed.error().message);
 }
 
 void ingestor::parts::store(const edge::caller& who, std::string_view device,
@@ -124,15 +134,25 @@ bool ingestor::is_own(const edge::caller& who, std::string_view topic) const {
 
 void ingestor::ingest(const edge::caller& who, const topic_match& topic, std::string_view payload,
                       write_handler done) const {
-  const bool any_format = topic.matched == &parts_->profiles.front();
   const auto parse = [&](checking_sink& sink) -> result<void> {
-    if (!any_format)
-      parse_message(topic, payload, sink.arrival(), sink);
-    else if (const auto parsed = parse_payload(std::nullopt, payload, {topic.device, sink.arrival()}, sink); !parsed)
-      sink.reject(topic.device, {}, parsed.error().code, parsed.error().message);
+    parts_->parse_topic(topic, payload, sink.arrival(), sink);
     return {};
   };
   parts_->store(who, topic.device, parse, std::move(done));
+}
+
+bool ingestor::may_write(const edge::caller& who, std::string_view device) const {
+  return parts_->check(who, write_scope, device).has_value();
+}
+
+void ingestor::ingest_authorized(std::string_view tenant, const topic_match& topic, std::string_view payload,
+                                 timestamp at, write_handler done) const {
+  checking_sink sink(parts_->now(), parts_->keep_points, parts_->arrivals, [&](std::string_view named) -> result<void> {
+    if (named == topic.device) return {};
+    return failure(error_kind::invalid, "device_mismatch", "a will can have points only of its topic's device");
+  });
+  parts_->parse_topic(topic, payload, from_ms(to_ms(at)), sink);
+  parts_->queue.write(std::string(tenant), sink.take(), std::move(done));
 }
 
 void ingestor::ingest(const edge::caller& who, const batch_request& batch, write_handler done) const {

@@ -8,6 +8,7 @@ foreach name, suites : {
   'nodes_test': [],
   'permissions_test': [],
   'reports_test': [],
+  'served_wills_test': [],
   'sessions_test': [],
   'timers_test': [],
 }

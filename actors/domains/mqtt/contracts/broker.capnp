@@ -27,6 +27,7 @@ struct Sequenced {
 struct Will {
   message @0 :Message;
   delaySeconds @1 :UInt32;
+  served @2 :Bool;            # a topic service also takes it
 }
 
 struct Subscription {
@@ -105,6 +106,7 @@ struct State $Bv.doc("The MQTT broker of a tenant. Its ID is main.") $Bv.scope("
   sessions @4 :List(Session) $Bv.internal;
   groups @5 :List(Group) $Bv.internal;
   retained @6 :List(Sequenced) $Bv.internal;
+  servedWills @7 :List(Sequenced) $Bv.internal;  # published, and not yet taken by their topic service
 }
 
 struct Open {
@@ -137,6 +139,7 @@ struct AssignShared { delivery @0 :Delivery; }
 struct Acknowledge { packetIds @0 :List(UInt16); }
 struct Receive { packetId @0 :UInt16; }
 struct Discard {}
+struct ConfirmWill { sequence @0 :UInt64; }
 struct TrimGroup { filter @0 :Text; through @1 :UInt64; }
 
 struct Action {
@@ -155,6 +158,7 @@ struct Action {
     discard @11 :Discard;
     trimGroup @12 :TrimGroup;
     checkpoint @13 :Checkpoint;
+    confirmWill @14 :ConfirmWill;
   }
 }
 

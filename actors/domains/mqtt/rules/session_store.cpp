@@ -33,6 +33,10 @@ session_store::session_store(broker::state stored)
     auto& entry = retained_[message.message.topic];
     entry = std::move(message);
   }
+  for (auto& will : stored.served_wills) {
+    charge(will.quota, size_bytes(will));
+    served_wills_[will.sequence] = std::move(will);
+  }
   for (auto& each : stored.sessions) {
     auto& session = sessions_[each.number];
     session = std::move(each);
@@ -55,6 +59,7 @@ broker::state session_store::to_state() const {
   for (const auto& [filter, group] : groups_)
     state.groups.push_back({filter, group.cursor, {group.returned.begin(), group.returned.end()}});
   for (const auto& [topic, message] : retained_) state.retained.push_back(message);
+  for (const auto& [sequence, will] : served_wills_) state.served_wills.push_back(will);
   return state;
 }
 
@@ -70,6 +75,12 @@ timestamp session_store::next_due() const {
 const broker::lease* session_store::find_lease(std::uint64_t id) const {
   const auto found = leases_.find(id);
   return found == leases_.end() ? nullptr : &found->second;
+}
+
+const broker::lease* session_store::find_lease_of(std::string_view node) const {
+  for (const auto& [id, lease] : leases_)
+    if (lease.node == node) return &lease;
+  return nullptr;
 }
 
 const broker::session* session_store::find_session(std::string_view client_id) const {

@@ -74,10 +74,12 @@ class session_store {
   /// When something is due next; 0 for never.
   [[nodiscard]] timestamp next_due() const;
   [[nodiscard]] const broker::lease* find_lease(std::uint64_t id) const;
+  [[nodiscard]] const broker::lease* find_lease_of(std::string_view node) const;
   [[nodiscard]] const broker::session* find_session(std::string_view client_id) const;
   [[nodiscard]] const std::map<std::uint64_t, broker::session>& sessions() const { return sessions_; }
   [[nodiscard]] const by_name<shared_group>& groups() const { return groups_; }
   [[nodiscard]] const by_name<broker::sequenced>& retained() const { return retained_; }
+  [[nodiscard]] const std::map<std::uint64_t, broker::sequenced>& served_wills() const { return served_wills_; }
   [[nodiscard]] std::uint64_t sequence() const { return sequence_; }
   [[nodiscard]] const broker::checkpoint& checkpoint() const { return checkpoint_; }
   /// An upper bound of the encoded size.
@@ -98,6 +100,7 @@ class session_store {
   std::map<std::uint64_t, broker::session> sessions_;
   by_name<shared_group> groups_;
   by_name<broker::sequenced> retained_;
+  std::map<std::uint64_t, broker::sequenced> served_wills_;
 
   // Derived from the above.
   std::unordered_map<std::string_view, broker::session*> by_client_id_;

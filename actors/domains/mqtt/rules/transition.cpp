@@ -34,12 +34,9 @@ bool session_store::transition::has_room(std::string_view quota, std::size_t siz
 
 void session_store::transition::renew_lease() {
   const auto& batch = event_.batch;
-  if (batch.number == 1) {
-    // The node has restarted, or has given up its connections.
-    const auto earlier =
-        std::ranges::find(store_.leases_, batch.node, [](const auto& entry) { return entry.second.node; });
-    if (earlier != store_.leases_.end()) end_lease(earlier->first);
-  }
+  // The node has restarted, or has given up its connections.
+  if (const auto* const earlier = batch.number == 1 ? store_.find_lease_of(batch.node) : nullptr)
+    end_lease(earlier->id);
   store_.leases_[batch.lease] = {batch.lease, batch.node, batch.number, event_.at + lease_time};
 }
 
@@ -83,6 +80,11 @@ operation_result session_store::transition::perform(const broker::operation& ope
                    return {};
                  },
                  [&](const broker::trim_group& action) -> operation_result { return {trim(action)}; },
+                 [&](const broker::confirm_will& action) -> operation_result {
+                   if (const auto will = store_.served_wills_.extract(action.sequence))
+                     store_.refund(will.mapped().quota, size_bytes(will.mapped()));
+                   return {};
+                 },
                  [&](const broker::checkpoint& action) -> operation_result {
                    if (action.offset > store_.checkpoint_.offset) store_.checkpoint_ = action;
                    return {};

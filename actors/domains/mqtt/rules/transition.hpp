@@ -53,6 +53,7 @@ class session_store::transition {
   session_store& store_;
   broker::applied& event_;
   store_observer& observer_;
+  bool opening_ = false;  ///< a connection; it may replace another
 };
 
 }  // namespace bv::mqtt

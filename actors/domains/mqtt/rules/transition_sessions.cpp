@@ -45,6 +45,7 @@ operation_result session_store::transition::open(const broker::open& action) {
   const bool continues =
       session && !action.clean_start && session->expiry_seconds > 0 && session->principal == action.principal;
   const bool resumed = continues && !session->replaces_lost;
+  opening_ = true;
   if (resumed) {
     if (session->lease != 0) disconnect(*session, reason::session_taken_over);
     store_.session_deadlines_.erase({deadline_of(*session), session->number});
@@ -55,6 +56,7 @@ operation_result session_store::transition::open(const broker::open& action) {
     session = &create_session(action);
     session->replaces_lost = continues;
   }
+  opening_ = false;
   session->epoch = ++store_.epoch_;
   session->lease = event_.batch.lease;
   session->address = action.address;
@@ -97,11 +99,17 @@ void session_store::transition::schedule(broker::session& session) {
 }
 
 void session_store::transition::publish_will(broker::session& session) {
-  auto message = session.will->message;
+  auto [message, delay_seconds, served] = *session.will;
   drop_will(session);
   // Wills are accepted when they are set, so those that are retained could otherwise grow the state without limit.
   message.retain = message.retain && store_.can_retain(message, session.quota, will_limits);
   publish(message, 0, session.quota);
+  if (served) {
+    // In a series, it must follow the last message of its connection and precede the first of the next.
+    const auto at = event_.at + std::chrono::milliseconds{opening_ ? -1 : 1};
+    store_.charge(session.quota, size_bytes(store_.served_wills_[store_.sequence_] = {message, store_.sequence_, at, 0,
+                                                                                      session.quota}));
+  }
   event_.wills.push_back({std::move(message), store_.sequence_, event_.at, 0, {}});
 }
 

@@ -61,6 +61,8 @@ class client_access {
   [[nodiscard]] virtual verdict may_subscribe(std::string_view /*filter*/) const { return {}; }
 
   [[nodiscard]] virtual route route_of(std::string_view /*topic*/) const { return route::broker; }
+  /// For a will with route::both: whether the service takes it from this client.
+  [[nodiscard]] virtual bool serves_will(std::string_view /*topic*/) const { return false; }
   /// The message is valid during the call. `key` is the same each time a QoS 2 message is sent, and otherwise empty.
   virtual void handle(const message_view&, std::string_view /*key*/, completion done) { done({}); }
 

@@ -43,7 +43,7 @@ void connection::on(const connect_packet& packet) {
                        .clean_start = packet.clean_start,
                        .expiry_seconds = expiry_s_,
                        .receive_max = packet.receive_max};
-  if (packet.will) request.will = broker::will{copy_of(*packet.will), packet.will_delay_s};
+  if (packet.will) request.will = broker::will{copy_of(*packet.will), packet.will_delay_s, false};
   handshake_ = std::make_unique<handshake>(handshake{std::move(request), needs_id, expiry_s_ < packet.session_expiry_s,
                                                      lowers_keep_alive, packet.wants_response_information});
   host_.env().authenticate(packet, peer_, [run = host_.handle_of(id_)](login outcome) {
@@ -65,6 +65,7 @@ void connection::on_login(const login& outcome) {
       return close(reason::topic_name_invalid, "a will cannot be sent to this topic");
     if (const auto allowed = access_->may_publish(topic); is_failure(allowed.code))
       return close(allowed.code, "the will: " + allowed.detail);
+    request.will->served = access_->serves_will(topic);
   }
   broker_ = &host_.broker_of(outcome.tenant);
   broker_->join(id_, *this);

@@ -65,6 +65,7 @@ void server::on_forwarded(bytes_view data) {
 void server::tick() {
   for (const auto& [tenant, broker] : tenants_) broker->tick();
   std::erase_if(tenants_, [](const auto& entry) { return entry.second->failed(); });
+  if (!stopping_) broker_of(std::string(entity_key::default_tenant));  // its wills and limits need no client
   measure();
   const auto now = env_.uptime();
   if (now - connections_checked_at_ < 3 * tick_interval) return;

@@ -8,7 +8,7 @@
 
 namespace bv::mqtt {
 
-/// A node's MQTT server: its connections, and a broker for each tenant that has had a client. It has no thread, socket
+/// A node's MQTT server: its connections, and a broker for the default tenant and each other that has had a client. It has no thread, socket
 /// or timer, so the simulator runs it too. All calls come from one thread.
 class server {
  public:
@@ -17,9 +17,8 @@ class server {
   /// `counts` must outlive it.
   server(server_environment env, server_counters& counts);
 
-  /// Call it every `tick_interval` while has_timers().
+  /// Call it every `tick_interval`.
   void tick();
-  [[nodiscard]] bool has_timers() const { return !connections_.empty() || !tenants_.empty(); }
   /// Takes what another node passed to server_environment::forward.
   void on_forwarded(bytes_view data);
   /// Closes all connections. Their sessions are disconnected once idle() is true.

@@ -40,6 +40,7 @@ tenant_broker::tenant_broker(const server_environment& env, server_counters& cou
       counts_(counts),
       entity_(entity_key::trusted(tenant, broker_type, broker_id)),
       wake_(std::move(wake)),
+      callbacks_(env.post),
       writer_(env, entity_, seed),
       follower_(env, entity_, *this),
       progress_at_(env.uptime()) {}
@@ -94,6 +95,7 @@ void tenant_broker::on_loaded(std::uint64_t offset) {
   // Before any client resumes such a session.
   if (!mutated("mqtt-gap-ignored")) enforce(queues_with_gap(*store_, lost_through_));
   enforce(survey_queues(*queues_, *store_, env_.options, env_.clock.now()).breaches);
+  if (store_->find_lease_of(env_.node)) submit({0, 0, store_->checkpoint()});  // a new lease ends the earlier one
   for (const auto& [connection, client] : std::map(clients_)) client->on_broker_loaded();
 }
 
@@ -195,7 +197,24 @@ void tenant_broker::enforce(std::vector<limit_breach> breaches) {
   }
 }
 
+void tenant_broker::serve_wills() {
+  constexpr std::size_t wills_in_service_max = 4096;
+  const auto& wills = store_->served_wills();
+  std::erase_if(wills_in_service_, [&](std::uint64_t sequence) { return !wills.contains(sequence); });
+  for (const auto& [sequence, will] : wills) {
+    if (wills_in_service_.size() >= wills_in_service_max) return;
+    if (!wills_in_service_.insert(sequence).second) continue;
+    env_.serve_will(entity_.tenant(), will, callbacks_.wrap([this, number = sequence](const verdict& outcome) {
+      if (outcome.temporary)
+        wills_in_service_.erase(number);
+      else
+        submit({0, 0, broker::confirm_will{number}});
+    }));
+  }
+}
+
 void tenant_broker::maintain(duration now) {
+  serve_wills();
   maintained_at_ = now;
   auto survey = survey_queues(*queues_, *store_, env_.options, env_.clock.now());
   queue_bytes_ = survey.memory_bytes;

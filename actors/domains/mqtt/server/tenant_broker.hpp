@@ -71,6 +71,7 @@ class tenant_broker final : private log_follower::listener {
   void propose();
   void maintain(duration now);
   void enforce(std::vector<limit_breach> breaches);
+  void serve_wills();
   void send_forwarded(const std::string& node);
   [[nodiscard]] broker_client* find_client(std::uint64_t connection) const;
 
@@ -86,10 +87,11 @@ class tenant_broker final : private log_follower::listener {
   const std::function<void()> wake_;
   std::optional<session_store> store_;
   std::unique_ptr<router> queues_;
+  const callback_guard callbacks_;
   batch_writer writer_;
   log_follower follower_;
   std::map<std::uint64_t, broker_client*> clients_;
-  std::set<std::uint64_t> proposers_, waiting_for_room_;
+  std::set<std::uint64_t> proposers_, waiting_for_room_, wills_in_service_;
   std::map<std::string, outgoing> outgoing_;  ///< by node
   std::uint64_t routed_ = 0, log_bytes_ = 0, replayed_through_ = 0, lost_through_ = 0, last_proposer_ = 0;
   std::size_t queue_bytes_ = 0;

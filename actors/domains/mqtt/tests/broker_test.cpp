@@ -190,7 +190,7 @@ broker::operation random_operation(const session_store& store, runtime::random_s
   shared.group = "$share/g/#";
   const broker::action actions[] = {
       broker::open{name.substr(0, 256), "ada", "::1", small(3) == 0, false, small(5), 10,
-                   broker::will{message, small(4)}, small(2) == 0 ? "ada" : ""},
+                   broker::will{message, small(4), small(4) == 0}, small(2) == 0 ? "ada" : ""},
       broker::close{small(2) == 0, small(5)},
       broker::send{message, small(4)},
       broker::send{message},
@@ -202,6 +202,7 @@ broker::operation random_operation(const session_store& store, runtime::random_s
       broker::assign_shared{shared},
       broker::acknowledge{{small(6), small(6)}},
       broker::receive{small(6)},
+      broker::confirm_will{store.served_wills().empty() ? 0 : store.served_wills().begin()->first},
       small(4) == 0 ? broker::action(broker::discard{}) : broker::trim_group{filter, delivery.sequence}};
   const auto* const session = store.find_session(name);
   return {session ? session->number : 0, session ? session->epoch : 0, actions[small(std::size(actions))]};

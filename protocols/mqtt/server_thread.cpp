@@ -29,6 +29,7 @@ server_thread::server_thread(server_environment env, server_counters& counts, st
   });
 }
 
+// NOLINTNEXTLINE(bugprone-exception-escape): only if memory runs out
 server_thread::~server_thread() { stop(); }
 
 std::function<bool(server_thread::job)> server_thread::poster() const {

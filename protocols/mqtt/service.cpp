@@ -70,6 +70,7 @@ class log_budget {
 class service final : public edge::service {
  public:
   explicit service(edge::environment env) : env_(std::move(env)) {}
+  // NOLINTNEXTLINE(bugprone-exception-escape): only if memory runs out
   ~service() override { service::drain(); }
 
   result<void> equip(edge::node_behind& node, edge::door_options&) override {

@@ -49,7 +49,7 @@ result<std::string_view> payload_text(std::string_view payload) {
   payload = without_mark(payload);
   // Leading blank lines stay, so that line numbers are those of the file.
   const auto content = trim(payload);
-  return content.empty() ? content : std::string_view(payload.data(), content.data() + content.size());
+  return content.empty() ? content : payload.substr(0, static_cast<std::size_t>(content.end() - payload.begin()));
 }
 
 result<void> parse_payload(std::optional<payload_format> format, std::string_view payload,

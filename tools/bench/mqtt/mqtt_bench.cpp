@@ -180,7 +180,7 @@ result<void> connect_devices(mqtt_clients& clients, std::uint64_t count, bool re
   std::uint64_t ready = 0, unexpected = 0;
   const auto on_packet = [&](std::size_t device, packet_type type, bytes_view packet) {
     if (type == packet_type::suback) unexpected += packet.back() != 1;
-    if (type == packet_type::connack) unexpected += packet[2] != char{resumes} || packet[3] != 0;
+    if (type == packet_type::connack) unexpected += (packet[2] == 1) != resumes || packet[3] != 0;
     if (type == packet_type::connack && !resumes)
       clients.output(device) += mqtt::encode_subscribe(1, prefix_of(device) + "/commands/#", 1) +
                                 mqtt::encode_subscribe(2, prefix_of(device) + "/twin/desired", 1);

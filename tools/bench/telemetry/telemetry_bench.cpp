@@ -28,6 +28,7 @@ struct ingest_load {
 result<ingest_load> run_ingest_load(const std::vector<std::uint16_t>& ports, const bench_options& options) {
   ingest_load load{{}, std::vector<std::uint64_t>(ingest_connections)};
   std::vector<sensor_fleet> fleets;
+  fleets.reserve(ingest_connections);
   for (std::size_t i = 0; i < ingest_connections; ++i)
     fleets.emplace_back(fleet_prefix(i), devices_per_batch, options.seed);
   const auto first_ms = telemetry::floor_to(wall_ms() - 2 * day_ms, day_ms);

@@ -95,7 +95,10 @@ void session_store::charge(const std::string& quota, std::size_t size_bytes) {
 
 void session_store::refund(const std::string& quota, std::size_t size_bytes) {
   used_bytes_ -= size_bytes;
-  if (!quota.empty() && size_bytes > 0 && (bytes_by_quota_.at(quota) -= size_bytes) == 0) bytes_by_quota_.erase(quota);
+  if (quota.empty() || size_bytes == 0) return;
+  auto& used = bytes_by_quota_.at(quota);
+  used -= size_bytes;
+  if (used == 0) bytes_by_quota_.erase(quota);
 }
 
 bool session_store::is_within(std::string_view quota, std::size_t added_bytes, const broker::batch& limits) const {

@@ -35,6 +35,7 @@ connection::connection(server& host, peer from, std::function<void()> changed)
       out_(host.env().clock, host.counts()),
       heard_at_(host.env().uptime()) {}
 
+// NOLINTNEXTLINE(bugprone-exception-escape): only if memory runs out
 connection::~connection() {
   end_session(true);
   host_.account(accounted_bytes_, 0);

@@ -166,7 +166,7 @@ void tenant_broker::on_forwarded(const broker::forwarded_batch& batch) {
 /// Assignments are computed only while none of this node's are pending, so the queues show what is unassigned.
 void tenant_broker::propose() {
   if (!writer_.has_lease() || writer_.has_pending_assignments()) return;
-  const bool one_each = store_->used_bytes() > env_.options.state_bytes_max / 4 * 5;
+  const bool one_each = store_->used_bytes() > std::size_t{env_.options.state_bytes_max} / 4 * 5;
   for (auto& operation : dispatch_groups(*queues_, *store_, writer_.lease(), proposal_bytes_max, one_each))
     writer_.submit(std::move(operation));
   // Connections take turns, because one batch may not have room for all.

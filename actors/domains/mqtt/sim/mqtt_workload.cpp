@@ -117,7 +117,7 @@ class mqtt_workload final : public sim::workload {
     for (const auto& [name, received] : inboxes_)
       for (const auto& payload : acknowledged_)
         if (!received.was_told_of_loss && !received.payloads.contains(payload))
-          return name + " never received \"" + payload + "\"";
+          return std::string(name).append(" never received \"").append(payload).append("\"");
     return {};
   }
 

@@ -99,7 +99,8 @@ class telemetry_test(unittest.TestCase):
         self.assertEqual(node.request("GET", f"{BASE}/devices/b/rejections").json["total"], 0)
         self.assertEqual(node.request("POST", BASE, both, headers=gateway).json["accepted"], 2)
         self.assertTrue(node.request("GET", f"{BASE}/devices/a/points?series=t", headers=own).ok)
-        for path in ("devices/b/series", "devices/b/points?series=t", "devices/b/buckets?series=t", "devices/b/rejections", "last-seen?devices=b", "devices"):
+        for path in ("devices/b/series", "devices/b/points?series=t", "devices/b/buckets?series=t", "devices/b/rejections",
+                     "last-seen?devices=b", "devices"):
             self.assertEqual(node.request("GET", f"{BASE}/{path}", headers=own).json["code"], "not_owner", path)
         self.assertEqual(node.request("DELETE", f"{BASE}/devices/a/series", headers=own).json["code"], "scope_missing")
         reader = bearer("ann", "telemetry:read:any")

@@ -138,7 +138,7 @@ class shelves_checker final : public sim::judge {
     for (const auto& [sku, stock] : system.stocks)
       for (const auto& [order, claimed] : stock.claims)
         if (claimed > 0 && system.ended_orders.contains(order))
-          report(found, now, "order " + order + " has ended, but still claims units of " + sku);
+          report(found, now, std::string(order).append(" has ended, but still claims units of ").append(sku));
   }
 
   const sim::plan& plan_;

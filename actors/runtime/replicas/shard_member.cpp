@@ -5,6 +5,7 @@
 
 #include "actors/runtime/log/deployments.hpp"
 #include "actors/runtime/random.hpp"
+#include "actors/runtime/replicas/prompt_commit.hpp"
 #include "base/mutation.hpp"
 #include "base/overloaded.hpp"
 #include "storage/batch.hpp"
@@ -153,7 +154,7 @@ void shard_member::serve(request_forwarder::request what) {
 }
 
 void shard_member::announce_when_committed(admitted_command& command) {
-  if (!command.request.from.principal.empty() || !command.request.command_id.empty()) return;
+  if (!command.request.from.principal.empty() || command.request.from.correlation != prompt_commit_correlation) return;
   command.answer = [this, answer = std::move(command.answer)](result<receipt> said) {
     if (said && replica_.serving())
       for (const auto& server : replica_.status().members.servers) {

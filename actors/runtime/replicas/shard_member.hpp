@@ -101,7 +101,7 @@ class shard_member final : private replication::transport {
   void on_end(std::uint64_t number, storage::log_index committed);
   /// Of the leader: a follower learns how far the log is committed now, and not with the next heartbeat.
   void tell_committed(node_id to);
-  /// A node's own commands without an ID come from components that wait for their events in the log, on every node.
+  /// See prompt_commit.hpp.
   void announce_when_committed(admitted_command& command);
   void announce_commit(node_id to);
   void help_newcomer();

@@ -1,5 +1,6 @@
 #include "actors/domains/mqtt/server/batch_writer.hpp"
 
+#include "actors/runtime/replicas/prompt_commit.hpp"
 #include "base/overloaded.hpp"
 
 namespace bv::mqtt {
@@ -70,7 +71,10 @@ void batch_writer::send() {
   env_.entities.ask({.entity = entity_,
                      .command = command_,
                      .command_id = {},
-                     .from = {.principal = {}, .trace = {}, .correlation = {}, .source = runtime::origin::node},
+                     .from = {.principal = {},
+                              .trace = {},
+                              .correlation = std::string(runtime::prompt_commit_correlation),
+                              .source = runtime::origin::node},
                      .deadline = env_.clock.now() + attempt_time,
                      .expected_version = {}},
                     callbacks_.wrap(on_receipt));

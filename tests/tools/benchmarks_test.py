@@ -29,8 +29,8 @@ class benchmarks_test(unittest.TestCase):
     def test_every_benchmark_gets_one_row_and_the_prose_stays(self):
         status, page = run()
         self.assertEqual(status, 0)
-        names = re.findall(r'\{"([a-z-]+)",', (ROOT / "tools/bench/benches.cpp").read_text())
-        self.assertCountEqual(re.findall(r"^\| `([a-z-]+)", page.split("<!--")[1], re.M), names)
+        names = re.findall(r'\{"([a-z0-9-]+)",', (ROOT / "tools/bench/benches.cpp").read_text())
+        self.assertCountEqual(re.findall(r"^\| `([a-z0-9-]+)", page.split("<!--")[1], re.M), names)
         self.assertIn("| 138,000 commands/s | 401,000 (RocksDB) | 0.345 | 6.9 / 17 |  |", page)
         self.assertIn("| a read: 3 ms | 2 (carts: 100) | 1.5 |", page)
         self.assertEqual(page.split("<!--")[::2], PAGE.split("<!--")[::2])

@@ -23,7 +23,8 @@ const std::set<std::string_view> invariants{
     "money_conserved", "never_oversold", "acknowledged_once", "log_sound", "sagas_end", "timers_fire", "linearizable",
     "last_state_is_the_log", "read_models_follow", "bounded_memory", "expected", "awaited", "replicas_agree",
     "commits_are_safe", "promises_kept", "one_leader_a_term", "served_when_level", "stale_is_committed", "facts_known",
-    "books_agree", "limits_hold", "books_balance", "one_state_a_version", "one_successor",
+    "books_agree", "limits_hold", "books_balance", "one_state_a_version", "one_successor", "mqtt_delivered",
+    "mqtt_once", "points_stored_once", "alerts_follow_points", "shelves_count_once", "twin_versions",
     // of a run itself, not of a checker
     "settles", "crashes", "answered", "handlers_succeed"};
 

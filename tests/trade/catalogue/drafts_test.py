@@ -24,7 +24,7 @@ def names_in(events: list[Any]) -> list[str]:
 class drafts_test(unittest.TestCase):
     def setUp(self) -> None:
         self.node = Node(Path(self.enterContext(temporary_folder())), {"BV_NODE_SAMPLE_DATA": "false", "BV_OUTBOUND_ALLOWED_NETWORKS": "127.0.0.1/32",
-                                                                       **gateway_settings()})
+                                                                       "BV_MQTT_ENABLED": "true", **gateway_settings()})
         self.addCleanup(self.node.close)
         self.node.start()
         self.shopper, self.staff = token("product:read"), token("product:read", "catalogue:read")

@@ -269,7 +269,7 @@ operators = ["boss"]
   CHECK(config.auth.operators == std::vector<std::string>{"boss"});
   const auto rows = domain_settings(config, whole_program());
   REQUIRE(rows);
-  CHECK(rows->size() == 5);
+  CHECK(rows->size() == 6);
   bv::payments::limits::rules dollars;
   REQUIRE(decode(rows->at("wallet-limits/USD"), dollars));
   CHECK(dollars.per_transfer == 100'00);

@@ -51,7 +51,9 @@ test("docs are comments, whatever they say, and names bring nothing to run", asy
 test("types cost nothing at run time: of the contracts only routes are left", () => {
   const code = compiled(shop), withoutRoutes = (text) => text.replace(/const routes = \{.*?\n\};/s, "");
   assert.equal(withoutRoutes(code), withoutRoutes(compiled(other)));
-  assert.ok(gzipSync(code).length < 5000, `${gzipSync(code).length} bytes packed`);
+  const fixed = gzipSync(withoutRoutes(code)).length, routes = code.match(/: "[A-Z]+ \/api\//g).length;
+  assert.ok(fixed < 4000, `${fixed} bytes packed without routes`);
+  assert.ok(gzipSync(code).length - fixed < 16 * routes, `${gzipSync(code).length - fixed} bytes packed for ${routes} routes`);
 });
 
 test("what a node writes of every kind of field has the type that is said", async () => {

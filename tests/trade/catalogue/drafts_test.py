@@ -27,7 +27,7 @@ class drafts_test(unittest.TestCase):
                                                                        "BV_MQTT_ENABLED": "true", **gateway_settings()})
         self.addCleanup(self.node.close)
         self.node.start()
-        self.shopper, self.staff = token("product:read"), token("product:read", "catalogue:read")
+        self.shopper, self.staff = token("product:read", "mqtt:connect"), token("product:read", "catalogue:read", "mqtt:connect")
         for name, publication in {**HIDDEN, "open": {"from": "2020-01-01T00:00:00Z"}}.items():
             self.tell(name, "create", sku=name, name=name, category="Mugs", price={"minor": 900, "currency": "USD"}, details={"publication": publication})
 

@@ -91,8 +91,10 @@ result<void> subscription_runner::read_and_hand_over(followed_shard& of) {
 /// The handler may be done before handle() returns, but that only reaches us as mail.
 void subscription_runner::hand_over(event_window::entry& what, const event_window::place& at) {
   what.given = true;
-  handler_->handle(what.event, entities_, [this, self = caf::actor_cast<caf::actor>(this), at](result<void> outcome) {
-    caf::anon_send(self, run_action{[this, at, outcome = std::move(outcome)] { on_done(at, outcome); }});
+  // A weak reference, because the handler may keep this function.
+  handler_->handle(what.event, entities_, [this, weak = address(), at](result<void> outcome) {
+    if (const auto self = caf::actor_cast<caf::actor>(weak))
+      caf::anon_send(self, run_action{[this, at, outcome = std::move(outcome)] { on_done(at, outcome); }});
   });
 }
 

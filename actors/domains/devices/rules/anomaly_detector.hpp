@@ -17,7 +17,7 @@ class anomaly_detector {
   /// The first values score 0.
   static constexpr std::uint64_t learning_points = 200;
 
-  /// Starts anew if `saved` is empty or has another format.
+  /// Starts with no history if `saved` is empty or has another format.
   static anomaly_detector load(bytes_view saved);
   [[nodiscard]] bytes save() const;
 

@@ -14,7 +14,7 @@ namespace {
 
 /// Small batches share a row up to this size.
 constexpr std::size_t open_page_bytes = 4096;
-/// A smaller row is encoded anew with the added entries. A larger one gets another block.
+/// A smaller row is re-encoded with the added entries. A larger one gets another block.
 constexpr std::size_t merged_row_bytes_max = 512;
 
 /// Applies one event to the rows of its partition.

@@ -134,7 +134,7 @@ test("with logins a customer is refused everywhere, and an admin sees that and w
   assert.equal(await customer.evaluate(() => fetch("/api/actors/cart/bob").then((answer) => answer.status)), 403);
 
   const admin = await visitAs(guarded, "adele@example.org", ["admin"], "/console");
-  await admin.getByText("Free disk").waitFor();
+  await admin.getByText("Free disk", { exact: true }).waitFor();
   await goTo(admin, "Cluster");
   await admin.getByText("Service would stop until it restarts").waitFor();
   await goTo(admin, "Access");

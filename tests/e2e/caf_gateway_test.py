@@ -324,7 +324,8 @@ class own_node_test(GatewayCase):
         self.assertEqual(node.process.wait(START_TIMEOUT_S), 2)
         self.assertIn("set its certificate and key, or insecure = true", node.log)
 
-    def test_tls_with_keys_client_certificates_and_renewal(self) -> None:
+    def start_with_tls(self, **settings: str) -> tuple[Checked, Path, Path]:
+        """Returns the node, the folder of its CA, and that of another CA which has issued the same names."""
         folder = self.folder()
         for ca, names in {"ca": ["node", "billing"], "other": ["node", "billing"]}.items():
             subprocess.run([binary(), "admin", "ca", "init", "--folder", folder / ca], check=True, capture_output=True)
@@ -332,12 +333,23 @@ class own_node_test(GatewayCase):
                 subprocess.run([binary(), "admin", "ca", "issue", "--ca", folder / ca, "--node", name, "--host", "127.0.0.1", "--out", folder / ca,
                                 "--role", "node" if name == "node" else "client"], check=True, capture_output=True)
         ours, other = folder / "ca", folder / "other"
-        self.node = node = Checked.at(folder / "node", gateway_settings() | {
+        self.node = node = Checked.at(folder / "node", gateway_settings() | settings | {
             "BV_NODE_SAMPLE_DATA": "false", "BV_TLS_CERTIFICATE": ours / "node.crt", "BV_TLS_KEY": ours / "node.key",
             "BV_TLS_CLIENT_AUTHORITY": ours / "ca.crt", "BV_ACCESS_CERTIFICATES": "billing role=staff", "BV_ACCESS_URL": "https://127.0.0.1"})
         self.addCleanup(node.close)
         node.spawn()
         eventually("it serves", lambda: '"component":"caf"' in node.log and node.log_line("shards serve"), START_TIMEOUT_S)
+        return node, ours, other
+
+    def test_a_certificate_of_another_ca_is_no_credential_when_devices_may_present_any(self) -> None:
+        _, ours, other = self.start_with_tls(BV_TLS_DEVICE_CERTIFICATES="true")
+        stranger = self.connect("tls", ours / "ca.crt", other / "billing.crt", other / "billing.key")
+        self.assertEqual(stranger.error("login", ""), "login_required")
+        billing = self.connect("tls", ours / "ca.crt", ours / "billing.crt", ours / "billing.key")
+        self.assertIn("billing", billing.values("login", "")[0])
+
+    def test_tls_with_keys_client_certificates_and_renewal(self) -> None:
+        node, ours, other = self.start_with_tls()
 
         def connects(authority: Path, issuer: Path) -> bool:
             client = Client(node, "tls", authority / "ca.crt", issuer / "billing.crt", issuer / "billing.key")

@@ -101,7 +101,7 @@ result<void> tls_session::feed(bytes_view came, const std::function<void(bytes_v
 
 certificate_facts tls_session::peer() const {
   const openssl::certificate theirs(SSL_get1_peer_certificate(session_.get()));
-  return theirs ? facts_of(*theirs) : certificate_facts{};
+  return theirs && SSL_get_verify_result(session_.get()) == X509_V_OK ? facts_of(*theirs) : certificate_facts{};
 }
 
 result<void> tls_session::encrypt(bytes_view plain) {

@@ -26,7 +26,7 @@ class tls_session {
   result<void> start() { return shake_hands(); }
   /// Both ends have proven who they are, as far as this end knows.
   [[nodiscard]] bool secured() const { return secured_; }
-  /// The other end's; once it is secured.
+  /// The other end's, once the session is secured. Empty if a trusted authority has not signed it.
   [[nodiscard]] certificate_facts peer() const;
 
   /// Only once it is secured.

@@ -39,19 +39,6 @@ server_options options_of(const settings& own) {
           .all_queues_bytes_max = own.all_queues_bytes_max};
 }
 
-/// Null for plaintext.
-result<std::shared_ptr<tls::server_certificate>> open_certificate(const edge::environment& env) {
-  const auto& own = env.config.of<settings>();
-  auto files = env.config.of<tls::settings>();
-  if (!own.certificate.empty()) std::tie(files.certificate, files.key) = std::tie(own.certificate, own.key);
-  if (own.insecure || files.certificate.empty()) return nullptr;
-  const auto log_renewal = [log = env.log, warn = env.warn](const result<void>& renewed) {
-    if (renewed) return log("a new certificate was loaded", {});
-    warn("cannot load the new certificate", {{"why", describe(renewed.error())}});
-  };
-  return tls::server_certificate::open(files, {.protocols = "\4mqtt", .renewed = log_renewal});
-}
-
 /// Clients decide how often they fail, so only some of their failures are logged.
 class log_budget {
  public:
@@ -80,14 +67,8 @@ class service final : public edge::service {
 
   result<void> serve(edge::door& door) override {
     const auto& own = env_.config.of<settings>();
-    const auto address = to_text(own.listen);
-    BV_ASSIGN(auto certificate, open_certificate(env_));
-    if (!certificate && !own.insecure && !edge::is_loopback(address))
-      return failure(error_kind::invalid, "insecure_listen",
-                     "other machines can reach " + address + ": set [mqtt] certificate and key, or insecure = true",
-                     address);
-    BV_ASSIGN(auto socket, edge::listening_socket::open(address));
-    port_ = socket.port();
+    BV_ASSIGN(auto opened, tls::open_port(env_, own, "mqtt", "\4mqtt"));
+    port_ = opened.socket.port();
     points_.emplace(door.entities(), door.log().entities, env_.config);
     access_.emplace(door, make_topic_services(door, env_, *points_));
     thread_.emplace(server_environment_of(own), counts_, own.connections_max);
@@ -95,10 +76,9 @@ class service final : public edge::service {
       post([this, data = bytes(data)] { thread_->host().on_forwarded(data); });
     };
     BV_ASSIGN(forwarded_, node_->ephemeral->subscribe("mqtt/" + node_->name, on_forwarded));
-    auto bound = own.listen;
-    bound.port = port_;
-    env_.log("serving MQTT", {{"address", to_text(bound)}, {"tls", certificate ? "true" : "false"}});
-    thread_->run([&] { listener_.emplace(*thread_, std::move(socket), std::move(certificate), env_.watch); });
+    env_.log("serving MQTT", {{"address", opened.address}, {"tls", opened.certificate ? "true" : "false"}});
+    thread_->run(
+        [&] { listener_.emplace(*thread_, std::move(opened.socket), std::move(opened.certificate), env_.watch); });
     if (!env_.http || !own.websocket) return {};
     return env_.http->routes.add(http::method::get, "/mqtt", make_websocket_endpoint(*thread_, door.callers()));
   }

@@ -1,19 +1,16 @@
 #pragma once
 
-#include <chrono>
 #include <cstdint>
-#include <string>
 
-#include "base/config/listen_address.hpp"
+#include "protocols/tls/port.hpp"
 
 namespace bv::mqtt {
 
 /// The table `[mqtt]`.
-struct settings {
-  bool enabled = false;
-  config::listen_address listen{"127.0.0.1", 1883};
-  std::string certificate, key;  ///< PEM files
-  bool insecure = false, websocket = true;
+struct settings : tls::port_settings {
+  settings() : port_settings(1883) {}
+
+  bool websocket = true;
   std::size_t connections_max = 20'000;
   std::uint32_t packet_size_bytes_max = 1'040'000;
   std::uint16_t keep_alive_s_max = 0;

@@ -7,6 +7,7 @@
 
 #include "sim/plan/scenario/check_scenario.hpp"
 #include "sim/plan/scenario/draw.hpp"
+#include "tests/seeds.hpp"
 #include "tests/sim/shop.hpp"
 
 using namespace bv::sim;
@@ -29,7 +30,7 @@ TEST_CASE("shipped: the contracts have nothing against any draw of any scenario"
     CAPTURE(each.file);
     const auto read = read_scenario(each.text, std::string(each.file), hosted());
     REQUIRE(read.has_value());
-    for (std::uint64_t seed = 1; seed <= 50; ++seed)
+    for (std::uint64_t seed = 1; seed <= bv::test::seed_count(50); ++seed)
       for (const auto& wrong : check_scenario(draw(*read, seed))) FAIL("seed ", seed, ": ", bv::describe(wrong));
   }
 }

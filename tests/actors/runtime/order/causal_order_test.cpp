@@ -1,20 +1,16 @@
 // covers: actors/runtime/node/time_closer.cpp
 // covers: actors/runtime/order/stored_stamps.cpp
 // covers: actors/runtime/read_models/stamp_merge.cpp
-#include <cstdlib>
-
 #include "storage/batch.hpp"
 #include "tests/actors/runtime/order/skewed_cluster.hpp"
+#include "tests/seeds.hpp"
 
 namespace bv::test {
 namespace {
 
 using namespace std::chrono_literals;
 
-std::uint64_t order_seeds() {
-  const char* const chosen = std::getenv("BV_SEEDS");
-  return chosen ? std::stoull(chosen) : 25;
-}
+std::uint64_t order_seeds() { return seed_count(25); }
 
 std::string counted_to(std::int64_t last) {
   std::string sequence;

@@ -80,8 +80,9 @@ BUILDS = {
     "default": Build(ROOT / "build", "1"),
     # At -O2, GCC 12 reports the unused value of an empty std::optional as uninitialized.
     "release": Build(ROOT / "build-release", "2", "-Wno-maybe-uninitialized"),
-    "asan": Build(ROOT / "build-asan", "g", ADDRESS_SANITIZED, ("-Db_sanitize=address,undefined", "-Db_coverage=false"),
-                  ADDRESS_ENVIRONMENT, 3),
+    # Checking all pointer arithmetic costs an eighth of the compile time, so only the coverage build does it.
+    "asan": Build(ROOT / "build-asan", "g", f"{ADDRESS_SANITIZED} -fno-sanitize=pointer-overflow",
+                  ("-Db_sanitize=address,undefined", "-Db_coverage=false"), ADDRESS_ENVIRONMENT, 3),
     # With -pthread the counters are atomic and slow, so the headers of libraries get none. ccache can't cache this build.
     "coverage": Build(ROOT / "build-coverage", "1", f"{ADDRESS_SANITIZED} -pthread -fprofile-exclude-files=^/usr/",
                       ("-Db_sanitize=address,undefined", "-Db_coverage=true"), ADDRESS_ENVIRONMENT, 3),

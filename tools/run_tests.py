@@ -8,7 +8,9 @@ import signal
 import subprocess
 import sys
 import time
+from collections.abc import Iterator
 from concurrent.futures import Future
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, replace
 
 sys.dont_write_bytecode = True
@@ -29,7 +31,8 @@ GROUP_OF_RUN = {"plain": "default", "asan": "asan", "tsan": "tsan"}
 
 @dataclass
 class Stage:
-    """Tests that start when their targets are built. A group's scripts run while its test programs are compiled."""
+    """Tests that start when their targets are built. A group's scripts run while its test programs are compiled, and
+    its background tests use the processor time that both leave."""
     label: str
     tests: list[Test]
     is_built: Future[bool]
@@ -83,20 +86,30 @@ def configured_tests(name: str, report: Report) -> list[Test]:
 
 
 def request_stages(group: Group, tests: list[Test], builder: Builder) -> list[Stage]:
-    parts = {"scripts": [test for test in tests if not test.is_compiled], "programs": [test for test in tests if test.is_compiled]}
-    return [Stage(label, part, builder.request(BUILDS[group.build], (target for test in part for target in test.targets)))
+    parts = {label: [test for test in tests if group.stage_of(test) == label] for label in ("background", "scripts", "programs")}
+    # The first request is compiled at full priority, so it includes what the scripts need.
+    needed = parts | {"background": parts["background"] + parts["scripts"]}
+    return [Stage(label, part, builder.request(BUILDS[group.build], (target for test in needed[label] for target in test.targets)))
             for label, part in parts.items() if part]
 
 
-def run_stage(group: Group, stage: Stage, jobs: int, report: Report) -> None:
+@contextmanager
+def running(group: Group, stage: Stage, jobs: int, report: Report) -> Iterator[None]:
+    """Starts the stage's tests. At the end of the block, it waits for them and reports them."""
     build = BUILDS[group.build]
-    log = build.folder / "meson-logs" / f"{group.name}-{stage.label}-cpu_time.json"  # Meson appends the wrapper's name
+    wrapper = "low_priority cpu_time" if stage.label == "background" else "cpu_time"
+    log = build.folder / "meson-logs" / f"{group.name}-{stage.label}-{wrapper.split()[0]}.json"  # Meson appends the wrapper's name
     log.unlink(missing_ok=True)
-    status = subprocess.run(
+    meson = subprocess.Popen(
         ["meson", "test", "-C", build.folder, "--no-rebuild", "--num-processes", str(jobs), "--no-stdsplit",
-         "--timeout-multiplier", str(build.timeout_factor), "--logbase", f"{group.name}-{stage.label}", "--wrapper", "cpu_time",
+         "--timeout-multiplier", str(build.timeout_factor), "--logbase", f"{group.name}-{stage.label}", "--wrapper", wrapper,
          *(test.name for test in stage.tests)],
-        env={**os.environ, **build.environment, **group.environment, "PATH": f"{os.environ['PATH']}:{ROOT / 'tools'}"}).returncode
+        env={**os.environ, **build.environment, **group.environment, "PATH": f"{os.environ['PATH']}:{ROOT / 'tools'}"})
+    try:
+        yield
+        status = meson.wait()
+    finally:
+        meson.terminate()
     entries = [json.loads(line) for line in log.read_text().splitlines()] if log.exists() else []
     failed_before = report.failed
     for entry in entries:
@@ -108,13 +121,15 @@ def run_stage(group: Group, stage: Stage, jobs: int, report: Report) -> None:
 def run_group(group: Group, stages: list[Stage], jobs: int, report: Report) -> None:
     folder = BUILDS[group.build].folder
     began, passed, failed = time.monotonic(), report.passed, report.failed
-    for stage in stages:
-        say(f"{group.name}: building in {folder.name}/ for {len(stage.tests)} test {stage.label}")
-        if not stage.is_built.result():
-            return report.fail(f"{group.name}: the build failed; the compiler's messages are above")
-        if group.build == "coverage" and stage is stages[0]:
-            reset_counters(folder)
-        run_stage(group, stage, jobs, report)
+    with ExitStack() as background:
+        for stage in stages:
+            say(f"{group.name}: building in {folder.name}/ for {stage.label}: {len(stage.tests)} tests")
+            if not stage.is_built.result():
+                return report.fail(f"{group.name}: the build failed; the compiler's messages are above")
+            if group.build == "coverage" and stage is stages[0]:
+                reset_counters(folder)
+            with ExitStack() as foreground:
+                (background if stage.label == "background" else foreground).enter_context(running(group, stage, jobs, report))
     if group.build == "coverage":
         check_coverage(folder, report)
     report.unit_times |= {f"{folder.name}/{unit}": seconds for unit, seconds in unit_times(folder).items()}

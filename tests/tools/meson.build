@@ -8,8 +8,8 @@ foreach name : ['benchmarks_test', 'error_codes_test', 'lint_test', 'prose_test'
   test(name, python, args: files(name + '.py'), suite: 'tidy', timeout: 120)
 endforeach
 lint = find_program('../../tools/lint')
-test('lint scripts', lint, args: ['--only', 'flake8', '--only', 'mypy', '--only', 'shellcheck'], suite: 'tidy', timeout: 300)
-test('lint c++', lint, args: ['--only', 'clang-tidy', '--build', meson.project_build_root()], suite: 'tidy', timeout: 1800,
+test('lint scripts', lint, args: ['--only', 'flake8', '--only', 'mypy', '--only', 'shellcheck'], suite: 'tidy', timeout: 3600)
+test('lint c++', lint, args: ['--only', 'clang-tidy', '--build', meson.project_build_root()], suite: 'tidy', timeout: 3600,
   depends: [bv, schema_fixtures, coupon_contracts, counter_contract])  # for the generated headers
 test('build_progress', python, args: files('build_progress_test.py'), suite: 'tidy')
 

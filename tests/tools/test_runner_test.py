@@ -110,6 +110,11 @@ class groups_test(unittest.TestCase):
         group = Group("default", "", "default", ["node", "suite:actors/*", "suite:e2e"], without=["suite:rounds"])
         self.assertEqual([test.name for test in group.select(self.TESTS)], ["node", "cart"])
 
+    def test_background_tests_have_a_stage_of_their_own(self):
+        group = Group("default", "", "default", [], background=["lint"])
+        tests = [Test("lint", ("tidy",)), Test("node", ("e2e",)), Test("cart", ("actors",), is_compiled=True)]
+        self.assertEqual([group.stage_of(test) for test in tests], ["background", "scripts", "programs"])
+
     def test_the_long_option_adds_the_rounds_that_a_group_omits(self):
         chaos = [Test("e2e chaos_test", ("e2e", "rounds", "long-rounds"))]
         groups = read_groups(TOOLS.parent / "tests/groups.toml")

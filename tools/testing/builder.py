@@ -5,8 +5,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 
 from builds import ROOT, Build, compile_jobs, timed_build_environment
 
-# Linux divides the cores between sessions first, and Meson starts each test in a new one. So the session is niced too.
-LOW_PRIORITY = ["sh", "-c", '{ echo 19 > /proc/self/autogroup; } 2>/dev/null; exec nice -n 19 "$@"', "sh"]
+LOW_PRIORITY = [str(ROOT / "tools/low_priority")]
 
 
 class Builder:

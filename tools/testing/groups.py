@@ -33,6 +33,12 @@ class Group:
     tests: list[str]
     without: list[str] = field(default_factory=list)
     environment: dict[str, str] = field(default_factory=dict)
+    background: list[str] = field(default_factory=list)
+
+    def stage_of(self, test: Test) -> str:
+        if test.name in self.background:
+            return "background"
+        return "programs" if test.is_compiled else "scripts"
 
     def select(self, tests: list[Test]) -> list[Test]:
         """In the order of the group's entries, which is the order in which the tests start."""
@@ -52,7 +58,7 @@ def read_groups(path: Path) -> dict[str, Group]:
         try:
             groups[name] = Group(name, **table)
         except TypeError:
-            raise ValueError(f"[{name}] needs the keys about, build and tests, and may have only without and environment besides") from None
+            raise ValueError(f"[{name}] needs the keys about, build and tests, and may also have without, environment and background") from None
         if groups[name].build not in BUILDS:
             raise ValueError(f"[{name}] build must be one of {', '.join(BUILDS)}")
     return groups

@@ -72,6 +72,11 @@ class authenticator::access final : public client_access {
     return service ? service->source_of(filter) : route::broker;
   }
 
+  bool is_stream(std::string_view filter) const override {
+    const auto* const service = find(&topic_service::source_of, filter);
+    return service && service->is_stream();
+  }
+
   void start(const broker::subscription& subscription, bool repositioned, completion done) override {
     auto* const service = find(&topic_service::source_of, subscription.filter);
     if (service->is_stream() && !repositioned && feeds_.contains(subscription.filter)) return done({});

@@ -87,10 +87,9 @@ class request_topics final : public topic_service {
     const auto& who = request.who;
     const auto entity = entity_in(levels);
     BV_ASSIGN(const auto body, parse_body(request.message.payload));
-    edge::named_command named{entity, levels.next(), &body.root(), {}, who.tenant()};
+    edge::named_command named{entity, levels.next(), &body.root(), command_id_of(request), who.tenant()};
     auto key = levels.rest();
     if (key.empty()) key = find_user_property(request.message.properties, "key");
-    if (key.empty()) key = request.key;
     if (!key.empty()) {
       BV_ASSIGN(named.command_id, http::command_id_for(key, who.principal(), "key"));
     }

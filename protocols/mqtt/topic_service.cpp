@@ -1,6 +1,7 @@
 #include "protocols/mqtt/topic_service.hpp"
 
 #include "actors/domains/mqtt/server/connection.hpp"
+#include "protocols/edge/principal.hpp"
 
 namespace bv::mqtt {
 
@@ -52,6 +53,11 @@ void feed::notify() {
 void feed::close() {
   closed_ = true;
   notify();
+}
+
+std::string command_id_of(const topic_request& request) {
+  if (request.key.empty()) return {};
+  return edge::own_command_id(request.who.principal(), "mqtt/" + std::string(request.key));
 }
 
 verdict verdict_of(const error& why) {

@@ -47,9 +47,13 @@ class feed : public std::enable_shared_from_this<feed> {
 struct topic_request {
   const edge::caller& who;
   const message_view& message;
-  std::string_view key;  ///< of a QoS 2 message: the same each time it is sent
+  std::string_view key;  ///< of a QoS 2 message with route::service: the same each time it is sent
   const connection_handle& client;
 };
+
+/// The command ID for the request's key; empty without a key. A rejection is not remembered under it, because the
+/// client's next equal message has the same key.
+std::string command_id_of(const topic_request& request);
 
 /// An application behind some topics. It is called on the server's thread, must not block, and passes its caller to
 /// the API gateway for authorization.

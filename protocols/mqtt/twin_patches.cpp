@@ -98,9 +98,7 @@ class twin_patches final : public topic_service {
                                                                       : device::command(device::desire{json, 0});
     BV_TRY(device::contract::validate(command));
     made.command = device::contract::encode(command);
-    if (!request.key.empty()) {
-      BV_ASSIGN(made.command_id, http::command_id_for(request.key, request.who.principal(), "key"));
-    }
+    made.command_id = command_id_of(request);
     http::start_trace(made.from);
     return made;
   }

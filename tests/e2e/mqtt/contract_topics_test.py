@@ -8,7 +8,7 @@ from typing import Any
 
 from broker_case import BrokerCase, pending, texts
 from bv_node import binary, eventually
-from mqtt_client import Client
+from mqtt_client import Client, Closed
 from mqtt_packets import V5, V311, Packet, Type
 
 RESPONSES = "$bv/responses/#"
@@ -109,6 +109,34 @@ class contract_topics_test(BrokerCase):
         self.assertEqual(self.version_of("once"), '"3"')
         client.publish(topic, body, 2, packet_id=5)
         self.assertEqual(self.version_of("once"), '"4"')
+
+    def test_a_rejected_qos_2_command_succeeds_once_its_cause_is_gone(self) -> None:
+        client, release = self.client(user="late"), ("$bv/commands/account/late/release", '{"holdId": "h"}', 2)
+        self.assertIn("account_unknown", client.publish(*release).properties["reason_string"])
+        self.assertEqual(client.publish("$bv/commands/account/late/open", '{"currency": "USD"}').code, 0)
+        self.assertEqual(client.publish(*release).code, 0)
+
+    def test_responses_that_wait_for_the_window_do_not_block_acknowledgements(self) -> None:
+        client = self.subscriber(RESPONSES, receive_maximum=1)
+        for _ in range(40):  # 2.4 MB of responses
+            self.assertEqual(client.publish("$bv/state/product/absent", correlation_data=bytes(60_000)).code, 0x83)
+        self.assertEqual([len(client.receive().properties["correlation_data"]) for _ in range(40)], [60_000] * 40)
+
+    def test_at_most_16_mib_of_responses_wait(self) -> None:
+        client, answered = self.subscriber(RESPONSES, receive_maximum=1), 0
+        with self.assertRaises(Closed) as closed:
+            for answered in range(300):
+                client.publish("$bv/state/product/absent", correlation_data=bytes(60_000))
+        self.assertEqual(closed.exception.packet.code, 0x97)
+        self.assertIn(answered, range(275, 282))
+
+    def test_a_cursor_applies_to_at_most_16_event_filters_and_to_no_other_filter(self) -> None:
+        first = self.subscriber("$bv/events/product/many/#")
+        self.create("many")
+        after = [("after", user_property(first.receive(), "cursor"))]
+        events = [f"$bv/events/product/many-{number}/#" for number in range(17)]
+        others = [f"$bv/responses/{number}" for number in range(17)]
+        self.assertEqual(self.client().subscribe(*others, *events, "plain", user_properties=after), [1] * 33 + [0x97, 1])
 
     def test_pipelined_commands_act_in_order(self) -> None:
         self.create("ordered")

@@ -104,6 +104,42 @@ class jwt_test(BrokerCase):
         self.assertEqual(pending(self.subscriber("tasmota/#", password=self.keys["root"])), [])
         self.assertRaises(Closed, old.publish, "users/bob/a")
 
+    def qos_2_writer(self, name: str) -> tuple[dict[str, str], str]:
+        """The credential of a principal with a quota, and the topic that updates its product."""
+        key = self.node.key(name, "--role", "admin", *(f"--scope={scope}" for scope in (*MEMBER.split()[1:], "product:write")))
+        self.assertEqual(self.client(password=key).publish(f"$bv/commands/product/{name}/create", MUG.replace("MUG", name.upper())).code, 0)
+        return {"password": key}, f"$bv/commands/product/{name}/update"
+
+    def product_version(self, name: str) -> int:
+        return int(self.node.request("GET", f"/api/actors/product/{name}", headers=bearer(self.keys["root"])).headers["etag"].strip('"'))
+
+    def test_a_qos_2_message_beyond_the_quota_does_not_affect_the_keys_of_later_commands(self) -> None:
+        credential, update = self.qos_2_writer("drift")
+        client = self.persistent("drift", **credential)
+        self.assertEqual(client.publish("users/drift/big", bytes(200_000), 2, retain=True).code, 0x97)
+        client.publish(update, '{"name": "A"}', 2)
+        client.publish(update, '{"name": "B"}', 1)
+        self.persistent("drift", **credential).publish(update, '{"name": "A"}', 2)
+        self.assertEqual(self.product_version("drift"), 4)
+
+    def test_a_qos_2_command_whose_identifier_exceeds_the_quota_is_sent_again_and_acts_once(self) -> None:
+        credential, update = self.qos_2_writer("full")
+        client, size = self.persistent("full", **credential), 0
+        for packet_id in range(1000, 1032):
+            client.send_publish("users/full/a", qos=2, packet_id=packet_id)
+            client.expect(Type.PUBREC)
+        client.send_publish(update, '{"name": "A"}', 2, packet_id=1032)
+        self.assertEqual(client.expect(Type.PUBREC).code, 0)
+        for bit in reversed(range(17)):  # fills the quota to the last byte
+            size += (client.publish("users/full/big", bytes(size + (1 << bit)), retain=True).code == 0) << bit
+        client.send_publish(update, '{"name": "B"}', 2, packet_id=2000)
+        self.assertEqual(client.wait_closed().code, 0x97)
+        client = self.persistent("full", **credential)
+        client.publish(update, '{"name": "C"}')
+        client.publish("users/full/big", retain=True)
+        self.assertEqual(client.publish(update, '{"name": "B"}', 2, packet_id=2000, duplicate=True).code, 0)
+        self.assertEqual(self.product_version("full"), 4)
+
     def test_a_gateway_has_no_quota(self) -> None:
         gateway = self.client(password=self.node.key("zigbee", "--role", "device_gateway"))
         self.assertEqual([gateway.publish("bridge/devices", payload, retain=True).code for payload in ("x" * 200_000, "")], [0, 0])

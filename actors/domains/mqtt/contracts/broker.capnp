@@ -73,7 +73,7 @@ struct Session {
   deliveries @14 :List(Delivery);
   lastPacketId @15 :UInt16;
   unreleased @16 :List(UInt16);  # packet identifiers of received QoS 2 messages, until PUBREL
-  qos2Count @17 :UInt64;      # of all received QoS 2 messages
+  qos2Count @17 :UInt64;      # of the recorded QoS 2 messages that only a topic service received
   quota @18 :Text;            # the principal whose quota it counts towards; empty for none
   replacesLost @19 :Bool;     # its client may not know yet that its session was discarded
 }

@@ -7,7 +7,6 @@ namespace bv::mqtt {
 /// The reason codes of MQTT 5 (section 2.4) that the broker uses. A SUBACK grants a QoS with the codes 0 to 2.
 enum class reason : std::uint8_t {
   success = 0x00,
-  disconnect_with_will = 0x04,
   no_subscription_existed = 0x11,
   unspecified_error = 0x80,
   malformed_packet = 0x81,

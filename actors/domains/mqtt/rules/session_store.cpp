@@ -44,7 +44,7 @@ session_store::session_store(broker::state stored)
     if (session.lease == 0) session_deadlines_.emplace(deadline_of(session), session.number);
     charge(session.quota, session_bytes(session.client_id, session.principal) + size_bytes(session.will) +
                               2 * session.unreleased.size());
-    for (const auto& delivery : session.deliveries) used_bytes_ += size_bytes(delivery);
+    for (const auto& delivery : session.deliveries) charge(session, delivery);
     for (const auto& subscription : session.subscriptions) {
       charge(session.quota, size_bytes(subscription));
       if (is_shared(subscription.filter)) groups_[subscription.filter].members.insert(session.number);
@@ -99,6 +99,29 @@ void session_store::refund(const std::string& quota, std::size_t size_bytes) {
   auto& used = bytes_by_quota_.at(quota);
   used -= size_bytes;
   if (used == 0) bytes_by_quota_.erase(quota);
+}
+
+void session_store::charge(const broker::session& session, const broker::delivery& delivery) {
+  const auto size = size_bytes(delivery);
+  used_bytes_ += size;
+  delivery_bytes_ += size;
+  if (!session.quota.empty()) delivery_bytes_by_quota_[session.quota] += size;
+}
+
+void session_store::refund(const broker::session& session, const broker::delivery& delivery) {
+  const auto size = size_bytes(delivery);
+  used_bytes_ -= size;
+  delivery_bytes_ -= size;
+  if (session.quota.empty()) return;
+  auto& used = delivery_bytes_by_quota_.at(session.quota);
+  used -= size;
+  if (used == 0) delivery_bytes_by_quota_.erase(session.quota);
+}
+
+bool session_store::is_throttled(const broker::session& session, std::size_t state_bytes_max) const {
+  const auto used = delivery_bytes_by_quota_.find(session.quota);
+  return used_bytes_ > state_bytes_max + delivery_allowance(state_bytes_max) ||
+         (used != delivery_bytes_by_quota_.end() && used->second >= quota_bytes_limit);
 }
 
 bool session_store::is_within(std::string_view quota, std::size_t added_bytes, const broker::batch& limits) const {

@@ -20,6 +20,8 @@ inline constexpr std::string_view broker_type = "bv_broker", broker_id = "main";
 inline constexpr duration lease_time = std::chrono::seconds{15};
 /// Stored deliveries use the identifiers up to here, and those that only a connection knows use the rest.
 inline constexpr std::uint16_t stored_packet_id_max = 32767;
+/// A session can store this many packet identifiers of received QoS 2 messages even if the state is full.
+inline constexpr std::size_t unreleased_guaranteed = 32;
 
 struct message_origin {
   std::uint64_t sequence = 0;
@@ -75,6 +77,7 @@ class session_store {
   [[nodiscard]] timestamp next_due() const;
   [[nodiscard]] const broker::lease* find_lease(std::uint64_t id) const;
   [[nodiscard]] const broker::lease* find_lease_of(std::string_view node) const;
+  [[nodiscard]] bool has_leases() const { return !leases_.empty(); }
   [[nodiscard]] const broker::session* find_session(std::string_view client_id) const;
   [[nodiscard]] const std::map<std::uint64_t, broker::session>& sessions() const { return sessions_; }
   [[nodiscard]] const by_name<shared_group>& groups() const { return groups_; }
@@ -84,6 +87,9 @@ class session_store {
   [[nodiscard]] const broker::checkpoint& checkpoint() const { return checkpoint_; }
   /// An upper bound of the encoded size.
   [[nodiscard]] std::size_t used_bytes() const { return used_bytes_; }
+  /// Whether the session gets only one delivery at a time, because deliveries take too much of the state or of its
+  /// principal's quota.
+  [[nodiscard]] bool is_throttled(const broker::session& session, std::size_t state_bytes_max) const;
   [[nodiscard]] bool can_retain(const broker::message& message, std::string_view quota,
                                 const broker::batch& limits) const;
 
@@ -92,6 +98,8 @@ class session_store {
 
   void charge(const std::string& quota, std::size_t size_bytes);
   void refund(const std::string& quota, std::size_t size_bytes);
+  void charge(const broker::session& session, const broker::delivery& delivery);
+  void refund(const broker::session& session, const broker::delivery& delivery);
   [[nodiscard]] bool is_within(std::string_view quota, std::size_t added_bytes, const broker::batch& limits) const;
 
   std::uint64_t sequence_ = 0, epoch_ = 0;
@@ -107,7 +115,9 @@ class session_store {
   std::set<std::pair<timestamp, std::uint64_t>> session_deadlines_;
   std::set<std::pair<timestamp, std::string>> retained_deadlines_;
   by_name<std::size_t> bytes_by_quota_;  ///< without deliveries
+  by_name<std::size_t> delivery_bytes_by_quota_;
   std::size_t used_bytes_ = 0;
+  std::size_t delivery_bytes_ = 0;  ///< a part of `used_bytes_`
 };
 
 /// When the will of a disconnected session is published, or else when the session ends.

@@ -7,10 +7,14 @@
 
 namespace bv::mqtt {
 
-/// The state is replicated in one frame of at most 32 MiB, and deliveries may exceed this limit by a quarter.
+/// The state is replicated in one frame of at most 32 MiB. Deliveries and the reserve for sessions that end with
+/// their connection may exceed this limit by three eighths.
 inline constexpr std::uint32_t state_bytes_limit = 20U << 20U;
 /// What a principal with permission for only its own topics may store, so that it cannot fill the state for all.
 inline constexpr std::uint32_t quota_bytes_limit = 128U << 10U;
+
+/// By this much, deliveries may exceed the limit of the state before each session gets only one at a time.
+inline std::size_t delivery_allowance(std::size_t state_bytes_max) { return state_bytes_max / 4; }
 
 inline std::size_t size_bytes(const broker::message& message) {
   return 136 + message.topic.size() + message.payload.size() + message.properties.size();

@@ -1,6 +1,7 @@
 #include "actors/domains/mqtt/rules/transition.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 #include "actors/domains/mqtt/rules/sizes.hpp"
 #include "base/mutation.hpp"
@@ -28,7 +29,9 @@ void session_store::transition::run() {
 
 bool session_store::transition::has_room(std::string_view quota, std::size_t size_bytes, bool persistent) const {
   const std::size_t limit = event_.batch.state_bytes_max;
-  return store_.used_bytes_ + size_bytes <= limit + (persistent ? 0 : limit / 8) &&
+  // The reserve begins above the deliveries, which would otherwise fill it before they are throttled.
+  const auto reserve = limit / 8 + std::min(store_.delivery_bytes_, delivery_allowance(limit));
+  return store_.used_bytes_ + size_bytes <= limit + (persistent ? 0 : reserve) &&
          store_.is_within(quota, size_bytes, event_.batch);
 }
 
@@ -86,7 +89,10 @@ operation_result session_store::transition::perform(const broker::operation& ope
                    return {};
                  },
                  [&](const broker::checkpoint& action) -> operation_result {
-                   if (action.offset > store_.checkpoint_.offset) store_.checkpoint_ = action;
+                   // The messages of one event have the same offset.
+                   auto& stored = store_.checkpoint_;
+                   if (std::tie(action.offset, action.sequence) > std::tie(stored.offset, stored.sequence))
+                     stored = action;
                    return {};
                  },
                  [&](const auto& action) -> operation_result {
@@ -120,9 +126,8 @@ reason session_store::transition::on(broker::session* sender, const broker::send
   const auto quota = sender ? sender->quota : std::string();
   if (message.retain && !store_.can_retain(message, quota, event_.batch)) return reason::quota_exceeded;
   if (sender && action.packet_id != 0) {
-    constexpr std::size_t unreleased_guaranteed = 32;  // even if the state is full
     if (sender->unreleased.size() >= unreleased_guaranteed && !has_room(quota, 2, false)) return reason::quota_exceeded;
-    ++sender->qos2_count;
+    if (message.topic.empty()) ++sender->qos2_count;
     sender->replaces_lost = false;
     if (!mutated("mqtt-packet-id-not-stored")) {
       sender->unreleased.push_back(action.packet_id);

@@ -15,7 +15,7 @@ void session_store::transition::add_delivery(broker::session& session, broker::d
     session.last_packet_id = static_cast<std::uint16_t>(session.last_packet_id % stored_packet_id_max + 1);
   } while (std::ranges::count(session.deliveries, session.last_packet_id, &broker::delivery::packet_id) > 0);
   delivery.packet_id = session.last_packet_id;
-  store_.used_bytes_ += size_bytes(delivery);
+  store_.charge(session, delivery);
   observer_.on_assigned(session, session.deliveries.emplace_back(std::move(delivery)));
 }
 
@@ -25,7 +25,7 @@ void session_store::transition::return_shared(broker::session& session) {
     if (group == store_.groups_.end() || delivery.qos != 1) return false;
     const bool returned = !mutated("mqtt-shared-message-not-returned");
     if (returned) group->second.returned.insert(delivery.sequence);
-    store_.used_bytes_ -= size_bytes(delivery);
+    store_.refund(session, delivery);
     observer_.on_delivery_ended(session, delivery, returned);
     return true;
   });
@@ -63,7 +63,7 @@ reason session_store::transition::on(broker::session& session, const broker::ack
   std::ranges::sort(ids);
   std::erase_if(session.deliveries, [&](const broker::delivery& delivery) {
     if (!std::ranges::binary_search(ids, delivery.packet_id)) return false;
-    store_.used_bytes_ -= size_bytes(delivery);
+    store_.refund(session, delivery);
     observer_.on_delivery_ended(session, delivery, false);
     return true;
   });

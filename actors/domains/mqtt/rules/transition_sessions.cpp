@@ -36,7 +36,8 @@ operation_result session_store::transition::open(const broker::open& action) {
   const auto found = store_.by_client_id_.find(action.client_id);
   auto* session = found == store_.by_client_id_.end() ? nullptr : found->second;
   const auto needed = size_bytes(action.will) + (session ? 0 : session_bytes(action.client_id, action.principal));
-  const auto freed = session ? size_bytes(session->will) : 0;
+  // A served will stays in the state after it is published, until its service has taken it.
+  const auto freed = session && session->will && !session->will->served ? size_bytes(session->will) : 0;
   if (needed > freed && !has_room(action.quota, needed - freed, !session && action.expiry_seconds > 0))
     return {reason::quota_exceeded};
   if (const auto code = session ? check_takeover(*session, action) : reason::success; is_failure(code)) return {code};
@@ -123,7 +124,7 @@ void session_store::transition::end_session(broker::session& session, reason why
   store_.session_deadlines_.erase({deadline_of(session), session.number});
   while (!session.subscriptions.empty()) on(session, broker::remove_subscription{session.subscriptions.front().filter});
   if (session.will) publish_will(session);
-  for (const auto& delivery : session.deliveries) store_.used_bytes_ -= size_bytes(delivery);
+  for (const auto& delivery : session.deliveries) store_.refund(session, delivery);
   store_.refund(session.quota, session_bytes(session.client_id, session.principal) + 2 * session.unreleased.size());
   observer_.on_session_ended(session);
   store_.by_client_id_.erase(session.client_id);
@@ -157,10 +158,7 @@ reason session_store::transition::on(broker::session& session, const broker::clo
 reason session_store::transition::on(broker::session& session, const broker::add_subscription& action) {
   auto subscription = action.subscription;
   const auto* const old = session.subscriptions.find(subscription.filter);
-  if (!old && (session.subscriptions.size() >= subscriptions_per_session_max ||
-               !has_room(session.quota, size_bytes(subscription), session.persistent)))
-    return reason::quota_exceeded;
-  session.replaces_lost = false;
+  if (!old && session.subscriptions.size() >= subscriptions_per_session_max) return reason::quota_exceeded;
   subscription.since = old ? old->since : store_.sequence_;
   const auto handling = static_cast<retain_handling>(action.retain_handling);
   const bool shared = is_shared(subscription.filter);
@@ -172,8 +170,11 @@ reason session_store::transition::on(broker::session& session, const broker::add
     subscription.retained_after = old->retained_after;
   }
   if (old && subscription.position.empty()) subscription.position = old->position;
-  if (old) store_.refund(session.quota, size_bytes(*old));
-  store_.charge(session.quota, size_bytes(subscription));
+  const auto needed = size_bytes(subscription), freed = old ? size_bytes(*old) : 0;
+  if (needed > freed && !has_room(session.quota, needed - freed, session.persistent)) return reason::quota_exceeded;
+  session.replaces_lost = false;
+  store_.refund(session.quota, freed);
+  store_.charge(session.quota, needed);
   if (shared) {
     auto& group = store_.groups_.try_emplace(subscription.filter, shared_group{store_.sequence_, {}, {}}).first->second;
     group.members.insert(session.number);

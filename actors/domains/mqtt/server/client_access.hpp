@@ -63,11 +63,14 @@ class client_access {
   [[nodiscard]] virtual route route_of(std::string_view /*topic*/) const { return route::broker; }
   /// For a will with route::both: whether the service takes it from this client.
   [[nodiscard]] virtual bool serves_will(std::string_view /*topic*/) const { return false; }
-  /// The message is valid during the call. `key` is the same each time a QoS 2 message is sent, and otherwise empty.
+  /// The message is valid during the call. `key` is the same each time a QoS 2 message with route::service is
+  /// sent, and otherwise empty. After a rejection, an equal message gets the same key.
   virtual void handle(const message_view&, std::string_view /*key*/, completion done) { done({}); }
 
   /// Who supplies the messages of a filter. A service does so through connection::push().
   [[nodiscard]] virtual route source_of(std::string_view /*filter*/) const { return route::broker; }
+  /// Whether the service of a filter has positions, so that a SUBSCRIBE can name one.
+  [[nodiscard]] virtual bool is_stream(std::string_view /*filter*/) const { return false; }
   /// Called for each SUBSCRIBE to a filter with a service, and when its session is resumed. `repositioned`: the
   /// SUBSCRIBE named a position.
   virtual void start(const broker::subscription&, bool /*repositioned*/, completion done) { done({}); }

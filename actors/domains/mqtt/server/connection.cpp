@@ -13,6 +13,8 @@ constexpr std::size_t stored_followers_max = 256;
 constexpr std::size_t connect_bytes_max = std::size_t{160} << 10U;
 /// Above this, a client that does not read is no longer read from. It is more than its messages can fill.
 constexpr std::size_t unsent_bytes_max = std::size_t{8} << 20U;
+/// The same for responses to its requests that are not yet in the output.
+constexpr std::size_t private_bytes_paced = std::size_t{1} << 20U;
 constexpr duration permission_check_interval = std::chrono::seconds{10};
 
 void release_if_empty(bytes& buffer) {
@@ -50,7 +52,13 @@ bool connection::has_capacity() const {
   if (stored_followers_ >= stored_followers_max && has_uncommitted_packets()) return false;
   return phase_ == phase::awaiting_connect ||
          (phase_ == phase::open && !congested_ && !in_service_ && responses_.size() < responses_max &&
-          unconfirmed_bytes_ < unconfirmed_bytes_max && out_.size_bytes() < unsent_bytes_max);
+          unconfirmed_bytes_ < unconfirmed_bytes_max && !waits_for_reader());
+}
+
+/// Private messages that wait for the client's window do not count, because only input can open the window.
+bool connection::waits_for_reader() const {
+  return out_.size_bytes() >= unsent_bytes_max ||
+         (private_bytes_ >= private_bytes_paced && out_.free_slots(out_.window()) > 0);
 }
 
 bool connection::wants_input() const { return !input_ended_ && !has_whole_packet_ && has_capacity(); }
@@ -133,6 +141,7 @@ void connection::flush() {
   release_if_empty(input_);
   host_.account(accounted_bytes_, input_.size() + out_.size_bytes());
   awake_ = false;
+  if (has_whole_packet_ && has_capacity()) wake();  // deliver() has ended the pause
   changed_();
 }
 
@@ -153,7 +162,7 @@ void connection::tick(duration now) {
     return;
   }
   // While the input is paused for the server's own reasons, silence is not the client's.
-  if (std::exchange(heard_, false) || (!has_capacity() && out_.size_bytes() < unsent_bytes_max)) heard_at_ = now;
+  if (std::exchange(heard_, false) || (!has_capacity() && !waits_for_reader())) heard_at_ = now;
   if (keep_alive_s_ > 0 && now - heard_at_ >= std::chrono::milliseconds{1500} * keep_alive_s_)
     return close(reason::keep_alive_timeout, "no packet arrived within one and a half times the keep-alive interval");
   if (!check_credential() || now - checked_at_ < permission_check_interval) return;
@@ -208,8 +217,10 @@ void connection::on_result(const ticket& waiter, const operation_result& result)
   if (waiting.type == packet_type::suback && !is_failure(result.code) && last_subscribed_)
     start_service(*last_subscribed_, waiter);
   last_subscribed_ = nullptr;
+  if (waiting.pauses_input) in_service_ = is_failure(result.code);
   // Before version 5, a client can learn that a message was not stored only by losing its connection.
-  const bool must_close = is_failure(result.code) && waiting.size_bytes > 0 && protocol_ != version::v5;
+  const bool must_close =
+      is_failure(result.code) && waiting.size_bytes > 0 && (protocol_ != version::v5 || waiting.pauses_input);
   settle(waiter, {result.code, std::string(explanation_of(result.code)), must_close});
 }
 

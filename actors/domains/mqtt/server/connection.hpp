@@ -57,7 +57,8 @@ class connection final : private broker_client {
   void push(pushed_message message);
   /// Stores where a subscription resumes, unless the client has unacknowledged messages.
   void push_position(std::string filter, std::string position) { push({std::move(filter), {}, std::move(position)}); }
-  /// Sends a message to this client alone, if it has a matching subscription. It is not stored.
+  /// Sends a message to this client alone, if it has a matching subscription. It is not stored. Closes the
+  /// connection if too many are waiting.
   void send_private(broker::message message);
   /// Tells the client why, and closes.
   void close(reason code, std::string_view detail);
@@ -83,6 +84,7 @@ class connection final : private broker_client {
     std::size_t size_bytes = 0;  ///< of its message
     bool temporary = false;
     bool names_position = false;  ///< of a SUBSCRIBE
+    bool pauses_input = false;    ///< until its operation succeeds; a failure closes the connection
   };
 
   struct handshake {
@@ -102,6 +104,7 @@ class connection final : private broker_client {
   bytes_view parse(bytes_view input);
   void dispatch(bytes_view data, bool is_connect);
   [[nodiscard]] bool has_capacity() const;
+  [[nodiscard]] bool waits_for_reader() const;
   [[nodiscard]] bool has_uncommitted_packets() const { return last_ordered_response_ >= first_response_; }
   ticket add_response(packet_type type, std::uint16_t packet_id);
   response& response_of(const ticket& waiter) { return responses_[waiter.response - first_response_]; }
@@ -133,6 +136,7 @@ class connection final : private broker_client {
   ticket add_message_response(packet_type type, std::uint16_t packet_id, const message_view& message);
   void publish_unacknowledged(const message_view& message, route to);
   void publish_exactly_once(const message_view& message, route to, const ticket& waiter);
+  void record_served(const broker::message& message, const ticket& waiter);
   void on_release(std::uint16_t packet_id);
 
   // connection_subscribe.cpp
@@ -154,7 +158,7 @@ class connection final : private broker_client {
   void send_now(const message_view& message, std::span<const std::uint32_t> identifiers) override;
   void on_queued() override { wake(); }
   void on_assigned(const broker::delivery& delivery, message_ptr message) override;
-  void propose_deliveries(std::size_t size_bytes_max, bool one_each) override;
+  void propose_deliveries(std::size_t size_bytes_max) override;
 
   [[nodiscard]] const broker::session& session() const { return *subscriber_->session; }
 
@@ -176,6 +180,7 @@ class connection final : private broker_client {
   std::uint64_t last_ordered_response_ = 0;  ///< of the last packet that became an operation
   std::size_t stored_followers_ = 0;         ///< QoS 0 messages in a row that were stored only to keep their order
   std::size_t unconfirmed_bytes_ = 0, accounted_bytes_ = 0;
+  std::size_t private_bytes_ = 0;  ///< of the messages in `pushed_` that came from send_private()
   std::set<std::uint16_t> unreleased_;
   std::vector<std::string> aliases_;
   std::string permitted_topic_;  ///< of the last message; its permission and route are known

@@ -10,6 +10,7 @@ namespace {
 constexpr std::size_t stored_window_max = 512;
 /// Above this many unsent bytes, QoS 0 messages are dropped.
 constexpr std::size_t backlog_bytes_max = std::size_t{4} << 20U, short_backlog_bytes_max = std::size_t{16} << 10U;
+constexpr std::size_t private_bytes_max = std::size_t{16} << 20U;
 
 std::vector<std::uint32_t> identifiers_of(const broker::subscription& subscription) {
   if (subscription.identifier == 0) return {};
@@ -82,8 +83,9 @@ void connection::deliver_queued() {
   }
 }
 
-void connection::propose_deliveries(std::size_t size_bytes_max, bool one_each) {
+void connection::propose_deliveries(std::size_t size_bytes_max) {
   save_progress();
+  const bool one_each = broker_->store().is_throttled(session(), host_.env().options.state_bytes_max);
   auto slots = out_.has_room() ? out_.free_slots(one_each ? 1 : stored_window_max) : 0;
   broker::assign assignment;
   std::size_t size = 0, payload_bytes = 0;
@@ -150,9 +152,11 @@ void connection::send_private(broker::message message) {
     return matches(subscription.filter, message.topic);
   });
   if (wanted == subscriptions.end()) return;
+  if (private_bytes_ >= private_bytes_max)
+    return close(reason::quota_exceeded, "16 MiB of responses are waiting; receive and acknowledge them sooner");
   const auto size = size_bytes(message);
-  unconfirmed_bytes_ += size;  // a client that takes no responses cannot send more requests
-  push({wanted->filter, std::move(message), {}, [this, size] { unconfirmed_bytes_ -= size; }});
+  private_bytes_ += size;
+  push({wanted->filter, std::move(message), {}, [this, size] { private_bytes_ -= size; }});
 }
 
 void connection::deliver_pushed() {

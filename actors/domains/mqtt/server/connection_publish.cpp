@@ -84,22 +84,31 @@ void connection::publish_unacknowledged(const message_view& message, route to) {
 void connection::publish_exactly_once(const message_view& message, route to, const ticket& waiter) {
   const auto packet_id = response_of(waiter).packet_id;
   unreleased_.insert(packet_id);
-  ++qos2_count_;
   if (to == route::broker) return submit(broker::send{copy_of(message), packet_id}, waiter);
   // The service acts before the identifier is stored; otherwise a crash in between would lose the message. Its key
   // makes a repetition harmless: a client repeats messages in order, so this one has the same count again.
-  const auto key = std::to_string(session().number) + "." + std::to_string(qos2_count_) + "." +
-                   to_hex(hash128(std::string(message.topic).append(1, '\0').append(message.payload)));
+  const auto key = to == route::both
+                       ? std::string()
+                       : std::to_string(session().number) + "." + std::to_string(qos2_count_ + 1) + "." +
+                             to_hex(hash128(std::string(message.topic).append(1, '\0').append(message.payload)));
   in_service_ = true;
   auto stored = to == route::both ? copy_of(message) : broker::message{};
-  access_->handle(message, key, await(waiter, [stored, packet_id, waiter](connection& self, const verdict& outcome) {
+  access_->handle(message, key, await(waiter, [stored, waiter](connection& self, const verdict& outcome) {
                     self.in_service_ = outcome.temporary;
                     const bool is_rejected = is_failure(outcome.code) && self.protocol_ == version::v5;
-                    if (is_rejected || outcome.temporary)
-                      --self.qos2_count_;
-                    else
-                      self.submit(broker::send{stored, packet_id}, waiter);
+                    if (!is_rejected && !outcome.temporary) self.record_served(stored, waiter);
                   }));
+}
+
+/// Stores the packet identifier of a QoS 2 message that its service has taken.
+void connection::record_served(const broker::message& message, const ticket& waiter) {
+  auto& pubrec = response_of(waiter);
+  if (message.topic.empty()) {
+    ++qos2_count_;
+    // If the store rejects it, its count stays behind, so no later message may get a key until the result is known.
+    in_service_ = pubrec.pauses_input = unreleased_.size() > unreleased_guaranteed;
+  }
+  submit(broker::send{message, pubrec.packet_id}, waiter);
 }
 
 void connection::on_release(std::uint16_t packet_id) {

@@ -6,8 +6,8 @@
 namespace bv::mqtt {
 namespace {
 
-/// A subscriber may name where a service starts, with the user property `after`.
-constexpr std::size_t position_bytes_max = 4096;
+/// A subscriber may name where a stream starts, with the user property `after`. It is journaled once per filter.
+constexpr std::size_t position_bytes_max = 4096, positioned_filters_max = 16;
 constexpr std::size_t filters_per_packet_max = 10'000;
 
 }  // namespace
@@ -27,8 +27,13 @@ void connection::on(const subscribe_packet& packet) {
   suback.codes.assign(packet.filters.size(), '\0');
   const auto position = find_user_property(packet.user_properties, "after").substr(0, position_bytes_max);
   suback.names_position = !position.empty();
+  std::size_t positioned_filters = 0;
   for (const auto& request : packet.filters) {
-    if (const auto allowed = check_filter(request.filter); is_failure(allowed.code)) {
+    auto allowed = check_filter(request.filter);
+    const bool positioned = !is_failure(allowed.code) && !position.empty() && access_->is_stream(request.filter);
+    if (positioned && ++positioned_filters > positioned_filters_max)
+      allowed = {reason::quota_exceeded, "a SUBSCRIBE with the user property after has at most 16 event filters"};
+    if (is_failure(allowed.code)) {
       suback.codes[waiter.slot] = static_cast<char>(allowed.code);
       if (suback.detail.empty()) suback.detail = allowed.detail;
     } else {
@@ -39,7 +44,7 @@ void connection::on(const subscribe_packet& packet) {
                                         .retain_as_published = request.retain_as_published,
                                         .identifier = packet.subscription_id,
                                         .served = served,
-                                        .position = std::string(served ? position : "")};
+                                        .position = std::string(positioned ? position : "")};
       submit(broker::add_subscription{std::move(subscription), static_cast<std::uint8_t>(request.retained)}, waiter);
     }
     ++waiter.slot;

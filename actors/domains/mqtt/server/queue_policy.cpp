@@ -117,10 +117,11 @@ class surveyor {
 }  // namespace
 
 std::vector<broker::operation> dispatch_groups(router& queues, const session_store& store, std::uint64_t lease,
-                                               std::size_t size_bytes_max, bool one_each) {
+                                               std::size_t size_bytes_max, const server_options& options) {
   std::vector<broker::operation> operations;
   std::map<std::uint64_t, std::size_t> proposed;  // by session
   const std::function has_room = [&](const broker::session& member) {
+    const bool one_each = store.is_throttled(member, options.state_bytes_max);
     const auto window = one_each ? 1 : std::min<std::size_t>(member.receive_max, member_window_max);
     return member.deliveries.size() + proposed[member.number] < window;
   };
@@ -139,6 +140,11 @@ std::vector<broker::operation> dispatch_groups(router& queues, const session_sto
 
 queue_survey survey_queues(router& queues, const session_store& store, const server_options& options, timestamp now) {
   return surveyor(queues, store, options, now).run();
+}
+
+bool should_advance(const session_store& store, const broker::checkpoint& checkpoint, bool has_lease) {
+  const bool is_responsible = has_lease || (!store.has_leases() && !store.sessions().empty());
+  return is_responsible && checkpoint.sequence > store.checkpoint().sequence;
 }
 
 std::vector<limit_breach> queues_with_gap(const session_store& store, std::uint64_t lost_through) {

@@ -1,4 +1,4 @@
-// Decides from a node's copy of the queues which operations it proposes. The store has the last word.
+// Decides from a node's copy of the queues which operations it proposes. The store validates them.
 #pragma once
 
 #include <vector>
@@ -9,9 +9,9 @@
 namespace bv::mqtt {
 
 /// Assigns the backlog of shared subscriptions to connected members in turn, in at most about `size_bytes_max`. A group
-/// is dispatched by the node of its first connected member. `one_each`: a member gets at most one message at a time.
+/// is dispatched by the node of its first connected member. A throttled member gets one message at a time.
 std::vector<broker::operation> dispatch_groups(router& queues, const session_store& store, std::uint64_t lease,
-                                               std::size_t size_bytes_max, bool one_each);
+                                               std::size_t size_bytes_max, const server_options& options);
 
 struct limit_breach {
   broker::operation remedy;
@@ -27,6 +27,10 @@ struct queue_survey {
 
 /// Finds the queues beyond a limit, and the oldest message that is still needed.
 queue_survey survey_queues(router& queues, const session_store& store, const server_options& options, timestamp now);
+
+/// Whether a node without clients should commit this checkpoint. If no node did, retention would remove messages after
+/// the stored checkpoint, and the next start would take that for a loss.
+bool should_advance(const session_store& store, const broker::checkpoint& checkpoint, bool has_lease);
 
 /// The queues that may have had messages up to `lost_through`, which the journal no longer has.
 std::vector<limit_breach> queues_with_gap(const session_store& store, std::uint64_t lost_through);

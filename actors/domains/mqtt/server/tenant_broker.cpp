@@ -166,15 +166,14 @@ void tenant_broker::on_forwarded(const broker::forwarded_batch& batch) {
 /// Assignments are computed only while none of this node's are pending, so the queues show what is unassigned.
 void tenant_broker::propose() {
   if (!writer_.has_lease() || writer_.has_pending_assignments()) return;
-  const bool one_each = store_->used_bytes() > std::size_t{env_.options.state_bytes_max} / 4 * 5;
-  for (auto& operation : dispatch_groups(*queues_, *store_, writer_.lease(), proposal_bytes_max, one_each))
+  for (auto& operation : dispatch_groups(*queues_, *store_, writer_.lease(), proposal_bytes_max, env_.options))
     writer_.submit(std::move(operation));
   // Connections take turns, because one batch may not have room for all.
   const auto bytes_max = writer_.pending_bytes() + proposal_bytes_max;
   while (!proposers_.empty() && writer_.pending_bytes() < bytes_max) {
     auto next = proposers_.upper_bound(last_proposer_);
     last_proposer_ = proposers_.extract(next == proposers_.end() ? proposers_.begin() : next).value();
-    if (auto* const client = find_client(last_proposer_)) client->propose_deliveries(proposal_bytes_max, one_each);
+    if (auto* const client = find_client(last_proposer_)) client->propose_deliveries(proposal_bytes_max);
   }
 }
 
@@ -220,7 +219,7 @@ void tenant_broker::maintain(duration now) {
   queue_bytes_ = survey.memory_bytes;
   if (!writer_.has_pending_remedies()) enforce(std::move(survey.breaches));
   // A checkpoint also renews the lease. A node without clients lets its lease expire.
-  const bool behind = writer_.has_lease() && survey.checkpoint.sequence > store_->checkpoint().sequence;
+  const bool behind = should_advance(*store_, survey.checkpoint, writer_.has_lease());
   if (now - renewed_at_ < renewal_interval || (clients_.empty() && !behind)) return;
   renewed_at_ = now;
   submit({0, 0, survey.checkpoint});

@@ -17,7 +17,7 @@ class broker_client : public receiver {
   virtual void on_broker_loaded() = 0;
   virtual void on_result(const ticket& waiter, const operation_result& result) = 0;
   /// Submits assignments for a persistent session, in about `size_bytes_max` at most.
-  virtual void propose_deliveries(std::size_t size_bytes_max, bool one_each) = 0;
+  virtual void propose_deliveries(std::size_t size_bytes_max) = 0;
   /// After congested() was true.
   virtual void on_broker_room() = 0;
   /// It must leave().

@@ -179,6 +179,77 @@ TEST_CASE("session store: a gap in the journal ends only the sessions that may h
   CHECK(ended[0].name == "qos1");
 }
 
+broker::open with_quota(std::string client_id, std::optional<broker::will> will = {}) {
+  auto request = persistent(std::move(client_id), std::move(will));
+  request.quota = request.principal;
+  return request;
+}
+
+TEST_CASE("session store: a repeated subscription needs room for what it adds") {
+  store_fixture f;
+  const auto& session = *f.open(with_quota("a"));
+  const auto subscribe = [&](std::size_t size) {
+    return f.act(session, broker::add_subscription{{.filter = "t", .served = true, .position = bytes(size, 'p')}});
+  };
+  CHECK(subscribe(1000) == reason::success);
+  CHECK(subscribe(1500) == reason::success);
+  CHECK(subscribe(2000) == reason::quota_exceeded);
+  CHECK(session.subscriptions.find("t")->position.size() == 1500);
+}
+
+TEST_CASE("session store: takeovers cannot pile up served wills beyond the quota") {
+  store_fixture f;
+  const auto request = with_quota("a", broker::will{{"t", bytes(600, 'w')}, 0, true});
+  CHECK(f.open(request));
+  CHECK(f.open(request));
+  CHECK_FALSE(f.open(request));
+  REQUIRE(f.store.served_wills().size() == 1);
+  f.apply({{0, 0, broker::confirm_will{f.store.served_wills().begin()->first}}});
+  CHECK(f.open(request));
+}
+
+TEST_CASE("session store: a principal with many unacknowledged deliveries is throttled, and others are not") {
+  store_fixture f;
+  const auto &slow = *f.open(with_quota("a")), &sibling = *f.open(with_quota("b")), &other = *f.open(persistent("c"));
+  const broker::delivery delivery{.sequence = 1, .qos = 1};
+  f.act(slow, broker::assign{std::vector(quota_bytes_limit / size_bytes(delivery), delivery), 1});
+  CHECK(f.store.is_throttled(sibling, state_bytes_limit));
+  CHECK(session_store(f.store.to_state()).is_throttled(sibling, state_bytes_limit));
+  CHECK_FALSE(f.store.is_throttled(other, state_bytes_limit));
+  f.act(slow, broker::acknowledge{{1}});
+  CHECK_FALSE(f.store.is_throttled(sibling, state_bytes_limit));
+}
+
+TEST_CASE("session store: deliveries are throttled before they take the reserve for new connections") {
+  store_fixture f;
+  f.state_bytes_max = 8000;
+  const auto& slow = *f.open(persistent("a"));
+  while (!f.store.is_throttled(slow, f.state_bytes_max)) f.act(slow, broker::assign{{{.sequence = 1, .qos = 1}}, 1});
+  int accepted = 0;
+  while (accepted < 100 && f.open({.client_id = std::to_string(accepted)})) ++accepted;
+  CHECK(accepted == 3);
+  CHECK(f.store.used_bytes() <= 11'000);
+}
+
+TEST_CASE("session store: the checkpoint advances within one event, and never moves back") {
+  store_fixture f;
+  for (const broker::checkpoint next : {broker::checkpoint{1, 7}, {2, 7}, {1, 7}, {0, 6}}) f.apply({{0, 0, next}});
+  CHECK(f.store.checkpoint() == broker::checkpoint{2, 7});
+}
+
+TEST_CASE("queue policy: a node without a lease advances the checkpoint of stored sessions if no other node does") {
+  store_fixture f;
+  f.act(*f.open(persistent("a")), broker::close{false, 60});
+  f.apply({{0, 0, broker::send{{"unrelated", "m", {}, 1}}}});
+  CHECK(should_advance(f.store, {1, 9}, true));
+  CHECK_FALSE(should_advance(f.store, {1, 9}, false));
+  f.wait(lease_time);
+  CHECK(should_advance(f.store, {1, 9}, false));
+  CHECK_FALSE(should_advance(f.store, {0, 9}, false));
+  f.wait(60s);
+  CHECK_FALSE(should_advance(f.store, {1, 9}, false));
+}
+
 broker::operation random_operation(const session_store& store, runtime::random_source& random) {
   const auto small = [&](unsigned bound) { return static_cast<std::uint8_t>(random.below(bound)); };
   const auto name = std::string(1U + small(20) / 19U * 300U, static_cast<char>('a' + small(4)));

@@ -111,9 +111,13 @@ void write_queue::lanes::send_next(const entity_key& partition) {
   {
     const std::lock_guard lock(mutex);
     const auto lane = waiting.find(partition);
-    for (std::size_t size_bytes = 0; !lane->second.empty() && size_bytes < part_bytes_max; lane->second.pop_front())
-      size_bytes += sent->emplace_back(std::move(lane->second.front())).size_bytes();
-    if (sent->empty()) return void(waiting.erase(lane));
+    auto& entries = lane->second;
+    if (entries.empty()) return void(waiting.erase(lane));
+    // A retry takes no newer entries along. One of those could be refused too, until the others have no attempt left.
+    const auto attempts = entries.front().attempts;
+    for (std::size_t size_bytes = 0;
+         !entries.empty() && entries.front().attempts == attempts && size_bytes < part_bytes_max; entries.pop_front())
+      size_bytes += sent->emplace_back(std::move(entries.front())).size_bytes();
   }
   partition::append merged;
   for (const auto& one : *sent) {
@@ -174,6 +178,7 @@ void write_queue::lanes::on_response(const entity_key& partition, std::vector<en
       queued_bytes -= one.size_bytes();
       const bool retries = ++one.attempts < attempts_max;
       if (retries && uncertain && !mutated("uncertain-points-acknowledged")) {
+        one.part.rejections.clear();  // unlike points, they would be counted twice
         again.push_back(std::move(one));
         continue;
       }

@@ -130,6 +130,46 @@ TEST_CASE("write queue: a command is repeated after a leader change, a few times
   CHECK(code == "link_lost");
 }
 
+TEST_CASE("write queue: a device that keeps exceeding its series limit does not make other writes fail") {
+  store_fixture store;
+  store.settings.series_per_device_max = 1;
+  store.write({{store.now_ms, 1}});
+  store.holds = true;
+  std::vector<std::string> outcomes;
+  const auto write = [&](std::string_view device, std::string_view series) {
+    point_set points;
+    points.add(partition_of("d"), device, series, store.now_ms, 1);
+    store.queue.write("default", std::move(points), [&](const auto& outcome) {
+      outcomes.push_back(outcome ? std::to_string(outcome->accepted) : outcome.error().code);
+    });
+  };
+  write("d", "excess");
+  for (int round = 0; !store.held.empty(); store.held.pop_front(), ++round) {
+    if (round < 10) {
+      write("neighbour", "t");
+      write("d", "excess");
+    }
+    store.held.front().second(store.execute(store.held.front().first.entity, store.held.front().first.command));
+  }
+  CHECK(std::ranges::count(outcomes, "1") == 10);
+  CHECK(std::ranges::count(outcomes, "0") == 11);
+}
+
+TEST_CASE("write queue: a rejection is counted once if its command is repeated after a leader change") {
+  store_fixture store;
+  store.holds = true;
+  auto points = one_point(store.now_ms);
+  points.reject({"d", "t", "point_in_future", "too late"}, true);
+  std::uint64_t rejected = 0;
+  store.queue.write("default", std::move(points), [&](const auto& outcome) { rejected = outcome.value().rejected; });
+  store.holds = false;
+  REQUIRE(store.execute(store.held.front().first.entity, store.held.front().first.command));
+  store.held.front().second(failure(error_kind::timeout, "link_lost", "unknown"));
+  CHECK(store.commands == 2);
+  CHECK(rejected == 1);
+  CHECK(store.query<series::rejected_points_list>(series::list_rejected_points{"d"}).value().total == 1);
+}
+
 TEST_CASE("write queue: beyond its size limit, writes are rejected as overloaded") {
   store_fixture store;
   store.holds = true;

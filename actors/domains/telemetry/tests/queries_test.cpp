@@ -150,6 +150,48 @@ TEST_CASE(
   CHECK(store.wakes_at("d") == timestamp{});
 }
 
+TEST_CASE("series: where only roll-ups remain, both ends of a range are widened") {
+  store_fixture store;
+  const auto ten = store.now_ms - 38 * hour_ms;
+  store.write(ones(ten - 2 * day_ms, store.now_ms, minute_ms));
+  store.seal();
+  store.now_ms += 40 * day_ms;
+  store.seal();
+  for (const char* step : {"1s", "1m"})
+    CHECK(store.buckets(ten + 10'000, ten + 50'000, step) == std::vector<bucket>{{ten, 1, 1, 1, 1}});
+  store.now_ms += 60 * day_ms;
+  store.seal();
+  for (const char* step : {"1m", "30m", "45m", "1h"}) {
+    CAPTURE(step);
+    CHECK(store.buckets(ten + 10 * minute_ms, ten + 50 * minute_ms, step) == std::vector<bucket>{{ten, 60, 1, 1, 60}});
+  }
+  CHECK(counts_of(store.buckets(ten - hour_ms, ten + 1, "45m")) == std::vector<std::uint64_t>{60, 60});
+  CHECK(counts_of(store.buckets(ten - hour_ms, ten + 1, "1d")) == std::vector<std::uint64_t>{120});
+  CHECK(counts_of(store.buckets(ms_at("2026-10-29T00:00:00+05:30"), ms_at("2026-10-31T00:00:00+05:30"), "1d",
+                                "Asia/Kolkata")) == std::vector<std::uint64_t>{1440, 1440});
+}
+
+TEST_CASE("series: a row of roll-ups does not grow with the number of seals") {
+  store_fixture store;
+  runtime::random_source random(1);
+  const auto begin = floor_to(store.now_ms, hour_tier.window_ms) - hour_tier.window_ms;
+  auto samples = ones(begin, begin + hour_tier.window_ms, hour_ms);
+  for (auto& point : samples) point.value = static_cast<double>(random.below(std::uint64_t{1} << 44));
+  constexpr std::size_t seals = 40;
+  for (std::size_t i = 0; i < seals; ++i) {
+    for (auto& point : samples) ++point.at_ms;
+    store.write(samples);
+    store.seal();
+  }
+  const auto key =
+      row_keys(partition_key("default", partition_of("d"))).blocks(hour_tier, 1, begin / hour_tier.window_ms);
+  std::vector<bucket> parts;
+  REQUIRE(decode_row(store.rows->all().at(key), parts));
+  CHECK(parts.size() <= 8 * samples.size());
+  CHECK(counts_of(store.buckets(begin, begin + hour_tier.window_ms, "1h")) ==
+        std::vector<std::uint64_t>(samples.size(), seals));
+}
+
 TEST_CASE("series: a late point changes only the rows of its own time (timescaledb 1428)") {
   store_fixture store;
   store.write(ones(store.now_ms - 30 * day_ms, store.now_ms, minute_ms));

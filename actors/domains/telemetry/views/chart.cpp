@@ -43,9 +43,26 @@ void cut(time_range range, std::int64_t step_ms, std::size_t resolution, pieces_
   cut({whole.until_ms, range.until_ms}, step_ms, resolution + 1, pieces);
 }
 
+/// The length of the finest data that remains of that time.
+std::int64_t resolution_ms_at(std::int64_t at_ms, const partition::horizons& kept) {
+  return at_ms < kept.minutes_ms ? hour_ms : at_ms < kept.points_ms ? minute_ms : 1;
+}
+
 std::int64_t snapped(std::int64_t at_ms, const partition::horizons& kept) {
   if (at_ms < kept.minutes_ms) return std::max(floor_to(at_ms, hour_ms), kept.hours_ms);
-  return at_ms < kept.points_ms ? floor_to(at_ms, minute_ms) : at_ms;
+  return floor_to(at_ms, resolution_ms_at(at_ms, kept));
+}
+
+/// Adds the roll-up within which the range ends. After a complete step that is at least as long, that roll-up belongs
+/// to the next step, so the last day in a zone with a half-hour offset does not get a 25th hour.
+void widen_end(std::int64_t until_ms, time_range last_step, const partition::horizons& kept,
+               pieces_by_resolution& pieces) {
+  const auto resolution_ms = resolution_ms_at(until_ms, kept);
+  const time_range last_roll_up{snapped(until_ms, kept), ceil_to(until_ms, resolution_ms)};
+  if (last_step.until_ms - last_step.from_ms < resolution_ms)
+    cut(last_roll_up, last_roll_up.from_ms, 0, pieces);
+  else if (until_ms < last_step.until_ms)
+    cut(last_roll_up, last_step.from_ms, 0, pieces);
 }
 
 bucket as_bucket(const sample& point) { return bucket_of(point); }
@@ -123,6 +140,8 @@ result<std::vector<bucket>> read_buckets(const device_reader& reader, const seri
     // A step that is finer than the remaining data is reported at the start of that minute or hour.
     const bool widened = boundaries[i] - step.from_ms >= boundaries[i + 1] - boundaries[i];
     cut(step, widened ? step.from_ms : boundaries[i], 0, pieces);
+    if (i + 2 == boundaries.size())
+      widen_end(range.until_ms, {boundaries[i], boundaries[i + 1]}, reader.horizons(), pieces);
   }
   const auto& [hours, minutes, rest] = pieces;
   std::vector<piece> finer(minutes.size() + rest.size());

@@ -4,6 +4,7 @@
 // batches whether or not they were seen. Rejection counts are totals, which each seal repeats.
 #include <algorithm>
 #include <map>
+#include <type_traits>
 
 #include "actors/domains/telemetry/rules/rows.hpp"
 #include "actors/domains/telemetry/telemetry.hpp"
@@ -16,6 +17,17 @@ namespace {
 constexpr std::size_t open_page_bytes = 4096;
 /// A smaller row is re-encoded with the added entries. A larger one gets another block.
 constexpr std::size_t merged_row_bytes_max = 512;
+/// Each seal adds another part of the same buckets, so a row of roll-ups is also re-encoded at this many blocks.
+constexpr std::size_t roll_up_blocks_max = 8;
+
+template <class Entry>
+bool needs_merging(bytes_view row) {
+  if (row.size() < merged_row_bytes_max) return true;
+  if (!std::is_same_v<Entry, bucket>) return false;
+  std::size_t blocks = 0;
+  for (storage::decoder in(row); in.ok && !in.rest.empty(); ++blocks) in.prefixed();
+  return blocks >= roll_up_blocks_max;
+}
 
 /// Applies one event to the rows of its partition.
 class partition_writer {
@@ -150,7 +162,7 @@ class partition_writer {
     const bool is_new = !stored;
     auto row = std::move(stored).value_or(bytes{});
     std::vector<Entry> merged;
-    if (!is_new && row.size() < merged_row_bytes_max) {
+    if (!is_new && needs_merging<Entry>(row)) {
       BV_TRY(decode_row(std::exchange(row, {}), merged));
       merged.insert(merged.end(), added.begin(), added.end());
       normalize(merged);

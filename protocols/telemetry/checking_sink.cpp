@@ -4,22 +4,41 @@
 #include <cmath>
 
 #include "actors/domains/telemetry/contracts/settings.hpp"
-#include "base/hash.hpp"
+#include "protocols/telemetry/formats/limits.hpp"
 
 namespace bv::telemetry {
 
-std::optional<std::int64_t> arrival_clock::next_ms(std::string_view device, std::int64_t now_ms) {
-  auto& last_ms = last_ms_[hash64(device) % last_ms_.size()];
-  for (auto last = last_ms.load();;) {
-    const bool clock_stepped_back = last > now_ms + 2 * second_ms;
-    const auto next = clock_stepped_back ? now_ms : std::max(now_ms, last + 1);
-    if (next > now_ms + second_ms) return std::nullopt;
-    if (last_ms.compare_exchange_weak(last, next)) return next;
-  }
+static_assert(device_id_size_bytes_max == device_size_bytes_max && series_name_size_bytes_max == series_size_bytes_max,
+              "the parsers and the store must have the same limits");
+
+std::optional<std::int64_t> arrival_clock::next_ms(std::string_view tenant, std::string_view device,
+                                                   std::int64_t now_ms) {
+  const auto key = hash128(std::string(tenant).append("/").append(device));
+  const auto clock_stepped_back = [&](std::int64_t given_ms) { return given_ms > now_ms + 2 * second_ms; };
+  const std::lock_guard lock(mutex_);
+  if (last_ms_.size() == devices_max) forget_older_half();
+  if (clock_stepped_back(forgotten_ms_)) forgotten_ms_ = 0;
+  auto& last_ms = last_ms_.try_emplace(key, forgotten_ms_).first->second;
+  const auto next = clock_stepped_back(last_ms) ? now_ms : std::max(now_ms, last_ms + 1);
+  if (next > now_ms + second_ms) return std::nullopt;
+  return last_ms = next;
 }
 
-checking_sink::checking_sink(timestamp now, duration keep_points, arrival_clock& clock, device_check may_write)
-    : now_ms_(to_ms(now)),
+// The median is in the past, so it delays no other device, unless half of the devices have sent in this millisecond.
+void arrival_clock::forget_older_half() {
+  std::vector<std::int64_t> times;
+  times.reserve(last_ms_.size());
+  for (const auto& entry : last_ms_) times.push_back(entry.second);
+  const auto median = times.begin() + std::ssize(times) / 2;
+  std::ranges::nth_element(times, median);
+  forgotten_ms_ = std::max(forgotten_ms_, *median);
+  std::erase_if(last_ms_, [&](const auto& entry) { return entry.second <= *median; });
+}
+
+checking_sink::checking_sink(std::string_view tenant, timestamp now, duration keep_points, arrival_clock& clock,
+                             device_check may_write)
+    : tenant_(tenant),
+      now_ms_(to_ms(now)),
       oldest_ms_(std::max<std::int64_t>(1, to_ms(now - keep_points))),
       clock_(clock),
       may_write_(std::move(may_write)) {}
@@ -37,7 +56,7 @@ std::optional<std::int64_t> checking_sink::arrival_ms_of(std::string_view series
   const auto name = hash64(series);
   if (!arrival_ms_ || arrived_series_.size() == series_per_millisecond_max ||
       std::ranges::binary_search(arrived_series_, name)) {
-    arrival_ms_ = clock_.next_ms(*device_, now_ms_);
+    arrival_ms_ = clock_.next_ms(tenant_, *device_, now_ms_);
     arrived_series_.clear();
   }
   arrived_series_.insert(std::ranges::lower_bound(arrived_series_, name), name);

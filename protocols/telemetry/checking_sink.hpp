@@ -1,13 +1,14 @@
 #pragma once
 
-#include <array>
-#include <atomic>
 #include <functional>
+#include <mutex>
 #include <optional>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "actors/domains/telemetry/contracts/write_queue.hpp"
+#include "base/hash.hpp"
 #include "protocols/telemetry/formats/point_sink.hpp"
 
 namespace bv::telemetry {
@@ -16,12 +17,19 @@ namespace bv::telemetry {
 /// the second would count as a repetition. Threads: any.
 class arrival_clock {
  public:
+  /// The number of devices whose last time is remembered, at about 60 bytes each.
+  static constexpr std::size_t devices_max = 65'536;
+
   /// Empty if the device sends so many messages that its times would run more than a second ahead.
-  std::optional<std::int64_t> next_ms(std::string_view device, std::int64_t now_ms);
+  std::optional<std::int64_t> next_ms(std::string_view tenant, std::string_view device, std::int64_t now_ms);
 
  private:
-  /// Devices that share a slot only delay each other by a millisecond.
-  std::array<std::atomic<std::int64_t>, 16'384> last_ms_{};
+  void forget_older_half();
+
+  std::mutex mutex_;
+  std::unordered_map<hash128_value, std::int64_t> last_ms_;  ///< by tenant and device
+  /// No device that is missing from `last_ms_` was given a later time.
+  std::int64_t forgotten_ms_ = 0;
 };
 
 /// Collects the points of one payload that the caller may write and the store can keep, and rejects the others. Series
@@ -30,7 +38,9 @@ class checking_sink final : public point_sink {
  public:
   using device_check = std::function<result<void>(std::string_view device)>;
 
-  checking_sink(timestamp now, duration keep_points, arrival_clock& clock, device_check may_write);
+  /// `tenant` and `clock` must outlive the sink.
+  checking_sink(std::string_view tenant, timestamp now, duration keep_points, arrival_clock& clock,
+                device_check may_write);
 
   /// The time that parsers give to points without one. No whole millisecond equals it.
   [[nodiscard]] timestamp arrival() const { return {from_ms(now_ms_).ns + 1}; }
@@ -46,6 +56,7 @@ class checking_sink final : public point_sink {
   /// The selected device's untimed points share a millisecond until a series occurs again.
   std::optional<std::int64_t> arrival_ms_of(std::string_view series);
 
+  const std::string_view tenant_;
   const std::int64_t now_ms_, oldest_ms_;
   arrival_clock& clock_;
   const device_check may_write_;

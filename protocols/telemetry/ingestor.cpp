@@ -19,6 +19,25 @@ std::vector<profile> with_default_topic(std::vector<profile> profiles) {
   return profiles;
 }
 
+/// Whether the firmware uses the name, in place of a device's, for topics that control or describe other devices.
+bool is_reserved_name(profile_kind kind, std::string_view name) {
+  switch (kind) {
+    case profile_kind::zigbee2mqtt: return name == "bridge";
+    // The default group topics, and the fallback topic that each device has besides its own.
+    case profile_kind::tasmota: return name == "tasmotas" || name == "sonoffs" || name.ends_with("_fb");
+    case profile_kind::shelly_gen1:
+    case profile_kind::shelly_gen2: return name == "command" || name == "announce";
+    default: return false;
+  }
+}
+
+/// Like the wall clock that it refines, it exists once per process. With one for HTTP and one for MQTT, two readings of
+/// a device could get the same time, and the second would be discarded as a repetition.
+arrival_clock& shared_arrival_clock() {
+  static arrival_clock clock;
+  return clock;
+}
+
 bool is_below_device(const profile& pattern, std::string_view principal, std::string_view topic) {
   for (const auto& expected : pattern.levels) {
     const bool first = &expected == &pattern.levels.front();
@@ -27,7 +46,7 @@ bool is_below_device(const profile& pattern, std::string_view principal, std::st
     // A device may choose its own ID, and must not gain a top-level tree such as `devices/#` with it.
     if (expected == "{device}")
       return level.find_first_of("+#") == level.npos && is_principal_of(principal, level) &&
-             (!first || level.starts_with("shelly"));
+             !is_reserved_name(pattern.kind, level) && (!first || level.starts_with("shelly"));
     const bool is_command_topic = first && pattern.kind == profile_kind::tasmota && level == "cmnd";
     if (expected == "+" ? first || level == "#" : level != expected && !is_command_topic) return false;
   }
@@ -64,7 +83,7 @@ struct ingestor::parts : std::enable_shared_from_this<parts> {
   const duration keep_points;
   const edge::time_source now;
   const write_queue queue;
-  arrival_clock arrivals;
+  arrival_clock& arrivals = shared_arrival_clock();
   std::atomic<std::uint64_t> accepted{0}, rejected{0};
 };
 
@@ -102,7 +121,7 @@ void ingestor::parts::parse_topic(const topic_match& topic, std::string_view pay
 void ingestor::parts::store(const edge::caller& who, std::string_view device,
                             const std::function<result<void>(checking_sink&)>& parse, write_handler done) {
   if (auto allowed = admit(who, write_scope, device); !allowed) return done(failure(std::move(allowed).error()));
-  checking_sink sink(now(), keep_points, arrivals, [&](std::string_view named) {
+  checking_sink sink(who.tenant(), now(), keep_points, arrivals, [&](std::string_view named) {
     return !device.empty() && named == device ? result<void>{} : check(who, write_scope, named);
   });
   const auto parsed = parse(sink);
@@ -147,10 +166,11 @@ bool ingestor::may_write(const edge::caller& who, std::string_view device) const
 
 void ingestor::ingest_authorized(std::string_view tenant, const topic_match& topic, std::string_view payload,
                                  timestamp at, write_handler done) const {
-  checking_sink sink(parts_->now(), parts_->keep_points, parts_->arrivals, [&](std::string_view named) -> result<void> {
+  const auto only_topic_device = [&](std::string_view named) -> result<void> {
     if (named == topic.device) return {};
     return failure(error_kind::invalid, "device_mismatch", "a will can have points only of its topic's device");
-  });
+  };
+  checking_sink sink(tenant, parts_->now(), parts_->keep_points, parts_->arrivals, only_topic_device);
   parts_->parse_topic(topic, payload, from_ms(to_ms(at)), sink);
   parts_->queue.write(std::string(tenant), sink.take(), std::move(done));
 }

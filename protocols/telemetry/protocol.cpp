@@ -1,4 +1,4 @@
-// Telemetry over HTTP (docs/apps/telemetry.md). The MQTT broker has an ingestor of its own.
+// Telemetry over HTTP (docs/apps/telemetry.md). The MQTT broker has an ingestor of its own, with the same arrival clock.
 #include "protocols/edge/protocol.hpp"
 
 #include "protocols/edge/door/door.hpp"

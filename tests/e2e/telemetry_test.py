@@ -109,7 +109,7 @@ class telemetry_test(unittest.TestCase):
         self.assertEqual(node.request("POST", "/api/v2/write", b"m,device=a t=1", headers=as_influx).json["code"], "scope_missing")
 
     def test_mqtt_messages_are_stored_before_they_are_acknowledged(self) -> None:
-        node = self.node(BV_MQTT_ENABLED="true", BV_MQTT_LISTEN="127.0.0.1:0", BV_INGESTION_PROFILES="tasmota,shelly-gen2").start()
+        node = self.node(BV_MQTT_ENABLED="true", BV_MQTT_LISTEN="127.0.0.1:0", BV_INGESTION_PROFILES="tasmota,shelly-gen2,zigbee2mqtt").start()
         port = node.log_line("serving MQTT")["address"].rpartition(":")[2]
 
         def publish(topic: str, *messages: str, device: str = "") -> str:
@@ -122,10 +122,17 @@ class telemetry_test(unittest.TestCase):
         self.assertEqual(publish("tele/plug/SENSOR", '{"ENERGY": {"Power": 12}}', device="plug"), "")
         for own in ("cmnd/plug/POWER", "stat/plug/RESULT"):
             self.assertEqual(publish(own, "{}", device="plug"), "")
-        for topic, device in (("tele/plug/SENSOR", "a"), ("devices/a/telemetry", "plug"), ("factory/line", "factory")):
+        for topic, device in (("tele/plug/SENSOR", "a"), ("devices/a/telemetry", "plug"), ("factory/line", "factory"),
+                              ("cmnd/tasmotas/POWER", "tasmotas"), ("cmnd/sonoffs/POWER", "sonoffs"), ("cmnd/DVES_1_fb/POWER", "DVES_1_fb"),
+                              ("shellies/command", "command"), ("shellies/announce", "announce"),
+                              ("zigbee2mqtt/bridge/request/permit_join", "bridge")):
             self.assertIn("Not authorized", publish(topic, '{"level": 999}', device=device))
+        # These readings take the next 900 milliseconds, so the message must get a later one.
+        self.assertEqual(node.request("POST", f"{BASE}/devices/both", [{"level": n} for n in range(900)]).json["accepted"], 900)
+        self.assertEqual(publish("devices/both/telemetry", '{"level": 900}'), "")
         node.kill()
         node.start()
+        self.assertEqual(list(points_of(node, "both").values()), list(range(901)))
         self.assertEqual(list(points_of(node, "a").values()), list(range(200)))
         self.assertEqual(list(self.latest(node, "plug").values()), [12])
         self.assertEqual([one["code"] for one in node.request("GET", f"{BASE}/devices/a/rejections").json["items"]], ["malformed_json"])

@@ -6,6 +6,7 @@
 namespace bv::telemetry {
 
 inline constexpr std::size_t payload_size_bytes_max = std::size_t{16} << 20;
+inline constexpr std::size_t device_id_size_bytes_max = 100;
 inline constexpr std::size_t series_name_size_bytes_max = 128;
 /// Per line of line protocol, including `device`.
 inline constexpr std::size_t line_tags_max = 16;

@@ -4,7 +4,6 @@
 #include <cmath>
 #include <string>
 
-#include "base/entity_key.hpp"
 #include "protocols/schema/validation.hpp"
 #include "protocols/telemetry/formats/limits.hpp"
 #include "protocols/telemetry/formats/values.hpp"
@@ -32,10 +31,10 @@ bool is_device_id_character(char c) {
 void point_writer::set_device(std::string_view device, std::string_view advice) {
   if (device.empty())
     return invalidate({error_kind::invalid, "device_missing", "no device is named; " + std::string(advice)});
-  if (device.size() > entity_key::part_size_max || !std::ranges::all_of(device, is_device_id_character))
+  if (device.size() > device_id_size_bytes_max || !std::ranges::all_of(device, is_device_id_character))
     return invalidate({error_kind::invalid, "device_invalid",
                        "'" + excerpt(device) + "' is not a device ID: use at most " +
-                           std::to_string(entity_key::part_size_max) + " letters, digits and . _ : -"});
+                           std::to_string(device_id_size_bytes_max) + " letters, digits and . _ : -"});
   device_ = device;
 }
 

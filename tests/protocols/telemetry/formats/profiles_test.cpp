@@ -50,7 +50,8 @@ TEST_CASE("profiles: a Zigbee2MQTT friendly name becomes a device ID") {
   CHECK(published("zigbee2mqtt/Tür", R"({"contact":false})") == "T~c3~bcr contact=0; ");
   CHECK(published("zigbee2mqtt/a/b/availability", R"({"state":"offline"})") == "a.b online=0; ");
   CHECK(published("zigbee2mqtt/a/availability", "online") == "a online=1; ");
-  CHECK(published("zigbee2mqtt/" + std::string(129, 'n'), R"({"x":1})") == " x!device_invalid; ");
+  CHECK(published("zigbee2mqtt/" + std::string(101, 'n'), R"({"x":1})") == " x!device_invalid; ");
+  CHECK(published("zigbee2mqtt/" + std::string(100, 'n'), R"({"x":1})") == std::string(100, 'n') + " x=1; ");
   CHECK(published("zigbee2mqtt/a", "").empty());
 }
 

@@ -1,8 +1,10 @@
 #include "protocols/telemetry/endpoints.hpp"
 
+#include <atomic>
 #include <utility>
 
 #include "protocols/edge/json_text.hpp"
+#include "protocols/http/core/kept_request.hpp"
 #include "protocols/http/identity.hpp"
 
 namespace bv::telemetry {
@@ -22,10 +24,9 @@ struct owned_batch {
 
 using renderer = void (*)(const http::reply&, const write_outcome&);
 
-result<std::shared_ptr<const owned_batch>> batch_of(const http::call& call) {
-  owned_batch batch{
-      call.values.empty() ? std::string() : std::string(call.values.front()), std::string(call.asked.body), {}};
-  BV_ASSIGN(const auto precision, call.asked.where.one("precision"));
+result<std::shared_ptr<const owned_batch>> batch_of(const http::request& request, std::string_view device) {
+  owned_batch batch{std::string(device), std::string(request.body), {}};
+  BV_ASSIGN(const auto precision, request.where.one("precision"));
   if (precision && !precision->empty()) {
     BV_ASSIGN(batch.precision, parse_precision(*precision));
   }
@@ -86,7 +87,7 @@ class batch_endpoint final : public http::endpoint {
   explicit batch_endpoint(route_environment env) : env_(env) {}
 
   void serve(const http::call& call) const override {
-    auto batch = batch_of(call);
+    auto batch = batch_of(call.asked, call.values.empty() ? std::string_view() : call.values.front());
     if (!batch) return call.answer.fail(batch.error());
     write_batch(env_, call.answer.who(), *std::move(batch), call.answer, respond_with_counts);
   }
@@ -98,28 +99,55 @@ class batch_endpoint final : public http::endpoint {
 /// InfluxDB's clients send `Authorization: Token …`, so this endpoint identifies its callers itself.
 class influxdb_endpoint final : public http::endpoint {
  public:
-  explicit influxdb_endpoint(route_environment env) : env_(env) {}
+  influxdb_endpoint(route_environment env, std::shared_ptr<std::atomic<std::size_t>> kept_bytes)
+      : env_(env), kept_bytes_(std::move(kept_bytes)) {}
 
   std::string_view media_type() const override { return {}; }
   http::visitors is_for() const override { return http::visitors::anybody; }
 
   void serve(const http::call& call) const override {
     constexpr std::string_view scheme = "Token ";
-    const auto batch = batch_of(call);
-    if (!batch) return call.answer.fail(batch.error());
     std::string authorization(call.asked.headers.get("Authorization"));
     if (http::same_token(std::string_view(authorization).substr(0, scheme.size()), scheme))
       authorization.replace(0, scheme.size(), "Bearer ");
     const auto& callers = env_.gateway.callers();
-    callers.identify(
-        {.wire = "http", .token = http::bearer_token(authorization, callers), .address = call.answer.address()},
-        [env = env_, batch = *batch, reply = call.answer](const result<edge::caller>& who) {
-          who ? write_batch(env, *who, batch, reply, respond_as_influxdb) : reply.fail(who.error());
-        });
+    edge::credential shown{
+        .wire = "http", .token = http::bearer_token(authorization, callers), .address = call.answer.address()};
+    shown.certified = call.asked.certified;
+    shown.host = call.asked.headers.get("Host");
+    const auto who = callers.identify(shown);
+    edge::credentials::takes_time(who) ? identify_later(call, shown) : write(env_, call.asked, who, call.answer);
   }
 
  private:
+  static void write(const route_environment& env, const http::request& request, const result<edge::caller>& who,
+                    const http::reply& reply) {
+    auto batch =
+        who.and_then([&](const edge::caller& known) { return http::check_origin(request, known); }).and_then([&] {
+          return batch_of(request, {});
+        });
+    batch ? write_batch(env, *who, *std::move(batch), reply, respond_as_influxdb) : reply.fail(batch.error());
+  }
+
+  /// Anybody can cause a lookup, so the bodies that wait for one are limited, as on the other routes.
+  void identify_later(const http::call& call, const edge::credential& shown) const {
+    constexpr std::size_t kept_bytes_max = std::size_t{64} << 20;
+    const auto size_bytes = call.asked.body.size();
+    if ((*kept_bytes_ += size_bytes) > kept_bytes_max) {
+      *kept_bytes_ -= size_bytes;
+      return call.answer.fail(
+          {error_kind::overloaded, "overloaded", "too many callers are being looked up; nothing was done"});
+    }
+    const auto kept = std::make_shared<const http::kept_request>(call.asked);
+    env_.gateway.callers().identify(shown, [env = env_, kept_bytes = kept_bytes_, size_bytes, kept,
+                                            reply = call.answer](const result<edge::caller>& who) {
+      *kept_bytes -= size_bytes;
+      write(env, kept->get(), who, reply);
+    });
+  }
+
   const route_environment env_;
+  const std::shared_ptr<std::atomic<std::size_t>> kept_bytes_;  ///< of the bodies whose callers are being looked up
 };
 
 class forget_endpoint final : public http::endpoint {
@@ -155,8 +183,9 @@ result<void> add_routes(const http::places& port, const edge::guard& gateway, co
   };
   for (const char* path : {"/api/bv/telemetry", "/api/bv/telemetry/devices/{device}"})
     BV_TRY(add(http::method::post, path, std::make_unique<batch_endpoint>(env)));
+  const auto kept_bytes = std::make_shared<std::atomic<std::size_t>>(0);
   for (const char* path : {"/api/v2/write", "/write"})
-    BV_TRY(add(http::method::post, path, std::make_unique<influxdb_endpoint>(env)));
+    BV_TRY(add(http::method::post, path, std::make_unique<influxdb_endpoint>(env, kept_bytes)));
   return add(http::method::remove, "/api/bv/telemetry/devices/{device}/series", std::make_unique<forget_endpoint>(env));
 }
 

@@ -296,6 +296,14 @@ class certificate_test(unittest.TestCase):
         self.assertEqual(stream.next(), REVOKED)
         self.assertEqual(code_of(self.ask("m1", "GET", path)), "bad_token")
 
+    def test_the_influxdb_routes_accept_a_certificate_except_from_another_origin(self) -> None:
+        self.openssl("m1", "/OU=meters/CN=m1", "meters")
+        self.assertEqual([self.ask("m1", "POST", path, b"air,device=m1 co2=1").status for path in ("/write", "/api/v2/write")], [204, 204])
+        with Connection(self.node.port, 30) as line:
+            line.http = http.client.HTTPSConnection("localhost", self.node.port, timeout=30, context=self.client("m1"))
+            foreign = line.request("POST", "/write", b"air,device=m1 co2=2", headers={"Origin": "https://other.example"})
+        self.assertEqual(code_of(foreign), "origin_not_allowed")
+
 
 if __name__ == "__main__":
     unittest.main()

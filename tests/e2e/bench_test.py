@@ -38,7 +38,7 @@ class bench_test(unittest.TestCase):
                 self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
                 said = json.loads(done.stdout)
                 self.assertEqual(set(said), KEYS)
-                self.assertEqual((said["name"], said["seed"], said["durability"]), (name, 7, "fsync"))
+                self.assertEqual((said["name"], said["seed"], said["durability"]), (name, 7, None if name == "mqtt-qos0" else "fsync"))
                 self.assertGreater(said["value"], 0)
                 self.assertTrue(said["checks"])
                 if said["reference"]:

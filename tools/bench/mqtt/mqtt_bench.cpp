@@ -154,7 +154,7 @@ result<bench_result> measure_delivery(const bench_options& options, std::uint8_t
                     .p50_ms = quantile(load.delays_ms, 0.5),
                     .p99_ms = quantile(load.delays_ms, 0.99),
                     .in_flight = mqtt_publishers * window,
-                    .durability = "fsync",
+                    .durability = qos == 0 ? "" : "fsync",
                     .seed = options.seed,
                     .checks = {"every message arrived once and in order"}};
   if (peer) {

@@ -4,7 +4,7 @@
 #include <charconv>
 #include <utility>
 
-#include "actors/domains/telemetry/contracts/numbers.hpp"
+#include "actors/domains/telemetry/contracts/batch.hpp"
 #include "protocols/edge/door/credentials.hpp"
 #include "tools/bench/harness/bench_result.hpp"
 #include "tools/bench/harness/http_load.hpp"
@@ -22,23 +22,26 @@ void append_decimal(std::string& out, std::int64_t scaled, std::size_t places) {
 
 }  // namespace
 
-sensor_fleet::sensor_fleet(std::string prefix, std::size_t device_count, std::uint64_t seed)
-    : prefix_(std::move(prefix)),
-      random_(runtime::derive_seed(seed, prefix_)),
-      levels_(device_count, {214, 480, 101'325, 1'000'000, 0}) {}
+sensor_fleet::sensor_fleet(const std::string& prefix, std::size_t device_count, std::uint64_t seed,
+                           std::optional<unsigned> partition)
+    : random_(runtime::derive_seed(seed, prefix)), levels_(device_count, {214, 480, 101'325, 1'000'000, 0}) {
+  for (std::size_t number = 0; devices_.size() < device_count; ++number)
+    if (auto device = prefix + std::to_string(number); !partition || telemetry::partition_of(device) == *partition)
+      devices_.push_back(std::move(device));
+}
 
 void sensor_fleet::read(std::int64_t at_ms, std::string& lines) {
   const auto up_to = [this](std::int64_t most) {
     return static_cast<std::int64_t>(random_.next() % static_cast<std::uint64_t>(most + 1));
   };
   const auto ending = ' ' + std::to_string(at_ms) + '\n';
-  for (std::int64_t number = 0; auto& [temperature, humidity, pressure, energy, running] : levels_) {
+  for (std::size_t number = 0; auto& [temperature, humidity, pressure, energy, running] : levels_) {
     temperature = std::max<std::int64_t>(10, temperature + up_to(2) - 1);
     humidity = std::max<std::int64_t>(10, humidity + up_to(4) - 2);
     pressure += up_to(2) - 1;
     energy += up_to(20);
     running ^= up_to(99) == 0 ? 1 : 0;
-    append_decimal(lines.append("env,device=").append(prefix_), number++, 0);
+    lines.append("env,device=").append(devices_[number++]);
     append_decimal(lines.append(" temperature="), temperature, 1);
     append_decimal(lines.append(",humidity="), humidity, 1);
     append_decimal(lines.append(",pressure="), pressure + up_to(30) - 15, 2);

@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,8 +18,11 @@ class sensor_fleet {
  public:
   static constexpr std::size_t series_per_device = 5;
 
-  /// The devices are called `prefix` and their number.
-  sensor_fleet(std::string prefix, std::size_t device_count, std::uint64_t seed);
+  /// The devices are called `prefix` and a number. With `partition`, the numbers of devices in other partitions are skipped.
+  sensor_fleet(const std::string& prefix, std::size_t device_count, std::uint64_t seed,
+               std::optional<unsigned> partition = {});
+
+  [[nodiscard]] const std::vector<std::string>& devices() const { return devices_; }
 
   /// Appends one line of line protocol per device.
   void read(std::int64_t at_ms, std::string& lines);
@@ -27,7 +31,7 @@ class sensor_fleet {
                         std::int64_t interval_ms);
 
  private:
-  const std::string prefix_;
+  std::vector<std::string> devices_;
   runtime::random_source random_;
   std::vector<std::array<std::int64_t, series_per_device>> levels_;
 };

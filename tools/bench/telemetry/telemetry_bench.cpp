@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <boost/json/parse.hpp>
 
-#include "actors/domains/telemetry/contracts/numbers.hpp"
+#include "actors/domains/telemetry/contracts/batch.hpp"
 #include "actors/runtime/upgrading.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/http_load.hpp"
@@ -139,17 +139,22 @@ result<bench_result> run_telemetry_chart(const bench_options& options) {
   const auto points_each = static_cast<std::uint64_t>((until_ms - from_ms + interval_ms - 1) / interval_ms);
   BV_ASSIGN(const auto world, bench_nodes::start(options.folder + "/node", 1, cluster_shards));
   const auto node = world->nodes()[0].address();
-  BV_TRY(sensor_fleet("first-", device_count, options.seed).backfill(node, from_ms, until_ms, interval_ms));
+  sensor_fleet queried("first-", device_count, options.seed);
+  BV_TRY(queried.backfill(node, from_ms, until_ms, interval_ms));
   BV_TRY(check_point_count(node, "first-0", points_each));
   BV_ASSIGN(const auto few, chart_latencies(world->ports().front(), device_count, until_ms, options.seconds / 2));
-  BV_TRY(sensor_fleet("more-", 9 * device_count, options.seed).backfill(node, from_ms, until_ms, interval_ms));
-  BV_TRY(check_point_count(node, "more-0", points_each));
+  // A query reads only its device's partition, so the added series must be there.
+  for (const auto& device : queried.devices()) {
+    sensor_fleet added(device + "-more-", 9, options.seed, telemetry::partition_of(device));
+    BV_TRY(added.backfill(node, from_ms, until_ms, interval_ms));
+    BV_TRY(check_point_count(node, added.devices().front(), points_each));
+  }
   BV_ASSIGN(const auto many, chart_latencies(world->ports().front(), device_count, until_ms, options.seconds / 2));
   BV_TRY(world->stop());
   return bench_result{.name = "telemetry-chart",
                       .value = many.p50_ms,
                       .unit = "ms",
-                      .reference = "the same with a tenth of the series stored",
+                      .reference = "the same with a tenth of the series in its partition",
                       .reference_value = few.p50_ms,
                       .ratio = many.p50_ms / few.p50_ms,
                       .p50_ms = many.p50_ms,

@@ -133,7 +133,7 @@ class influxdb_endpoint final : public http::endpoint {
   void identify_later(const http::call& call, const edge::credential& shown) const {
     constexpr std::size_t kept_bytes_max = std::size_t{64} << 20;
     const auto size_bytes = call.asked.body.size();
-    if ((*kept_bytes_ += size_bytes) > kept_bytes_max) {
+    if (kept_bytes_->fetch_add(size_bytes) + size_bytes > kept_bytes_max) {
       *kept_bytes_ -= size_bytes;
       return call.answer.fail(
           {error_kind::overloaded, "overloaded", "too many callers are being looked up; nothing was done"});

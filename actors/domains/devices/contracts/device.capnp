@@ -39,6 +39,7 @@ struct State $Bv.doc("The device and its twin.")
   delta @9 :Text $Bv.doc("A JSON object: the desired properties that differ from the reported ones.");
   removed @10 :Bool $Bv.tombstone;
   provisionable @11 :Bool $Bv.doc("The group's provisioning key can get a token for it. False once it has had a credential.");
+  removedAt @12 :Int64 $Bv.instant $Bv.doc("When a device with this ID was last removed. Older certificates are rejected.");
 }
 
 struct Put {
@@ -108,7 +109,7 @@ struct TokenAdded { token @0 :Token; }
 struct TokenRevoked { token @0 :Text; }
 struct Disabled {}
 struct Enabled {}
-struct Removed {}
+struct Removed { at @0 :Int64 $Bv.instant; }
 struct ReportedChanged { patch @0 :Text $Bv.doc("A JSON merge patch with only the changes."); version @1 :UInt64; at @2 :Int64 $Bv.instant; }
 struct DesiredChanged { patch @0 :Text $Bv.doc("A JSON merge patch with only the changes."); version @1 :UInt64; at @2 :Int64 $Bv.instant; }
 struct Certified {}

@@ -72,7 +72,7 @@ decision on(const state& current, const disable&, const runtime::context&) {
 decision on(const state& current, const enable&, const runtime::context&) {
   return current.disabled ? events{enabled{}} : events{};
 }
-decision on(const state&, const remove&, const runtime::context&) { return events{removed{}}; }
+decision on(const state&, const remove&, const runtime::context& ctx) { return events{removed{ctx.now}}; }
 
 /// For JSON that this aggregate has written.
 twin_document stored(std::string_view json) { return parse_twin(json).value_or(twin_document{}); }
@@ -122,12 +122,13 @@ void apply(state& current, const certified&) { current.provisionable = false; }
 void apply(state& current, const token_revoked& evt) { current.tokens.erase(evt.token); }
 void apply(state& current, const disabled&) { current.disabled = true; }
 void apply(state& current, const enabled&) { current.disabled = false; }
-void apply(state& current, const removed&) {
+void apply(state& current, const removed& evt) {
   state rest{};
   rest.principal = current.principal;
   rest.reported.version = current.reported.version;
   rest.desired.version = current.desired.version;
   rest.removed = true;
+  rest.removed_at = evt.at;
   current = std::move(rest);
 }
 

@@ -91,7 +91,7 @@ class evaluation {
       for (const auto& test : rule.definition.conditions) {
         if (rule.active || test.kind != condition_kind::silent) continue;
         const auto& series = *series_.find(test.series);
-        if (is_late(outage_probe(test, series)) || is_late(silence_deadline(test, series)))
+        if (is_late(outage_probe(test, series, rule.status)) || is_late(silence_deadline(test, series, rule.status)))
           rule.status.grace_until = std::max(rule.status.grace_until, when_.now + outage_grace(test) + timer_grace);
       }
   }
@@ -124,8 +124,10 @@ class evaluation {
       if (is_due(rule.status.pending)) toggle(rule);
       announce(rule);
     }
-    for (auto& shelf : shelves_)
+    for (auto& shelf : shelves_) {
       if (is_due(shelf.status.pending)) settle(shelf);
+      announce(shelf);
+    }
     if (auto changed = changes(); changed != evaluated{{}, {}, {}, {}, when_.now})
       events_.emplace_back(std::move(changed));
     return std::move(events_);
@@ -182,7 +184,8 @@ class evaluation {
       case condition_kind::anomaly: return series.score >= (test.value > 0 ? test.value : default_anomaly_threshold);
       case condition_kind::silent: break;
     }
-    return silence_deadline(test, series) <= when_.now && (rule.active || rule.status.grace_until <= when_.now);
+    return silence_deadline(test, series, rule.status) <= when_.now &&
+           (rule.active || rule.status.grace_until <= when_.now);
   }
 
   /// `point_time` is 0 if no point is the cause.
@@ -209,7 +212,7 @@ class evaluation {
 
   /// Occurrences within one command share an alert, so that a noisy series cannot raise one per point.
   void announce(rule_run& rule) {
-    auto& [id, alert, change, grace_until] = rule.status;
+    auto& [id, alert, change, grace_until, since] = rule.status;
     if (alert.empty() && !rule.first_cause.empty()) {
       alert = to_hex(hash128(fmt::format("{}/{}/{}", when_.device, id, next_version())));
       const auto& defined = rule.definition;
@@ -237,9 +240,14 @@ class evaluation {
     if (has_lasted(status.pending, point.time)) settle(shelf);
   }
 
-  void settle(shelf_run& shelf) {
+  static void settle(shelf_run& shelf) {
     shelf.status.units = shelf.status.pending_units;
     shelf.status.pending.reset();
+  }
+
+  /// Only the last count of a command reaches the inventory, so that a backlog does not replay outdated stock levels.
+  void announce(const shelf_run& shelf) {
+    if (shelf.status.units == before_.shelves.find(shelf.status.id)->units) return;
     events_.emplace_back(counted{shelf.mapping.sku, sensor_name(shelf.status.id, when_.device), next_version(),
                                  static_cast<std::uint32_t>(shelf.status.units), false});
   }
@@ -278,12 +286,12 @@ std::map<std::string, bool, std::less<>> watched_series(const plan& current) {
   return watched;
 }
 
-timestamp silence_deadline(const condition& test, const series_status& series) {
-  return series.heard_at + std::chrono::seconds{test.silent_seconds} + timer_grace;
+timestamp silence_deadline(const condition& test, const series_status& series, const rule_status& rule) {
+  return std::max(series.heard_at, rule.since) + std::chrono::seconds{test.silent_seconds} + timer_grace;
 }
 
-timestamp outage_probe(const condition& test, const series_status& series) {
-  return silence_deadline(test, series) - outage_grace(test) / 2;
+timestamp outage_probe(const condition& test, const series_status& series, const rule_status& rule) {
+  return silence_deadline(test, series, rule) - outage_grace(test) / 2;
 }
 
 std::vector<event> evaluate(const state& current, const decltype(observe::series)& input, const occasion& when) {

@@ -18,10 +18,10 @@ inline constexpr duration timer_grace = round_interval * 3 / 2;
 std::map<std::string, bool, std::less<>> watched_series(const plan& current);
 
 /// When a `silent` condition begins to hold.
-timestamp silence_deadline(const alert_rule::condition& test, const series_status& series);
+timestamp silence_deadline(const alert_rule::condition& test, const series_status& series, const rule_status& rule);
 
 /// A timer that runs before that deadline. If either is late, the node was down and the device could not reach it.
-timestamp outage_probe(const alert_rule::condition& test, const series_status& series);
+timestamp outage_probe(const alert_rule::condition& test, const series_status& series, const rule_status& rule);
 
 /// One command of a monitor.
 struct occasion {
@@ -31,7 +31,7 @@ struct occasion {
 };
 
 /// Evaluates the new points in the order of their times, and then the timers that are due. Returns no events if
-/// nothing changes. It triggers each rule at most once.
+/// nothing changes. It triggers each rule and counts each shelf at most once.
 std::vector<event> evaluate(const state& current, const decltype(observe::series)& input, const occasion& when);
 
 /// How the inventory knows a shelf's sensor.

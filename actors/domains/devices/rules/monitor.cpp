@@ -36,7 +36,11 @@ void apply(state& current, const planned& evt) {
   }
   for (const auto& rule : evt.plan.rules) {
     auto& status = current.rules.put(kept_or(before.rules, rule.id, {rule.id, ""}));
-    if (const auto* const old = before.plan.rules.find(rule.id); old && *old != rule) status.pending.reset();
+    const auto* const old = before.plan.rules.find(rule.id);
+    if (old && *old != rule) status.pending.reset();
+    // A restart would clear an open alert although the device is still silent.
+    if (status.alert.empty() && (!old || old->definition.conditions != rule.definition.conditions))
+      status.since = evt.at;
   }
   for (const auto& shelf : evt.plan.shelves) {
     const shelf_status fresh{shelf.id};
@@ -107,8 +111,10 @@ timestamp next_deadline(const state& current) {
   for (const auto& rule : current.plan.rules)
     for (const auto& test : rule.definition.conditions) {
       if (test.kind != alert_rule::condition_kind::silent) continue;
-      consider_new(outage_probe(test, *current.series.find(test.series)));
-      consider_new(silence_deadline(test, *current.series.find(test.series)));
+      const auto& series = *current.series.find(test.series);
+      const auto& status = *current.rules.find(rule.id);
+      consider_new(outage_probe(test, series, status));
+      consider_new(silence_deadline(test, series, status));
     }
   return earliest;
 }

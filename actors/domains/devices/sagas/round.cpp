@@ -79,14 +79,10 @@ monitor::observe monitor_input::take_command(monitor::plan plan) {
   monitor::observe command{std::move(plan), {}};
   for (const auto& [name, news] : series_)
     if (news.any()) command.series.put({name, news.arrived_at, {}, news.removed_at});
-  auto end = points_.end();
-  if (points_.size() > points_per_command_max) {
+  if (taken_ == 0 && points_.size() > points_per_command_max)
     std::ranges::stable_sort(points_, {}, [](const series_point& entry) { return entry.point.time; });
-    end = points_.begin() + points_per_command_max;
-  }
-  for (auto next = points_.begin(); next != end; ++next)
-    command.series.find(*next->series)->points.push_back(next->point);
-  points_.erase(points_.begin(), end);
+  for (const auto end = std::min(points_.size(), taken_ + points_per_command_max); taken_ < end; ++taken_)
+    command.series.find(*points_[taken_].series)->points.push_back(points_[taken_].point);
   return command;
 }
 

@@ -28,9 +28,10 @@ class monitor_input {
   /// Whether a watched series has received a point or was removed.
   [[nodiscard]] bool has_news() const;
 
-  /// Removes the oldest points, at most points_per_command_max, and returns them as a command.
+  /// Removes the oldest points, at most points_per_command_max, and returns them as a command. After the first call,
+  /// the input must not change.
   monitor::observe take_command(monitor::plan plan);
-  [[nodiscard]] bool has_points() const { return !points_.empty(); }
+  [[nodiscard]] bool has_points() const { return taken_ < points_.size(); }
 
  private:
   struct series_point {
@@ -43,6 +44,7 @@ class monitor_input {
   };
   std::map<std::string, series_news, std::less<>> series_;
   std::vector<series_point> points_;
+  std::size_t taken_ = 0;  ///< how many of `points_` are in earlier commands
 };
 
 /// Sorts events by the monitors that they concern. `registry` must include the events and outlive the round.

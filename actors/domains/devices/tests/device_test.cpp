@@ -63,6 +63,14 @@ TEST_CASE(
     lamp_story().given({in_hall, certified{}, end}).when(contact).rejected("device_exists");
 }
 
+TEST_CASE("device: the time of a removal outlasts the next registration, which the provisioning key can use") {
+  lamp_story story;
+  story.given({in_hall, certified{}}).when(remove{}).then({removed{start}});
+  know(story.facts(), registry_table::groups, "hall", fleet::bv_device_group_row{});
+  story.when(put{"Lamp", "hall", {}}).when(enrol{"hall", "", hash_of('1')}).then({token_of('1')});
+  CHECK(story.now_held().removed_at == start);
+}
+
 TEST_CASE("twin: only changes are journaled, and the delta is what the device has not reported") {
   lamp_story story;
   story.given({in_hall}).when(desire{R"({"on": true, "colour": {"r": 1, "g": 2}})"});

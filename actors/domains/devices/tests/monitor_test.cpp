@@ -2,6 +2,7 @@
 #include "actors/domains/devices/contracts/monitor.hpp"
 
 #include "actors/domains/devices/rules/evaluation.hpp"
+#include "actors/domains/devices/sagas/round.hpp"
 #include "actors/domains/devices/tests/known_fleet.hpp"
 #include "actors/runtime/random.hpp"
 #include "base/overloaded.hpp"
@@ -148,6 +149,29 @@ TEST_CASE("monitor: silence is a timer that starts with the rule and with each a
   CHECK(device.measure(2h, 1, "other") == cleared);
 }
 
+TEST_CASE("monitor: silence from before a rule or its conditions does not count, although the series was watched") {
+  const condition silent{condition_kind::silent, "t", 0, 600};
+  auto added = plan_with({above_ten});
+  added.rules.put({"s", {"Silence", "d", "", {silent}}});
+  for (auto next : {added, plan_with({silent})}) {
+    watched_device device(plan_with({above_ten}));
+    CHECK(device.measure(1s, 5) == nothing);
+    device.now = start + 1h;
+    next.generation = 2;
+    CHECK(device.replan(next) == nothing);
+    CHECK(device.wake_up() == nothing);
+    next.generation = 3;
+    for (const auto* const id : {"r", "s"})
+      if (auto* const rule = next.rules.find(id)) rule->definition.name = "Renamed";
+    CHECK(device.replan(next) == nothing);
+    CHECK(device.wakes_at() == start + 70min + timer_grace);
+    CHECK(device.wake_up() == raised);
+    next.generation = 4;
+    next.rules.find(next.rules.size() == 2 ? "s" : "r")->definition.conditions.front().silent_seconds = 300;
+    CHECK(device.replan(next) == nothing);  // the alert stays open
+  }
+}
+
 TEST_CASE("monitor: when a point and the silence timer cross, no alert stays open (thingsboard#7909)") {
   const auto silence = plan_with({{condition_kind::silent, "t", 0, 60}});
   watched_device timer_first(silence), point_first(silence);
@@ -213,12 +237,37 @@ TEST_CASE("monitor: a shelf's count is passed on once it has settled, and noise 
   CHECK(device.measure(1s, 4010) == nothing);
   CHECK(device.wake_up() == effects{"MUG=10"});
   CHECK(device.upload({{10s, 4170}, {15s, 3830}, {20s, 9000}, {21s, 4000}, {30s, 4000}}) == nothing);
-  CHECK(device.upload({{40s, 3400}, {41s, 3410}, {42s, 3390}, {50s, 0}, {60s, 0}}) == effects{"MUG=8", "MUG=0"});
+  CHECK(device.upload({{40s, 3400}, {41s, 3410}, {42s, 3390}, {50s, 0}, {60s, 0}}) == effects{"MUG=0"});
   CHECK(device.send(device.last) == nothing);
   mugs.generation = 2;
   mugs.shelves.find("front")->mapping.sku = "CUP";
   CHECK(device.replan(mugs) == effects{"MUG=gone"});
   CHECK(device.upload({{70s, 1000}, {72s, 1000}}) == effects{"CUP=0"});
+}
+
+TEST_CASE("monitor: a backlog passes on only each shelf's last count, and none if it ends where it began") {
+  watched_device device({1, {}, {{"a", {"d", "t", "MUG", 1, 0, 1}}, {"b", {"d", "t", "CUP", 2, 0, 1}}}});
+  std::vector<std::pair<duration, double>> backlog;
+  for (int i = 1; i <= 100; ++i) backlog.emplace_back(i * 2s, i <= 98 ? i % 2 * 20 : 8);
+  device.now = start + 1h;
+  CHECK(device.upload(backlog) == effects{"MUG=8", "CUP=4"});
+  CHECK(device.upload({{300s, 0}, {310s, 8}, {320s, 8}}) == nothing);
+}
+
+TEST_CASE("monitor: a backlog is split into commands that have each point once, oldest first") {
+  constexpr auto count = 2 * points_per_command_max + 1;
+  monitor_input input;
+  input.watch(plan_with({above_ten}));
+  for (auto i = count; i > 0; --i) input.add("t", {start + duration(i), static_cast<double>(i)}, start + 1h);
+  std::vector<std::size_t> sizes;
+  std::vector<double> values;
+  while (input.has_points()) {
+    const auto points = input.take_command({}).series.find("t")->points;
+    sizes.push_back(points.size());
+    for (const auto& entry : points) values.push_back(entry.value);
+  }
+  CHECK(sizes == std::vector<std::size_t>{points_per_command_max, points_per_command_max, 1});
+  CHECK(std::ranges::adjacent_find(values, std::greater_equal{}) == values.end());
 }
 
 TEST_CASE("monitor: however points are batched and repeated, the alert is open exactly when a plain scan says so") {

@@ -40,6 +40,7 @@ struct RuleStatus {
   alert @1 :Text $Bv.doc("The alert that was raised for the current occurrence; empty if there is none.");
   pending @2 :Pending $Bv.optional;
   graceUntil @3 :Int64 $Bv.instant $Bv.doc("After an outage, silence raises no alert before this time.");
+  since @4 :Int64 $Bv.instant $Bv.doc("When the rule's conditions began to apply. Earlier silence does not count.");
 }
 
 struct ShelfStatus {

@@ -4,12 +4,16 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
+#include <algorithm>
+#include <ctime>
+
 #include "actors/domains/devices/contracts/device.hpp"
 #include "actors/domains/devices/contracts/device_principal.hpp"
 #include "actors/domains/devices/contracts/group.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "protocols/access/crypto/device_secrets.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
+#include "protocols/edge/principal.hpp"
 #include "protocols/tls/client_identity.hpp"
 
 namespace bv::access {
@@ -30,8 +34,23 @@ edge::bearer device_bearer(const environment& around, edge::proof shown, const s
   return made;
 }
 
+timestamp time_of(const ASN1_TIME* time) {
+  constexpr std::time_t seconds_max = 9'000'000'000;  // RFC 5280's "never", the year 9999, does not fit a timestamp
+  std::tm fields{};
+  const auto seconds = ASN1_TIME_to_tm(time, &fields) == 1 ? timegm(&fields) : 0;
+  return timestamp{} + std::chrono::seconds{std::clamp<std::time_t>(seconds, 1, seconds_max)};
+}
+
+timestamp earliest_expiry(const STACK_OF(X509) * chain) {
+  auto earliest = time_of(X509_get0_notAfter(sk_X509_value(chain, 0)));
+  for (int i = 1; i < sk_X509_num(chain); ++i)
+    earliest = std::min(earliest, time_of(X509_get0_notAfter(sk_X509_value(chain, i))));
+  return earliest;
+}
+
 /// Each of `authorities` is a trust anchor, so a group can name an intermediate CA without trusting its root.
-result<void> verify_issuer(X509& certificate, std::string_view authorities) {
+/// Returns when the certificate or its CA expires.
+result<timestamp> verify_issuer(X509& certificate, std::string_view authorities) {
   const std::unique_ptr<X509_STORE, decltype(&X509_STORE_free)> store(X509_STORE_new(), X509_STORE_free);
   const std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)> check(X509_STORE_CTX_new(),
                                                                               X509_STORE_CTX_free);
@@ -45,16 +64,20 @@ result<void> verify_issuer(X509& certificate, std::string_view authorities) {
   const bool valid =
       X509_STORE_CTX_init(check.get(), store.get(), &certificate, nullptr) == 1 && X509_verify_cert(check.get()) == 1;
   ERR_clear_error();  // reading ends with an error
-  if (valid) return {};
+  if (valid) return earliest_expiry(X509_STORE_CTX_get0_chain(check.get()));
   return bad_certificate(std::string("is not valid for the group in its subject's OU: ") +
                          X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get())));
 }
 
-timestamp expiry_of(const X509& certificate) {
-  constexpr int days_max = 36'500;  // RFC 5280's "never", the year 9999, does not fit a timestamp
-  int days = 0, seconds = 0;
-  ASN1_TIME_diff(&days, &seconds, nullptr, X509_get0_notAfter(&certificate));
-  return edge::machine_time() + std::chrono::days{std::min(days, days_max)} + std::chrono::seconds{seconds};
+/// The device's own rules reject most of this too, but would journal each attempt.
+result<void> check_not_revoked(const X509& certificate, const devices::device::state& device, std::string_view group) {
+  if (device.principal.empty()) return {};
+  if (device.removed || device.disabled || device.group != group)
+    return bad_certificate("belongs to a device that is disabled, removed or in another group");
+  if (time_of(X509_get0_notBefore(&certificate)) < device.removed_at)
+    return bad_certificate("was revoked when its device was removed; issue one that is valid only after " +
+                           to_rfc3339(device.removed_at));
+  return {};
 }
 
 }  // namespace
@@ -81,17 +104,23 @@ result<edge::bearer> check_device_certificate(const environment& around, bytes_v
   const auto group_id = tls::subject_attribute(*certificate, NID_organizationalUnitName);
   grounds on;
   BV_ASSIGN(const auto group, look_and_watch<devices::group::contract>(around, owner.tenant, group_id, on));
-  BV_TRY(verify_issuer(*certificate, group.authority));
+  if (group.authority.empty()) {
+    auto unrelated = around.roles.bearer_with(edge::proof::nothing, owner.tenant, std::string(edge::anonymous), {});
+    unrelated.rests_on = std::move(on);
+    return unrelated;
+  }
+  BV_ASSIGN(const auto expires_at, verify_issuer(*certificate, group.authority));
 
   BV_ASSIGN(const auto device, look_and_watch<device_contract>(around, owner.tenant, owner.id, on));
-  if (device.disabled || device.provisionable || device.group != group_id) {
+  BV_TRY(check_not_revoked(*certificate, device, group_id));
+  if (device.principal.empty() || device.provisionable) {
     const auto enrolled = around.kept.tell<device_contract>(
         owner.tenant, owner.id, devices::device::enrol{group_id, "", ""}, devices::principal_of(owner.id));
     if (!enrolled && !runtime::is_refusal(enrolled.error().kind)) return failure(enrolled.error());
     if (!enrolled) return bad_certificate("cannot register its device: " + enrolled.error().message);
   }
   auto made = device_bearer(around, edge::proof::certificate, owner, std::move(on));
-  made.expires_at = expiry_of(*certificate);
+  made.expires_at = expires_at;
   return made;
 }
 

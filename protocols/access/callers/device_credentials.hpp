@@ -8,7 +8,8 @@ namespace bv::access {
 result<edge::bearer> check_device_token(const environment& around, std::string_view token);
 
 /// Checks a DER certificate whose key the client has. Its subject names the device (CN), the group (OU) and, unless it
-/// is the default one, the tenant (O). Registers the device at its first contact. Error: `bad_token`.
+/// is the default one, the tenant (O). Registers the device at its first contact. If the subject names no group with
+/// a CA, the certificate is no device's, and the bearer has `proof::nothing` until the group changes. Error: `bad_token`.
 result<edge::bearer> check_device_certificate(const environment& around, bytes_view der);
 
 }  // namespace bv::access

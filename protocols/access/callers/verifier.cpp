@@ -28,6 +28,9 @@ bytes_view device_certificate(const edge::credential& shown) {
                                                              : "";
 }
 
+/// Only HTTP names a host. There, a certificate that is no device's counts as absent.
+bool is_over_http(const edge::credential& shown) { return !shown.host.empty(); }
+
 }  // namespace
 
 verifier::verifier(const environment& around, std::deque<foreign_issuer>& issuers, edge::worker_pool& waiting)
@@ -49,7 +52,7 @@ verifier::proven verifier::nobody_at(std::string_view host) const {
 
 verifier::proven verifier::known(const edge::credential& shown) {
   const auto cookie = find_cookie(around_.chosen, shown.cookies, session_cookie);
-  const auto certificate = device_certificate(shown);
+  const auto certificate = cookie.empty() ? device_certificate(shown) : "";
   if (shown.token.empty() && certificate.empty()) {
     if (const auto found = certified_.find(shown.certified); found != certified_.end()) return found->second;
     if (cookie.empty()) return nobody_at(shown.host);
@@ -60,7 +63,9 @@ verifier::proven verifier::known(const edge::credential& shown) {
   const auto now = edge::machine_time();
   const std::lock_guard lock(guard_);
   const auto found = kept_.find(hash);
-  return found != kept_.end() && now < found->second.until && !found->second.is->revoked() ? found->second.is : nullptr;
+  if (found == kept_.end() || now >= found->second.until || found->second.is->revoked()) return nullptr;
+  if (found->second.is->shown != edge::proof::nothing) return found->second.is;
+  return is_over_http(shown) ? nobody_at(shown.host) : nullptr;
 }
 
 result<verifier::proven> verifier::keep(const bytes& hash, result<edge::bearer> found) {
@@ -118,10 +123,14 @@ void verifier::look_up(const edge::credential& shown, answer_handler answer) {
   // What has changed while it was looked at is looked at once more: mostly it still stands, with other roles.
   const auto look = [this, token = std::string(shown.token), certificate = bytes(device_certificate(shown)),
                      cookie = std::string(find_cookie(around_.chosen, shown.cookies, session_cookie)),
-                     nobody = nobody_at(shown.host)](const answer_handler& then) {
+                     nobody = nobody_at(shown.host), over_http = is_over_http(shown)](const answer_handler& then) {
     if (!token.empty()) return check_token(token, then);
-    if (certificate.empty()) return then(check_cookie(cookie, nobody));
-    then(keep(hash_of_certificate(certificate), check_device_certificate(around_, certificate)));
+    if (certificate.empty() || !cookie.empty()) return then(check_cookie(cookie, nobody));
+    const auto device = keep(hash_of_certificate(certificate), check_device_certificate(around_, certificate));
+    if (!device || (*device)->shown != edge::proof::nothing) return then(device);
+    if (over_http) return then(nobody);
+    then(failure(error_kind::unauthenticated, "bad_token",
+                 "the client certificate's subject has no OU that names a device group with a CA"));
   };
   const bool taken = waiting_.run(
       [=] { look([=](result<proven> is) { is && (*is)->revoked() ? look(answer) : answer(std::move(is)); }); });

@@ -12,6 +12,7 @@
 namespace bv::access {
 
 /// Who somebody is in auth mode jwt: by his token or key, else his certificate, else his cookie; else he is anybody.
+/// A device certificate counts only without a cookie, because a browser may send an unrelated certificate.
 /// Checking a signature costs more than the command that it guards, so what was proven is kept, by its hash, until it
 /// expires or is revoked.
 class verifier final : public edge::verifier {

@@ -8,6 +8,7 @@
 #include "protocols/access/crypto/json_members.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
 #include "protocols/edge/ids.hpp"
+#include "protocols/edge/principal.hpp"
 
 namespace bv::devices {
 namespace {
@@ -97,44 +98,75 @@ result<provisioning> read_provisioning(const http::request& asked, runtime::call
   from.source = runtime::origin::node;
   const device::enrol command{group->id, access::text_in(*body, "name"), access::hash_of_secret(token)};
   BV_ASSIGN(auto enrolment, request_to<device::contract>(owner, command, std::move(from)));
+  // Neither a rejection nor a repeat may be journaled. With a nonce, the device can resend, so no command ID is needed.
+  enrolment.command_id = nonce.empty() ? std::string(runtime::own_id_prefix) + enrolment.command_id : "";
   return provisioning{*group, access::hash_of_secret(key), std::move(token), std::move(enrolment)};
+}
+
+result<void> check_key(const runtime::entity_view& view, const std::string& key_hash) {
+  group::state current;
+  BV_TRY(group::contract::decode(view.state, current));
+  if (!access::same_secret(current.key_hash, key_hash)) return failure(bad_key());
+  return {};
+}
+
+/// A wrong key proves no tenant, so it is audited in the default one.
+void reject(const provisioning_options& options, const http::reply& answer, const error& why) {
+  if (why.kind == error_kind::unauthenticated)
+    options.audit({entity_key::default_tenant, edge::anonymous, "provision", {}, why.code, "http", answer.address()});
+  answer.fail(why);
+}
+
+void enrol(const provisioning_options& options, const http::reply& answer, const provisioning& wanted) {
+  options.entities->ask(wanted.enrolment, [audit = options.audit, answer, device = wanted.enrolment.entity,
+                                           respond = reveal(answer, describe_token(wanted.token))](
+                                              const result<runtime::receipt>& stored) {
+    if (!stored && stored.error().code == "device_exists")
+      audit(
+          {device.tenant(), edge::anonymous, "provision", device.id(), stored.error().code, "http", answer.address()});
+    respond(stored);
+  });
 }
 
 /// POST /api/bv/provision
 class provisioning_endpoint final : public http::endpoint {
  public:
-  explicit provisioning_endpoint(runtime::gateway& entities) : entities_(entities) {}
+  explicit provisioning_endpoint(provisioning_options options) : options_(std::move(options)) {}
   http::visitors is_for() const override { return http::visitors::anybody; }
 
   void serve(const http::call& call) const override {
+    if (const auto taken = count_request(call.answer.address()); !taken) return call.answer.fail(taken.error());
     auto wanted = read_provisioning(call.asked, call.answer.from());
-    if (!wanted) return call.answer.fail(wanted.error());
+    if (!wanted) return reject(options_, call.answer, wanted.error());
+    if (!options_.has_tenant(wanted->group.tenant)) return reject(options_, call.answer, bad_key());
     auto group_key = entity_key::trusted(wanted->group.tenant, group::contract::reflection().name(), wanted->group.id);
-    entities_.view(
-        {.entity = std::move(group_key)}, [&entities = entities_, answer = call.answer,
+    options_.entities->view(
+        {.entity = std::move(group_key)}, [options = options_, answer = call.answer,
                                            wanted = *std::move(wanted)](const result<runtime::entity_view>& seen) {
-          group::state current;
-          if (const auto read =
-                  seen.and_then([&](const auto& view) { return group::contract::decode(view.state, current); });
-              !read)
-            return answer.fail(read.error());
-          if (!access::same_secret(current.key_hash, wanted.key_hash)) return answer.fail(bad_key());
-          entities.ask(wanted.enrolment, reveal(answer, describe_token(wanted.token)));
+          const auto valid = seen.and_then([&](const auto& view) { return check_key(view, wanted.key_hash); });
+          valid ? enrol(options, answer, wanted) : reject(options, answer, valid.error());
         });
   }
 
  private:
-  runtime::gateway& entities_;
+  [[nodiscard]] result<void> count_request(std::string_view address) const {
+    if (!options_.limits) return {};
+    return options_.limits->take("provisioning " + edge::throttle::party_at(address),
+                                 {options_.limits->chosen().commands_per_address});
+  }
+
+  const provisioning_options options_;
 };
 
 }  // namespace
 
-result<void> add_credential_routes(http::route_table& routes, const edge::guard& door, runtime::gateway& entities) {
+result<void> add_credential_routes(http::route_table& routes, const edge::guard& door, provisioning_options options) {
   BV_TRY(routes.add(http::method::post, "/api/bv/devices/{id}/tokens",
                     std::make_unique<secret_endpoint>(door, access::device_token_prefix)));
   BV_TRY(routes.add(http::method::post, "/api/bv/device-groups/{id}/key",
                     std::make_unique<secret_endpoint>(door, access::provisioning_key_prefix)));
-  return routes.add(http::method::post, "/api/bv/provision", std::make_unique<provisioning_endpoint>(entities));
+  return routes.add(http::method::post, "/api/bv/provision",
+                    std::make_unique<provisioning_endpoint>(std::move(options)));
 }
 
 }  // namespace bv::devices

@@ -8,6 +8,7 @@ import ssl
 import subprocess
 import time
 import unittest
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
@@ -20,6 +21,10 @@ from web_socket import WebSocket
 DEVICES, GROUPS = "/api/bv/devices", "/api/bv/device-groups"
 NOT_AUTHORIZED, PAYLOAD_INVALID = 0x87, 0x99
 REVOKED = {"type": "close", "code": 4401}
+
+
+def is_stored(node: Checked, text: str) -> bool:
+    return any(text.encode() in file.read_bytes() for file in (node.folder / "data").rglob("*") if file.is_file())
 
 
 class fleet_test(unittest.TestCase):
@@ -233,11 +238,39 @@ class fleet_test(unittest.TestCase):
         count(9, available=9)  # two are picked and three put back
 
 
+class provisioning_test(unittest.TestCase):
+    def test_provisioning_is_limited_and_audited_and_journals_only_changes(self) -> None:
+        node = Checked.at(Path(self.enterContext(temporary_folder())), {"BV_NODE_SAMPLE_DATA": "false", "BV_RATES_COMMANDS_PER_ADDRESS": 6})
+        self.addCleanup(node.close)
+        node.start()
+        admin = bearer(node.key("root", "--role", "admin", "--tenant", "acme"))
+        self.assertTrue(node.request("PUT", f"{GROUPS}/meters", {}, headers=admin).ok)
+        key = node.request("POST", f"{GROUPS}/meters/key", headers=admin).json["key"]
+
+        def provision(name: str, with_key: str = key, **body: str) -> tuple[str, bool]:
+            """The error code, and whether the request was journaled."""
+            mark = f"provision-{name}"
+            answer = node.request("POST", "/api/bv/provision", {"device": "m1"} | body, headers=bearer(with_key) | {"X-Correlation-Id": mark})
+            return code_of(answer), is_stored(node, mark)
+
+        self.assertEqual([provision(name, nonce="n" * 16) for name in ("first", "repeat")], [("", True), ("", False)])
+        self.assertEqual([provision("other", nonce="o" * 16), provision("none")], [("device_exists", False)] * 2)
+        self.assertEqual(provision("wrong", key + "0"), ("bad_token", False))
+        self.assertIn(("rate_limited", False), [provision("excess") for _ in range(6)])
+        node.audited("acme", action="provision", outcome="device_exists")
+        node.audited(action="provision", outcome="bad_token")
+
+        node.stop()
+        node.settings["BV_ACCESS_TENANTS"] = "other other.example"
+        node.start()
+        self.assertEqual(provision("late", device="m2"), ("bad_token", False))
+
+
 class certificate_test(unittest.TestCase):
-    def openssl(self, name: str, subject: str, issuer: str | None = None) -> None:
+    def openssl(self, name: str, subject: str, issuer: str | None = None, days: int = 2) -> None:
         signed = ["-CA", f"{issuer}.crt", "-CAkey", f"{issuer}.key", "-addext", "basicConstraints=CA:FALSE"] if issuer else []
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-days", "2", "-subj", subject,
-                        "-keyout", f"{name}.key", "-out", f"{name}.crt", *signed], cwd=self.folder, check=True, capture_output=True)
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-days", str(days),
+                        "-subj", subject, "-keyout", f"{name}.key", "-out", f"{name}.crt", *signed], cwd=self.folder, check=True, capture_output=True)
 
     def client(self, name: str | None) -> ssl.SSLContext:
         context = ssl.create_default_context(cafile=self.folder / "server.crt")
@@ -245,11 +278,11 @@ class certificate_test(unittest.TestCase):
             context.load_cert_chain(self.folder / f"{name}.crt", self.folder / f"{name}.key")
         return context
 
-    def ask(self, name: str | None, method: str, path: str, body: object = None) -> Answer:
+    def ask(self, name: str | None, method: str, path: str, body: object = None, **headers: str) -> Answer:
         """With that certificate, or as an admin."""
         with Connection(self.node.port, 30) as line:
             line.http = http.client.HTTPSConnection("localhost", self.node.port, timeout=30, context=self.client(name))
-            answer: Answer = line.request(method, path, body, headers={} if name or not self.admin_key else bearer(self.admin_key))
+            answer: Answer = line.request(method, path, body, headers=headers if name or not self.admin_key else bearer(self.admin_key))
             return answer
 
     def setUp(self) -> None:
@@ -275,10 +308,12 @@ class certificate_test(unittest.TestCase):
         self.openssl("m1", "/O=Maker/OU=meters/CN=m1", "meters")
         state = self.ask("m1", "GET", path).json
         self.assertEqual((state["principal"], state["group"]), ("bv_device:m1", "meters"))
-        for subject, issuer in [("/OU=meters/CN=m1", "other"), ("/OU=meters/CN=m1", None), ("/OU=pumps/CN=m1", "other"), ("/OU=meters", "meters"),
-                                ("/O=acme/OU=meters/CN=m1", "meters"), ("/CN=billing", "meters")]:
+        for subject, issuer in [("/OU=meters/CN=m1", "other"), ("/OU=meters/CN=m1", None), ("/OU=pumps/CN=m1", "other"), ("/OU=meters", "meters")]:
             self.openssl("wrong", subject, issuer)
             self.assertEqual(code_of(self.ask("wrong", "GET", path)), "bad_token", (subject, issuer))
+        for subject in ("/O=acme/OU=meters/CN=m1", "/CN=billing"):
+            self.openssl("wrong", subject, "meters")
+            self.assertEqual(code_of(self.ask("wrong", "GET", path)), "login_required", subject)
         self.openssl("billing", "/CN=billing", "partners")
         self.assertEqual([row["id"] for row in self.ask("billing", "GET", DEVICES).json["items"]], ["m1"])
 
@@ -289,12 +324,41 @@ class certificate_test(unittest.TestCase):
 
         self.assertTrue(self.ask(None, "POST", path + "/disable").ok)
         self.assertEqual(code_of(self.ask("m1", "GET", path)), "bad_token")
+        self.assertFalse(is_stored(self.node, "this device ID is in use"), "the attempt is not journaled")
         self.assertTrue(self.ask(None, "POST", path + "/enable").ok)
         stream = WebSocket(self.node.port, {"User-Agent": "meter"}, self.client("m1"))
         self.addCleanup(stream.close)
         self.assertTrue(self.ask(None, "PUT", f"{GROUPS}/meters/authority", {"certificates": ""}).ok)
         self.assertEqual(stream.next(), REVOKED)
-        self.assertEqual(code_of(self.ask("m1", "GET", path)), "bad_token")
+        self.assertEqual(code_of(self.ask("m1", "GET", path)), "login_required")
+        self.assertTrue(self.ask(None, "PUT", f"{GROUPS}/meters/authority", {"certificates": (self.folder / "meters.crt").read_text()}).ok)
+        self.assertTrue(self.ask("m1", "GET", path).ok)
+
+    def test_a_certificate_ends_with_its_authority_and_with_a_removal_of_its_device(self) -> None:
+        path = f"{DEVICES}/m1"
+        self.openssl("old", "/OU=meters/CN=m1", "meters", days=30)
+        stream = WebSocket(self.node.port, {"User-Agent": "meter"}, self.client("old"))
+        self.addCleanup(stream.close)
+        self.assertAlmostEqual((datetime.fromisoformat(stream.welcome["expiresAt"]).timestamp() - time.time()) / 86400, 2, places=1)
+        self.assertTrue(self.ask(None, "DELETE", path).ok)
+        self.assertTrue(self.ask(None, "PUT", path, {"group": "meters"}).ok)
+        self.assertIn("was revoked when its device was removed", self.ask("old", "GET", path).json["detail"])
+
+        def new_certificate_works() -> bool:
+            self.openssl("new", "/OU=meters/CN=m1", "meters")
+            return self.ask("new", "GET", path).ok
+
+        eventually("notBefore, in whole seconds, is after the removal", new_certificate_works)
+        self.assertEqual(code_of(self.ask("old", "GET", path)), "bad_token")
+
+    def test_a_browsers_own_certificate_hides_neither_the_shop_nor_its_cookie(self) -> None:
+        self.openssl("browser", "/OU=Sales/CN=Ann")
+        self.openssl("namesake", "/OU=meters/CN=Ann")
+        guest = self.ask("browser", "POST", "/auth/guest", Origin=f"https://localhost:{self.node.port}")
+        cookie = guest.headers["set-cookie"].partition(";")[0]
+        for name in ("browser", "namesake") * 2:  # the second time from the cache
+            self.assertEqual(self.ask("browser", "GET", "/api/catalog/products").status, 200)
+            self.assertEqual(self.ask(name, "GET", "/api/cart", Cookie=cookie).status, 200)
 
     def test_the_influxdb_routes_accept_a_certificate_except_from_another_origin(self) -> None:
         self.openssl("m1", "/OU=meters/CN=m1", "meters")

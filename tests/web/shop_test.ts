@@ -261,6 +261,18 @@ test("where the tax depends on the state, the checkout offers a list of them", a
   await judge(page, "shop-regions");
 });
 
+test("a product page keeps its variants when a request fails", async (t) => {
+  const page = await open(t, "val", "/shop/products/TEE-BLUE-M");
+  await page.getByRole("radio", { name: "Red", exact: true }).waitFor();
+  await page.context().setOffline(true);
+  for (const name of ["Red", "Blue"]) {
+    const failed = page.waitForEvent("requestfailed", (request) => request.url().includes("/articles/"));
+    await page.getByRole("radio", { name, exact: true }).press("Space");
+    await failed;
+    await page.getByRole("radio", { name, exact: true, checked: true }).waitFor();
+  }
+});
+
 test("an open product page follows a shelf sensor", async (t) => {
   await api(node, "mia", "POST", "/api/catalog/products", { sku: "JAM-1", name: "Jam", category: "pantry", price: usd(1200), initialStock: 5 });
   await api(node, "mia", "PUT", "/api/bv/devices/scale", {});

@@ -6,6 +6,7 @@
 # covers: protocols/caf_gateway/server.cpp
 # covers: protocols/caf_gateway/server_context.cpp
 # covers: protocols/caf_gateway/subscription.cpp
+# covers: protocols/tls/port.cpp
 """The gateway actor, as stock CAF programs use it. They are built outside the tree, with only the public header."""
 import json
 import re

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cmath>
 #include <functional>
 #include <map>
 #include <set>
+#include <sstream>
 #include <stdexcept>
 
 #include "protocols/schema/bv.capnp.h"
@@ -219,6 +221,12 @@ class reader {
       case cs::Value::UINT16: return std::to_string(value.getUint16());
       case cs::Value::UINT32: return std::to_string(value.getUint32());
       case cs::Value::UINT64: return std::to_string(value.getUint64());
+      case cs::Value::FLOAT32:
+      case cs::Value::FLOAT64: {
+        const double number = value.isFloat32() ? value.getFloat32() : value.getFloat64();
+        if (!std::isfinite(number)) refuse(node, of.name, "a default must be finite");
+        return (std::ostringstream() << std::hexfloat << number).str();
+      }
       case cs::Value::ENUM: {
         const auto values = nodes_.at(slot.getType().getEnum().getTypeId()).getEnum().getEnumerants();
         return of.of.cpp + "::" + cpp_name(values[value.getEnum()].getName().cStr());

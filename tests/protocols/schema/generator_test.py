@@ -52,6 +52,7 @@ REFUSED = [
     (PLAIN + 'struct A { x @0 :List(Text) $Bv.key("a"); }', "$key applies only to a List of structs"),
     (PLAIN + 'struct B { n @0 :Int32; } struct A { x @0 :List(B) $Bv.key("n"); }', "must be a required Text field of the elements"),
     (PLAIN + 'struct A { x @0 :Text = "given"; }', "only numbers and enums can have defaults"),
+    (PLAIN + 'struct A { x @0 :Float64 = nan; }', "a default must be finite"),
     (PLAIN + "struct A { x @0 :List(List(Text)); }", "lists of lists"),
     (PLAIN + "struct A { x @0 :AnyPointer; }", "plain values only"),
     (PLAIN + "struct A { g :group { x @0 :Text; } }", "groups are not supported"),

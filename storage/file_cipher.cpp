@@ -15,6 +15,7 @@
 
 #include "base/assert.hpp"
 #include "base/hash.hpp"
+#include "base/text/byte_order_mark.hpp"
 #include "base/text/line_ends.hpp"
 #include "storage/coding.hpp"
 
@@ -91,7 +92,7 @@ result<std::shared_ptr<const file_cipher>> file_cipher::read_keys(const std::str
   if (path.empty()) return std::shared_ptr<const file_cipher>();
   std::ifstream file(path);
   if (!file) return unusable_keys(path, "the key file cannot be read");
-  std::istringstream lines(with_line_feeds(std::string(std::istreambuf_iterator<char>(file), {})));
+  std::istringstream lines(with_line_feeds(without_mark(std::string(std::istreambuf_iterator<char>(file), {}))));
   std::vector<key> keys;
   std::string line;
   for (int number = 1; std::getline(lines, line); ++number) {

@@ -32,6 +32,7 @@ class service final : public edge::service {
     } else {
       BV_ASSIGN(checked_, checked_node::make(around_, node, roles_));
       how.guarded.with = checked_node::checks_of(checked_);
+      warn_of_unknown_roles(around_.config.of<edge::rate_limits>());
     }
     if (policies_) how.guarded.with.policies = policies_->in_force();
     return {};
@@ -57,7 +58,9 @@ class service final : public edge::service {
   }
 
   void take_up(const config::values& chosen) override {
-    if (checked_) checked_->around().limits.change(chosen.of<edge::rate_limits>());
+    if (!checked_) return;
+    checked_->around().limits.change(chosen.of<edge::rate_limits>());
+    warn_of_unknown_roles(chosen.of<edge::rate_limits>());
   }
 
   void measure(edge::metrics& page) const override {
@@ -74,6 +77,13 @@ class service final : public edge::service {
   }
 
  private:
+  /// Not an error, because released versions start with such a config.
+  void warn_of_unknown_roles(const edge::rate_limits& limits) const {
+    for (const auto& [role, limit] : limits.roles)
+      if (const auto known = roles_.check_roles({role}); !known)
+        around_.warn("[rates] roles names an unknown role", {{"role", role}, {"why", known.error().message}});
+  }
+
   result<void> tell(const result<std::size_t>& loaded) {
     refused_ = !loaded;
     return loaded.map([this](std::size_t rules) {

@@ -30,13 +30,15 @@ boost::json::object describe_token(const std::string& token) {
 }
 
 /// The ID lets a node resend the command after a leader change.
+std::string make_command_id() { return "devices/" + edge::random_hex(16); }
+
 template <class Contract>
 result<runtime::command_request> request_to(const secret_owner& owner, const typename Contract::command_type& command,
                                             runtime::caller from) {
   BV_ASSIGN(auto entity, entity_key::make(owner.tenant, Contract::reflection().name(), owner.id));
   return runtime::command_request{.entity = std::move(entity),
                                   .command = Contract::encode(command),
-                                  .command_id = "devices/" + edge::random_hex(16),
+                                  .command_id = make_command_id(),
                                   .from = std::move(from)};
 }
 
@@ -65,8 +67,8 @@ class secret_endpoint final : public http::endpoint {
 
 struct provisioning {
   secret_owner group;
-  std::string key_hash, token;
-  runtime::command_request enrolment;
+  entity_key device;
+  std::string key, name, nonce;
 };
 
 error bad_key() {
@@ -74,8 +76,7 @@ error bad_key() {
           "send a device group's current provisioning key in the header Authorization: Bearer"};
 }
 
-/// With a nonce the token is a function of the request, so a device whose response was lost can repeat it.
-result<provisioning> read_provisioning(const http::request& asked, runtime::caller from) {
+result<provisioning> read_provisioning(const http::request& asked) {
   constexpr std::string_view scheme = "Bearer ";
   const auto header = asked.headers.get("Authorization");
   const auto key = http::same_token(header.substr(0, scheme.size()), scheme) ? header.substr(scheme.size()) : "";
@@ -90,23 +91,37 @@ result<provisioning> read_provisioning(const http::request& asked, runtime::call
   const auto nonce = access::text_in(*body, "nonce");
   if (body->contains("nonce") && nonce.size() < nonce_size_bytes_min)
     return failure(error_kind::invalid, "too_short", "a nonce is a random string of at least 16 characters", "nonce");
-  const auto secret = nonce.empty()
-                          ? edge::random_bytes(access::device_secret_size_bytes)
-                          : access::hmac(key, owner.id + "/" + nonce).substr(0, access::device_secret_size_bytes);
-  auto token = access::make_device_secret(access::device_token_prefix, owner, to_hex(secret));
-  from.principal = principal_of(owner.id);
-  from.source = runtime::origin::node;
-  const device::enrol command{group->id, access::text_in(*body, "name"), access::hash_of_secret(token)};
-  BV_ASSIGN(auto enrolment, request_to<device::contract>(owner, command, std::move(from)));
-  // Neither a rejection nor a repeat may be journaled. With a nonce, the device can resend, so no command ID is needed.
-  enrolment.command_id = nonce.empty() ? std::string(runtime::own_id_prefix) + enrolment.command_id : "";
-  return provisioning{*group, access::hash_of_secret(key), std::move(token), std::move(enrolment)};
+  BV_ASSIGN(auto entity, entity_key::make(owner.tenant, device::contract::reflection().name(), owner.id));
+  return provisioning{*group, std::move(entity), std::string(key), access::text_in(*body, "name"), nonce};
 }
 
-result<void> check_key(const runtime::entity_view& view, const std::string& key_hash) {
+/// With a nonce the token is a function of the request, so a device whose response was lost can repeat it. It also
+/// depends on the generation, so a token of a removed device is never issued again.
+std::string make_token(const provisioning& wanted, std::uint32_t generation) {
+  const secret_owner owner{wanted.group.tenant, std::string(wanted.device.id())};
+  const auto secret = wanted.nonce.empty()
+                          ? edge::random_bytes(access::device_secret_size_bytes)
+                          : access::hmac(wanted.key, owner.id + "/" + std::to_string(generation) + "/" + wanted.nonce);
+  return access::make_device_secret(access::device_token_prefix, owner,
+                                    to_hex(secret.substr(0, access::device_secret_size_bytes)));
+}
+
+runtime::command_request enrolment_request(const provisioning& wanted, const std::string& token,
+                                           std::uint32_t generation, runtime::caller from) {
+  from.principal = principal_of(wanted.device.id());
+  from.source = runtime::origin::node;
+  const device::enrol command{wanted.group.id, wanted.name, access::hash_of_secret(token), generation};
+  // Neither a rejection nor a repeat may be journaled. With a nonce, the device can resend, so no command ID is needed.
+  return {.entity = wanted.device,
+          .command = device::contract::encode(command),
+          .command_id = wanted.nonce.empty() ? std::string(runtime::own_id_prefix) + make_command_id() : "",
+          .from = std::move(from)};
+}
+
+result<void> check_key(const runtime::entity_view& view, const std::string& key) {
   group::state current;
   BV_TRY(group::contract::decode(view.state, current));
-  if (!access::same_secret(current.key_hash, key_hash)) return failure(bad_key());
+  if (!access::same_secret(current.key_hash, access::hash_of_secret(key))) return failure(bad_key());
   return {};
 }
 
@@ -117,14 +132,25 @@ void reject(const provisioning_options& options, const http::reply& answer, cons
   answer.fail(why);
 }
 
-void enrol(const provisioning_options& options, const http::reply& answer, const provisioning& wanted) {
-  options.entities->ask(wanted.enrolment, [audit = options.audit, answer, device = wanted.enrolment.entity,
-                                           respond = reveal(answer, describe_token(wanted.token))](
-                                              const result<runtime::receipt>& stored) {
+void enrol_generation(const provisioning_options& options, const http::reply& answer, const provisioning& wanted,
+                      std::uint32_t generation) {
+  const auto token = make_token(wanted, generation);
+  auto on_stored = [audit = options.audit, answer, device = wanted.device,
+                    respond = reveal(answer, describe_token(token))](const result<runtime::receipt>& stored) {
     if (!stored && stored.error().code == "device_exists")
       audit(
           {device.tenant(), edge::anonymous, "provision", device.id(), stored.error().code, "http", answer.address()});
     respond(stored);
+  };
+  options.entities->ask(enrolment_request(wanted, token, generation, answer.from()), std::move(on_stored));
+}
+
+void enrol(const provisioning_options& options, const http::reply& answer, const provisioning& wanted) {
+  options.entities->view({.entity = wanted.device}, [options, answer,
+                                                     wanted](const result<runtime::entity_view>& seen) {
+    device::state current;
+    const auto read = seen.and_then([&](const auto& view) { return device::contract::decode(view.state, current); });
+    read ? enrol_generation(options, answer, wanted, current.generation) : answer.fail(read.error());
   });
 }
 
@@ -136,14 +162,14 @@ class provisioning_endpoint final : public http::endpoint {
 
   void serve(const http::call& call) const override {
     if (const auto taken = count_request(call.answer.address()); !taken) return call.answer.fail(taken.error());
-    auto wanted = read_provisioning(call.asked, call.answer.from());
+    auto wanted = read_provisioning(call.asked);
     if (!wanted) return reject(options_, call.answer, wanted.error());
     if (!options_.has_tenant(wanted->group.tenant)) return reject(options_, call.answer, bad_key());
     auto group_key = entity_key::trusted(wanted->group.tenant, group::contract::reflection().name(), wanted->group.id);
     options_.entities->view(
         {.entity = std::move(group_key)}, [options = options_, answer = call.answer,
                                            wanted = *std::move(wanted)](const result<runtime::entity_view>& seen) {
-          const auto valid = seen.and_then([&](const auto& view) { return check_key(view, wanted.key_hash); });
+          const auto valid = seen.and_then([&](const auto& view) { return check_key(view, wanted.key); });
           valid ? enrol(options, answer, wanted) : reject(options, answer, valid.error());
         });
   }

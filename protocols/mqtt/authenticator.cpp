@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/domains/devices/contracts/device.hpp"
 #include "actors/domains/devices/contracts/device_principal.hpp"
 #include "actors/domains/mqtt/packets/topics.hpp"
 #include "actors/domains/mqtt/rules/session_store.hpp"
@@ -24,6 +25,21 @@ bool is_below_own_prefix(const edge::caller& who, std::string_view topic) {
 edge::element action_of(std::string_view command) {
   const auto& contract = broker::contract::reflection();
   return edge::element::command_of(contract, *contract.find_command(command));
+}
+
+/// A device that is registered again after a removal has the same principal, but must not resume the old sessions.
+void add_generation(edge::door& door, login admitted, login_handler done) {
+  using contract = devices::device::contract;
+  const auto type = contract::reflection().name();
+  auto entity = entity_key::make(admitted.tenant, type, devices::device_of(admitted.principal).value_or(""));
+  if (!entity || !door.contracts().find(type)) return done(std::move(admitted));
+  door.log().entities.view({.entity = *std::move(entity)}, [admitted = std::move(admitted), done = std::move(done)](
+                                                               const result<runtime::entity_view>& seen) mutable {
+    devices::device::state device;
+    const auto read = seen.and_then([&](const auto& view) { return contract::decode(view.state, device); });
+    admitted.generation = device.generation;
+    done(read ? std::move(admitted) : login{verdict_of(read.error())});
+  });
 }
 
 }  // namespace
@@ -156,9 +172,10 @@ void authenticator::authenticate(const connect_packet& packet, const peer& from,
   if (callers.believes() && shown.token.empty() && edge::believed_principal(packet.user_name, "user name"))
     shown.user = packet.user_name;
   const std::string client_id(packet.client_id);
-  if (proof.who && shown.token.empty() && shown.user.empty()) return done(admit(*proof.who, client_id));
+  if (proof.who && shown.token.empty() && shown.user.empty())
+    return add_generation(door_, admit(*proof.who, client_id), std::move(done));
   callers.identify(shown, [this, client_id, done = std::move(done)](const result<edge::caller>& who) {
-    done(admit(who, client_id));
+    add_generation(door_, admit(who, client_id), done);
   });
 }
 

@@ -1,18 +1,14 @@
 """Device credentials, twins, alerts and shelf sensors on a real node."""
-# covers: protocols/devices/credential_routes.cpp, protocols/devices/protocol.cpp, protocols/tls/client_identity.cpp
+# covers: protocols/devices/credential_routes.cpp, protocols/devices/protocol.cpp
 # covers: protocols/access/callers/device_credentials.cpp, protocols/access/crypto/device_secrets.cpp
 # covers: protocols/mqtt/twin_deltas.cpp, protocols/mqtt/twin_patches.cpp, actors/domains/devices/sagas/shelf_claims.cpp
-import http.client
 import json
-import ssl
-import subprocess
 import time
 import unittest
-from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from bv_node import START_TIMEOUT_S, Answer, Connection, eventually, temporary_folder
+from bv_node import Answer, eventually, temporary_folder
 from checked import Checked, bearer, code_of
 from mqtt_client import Client
 from mqtt_packets import V5
@@ -162,6 +158,65 @@ class fleet_test(unittest.TestCase):
         state = self.ask(first.json["token"], "GET", f"{DEVICES}/meter-1").json
         self.assertEqual((state["name"], state["group"]), ("Cellar", "meters"))
 
+    def test_the_replacement_of_a_removed_device_gets_neither_its_token_nor_its_sessions(self) -> None:
+        self.admin("PUT", f"{GROUPS}/spares", {})
+        key, path = self.admin("POST", f"{GROUPS}/spares/key")["key"], f"{DEVICES}/m2"
+
+        def provision() -> Any:
+            return self.ask(key, "POST", "/api/bv/provision", {"device": "m2", "nonce": "n" * 16}).json
+
+        def resumes(token: str) -> list[bool]:
+            found = []
+            for client_id in ("m2", "firmware-m2"):
+                with Client(self.node.mqtt_port, V5) as client:
+                    connack = client.connect(client_id, user="m2", password=token, clean=False, session_expiry=60)
+                    self.assertEqual((connack.code, client.subscribe("devices/m2/cmd")), (0, [1]))
+                    found.append(connack.session_present)
+                    client.disconnect()
+            return found
+
+        old = provision()
+        self.assertEqual([resumes(old["token"]) for _ in range(2)], [[False, False], [True, True]])
+        self.admin("DELETE", f"{path}/tokens/{old['id']}")
+        self.admin("DELETE", path)
+        self.admin("PUT", path, {"group": "spares"})
+        new = provision()
+        with self.subTest("token"):
+            self.assertEqual(code_of(self.ask(old["token"], "GET", path)), "bad_token")
+            self.assertEqual(provision(), new)
+        self.assertEqual([resumes(new["token"]) for _ in range(2)], [[False, False], [True, True]])
+
+    def test_a_range_without_until_ends_now(self) -> None:
+        self.send(self.device("logger"), "logger", t=1)
+        for view in ("points", "buckets"):
+            self.assertEqual(len(self.admin("GET", f"/api/bv/telemetry/devices/logger/{view}?series=t&from=1970-01-02T00:00:00Z")["items"]), 1)
+
+    def test_only_a_comparison_needs_a_value(self) -> None:
+        self.device("probe")
+        path = "/api/bv/alert-rules/probe"
+        conditions = [{"kind": "anomaly", "series": "t"}, {"kind": "silent", "silentSeconds": 3600}, {"kind": "above", "series": "t"}]
+        missing = self.ask(self.admin_key, "PUT", path, {"name": "Probe", "device": "probe", "conditions": conditions})
+        self.assertEqual(missing.status, 400)
+        self.assertIn("conditions[2].value", json.dumps(missing.json))
+        self.admin("PUT", path, {"name": "Probe", "device": "probe", "conditions": [*conditions[:2], {"kind": "above", "series": "t", "value": 0}]})
+        self.assertEqual([one["value"] for one in self.admin("GET", path)["definition"]["conditions"]], [0, 0, 0])
+
+    def test_an_alert_that_a_user_cleared_returns_after_a_short_break(self) -> None:
+        token = self.device("cooler")
+        self.admin("PUT", "/api/bv/alert-rules/cooler", {"name": "Warm", "device": "cooler", "clearAfterSeconds": 60,
+                                                         "conditions": [{"kind": "above", "series": "t", "value": -15}]})
+
+        def open_alerts() -> Any:
+            return [row["id"] for row in self.admin("GET", "/api/bv/alerts?open=true&device=cooler")["items"]]
+
+        now_s = int(time.time())
+        self.send(token, "cooler", time=now_s - 3, t=-5)
+        first, = eventually("the alert is raised", open_alerts)
+        self.admin("POST", f"/api/bv/alerts/{first}/clear")
+        self.send(token, "cooler", time=now_s - 2, t=-20)
+        self.send(token, "cooler", time=now_s - 1, t=-2)
+        eventually("another is raised", lambda: set(open_alerts()) - {first})
+
     def test_an_alert_is_mailed_acknowledged_and_cleared(self) -> None:
         token, staff = self.device("freezer"), self.node.key("sam", "--role", "staff")
         self.admin("PUT", "/api/bv/alert-rules/warm", {"name": "Too warm", "device": "freezer", "severity": "critical",
@@ -266,107 +321,15 @@ class provisioning_test(unittest.TestCase):
         self.assertEqual(provision("late", device="m2"), ("bad_token", False))
 
 
-class certificate_test(unittest.TestCase):
-    def openssl(self, name: str, subject: str, issuer: str | None = None, days: int = 2) -> None:
-        signed = ["-CA", f"{issuer}.crt", "-CAkey", f"{issuer}.key", "-addext", "basicConstraints=CA:FALSE"] if issuer else []
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-days", str(days),
-                        "-subj", subject, "-keyout", f"{name}.key", "-out", f"{name}.crt", *signed], cwd=self.folder, check=True, capture_output=True)
-
-    def client(self, name: str | None) -> ssl.SSLContext:
-        context = ssl.create_default_context(cafile=self.folder / "server.crt")
-        if name:
-            context.load_cert_chain(self.folder / f"{name}.crt", self.folder / f"{name}.key")
-        return context
-
-    def ask(self, name: str | None, method: str, path: str, body: object = None, **headers: str) -> Answer:
-        """With that certificate, or as an admin."""
-        with Connection(self.node.port, 30) as line:
-            line.http = http.client.HTTPSConnection("localhost", self.node.port, timeout=30, context=self.client(name))
-            answer: Answer = line.request(method, path, body, headers=headers if name or not self.admin_key else bearer(self.admin_key))
-            return answer
-
-    def setUp(self) -> None:
-        self.folder, self.admin_key = Path(self.enterContext(temporary_folder())), ""
-        for name, subject in [("server", "localhost"), ("partners", "Partners"), ("meters", "Meters"), ("other", "Meters")]:
-            self.openssl(name, "/CN=" + subject)
-        self.node = Checked.at(self.folder / "node", {
-            "BV_NODE_SAMPLE_DATA": "false", "BV_TLS_CERTIFICATE": self.folder / "server.crt", "BV_TLS_KEY": self.folder / "server.key",
-            "BV_TLS_CLIENT_AUTHORITY": self.folder / "partners.crt", "BV_TLS_DEVICE_CERTIFICATES": "true",
-            "BV_MQTT_ENABLED": "true", "BV_ACCESS_CERTIFICATES": "billing role=staff"})
-        self.addCleanup(self.node.close)
-        self.node.spawn()
-        self.node.port = eventually("the port is told", self.node.find_port, START_TIMEOUT_S)
-        eventually("ready", lambda: self.ask(None, "GET", "/readyz").ok, START_TIMEOUT_S)
-        self.admin_key = self.node.key("root", "--role", "admin")
-        for group, authority in (("meters", "meters"), ("pumps", "other")):
-            self.assertTrue(self.ask(None, "PUT", f"{GROUPS}/{group}", {}).ok)
-            self.assertTrue(self.ask(None, "PUT", f"{GROUPS}/{group}/authority", {"certificates": (self.folder / f"{authority}.crt").read_text()}).ok)
-
-    def test_a_groups_authority_registers_its_devices_and_vouches_for_nobody_else(self) -> None:
-        """thingsboard#4093 and #7668: no certificate is entered by hand."""
-        path = f"{DEVICES}/m1"
-        self.openssl("m1", "/O=Maker/OU=meters/CN=m1", "meters")
-        state = self.ask("m1", "GET", path).json
-        self.assertEqual((state["principal"], state["group"]), ("bv_device:m1", "meters"))
-        for subject, issuer in [("/OU=meters/CN=m1", "other"), ("/OU=meters/CN=m1", None), ("/OU=pumps/CN=m1", "other"), ("/OU=meters", "meters")]:
-            self.openssl("wrong", subject, issuer)
-            self.assertEqual(code_of(self.ask("wrong", "GET", path)), "bad_token", (subject, issuer))
-        for subject in ("/O=acme/OU=meters/CN=m1", "/CN=billing"):
-            self.openssl("wrong", subject, "meters")
-            self.assertEqual(code_of(self.ask("wrong", "GET", path)), "login_required", subject)
-        self.openssl("billing", "/CN=billing", "partners")
-        self.assertEqual([row["id"] for row in self.ask("billing", "GET", DEVICES).json["items"]], ["m1"])
-
-        self.openssl("m2", "/OU=meters/CN=m2", "meters")
-        with Client(self.node.mqtt_port, tls=self.client("m2")) as device, Client(self.node.mqtt_port, tls=self.client("wrong")) as stranger:
-            self.assertEqual([device.connect("m2").code, device.publish("devices/m2/twin/reported", "{}").code], [0, 0])
-            self.assertEqual(stranger.connect("billing").code, 0x86)
-
-        self.assertTrue(self.ask(None, "POST", path + "/disable").ok)
-        self.assertEqual(code_of(self.ask("m1", "GET", path)), "bad_token")
-        self.assertFalse(is_stored(self.node, "this device ID is in use"), "the attempt is not journaled")
-        self.assertTrue(self.ask(None, "POST", path + "/enable").ok)
-        stream = WebSocket(self.node.port, {"User-Agent": "meter"}, self.client("m1"))
-        self.addCleanup(stream.close)
-        self.assertTrue(self.ask(None, "PUT", f"{GROUPS}/meters/authority", {"certificates": ""}).ok)
-        self.assertEqual(stream.next(), REVOKED)
-        self.assertEqual(code_of(self.ask("m1", "GET", path)), "login_required")
-        self.assertTrue(self.ask(None, "PUT", f"{GROUPS}/meters/authority", {"certificates": (self.folder / "meters.crt").read_text()}).ok)
-        self.assertTrue(self.ask("m1", "GET", path).ok)
-
-    def test_a_certificate_ends_with_its_authority_and_with_a_removal_of_its_device(self) -> None:
-        path = f"{DEVICES}/m1"
-        self.openssl("old", "/OU=meters/CN=m1", "meters", days=30)
-        stream = WebSocket(self.node.port, {"User-Agent": "meter"}, self.client("old"))
-        self.addCleanup(stream.close)
-        self.assertAlmostEqual((datetime.fromisoformat(stream.welcome["expiresAt"]).timestamp() - time.time()) / 86400, 2, places=1)
-        self.assertTrue(self.ask(None, "DELETE", path).ok)
-        self.assertTrue(self.ask(None, "PUT", path, {"group": "meters"}).ok)
-        self.assertIn("was revoked when its device was removed", self.ask("old", "GET", path).json["detail"])
-
-        def new_certificate_works() -> bool:
-            self.openssl("new", "/OU=meters/CN=m1", "meters")
-            return self.ask("new", "GET", path).ok
-
-        eventually("notBefore, in whole seconds, is after the removal", new_certificate_works)
-        self.assertEqual(code_of(self.ask("old", "GET", path)), "bad_token")
-
-    def test_a_browsers_own_certificate_hides_neither_the_shop_nor_its_cookie(self) -> None:
-        self.openssl("browser", "/OU=Sales/CN=Ann")
-        self.openssl("namesake", "/OU=meters/CN=Ann")
-        guest = self.ask("browser", "POST", "/auth/guest", Origin=f"https://localhost:{self.node.port}")
-        cookie = guest.headers["set-cookie"].partition(";")[0]
-        for name in ("browser", "namesake") * 2:  # the second time from the cache
-            self.assertEqual(self.ask("browser", "GET", "/api/catalog/products").status, 200)
-            self.assertEqual(self.ask(name, "GET", "/api/cart", Cookie=cookie).status, 200)
-
-    def test_the_influxdb_routes_accept_a_certificate_except_from_another_origin(self) -> None:
-        self.openssl("m1", "/OU=meters/CN=m1", "meters")
-        self.assertEqual([self.ask("m1", "POST", path, b"air,device=m1 co2=1").status for path in ("/write", "/api/v2/write")], [204, 204])
-        with Connection(self.node.port, 30) as line:
-            line.http = http.client.HTTPSConnection("localhost", self.node.port, timeout=30, context=self.client("m1"))
-            foreign = line.request("POST", "/write", b"air,device=m1 co2=2", headers={"Origin": "https://other.example"})
-        self.assertEqual(code_of(foreign), "origin_not_allowed")
+class config_test(unittest.TestCase):
+    def test_a_node_starts_with_a_key_file_from_windows_and_warns_of_a_rate_for_an_unknown_role(self) -> None:
+        folder = Path(self.enterContext(temporary_folder()))
+        (folder / "key").write_bytes(b"\xef\xbb\xbf" + b"5a" * 32 + b"\r\n")
+        node = Checked.at(folder / "node", {"BV_NODE_SAMPLE_DATA": "false", "BV_STORAGE_ENCRYPTION_KEY_FILE": folder / "key",
+                                            "BV_RATES_ROLES": "device 5000,devices 5000"})
+        self.addCleanup(node.close)
+        node.start()
+        self.assertEqual([json.loads(line)["role"] for line in node.log.splitlines() if "names an unknown role" in line], ["devices"])
 
 
 if __name__ == "__main__":

@@ -28,6 +28,7 @@ foreach name, seconds : {
   'credential_lifetime_test': 300,
   'cut_messages_test': 240,
   'description_test': 400,
+  'device_certificates_test': 120,
   'devices_test': 120,
   'devices_simulate_test': 180,
   'disk_full_test': 600,

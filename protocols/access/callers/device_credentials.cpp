@@ -114,8 +114,9 @@ result<edge::bearer> check_device_certificate(const environment& around, bytes_v
   BV_ASSIGN(const auto device, look_and_watch<device_contract>(around, owner.tenant, owner.id, on));
   BV_TRY(check_not_revoked(*certificate, device, group_id));
   if (device.principal.empty() || device.provisionable) {
-    const auto enrolled = around.kept.tell<device_contract>(
-        owner.tenant, owner.id, devices::device::enrol{group_id, "", ""}, devices::principal_of(owner.id));
+    const auto enrolled = around.kept.tell<device_contract>(owner.tenant, owner.id,
+                                                            devices::device::enrol{group_id, "", "", device.generation},
+                                                            devices::principal_of(owner.id));
     if (!enrolled && !runtime::is_refusal(enrolled.error().kind)) return failure(enrolled.error());
     if (!enrolled) return bad_certificate("cannot register its device: " + enrolled.error().message);
   }

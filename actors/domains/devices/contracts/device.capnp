@@ -40,6 +40,7 @@ struct State $Bv.doc("The device and its twin.")
   removed @10 :Bool $Bv.tombstone;
   provisionable @11 :Bool $Bv.doc("The group's provisioning key can get a token for it. False once it has had a credential.");
   removedAt @12 :Int64 $Bv.instant $Bv.doc("When a device with this ID was last removed. Older certificates are rejected.");
+  generation @13 :UInt32 $Bv.internal;  # how often a device with this ID was removed
 }
 
 struct Put {
@@ -51,6 +52,7 @@ struct Enrol {
   group @0 :Text $Bv.minLength(1) $Bv.maxLength(100);
   name @1 :Text $Bv.maxLength(100) $Bv.pattern("[^\\x00-\\x1f]*");
   tokenHash @2 :Text $Bv.maxLength(64) $Bv.pattern("([0-9a-f]{64})?") $Bv.doc("Empty for a device with a certificate.");
+  generation @3 :UInt32 $Bv.doc("The device's generation when its credential was derived or checked.");
 }
 struct AddToken {
   hash @0 :Text $Bv.minLength(64) $Bv.maxLength(64) $Bv.pattern("[0-9a-f]{64}") $Bv.doc("The SHA-256 of the whole token. Its first 16 digits become the token's ID.")

@@ -24,13 +24,13 @@ struct SetKey {
 struct RevokeKey {}
 struct SetAuthority {
   certificates @0 :Text $Bv.maxLength(16384) $Bv.example("\"\"")
-      $Bv.pattern("(\\s*-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\\s]+-----END CERTIFICATE-----\\s*)*")
-      $Bv.doc("PEM certificates of the CAs that directly sign the devices' certificates, without private keys. Empty for none.");
+      $Bv.doc("PEM certificates of the CAs that directly sign the devices' certificates, without private keys. Text around them is ignored. Empty for none.");
 }
 struct Remove {}
 
 const groupUnknown :Bv.Rejection = (code = "device_group_unknown", why = "There is no such device group.");
 const groupInvalid :Bv.Rejection = (code = "device_group_invalid", why = "The ID has more than 100 bytes.");
+const authorityInvalid :Bv.Rejection = (code = "device_authority_invalid", why = "The text has a private key, a damaged certificate or no certificate.");
 const groupNotEmpty :Bv.Rejection = (code = "device_group_not_empty", why = "The group still has devices.");
 
 struct Command {
@@ -43,7 +43,7 @@ struct Command {
     revokeKey @2 :RevokeKey $Bv.scope("devices:manage") $Bv.doc("Revokes the provisioning key. Tokens that it issued stay valid.")
         $Bv.rejects([.groupUnknown]) $Bv.route(method = "DELETE", path = "/api/bv/device-groups/{id}/key");
     setAuthority @3 :SetAuthority $Bv.scope("devices:manage") $Bv.doc("Replaces the group's CAs, and closes the connections that use their certificates.")
-        $Bv.rejects([.groupUnknown]) $Bv.route(method = "PUT", path = "/api/bv/device-groups/{id}/authority");
+        $Bv.rejects([.groupUnknown, .authorityInvalid]) $Bv.route(method = "PUT", path = "/api/bv/device-groups/{id}/authority");
     remove @4 :Remove $Bv.scope("devices:manage") $Bv.doc("Removes an empty group.")
         $Bv.rejects([.groupUnknown, .groupNotEmpty]) $Bv.route(method = "DELETE", path = "/api/bv/device-groups/{id}");
   }

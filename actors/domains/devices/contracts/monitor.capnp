@@ -41,6 +41,8 @@ struct RuleStatus {
   pending @2 :Pending $Bv.optional;
   graceUntil @3 :Int64 $Bv.instant $Bv.doc("After an outage, silence raises no alert before this time.");
   since @4 :Int64 $Bv.instant $Bv.doc("When the rule's conditions began to apply. Earlier silence does not count.");
+  dismissed @5 :Bool $Bv.doc("A user has cleared the alert, so the occurrence ends as soon as the conditions do.");
+  resumedAt @6 :Int64 $Bv.instant $Bv.doc("When the conditions last held again after a break that did not clear the alert.");
 }
 
 struct ShelfStatus {
@@ -75,11 +77,13 @@ struct Observe {
   series @1 :List(SeriesPoints) $Bv.key("name") $Bv.doc("Empty if only the plan may have changed.");
 }
 struct Wake {}
+struct Dismiss { rule @0 :Text; alert @1 :Text; at @2 :Int64 $Bv.instant; }
 
 struct Command {
   union {
     observe @0 :Observe $Bv.internal $Bv.doc("Adopts the plan and evaluates the points. No effect the second time.");
     wake @1 :Wake $Bv.internal $Bv.timer $Bv.doc("Sent by the timer of the next duration or silence.");
+    dismiss @2 :Dismiss $Bv.internal $Bv.doc("Notes that a user has cleared the alert. No effect the second time.");
   }
 }
 

@@ -15,6 +15,19 @@ constexpr std::size_t rules_per_target_max = 32;
 
 target target_of(const definition& rule) { return {rule.device, rule.group}; }
 
+/// A number cannot be absent, so the contract's default stands for that. Only comparisons need a value.
+result<definition> with_values(definition rule) {
+  for (std::size_t i = 0; i < rule.conditions.size(); ++i) {
+    auto& test = rule.conditions[i];
+    if (test.value != condition{}.value) continue;
+    if (test.kind != condition_kind::silent && test.kind != condition_kind::anomaly)
+      return malformed("alert_rule_invalid", "the condition needs a value to compare with",
+                       "conditions[" + std::to_string(i) + "].value");
+    test.value = 0;
+  }
+  return rule;
+}
+
 /// Empty if the condition is valid.
 std::string_view fault_in(const condition& test) {
   if (test.kind == condition_kind::silent)
@@ -51,10 +64,11 @@ result<void> check_target(const target& wanted, const runtime::context& ctx) {
 }
 
 decision on(const state& current, const definition& cmd, const runtime::context& ctx) {
-  BV_TRY(check_definition(cmd));
-  if (cmd == current.definition) return events{};
-  BV_TRY(check_target(target_of(cmd), ctx));
-  return events{defined{cmd, target_of(current.definition)}};
+  BV_ASSIGN(const auto rule, with_values(cmd));
+  BV_TRY(check_definition(rule));
+  if (rule == current.definition) return events{};
+  BV_TRY(check_target(target_of(rule), ctx));
+  return events{defined{rule, target_of(current.definition)}};
 }
 
 decision on(const state& current, const remove&, const runtime::context&) {

@@ -43,7 +43,8 @@ decision on(const state& current, const put& cmd, const runtime::context& ctx) {
 decision on(const state& current, const enrol& cmd, const runtime::context& ctx) {
   BV_TRY(check_id(ctx.self.id()));
   const bool by_key = !cmd.token_hash.empty(), is_new = current.principal.empty();
-  const bool is_member = exists(current) && !current.disabled && current.group == cmd.group;
+  const bool is_member =
+      exists(current) && !current.disabled && current.group == cmd.group && current.generation == cmd.generation;
   if (is_member && (by_key ? current.tokens.find(token_id(cmd.token_hash)) != nullptr : !current.provisionable))
     return events{};
   if (!is_new && !(is_member && current.provisionable))
@@ -129,6 +130,7 @@ void apply(state& current, const removed& evt) {
   rest.desired.version = current.desired.version;
   rest.removed = true;
   rest.removed_at = evt.at;
+  rest.generation = current.generation + 1;
   current = std::move(rest);
 }
 

@@ -193,7 +193,14 @@ class evaluation {
     const auto& tests = rule.definition.conditions;
     const auto holding = std::ranges::count_if(tests, [&](const condition& test) { return holds(rule, test); });
     const bool matches = rule.definition.match == alert_rule::match::any ? holding > 0 : holding == std::ssize(tests);
+    if (matches && !rule.status.alert.empty() && (!rule.active || rule.status.pending))
+      rule.status.resumed_at = when_.now;
     if (matches == rule.active) return rule.status.pending.reset();
+    if (rule.status.dismissed) {  // there is no open alert to delay the clearing of
+      rule.status.alert.clear();
+      rule.status.dismissed = false;
+      return toggle(rule);
+    }
     const auto seconds = matches ? rule.definition.raise_after_seconds : rule.definition.clear_after_seconds;
     if (seconds == 0 || has_lasted(rule.status.pending, point_time)) return toggle(rule);
     if (!rule.status.pending) rule.status.pending = pending_for(seconds, point_time);
@@ -212,7 +219,8 @@ class evaluation {
 
   /// Occurrences within one command share an alert, so that a noisy series cannot raise one per point.
   void announce(rule_run& rule) {
-    auto& [id, alert, change, grace_until, since] = rule.status;
+    const auto& id = rule.status.id;
+    auto& alert = rule.status.alert;
     if (alert.empty() && !rule.first_cause.empty()) {
       alert = to_hex(hash128(fmt::format("{}/{}/{}", when_.device, id, next_version())));
       const auto& defined = rule.definition;

@@ -4,6 +4,7 @@
 #include "actors/domains/devices/contracts/device_principal.hpp"
 #include "actors/domains/devices/views/registry.hpp"
 #include "actors/domains/devices_aggregates.hpp"
+#include "base/text/byte_order_mark.hpp"
 
 namespace bv::devices::group {
 namespace {
@@ -29,8 +30,35 @@ decision on(const state& current, const revoke_key&, const runtime::context&) {
   return current.key_hash.empty() ? events{} : events{key_revoked{}};
 }
 
+/// Only the certificates of a PEM text, in the strict form of RFC 7468. Empty for a blank text.
+result<std::string> certificates_in(std::string_view text) {
+  constexpr std::string_view begin = "-----BEGIN CERTIFICATE-----", end = "-----END CERTIFICATE-----";
+  constexpr std::string_view blanks = " \t\r\n";
+  constexpr std::string_view base64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=";
+  constexpr std::size_t line_size = 64;
+  const auto invalid = [](const char* why) { return malformed("device_authority_invalid", why, "certificates"); };
+  if (text.find("PRIVATE KEY-----") != text.npos)
+    return invalid("the text contains a private key; send only the CA's certificate");
+  std::string all;
+  for (auto at = text.find(begin); at != text.npos; at = text.find(begin, at)) {
+    const auto body_at = at + begin.size();
+    at = text.find(end, body_at);
+    std::string body(text.substr(body_at, at - body_at));
+    std::erase_if(body, [&](char c) { return blanks.find(c) != blanks.npos; });
+    if (at == text.npos || body.empty() || body.find_first_not_of(base64) != body.npos)
+      return invalid("a certificate is incomplete or damaged");
+    all.append(begin).append("\n");
+    for (std::size_t line = 0; line < body.size(); line += line_size) all.append(body, line, line_size).append("\n");
+    all.append(end).append("\n");
+  }
+  if (all.empty() && without_mark(text).find_first_not_of(blanks) != text.npos)
+    return invalid("the text has no PEM certificate, which begins with -----BEGIN CERTIFICATE-----");
+  return all;
+}
+
 decision on(const state& current, const set_authority& cmd, const runtime::context&) {
-  return cmd.certificates == current.authority ? events{} : events{authority_set{cmd.certificates}};
+  BV_ASSIGN(const auto certificates, certificates_in(cmd.certificates));
+  return certificates == current.authority ? events{} : events{authority_set{certificates}};
 }
 
 decision on(const state&, const remove&, const runtime::context& ctx) {

@@ -126,6 +126,23 @@ events on(const state& current, const wake&, const occasion& when) {
   return changes;
 }
 
+/// The command follows the user's request with a delay, in which the conditions may have ended and resumed.
+events on(const state& current, const dismiss& cmd, occasion when) {
+  const auto* const found = current.rules.find(cmd.rule);
+  if (!found || found->alert != cmd.alert || found->dismissed) return {};
+  auto status = *found;
+  status.dismissed = !status.pending && status.resumed_at <= cmd.at;
+  status.pending.reset();
+  if (!status.dismissed) status.alert.clear();
+  const evaluated noted{{}, {std::move(status)}, {}, {}, current.evaluated_at};
+  auto next = current;
+  apply(next, noted);
+  ++when.version;
+  auto changes = evaluate(next, {}, when);
+  changes.insert(changes.begin(), noted);
+  return changes;
+}
+
 }  // namespace
 
 result<std::vector<event>> decide(const state& current, const command& cmd, const runtime::context& ctx) {

@@ -20,6 +20,13 @@ sagas::call resolve_alert(const monitor::recovered& evt) {
   return sagas::to<alert::contract>(evt.alert, alert::resolve{evt.at});
 }
 
+std::vector<sagas::call> dismiss_alert(const runtime::logged_event& logged, const alert::cleared& evt,
+                                       const alert::state& current) {
+  if (evt.by.empty()) return {};
+  return {sagas::to<monitor::contract>(current.cause.device,
+                                       monitor::dismiss{current.cause.rule, std::string(logged.entity.id()), evt.at})};
+}
+
 sagas::call count_shelf(const monitor::counted& evt) {
   return sagas::to<commerce::inventory::contract>(
       evt.sku, commerce::inventory::shelf_count{evt.sensor, evt.sequence, evt.units, evt.removed});
@@ -65,7 +72,8 @@ std::vector<sagas::reaction> reactions() {
   return {when<monitor::contract, monitor::triggered>("raise-alert", raise_alert),
           when<monitor::contract, monitor::recovered>("resolve-alert", resolve_alert).in_entity_order(),
           when<monitor::contract, monitor::counted>("count-shelf", count_shelf).in_entity_order(),
-          when<alert::contract, alert::raised>("notify", notify)};
+          when<alert::contract, alert::raised>("notify", notify),
+          sagas::when_with_state<alert::contract, alert::cleared>("dismiss-alert", dismiss_alert)};
 }
 
 }  // namespace bv::devices

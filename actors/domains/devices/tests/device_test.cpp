@@ -67,7 +67,8 @@ TEST_CASE("device: the time of a removal outlasts the next registration, which t
   lamp_story story;
   story.given({in_hall, certified{}}).when(remove{}).then({removed{start}});
   know(story.facts(), registry_table::groups, "hall", fleet::bv_device_group_row{});
-  story.when(put{"Lamp", "hall", {}}).when(enrol{"hall", "", hash_of('1')}).then({token_of('1')});
+  story.when(put{"Lamp", "hall", {}}).when(enrol{"hall", "", hash_of('1'), 0}).rejected("device_exists");
+  story.when(enrol{"hall", "", hash_of('1'), 1}).then({token_of('1')});
   CHECK(story.now_held().removed_at == start);
 }
 

@@ -57,6 +57,7 @@ class watched_device {
       std::visit(overloaded{[&](const triggered& fact) {
                               all.emplace_back("raised");
                               detail = fact.cause.detail;
+                              alert = fact.alert;
                             },
                             [&](const recovered&) { all.emplace_back("cleared"); },
                             [&](const counted& fact) {
@@ -70,7 +71,7 @@ class watched_device {
 
   timestamp now = start;
   std::uint64_t version = 0;
-  std::string detail;
+  std::string detail, alert;
   observe last;
 
  private:
@@ -96,6 +97,27 @@ TEST_CASE("monitor: a threshold raises one alert and clears it, and repeated or 
   CHECK(device.upload({{3s, 0}, {4s, 0}}) == nothing);
   CHECK(device.version == version);
   CHECK(device.measure(5s, 9) == cleared);
+}
+
+TEST_CASE("monitor: after a user clears the alert, any break in the conditions allows the next one") {
+  watched_device device(plan_with({above_ten}, 0, 60));
+  CHECK(device.measure(1s, 11) == raised);
+  const dismiss first{"r", device.alert, start + 2s};
+  CHECK(device.send(first) == nothing);
+  CHECK(device.measure(3s, 12) == nothing);
+  device.now = start + 5s;
+  CHECK(device.upload({{4s, 9}, {5s, 11}}) == raised);
+  CHECK(device.send(first) == nothing);
+  CHECK(device.measure(6s, 9) == nothing);
+  CHECK(device.measure(7s, 11) == nothing);  // the new alert has its delay again
+
+  CHECK(device.measure(8s, 9) == nothing);
+  CHECK(device.send(dismiss{"r", device.alert, start + 9s}) == nothing);  // during a break
+  CHECK(device.measure(10s, 11) == raised);
+
+  CHECK(device.measure(12s, 9) == nothing);
+  CHECK(device.measure(13s, 11) == nothing);
+  CHECK(device.send(dismiss{"r", device.alert, start + 11s}) == raised);  // it arrives after the break
 }
 
 TEST_CASE("monitor: the timer judges a duration without another point (thingsboard#16118)") {

@@ -76,6 +76,7 @@ struct Session {
   qos2Count @17 :UInt64;      # of the recorded QoS 2 messages that only a topic service received
   quota @18 :Text;            # the principal whose quota it counts towards; empty for none
   replacesLost @19 :Bool;     # its client may not know yet that its session was discarded
+  generation @20 :UInt32;     # as in Open
 }
 
 struct Group {
@@ -119,6 +120,7 @@ struct Open {
   receiveMax @6 :UInt16;
   will @7 :Will $Bv.optional;
   quota @8 :Text;
+  generation @9 :UInt32;      # of the principal; it grows when the name passes to another device
 }
 struct Close { keepWill @0 :Bool; expirySeconds @1 :UInt32; }
 struct Send {

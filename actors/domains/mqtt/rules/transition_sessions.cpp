@@ -43,8 +43,8 @@ operation_result session_store::transition::open(const broker::open& action) {
   if (const auto code = session ? check_takeover(*session, action) : reason::success; is_failure(code)) return {code};
 
   const std::uint16_t takeovers = session ? session->takeovers : 0;
-  const bool continues =
-      session && !action.clean_start && session->expiry_seconds > 0 && session->principal == action.principal;
+  const bool continues = session && !action.clean_start && session->expiry_seconds > 0 &&
+                         session->principal == action.principal && session->generation == action.generation;
   const bool resumed = continues && !session->replaces_lost;
   opening_ = true;
   if (resumed) {
@@ -76,6 +76,7 @@ broker::session& session_store::transition::create_session(const broker::open& a
   session.number = number;
   session.client_id = action.client_id;
   session.principal = action.principal;
+  session.generation = action.generation;
   session.quota = action.quota;
   session.persistent = action.expiry_seconds > 0;
   session.cursor = store_.sequence_;
@@ -137,7 +138,8 @@ void session_store::transition::discard(broker::session& session) {
   const broker::open request{.client_id = session.client_id,
                              .principal = session.principal,
                              .expiry_seconds = session.expiry_seconds,
-                             .quota = session.quota};
+                             .quota = session.quota,
+                             .generation = session.generation};
   end_session(session, reason::quota_exceeded);
   if (request.expiry_seconds == 0 || mutated("mqtt-loss-told-once")) return;
   auto& marker = create_session(request);

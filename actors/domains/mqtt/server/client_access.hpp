@@ -83,6 +83,7 @@ struct login {
   bool may_replace = false;  ///< the sessions of other principals
   bool has_quota = false;
   std::shared_ptr<client_access> access = {};
+  std::uint32_t generation = 0;  ///< a session of the principal's other generations is replaced, not resumed
 };
 using login_handler = std::function<void(login)>;
 

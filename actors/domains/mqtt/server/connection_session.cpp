@@ -57,6 +57,7 @@ void connection::on_login(const login& outcome) {
   access_->attach(host_.handle_of(id_));
   auto& request = handshake_->request;
   request.principal = outcome.principal;
+  request.generation = outcome.generation;
   request.may_replace = outcome.may_replace;
   if (outcome.has_quota) request.quota = outcome.principal;
   if (request.will) {

@@ -12,8 +12,6 @@ std::vector<mutant> found_mutants() {
       {"processor-given-up-early", "Calls to an unresponsive processor are abandoned with attempts left.", "expected"},
       {"step-asked-from-the-start", "Each attempt of a step repeats all its calls, so a full shard always rejects one.",
        "sagas_end"},
-      {"ids-age-during-outage", "Command IDs expire while all nodes are down, so a saga's repeated call is a new one.",
-       "sagas_end"},
       {"debts-of-an-earlier-lead",
        "A node that leads again waits for deliveries from its earlier term that another node has completed.",
        "settles"},
@@ -32,6 +30,8 @@ std::vector<mutant> regression_mutants() {
        "A joining node that replays old memberships ignores its leader's frames and keeps the connection.", "settles"},
       {"refused-batch-replaced", "The next batch takes the log index of a batch that the group refused.", "log_sound"},
       {"same-instant-timer-lost", "A timer that is still due after its command is not armed again.", "timers_fire"},
+      {"ids-age-during-outage", "Command IDs expire while all nodes are down, so a saga's repeated call is a new one.",
+       "sagas_end"},
       // Bugs of the simulator itself.
       {"response-outlives-process", "A service's response is delivered to a process that has crashed.", "crashes"},
       {"paused-requests-overtaken", "When a pause ends early, new requests overtake those that have waited.",

@@ -104,7 +104,6 @@ std::vector<mutant_hint> shop_mutant_hints() {
       {"deadline-not-persisted", {"order_timeout", "waiting_payments"}},
       {"deadline-past-point-of-no-return", {"outages_up_to_a_week"}},
       {"rejected-capture-parks", {"waiting_payments"}},
-      {"ids-age-during-outage", {"outages_up_to_a_week"}},
       {"cancel-races-confirm", {"swarm"}},
       {"parked-letter-lost", {"stock_gone_between_reserve_and_pay", "payment_hangs", "swarm"}},
       {"retry-not-armed", {"payment_hangs", "slow_disk", "swarm"}},

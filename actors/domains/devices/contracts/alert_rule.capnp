@@ -37,7 +37,7 @@ struct Condition {
 
 struct Definition {
   name @0 :Text $Bv.minLength(1) $Bv.maxLength(80) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"Freezer too warm\"");
-  device @1 :Text $Bv.maxLength(100) $Bv.doc("Set either this or `group`.");
+  device @1 :Text $Bv.maxLength(100) $Bv.example("\"\"") $Bv.doc("Set either this or `group`.");
   group @2 :Text $Bv.maxLength(100) $Bv.example("\"freezers\"");
   conditions @3 :List(Condition) $Bv.minLength(1) $Bv.maxLength(8) $Bv.example("[{\"kind\": \"above\", \"series\": \"temperature\", \"value\": -15}]");
   match @4 :Match;

@@ -11,7 +11,7 @@ inner = {
   'actors/common': ['query_of.hpp'],
   'actors/runtime': ['clock.hpp', 'facts.hpp', 'gateway.hpp', 'metrics.hpp', 'note.hpp', 'query.hpp', 'refusal.hpp', 'settings.hpp'],
   'actors/runtime/entities': ['aggregate.hpp'],
-  'actors/runtime/log': ['event_kinds.hpp', 'event_log.hpp', 'projection.hpp', 'subscription.hpp'],
+  'actors/runtime/log': ['event_kinds.hpp', 'event_log.hpp', 'projection.hpp', 'retention_rule.hpp', 'subscription.hpp'],
   'base': ['assert.hpp', 'bytes.hpp', 'entity_key.hpp', 'hash.hpp', 'keyed_list.hpp', 'overloaded.hpp', 'strong.hpp', 'time.hpp'],
   'base/config': ['form.hpp', 'listen_address.hpp', 'table.hpp', 'texts.hpp', 'value.hpp', 'values.hpp'],
   'protocols/schema': ['bv.capnp', 'common.capnp', 'contract.hpp', 'contract_builder.hpp', 'message.hpp', 'ordinal.hpp', 'rejector.hpp', 'types.hpp', 'validation.hpp'],

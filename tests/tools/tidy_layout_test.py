@@ -24,6 +24,14 @@ class tidy_layout_test(small_tree):
         self.header("protocols/http/server.hpp", '"actors/domains/commerce/contracts/cart.hpp"')
         self.assert_found("protocols/http/server.hpp:2", "domains", "commerce")
 
+    def test_an_installed_header_includes_only_installed_headers(self):
+        self.header("base/bytes.hpp")
+        self.header("base/time.hpp", '"base/bytes.hpp"')
+        self.write("include/bitvelocity/meson.build", "inner = {\n  'base': ['bytes.hpp', 'time.hpp'],\n}\n")
+        self.assert_clean()
+        self.write("include/bitvelocity/meson.build", "inner = {\n  'base': ['time.hpp'],\n}\n")
+        self.assert_found("base/time.hpp:2", "installed", "base/bytes.hpp")
+
     def test_a_node_test_that_no_build_file_names_is_reported(self):
         self.write("tests/web/meson.build", "foreach name : ['shop']\n  test(name, files(name + '_test.ts'))\nendforeach\n")
         self.write("tests/web/shop_test.ts", "export {};\n")

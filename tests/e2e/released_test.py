@@ -43,13 +43,14 @@ class released_test(unittest.TestCase):
     def compare(self, node: Node, kept: dict) -> None:
         with node.connect() as connection:
             for name, before in kept["entities"].items():
+                # The state is read first, so that a timer that changed it is among the events.
+                state = connection.request("GET", f"/api/actors/{name}", user="auditor").json
                 now = events_of(connection, name)
                 self.assertEqual(difference(before["events"], now, name), "")
                 if before["state"] is None or name in kept["acknowledged"]:
                     continue
                 if len(now) > len(before["events"]) and waits_for_a_time(before["state"]):
                     continue  # that time has come since
-                state = connection.request("GET", f"/api/actors/{name}", user="auditor").json
                 self.assertEqual(difference(before["state"], state, name), "")
             for name, version in kept["acknowledged"].items():
                 tag = connection.request("GET", f"/api/actors/{name}", user="auditor").headers["etag"]

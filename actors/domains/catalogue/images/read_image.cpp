@@ -120,7 +120,18 @@ bytes inflated_profile(bytes_view compressed) {
   return profile.substr(0, status == Z_OK ? size : 0);
 }
 
+/// libpng allocates the length that a chunk before the pixels declares, up to 2 GiB, before it reads the chunk.
+bool has_overlong_chunk(bytes_view file) {
+  constexpr std::size_t signature_bytes = 8, header_bytes = 8, checksum_bytes = 4;
+  for (auto at = signature_bytes; at + header_bytes <= file.size() && file.substr(at + 4, 4) != "IDAT";) {
+    at += header_bytes + integer_at(file, at, 4) + checksum_bytes;
+    if (at > file.size()) return true;
+  }
+  return false;
+}
+
 result<image> read_png(bytes_view file, std::uint64_t pixels_max) {
+  if (has_overlong_chunk(file)) return unreadable("PNG", "a chunk is longer than the rest of the file");
   const auto metadata = read_png_metadata(file);
   const srgb_conversion conversion(inflated_profile(metadata.compressed_profile), metadata.model);
   if (conversion.has_profile()) file = metadata.without_gamma;  // libpng would correct the gamma a second time

@@ -140,6 +140,14 @@ TEST_CASE("picture: CMYK and colour profiles are converted to sRGB") {
   CHECK(has_colour(webp.replace(4, 4, little_endian(webp.size() - 8)), {200, 40, 40, 255}));
 }
 
+TEST_CASE("picture: a PNG chunk that declares a gigabyte is rejected before memory is allocated for it") {
+  auto file = plain_png({0, 0, 0, 255}, {{"tEXt", "a\0b"s}});
+  CHECK(read_image(file + "trailing bytes", 1'000));
+  const auto read = read_image(file.replace(file.find("tEXt") - 4, 4, big_endian(1'000'000'000, 4)), 1'000);
+  REQUIRE_FALSE(read);
+  CHECK(read.error().message.ends_with("a chunk is longer than the rest of the file"));
+}
+
 TEST_CASE("picture: a PNG is rotated as its Exif chunk says") {
   const auto read = read_image(
       plain_png({0, 0, 0, 255}, {{"eXIf", "MM\0*\0\0\0\x08\0\x01\x01\x12\0\x03\0\0\0\x01\0\6\0\0\0\0\0\0"s}}), 1'000);

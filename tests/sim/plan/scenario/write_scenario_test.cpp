@@ -25,7 +25,7 @@ TEST_CASE("write: every shipped scenario's plans, written and read, are the same
   for (const auto& each : shipped_scenarios(hosted())) {
     const auto read = read_scenario(each.text, std::string(each.file), hosted());
     REQUIRE(read.has_value());
-    for (std::uint64_t seed = 1; seed <= bv::test::seed_count(45) / 3; ++seed) {
+    for (std::uint64_t seed = 1; seed <= (bv::test::seed_count(45) + 2) / 3; ++seed) {
       CAPTURE(each.file);
       CAPTURE(seed);
       const auto first = draw(*read, seed);

@@ -16,6 +16,13 @@ class query_contract;
 
 namespace bv::runtime {
 
+/// A command with `$Bv.signal` that has not expired.
+struct active_signal {
+  std::string principal;  ///< its sender
+  timestamp until;
+  bytes command;  ///< a message of the contract's Command union
+};
+
 /// Who asks a query, and what it may know besides its own table.
 struct asking : caller {
   timestamp now = {};            ///< what holds from a time on is judged when it is read
@@ -25,6 +32,8 @@ struct asking : caller {
   bool accepts_stale = false;  ///< a stopped read model responds with the rows that it has
   /// Whether the caller has a scope; null: it has none beyond the query's own.
   std::function<bool(std::string_view)> grants = {};
+  /// The signals of that name that were sent to an entity, one per sender and ordered by sender; null: there are none.
+  std::function<std::vector<active_signal>(const entity_key&, std::string_view name)> signals = {};
 
   /// For a query whose result depends on the caller's permissions: "catalogue:read", "wallet:read:any".
   [[nodiscard]] bool has_scope(std::string_view scope) const { return grants && grants(scope); }

@@ -108,6 +108,16 @@ annotation withheld @0xb1e7c0a1d5f04023 (field) :Text;
 # Applies to a field of State, of an event, or of a nested struct that is not in a list.
 # An event is evaluated as of the time it occurred, and is omitted for such callers.
 
+annotation forMembers @0xb1e7c0a1d5f04050 (struct, field) :Void;
+# On State: only an entity's members, and callers with the scope's suffix ":any", can read its state, events and signals.
+# On a $refers field of a query: the query is rejected unless the caller can read that entity.
+annotation joins @0xb1e7c0a1d5f04051 (field) :Void;
+# A Text of an event: the principal that becomes a member of the entity with this event.
+annotation leaves @0xb1e7c0a1d5f04052 (field) :Void;
+# A Text of an event: the principal whose membership ends with this event.
+annotation forAnyone @0xb1e7c0a1d5f04053 (field) :Void;
+# A Bool of an event: whether, from this event on, non-members with the scope can read the entity too.
+
 annotation fingerprintOf @0xb1e7c0a1d5f04040 (field) :Text;
 # A Text of a command that the API gateway overwrites with a keyed hash of the named $personal field of that command.
 # The hash ignores ASCII case and is equal for all users of a tenant, so handlers can compare their values.
@@ -139,6 +149,9 @@ annotation internal @0xb1e7c0a1d5f04010 (field) :Void;
 annotation timer @0xb1e7c0a1d5f0401a (field) :Void;
 # On an $internal command: the entity's timer sends it at the time that wake_up() returns.
 # The aggregate must define wake_up().
+annotation signal @0xb1e7c0a1d5f04054 (field) :UInt32;
+# On a command: it is not stored and does not reach the entity. Every node keeps it in memory for this many seconds,
+# for the entity's subscribers and for queries. Use it for typing indicators and presence.
 annotation sender @0xb1e7c0a1d5f04015 (field) :Sender;
 # On a command: the permitted sender. Other callers are rejected with `forbidden` on every protocol.
 

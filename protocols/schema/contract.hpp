@@ -61,7 +61,8 @@ struct command_type {
   schema::sender sender = schema::sender::anybody;
   bool internal = false;  ///< no protocol offers it; `sender` is then sagas
   const struct_type* parameters = nullptr;
-  std::string method = {};  ///< one more name in gRPC; empty for none
+  std::string method = {};           ///< one more name in gRPC; empty for none
+  std::uint32_t signal_seconds = 0;  ///< `$Bv.signal`: how long nodes keep it; 0 for a command that the entity decides
 };
 
 /// A member of the Event union.
@@ -92,6 +93,7 @@ class aggregate_contract {
     std::string state_method;
     std::shared_ptr<const contract_source> source;
     std::string about = {};
+    bool for_members = false;
   };
   explicit aggregate_contract(parts of) : of_(std::move(of)) {}
 
@@ -123,6 +125,8 @@ class aggregate_contract {
   [[nodiscard]] bool owned() const { return of_.owned_by_id || !of_.owner_fields.empty(); }
   /// `$Bv.about`: the type of the entity with the same ID that each of its entities describes; empty for none.
   [[nodiscard]] const std::string& about() const { return of_.about; }
+  /// `$Bv.forMembers`: only an entity's members can read it.
+  [[nodiscard]] bool for_members() const { return of_.for_members; }
 
   /// The unions: roots of the messages that gateway and journal carry.
   [[nodiscard]] const struct_type& command_root() const { return *of_.command; }

@@ -233,6 +233,10 @@ class builder {
     made.owner = noted(notes, vocabulary::owner).has_value();
     made.owner_of = noted_text(notes, vocabulary::owner_of);
     made.refers = made.owner_of.empty() ? noted_text(notes, vocabulary::refers) : made.owner_of;
+    made.joins = noted(notes, vocabulary::joins).has_value();
+    made.leaves = noted(notes, vocabulary::leaves).has_value();
+    made.for_anyone = noted(notes, vocabulary::for_anyone).has_value();
+    made.for_members = noted(notes, vocabulary::for_members).has_value();
     made.key = noted_text(notes, vocabulary::key);
     made.fingerprint_of = noted_text(notes, vocabulary::fingerprint_of);
     if (noted(notes, vocabulary::entity_id))
@@ -264,6 +268,7 @@ command_type read_command(const capnp::StructSchema::Field& member, const field&
   made.routes = routes_of(notes);
   made.method = noted_text(notes, vocabulary::method);
   made.internal = of.internal;
+  if (const auto seconds = noted(notes, vocabulary::signal)) made.signal_seconds = seconds->getUint32();
   if (const auto said = noted(notes, vocabulary::sender)) made.sender = static_cast<sender>(said->getEnum());
   if (made.internal) made.sender = sender::sagas;
   made.parameters = of.structure;
@@ -342,6 +347,7 @@ aggregate_contract build_aggregate_contract(const aggregate_declaration& about, 
   made.state_scope = noted_text(state.getProto().getAnnotations(), vocabulary::scope);
   made.state_method = noted_text(state.getProto().getAnnotations(), vocabulary::method);
   made.about = noted_text(state.getProto().getAnnotations(), vocabulary::about);
+  made.for_members = noted(state.getProto().getAnnotations(), vocabulary::for_members).has_value();
   made.grants = grants_of(state.getProto().getAnnotations());
   made.events_scope = noted_text(event.getProto().getAnnotations(), vocabulary::scope);
   for (auto member : command.getFields())

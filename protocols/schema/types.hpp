@@ -87,6 +87,10 @@ struct field {
   std::string withheld = {};  ///< while it is true, or until then, seeing the message takes this scope
   /// `$Bv.sealedCopyOf`: the dotted path of a personal field, relative to this field's struct.
   std::string sealed_copy_of = {};
+  bool joins = false;        ///< of an event: names the principal that becomes a member
+  bool leaves = false;       ///< of an event: names the principal whose membership ends
+  bool for_anyone = false;   ///< of an event: whether non-members can read the entity from now on
+  bool for_members = false;  ///< of a query: the caller must be able to read the entity that it refers to
 };
 
 /// A struct, or a struct that is just one unnamed union: then exactly one of the fields is there.

@@ -44,6 +44,11 @@ inline constexpr std::uint64_t withheld = 0xb1e7c0a1d5f04023;
 inline constexpr std::uint64_t owner_scope = 0xb1e7c0a1d5f04030;
 inline constexpr std::uint64_t sealed_copy_of = 0xb1e7c0a1d5f04031;
 inline constexpr std::uint64_t about = 0xb1e7c0a1d5f04032;
+inline constexpr std::uint64_t for_members = 0xb1e7c0a1d5f04050;
+inline constexpr std::uint64_t joins = 0xb1e7c0a1d5f04051;
+inline constexpr std::uint64_t leaves = 0xb1e7c0a1d5f04052;
+inline constexpr std::uint64_t for_anyone = 0xb1e7c0a1d5f04053;
+inline constexpr std::uint64_t signal = 0xb1e7c0a1d5f04054;
 
 /// Behind a scope: it is granted for everybody's entities, not only the caller's own.
 inline constexpr const char* for_anybodys = ":any";

@@ -12,6 +12,8 @@ enum Topic {
   returns @2;   # and refunds
   webhooks @3;  # an endpoint is disabled, or works again
   alerts @4;    # a device's alert rule was triggered
+  mentions @5;  # a chat message that mentions the recipient is still unread
+  support @6;   # a support case has an answer, or was escalated
 }
 
 enum BlockKind {

@@ -29,6 +29,7 @@ namespace {
 
 constexpr std::size_t slot_size = 64, seed_size = 32, depth_at = 40, checksum_at = 56;
 constexpr unsigned leaf_depth = 64;
+constexpr std::size_t cached_keys_max = 131'072;  // about 15 MB
 constexpr std::uint64_t key_file_mark = 0x3130'5359'454b'5642;
 
 bytes slot_of(bytes_view seed, std::uint64_t first, unsigned depth) {
@@ -133,12 +134,13 @@ key_file::branches::const_iterator key_file::branch_of(std::uint64_t number) con
 
 std::optional<bytes> key_file::key(std::uint64_t number) const {
   const std::lock_guard lock(guard_);
-  if (last_ && last_->first == number) return last_->second;
+  if (const auto cached = cached_keys_.find(number); cached != cached_keys_.end()) return cached->second;
   const auto found = branch_of(number);
   if (found == branches_.end()) return std::nullopt;
   auto seed = found->second.seed;
   for (auto depth = found->second.depth; depth < leaf_depth; ++depth) seed = child_of(seed, number & bit_below(depth));
-  last_.emplace(number, seed);
+  if (cached_keys_.size() == cached_keys_max) cached_keys_.clear();
+  cached_keys_.emplace(number, seed);
   return seed;
 }
 
@@ -181,7 +183,7 @@ result<void> key_file::destroy(std::uint64_t number) {
   slots_ += beside.size();
   branches_.erase(found);
   branches_.merge(beside);
-  last_.reset();
+  cached_keys_.erase(number);
   if (missed_write_) return replaced_key_file(path_);
   return {};
 }

@@ -6,6 +6,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <unordered_map>
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
@@ -52,8 +53,9 @@ class key_file {
   mutable std::mutex guard_;
   branches branches_;
   std::size_t slots_ = 0;
-  bool missed_write_ = false;                                    ///< a key was destroyed while the file was replaced
-  mutable std::optional<std::pair<std::uint64_t, bytes>> last_;  ///< a message has several fields of one person
+  bool missed_write_ = false;  ///< a key was destroyed while the file was replaced
+  /// Deriving a key takes 64 hashes, and a page of messages needs the keys of all its authors.
+  mutable std::unordered_map<std::uint64_t, bytes> cached_keys_;
 };
 
 }  // namespace bv::access

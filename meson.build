@@ -32,6 +32,7 @@ build_kind = instrumented ? 'instrumented' : {'1': 'default', '2': 'release', '3
 cold = level == '1' ? ['-Og'] : []
 
 root_inc = include_directories('.')
+public_inc = include_directories('include')
 
 # CAF, zint, doctest and RapidCheck ship no pkg-config file; tl::expected is headers only.
 caf_dep = [cpp.find_library('caf_core')]
@@ -67,11 +68,12 @@ subdir('storage')
 subdir('actors/replication')
 subdir('actors/runtime')
 subdir('actors/common')
+subdir('actors/library')
 subdir('sagas')
+subdir('include/bitvelocity')
 subdir('sim')
 subdir('actors/domains')
 subdir('protocols')
-subdir('include/bitvelocity')
 subdir('tools/cli/sdk')
 subdir('web')
 subdir('tools')

@@ -9,5 +9,5 @@ subdir('run')
 subdir('record')
 subdir('hunt')
 
-sim_lib = static_library('sim', sim_sources, dependencies: [sagas_dep, caf_dep, boost_dep, toml_dep])
+sim_lib = static_library('sim', sim_sources, dependencies: [public_api_dep, caf_dep, boost_dep, toml_dep])
 sim_dep = declare_dependency(link_with: sim_lib, dependencies: sagas_dep)

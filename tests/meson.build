@@ -24,6 +24,7 @@ subdir('actors/replication')
 subdir('actors/runtime')
 subdir('sagas/engine')
 subdir('actors/common')
+subdir('actors/library')
 subdir('sagas/processor')
 subdir('actors/domains')
 

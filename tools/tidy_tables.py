@@ -3,7 +3,7 @@ import re
 
 # A folder may include only what has a lower rank (or itself). `*` stands for one folder name: `actors/domains/*` are the domains.
 LAYERS = ["base", "protocols/schema", "storage", "actors/replication", "actors/runtime", "sagas/engine", "actors/common", "sagas/processor",
-          "sim", "actors/domains/*", "actors/domains", "protocols/*", "include/bitvelocity", "tools", "tests"]
+          "include/bitvelocity", "actors/library", "sim", "actors/domains/*", "actors/domains", "protocols/*", "tools", "tests"]
 # Beyond the ranks: pairs that the order alone would permit.
 FORBIDDEN_EDGES = [
     ("actors/common", "sagas/engine", "rules are written with it, and they are pure functions"),
@@ -21,6 +21,10 @@ DOMAIN_KNOWN_IN = {
 }
 # Every program has the contracts of these domains, so any folder above the domains may include them.
 PLATFORM_DOMAINS = ["devices", "identity", "mqtt", "notifications", "telemetry", "webhooks"]
+# These domains are written as an outside developer would write them: against include/bitvelocity.
+PUBLIC_API_DOMAINS = ["chat", "feed", "support"]
+CONTRACT_HEADER = re.compile(r"^(actors/domains/\w+/contracts/\w+|protocols/schema/common)\.hpp$")
+PUBLIC_OR_STANDARD = re.compile(r"^(bitvelocity/\w+\.hpp|\w+)$")
 
 # Sources that no build file names, and who builds them.
 BUILT_ELSEWHERE = {"protocols/rpc/example/*": "tests/e2e/client_library_test.py, as a user does",
@@ -53,7 +57,7 @@ SIMULATION = re.compile(r"^(sim/|actors/domains/\w+(/sim/|_simulation\.hpp))")
 
 # What the simulator runs must take time and chance from its seams.
 DETERMINISTIC = ["base", "protocols/schema", "storage", "actors/replication", "actors/runtime", "sagas/engine", "actors/common", "sagas/processor",
-                 "actors/domains/*"]
+                 "actors/library", "actors/domains/*"]
 CALLS = [
     ("clock", re.compile(r"\bchrono::(system|steady|high_resolution)_clock\b|\bgettimeofday\s*\(|"
                          r"\bclock_gettime\s*\(|\bstd::time\s*\("), "reads a clock: take runtime::clock", DETERMINISTIC),

@@ -1,5 +1,6 @@
 """How tools/tidy reads the tree: its files, the layer of each, their includes, and their code without comments."""
 import re
+import sys
 
 from tidy_tables import LAYERS
 
@@ -73,6 +74,28 @@ def reached(arrows, start):
                 seen.add(there)
                 left.append(there)
     return seen
+
+
+def cycles(graph):
+    """One cycle for each strongly connected part, as a list of nodes."""
+    state, stack, found = {}, [], []
+
+    def visit(node):
+        state[node] = 1
+        stack.append(node)
+        for after in sorted(graph.get(node, ())):
+            if state.get(after) == 1:
+                found.append(stack[stack.index(after):] + [after])
+            elif after not in state:
+                visit(after)
+        stack.pop()
+        state[node] = 2
+
+    sys.setrecursionlimit(100_000)
+    for node in sorted(graph):
+        if node not in state:
+            visit(node)
+    return found
 
 
 def folder_of(name):

@@ -12,6 +12,9 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -35,6 +38,13 @@ using runtime::wake_up_at;
 using runtime::for_now;
 /// The same as `for_now`.
 using runtime::retryable;
+
+/// A row of a `bv::view`, in the entity's tenant. A read model lags behind the entities, so use the row as advice and
+/// not for a guarantee. In a test, store the row with `facts().put(view_name, "default/" + key, encode(row))`.
+template <class Row>
+std::optional<Row> lookup(const context& ctx, std::string_view view_name, std::string_view key) {
+  return ctx.find<Row>(view_name, std::string(ctx.self.tenant()).append("/").append(key));
+}
 
 /// Builds an aggregate from the handlers. Call it after their definitions, in the same file.
 template <class Contract>

@@ -23,6 +23,9 @@ namespace bv {
 namespace sim {
 struct playbook;
 }
+namespace detail {
+class system_watcher;
+}  // namespace detail
 
 /// A sentence that describes the violation, or `std::nullopt` if there is none.
 using complaint = std::optional<std::string>;
@@ -32,6 +35,8 @@ struct invariant {
   std::string name, says, type;
   /// Creates the checker for one entity in one simulation run.
   std::function<std::function<complaint(bytes_view event)>()> begin;
+  /// Replaces `type` and `begin` for an invariant that spans entities (system_invariant.hpp).
+  std::function<std::shared_ptr<detail::system_watcher>()> begin_system = {};
 };
 
 /// Each entity gets its own `Watcher`, whose `complaint on(const event&)` receives the entity's events in order.

@@ -3,15 +3,12 @@
 //     int main(int count, char** words) {
 //       return bv::run(count, words, {"shop", "1.0"}, {bv::domain("shop").aggregate(card_rules()).view(holders())});
 //     }
-//
-// Build a domain with `aggregate`, `view`, `saga`, `reaction` and `simulated`. Its name is stored and must not change.
 #pragma once
 
+#include <bitvelocity/domain.hpp>
 #include <bitvelocity/version.hpp>
 #include <string>
 #include <vector>
-
-#include "sagas/engine/domain.hpp"
 
 namespace bv {
 

@@ -3,11 +3,15 @@
 //
 //     bv::view("holders", bv::revision{1}).on<card::contract>(note).query<list>()
 //
-// A row is any struct of a contract.
+// rows.hpp has the classes that handlers and queries use.
 #pragma once
 
+#include <bitvelocity/happened.hpp>
+#include <bitvelocity/rows.hpp>
 #include <cstdint>
 #include <functional>
+#include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -24,78 +28,42 @@ struct revision {
   std::uint32_t number;
 };
 
-/// An event with the ID and version of its entity.
-template <class Event>
-struct happened {
-  std::string_view id;
-  std::uint64_t version;
-  timestamp at;
-  Event event;
-};
-
-/// Read and write access to the rows, for event handlers.
-class rows {
+/// Memory that one query keeps between requests, separately on each node and for each tenant. It starts as `Data{}`, and
+/// again after a restart, a rebuild of the read model or an eviction. Responses must therefore not depend on it, and
+/// `Data` must limit its own size.
+template <class Data>
+class node_cache {
  public:
-  rows(runtime::projection_rows& all, std::string_view tenant) : all_(all), tenant_(tenant) {}
-
-  /// Returns the row, or a default-constructed row if the key is absent.
-  template <class Row>
-  [[nodiscard]] result<Row> get(std::string_view key) const {
-    Row row;
-    BV_ASSIGN(const auto stored, all_.get(key_in(tenant_, key)));
-    if (stored) BV_TRY(decode(*stored, row));
-    return row;
-  }
-  /// Inserts or replaces the row.
-  template <class Row>
-  void put(std::string_view key, const Row& row) {
-    all_.put(key_in(tenant_, key), encode(row));
-  }
-  /// Removes the row if it exists.
-  void remove(std::string_view key) { all_.remove(key_in(tenant_, key)); }
-
- private:
-  friend class table;
-  static bytes key_in(std::string_view tenant, std::string_view key) { return bytes(tenant).append("/").append(key); }
-
-  runtime::projection_rows& all_;
-  std::string_view tenant_;
-};
-
-/// Read-only access to the rows, for queries.
-class table {
- public:
-  table(const runtime::projection_view& all, std::string_view tenant, std::string_view principal)
-      : all_(all), tenant_(tenant), principal_(principal) {}
-
-  /// The caller's ID.
-  [[nodiscard]] std::string_view principal() const;
-
-  /// Returns the row, or `std::nullopt` if the key is absent.
-  template <class Row>
-  [[nodiscard]] result<std::optional<Row>> find(std::string_view key) const {
-    BV_ASSIGN(const auto stored, all_.get(rows::key_in(tenant_, key)));
-    std::optional<Row> row;
-    if (stored) BV_TRY(decode(*stored, row.emplace()));
-    return row;
-  }
-
-  /// Appends to `into` at most `limit` rows whose keys start with `prefix`, in key order. Returns the cursor of the
-  /// next page, or `std::nullopt` after the last page. Error: `cursor_invalid`.
-  template <class Row>
-  [[nodiscard]] result<std::optional<std::string>> page(std::string_view prefix,
-                                                        const std::optional<std::string>& cursor, std::size_t limit,
-                                                        std::vector<Row>& into) const {
-    return walk(prefix, cursor, limit, [&](bytes_view stored) { return decode(stored, into.emplace_back()); });
+  /// Returns `use(Data&)`. Queries run on several threads, and only one at a time is inside this call.
+  template <class Use>
+  auto with(Use use) {
+    const std::scoped_lock lock(mutex_);
+    return use(data_);
   }
 
  private:
-  result<std::optional<std::string>> walk(std::string_view prefix, const std::optional<std::string>& cursor,
-                                          std::size_t limit, const std::function<result<void>(bytes_view)>& take) const;
-
-  const runtime::projection_view& all_;
-  std::string_view tenant_, principal_;
+  std::mutex mutex_;
+  Data data_{};
 };
+
+namespace detail {
+
+/// The node_cache objects of one query on one node. Threads: any.
+class tenant_caches {
+ public:
+  /// Beyond this, the cache of the least recently served tenant is dropped.
+  static constexpr std::size_t tenants_max = 64;
+
+  result<std::shared_ptr<void>> find_or_make(std::string_view tenant, const runtime::projection_view& served,
+                                             std::shared_ptr<void> (*make)());
+
+ private:
+  std::mutex mutex_;
+  bytes generation_;
+  std::vector<std::pair<std::string, std::shared_ptr<void>>> by_recency_;
+};
+
+}  // namespace detail
 
 /// Builds a read model. Converts to the `domain_view` that a domain accepts.
 class view {
@@ -106,15 +74,27 @@ class view {
   /// Applies each event of an aggregate type with a pure function. An error or an exception stops this read model.
   template <class Contract>
   view& on(result<void> (*note)(rows&, const happened<typename Contract::event_type>&)) {
-    return add(Contract::reflection(), [note](const runtime::logged_event& logged, rows& into) -> result<void> {
-      happened<typename Contract::event_type> one{logged.entity.id(), logged.version, logged.at, {}};
-      BV_TRY(Contract::decode(logged.payload, one.event));
-      return note(into, one);
-    });
+    return add({Contract::reflection().name()},
+               [note](const runtime::logged_event& logged, rows& into) -> result<void> {
+                 BV_ASSIGN(const auto fact, detail::decode_happened<Contract>(logged));
+                 return note(into, fact);
+               });
   }
 
-  /// Registers a query. `Ask` is `result<Answer> (const Query&, const bv::table&)`, where Query has $Bv.answers. Answer
-  /// must have a `lag` field, which is set to the number of events that the read model has yet to apply.
+  /// The same for one kind of event: `on<card::contract, card::earned>(note)`. The type's other events are not decoded.
+  template <class Contract, class Fact>
+  view& on(result<void> (*note)(rows&, const happened<Fact>&)) {
+    constexpr auto ordinal = schema::ordinal_of<typename Contract::event_type, Fact>();
+    return add({Contract::reflection().name(), {ordinal}},
+               [note](const runtime::logged_event& logged, rows& into) -> result<void> {
+                 BV_ASSIGN(const auto fact, (detail::decode_fact<Contract, Fact>(logged)));
+                 return note(into, fact);
+               });
+  }
+
+  /// Registers a query. `Ask` is `result<Answer> (const Query&, const bv::table&)`, where Query has $Bv.answers. If
+  /// Answer has a `lag` field, it is set to the number of events that the read model has yet to apply. `Ask` may take a
+  /// `bv::node_cache<Data>&` as its third parameter.
   template <auto Ask>
   view& query() {
     queries_.push_back(make_of<Ask>(Ask));
@@ -128,28 +108,49 @@ class view {
     return *this;
   }
 
+  /// Keeps the rows out of the node's row cache. Use it for large rows, such as pictures.
+  view& uncached_rows() {
+    caches_rows_ = false;
+    return *this;
+  }
+
   operator domain_view() const;  // NOLINT: a chain of words ends as the thing that it describes
 
  private:
   class projection;
   using noting = std::function<result<void>(const runtime::logged_event&, rows&)>;
-  view& add(const schema::aggregate_contract& of, noting note);
+  view& add(runtime::event_interest events, noting note);
 
   template <auto Ask, class Query, class Answer>
   static make_query make_of(result<Answer> (*)(const Query&, const table&)) {
     return [](common::view_handle served) -> std::unique_ptr<runtime::query_handler> {
       return std::make_unique<common::query_of<Query, Answer>>(
-          std::move(served), [](const Query& asked, const runtime::caller& from, std::string_view tenant,
+          std::move(served), [](const Query& asked, const runtime::asking& from, std::string_view tenant,
                                 const runtime::projection_view& all) {
-            return Ask(asked, {all, tenant, from.principal});
+            return Ask(asked, {all, tenant, from});
           });
+    };
+  }
+
+  template <auto Ask, class Query, class Answer, class Data>
+  static make_query make_of(result<Answer> (*)(const Query&, const table&, node_cache<Data>&)) {
+    return [](common::view_handle served) -> std::unique_ptr<runtime::query_handler> {
+      auto ask = [caches = std::make_shared<detail::tenant_caches>()](
+                     const Query& asked, const runtime::asking& from, std::string_view tenant,
+                     const runtime::projection_view& all) -> result<Answer> {
+        const auto make = []() -> std::shared_ptr<void> { return std::make_shared<node_cache<Data>>(); };
+        BV_ASSIGN(const auto cache, caches->find_or_make(tenant, all, make));
+        return Ask(asked, {all, tenant, from}, *static_cast<node_cache<Data>*>(cache.get()));
+      };
+      return std::make_unique<common::query_of<Query, Answer>>(std::move(served), std::move(ask));
     };
   }
 
   std::string name_;
   revision revision_;
   runtime::event_order order_ = runtime::event_order::causal;
-  std::vector<std::pair<std::string, noting>> by_type_;
+  bool caches_rows_ = true;
+  std::vector<std::pair<runtime::event_interest, noting>> handlers_;
   std::vector<make_query> queries_;
 };
 

@@ -1,6 +1,6 @@
-# The platform as others link it: what is behind include/bitvelocity, and what builds their contracts.
+# The platform as others link it: bv::run(), the shared library, and what builds their contracts.
 library_needs = [cli_dep, identity_dep, webhooks_dep, mqtt_dep, simulation_deps]
-public_lib = static_library('public', 'run.cpp', 'service_doubles.cpp', 'view.cpp', include_directories: [root_inc, public_inc], dependencies: library_needs)
+public_lib = static_library('public', 'run.cpp', 'service_doubles.cpp', include_directories: [root_inc, public_inc], dependencies: library_needs)
 public_dep = declare_dependency(link_with: public_lib, include_directories: [root_inc, public_inc], dependencies: library_needs)
 
 # Beside sanitizers it would need their own libraries.

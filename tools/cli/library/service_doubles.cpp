@@ -1,13 +1,12 @@
 #include <bitvelocity/invariant.hpp>
 #include <utility>
 
-#include "sim/plan/playbook.hpp"
+#include "sim/plan/public_playbook.hpp"
 
 namespace bv {
 
 std::shared_ptr<const sim::playbook> holding(std::vector<invariant> all, std::vector<service_double> doubles) {
-  // The playbook is new, so nobody else sees it change.
-  auto playbook = std::const_pointer_cast<sim::playbook>(holding(std::move(all)));
+  auto playbook = sim::playbook_with(std::move(all));
   for (auto& entry : doubles) playbook->service_doubles[entry.service] = std::move(entry.respond);
   return playbook;
 }

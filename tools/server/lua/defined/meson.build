@@ -3,7 +3,7 @@ repl_rules_prelude = configure_file(input: 'rules_prelude.cpp.in', output: 'rule
 lua_sources += files(
   'contract_writer.cpp', 'declaration.cpp', 'definitions.cpp', 'exported.cpp', 'lua_aggregate.cpp', 'lua_files.cpp',
   'lua_saga.cpp', 'lua_view.cpp', 'messages.cpp', 'pure_functions.cpp', 'view_rows.cpp',
-  '../holding.cpp', 'lua_invariant.cpp',
+  'lua_invariant.cpp',
 )
 lua_sources += repl_rules_prelude
 

@@ -1,0 +1,62 @@
+// Invariants that span entities and types. To check a read model, give the watcher a `memory_view` and apply the events.
+//
+//     struct gifts_arrive {
+//       bv::complaint on(const bv::happened<card::event>& fact);
+//       bv::complaint on(const bv::happened<shop::event>& fact);
+//       bv::complaint at_end();  // optional
+//     };
+//     bv::make_system_invariant<gifts_arrive, card::contract, shop::contract>("gifts_arrive", "Each gift arrives.")
+#pragma once
+
+#include <bitvelocity/happened.hpp>
+#include <bitvelocity/invariant.hpp>
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace bv {
+namespace detail {
+
+class system_watcher {
+ public:
+  virtual ~system_watcher() = default;
+  virtual complaint on(const runtime::logged_event& logged) = 0;
+  virtual complaint at_end() = 0;
+};
+
+template <class Watcher, class... Contracts>
+class typed_system_watcher final : public system_watcher {
+ public:
+  complaint on(const runtime::logged_event& logged) override {
+    complaint found;
+    (offer<Contracts>(logged, found), ...);
+    return found;
+  }
+  complaint at_end() override {
+    if constexpr (requires { watcher_.at_end(); }) return watcher_.at_end();
+    return std::nullopt;
+  }
+
+ private:
+  template <class Contract>
+  void offer(const runtime::logged_event& logged, complaint& found) {
+    if (logged.entity.type() != Contract::reflection().name()) return;
+    const auto fact = decode_happened<Contract>(logged);
+    found = fact ? watcher_.on(*fact) : complaint("an event cannot be decoded");
+  }
+
+  Watcher watcher_{};
+};
+
+}  // namespace detail
+
+/// Each tenant gets one `Watcher`. After the run it receives the events of all the contracts, in the causal order in
+/// which read models apply them. Then `at_end` is called, if the watcher has it.
+template <class Watcher, class... Contracts>
+invariant make_system_invariant(std::string name, std::string says) {
+  return {std::move(name), std::move(says), {}, {}, []() -> std::shared_ptr<detail::system_watcher> {
+            return std::make_shared<detail::typed_system_watcher<Watcher, Contracts...>>();
+          }};
+}
+
+}  // namespace bv

@@ -55,6 +55,7 @@ class comparison {
     routes(name + ".State", before.state_routes(), now.state_routes());
     same(name + ".State", "scope", before.state_scope(), now.state_scope());
     same(name + ".Event", "scope", before.events_scope(), now.events_scope());
+    same_annotation(name + ".State", "$forMembers", before.for_members(), now.for_members());
     commands(before, now);
     events(before, now);
   }
@@ -89,6 +90,8 @@ class comparison {
       // Old values, and old clients, do not have it.
       if (added.required && !now.is_union() && as != shown)
         report(where + "." + added.name, "is new and must be given");
+      if (added.for_anyone && added.default_bits != 0)
+        report(where + "." + added.name, "is a new $forAnyone that is true in all stored events");
     }
   }
 
@@ -105,6 +108,10 @@ class comparison {
     if (before.optional != now.optional) report(where, before.optional ? "was optional" : "has become optional");
     if (before.instant != now.instant) report(where, before.instant ? "was an instant" : "has become an instant");
     if (before.key != now.key) report(where, "its key was '" + before.key + "', now it is '" + now.key + "'");
+    same_annotation(where, "$forMembers", before.for_members, now.for_members);
+    same_annotation(where, "$joins", before.joins, now.joins);
+    same_annotation(where, "$leaves", before.leaves, now.leaves);
+    same_annotation(where, "$forAnyone", before.for_anyone, now.for_anyone);
     if (!before.internal && now.internal) report(where, "is not shown any more");
     if (!before.generated && now.drawn) report(where, "can't be sent any more");
     if (as == stored) limits_widen(where, before, now);
@@ -152,6 +159,7 @@ class comparison {
       }
       if (!old.internal && fresh.internal) report(where, "is not offered any more");
       if (!old.internal && !fresh.internal) same(where, "scope", old.scope, fresh.scope);
+      same_annotation(where, "$signal", old.signal_seconds > 0, fresh.signal_seconds > 0);
       routes(where, old.routes, fresh.routes);
       structs(where, *old.parameters, *fresh.parameters, sent);
     }
@@ -184,6 +192,10 @@ class comparison {
 
   void same(const std::string& where, std::string_view what, const std::string& before, const std::string& now) {
     if (before != now) report(where, "its " + std::string(what) + " was '" + before + "', now it is '" + now + "'");
+  }
+
+  void same_annotation(const std::string& where, const std::string& annotation, bool before, bool now) {
+    if (before != now) report(where, (before ? "has lost " : "has gained ") + annotation);
   }
 
   std::set<std::tuple<const struct_type*, const struct_type*, use>> seen_;

@@ -52,6 +52,7 @@ class rules {
       if (!aggregate || name != "Command") check_no_sender(node);
       check_owners(node, aggregate && name == "State");
       check_personal(node);
+      check_membership(file, node, aggregate && name == "State");
       if (has(node.getAnnotations(), words::grants) && !(aggregate && name == "State"))
         refuse(node, "", "$grants applies only to an aggregate's State");
       if (has(node.getAnnotations(), words::about) && !(aggregate && name == "State"))
@@ -137,7 +138,7 @@ class rules {
     for (auto member : node.getStruct().getFields())
       for (const auto& [note, name] : {std::pair(words::sender, "$sender"), std::pair(words::timer, "$timer"),
                                        std::pair(words::rejects, "$rejects"), std::pair(words::scope, "$scope"),
-                                       std::pair(words::method, "$method")})
+                                       std::pair(words::method, "$method"), std::pair(words::signal, "$signal")})
         if (has(member.getAnnotations(), note))
           refuse(node, member.getName().cStr(), std::string(name) + " applies only to the commands of an aggregate");
   }
@@ -154,6 +155,56 @@ class rules {
       if (has(member.getAnnotations(), words::personal) &&
           (!member.isSlot() || !member.getSlot().getType().isText() || has(member.getAnnotations(), words::owner)))
         refuse(node, member.getName().cStr(), "$personal applies only to a Text that is not the $owner");
+  }
+
+  void check_membership(const cs::Node::Reader& file, const cs::Node::Reader& node, bool is_state) const {
+    if (has(node.getAnnotations(), words::for_members) && !is_state)
+      refuse(node, "", "$forMembers applies only to an aggregate's State, or to a $refers field of a query");
+    for (auto member : node.getStruct().getFields()) {
+      const auto notes = member.getAnnotations();
+      const std::string_view name = member.getName().cStr();
+      if (has(notes, words::for_members) &&
+          (!has(node.getAnnotations(), words::answers) || !has(notes, words::refers) || has(notes, words::optional)))
+        refuse(node, name, "$forMembers applies only to a $refers field of a query that is not $optional");
+      const bool joins = has(notes, words::joins), leaves = has(notes, words::leaves);
+      const bool for_anyone = has(notes, words::for_anyone);
+      if (!joins && !leaves && !for_anyone) continue;
+      if (joins && leaves) refuse(node, name, "a field must not have both $joins and $leaves");
+      if ((joins || leaves) &&
+          (!member.isSlot() || !member.getSlot().getType().isText() || has(notes, words::personal)))
+        refuse(node, name, "$joins and $leaves apply only to a Text that is not $personal");
+      if (for_anyone && (!member.isSlot() || !member.getSlot().getType().isBool()))
+        refuse(node, name, "$forAnyone applies only to a Bool");
+      if (!is_event_for_members(file, node))
+        refuse(node, name,
+               "$joins, $leaves and $forAnyone apply only to the top-level fields of an event whose State has "
+               "$forMembers");
+    }
+  }
+
+  bool is_event_for_members(const cs::Node::Reader& file, const cs::Node::Reader& payload) const {
+    bool for_members = false, is_event = false;
+    for (auto nested : file.getNestedNodes()) {
+      const auto node = nodes_.at(nested.getId());
+      const std::string_view name = nested.getName().cStr();
+      for_members |= name == "State" && has(node.getAnnotations(), words::for_members);
+      if (name != "Event" || !node.isStruct()) continue;
+      for (auto member : node.getStruct().getFields())
+        is_event |= member.isSlot() && member.getSlot().getType().isStruct() &&
+                    member.getSlot().getType().getStruct().getTypeId() == payload.getId();
+    }
+    return for_members && is_event;
+  }
+
+  static void check_signal(const cs::Node::Reader& node, std::string_view member, annotations notes) {
+    constexpr std::uint32_t signal_seconds_max = 3600;
+    for (auto note : notes) {
+      if (note.getId() != words::signal) continue;
+      if (const auto seconds = note.getValue().getUint32(); seconds == 0 || seconds > signal_seconds_max)
+        refuse(node, member, "a $signal must last 1 to " + std::to_string(signal_seconds_max) + " seconds");
+      if (has(notes, words::internal) || has(notes, words::sender))
+        refuse(node, member, "a $signal must not be $internal or have a $sender");
+    }
   }
 
   /// Scopes, names of methods, and rejections.
@@ -228,6 +279,7 @@ class rules {
         refuse(union_node, name, "an $internal command is sent by sagas and timers: it needs no $sender");
       if (has(member.getAnnotations(), words::timer) && !has(member.getAnnotations(), words::internal))
         refuse(union_node, name, "$timer requires $internal");
+      check_signal(union_node, name, member.getAnnotations());
       check_access(union_node, name, member.getAnnotations());
       check_routes(union_node, name, member.getAnnotations(), &parameters);
     }

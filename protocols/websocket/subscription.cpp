@@ -55,6 +55,9 @@ class subscription::ear final : public edge::listener {
   void notice(std::string_view rest) override {
     tell(message_head("notice", of_->id), rest, false, outlet::urgency::droppable);
   }
+  void signal(std::string_view json) override {
+    tell(message_head("notice", of_->id) + ',', json.substr(1), false, outlet::urgency::droppable);
+  }
   void end(const error& why) override {
     of_->to->offer(error_message(of_->id, why), {}, false, outlet::urgency::last_word, of_->over);
   }

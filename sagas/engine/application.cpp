@@ -6,6 +6,7 @@
 
 #include "actors/runtime/handler_fault.hpp"
 #include "actors/runtime/note_limiter.hpp"
+#include "actors/runtime/read_models/members_projection.hpp"
 #include "actors/runtime/user_code.hpp"
 #include "sagas/engine/saga_list.hpp"
 
@@ -92,6 +93,8 @@ application::application(const std::vector<domain>& domains, std::vector<std::sh
   engine_ = make_engine(std::move(engine));
   aggregates_.push_back(make_saga(engine_));
   views_.push_back(saga_view());
+  if (auto members = std::make_shared<runtime::members_projection>(contracts); !members->interests().empty())
+    views_.push_back({std::move(members), {}});
 }
 
 void application::register_with(runtime::node_options& node) const {

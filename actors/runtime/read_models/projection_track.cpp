@@ -5,14 +5,13 @@
 #include <sstream>
 #include <utility>
 
+#include "actors/runtime/read_models/cursor_key.hpp"
 #include "base/mutation.hpp"
 #include "storage/cached_table.hpp"
 
 namespace bv::runtime {
 namespace {
 
-/// Keys that start with a zero byte are the runtime's.
-bytes cursor_key(storage::shard_id shard) { return bytes(1, '\0') + "cursor/" + std::to_string(shard.value); }
 /// "STAMP SHARD EVENTS": the table has that many events in causal order, and this is their greatest order_key. A version
 /// that does not keep the order does not update the row, so the number then differs from the cursors.
 bytes order_row_key() { return bytes(1, '\0') + "order"; }

@@ -10,6 +10,9 @@
 #include "protocols/edge/door/reading_room.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/edge/live/log_merge.hpp"
+#include "protocols/edge/live/signal_exchange.hpp"
+#include "protocols/edge/members/member_index.hpp"
+#include "protocols/edge/members/read_gate.hpp"
 #include "protocols/edge/read_models_json.hpp"
 #include "protocols/edge/rights/open_views.hpp"
 #include "protocols/schema/nearest.hpp"
@@ -21,13 +24,16 @@ namespace {
 constexpr unsigned reading_threads = 2;
 constexpr std::size_t usual_listeners_max = 1024;
 
-guard_options for_shards_of(const runtime::event_log& log, guard_options how) {
-  how.shard_count = log.shard_count();
+guard_options completed_for(const node_behind& node, guard_options how) {
+  how.shard_count = node.events.shard_count();
+  if (node.members) how.members = std::make_shared<member_index>(node.members, node.events, node.aggregates);
+  how.signals = std::make_shared<signal_exchange>(contract_book(node.aggregates), node.ephemeral, how.now);
   return how;
 }
 
-result<events_read> collect(const event_source& from, const event_filter& filter, runtime::log_cursor after,
-                            log_horizon until, std::size_t count_max) {
+result<events_read> collect(const event_source& from, event_filter filter, runtime::log_cursor after, log_horizon until,
+                            std::size_t count_max) {
+  BV_TRY(refresh_membership(from.members, filter.track_membership().get(), until.seen));
   constexpr std::size_t page_size_bytes_max = 32 * 1024;  // of each shard
   // What one question may read before it answers with what it has found: a filter may hold back nearly everything.
   auto pages_left = std::max<std::size_t>(64, 4 * after.offsets.size());
@@ -58,17 +64,19 @@ event_filter without_withheld(event_filter wanted, const contract_book& contract
 result<event_filter> what_he_may_hear(const guard& entities, const caller& who, const event_filter& wanted) {
   BV_TRY(entities.count(who, false));
   const auto named = wanted.interests();
-  std::vector<const schema::aggregate_contract*> heard;
+  std::vector<const schema::aggregate_contract*> heard, as_member;
   std::vector<entity_key> own;
   std::optional<std::pair<element, error>> first_refusal;
   for (const auto* contract : entities.contracts().all()) {
     if (!named.empty() && std::ranges::count(named, contract->name(), &runtime::event_interest::type) == 0) continue;
     const auto what = element::events_of(*contract);
     auto said = entities.allows(who, what, nullptr);
-    if (said == verdict::if_his_own && !contract->owned_by_id())
+    if (said == verdict::if_his_own && !contract->owned_by_id() && !contract->for_members())
       said = failure(not_yours(who, what.scope, "specify an entity: the stream of every " + contract->name()));
     if (said) heard.push_back(contract);
-    if (said == verdict::if_his_own)
+    if (said == verdict::if_his_own && contract->for_members())
+      as_member.push_back(contract);
+    else if (said == verdict::if_his_own)
       own.push_back(entity_key::trusted(who.tenant(), contract->name(), who.principal()));
     if (!said && !first_refusal) first_refusal.emplace(what, said.error());
   }
@@ -81,6 +89,7 @@ result<event_filter> what_he_may_hear(const guard& entities, const caller& who, 
   const bool all = who.reach_of("*") == reach::any && !first_refusal;
   if (heard.empty() && !all) return failure(unknown_type(named.empty() ? "" : named.front().type));
   auto cut = all ? wanted : wanted.only(heard, std::move(own));
+  if (!as_member.empty()) cut.restrict_to({who.tenant(), who.principal(), std::move(as_member)});
   if (!who.is().all_tenants) cut.keep_to(who.tenant());
   return without_withheld(std::move(cut), entities.contracts(), who);
 }
@@ -90,11 +99,14 @@ result<event_filter> what_he_may_hear(const guard& entities, const caller& who, 
 struct door::parts {
   parts(node_behind of, const door_options& how)
       : node(std::move(of)),
-        entities(node.entities, node.aggregates, for_shards_of(node.events, how.guarded)),
+        guarded(completed_for(node, how.guarded)),
+        entities(node.entities, node.aggregates, guarded),
         keys(how.guarded.with.keys),
         now(how.guarded.now),
         opened_log(keys ? opening(node.events, entities.contracts(), keys) : nullptr),
-        source{node.entities, opened_log ? *opened_log : node.events, entities.contracts(), node.name, node.cluster},
+        source{node.entities,        opened_log ? *opened_log : node.events,
+               entities.contracts(), node.name,
+               node.cluster,         guarded.members.get()},
         room(std::make_shared<reading_room>(reading_threads, how.readings_waiting_max, how.guarded.each)),
         live(source, usual_listeners_max, how.heartbeat) {
     for (const auto& one : node.queries) queries.push_back(&one->contract());
@@ -103,6 +115,7 @@ struct door::parts {
 
   const node_behind node;
   std::vector<const schema::query_contract*> queries;
+  const guard_options guarded;
   const guard entities;
   const std::shared_ptr<personal_keys> keys;
   const time_source now;
@@ -119,7 +132,11 @@ struct door::parts {
   }
 };
 
-door::door(node_behind node, door_options how) : parts_(std::make_shared<parts>(std::move(node), how)) {}
+door::door(node_behind node, door_options how) : parts_(std::make_shared<parts>(std::move(node), how)) {
+  parts_->guarded.signals->connect([weak = std::weak_ptr(parts_)](ephemeral_message message) {
+    if (const auto p = weak.lock()) p->live.pass_on(std::move(message));
+  });
+}
 door::~door() { stop(); }
 
 const std::string& door::node_name() const { return parts_->node.name; }
@@ -149,18 +166,24 @@ void door::query(const caller& who, const schema::query_contract& which, bytes p
   if (const auto said = entities().allow(who, element::query(which), parameters); !said)
     return answer(failure(said.error()));
   const auto number = static_cast<std::size_t>(std::ranges::find(queries(), &which) - queries().begin());
+  const auto gate = read_gate::of_query(entities(), who, which, parameters);
+  if (!gate) return answer(failure(gate.error()));
   parts_->room->read<bytes>(
-      who, parts_->as_level_as(wanted),
+      who,
+      [&gate, catch_up = parts_->as_level_as(wanted)](const handler<void>& then) {
+        gate->check([catch_up, then](const result<void>& allowed) { allowed ? catch_up(then) : then(allowed); });
+      },
       [query = parts_->node.queries.at(number), parameters = std::move(parameters), who, keys = parts_->keys,
-       now = parts_->now, wanted] {
+       now = parts_->now, signals = parts_->guarded.signals, wanted] {
         runtime::asking from{{.principal = who.principal(), .source = who.source()}, now()};
         from.accepts_stale = wanted == runtime::consistency::stale;
         from.grants = [&](std::string_view scope) { return covers(who.scopes(), {std::string(scope)}); };
+        from.signals = [&](const entity_key& entity, std::string_view name) { return signals->active(entity, name); };
         if (keys) from.open = [&](std::string_view sealed) { return keys->open(sealed); };
         auto found = query->answer(parameters, from, who.tenant());
         return found && keys ? opened(query->contract().answer(), *found, *keys) : found;
       },
-      std::move(answer));
+      gate->before(std::move(answer)));
 }
 
 void door::history(const caller& who, const entity_key& entity, std::uint64_t after_version, std::size_t count_max,
@@ -176,7 +199,7 @@ void door::history(const caller& who, const entity_key& entity, std::uint64_t af
                      ? p->source.events.history(entity, after_version, count_max)
                      : open_history(p->source.events, *contract, entity, after_version, count_max);
         },
-        answer);
+        read_gate(p->entities, who, element::events_of(*contract), entity).before(answer));
   });
 }
 
@@ -207,10 +230,13 @@ void door::clear(const caller& who, event_filter wanted, handler<clearance> answ
     return answer(
         what_he_may_hear(entities(), who, wanted).map([](event_filter cut) { return clearance(std::move(cut)); }));
   const auto& entity = *wanted.entity();
-  entities().allow(
+  entities().allow_stream(
       who, element::events_of(*contracts().find(entity.type())), entity,
-      [cut = without_withheld(wanted, contracts(), who), answer = std::move(answer)](const result<void>& allowed) {
-        allowed ? answer(clearance(cut)) : answer(failure(allowed.error()));
+      [cut = without_withheld(wanted, contracts(), who), principal = who.principal(),
+       answer = std::move(answer)](const result<std::optional<storage::event_offset>>& member_at) mutable {
+        if (!member_at) return answer(failure(member_at.error()));
+        if (*member_at) cut.restrict_to({*cut.entity(), principal, **member_at});
+        answer(clearance(cut));
       });
 }
 
@@ -246,7 +272,7 @@ void door::pass_on(const caller& who, const entity_key& about, std::string notic
   if (!contract) return answer(failure(unknown_type(about.type())));
   entities().allow(who, element::notices_of(*contract), about,
                    [p = parts_, about, notice = std::move(notice), answer = std::move(answer)](result<void> allowed) {
-                     if (allowed) p->live.pass_on(about, notice);
+                     if (allowed) allowed = p->guarded.signals->send_notice(about, notice);
                      answer(std::move(allowed));
                    });
 }

@@ -14,6 +14,7 @@
 namespace bv::runtime {
 class ephemeral_channel;
 class inspector;
+class projection_view;
 class read_model_control;
 struct event_position;
 }  // namespace bv::runtime
@@ -30,10 +31,11 @@ struct node_behind {
   std::vector<std::shared_ptr<const runtime::query_handler>> queries = {};
   std::function<runtime::cluster_status()> cluster = {};  ///< nothing in it if the node is alone
   std::string name = "node";
-  runtime::gossip* others = nullptr;                         ///< null if the node is alone
-  const runtime::inspector* inside = nullptr;                ///< null: nobody can look into it
-  const runtime::read_model_control* read_models = nullptr;  ///< null: there are none
-  runtime::ephemeral_channel* ephemeral = nullptr;           ///< checks no authorization; null in tests only
+  runtime::gossip* others = nullptr;                             ///< null if the node is alone
+  const runtime::inspector* inside = nullptr;                    ///< null: nobody can look into it
+  const runtime::read_model_control* read_models = nullptr;      ///< null: there are none
+  runtime::ephemeral_channel* ephemeral = nullptr;               ///< checks no authorization; null in tests only
+  std::shared_ptr<const runtime::projection_view> members = {};  ///< `bv_members`; null if the node does not host it
 };
 
 struct door_options {
@@ -101,7 +103,8 @@ class door {
                          handler<void> answer) const;
 
   /// What he names he must be allowed to hear; who names nothing hears what he may. With a scope for his own only he hears
-  /// the entity that has his id, or the one that he names if it is his.
+  /// the entity that has his id, or the one that he names if it is his. Of a `$forMembers` type, the clearance shows
+  /// what stream_membership allows.
   void clear(const caller& who, event_filter wanted, handler<clearance> answer) const;
   /// The same at once, of events of any entity.
   [[nodiscard]] result<clearance> clear(const caller& who, std::span<const runtime::event_interest> wanted) const;
@@ -111,7 +114,7 @@ class door {
   /// As hub::listen(); it is for the listener to end when its caller's token does. Error `too_many_streams`.
   result<void> listen(const clearance& of, runtime::log_cursor after, const hub::listener_maker& make);
   void change_listeners_max(std::size_t listeners_max);
-  /// As hub::pass_on(). It takes the scope TYPE:notify.
+  /// Sends a notice to the entity's listeners on all nodes. It requires the scope TYPE:notify.
   void pass_on(const caller& who, const entity_key& about, std::string notice, handler<void> answer);
 
   /// A cursor's text; empty: before the first event. Error `bad_cursor`, with `where` as its context.

@@ -4,18 +4,14 @@
 
 #include <algorithm>
 #include <chrono>
-#include <deque>
 #include <utility>
 
 #include "actors/runtime/shard_of.hpp"
-#include "protocols/edge/door/bulkhead.hpp"
+#include "protocols/edge/door/guard_parts.hpp"
 #include "protocols/edge/door/own_ids.hpp"
 #include "protocols/edge/door/owners.hpp"
-#include "protocols/edge/door/places.hpp"
 #include "protocols/edge/door/saga_end.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
-#include "protocols/edge/door/weigh.hpp"
-#include "protocols/edge/policy/owner_scopes.hpp"
 #include "protocols/edge/rights/open_views.hpp"
 #include "protocols/edge/rights/public_images.hpp"
 #include "protocols/schema/message.hpp"
@@ -38,96 +34,14 @@ explanation explained(const ruling& made) {
 
 }  // namespace
 
-struct guard::parts : std::enable_shared_from_this<parts> {
-  struct known_command {
-    const schema::command_type* type;
-    place_template made_at;
-    std::vector<const schema::field*> ids = {};  ///< that clients may bring
-  };
-
-  struct known_type {
-    const schema::aggregate_contract* contract;
-    std::vector<known_command> commands = {};  ///< by ordinal
-  };
-
-  struct admission {
-    element what;
-    verdict said;
-    place_template::place made_at;
-  };
-
-  parts(runtime::gateway& to, std::vector<const schema::aggregate_contract*> all, guard_options how);
-
-  const contract_book contracts;
-  const owner_scopes for_owners{contracts};
-  const std::unique_ptr<runtime::gateway> sealed;
-  runtime::gateway& behind = *sealed;
-  const credentials callers;
-  const time_source now;
-  const checks with;
-  std::vector<known_type> types;
-  std::deque<bulkhead> shards;
-
-  [[nodiscard]] std::shared_ptr<const policy::policies> rules() const {
-    return with.policies ? with.policies->get() : nullptr;
-  }
-  [[nodiscard]] ruling weigh(const policy::policies* by, policy::question asked) const {
-    if (by && now) asked.now = now();
-    auto made = edge::weigh(by, asked);
-    if (!made.said) return made;
-    const auto restricted = for_owners.restrict(asked, *made.said);
-    return restricted == *made.said ? made : ruling{restricted};
-  }
-  [[nodiscard]] result<void> count(const caller& who, bool command) const;
-  void audit(const caller& who, const element& what, const entity_key* entity, const error* refused) const;
-  /// Counts it and weighs it; a refusal is audited.
-  [[nodiscard]] result<verdict> let_in(const policy::question& asked) const;
-  [[nodiscard]] result<admission> admit(const caller& who, const runtime::command_request& request) const;
-
-  /// Vets a command that is let in, and says in it whose it is.
-  result<void> sign(const caller& who, const element& what, runtime::command_request& request) const;
-
-  /// The last word, once the state is there. What has no events yet is anybody's.
-  void judge(const policy::question& asked, const runtime::entity_view& seen, std::function<void(explanation)> answer);
-  /// Answers with the entity if its state lets him.
-  void view_judged(const caller& who, const element& what, std::optional<bytes> input, runtime::view_request request,
-                   runtime::view_handler answer);
-  void ask_judged(const caller& who, runtime::command_request request, admission let_in, unsigned judgements,
-                  runtime::receipt_handler answer);
-  void ask(runtime::command_request request, place_template::place made_at, runtime::receipt_handler answer);
-  void pass(const caller& who, runtime::command_request request, admission let_in, runtime::receipt_handler answer);
-  void view(const caller& who, runtime::view_request request, runtime::view_handler answer);
-
-  /// Takes a place in the entity's shard until `answer` is called, and audits how it ends. If there is none, it is called
-  /// now, and the result is false.
-  template <class T>
-  bool take_place(const caller& who, const element& what, const entity_key& entity,
-                  std::function<void(result<T>)>& answer) {
-    auto& room = shards[runtime::shard_of(entity, shards.size()).value];
-    const auto taken = room.take(who);
-    if (!taken) {
-      answer(failure(taken.error()));
-      return false;
-    }
-    if (with.audit)
-      answer = [this, who, what, entity, answer = std::move(answer)](result<T> outcome) {
-        audit(who, what, &entity, outcome ? nullptr : &outcome.error());
-        answer(std::move(outcome));
-      };
-    answer = [kept = shared_from_this(), &room, place = *taken, answer = std::move(answer)](result<T> outcome) {
-      room.give_back(place);
-      answer(std::move(outcome));
-    };
-    return true;
-  }
-};
-
 guard::parts::parts(runtime::gateway& to, std::vector<const schema::aggregate_contract*> all, guard_options how)
     : contracts(std::move(all)),
       sealed(sealing(how.with.through ? *how.with.through : to, contracts, how.with.keys, opened_for::clients)),
       callers(std::move(how.operators), how.now, how.with),
       now(how.now),
-      with(how.with) {
+      with(how.with),
+      members(std::move(how.members)),
+      signals(std::move(how.signals)) {
   for (const auto* contract : contracts.all()) {
     auto& type = types.emplace_back(known_type{contract});
     for (const auto& command : contract->commands()) {
@@ -185,14 +99,14 @@ result<guard::parts::admission> guard::parts::admit(const caller& who, const run
   result<void> ids_fit;
   BV_TRY(schema::read_message(request.command, [&](capnp::MessageReader& message) {
     const auto root = message.getRoot<capnp::AnyStruct>();
-    const auto& members = type->contract->command_root();
-    const auto ordinal = schema::read_discriminant(root.getDataSection(), members);
+    const auto& commands = type->contract->command_root();
+    const auto ordinal = schema::read_discriminant(root.getDataSection(), commands);
     if (ordinal >= type->commands.size()) return;
     command = &type->commands[ordinal];
     for (const auto* id : command->ids)
-      if (ids_fit) ids_fit = check_own_id(*id, schema::read_member_text(root, members, ordinal, *id));
+      if (ids_fit) ids_fit = check_own_id(*id, schema::read_member_text(root, commands, ordinal, *id));
     for (const auto* field : command->made_at.fields())
-      texts.emplace_back(schema::read_member_text(root, members, ordinal, *field));
+      texts.emplace_back(schema::read_member_text(root, commands, ordinal, *field));
   }));
   if (!command) return failure(schema::unknown_member("Command"));
   const auto what = element::command_of(*type->contract, *command->type);
@@ -213,6 +127,9 @@ void guard::parts::judge(const policy::question& asked, const runtime::entity_vi
                          std::function<void(explanation)> answer) {
   const auto by = rules();
   const auto made = weigh(by.get(), {asked.who, asked.what, asked.entity, asked.input, seen.state});
+  if (made.said != verdict::granted && asked.what.needs_membership() &&
+      authorize(asked.who, asked.what, asked.entity) == verdict::if_his_own)
+    return judge_member(asked, seen, explained(made), std::move(answer));
   if (made.said != verdict::if_his_own || seen.version == 0) return answer(explained(made));
   belongs_to(behind, contracts, *asked.entity, seen.state, asked.who, with,
              [self = shared_from_this(), refusal = not_yours(asked.who, asked.what.scope, asked.entity->type_and_id()),
@@ -280,7 +197,15 @@ void guard::parts::ask(runtime::command_request request, place_template::place m
 void guard::parts::pass(const caller& who, runtime::command_request request, admission let_in,
                         runtime::receipt_handler answer) {
   if (!take_place(who, let_in.what, request.entity, answer)) return;
+  if (let_in.what.is_signal()) return send_signal(who, let_in.what, request, std::move(answer));
   if (const auto vetted = sign(who, let_in.what, request); !vetted) return answer(failure(vetted.error()));
+  if (let_in.what.of->for_members())
+    return send_hiding_version(who, std::move(request), std::move(let_in), std::move(answer));
+  send(who, std::move(request), std::move(let_in), std::move(answer));
+}
+
+void guard::parts::send(const caller& who, runtime::command_request request, admission let_in,
+                        runtime::receipt_handler answer) {
   if (let_in.said == verdict::granted) return ask(std::move(request), std::move(let_in.made_at), std::move(answer));
   ask_judged(who, std::move(request), std::move(let_in), 0, std::move(answer));
 }

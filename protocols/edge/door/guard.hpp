@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,9 @@
 
 namespace bv::edge {
 
+class member_index;
+class signal_exchange;
+
 struct guard_options {
   std::vector<std::string> operators = {};  ///< the principals that run the platform
   /// Without it nobody waits for what a saga is still to make, and no token may expire.
@@ -21,6 +25,8 @@ struct guard_options {
   std::size_t in_flight_per_shard_max = runtime::limits{}.in_flight_per_shard_max;
   shares each = {};
   checks with = {};
+  std::shared_ptr<const member_index> members = {};  ///< null: nobody is a member of anything
+  std::shared_ptr<signal_exchange> signals = {};     ///< null: signals are checked, then dropped
 };
 
 /// Whether somebody may do something, and why.
@@ -28,6 +34,8 @@ struct explanation {
   result<void> said;
   std::string rule;  ///< FILE:LINE of the policy that has decided; empty: the contracts have
   std::string rule_id = {};
+  /// Set if the permission rests on `$joins` or `$forAnyone`: the offset in the entity's shard at which it held.
+  std::optional<storage::event_offset> member_at = {};
 };
 
 /// A command's receipt, and what has come of the saga that it has started.
@@ -42,7 +50,8 @@ struct ending {
 /// simulated world has one too. Sagas, timers and the node's own work stand behind it.
 ///
 /// Threads: any. A handler is called exactly once, on any thread, possibly before the call returns; it must not block.
-/// Errors of all calls: those of weigh(); `token_expired`, `rate_limited`, `unknown_type`, `overloaded`.
+/// Errors of all calls: those of weigh(); `token_expired`, `rate_limited`, `unknown_type`, `overloaded`,
+/// `not_a_member`.
 class guard {
  public:
   /// `behind` must outlive it, and the answers that it owes.
@@ -69,6 +78,12 @@ class guard {
   /// One that is: it finds out whose the entity is. If that has to be, and there is none yet: `not_found`.
   void allow(const caller& who, const element& what, const entity_key& entity,
              std::function<void(result<void>)> answer) const;
+  /// As allow(), for a stream that must end with the permission. The result is explanation::member_at.
+  void allow_stream(const caller& who, const element& what, const entity_key& entity,
+                    std::function<void(result<std::optional<storage::event_offset>>)> answer) const;
+  /// As allow(), but not counted or audited. A membership in this node's log suffices, and is confirmed at once.
+  void confirm(const caller& who, const element& what, const entity_key& entity,
+               std::function<void(result<void>)> answer) const;
   /// For requests that are made of several looks: counts one, and audits how it has ended.
   [[nodiscard]] result<void> count(const caller& who, bool command) const;
   void audit(const caller& who, const element& what, const entity_key* entity, const error* refused) const;

@@ -6,6 +6,8 @@
 #include "protocols/edge/door/own_ids.hpp"
 #include "protocols/edge/door/reading_room.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
+#include "protocols/edge/members/member_index.hpp"
+#include "protocols/edge/members/read_gate.hpp"
 #include "protocols/edge/trial_json.hpp"
 #include "protocols/schema/tombstone.hpp"
 #include "protocols/schema/vocabulary.hpp"
@@ -159,7 +161,9 @@ void inspection::newest(const caller& who, const entity_key& entity, std::option
     return found;
   };
   parts_->entities.allow(who, element::events_of(*contract), entity, [=, p = parts_](const result<void>& hears) {
-    hears ? p->read<newest_events>(who, make, answer) : answer(failure(hears.error()));
+    if (!hears) return answer(failure(hears.error()));
+    p->read<newest_events>(who, make,
+                           read_gate(p->entities, who, element::events_of(*contract), entity).before(answer));
   });
 }
 
@@ -180,7 +184,8 @@ void inspection::state_at(const caller& who, const entity_key& entity, std::uint
     if (!hears) return answer(failure(hears.error()));
     p->entities.explain(who, state, entity, {}, [=](const explanation& sees) {
       p->entities.audit(who, state, &entity, sees.said ? nullptr : &sees.said.error());
-      sees.said ? p->read<runtime::state_change>(who, make, answer) : answer(failure(sees.said.error()));
+      if (!sees.said) return answer(failure(sees.said.error()));
+      p->read<runtime::state_change>(who, make, read_gate(p->entities, who, state, entity).before(answer));
     });
   });
 }
@@ -190,6 +195,11 @@ void inspection::try_out(const caller& who, runtime::command_request request, sc
   const auto what = parts_->entities.prepare(who, request);
   if (!what) return answer(failure(what.error()));
   if (const auto all = authorize_withheld(who, *what->of); !all) return answer(failure(all.error()));
+  if (what->is_signal())
+    return answer(failure(error_kind::invalid, "signal_not_decided",
+                          what->name() + " is a signal, which no handler decides; send it instead of trying it"));
+  // The outcome of a dry run tells the entity's version, and whether it exists.
+  answer = read_gate(parts_->entities, who, element::state_of(*what->of), request.entity).before(std::move(answer));
   const auto tell = [=](const result<trial_shown>& shown) {
     answer(shown ? trial_json(*what->of, *shown, times) : failure(shown.error()));
   };
@@ -206,11 +216,14 @@ void inspection::try_out(const caller& who, runtime::command_request request, sc
 
 void inspection::trace(const caller& who, clearance of, std::string trace_id, timestamp near,
                        door::handler<runtime::trace_found> answer) const {
-  const auto shown = [p = parts_, of = std::move(of)](const runtime::logged_event& event) {
+  auto filter = of.filter();
+  const auto members = filter.track_membership();
+  const auto shown = [p = parts_, filter, members](const runtime::logged_event& event) {
     const auto* const contract = p->source.contracts.find(event.entity.type());
     const auto* const type = contract ? contract->find_event(event.ordinal) : nullptr;
-    return type && of.filter().shows(event) &&
-           of.filter().wants({event.offset, contract->name(), type->type, event.entity, event.at, {}});
+    return type && refresh_membership(p->source.members, members.get(), ends_of(p->source.events)) &&
+           filter.shows(event) &&
+           filter.wants({event.offset, contract->name(), type->type, event.entity, event.at, {}});
   };
   const auto make = [=, p = parts_]() -> result<runtime::trace_found> {
     BV_ASSIGN(auto found, p->inside.find_trace({.id = trace_id, .near = near, .shown = shown}));

@@ -9,9 +9,16 @@
 //
 // Somebody may be ahead of the head in a shard: he comes from a node that had more, or has just caught up. He is level
 // all the same; he is not told again what he has, and gets cursors of his own until the head has reached him.
+//
+// A stream that depends on memberships loads them from the member_index while it is behind. While it is level, it gets
+// their changes at the head: it has one topic for each of its entities, and one for the events that add its principal.
 #include "protocols/edge/live/audience.hpp"
 
 #include <algorithm>
+#include <utility>
+
+#include "actors/runtime/shard_of.hpp"
+#include "protocols/edge/members/member_index.hpp"
 
 namespace bv::edge {
 namespace {
@@ -29,6 +36,23 @@ runtime::log_cursor furthest(runtime::log_cursor one, const runtime::log_cursor&
   return one;
 }
 
+/// No entity's text and no event type starts with this character.
+std::string joining_topic(std::string_view tenant, std::string_view principal) {
+  return std::string("@").append(tenant).append("/").append(principal);
+}
+
+storage::event_offset offset_for(const entity_key& entity, const runtime::log_cursor& cursor) {
+  return cursor.offsets[runtime::shard_of(entity, cursor.offsets.size()).value];
+}
+
+/// Error `membership_ended` once a stream of one entity has passed the last event that it may show.
+result<void> check_stream_access(const seat& stream) {
+  const auto& entity = stream.filter.entity();
+  if (!stream.members || !entity || stream.members->shows_after(*entity, offset_for(*entity, stream.at))) return {};
+  return failure(error_kind::forbidden, "membership_ended",
+                 stream.members->principal() + " can no longer read " + std::string(entity->type_and_id()));
+}
+
 result<std::string> render(const event_format& format, shown_page& page, std::size_t index,
                            runtime::log_cursor before) {
   BV_ASSIGN(const auto envelope, page.envelope(index));
@@ -39,6 +63,7 @@ result<std::string> render(const event_format& format, shown_page& page, std::si
 }  // namespace
 
 void audience::add(std::shared_ptr<seat> one) {
+  one->members = one->filter.track_membership();
   seats_.insert(one);
   stir(std::move(one));
 }
@@ -70,9 +95,35 @@ result<void> audience::move_head(const log_horizon& until) {
   }
 }
 
-/// Only the envelope can fail, and so before anybody has the event.
+/// A stream that the event ends or shrinks falls behind: catch_up() delivers the event, then ends it or renews its topics.
+void audience::apply_changes(const shown_event& event, std::span<const runtime::membership_change> changes) {
+  const auto& topic = event.entity.text();
+  for (const auto& change : changes) {
+    const auto found = topics_.find(joining_topic(event.entity.tenant(), change.principal));
+    if (!change.joins || found == topics_.end()) continue;
+    const auto& joining = found->second;
+    for (auto* const stream : joining)
+      if (stream->members->restricts(event.entity)) topics_[topic].insert(stream);
+  }
+  const auto found = topics_.find(topic);
+  if (found == topics_.end()) return;
+  std::vector<seat*> ending;
+  for (auto* const stream : found->second) {
+    if (!stream->members) continue;
+    stream->members->record(event.entity, event.offset, changes);
+    if (!stream->members->shows_after(event.entity, event.offset) || stream->members->is_too_large())
+      ending.push_back(stream);
+  }
+  for (auto* const stream : ending) fall_behind(*stream);
+}
+
+/// Only reading the event can fail, and so before anybody has it.
 result<void> audience::tell_all(shown_page& page, std::size_t index) {
   const auto& event = page.at(index);
+  if (from_.members && !event.type.empty()) {
+    BV_ASSIGN(const auto changes, runtime::membership_changes(page.contract(index), page.logged(index)));
+    if (!changes.empty()) apply_changes(event, changes);
+  }
   std::map<const event_format*, std::string> shared;
   std::vector<seat*> full;
   for (const auto& topic : topics_of(event)) {
@@ -99,18 +150,28 @@ void audience::visit(const std::shared_ptr<seat>& one, const log_horizon& until)
   if (!one->to->gone()) {
     const auto outcome = one->level ? result<void>() : catch_up(*one, until);
     if (outcome) return;
+    if (is_members_lag(outcome.error())) return void(postponed_.insert(one));
     one->to->end(outcome.error());
   }
   if (one->level) leave_topics(*one);
   seats_.erase(one);
+  postponed_.erase(one);
+}
+
+void audience::retry_postponed() {
+  for (const auto& stream : std::exchange(postponed_, {})) stir(stream);
 }
 
 result<void> audience::catch_up(seat& one, const log_horizon& until) {
   reads_left_ = reads_a_visit_and_shard_max * head_.offsets.size();
   while (!covers(one.at, head_)) {
-    if (!one.reading)
-      one.reading = std::make_unique<log_merge>(log_horizon{head_, furthest(until.seen, head_)}, one.at, one.filter,
+    if (!one.reading) {
+      const log_horizon horizon{head_, furthest(until.seen, head_)};
+      BV_TRY(refresh_membership(from_.members, one.members.get(), horizon.seen));
+      one.reading = std::make_unique<log_merge>(horizon, one.at, one.filter,
                                                 std::bind_front(&audience::page_for, this, std::cref(one.filter)));
+    }
+    BV_TRY(check_stream_access(one));
     BV_ASSIGN(const auto next, one.reading->next());
     if (next) {
       BV_ASSIGN(const auto text, render(one.to->format(), *next->page, next->index, one.at));
@@ -126,6 +187,9 @@ result<void> audience::catch_up(seat& one, const log_horizon& until) {
     }
     one.at = furthest(std::move(one.at), ended->until().settled);
   }
+  one.reading.reset();
+  BV_TRY(refresh_membership(from_.members, one.members.get(), head_));
+  BV_TRY(check_stream_access(one));
   join(one);
   return {};
 }
@@ -143,17 +207,26 @@ result<std::shared_ptr<shown_page>> audience::page_for(const event_filter& filte
 }
 
 void audience::join(seat& one) {
-  one.reading.reset();
   one.level = one.ahead = true;
   for (auto& topic : one.filter.topics()) topics_[std::move(topic)].insert(&one);
+  if (!one.members || one.filter.entity()) return;
+  topics_[joining_topic(one.members->tenant(), one.members->principal())].insert(&one);
+  for (const auto& entity : one.members->entities())
+    if (one.members->shows_after(entity, offset_for(entity, head_))) topics_[entity.text()].insert(&one);
 }
 
 void audience::leave_topics(seat& one) {
-  for (const auto& topic : one.filter.topics()) {
-    auto& all = topics_[topic];
-    all.erase(&one);
-    if (all.empty()) topics_.erase(topic);
-  }
+  for (const auto& topic : one.filter.topics()) leave_topic(topic, one);
+  if (!one.members || one.filter.entity()) return;
+  leave_topic(joining_topic(one.members->tenant(), one.members->principal()), one);
+  for (const auto& entity : one.members->entities()) leave_topic(entity.text(), one);
+}
+
+void audience::leave_topic(const std::string& topic, seat& one) {
+  const auto found = topics_.find(topic);
+  if (found == topics_.end()) return;
+  found->second.erase(&one);
+  if (found->second.empty()) topics_.erase(found);
 }
 
 void audience::fall_behind(seat& one) {
@@ -163,10 +236,26 @@ void audience::fall_behind(seat& one) {
   stir(one.shared_from_this());  // it may have got room while it still counted as level
 }
 
-void audience::pass_on(const entity_key& about, std::string_view notice) {
-  if (const auto found = topics_.find(about.text()); found != topics_.end())
-    for (auto* const one : found->second)
-      if (one->filter.entity()) one->to->notice(notice);
+void audience::pass_on(const ephemeral_message& message) {
+  std::vector<seat*> receivers;
+  const auto add_topic = [&](const std::string& topic) {
+    if (const auto found = topics_.find(topic); found != topics_.end())
+      receivers.insert(receivers.end(), found->second.begin(), found->second.end());
+  };
+  if (message.is_signal) {
+    add_topic("");
+    for (const auto& event : from_.contracts.find(message.about.type())->events()) add_topic(event.type);
+    std::ranges::sort(receivers);  // a stream by type is under several of these topics
+    receivers.erase(std::unique(receivers.begin(), receivers.end()), receivers.end());
+  }
+  add_topic(message.about.text());
+  for (auto* const stream : receivers) {
+    if (!stream->filter.shows_signals_of(message.about)) continue;
+    if (message.is_signal)
+      stream->to->signal(message.text);
+    else if (stream->filter.entity())
+      stream->to->notice(message.text);
+  }
 }
 
 void audience::greet_the_quiet() {

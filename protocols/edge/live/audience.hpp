@@ -4,10 +4,12 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <span>
 #include <tuple>
 #include <unordered_map>
 #include <unordered_set>
 
+#include "actors/runtime/read_models/members_projection.hpp"
 #include "protocols/edge/live/listener.hpp"
 #include "protocols/edge/live/log_merge.hpp"
 
@@ -17,6 +19,7 @@ namespace bv::edge {
 struct seat : std::enable_shared_from_this<seat> {
   std::unique_ptr<listener> to;
   event_filter filter;
+  std::shared_ptr<stream_membership> members;  ///< the filter's; null if it needs no membership
   /// It has all up to here; while it is level, all up to the head as well.
   runtime::log_cursor at;
   /// It is told events as they come. If not, it has to say when it has room again. Threads: any.
@@ -37,8 +40,12 @@ class audience {
   void stir(std::shared_ptr<seat> one) { waiting_.push_back(std::move(one)); }
   /// Tells who is level what is new up to there, and lets some of the others read on. True if more of them could.
   bool turn(const log_horizon& until);
-  /// For those who listen to that entity by its name, and are level.
-  void pass_on(const entity_key& about, std::string_view notice);
+  /// A notice goes to the listeners that name its entity, a signal to all that receive the entity's events. Listeners
+  /// that are behind miss both.
+  void pass_on(const ephemeral_message& message);
+  /// Whether listeners wait for the list of members to catch up. They continue in the turn after retry_postponed().
+  [[nodiscard]] bool has_postponed() const { return !postponed_.empty(); }
+  void retry_postponed();
   /// Tells those where they are who were told nothing since it was last called.
   void greet_the_quiet();
   [[nodiscard]] std::size_t size() const { return seats_.size(); }
@@ -46,17 +53,19 @@ class audience {
  private:
   result<void> move_head(const log_horizon& until);
   result<void> tell_all(shown_page& page, std::size_t index);
+  void apply_changes(const shown_event& event, std::span<const runtime::membership_change> changes);
   void visit(const std::shared_ptr<seat>& one, const log_horizon& until);
   result<void> catch_up(seat& one, const log_horizon& until);
   result<std::shared_ptr<shown_page>> page_for(const event_filter& filter, storage::shard_id shard,
                                                storage::event_offset after);
   void join(seat& one);
   void leave_topics(seat& one);
+  void leave_topic(const std::string& topic, seat& one);
   void fall_behind(seat& one);
 
   const event_source& from_;
   runtime::log_cursor head_;
-  std::unordered_set<std::shared_ptr<seat>> seats_;
+  std::unordered_set<std::shared_ptr<seat>> seats_, postponed_;
   std::unordered_map<std::string, std::unordered_set<seat*>> topics_;  ///< of those who are level
   std::deque<std::shared_ptr<seat>> waiting_;
   /// Read in this turn for somebody who is behind: after a restart many are, at the same place.

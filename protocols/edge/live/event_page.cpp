@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/split.hpp"
+#include "protocols/edge/members/stream_membership.hpp"
 #include "protocols/edge/rights/withheld.hpp"
 #include "protocols/schema/event_names.hpp"
 #include "protocols/schema/json/envelope.hpp"
@@ -60,6 +61,22 @@ event_filter event_filter::only(std::span<const schema::aggregate_contract* cons
   return made;
 }
 
+void event_filter::restrict_to(stream_membership members) {
+  for (const auto* contract : members.types())
+    for (const auto& event : contract->events()) types_of_own_.emplace_back(event.type);
+  members_ = std::make_shared<const stream_membership>(std::move(members));
+}
+
+std::shared_ptr<stream_membership> event_filter::track_membership() {
+  auto copy = members_ ? std::make_shared<stream_membership>(*members_) : nullptr;
+  members_ = copy;
+  return copy;
+}
+
+bool event_filter::shows_signals_of(const entity_key& entity) const {
+  return shows(entity) && (!members_ || members_->shows_now(entity));
+}
+
 bool event_filter::shows(const entity_key& entity) const {
   if (!tenant_.empty() && entity.tenant() != tenant_) return false;
   const auto own = std::ranges::find(own_, entity.type(), &entity_key::type);
@@ -72,6 +89,7 @@ const schema::aggregate_contract* event_filter::withholding(std::string_view typ
 }
 
 bool event_filter::shows(const runtime::logged_event& event) const {
+  if (members_ && !members_->shows(event.entity, event.offset)) return false;
   const auto* const contract = withholding(event.entity.type());
   return shows(event.entity) && !(contract && is_event_withheld(*contract, event.payload, event.at));
 }
@@ -79,7 +97,8 @@ bool event_filter::shows(const runtime::logged_event& event) const {
 bool event_filter::wants(const shown_event& event) const {
   if (event.withheld && withholding(event.aggregate)) return false;
   if (event.type.empty() || (entity_ && event.entity != *entity_) || !shows(event.entity)) return false;
-  return types_.empty() || std::ranges::binary_search(types_, event.type);
+  if (!types_.empty() && !std::ranges::binary_search(types_, event.type)) return false;
+  return !members_ || members_->shows(event.entity, event.offset);
 }
 
 std::string event_filter::kinds() const {

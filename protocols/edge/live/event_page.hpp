@@ -15,6 +15,7 @@
 
 namespace bv::edge {
 
+class stream_membership;
 struct shown_event;
 
 /// Which events a reader wants, as schema::find_events understands
@@ -36,16 +37,25 @@ class event_filter {
   void keep_to(std::string tenant) { tenant_ = std::move(tenant); }
   /// Leaves out the events that this contract withholds. only() forgets that.
   void withhold(const schema::aggregate_contract& of) { withholding_.push_back(&of); }
-  /// False of the entities that only() has left out of a type, of those of another tenant than it keeps to, and of what
-  /// it withholds.
+  /// Leaves out the events that `members` does not show. Call it after only().
+  void restrict_to(stream_membership members);
+  /// Gives this filter its own copy of the memberships, which the reader must keep up to date (refresh_membership()).
+  /// Until then it shows no event that needs a membership. Null if restrict_to() was not called.
+  std::shared_ptr<stream_membership> track_membership();
+
+  /// False of the entities that only() has left out of a type, of those of another tenant than it keeps to, of what
+  /// it withholds, and of what needs a membership that the reader did not have.
   [[nodiscard]] bool shows(const runtime::logged_event& event) const;
+  /// For an entity that is found under one of its topics.
+  [[nodiscard]] bool shows_signals_of(const entity_key& entity) const;
 
   [[nodiscard]] bool wants(const shown_event& event) const;
   /// What the log has to be read for; empty for all.
   [[nodiscard]] std::span<const runtime::event_interest> interests() const { return interests_; }
   /// A text that is the same only for filters with the same interests().
   [[nodiscard]] std::string kinds() const;
-  /// Each event that it wants has exactly one of these among its topics_of().
+  /// Each event that it wants has exactly one of these among its topics_of(). The topics of the entities that a stream
+  /// by type shows because of a membership are not included, because they change.
   [[nodiscard]] std::vector<std::string> topics() const;
 
  private:
@@ -55,11 +65,12 @@ class event_filter {
 
   std::vector<std::string_view> types_;  ///< the contracts' own, sorted; empty: all
   std::vector<entity_key> own_;
-  std::vector<std::string_view> types_of_own_;  ///< among types_
+  std::vector<std::string_view> types_of_own_;  ///< those whose topics are entities
   std::vector<runtime::event_interest> interests_;
   std::optional<entity_key> entity_;
   std::string tenant_;  ///< empty: all
   std::vector<const schema::aggregate_contract*> withholding_;
+  std::shared_ptr<const stream_membership> members_;
 };
 
 /// A committed event as external channels see it.

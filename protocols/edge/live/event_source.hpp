@@ -10,6 +10,8 @@
 
 namespace bv::edge {
 
+class member_index;
+
 /// What it takes to show a node's events to clients. Everything outlives those who use it.
 struct event_source {
   runtime::gateway& entities;
@@ -17,6 +19,7 @@ struct event_source {
   const contract_book& contracts;
   std::string node_name;  ///< `producer` in event envelopes
   std::function<runtime::cluster_status()> cluster;
+  const member_index* members = nullptr;  ///< null: nobody is a member of anything
 };
 
 }  // namespace bv::edge

@@ -24,12 +24,12 @@ struct hub::parts {
   std::atomic<std::size_t> listeners{0};
   bool stopping = false;
   std::vector<std::shared_ptr<seat>> added, stirred;
-  std::vector<std::pair<entity_key, std::string>> notices;
+  std::vector<ephemeral_message> notices;
 
   // Of the thread.
   audience all{from};
   log_horizon horizon;
-  clock::time_point next_look;
+  clock::time_point next_look, next_retry;
 
   std::optional<duration> turn();
   void look_around();
@@ -49,8 +49,13 @@ std::optional<duration> hub::parts::turn() {
   }
   look_around();
   const auto before = all.size();
+  constexpr duration retry_interval = std::chrono::milliseconds{100};
+  if (all.has_postponed() && clock::now() >= next_retry) {
+    all.retry_postponed();
+    next_retry = clock::now() + retry_interval;
+  }
   if (all.turn(horizon)) thread.wake();
-  for (const auto& [about, notice] : passed_on) all.pass_on(about, notice);
+  for (const auto& message : passed_on) all.pass_on(message);
   listeners -= before - all.size();
   if (all.size() == 0) return std::nullopt;
   const auto now = clock::now();
@@ -58,7 +63,7 @@ std::optional<duration> hub::parts::turn() {
     all.greet_the_quiet();
     next_look = now + heartbeat / 2;
   }
-  return next_look - now;
+  return all.has_postponed() ? retry_interval : duration(next_look - now);
 }
 
 /// Finds out how far the logs may be told.
@@ -102,11 +107,11 @@ bool hub::listen(event_filter wanted, runtime::log_cursor after, const listener_
   return true;
 }
 
-void hub::pass_on(entity_key about, std::string notice) {
+void hub::pass_on(ephemeral_message message) {
   constexpr std::size_t notices_waiting_max = 4096;
   const std::lock_guard lock(parts_->guard);
-  if (parts_->notices.size() == notices_waiting_max) return;
-  parts_->notices.emplace_back(std::move(about), std::move(notice));
+  if (parts_->listeners == 0 || parts_->notices.size() == notices_waiting_max) return;
+  parts_->notices.push_back(std::move(message));
   parts_->thread.wake();
 }
 

@@ -24,9 +24,8 @@ class hub {
   /// False, and nobody is made, if there are as many as may be.
   bool listen(event_filter wanted, runtime::log_cursor after, const listener_maker& make);
 
-  /// What is never stored, as that somebody types: for this node's listeners of that entity. Who is behind misses it, and
-  /// all do if the hub is.
-  void pass_on(entity_key about, std::string notice);
+  /// As audience::pass_on(). The message is dropped if the hub is overloaded.
+  void pass_on(ephemeral_message message);
 
   /// Those who listen already stay.
   void change_listeners_max(std::size_t listeners_max);

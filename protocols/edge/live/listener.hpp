@@ -16,6 +16,13 @@ struct told_event {
   const runtime::log_cursor& after;
 };
 
+/// A notice or a signal on its way to listeners.
+struct ephemeral_message {
+  entity_key about;
+  std::string text;
+  bool is_signal = false;
+};
+
 /// Makes a wire's bytes of an event.
 class event_format {
  public:
@@ -46,6 +53,9 @@ class listener {
   /// Something about an entity that it listens to, which is never stored. It may drop it, and does so before it lacks
   /// room for events.
   virtual void notice(std::string_view) {}
+  /// A signal to an entity whose events it receives: a JSON object with `entity`, `from`, `name`, `data` and
+  /// `expiresInMs`. It may drop it as it drops a notice.
+  virtual void signal(std::string_view) {}
   /// It can't go on, as with `offset_dropped`; nothing comes after this.
   virtual void end(const error& why) = 0;
   /// Threads: any.

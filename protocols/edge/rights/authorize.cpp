@@ -74,10 +74,11 @@ result<verdict> authorize(const caller& who, const element& what, const entity_k
   const auto whose = who.reach_of(what.scope);
   if (whose == reach::none) return failure(scope_missing(who, what.scope));
   if (whose == reach::own && what.everybodys()) return failure(not_yours(who, what.scope, "the data that it returns"));
-  if (whose == reach::any || !what.of || !what.of->owned()) return verdict::granted;
+  if (whose == reach::any || !what.of || !(what.of->owned() || what.needs_membership())) return verdict::granted;
   if (!entity) return verdict::if_his_own;
   if (what.of->owned_by_id() && entity->id() == who.principal()) return verdict::granted;
-  if (what.of->owner_fields().empty()) return failure(not_yours(who, what.scope, entity->type_and_id()));
+  if (what.of->owner_fields().empty() && !what.needs_membership())
+    return failure(not_yours(who, what.scope, entity->type_and_id()));
   return verdict::if_his_own;
 }
 

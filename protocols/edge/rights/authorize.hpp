@@ -43,13 +43,16 @@ struct element {
   [[nodiscard]] bool changes() const {
     return is == deed::command || is == deed::notify || is == deed::make_key || is == deed::resume;
   }
+  [[nodiscard]] bool is_signal() const { return command && command->signal_seconds > 0; }
+  /// It reads an entity of a `$forMembers` type, or sends it a signal or a notice. Handlers decide about commands.
+  [[nodiscard]] bool needs_membership() const { return of && of->for_members() && (!command || is_signal()); }
   /// It shows what belongs to others.
   [[nodiscard]] bool everybodys() const { return for_other_users || (asked && asked->everybodys()); }
 };
 
 enum class verdict : std::uint8_t {
   granted,
-  if_his_own,       ///< which only the entity's state can tell
+  if_his_own,       ///< which only the entity's state or its list of members can tell
   if_state_allows,  ///< a policy asks for the state
 };
 

@@ -13,6 +13,7 @@ inline bool is_public_image(const contract_book& contracts, const schema::query_
   const auto& types = query.media_types();
   if (types.empty() || !std::ranges::all_of(types, [](const std::string& type) { return type.starts_with("image/"); }))
     return false;
+  if (std::ranges::any_of(query.parameters().fields(), &schema::field::for_members)) return false;
   for (const auto* contract : contracts.all())
     for (const auto& grant : contract->grants())
       if (grant.role == "anybody" && std::ranges::count(grant.scopes, query.scope()) > 0) return true;

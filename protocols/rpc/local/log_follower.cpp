@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/runtime/log/log_thread.hpp"
+#include "protocols/edge/members/member_index.hpp"
 #include "protocols/rpc/follower_call.hpp"
 
 namespace bv::rpc {
@@ -27,7 +28,8 @@ struct log_follower::parts {
     runtime::event_kinds kinds;
     result<runtime::log_cursor> at;
     std::shared_ptr<follower_call> who;
-    bool greeted = false, moved = false;  // past events that are not wanted
+    std::shared_ptr<edge::stream_membership> members;  ///< of `wanted`
+    bool greeted = false, moved = false;               // past events that are not wanted
   };
 
   explicit parts(edge::door& in) : door(in), events(in.log().events) {}
@@ -73,9 +75,14 @@ bool log_follower::parts::feed(following& one) {
   if (!one.at) return end(one.at.error());
   if (const auto in_time = door.callers().check_time(one.hearer); !in_time) return end(in_time.error());
   if (!std::exchange(one.greeted, true)) tell({});
+  const auto refresh = [&](const runtime::log_cursor& needed) {
+    return edge::refresh_membership(door.log().members, one.members.get(), needed);
+  };
+  if (const auto known = refresh(*one.at); !known) return !edge::is_members_lag(known.error()) && end(known.error());
   bool spoke = false;
   const auto more = read_on(events, *one.at, page_size_bytes_max, one.wanted.interests(),
                             [&](runtime::event_page& page) -> result<void> {
+                              BV_TRY(refresh(*one.at));
                               std::erase_if(page.events, [&](const auto& event) { return !one.wanted.shows(event); });
                               one.moved = page.events.empty();
                               if (one.moved) return {};
@@ -99,6 +106,7 @@ std::shared_ptr<void> log_follower::follow(const edge::caller& who, follow_reque
   made->who = std::make_shared<follower_call>(std::move(seen));
   if (const auto cleared = p.door.clear(who, what.wanted)) {
     made->wanted = cleared->filter();
+    made->members = made->wanted.track_membership();
     made->kinds = runtime::event_kinds::of(made->wanted.interests());
     made->at = what.after.empty() ? ends_of(p.events) : p.door.cursor(what.after, "after");
   } else {

@@ -1,6 +1,7 @@
 // What the protocols of a node are given.
 #include <utility>
 
+#include "actors/runtime/read_models/members_projection.hpp"
 #include "base/version.hpp"
 #include "tools/server/node/config/settings.hpp"
 #include "tools/server/node/operations/backup_operation.hpp"
@@ -31,6 +32,7 @@ result<void> running_node::parts::open_door() {
       node->entities(), node->events(), contracts(),     queries(),           [this] { return node->cluster(); },
       config.node.id,   node->others(), &node->inside(), &node->read_models()};
   behind.ephemeral = &node->ephemeral();
+  behind.members = node->projection_of(runtime::members_projection::table_name);
   edge::door_options how{.guarded = {.operators = config.auth.operators,
                                      .in_flight_per_shard_max = config.runtime.in_flight_per_shard_max,
                                      .each = config.door}};

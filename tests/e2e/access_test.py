@@ -11,7 +11,7 @@ from web_socket import WebSocket
 from wires import WAYS, Wish, elements_of, names_its_entity, run, socket_of
 
 OF_EVERYBODY = ("ListOrders", "PickingList", "ListInvoices", "PrintInvoice", "SalesReport", "TaxByRate", "OrdersAsCsv", "InvoicesAsCsv", "ListKeys", "ListPeople", "ListLetters", "PreviewLetter", "Why",
-                "ListFailedRefunds", "ListTransfersToRepay", "ListBvDevices", "ListBvDeviceGroups")
+                "ListBvFeedReports", "ListFailedRefunds", "ListTransfersToRepay", "ListBvDevices", "ListBvDeviceGroups")
 OWNER = "ann-of-the-walk"
 AT_THE_DOOR = {"scope_missing", "not_yours"}
 USD = {"minor": 5_00, "currency": "USD"}
@@ -84,7 +84,7 @@ class access_test(unittest.TestCase):
         hers = [{**one, "routes": [route for route in one.get("routes", []) if "{id}" in route["path"]]} for one in self.wishes if one.get("owned") and one["type"] != "bv_apikey"]
         for way, wish, code in self.walk(hers, stranger):
             # RPC follows types, not entities: of those that have their owner's id he is sent his own.
-            if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_person", "bv_recipient")):
+            if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_person", "bv_recipient", "bv_feed_user")):
                 self.assertEqual(code, "not_yours", (way, wish))
         for query in (one for one in self.wishes if one["kind"] == "query" and names_its_entity(one["routes"][0])):
             about_hers = [{**query, "body": {name: value for name in query["body"]}} for value in self.ids.values()]

@@ -33,6 +33,7 @@ foreach name, seconds : {
   'devices_simulate_test': 180,
   'disk_full_test': 600,
   'encryption_test': 240,
+  'feed_test': 120,
   'flight_test': 240,
   'health_test': 300,
   'http_test': 240,

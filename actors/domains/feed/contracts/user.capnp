@@ -1,0 +1,210 @@
+# Everything that one user does in the feed. Only the user can read this entity; others see the result through the
+# queries in bv_feed.capnp.
+#
+# A post is identified by its author and an ID that is unique for that author. A comment is a post with a parent.
+# Posts and likes are not in the state, so it does not grow with them. Stamps order concurrent changes between regions.
+@0xf33d6a1c52b7e401;
+
+using Cxx = import "/capnp/c++.capnp";
+using Bv = import "/protocols/schema/bv.capnp";
+
+$Cxx.namespace("bv::feed::user::wire");
+$Bv.aggregate(name = "bv_feed_user", domain = "feed");
+
+# Both need a visible character and exclude control characters. A text may have several lines.
+const textPattern :Text = "[\\t\\n\\r ]*[^\\x00-\\x20][^\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]*";
+const linePattern :Text = " *[^\\x00-\\x20][^\\x00-\\x1f]*";
+
+struct Contact { user @0 :Text; }
+
+struct Word {
+  text @0 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(50) $Bv.pattern(.linePattern) $Bv.example("\"spoiler\"");
+}
+
+enum Reason {
+  spam @0;
+  abuse @1;
+  illegal @2;
+  other @3;
+}
+
+struct State $Bv.doc("Your feed profile and muted words.")
+    $Bv.route(method = "GET", path = "/api/bv/feed/me", entity = principal) $Bv.scope("bv_feed:read")
+    $Bv.grants(role = "customer", scopes = ["bv_feed:read", "bv_feed:write"])
+    $Bv.grants(role = "staff", scopes = ["bv_feed:read", "bv_feed:write", "bv_feed:promote", "bv_feed:moderate:any"]) {
+  name @0 :Text $Bv.personal $Bv.doc("Empty until you create a profile.");
+  bio @1 :Text $Bv.personal;
+  mutedWords @2 :List(Word);
+  follows @3 :List(Contact) $Bv.key("user") $Bv.internal;
+  mutes @4 :List(Contact) $Bv.key("user") $Bv.internal;
+  blocks @5 :List(Contact) $Bv.key("user") $Bv.internal;
+  blockers @6 :List(Contact) $Bv.key("user") $Bv.internal $Bv.doc("The users who most recently blocked this one, oldest first.");
+  stamp @7 :Text $Bv.internal $Bv.doc("The stamp of the last event.");
+}
+
+struct SetProfile {
+  name @0 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(50) $Bv.pattern(.linePattern) $Bv.example("\"Ada\"");
+  bio @1 :Text $Bv.personal $Bv.maxLength(300) $Bv.pattern("[^\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]*") $Bv.example("\"Drinks tea.\"");
+}
+struct Post {
+  postId @0 :Text $Bv.generated $Bv.entityId $Bv.doc("Choose it yourself to make a retry safe.");
+  text @1 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(1000) $Bv.pattern(.textPattern) $Bv.example("\"The first harvest is here.\"");
+}
+struct Comment {
+  author @0 :Text $Bv.entityId $Bv.example("\"ada\"");
+  postId @1 :Text $Bv.entityId $Bv.example("\"p1\"");
+  commentId @2 :Text $Bv.generated $Bv.entityId $Bv.doc("Choose it yourself to make a retry safe.");
+  text @3 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(1000) $Bv.pattern(.textPattern) $Bv.example("\"How does it taste?\"");
+}
+struct Promote {
+  postId @0 :Text $Bv.generated $Bv.entityId $Bv.doc("Choose it yourself to make a retry safe.");
+  text @1 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(1000) $Bv.pattern(.textPattern) $Bv.example("\"Free shipping this week.\"");
+  link @2 :Text $Bv.maxLength(500) $Bv.pattern("((https://|/)[!-~]*)?") $Bv.example("\"/shop\"") $Bv.doc("A path or an HTTPS URL; empty for none.");
+  until @3 :Int64 $Bv.instant $Bv.example("\"2100-01-01T00:00:00Z\"");
+}
+struct Edit {
+  postId @0 :Text $Bv.entityId $Bv.example("\"p1\"");
+  text @1 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(1000) $Bv.pattern(.textPattern) $Bv.example("\"The second harvest is here.\"");
+}
+struct DeletePost { postId @0 :Text $Bv.entityId $Bv.example("\"p1\""); }
+struct Like {
+  author @0 :Text $Bv.entityId $Bv.example("\"ada\"");
+  postId @1 :Text $Bv.entityId $Bv.example("\"p1\"");
+  liked @2 :Bool = true;
+}
+struct Follow {
+  users @0 :List(Text) $Bv.minLength(1) $Bv.maxLength(500) $Bv.example("[\"ada\"]");
+  following @1 :Bool = true;
+}
+struct Mute {
+  user @0 :Text $Bv.entityId $Bv.example("\"ada\"");
+  muted @1 :Bool = true;
+}
+struct Block {
+  user @0 :Text $Bv.entityId $Bv.example("\"ada\"");
+  blocked @1 :Bool = true;
+}
+struct MuteThread {
+  author @0 :Text $Bv.entityId $Bv.example("\"ada\"");
+  postId @1 :Text $Bv.entityId $Bv.example("\"p1\"");
+  muted @2 :Bool = true;
+}
+struct MuteWords { words @0 :List(Word) $Bv.maxLength(50); }
+struct MarkRead {
+  author @0 :Text $Bv.entityId $Bv.example("\"ada\"");
+  postId @1 :Text $Bv.entityId $Bv.example("\"p1\"");
+}
+struct Report {
+  author @0 :Text $Bv.entityId $Bv.example("\"ada\"");
+  postId @1 :Text $Bv.entityId $Bv.example("\"p1\"");
+  reason @2 :Reason;
+  note @3 :Text $Bv.personal $Bv.maxLength(500) $Bv.pattern("[^\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]*") $Bv.example("\"The same text in every thread.\"");
+}
+struct RemovePost { postId @0 :Text $Bv.entityId $Bv.example("\"p1\""); }
+struct Dismiss {
+  author @0 :Text $Bv.entityId $Bv.example("\"ada\"");
+  postId @1 :Text $Bv.entityId $Bv.example("\"p1\"");
+}
+struct NoteBlock {
+  blocker @0 :Text $Bv.entityId $Bv.example("\"ada\"");
+  blocked @1 :Bool;
+}
+
+const profileMissing :Bv.Rejection = (code = "profile_missing", why = "You have not created a feed profile.");
+const profileUnknown :Bv.Rejection = (code = "profile_unknown", why = "No user with this ID has a feed profile.");
+const postUnknown :Bv.Rejection = (code = "post_unknown", why = "The post does not exist or was deleted.");
+const postExists :Bv.Rejection = (code = "post_exists", why = "You already have another post with this ID.");
+const commentNested :Bv.Rejection = (code = "comment_nested", why = "A comment cannot have comments.");
+const userBlocked :Bv.Rejection = (code = "user_blocked", why = "One of the two users has blocked the other.");
+const userIsSelf :Bv.Rejection = (code = "user_is_self", why = "You cannot follow, mute or block yourself.");
+const contactsFull :Bv.Rejection = (code = "contacts_full", why = "You can follow 5,000 users, mute 1,000 and block 1,000.");
+const promotionPast :Bv.Rejection = (code = "promotion_past", why = "The end of the promotion is not in the future.");
+
+struct Command {
+  union {
+    setProfile @0 :SetProfile $Bv.scope("bv_feed:write") $Bv.doc("Creates or replaces your profile.")
+        $Bv.route(method = "PUT", path = "/api/bv/feed/me", entity = principal);
+    post @1 :Post $Bv.scope("bv_feed:write") $Bv.doc("Publishes a post.") $Bv.rejects([.profileMissing, .postExists])
+        $Bv.route(method = "POST", path = "/api/bv/feed/me/posts", entity = principal, success = 201,
+                  location = "/api/bv/feed/users/{id}/posts/{postId}");
+    comment @2 :Comment $Bv.scope("bv_feed:write")
+        $Bv.doc("Comments on a post. The comment is edited, deleted, liked and reported like a post.")
+        $Bv.rejects([.profileMissing, .postExists, .postUnknown, .commentNested, .userBlocked])
+        $Bv.route(method = "POST", path = "/api/bv/feed/users/{author}/posts/{postId}/comments", entity = principal, success = 201,
+                  location = "/api/bv/feed/users/{id}/posts/{commentId}");
+    promote @3 :Promote $Bv.scope("bv_feed:promote") $Bv.doc("Publishes a promotional post, which every home page shows until the given time.")
+        $Bv.rejects([.profileMissing, .postExists, .promotionPast])
+        $Bv.route(method = "POST", path = "/api/bv/feed/me/promotions", entity = principal, success = 201,
+                  location = "/api/bv/feed/users/{id}/posts/{postId}");
+    edit @4 :Edit $Bv.scope("bv_feed:write") $Bv.doc("Replaces the text of your post.") $Bv.rejects([.postUnknown])
+        $Bv.route(method = "PATCH", path = "/api/bv/feed/me/posts/{postId}", entity = principal);
+    deletePost @5 :DeletePost $Bv.scope("bv_feed:write") $Bv.doc("Deletes your post. Idempotent.") $Bv.rejects([.postUnknown])
+        $Bv.route(method = "DELETE", path = "/api/bv/feed/me/posts/{postId}", entity = principal);
+    like @6 :Like $Bv.scope("bv_feed:write") $Bv.doc("Likes a post, or withdraws the like.")
+        $Bv.rejects([.profileMissing, .postUnknown, .userBlocked])
+        $Bv.route(method = "PUT", path = "/api/bv/feed/me/likes/{author}/{postId}", entity = principal);
+    follow @7 :Follow $Bv.scope("bv_feed:write") $Bv.doc("Follows or unfollows all of the given users, or none if one is rejected.")
+        $Bv.rejects([.profileMissing, .profileUnknown, .userIsSelf, .userBlocked, .contactsFull])
+        $Bv.route(method = "POST", path = "/api/bv/feed/me/follows", entity = principal);
+    mute @8 :Mute $Bv.scope("bv_feed:write") $Bv.doc("Hides a user from your home page, comment lists and activity, or shows the user again.")
+        $Bv.rejects([.profileUnknown, .userIsSelf, .contactsFull])
+        $Bv.route(method = "PUT", path = "/api/bv/feed/me/mutes/{user}", entity = principal);
+    block @9 :Block $Bv.scope("bv_feed:write") $Bv.doc("Hides you and a user from each other and ends both follows, or lifts the block.")
+        $Bv.rejects([.profileUnknown, .userIsSelf, .contactsFull])
+        $Bv.route(method = "PUT", path = "/api/bv/feed/me/blocks/{user}", entity = principal);
+    muteThread @10 :MuteThread $Bv.scope("bv_feed:write") $Bv.doc("Hides a post and its comments from your home page and activity, or shows them again.")
+        $Bv.rejects([.postUnknown])
+        $Bv.route(method = "PUT", path = "/api/bv/feed/me/muted-threads/{author}/{postId}", entity = principal);
+    muteWords @11 :MuteWords $Bv.scope("bv_feed:write") $Bv.doc("Replaces your muted words. Other users' posts and comments that contain one are hidden.")
+        $Bv.route(method = "PUT", path = "/api/bv/feed/me/muted-words", entity = principal);
+    markRead @12 :MarkRead $Bv.scope("bv_feed:write") $Bv.doc("Remembers the post at which you stopped reading.") $Bv.rejects([.postUnknown])
+        $Bv.route(method = "PUT", path = "/api/bv/feed/me/position", entity = principal);
+    report @13 :Report $Bv.scope("bv_feed:write") $Bv.doc("Reports a post to staff. Each user counts once per post.") $Bv.rejects([.postUnknown])
+        $Bv.route(method = "POST", path = "/api/bv/feed/users/{author}/posts/{postId}/reports", entity = principal);
+    removePost @14 :RemovePost $Bv.scope("bv_feed:moderate") $Bv.doc("Removes a user's post and closes its reports. Idempotent.") $Bv.rejects([.postUnknown])
+        $Bv.route(method = "DELETE", path = "/api/bv/feed/moderation/{id}/{postId}");
+    dismiss @15 :Dismiss $Bv.scope("bv_feed:moderate") $Bv.doc("Closes the reports of a post and keeps the post.") $Bv.rejects([.postUnknown])
+        $Bv.route(method = "DELETE", path = "/api/bv/feed/reports/{author}/{postId}", entity = principal);
+    noteBlock @16 :NoteBlock $Bv.internal $Bv.doc("Records that another user has set or lifted a block on this one.");
+  }
+}
+
+struct Joined { stamp @0 :Text; }
+struct ProfileSet { name @0 :Text $Bv.personal; bio @1 :Text $Bv.personal; stamp @2 :Text; }
+struct Posted { postId @0 :Text; text @1 :Text $Bv.personal; stamp @2 :Text; }
+struct Commented { author @0 :Text; postId @1 :Text; commentId @2 :Text; text @3 :Text $Bv.personal; stamp @4 :Text; }
+struct Promoted { postId @0 :Text; text @1 :Text $Bv.personal; link @2 :Text; until @3 :Int64 $Bv.instant; stamp @4 :Text; }
+struct Edited { postId @0 :Text; text @1 :Text $Bv.personal; stamp @2 :Text; }
+struct Deleted { postId @0 :Text; byStaff @1 :Bool; stamp @2 :Text; }
+struct LikeSet { author @0 :Text; postId @1 :Text; liked @2 :Bool; stamp @3 :Text; }
+struct FollowsSet { users @0 :List(Text); following @1 :Bool; stamp @2 :Text; }
+struct MuteSet { user @0 :Text; muted @1 :Bool; stamp @2 :Text; }
+struct BlockSet { user @0 :Text; blocked @1 :Bool; stamp @2 :Text; }
+struct ThreadMuteSet { author @0 :Text; postId @1 :Text; muted @2 :Bool; stamp @3 :Text; }
+struct MutedWordsSet { words @0 :List(Word); stamp @1 :Text; }
+struct PositionSet { author @0 :Text; postId @1 :Text; stamp @2 :Text; }
+struct Reported { author @0 :Text; postId @1 :Text; reason @2 :Reason; note @3 :Text $Bv.personal; stamp @4 :Text; }
+struct Dismissed { author @0 :Text; postId @1 :Text; stamp @2 :Text; }
+struct BlockNoted { blocker @0 :Text; blocked @1 :Bool; stamp @2 :Text; }
+
+struct Event {
+  union {
+    joined @0 :Joined $Bv.doc("The user created a profile.");
+    profileSet @1 :ProfileSet;
+    posted @2 :Posted;
+    commented @3 :Commented;
+    promoted @4 :Promoted;
+    edited @5 :Edited;
+    deleted @6 :Deleted;
+    likeSet @7 :LikeSet;
+    followsSet @8 :FollowsSet $Bv.doc("Lists only the users whose status changed.");
+    muteSet @9 :MuteSet;
+    blockSet @10 :BlockSet;
+    threadMuteSet @11 :ThreadMuteSet;
+    mutedWordsSet @12 :MutedWordsSet;
+    positionSet @13 :PositionSet;
+    reported @14 :Reported;
+    dismissed @15 :Dismissed;
+    blockNoted @16 :BlockNoted;
+  }
+}

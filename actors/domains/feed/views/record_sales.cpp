@@ -1,0 +1,60 @@
+// Keeps the sales that can be advertised, and what a page needs to know about their products.
+#include "actors/domains/feed/views/read_model.hpp"
+
+namespace bv::feed {
+namespace {
+
+namespace sale = commerce::sale;
+namespace product = commerce::product;
+using commerce::sale_ticker::phase;
+
+result<void> update_sale(rows& all, std::string_view id, phase current, std::uint32_t left) {
+  BV_ASSIGN(auto row, all.find<stored::promotion>(keys::sale(id)));
+  if (!row) return {};
+  row->sale->left = left;
+  const auto key = keys::promotion(row->until, row->number);
+  const bool sold_out = row->sale->quota > 0 && left == 0;
+  current == phase::running && !sold_out ? all.put(key, *row) : all.remove(key);
+  if (current == phase::over) all.remove(keys::sale(id));
+  return {};
+}
+
+template <class Event>
+void put_product(rows& all, const Event& evt) {
+  const auto publication = evt.details && evt.details->publication ? *evt.details->publication : product::publication{};
+  all.put(keys::product(evt.sku), stored::product{evt.id, evt.name, publication.draft, publication.from});
+}
+
+}  // namespace
+
+result<void> record_schedule(rows& all, const happened<sale::scheduled>& fact) {
+  BV_ASSIGN(const auto number, next_number(all));
+  const auto& plan = fact.event.plan;
+  const pages::sale offer{
+      .sale_id = fact.event.id, .sku = plan.sku, .price = plan.price, .until = plan.until, .quota = plan.quota};
+  all.put(keys::sale(fact.id), stored::promotion{number, plan.until, offer});
+  return {};
+}
+
+result<void> record_announcement(rows& all, const happened<sale::announced>& fact) {
+  return update_sale(all, fact.id, fact.event.phase, fact.event.left);
+}
+
+result<void> record_withdrawal(rows& all, const happened<sale::withdrawn>& fact) {
+  return update_sale(all, fact.id, phase::over, 0);
+}
+
+result<void> record_product(rows& all, const happened<product::event>& fact) {
+  if (const auto* evt = std::get_if<product::created>(&fact.event)) {
+    put_product(all, *evt);
+    return {};
+  }
+  const auto key = keys::product(std::visit([](const auto& evt) { return evt.sku; }, fact.event));
+  BV_ASSIGN(const auto row, all.get<stored::product>(key));
+  if (row.id != fact.id) return {};  // another product has taken over the SKU
+  const auto* update = std::get_if<product::updated>(&fact.event);
+  update != nullptr ? put_product(all, *update) : all.remove(key);
+  return {};
+}
+
+}  // namespace bv::feed

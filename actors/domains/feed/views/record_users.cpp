@@ -1,0 +1,242 @@
+// Turns users' events into rows. No event changes more than a few rows per user that it names: nothing is copied to
+// followers here.
+#include <algorithm>
+#include <bitvelocity/mutation.hpp>
+
+#include "actors/domains/feed/views/read_model.hpp"
+
+namespace bv::feed {
+namespace {
+
+/// For each of a group's two lists.
+constexpr std::size_t remembered_users_max = 20;
+constexpr std::size_t complaints_max = 10;
+
+/// Applies one event of the user `self`.
+class recorder {
+ public:
+  recorder(rows& all, std::string_view self, timestamp at) : all_(all), self_(self), at_(at) {}
+
+  result<void> operator()(const user::joined&) {
+    BV_ASSIGN(const auto counts, all_.get<stored::counts>(keys::counts(self_)));
+    set_flag(keys::by_popularity(self_, counts.followers), true);
+    return {};
+  }
+
+  result<void> operator()(const user::profile_set& evt) {
+    all_.put(keys::profile(self_), stored::profile{evt.name, evt.bio});
+    return {};
+  }
+
+  result<void> operator()(const user::posted& evt) {
+    BV_ASSIGN(const auto post, add_post(evt.post_id, {.text = evt.text, .stamp = evt.stamp}));
+    if (!post) return {};
+    all_.put(keys::authored(self_, post->number), stored::ref{post->number});
+    return all_.update<stored::counts>(keys::counts(self_), [&](stored::counts& counts) {
+      ++counts.posts;
+      counts.newest = post->number;
+    });
+  }
+
+  result<void> operator()(const user::commented& evt) {
+    BV_ASSIGN(const auto parent, all_.find<stored::content>(keys::content(evt.author, evt.post_id)));
+    if (!parent) return {};
+    BV_ASSIGN(const auto reply, add_post(evt.comment_id, {evt.text, evt.stamp, parent->number}));
+    if (!reply) return {};
+    all_.put(keys::comment(*reply), stored::ref{reply->number});
+    return count(parent->number, pages::kind::comment, true);
+  }
+
+  result<void> operator()(const user::promoted& evt) {
+    BV_ASSIGN(const auto post, add_post(evt.post_id, {evt.text, evt.stamp, 0, evt.until, evt.link}));
+    if (post) all_.put(keys::promotion(evt.until, post->number), stored::promotion{post->number, evt.until});
+    return {};
+  }
+
+  result<void> operator()(const user::edited& evt) {
+    return with_post(self_, evt.post_id, [&](stored::content& post) {
+      post.text = evt.text;
+      post.edited = true;
+      all_.put(keys::content(self_, evt.post_id), post);
+      return all_.update<stored::item>(keys::item(post.number), [](stored::item& item) { ++item.revision; });
+    });
+  }
+
+  result<void> operator()(const user::deleted& evt) {
+    return with_post(self_, evt.post_id, [&](stored::content& post) -> result<void> {
+      post.deleted = true;
+      all_.put(keys::content(self_, evt.post_id), post);
+      all_.remove(keys::report(post.number));
+      if (post.parent != 0) {
+        all_.remove(keys::comment(post));
+        return count(post.parent, pages::kind::comment, false);
+      }
+      if (post.promoted_until == timestamp{})
+        return all_.update<stored::counts>(keys::counts(self_), [](stored::counts& counts) { --counts.posts; });
+      all_.remove(keys::promotion(post.promoted_until, post.number));
+      return {};
+    });
+  }
+
+  result<void> operator()(const user::like_set& evt) {
+    return with_post(evt.author, evt.post_id, [&](const stored::content& post) -> result<void> {
+      BV_ASSIGN(const bool liked, has(keys::like(self_, post.number)));
+      if (liked == evt.liked && !mutated("feed-like-counted-twice")) return {};
+      set_flag(keys::like(self_, post.number), evt.liked);
+      return count(post.number, pages::kind::like, evt.liked);
+    });
+  }
+
+  result<void> operator()(const user::follows_set& evt) {
+    for (const auto& other : evt.users) {
+      set_flag(keys::following(self_, other), evt.following);
+      set_flag(keys::followers(other, self_), evt.following);
+      BV_TRY(all_.update<stored::counts>(keys::counts(other), [&](stored::counts& counts) {
+        const auto old_key = keys::by_popularity(other, counts.followers);
+        step(counts.followers, evt.following);
+        if (const auto new_key = keys::by_popularity(other, counts.followers); new_key != old_key) {
+          set_flag(old_key, false);
+          set_flag(new_key, true);
+        }
+      }));
+    }
+    return all_.update<stored::counts>(keys::counts(self_), [&](stored::counts& counts) {
+      step(counts.follows, evt.following, static_cast<std::uint32_t>(evt.users.size()));
+      ++counts.sources_version;
+    });
+  }
+
+  result<void> operator()(const user::mute_set& evt) {
+    set_flag(keys::muted(self_, evt.user), evt.muted);
+    return all_.update<stored::counts>(keys::counts(self_), [](stored::counts& counts) { ++counts.sources_version; });
+  }
+
+  result<void> operator()(const user::block_set& evt) {
+    set_flag(keys::blocked(self_, evt.user), evt.blocked);
+    return {};
+  }
+
+  result<void> operator()(const user::block_noted&) { return {}; }
+
+  result<void> operator()(const user::thread_mute_set& evt) {
+    return with_post(evt.author, evt.post_id, [&](const stored::content& post) -> result<void> {
+      set_flag(keys::thread_mute(self_, post), evt.muted);
+      return {};
+    });
+  }
+
+  result<void> operator()(const user::muted_words_set& evt) {
+    return all_.update<stored::preferences>(keys::preferences(self_), [&](auto& row) { row.muted_words = evt.words; });
+  }
+
+  result<void> operator()(const user::position_set& evt) {
+    return with_post(evt.author, evt.post_id, [&](const stored::content& post) {
+      return all_.update<stored::preferences>(keys::preferences(self_), [&](auto& row) { row.position = post.number; });
+    });
+  }
+
+  result<void> operator()(const user::reported& evt) {
+    return with_post(evt.author, evt.post_id, [&](const stored::content& post) -> result<void> {
+      BV_ASSIGN(const bool repeated, has(keys::reporter(self_, post.number)));
+      if (repeated) return {};
+      set_flag(keys::reporter(self_, post.number), true);
+      BV_ASSIGN(const auto writer, all_.get<stored::profile>(keys::profile(evt.author)));
+      return all_.update<pages::report>(keys::report(post.number), [&](pages::report& report) {
+        if (report.count == 0) report = {evt.author, evt.post_id, writer.name, post.text, 0, {}, at_};
+        if (++report.count <= complaints_max) report.complaints.push_back({self_, evt.reason, evt.note});
+      });
+    });
+  }
+
+  result<void> operator()(const user::dismissed& evt) {
+    return with_post(evt.author, evt.post_id, [&](const stored::content& post) -> result<void> {
+      all_.remove(keys::report(post.number));
+      return {};
+    });
+  }
+
+ private:
+  struct draft {
+    std::string text, stamp;
+    std::uint64_t parent = 0;
+    timestamp promoted_until = {};
+    std::string link = {};
+  };
+
+  static void step(std::uint32_t& counter, bool up, std::uint32_t by = 1) { up ? counter += by : counter -= by; }
+
+  void set_flag(const std::string& key, bool present) { present ? all_.put(key, stored::ref{}) : all_.remove(key); }
+
+  [[nodiscard]] result<bool> has(const std::string& key) const {
+    BV_ASSIGN(const auto row, all_.find<stored::ref>(key));
+    return row.has_value();
+  }
+
+  /// Calls `use` unless the post was deleted: a deletion wins over whatever arrives later.
+  template <class Use>
+  result<void> with_post(std::string_view writer, std::string_view post_id, Use use) {
+    BV_ASSIGN(auto post, all_.find<stored::content>(keys::content(writer, post_id)));
+    return post && !post->deleted ? use(*post) : result<void>{};
+  }
+
+  /// Returns nothing if the ID is taken.
+  result<std::optional<stored::content>> add_post(const std::string& post_id, const draft& post) {
+    BV_ASSIGN(const auto existing, all_.find<stored::content>(keys::content(self_, post_id)));
+    if (existing) return std::nullopt;
+    BV_ASSIGN(const auto number, next_number(all_));
+    stored::content content{number, post.text, post.stamp, post.parent, post.promoted_until, post.link};
+    const bool in_timelines = post.parent == 0 && post.promoted_until == timestamp{};
+    all_.put(keys::content(self_, post_id), content);
+    all_.put(keys::item(number), stored::item{number, self_, post_id, at_, in_timelines});
+    return content;
+  }
+
+  /// Adds or subtracts one like or comment.
+  result<void> count(std::uint64_t number, pages::kind kind, bool added) {
+    BV_ASSIGN(auto item, all_.get<stored::item>(keys::item(number)));
+    step(kind == pages::kind::like ? item.likes : item.comments, added);
+    ++item.revision;
+    all_.put(keys::item(number), item);
+    return item.author == self_ ? result<void>{} : update_activity(item, kind, added);
+  }
+
+  /// Followed users have their own list, so that many strangers cannot displace them.
+  result<void> update_activity(const stored::item& item, pages::kind kind, bool added) {
+    BV_ASSIGN(auto group, all_.get<stored::group>(keys::group(item.number, kind)));
+    if (group.count > 0) all_.remove(keys::activity(item.author, group));
+    group.number = item.number;
+    group.kind = kind;
+    step(group.count, added);
+    if (added) {
+      BV_ASSIGN(const bool followed, has(keys::following(item.author, self_)));
+      auto& users = followed ? group.followed : group.others;
+      users.insert(users.begin(), self_);
+      if (users.size() > remembered_users_max) users.pop_back();
+      group.at = at_;
+    } else if (!forget(group.followed)) {
+      forget(group.others);
+    }
+    all_.put(keys::group(item.number, kind), group);
+    if (group.count > 0) all_.put(keys::activity(item.author, group), group);
+    return {};
+  }
+
+  bool forget(std::vector<std::string>& users) const {
+    const auto found = std::ranges::find(users, self_);
+    if (found == users.end()) return false;
+    users.erase(found);
+    return true;
+  }
+
+  rows& all_;
+  const std::string self_;
+  const timestamp at_;
+};
+
+}  // namespace
+
+result<void> record_user(rows& all, const happened<user::event>& fact) {
+  return std::visit(recorder(all, fact.id, fact.at), fact.event);
+}
+
+}  // namespace bv::feed

@@ -1,0 +1,84 @@
+#include "actors/domains/feed/views/viewer.hpp"
+
+#include <algorithm>
+#include <bitvelocity/text.hpp>
+
+#include "actors/domains/feed/views/keys.hpp"
+
+namespace bv::feed {
+
+result<viewer> viewer::open(const table& all) {
+  BV_ASSIGN(auto preferences, row_or_default<stored::preferences>(all, keys::preferences(all.principal())));
+  return viewer(all, std::move(preferences));
+}
+
+viewer::viewer(const table& all, stored::preferences preferences) : all_(&all), preferences_(std::move(preferences)) {
+  for (const auto& word : preferences_.muted_words)
+    if (auto folded = fold_text(all.plain(word.text)); !folded.empty()) folded_words_.push_back(std::move(folded));
+}
+
+result<std::optional<pages::person>> viewer::person(const std::string& id) {
+  if (const auto known = people_.find(id); known != people_.end()) return known->second;
+  BV_ASSIGN(auto loaded, load_person(id));
+  return people_[id] = std::move(loaded);
+}
+
+result<std::optional<pages::post>> viewer::post(std::uint64_t number, filter hidden) {
+  BV_ASSIGN(const auto item, all_->find<stored::item>(keys::item(number)));
+  if (!item) return std::nullopt;
+  BV_ASSIGN(const auto writer, person(item->author));
+  if (!writer || writer->blocked || (hidden == filter::timeline && !item->in_timelines)) return std::nullopt;
+  BV_ASSIGN(const auto content, all_->find<stored::content>(keys::content(item->author, item->post_id)));
+  if (!content || content->deleted) return std::nullopt;
+  BV_ASSIGN(const bool filtered, is_filtered(*writer, *content, hidden));
+  if (filtered) return std::nullopt;
+  BV_ASSIGN(const bool liked, item->likes > 0 ? has(keys::like(all_->principal(), number)) : false);
+  return pages::post{.author = item->author,
+                     .post_id = item->post_id,
+                     .author_name = writer->name,
+                     .text = content->text,
+                     .at = item->at,
+                     .edited = content->edited,
+                     .likes = item->likes,
+                     .comments = item->comments,
+                     .liked = liked,
+                     .revision = item->revision,
+                     .promoted = content->promoted_until != timestamp{},
+                     .link = content->link};
+}
+
+result<bool> viewer::has_muted_thread(const stored::content& content) const {
+  return has(keys::thread_mute(all_->principal(), content));
+}
+
+result<std::optional<pages::person>> viewer::load_person(const std::string& id) const {
+  const auto self = all_->principal();
+  BV_ASSIGN(const auto profile, all_->find<stored::profile>(keys::profile(id)));
+  if (!profile || all_->plain(profile->name).empty()) return std::nullopt;
+  BV_ASSIGN(const auto counts, row_or_default<stored::counts>(*all_, keys::counts(id)));
+  pages::person found{id, profile->name, profile->bio, counts.followers, counts.follows, counts.posts};
+  BV_ASSIGN(found.following, has(keys::following(self, id)));
+  BV_ASSIGN(found.muted, has(keys::muted(self, id)));
+  BV_ASSIGN(found.blocked, has(keys::blocked(self, id)));
+  BV_ASSIGN(const bool blocks_caller, has(keys::blocked(id, self)));
+  // With a block in both directions, the caller must still find the user to lift their own.
+  if (blocks_caller && !found.blocked) return std::nullopt;
+  return found;
+}
+
+result<bool> viewer::is_filtered(const pages::person& writer, const stored::content& content, filter hidden) const {
+  if (hidden == filter::none || writer.id == all_->principal()) return false;
+  if (writer.muted || (hidden == filter::timeline && !writer.following)) return true;
+  if (!folded_words_.empty()) {
+    const auto text = fold_text(all_->plain(content.text));
+    if (std::ranges::any_of(folded_words_, [&](const auto& word) { return text.find(word) != text.npos; })) return true;
+  }
+  return hidden == filter::comments ? false : has_muted_thread(content);
+}
+
+result<bool> viewer::has(const std::string& key) const {
+  BV_ASSIGN(const auto row, all_->find<stored::ref>(key));
+  return row.has_value();
+}
+
+}  // namespace bv::feed

@@ -1,0 +1,50 @@
+// What the caller of a query may see. Blocks, mutes, deletions and erasure are all applied here, when a page is read.
+#pragma once
+
+#include <bitvelocity/rows.hpp>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/domains/feed/contracts/bv_feed_rows.hpp"
+
+namespace bv::feed {
+
+/// Valid for one request.
+class viewer {
+ public:
+  /// Which posts to leave out. Deleted posts and those across a block always are. Mutes never hide the caller's own.
+  enum class filter : std::uint8_t {
+    none,
+    comments,    ///< by muted users, and with muted words
+    promotions,  ///< the same, and in muted threads
+    timeline,    ///< the same, and by users whom the caller does not follow
+  };
+
+  static result<viewer> open(const table& all);
+
+  [[nodiscard]] const stored::preferences& preferences() const { return preferences_; }
+
+  /// Nothing if the user has no profile, was erased, or has blocked the caller without being blocked in return.
+  result<std::optional<pages::person>> person(const std::string& id);
+  /// Nothing if there is no such post, or if it is left out.
+  result<std::optional<pages::post>> post(std::uint64_t number, filter hidden);
+  [[nodiscard]] result<bool> has_muted_thread(const stored::content& content) const;
+
+ private:
+  viewer(const table& all, stored::preferences preferences);
+
+  [[nodiscard]] result<std::optional<pages::person>> load_person(const std::string& id) const;
+  [[nodiscard]] result<bool> is_filtered(const pages::person& writer, const stored::content& content,
+                                         filter hidden) const;
+  [[nodiscard]] result<bool> has(const std::string& key) const;
+
+  const table* all_;
+  stored::preferences preferences_;
+  std::vector<std::string> folded_words_;
+  std::map<std::string, std::optional<pages::person>> people_;
+};
+
+}  // namespace bv::feed

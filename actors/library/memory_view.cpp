@@ -18,7 +18,7 @@ class memory_view::store final : public runtime::projection_view {
   };
 
   result<std::optional<bytes>> get(bytes_view key) const override {
-    ++rows_read;
+    if (!key.starts_with('\0')) ++rows_read;  // not the runtime's rows
     return written.get(key);
   }
   result<void> scan(bytes_view from, bytes_view until, bool reverse,

@@ -1,13 +1,16 @@
 #include <algorithm>
 #include <bitvelocity/view.hpp>
 
+#include "actors/runtime/read_models/table_identity.hpp"
+
 namespace bv {
 
 result<std::shared_ptr<void>> detail::tenant_caches::find_or_make(std::string_view tenant,
                                                                   const runtime::projection_view& served,
                                                                   std::shared_ptr<void> (*make)()) {
   const std::scoped_lock lock(mutex_);
-  const bytes generation = served.status().rebuilding ? "rebuilding" : "";
+  BV_ASSIGN(const auto identity, served.get(runtime::table_identity_key));
+  const auto generation = identity.value_or("");
   if (std::exchange(generation_, generation) != generation) by_recency_.clear();
   auto found = std::ranges::find_if(by_recency_, [&](const auto& entry) { return entry.first == tenant; });
   if (found == by_recency_.end()) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/runtime/read_models/cursor_key.hpp"
+#include "actors/runtime/read_models/table_identity.hpp"
 #include "base/mutation.hpp"
 #include "storage/cached_table.hpp"
 
@@ -136,6 +137,7 @@ result<void> projection_track::write(std::vector<storage::table_write> changes, 
   if (causal_ && !misordered_)
     changes.push_back({order_row_key(), std::to_string(greatest_.first.ns) + " " + std::to_string(greatest_.second) +
                                             " " + std::to_string(total_of(cursors))});
+  if (total_of(written_) == 0) changes.push_back({bytes(table_identity_key), name_});
   BV_TRY(table_->write(std::move(changes)));
   written_ = cursors;
   return {};

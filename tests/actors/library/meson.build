@@ -1,4 +1,6 @@
-library_test = executable('library_test', 'saga_test.cpp', 'stamp_test.cpp', 'system_invariant_test.cpp',
-  'text_test.cpp', 'view_test.cpp',
-  custom_target('board.capnp', input: 'board.capnp', kwargs: contract), dependencies: [test_dep, public_api_dep, sim_dep])
+library_test = executable('library_test',
+  'saga_test.cpp', 'stamp_test.cpp', 'system_invariant_test.cpp', 'text_test.cpp', 'view_test.cpp',
+  custom_target('board.capnp', input: 'board.capnp', kwargs: contract),
+  '../runtime/counter.cpp', '../runtime/shard_world.cpp', counter_contract,
+  dependencies: [test_dep, public_api_dep, sim_dep, caf_dep])
 test('library', library_test, suite: 'actors/library', timeout: 120)

@@ -8,6 +8,7 @@
 
 #include "tests/actors/common/read_model.hpp"
 #include "tests/actors/library/board.hpp"
+#include "tests/actors/runtime/node_world.hpp"
 
 namespace bv::test::board {
 namespace {
@@ -63,15 +64,6 @@ texts scanned(const memory_view& model, const key_range& range, std::size_t coun
   }));
   return all;
 }
-
-struct rebuildable_rows final : runtime::projection_view {
-  result<std::optional<bytes>> get(bytes_view) const override { return std::nullopt; }
-  result<void> scan(bytes_view, bytes_view, bool, const std::function<bool(bytes_view, bytes_view)>&) const override {
-    return {};
-  }
-  runtime::projection_status status() const override { return {.rebuilding = rebuilding}; }
-  bool rebuilding = false;
-};
 
 std::uint32_t requests_seen(const runtime::query_handler& query, std::string_view tenant) {
   return ask<request_count>(query, count_requests{}, "ada", tenant).value().count;
@@ -186,20 +178,27 @@ TEST_CASE("view: a query sees its request, its tenant's other read models and si
 
 TEST_CASE("view: a cache belongs to one node and tenant, and does not outlive a rebuild") {
   const auto definition = notices();
-  const auto served = std::make_shared<rebuildable_rows>();
+  storage::memory_disk disk(4);
+  node_world world(disk);
+  world.start({std::make_shared<sums>()}, {});
+  world.add("a", 5);
+  REQUIRE(world.row("a") == "5");
+  const auto served = world.node->projection_of("sums");
   const auto node = definition.queries.at(1)(served), other_node = definition.queries.at(1)(served);
   CHECK(requests_seen(*node, "a") == 1);
   CHECK(requests_seen(*node, "a") == 2);
   CHECK(requests_seen(*node, "b") == 1);
   CHECK(requests_seen(*other_node, "a") == 1);
-  served->rebuilding = true;
-  requests_seen(*node, "a");
-  served->rebuilding = false;
+  world.add("a", 1);
+  CHECK(requests_seen(*node, "a") == 3);
+  REQUIRE(world.node->rebuild("sums"));
+  world.advance(std::chrono::seconds{1});
+  REQUIRE_FALSE(served->status().rebuilding);
   CHECK(requests_seen(*node, "a") == 1);
 }
 
 TEST_CASE("view: the cache of the least recently served tenant is evicted") {
-  const auto node = notices().queries.at(1)(std::make_shared<rebuildable_rows>());
+  const auto node = notices().queries.at(1)(std::make_shared<memory_rows>());
   requests_seen(*node, "idle");
   for (std::uint32_t i = 1; i < detail::tenant_caches::tenants_max; ++i) {
     CHECK(requests_seen(*node, "busy") == i);

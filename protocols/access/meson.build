@@ -11,7 +11,7 @@ access_sources += files(
   'keys/key_file.cpp', 'keys/keyring.cpp', 'keys/signing_keys.cpp',
   'oauth/authorization.cpp', 'oauth/clients.cpp', 'oauth/devices.cpp', 'oauth/discovery.cpp', 'oauth/token_uses.cpp',
   'oauth/tokens.cpp',
-  'operators/operations.cpp', 'operators/privacy.cpp', 'operators/why.cpp',
+  'operators/operations.cpp', 'operators/personal_export.cpp', 'operators/privacy.cpp', 'operators/why.cpp',
   'store/audit_writer.cpp', 'store/records.cpp',
   'web/form_fields.cpp', 'web/html.cpp', 'web/site.cpp',
 )

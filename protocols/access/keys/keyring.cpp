@@ -52,6 +52,13 @@ std::string keyring::open(std::string_view sealed) {
   return key ? decrypt(*key, rest).value_or("") : "";
 }
 
+bool keyring::is_sealed_for(std::string_view tenant, std::string_view person, std::string_view text) const {
+  constexpr std::size_t key_number_digits = 12;  // nine bytes: the least whole base64 groups that contain the number
+  if (!text.starts_with(sealed_prefix)) return false;
+  const auto head = strict_base64url(text.substr(sealed_prefix.size(), key_number_digits));
+  return head && head->starts_with(as_bytes(number_of(tenant, person)));
+}
+
 bool keyring::is_erased(std::string_view tenant, std::string_view person) const {
   return !file_->key(number_of(tenant, person));
 }

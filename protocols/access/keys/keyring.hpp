@@ -20,6 +20,8 @@ class keyring final : public edge::personal_keys {
 
   result<std::string> seal(std::string_view tenant, std::string_view person, std::string_view text) override;
   std::string open(std::string_view sealed) override;
+  /// Whether the text is a ciphertext under that person's key.
+  [[nodiscard]] bool is_sealed_for(std::string_view tenant, std::string_view person, std::string_view text) const;
   [[nodiscard]] bool is_erased(std::string_view tenant, std::string_view person) const;
   /// Errors: those of key_file::destroy().
   result<void> erase(std::string_view tenant, std::string_view person);

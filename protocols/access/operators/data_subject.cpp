@@ -17,13 +17,14 @@ using principal_set = std::set<std::string, std::less<>>;
 using subject_event_visitor =
     std::function<result<void>(const runtime::logged_event&, const schema::aggregate_contract&)>;
 
-/// Visits the tenant's events of every type that has owners or personal fields.
+/// Visits the tenant's events of every type that has owners, members or personal fields.
 result<void> scan_personal_events(const privacy_request& request, const subject_event_visitor& visit) {
   constexpr std::size_t page_size_bytes = 1 << 20;
   const auto& contracts = request.door.contracts();
   std::vector<runtime::event_interest> types;
   for (const auto* contract : contracts.all())
-    if (contract->owned() || schema::has_personal(contract->event_root())) types.push_back({contract->name()});
+    if (contract->owned() || contract->for_members() || schema::has_personal(contract->event_root()))
+      types.push_back({contract->name()});
   for (std::uint16_t shard = 0; shard < request.log.shard_count(); ++shard)
     for (runtime::event_page page; !page.at_end;) {
       if (request.progress.stop.stop_requested())
@@ -70,19 +71,34 @@ result<principal_links> find_principal_links(const privacy_request& request, con
 
 struct subject_traces {
   std::set<entity_key> mentioning;  ///< entities with owners whose ID or events contain one of the principals
+  std::map<entity_key, std::vector<runtime::logged_event>> contributions;  ///< also in the principals' own entities
   bool sent_command = false;
 };
+
+/// Whether an event that one of the principals caused is their data even if they do not own the entity. In an entity of
+/// another user it must contain a text of their own: an answer of staff belongs to the customer's data.
+result<bool> is_contribution(const privacy_request& request, const words& principals,
+                             const schema::aggregate_contract& contract, const runtime::logged_event& event) {
+  bool found = contract.for_members() || (!contract.owned() && contract.about().empty());
+  BV_TRY(schema::visit_personal(contract.event_root(), event.payload, [&](const auto&, std::string_view text) {
+    found = found || is_sealed_for_any(request, principals, text);
+  }));
+  return found;
+}
 
 result<subject_traces> find_subject_traces(const privacy_request& request, const words& principals) {
   subject_traces traces;
   BV_TRY(scan_personal_events(request, [&](const runtime::logged_event& event, const auto& contract) -> result<void> {
-    for (const auto& principal : principals) {
-      const bool is_sender = signature::of(event.principal).principal == principal;
-      traces.sent_command = traces.sent_command || is_sender;
-      if (contract.owned() &&
-          (is_sender || event.entity.id() == principal || event.payload.find(principal) != bytes::npos))
-        traces.mentioning.insert(event.entity);
-    }
+    const bool is_sender = std::ranges::count(principals, signature::of(event.principal).principal) > 0;
+    const auto is_named = [&](const std::string& principal) {
+      return event.entity.id() == principal || event.payload.find(principal) != bytes::npos;
+    };
+    if (contract.owned() && (is_sender || std::ranges::any_of(principals, is_named)))
+      traces.mentioning.insert(event.entity);
+    if (!is_sender) return {};
+    traces.sent_command = true;
+    BV_ASSIGN(const bool contributed, is_contribution(request, principals, contract, event));
+    if (contributed) traces.contributions[event.entity].push_back(event);
     return {};
   }));
   return traces;
@@ -142,6 +158,29 @@ result<subject_name> resolve_subject_name(const privacy_request& request) {
 
 }  // namespace
 
+words data_subject::principals() const {
+  auto all = guests;
+  all.push_back(principal);
+  return all;
+}
+
+bool is_sealed_for_any(const privacy_request& request, const words& principals, std::string_view text) {
+  return std::ranges::any_of(principals, [&](const std::string& principal) {
+    return request.around.keys.is_sealed_for(request.tenant, principal, text);
+  });
+}
+
+result<void> visit_entity_history(runtime::event_log& log, const entity_key& entity,
+                                  const std::function<result<void>(const runtime::logged_event&)>& visit) {
+  constexpr std::size_t page_events_max = 1000;
+  for (std::uint64_t after = 0;;) {
+    BV_ASSIGN(const auto events, log.history(entity, after, page_events_max));
+    if (events.empty()) return {};
+    for (const auto& event : events) BV_TRY(visit(event));
+    after = events.back().version;
+  }
+}
+
 result<data_subject> find_data_subject(const privacy_request& request) {
   BV_TRY(wait_for<result<void>>([&](auto done) { request.entities.when_current({}, done); }));
   BV_ASSIGN(const auto name, resolve_subject_name(request));
@@ -164,7 +203,7 @@ result<data_subject> find_data_subject(const privacy_request& request) {
                        : "no user or guest has this e-mail address, but it occurs in the data of " +
                              join(found.others, ", ") + "; if that is the same person, specify the principal");
 
-  BV_ASSIGN(const auto traces, find_subject_traces(request, principals));
+  BV_ASSIGN(auto traces, find_subject_traces(request, principals));
   for (const auto& entity : traces.mentioning) BV_TRY(add_if_owned(request, entity, principals, found.entities));
   if (found.entities.empty() && !traces.sent_command)
     return failure(error_kind::not_found, "person_unknown",
@@ -172,6 +211,8 @@ result<data_subject> find_data_subject(const privacy_request& request) {
   if (!name.email.empty()) {
     BV_ASSIGN(found.other_emails, other_emails_of_guests(request.around.keys, found.entities, name.email));
   }
+  found.contributions = std::move(traces.contributions);
+  for (const auto& entity : found.entities) found.contributions.erase(entity.key);
   found.principal = principals.front();
   found.guests.assign(principals.begin() + 1, principals.end());
   return found;

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -36,11 +38,24 @@ struct data_subject {
   /// Further addresses that the guests entered. They may belong to another person who used the same browser.
   std::vector<std::string> other_emails;
   std::vector<subject_entity> entities;
+  /// The events that the person caused in entities that they do not own, as stored and in each entity's order.
+  std::map<entity_key, std::vector<runtime::logged_event>> contributions;
+
+  /// `principal` and `guests`.
+  [[nodiscard]] std::vector<std::string> principals() const;
 };
 
 /// Finds the account, the guests that logged in to it, and the guests that entered its e-mail address. Reads the whole
 /// log twice. Errors: `person_unknown` if nothing is stored under that name, `bad_user_id`, `cancelled`; those of
 /// records.
 result<data_subject> find_data_subject(const privacy_request& request);
+
+/// Whether the text is a ciphertext under the key of one of the principals.
+bool is_sealed_for_any(const privacy_request& request, const std::vector<std::string>& principals,
+                       std::string_view text);
+
+/// Visits all events of the entity in order, until `visit` fails.
+result<void> visit_entity_history(runtime::event_log& log, const entity_key& entity,
+                                  const std::function<result<void>(const runtime::logged_event&)>& visit);
 
 }  // namespace bv::access

@@ -1,60 +1,33 @@
 // A person's rights to see their stored data, and to have it erased.
 #include "protocols/access/operators/privacy.hpp"
 
+#include <set>
+
 #include "actors/domains/identity/contracts/login.hpp"
 #include "protocols/access/callers/people.hpp"
 #include "protocols/access/operators/open_items.hpp"
-#include "protocols/edge/door/sealed_node.hpp"
-#include "protocols/edge/live/event_page.hpp"
+#include "protocols/access/operators/personal_export.hpp"
 #include "protocols/schema/personal.hpp"
 
 namespace bv::access {
 namespace {
 
-result<void> visit_entity_history(runtime::event_log& log, const entity_key& entity,
-                                  const std::function<result<void>(const runtime::logged_event&)>& visit) {
-  constexpr std::size_t page_events_max = 1000;
-  for (std::uint64_t after = 0;;) {
-    BV_ASSIGN(const auto events, log.history(entity, after, page_events_max));
-    if (events.empty()) return {};
-    for (const auto& event : events) BV_TRY(visit(event));
-    after = events.back().version;
-  }
-}
-
-result<json::object> exported_entity(const privacy_request& request, const subject_entity& entity) {
-  const auto& type = entity.contract->state();
-  BV_ASSIGN(const auto plain, edge::opened(type, entity.state, request.around.keys));
-  BV_ASSIGN(const auto state, schema::to_json(type, plain, schema::instants::milliseconds));
-  const auto& source = request.door.log();
-  json::array events;
-  BV_TRY(visit_entity_history(source.events, entity.key, [&](const runtime::logged_event& event) -> result<void> {
-    BV_ASSIGN(const auto envelope, edge::envelope_of(source, event, schema::instants::milliseconds));
-    events.emplace_back(parse_object(envelope).value_or(json::object()));
-    return {};
-  }));
-  return json::object{{"entity", entity.key.type_and_id()},
-                      {"state", parse_object(state).value_or(json::object())},
-                      {"events", std::move(events)}};
-}
-
 /// The entities in which a caller's personal text was stored unencrypted: in auth mode dev, or by a version that did
 /// not encrypt the field. Handlers also put codes such as `top-up` into these fields; those do not count.
 result<words> entities_with_unencrypted_text(const privacy_request& request, const data_subject& subject) {
-  words found;
-  for (const auto& entity : subject.entities) {
-    bool unencrypted = false;
-    const auto check = [&](const schema::field&, std::string_view text) {
+  std::set<std::string> found;
+  const auto check = [&](const runtime::logged_event& event) -> result<void> {
+    if (event.principal.empty()) return {};
+    const auto& type = request.door.contracts().find(event.entity.type())->event_root();
+    return schema::visit_personal(type, event.payload, [&](const schema::field&, std::string_view text) {
       const bool is_code = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz_-") == text.npos;
-      unencrypted = unencrypted || (!is_code && request.around.keys.open(text) == text);
-    };
-    BV_TRY(visit_entity_history(request.log, entity.key, [&](const runtime::logged_event& event) {
-      return event.principal.empty() ? result<void>()
-                                     : schema::visit_personal(entity.contract->event_root(), event.payload, check);
-    }));
-    if (unencrypted) found.emplace_back(entity.key.type_and_id());
-  }
-  return found;
+      if (!is_code && request.around.keys.open(text) == text) found.emplace(event.entity.type_and_id());
+    });
+  };
+  for (const auto& entity : subject.entities) BV_TRY(visit_entity_history(request.log, entity.key, check));
+  for (const auto& [entity, events] : subject.contributions)
+    for (const auto& event : events) BV_TRY(check(event));
+  return words(found.begin(), found.end());
 }
 
 result<void> erase_principal(const environment& around, const std::string& tenant, const std::string& principal) {
@@ -81,7 +54,7 @@ result<json::object> export_personal_data(const privacy_request& request) {
   request.around.audit({request.tenant, by_operator, "privacy.export", subject.principal, "ok", "admin", {}});
   json::array entities;
   for (const auto& entity : subject.entities) {
-    BV_ASSIGN(auto exported, exported_entity(request, entity));
+    BV_ASSIGN(auto exported, export_owned_entity(request, subject, entity));
     entities.emplace_back(std::move(exported));
     request.progress.progress({{"exported", entities.size()}});
   }
@@ -89,6 +62,8 @@ result<json::object> export_personal_data(const privacy_request& request) {
   put_unless_empty(report, "guests", subject.guests);
   put_unless_empty(report, "otherEmails", subject.other_emails);
   report["entities"] = std::move(entities);
+  BV_ASSIGN(auto contributions, export_contributions(request, subject));
+  if (!contributions.empty()) report["contributions"] = std::move(contributions);
   return report;
 }
 

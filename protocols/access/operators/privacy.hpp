@@ -5,7 +5,7 @@
 /// `bv privacy`. Both operations read the whole log and block. Errors: those of find_data_subject().
 namespace bv::access {
 
-/// The subject's entities, with their states and events.
+/// The subject's entities, with their states and events, and the subject's events in other entities.
 result<json::object> export_personal_data(const privacy_request& request);
 
 /// Destroys the subject's keys on all nodes, and reports the data that this does not erase. Idempotent.

@@ -115,6 +115,9 @@ TEST_CASE("keyring: a text is its person's, a ticket its purpose's and its time'
   keyring keys(file.opened());
   const auto hers = keys.seal("default", "ada", "text").value(), his = keys.seal("acme", "ada", "text").value();
   CHECK(keys.seal("default", "ada", "text") == hers);
+  CHECK(keys.is_sealed_for("default", "ada", hers));
+  for (const auto& other : {his, std::string("text"), std::string(sealed_prefix)})
+    CHECK_FALSE(keys.is_sealed_for("default", "ada", other));
   REQUIRE(keys.erase("default", "ada"));
   CHECK(keys.open(hers) == "");
   CHECK(keys.open(his) == "text");

@@ -74,8 +74,8 @@ inline std::vector<call> as_calls(std::optional<call> single) {
 
 }  // namespace detail
 
-/// Like `when`, for a function that takes `const bv::happened<Fact>&` and returns a `call`, a `std::optional<call>` or a
-/// `std::vector<call>`. It may take the entity's state as a second parameter. That is the current state, which can be
+/// Like `when`, for a function that takes `const bv::happened<Fact>&` and returns a `call`, a `std::optional<call>` or
+/// a `std::vector<call>`. It may take the entity's state as a second parameter. That is the current state, which can be
 /// newer than the event.
 template <class Contract, class Fact, class Respond>
 reaction react_to(std::string name, Respond respond) {

@@ -1,9 +1,9 @@
-// Stamps order events that may be merged from several regions. A stamp is a hybrid logical clock as text: 16 hexadecimal
-// digits of nanoseconds since 1970, then 4 of the region's number. Compare stamps as strings; the empty string is
-// earlier than any stamp.
+// Stamps order events that may be merged from several regions. A stamp is a hybrid logical clock as text: 16
+// hexadecimal digits of nanoseconds since 1970, then 4 of the region's number. Compare stamps as strings; the empty
+// string is earlier than any stamp.
 //
-// An entity keeps the greatest stamp of its events in its state, and `decide` derives the next one from it. Two entities
-// can produce the same stamp, so a key that orders the events of several entities must also contain an ID.
+// An entity keeps the greatest stamp of its events in its state, and `decide` derives the next one from it. Two
+// entities can produce the same stamp, so a key that orders the events of several entities must also contain an ID.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// Invariants that span entities and types. To check a read model, give the watcher a `memory_view` and apply the events.
+// Invariants that span entities and types. To check a read model, apply the events to a `memory_view`.
 //
 //     struct gifts_arrive {
 //       bv::complaint on(const bv::happened<card::event>& fact);

@@ -28,9 +28,9 @@ struct revision {
   std::uint32_t number;
 };
 
-/// Memory that one query keeps between requests, separately on each node and for each tenant. It starts as `Data{}`, and
-/// again after a restart, a rebuild of the read model or an eviction. Responses must therefore not depend on it, and
-/// `Data` must limit its own size.
+/// Memory that one query keeps between requests, separately on each node and for each tenant. It starts as `Data{}`,
+/// and again after a restart, a rebuild of the read model or an eviction. Responses must therefore not depend on it,
+/// and `Data` must limit its own size.
 template <class Data>
 class node_cache {
  public:

@@ -14,6 +14,18 @@ class tidy_layout_test(small_tree):
             self.header("actors/domains/commerce/sagas/checkout.hpp", f'"{target}"')
             self.assert_found("actors/domains/commerce/sagas/checkout.hpp:2", "simulation", target)
 
+    def test_an_example_domain_includes_only_public_headers_its_own_files_and_contracts(self) -> None:
+        allowed = ["actors/domains/chat/views/keys.hpp", "actors/domains/identity/contracts/person.hpp", "protocols/schema/common.hpp"]
+        inner = ["base/result.hpp", "actors/domains/identity/rules/person.hpp"]
+        for name in allowed + inner:
+            self.header(name)
+        self.header("actors/domains/chat/views/messages.hpp", "<bitvelocity/view.hpp>", "<vector>", *(f'"{name}"' for name in allowed))
+        self.header("actors/domains/chat/sim/people.hpp", '"base/result.hpp"')
+        self.assert_clean()
+        for target in ("<fmt/core.h>", "<bitvelocity/base/result.hpp>", *(f'"{name}"' for name in inner)):
+            self.header("actors/domains/chat/views/messages.hpp", target)
+            self.assert_found("actors/domains/chat/views/messages.hpp:2", "public", target[1:-1])
+
     def test_a_protocol_does_not_include_the_simulator(self):
         self.header("sim/plan/plan.hpp")
         self.header("protocols/http/server.hpp", '"sim/plan/plan.hpp"')

@@ -32,9 +32,13 @@ void feed::advance(std::string position) {
   });
 }
 
+/// The connection closes once the messages that were offered before have been sent.
 void feed::fail(const error& why) {
-  client_([self = shared_from_this(), outcome = verdict_of(why)](connection& client) {
+  const auto discard = [self = shared_from_this(), outcome = verdict_of(why)](connection& client) {
     if (!self->closed_) client.discard_session(outcome.code, self->filter_ + ": " + outcome.detail);
+  };
+  client_([self = shared_from_this(), discard](connection& client) {
+    if (!self->closed_) client.push({self->filter_, {}, {}, [self, discard] { self->client_(discard); }});
   });
 }
 

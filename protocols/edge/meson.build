@@ -5,15 +5,15 @@ client_sources += files('worker_pool.cpp', 'ids.cpp', 'intake.cpp', 'principal.c
 
 http_sources += files(
   'addresses.cpp', 'cluster_json.cpp', 'descriptors.cpp', 'listening_socket.cpp', 'trial_json.cpp',
-  'door/bulkhead.cpp', 'door/credentials.cpp', 'door/door.cpp', 'door/guard.cpp', 'door/inspection.cpp',
-  'door/guard_members.cpp',
-  'door/owners.cpp', 'door/places.cpp', 'door/saga_end.cpp', 'door/sealed_node.cpp', 'door/throttle.cpp',
-  'door/weigh.cpp',
+  'door/bulkhead.cpp', 'door/credentials.cpp', 'door/door.cpp', 'door/guard.cpp', 'door/guard_members.cpp',
+  'door/inspection.cpp', 'door/owners.cpp', 'door/places.cpp', 'door/read_gate.cpp', 'door/sealed_node.cpp',
+  'door/throttle.cpp', 'door/weigh.cpp',
+  'receipts/saga_end.cpp',
   'policy/owner_scopes.cpp',
   'personal/fingerprints.cpp',
   'live/audience.cpp', 'live/event_page.cpp', 'live/hub.cpp', 'live/log_merge.cpp',
   'live/signal_exchange.cpp', 'live/signal_table.cpp',
-  'members/member_index.cpp', 'members/read_gate.cpp', 'members/stream_membership.cpp',
+  'members/member_index.cpp', 'members/stream_membership.cpp',
   'policy/compile.cpp', 'policy/decide.cpp', 'policy/names.cpp', 'policy/syntax.cpp', 'policy/tokens.cpp',
   'rights/authorize.cpp', 'rights/caller.cpp', 'rights/open_views.cpp', 'rights/withheld.cpp',
 )

@@ -8,10 +8,10 @@
 
 #include "actors/runtime/shard_of.hpp"
 #include "protocols/edge/door/guard_parts.hpp"
-#include "protocols/edge/door/own_ids.hpp"
 #include "protocols/edge/door/owners.hpp"
-#include "protocols/edge/door/saga_end.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
+#include "protocols/edge/receipts/own_ids.hpp"
+#include "protocols/edge/receipts/saga_end.hpp"
 #include "protocols/edge/rights/open_views.hpp"
 #include "protocols/edge/rights/public_images.hpp"
 #include "protocols/schema/message.hpp"

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/edge/door/own_ids.hpp"
+#include "protocols/edge/door/read_gate.hpp"
 #include "protocols/edge/door/reading_room.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/edge/members/member_index.hpp"
-#include "protocols/edge/members/read_gate.hpp"
+#include "protocols/edge/receipts/own_ids.hpp"
 #include "protocols/edge/trial_json.hpp"
 #include "protocols/schema/tombstone.hpp"
 #include "protocols/schema/vocabulary.hpp"

@@ -11,7 +11,7 @@
 // all the same; he is not told again what he has, and gets cursors of his own until the head has reached him.
 //
 // A stream that depends on memberships loads them from the member_index while it is behind. While it is level, it gets
-// their changes at the head: it has one topic for each of its entities, and one for the events that add its principal.
+// their changes at the head: it has one topic for each of its entities, and one for changes of its principal.
 #include "protocols/edge/live/audience.hpp"
 
 #include <algorithm>
@@ -37,7 +37,7 @@ runtime::log_cursor furthest(runtime::log_cursor one, const runtime::log_cursor&
 }
 
 /// No entity's text and no event type starts with this character.
-std::string joining_topic(std::string_view tenant, std::string_view principal) {
+std::string principal_topic(std::string_view tenant, std::string_view principal) {
   return std::string("@").append(tenant).append("/").append(principal);
 }
 
@@ -97,24 +97,21 @@ result<void> audience::move_head(const log_horizon& until) {
 
 /// A stream that the event ends or shrinks falls behind: catch_up() delivers the event, then ends it or renews its topics.
 void audience::apply_changes(const shown_event& event, std::span<const runtime::membership_change> changes) {
-  const auto& topic = event.entity.text();
+  std::unordered_set<seat*> affected;
   for (const auto& change : changes) {
-    const auto found = topics_.find(joining_topic(event.entity.tenant(), change.principal));
-    if (!change.joins || found == topics_.end()) continue;
-    const auto& joining = found->second;
-    for (auto* const stream : joining)
-      if (stream->members->restricts(event.entity)) topics_[topic].insert(stream);
+    const bool for_anyone = change.principal == runtime::any_principal;
+    const auto found =
+        topics_.find(for_anyone ? event.entity.text() : principal_topic(event.entity.tenant(), change.principal));
+    if (found != topics_.end()) affected.insert(found->second.begin(), found->second.end());
   }
-  const auto found = topics_.find(topic);
-  if (found == topics_.end()) return;
-  std::vector<seat*> ending;
-  for (auto* const stream : found->second) {
-    if (!stream->members) continue;
+  for (auto* const stream : affected) {
+    if (!stream->members || !stream->members->restricts(event.entity)) continue;
     stream->members->record(event.entity, event.offset, changes);
-    if (!stream->members->shows_after(event.entity, event.offset) || stream->members->is_too_large())
-      ending.push_back(stream);
+    if (stream->members->shows_after(event.entity, event.offset) && !stream->members->is_too_large())
+      topics_[event.entity.text()].insert(stream);
+    else
+      fall_behind(*stream);
   }
-  for (auto* const stream : ending) fall_behind(*stream);
 }
 
 /// Only reading the event can fail, and so before anybody has it.
@@ -209,16 +206,16 @@ result<std::shared_ptr<shown_page>> audience::page_for(const event_filter& filte
 void audience::join(seat& one) {
   one.level = one.ahead = true;
   for (auto& topic : one.filter.topics()) topics_[std::move(topic)].insert(&one);
-  if (!one.members || one.filter.entity()) return;
-  topics_[joining_topic(one.members->tenant(), one.members->principal())].insert(&one);
+  if (!one.members) return;
+  topics_[principal_topic(one.members->tenant(), one.members->principal())].insert(&one);
   for (const auto& entity : one.members->entities())
     if (one.members->shows_after(entity, offset_for(entity, head_))) topics_[entity.text()].insert(&one);
 }
 
 void audience::leave_topics(seat& one) {
   for (const auto& topic : one.filter.topics()) leave_topic(topic, one);
-  if (!one.members || one.filter.entity()) return;
-  leave_topic(joining_topic(one.members->tenant(), one.members->principal()), one);
+  if (!one.members) return;
+  leave_topic(principal_topic(one.members->tenant(), one.members->principal()), one);
   for (const auto& entity : one.members->entities()) leave_topic(entity.text(), one);
 }
 

@@ -1,4 +1,4 @@
-// covers: protocols/edge/door/places.cpp protocols/edge/door/saga_end.cpp
+// covers: protocols/edge/door/places.cpp protocols/edge/receipts/saga_end.cpp
 // covers: protocols/edge/rights/authorize.cpp
 // covers: protocols/edge/door/owners.cpp
 #include "protocols/edge/door/guard.hpp"

@@ -186,6 +186,14 @@ TEST_CASE("compatibility: what clients use must stay") {
               "struct FindThings") == path + ":FindThings: the query was removed\n");
 }
 
+TEST_CASE("compatibility: membership and signals keep their meaning") {
+  CHECK(after("struct State", "struct State $Bv.forMembers") == "shelf.State: has gained $forMembers\n");
+  CHECK(after("touch @2 :Touch", "touch @2 :Touch $Bv.signal(5)") == "shelf.Command.touch: has gained $signal\n");
+  CHECK(after("name @0 :Text", "name @0 :Text $Bv.leaves").find("name: has gained $leaves") != std::string::npos);
+  CHECK(after("Swept { at", "Swept { open @1 :Bool = true $Bv.forAnyone; at") ==
+        "shelf.Event.swept.open: is a new $forAnyone that is true in all stored events\n");
+}
+
 TEST_CASE("compatibility: enum values keep their numbers") {
   const auto found = after("small @0; large @1;", "large @0; small @1;");
   CHECK(found.find("the number of small now means large") != found.npos);

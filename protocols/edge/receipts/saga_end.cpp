@@ -1,4 +1,4 @@
-#include "protocols/edge/door/saga_end.hpp"
+#include "protocols/edge/receipts/saga_end.hpp"
 
 #include <utility>
 

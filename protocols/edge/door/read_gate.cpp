@@ -1,4 +1,4 @@
-#include "protocols/edge/members/read_gate.hpp"
+#include "protocols/edge/door/read_gate.hpp"
 
 #include "protocols/schema/wire_layout.hpp"
 

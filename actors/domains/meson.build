@@ -12,6 +12,7 @@ domains = [
   'mqtt',
   'devices',
   'feed',
+  'support',
 ]
 
 if not alone

@@ -11,7 +11,7 @@ from web_socket import WebSocket
 from wires import WAYS, Wish, elements_of, names_its_entity, run, socket_of
 
 OF_EVERYBODY = ("ListOrders", "PickingList", "ListInvoices", "PrintInvoice", "SalesReport", "TaxByRate", "OrdersAsCsv", "InvoicesAsCsv", "ListKeys", "ListPeople", "ListLetters", "PreviewLetter", "Why",
-                "ListBvFeedReports", "ListFailedRefunds", "ListTransfersToRepay", "ListBvDevices", "ListBvDeviceGroups")
+                "ListBvFeedReports", "ListBvCases", "ListBvAgents", "ListFailedRefunds", "ListTransfersToRepay", "ListBvDevices", "ListBvDeviceGroups")
 OWNER = "ann-of-the-walk"
 AT_THE_DOOR = {"scope_missing", "not_yours"}
 USD = {"minor": 5_00, "currency": "USD"}
@@ -30,6 +30,8 @@ class access_test(unittest.TestCase):
                            ("/api/cart/items", {"sku": "MUG-1"}), ("/api/orders", {"language": "en"})):
             self.assertTrue(self.node.request("POST", path, body, OWNER).ok, path)
         self.assertTrue(self.node.request("PUT", f"/api/bv/devices/{OWNER}", {}, OWNER).ok)
+        case = self.node.request("POST", "/api/bv/support/cases", {"subject": "Late", "text": "Where is it?"}, OWNER).headers["location"]
+        eventually("her case is closed", lambda: self.node.request("POST", case + "/close", {}, OWNER).ok)
         eventually("her letter is dealt with", lambda: {"attempted", "told"} <= {one["eventType"].split(".")[2] for one in self.events()})
         self.ids = eventually("her sagas have ended", self.her_entities)
         # An id of hers where the type has owners; of a type that she has nothing of, the one that would be hers.
@@ -46,7 +48,7 @@ class access_test(unittest.TestCase):
 
     def her_entities(self) -> dict[str, str]:
         sagas = self.node.request("GET", "/api/sagas").json["items"]
-        if len(sagas) < 2 or any(one["status"] != "completed" for one in sagas):
+        if len(sagas) < 3 or any(one["status"] != "completed" for one in sagas):
             return {}
         named = [one["partitionKey"].split("/") for one in self.events() if OWNER in json.dumps(one)]
         return {kind: name for kind, name in named} | {"account": OWNER}
@@ -84,7 +86,7 @@ class access_test(unittest.TestCase):
         hers = [{**one, "routes": [route for route in one.get("routes", []) if "{id}" in route["path"]]} for one in self.wishes if one.get("owned") and one["type"] != "bv_apikey"]
         for way, wish, code in self.walk(hers, stranger):
             # RPC follows types, not entities: of those that have their owner's id he is sent his own.
-            if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_person", "bv_recipient", "bv_feed_user")):
+            if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_support_requester", "bv_person", "bv_recipient", "bv_feed_user")):
                 self.assertEqual(code, "not_yours", (way, wish))
         for query in (one for one in self.wishes if one["kind"] == "query" and names_its_entity(one["routes"][0])):
             about_hers = [{**query, "body": {name: value for name in query["body"]}} for value in self.ids.values()]

@@ -32,8 +32,10 @@ class checked_walk_test(unittest.TestCase):
                            ("/api/cart/items", {"sku": "MUG-1"}), ("/api/orders", {"language": "en"})):
             assert cls.node.request("POST", path, body, headers=bearer(cls.hers)).ok, path
         assert cls.node.request("PUT", f"/api/bv/devices/{OWNER}", {}, headers=bearer(cls.node.key("installer", "--role", "admin"))).ok
+        case = cls.node.request("POST", "/api/bv/support/cases", {"subject": "Late", "text": "Where is it?"}, headers=bearer(cls.hers)).headers["location"]
+        eventually("her case is closed", lambda: cls.node.request("POST", case + "/close", {}, headers=bearer(cls.hers)).ok)
         staff = bearer(cls.node.key("clerk", "--role", "staff"))
-        eventually("her sagas have ended", lambda: [one["status"] for one in cls.node.request("GET", "/api/sagas", headers=staff).json["items"]] == ["completed"] * 2)
+        eventually("her sagas have ended", lambda: [one["status"] for one in cls.node.request("GET", "/api/sagas", headers=staff).json["items"]] == ["completed"] * 3)
         eventually("her letter is dealt with", lambda: all(f".{event}.v1" in "".join(cls.events()) for event in ("attempted", "told")))
         cls.ids = dict(line.split('"partitionKey":"')[1].split('"')[0].split("/") for line in cls.events() if OWNER in line) | {"account": OWNER, "bv_apikey": cls.hers.split("_")[2]}
         cls.wishes = [{**one, "id": cls.ids.get(one.get("type", ""), OWNER)} for one in elements_of(cls.node) if not one.get("internal")]
@@ -84,7 +86,7 @@ class checked_walk_test(unittest.TestCase):
         hers = [{**one, "routes": [route for route in one.get("routes", []) if "{id}" in route["path"]]} for one in self.wishes if one.get("owned")]
         for way, wish, code in self.walk(hers, self.node.key("eve", "--role", "stranger")):
             # RPC follows types, not entities: of those that have their owner's id he is sent his own.
-            if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_person", "bv_recipient")):
+            if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_support_requester", "bv_person", "bv_recipient")):
                 self.assertIn(code, ("not_yours", "forbidden") if wish["kind"] == "command" else ("not_yours",), (way, wish))
 
     def test_a_foreign_tenants_admin_has_a_world_of_his_own(self) -> None:

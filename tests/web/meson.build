@@ -6,7 +6,7 @@ test('web lint', python, args: [files('lint.py'), web_files.full_path() + '.p/we
 # tests/groups.toml runs these by default, and the suite `browser` on request.
 by_default = ['console', 'desk_amounts', 'desk_orders', 'devices_geometry', 'shop', 'shop_build', 'shop_payment', 'storefront_settings', 'wallet']
 foreach name : ['console', 'console_cluster', 'console_entities', 'console_sagas', 'console_simulator', 'desk_amounts', 'desk_goods', 'desk_orders', 'desk_refunds', 'desk_rights',
-                'desk_transfers', 'devices', 'devices_geometry', 'shop', 'shop_build', 'shop_login', 'shop_offline', 'shop_payment', 'showroom', 'storefront_settings', 'till', 'wallet']
+                'desk_transfers', 'devices', 'devices_geometry', 'shop', 'shop_build', 'shop_login', 'shop_offline', 'shop_payment', 'showroom', 'storefront_settings', 'support', 'till', 'wallet']
   test('web ' + name, node, args: ['--test-reporter=spec', files('run.mjs'), bv, web_tools, files(name + '_test.ts')],
     depends: [bv, web_test_modules], suite: ['e2e', 'answers'] + (name in by_default ? [] : ['browser']), timeout: 600)
 endforeach

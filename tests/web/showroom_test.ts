@@ -40,6 +40,12 @@ test("its orders are in several states", async () => {
   await eventually("a return is asked for", async () => (await states("returnsOpen=true")) === "customer-4 delivered");
 });
 
+test("one support case waits in the queue, about an order", async () => {
+  assert.equal(await stock(node, "--no-pictures", "--support"), "added support cases: 1\n");
+  await eventually("it is queued", async () => (await merchant<Page<{ orderId: string }>>("GET", "/api/bv/support/cases")).items[0]?.orderId === "showroom-1");
+  assert.equal(await stock(node, "--no-pictures", "--support"), nothing);
+});
+
 test("pictures and shipping come later, to each article a square one with its text", async () => {
   assert.equal(await stock(node, "--shipping"), "added pictures: 51, products: 64, terms: 1\n");
   await eventually("all articles have one", async () => {

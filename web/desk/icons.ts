@@ -12,4 +12,5 @@ export const plug = "M9 3v4M15 3v4M6.5 7h11v4a5.5 5.5 0 0 1-11 0zM12 16.5V21";
 export const sliders = "M4 7h9M17 7h3M4 17h3M11 17h9M15 9a2 2 0 1 0 0-4 2 2 0 0 0 0 4zM9 19a2 2 0 1 0 0-4 2 2 0 0 0 0 4z";
 export const awning = "M3.5 10L5.5 4.5h13l2 5.5zM5.5 10v9.5h13V10M10 19.5V14h4v5.5";
 export const scanner = "M4 8V5h3M17 5h3v3M20 16v3h-3M7 19H4v-3M8 9v6M12 9v6M16 9v6";
+export const speech = "M4 5h16v11H11l-4 4v-4H4zM8 9h8M8 12h5";
 export const lock = "M5.5 11h13v9h-13zM8.5 11V7.5a3.5 3.5 0 0 1 7 0V11";

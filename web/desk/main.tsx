@@ -26,6 +26,8 @@ import { Storefront } from "./settings/storefront";
 import { Terms } from "./settings/terms";
 import { OneWebhook } from "./settings/webhook";
 import { Webhooks } from "./settings/webhooks";
+import { OneCase } from "./support/case";
+import { SupportQueue } from "./support/queue";
 import { Reports } from "./today/reports";
 import { Today } from "./today/today";
 import "./desk.css";
@@ -42,6 +44,7 @@ const departments: Department[] = [
   { name: "Orders", href: "/desk/orders", icon: icons.tray, scope: fulfil, views: { "": Orders, "/:id": OneOrder } },
   { name: "Picking list", href: "/desk/picking", icon: icons.list, scope: fulfil, views: { "": Picking } },
   { name: "Returns", href: "/desk/returns", icon: icons.back, scope: fulfil, views: { "": Returns, "/failed-refunds": FailedRefunds } },
+  { name: "Support", href: "/desk/support", icon: icons.speech, scope: "bv_support:answer:any", views: { "": SupportQueue, "/:id": OneCase } },
   { name: "Till", href: "/desk/till", icon: icons.scanner, scope: "merchant:manage", views: { "": Till } },
   { name: "Products", href: "/desk/products", icon: icons.box, scope: "product:write", views: { "": Products, "/new": NewProduct, "/import": Import, "/:id": OneProduct } },
   { name: "Stock", href: "/desk/stock", icon: icons.shelves, scope: "inventory:read", views: { "": Stock } },

@@ -70,6 +70,7 @@ export function Frame({ children }: { children: ComponentChildren }): JSX.Elemen
       <footer class="colophon no-print">
         <div class="wide">
           <div><b>{name}</b>{seller && <address>{seller.address}</address>}</div>
+          <Link class="to-support" href="/shop/support">{t("Support")}</Link>
           <LegalLinks />
           <OtherApplications />
         </div>

@@ -15,6 +15,8 @@ const Cart = late(async () => (await import("./cart/view")).CartView);
 const Checkout = withRights(late(async () => (await import("./checkout/checkout")).Checkout));
 const History = withRights(late(async () => (await import("./orders/history")).History));
 const Order = withRights(late(async () => (await import("./orders/order")).OrderView));
+const Cases = late(async () => (await import("./support/cases")).Cases);
+const Case = late(async () => (await import("./support/case")).CaseView);
 const LegalPage = late(async () => (await import("./legal/page")).LegalPage);
 
 const Shop = () => (
@@ -26,6 +28,8 @@ const Shop = () => (
       <Route path="/shop/checkout"><Checkout /></Route>
       <Route path="/shop/orders"><History /></Route>
       <Route path="/shop/orders/:id">{({ id }) => <Order key={id} id={id} />}</Route>
+      <Route path="/shop/support"><Cases /></Route>
+      <Route path="/shop/support/:id">{({ id }) => <Case key={id} id={id} />}</Route>
       <Route path="/shop/legal/:kind">{({ kind }) => <LegalPage key={kind} kind={kind} />}</Route>
       <Route><NoSuchPage home="/shop" /></Route>
     </Switch>

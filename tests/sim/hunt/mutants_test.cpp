@@ -26,6 +26,7 @@ const std::set<std::string_view> invariants{
     "books_agree", "limits_hold", "books_balance", "one_state_a_version", "one_successor", "mqtt_delivered",
     "mqtt_once", "points_stored_once", "alerts_follow_points", "shelves_count_once", "twin_versions",
     "homes_match_reference", "blocks_end_follows", "followers_are_notified",
+    "one_agent_per_case", "waiting_cases_escalate",
     // of a run itself, not of a checker
     "settles", "crashes", "answered", "handlers_succeed"};
 

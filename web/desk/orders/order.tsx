@@ -11,6 +11,7 @@ import { useAnswer } from "../../shared/use_answer";
 import { may, me } from "../../shared/who";
 import { Card } from "../parts/lists";
 import { useLive } from "../parts/live";
+import { CasesOfOrder } from "../support/parts";
 import { Acts } from "./acts";
 import { BankTransfer } from "./bank_transfer";
 import { Bill } from "./bill";
@@ -108,6 +109,7 @@ export function OneOrder(): JSX.Element {
             </div>
             <div class="stack">
               <Customer order={known} />
+              {may("bv_support:answer:any") && <CasesOfOrder orderId={id} />}
               {may("payment:read:any") && <Card title="Payment" acts={known.invoiced && may("invoice:read:any") && <Papers order={known} />}><PaymentFacts order={known} /></Card>}
             </div>
           </div>

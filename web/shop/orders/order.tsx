@@ -102,6 +102,7 @@ function Whole({ order, link, trouble }: Props & { trouble: ComponentChildren })
       {order.invoiced && <Paper order={order} link={link} />}
       {!link && unitsTo("return", order).length > 0 && <button type="button" onClick={() => setWay("return")}>{t("Return items")}</button>}
       {!link && unitsTo("cancel", order).length > 0 && <button type="button" onClick={() => setWay("cancel")}>{t("Cancel order")}</button>}
+      <Link class="button" href={link ? "/shop/support" : `/shop/support?${new URLSearchParams({ order: order.id })}`}>{t("Get help")}</Link>
     </>
   );
   return (

@@ -7,6 +7,8 @@ type Code =
   | RejectionsOf<Aggregates["cart"]["commands"], "addItem" | "setQuantity" | "removeItem" | "askQuote" | "checkout">
   | RejectionsOf<Aggregates["order"]["commands"], "requestCancellation" | "cancelLines" | "askReturn">
   | RejectionsOf<Aggregates["sale"]["commands"], "claim">
+  | RejectionsOf<Aggregates["bv_support_requester"]["commands"], "openCase">
+  | RejectionsOf<Aggregates["bv_case"]["commands"], "write" | "close" | "reopen">
   | RejectionsOf<Queries, "SearchCatalogue" | "GetArticle" | "MyOrders" | "MyInvoice">
   | CommonCode | "not_yours" | "scope_missing" | "policy_forbids" | "rate_limited" | "overloaded";
 
@@ -57,6 +59,12 @@ export const refusals: Record<Code, string> = {
   sale_over: "Das Angebot ist vorbei.",
   sold_out: "Es sind nicht mehr genug da. In ein paar Minuten werden vielleicht wieder welche frei.",
   customer_limit: "Mehr gibt es pro Person nicht.",
+
+  too_many_cases: "Sie haben heute schon viele Anfragen gestellt. Bitte schreiben Sie in einer bestehenden weiter.",
+  case_unknown: "Diese Anfrage gibt es nicht.",
+  case_not_yours: "Das ist nicht Ihre Anfrage.",
+  case_closed: "Die Anfrage ist geschlossen. Bitte öffnen Sie sie wieder.",
+  case_full: "Diese Anfrage ist zu lang geworden. Bitte stellen Sie eine neue.",
 
   cursor_invalid: "Diese Seite der Liste gibt es nicht.",
   filter_invalid: "Diesen Filter gibt es nicht.",

@@ -1,0 +1,63 @@
+// Opening a case: the limit per caller, the check of the order, and the address for answers.
+
+#include "actors/domains/support/contracts/support_requester.hpp"
+
+#include <bitvelocity/aggregate.hpp>
+
+#include "actors/domains/support/views/keys.hpp"
+#include "actors/domains/support_aggregates.hpp"
+
+namespace bv::support::requester {
+namespace {
+
+using bv_support_view::account_contact;
+using bv_support_view::order_contact;
+using events = std::vector<event>;
+
+constexpr std::uint32_t cases_per_period_max = 5;
+constexpr duration period = std::chrono::hours{24};
+
+decision<event> handle(const state& current, const open_case& cmd, const context& ctx) {
+  if (current.opened_cases >= cases_per_period_max)
+    return rejected("too_many_cases", "you can open " + std::to_string(cases_per_period_max) +
+                                          " cases in 24 hours; write in an existing case instead");
+  const std::string customer(ctx.self.id());
+  auto email = cmd.email.value_or("");
+  if (cmd.order_id) {
+    // Another customer's order gets the same response as one that does not exist.
+    const auto order = lookup<order_contact>(ctx, view_name, order_key(*cmd.order_id));
+    if (!order || !is_same_user(ctx, customer, order->customer))
+      return unknown("order_unknown", "you have no such order", "orderId");
+    if (email.empty()) email = order->email;
+  }
+  if (email.empty())
+    email = lookup<account_contact>(ctx, view_name, account_key(customer)).value_or(account_contact{}).email;
+  return events{
+      case_requested{cmd.case_id,
+                     {customer, cmd.subject, cmd.text, cmd.order_id.value_or(""), email, cmd.language.value_or("")},
+                     current.opened_cases == 0 ? ctx.now + period : current.resets_at}};
+}
+
+decision<event> handle(const state& current, const reset_count&, const context& ctx) {
+  return current.opened_cases > 0 && current.resets_at <= ctx.now ? events{count_reset{}} : events{};
+}
+
+}  // namespace
+
+decision<event> decide(const state& current, const command& cmd, const context& ctx) {
+  return std::visit([&](const auto& alternative) { return handle(current, alternative, ctx); }, cmd);
+}
+
+void evolve(state& current, const event& evt) {
+  const auto* requested = std::get_if<case_requested>(&evt);
+  current = requested ? state{current.opened_cases + 1, requested->resets_at} : state{};
+}
+
+std::optional<wake_up_at<command>> wake_up(const state& current) {
+  if (current.opened_cases == 0) return std::nullopt;
+  return wake_up_at<command>{current.resets_at, reset_count{}};
+}
+
+}  // namespace bv::support::requester
+
+bv::aggregate bv::support::make_support_requester() { return make_aggregate<requester::contract>(); }

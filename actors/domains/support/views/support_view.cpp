@@ -1,0 +1,82 @@
+// The support read model: the lists of cases, each agent's load, and what support must know of orders and accounts.
+
+#include <bitvelocity/view.hpp>
+
+#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/identity/contracts/person.hpp"
+#include "actors/domains/support/rules/evolve.hpp"
+#include "actors/domains/support/support.hpp"
+#include "actors/domains/support/views/keys.hpp"
+#include "actors/domains/support/views/lists.hpp"
+
+namespace bv::support {
+namespace {
+
+using namespace bv_support_view;
+namespace order = commerce::order;
+namespace person = identity::person;
+
+/// The case's key in each list that contains it.
+std::vector<std::string> list_keys(const support_case::state& row) {
+  using support_case::status;
+  if (row.status == status::unopened) return {};
+  const auto by_change = sortable(row.updated_at) + row.id;
+  std::vector keys{lists::of_customer(row.customer) + by_change,
+                   (row.status == status::closed ? lists::closed_cases() : lists::open_cases()) + by_change};
+  if (!row.order_id.empty()) keys.push_back(lists::of_order(row.order_id) + by_change);
+  if (!row.agent.empty()) keys.push_back(lists::of_agent(row.agent) + by_change);
+  if (row.status == status::waiting || row.escalated)
+    keys.push_back(lists::queue() + (row.escalated ? "0" : "1") + sortable(row.waiting_since) + row.id);
+  return keys;
+}
+
+result<void> on_case(rows& view, const happened<support_case::event>& fact) {
+  const auto key = join_key({"case", fact.id});
+  BV_ASSIGN(const auto before, view.get<support_case::state>(key));
+  auto after = before;
+  evolve(after, fact.event);
+  view.put(key, after);
+  for (const auto& list_key : list_keys(before)) view.remove(list_key);
+  for (const auto& list_key : list_keys(after)) view.put(list_key, after);
+
+  if (before.agent == after.agent) return {};
+  if (!before.agent.empty()) BV_TRY(view.update<agent_load>(load_key(before.agent), [](auto& load) { --load.cases; }));
+  if (!after.agent.empty()) BV_TRY(view.update<agent_load>(load_key(after.agent), [](auto& load) { ++load.cases; }));
+  return {};
+}
+
+result<void> on_team(rows& view, const happened<team::event>& fact) {
+  return view.update<team::state>(team_key, [&](team::state& row) { evolve(row, fact.event); });
+}
+
+result<void> on_order_placed(rows& view, const happened<order::placed>& fact) {
+  const auto& particulars = fact.event.particulars;
+  view.put(order_key(fact.id), order_contact{fact.event.customer, particulars ? particulars->parties.email : ""});
+  return {};
+}
+
+result<void> on_enrolled(rows& view, const happened<person::enrolled>& fact) {
+  view.put(account_key(fact.id), account_contact{fact.event.email});
+  return {};
+}
+
+result<void> on_guest_joined(rows& view, const happened<person::guest_joined>& fact) {
+  view.put(guest_key(fact.id, fact.event.guest), former_guest{fact.event.guest});
+  return {};
+}
+
+}  // namespace
+
+domain_view support_view() {
+  return view(std::string(view_name), revision{1})
+      .on<support_case::contract>(on_case)
+      .on<team::contract>(on_team)
+      .on<order::contract, order::placed>(on_order_placed)
+      .on<person::contract, person::enrolled>(on_enrolled)
+      .on<person::contract, person::guest_joined>(on_guest_joined)
+      .query<list_cases>()
+      .query<my_cases>()
+      .query<list_agents>();
+}
+
+}  // namespace bv::support

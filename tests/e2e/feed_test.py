@@ -86,8 +86,8 @@ class feed_test(unittest.TestCase):
         too_long = self.call("poet", "POST", f"{FEED}/me/posts", {"text": "🍵" * 1001})
         self.assertEqual(code_of(too_long), "too_long")
         self.assertIn("1000 characters", too_long.json["detail"])
-        for text in ("", " \n ", "bell\a"):
-            self.assertEqual(self.call("poet", "POST", f"{FEED}/me/posts", {"text": text}).status // 100, 4, text)
+        for text, code in (("", "too_short"), (" \u3000", "text_blank"), (" \n ", "pattern_mismatch"), ("bell\a", "pattern_mismatch")):
+            self.assertEqual(code_of(self.call("poet", "POST", f"{FEED}/me/posts", {"text": text})), code)
         self.assertEqual([post["text"] for post in self.ok("poet", "GET", f"{FEED}/users/poet")["posts"]], TEXTS[::-1])
 
     def test_staff_remove_a_reported_post_and_erasure_removes_the_rest(self) -> None:

@@ -11,9 +11,9 @@ using Bv = import "/protocols/schema/bv.capnp";
 $Cxx.namespace("bv::feed::user::wire");
 $Bv.aggregate(name = "bv_feed_user", domain = "feed");
 
-# Both need a visible character and exclude control characters. A text may have several lines.
-const textPattern :Text = "[\\t\\n\\r ]*[^\\x00-\\x20][^\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]*";
-const linePattern :Text = " *[^\\x00-\\x20][^\\x00-\\x1f]*";
+# No control characters, and not only line breaks. A text of spaces reaches the rules unencrypted, which reject it.
+const textPattern :Text = "( *|[\\t\\n\\r ]*[^\\x00-\\x20][^\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]*)";
+const linePattern :Text = "[^\\x00-\\x1f]*";
 
 struct Contact { user @0 :Text; }
 
@@ -110,6 +110,7 @@ struct NoteBlock {
   blocked @1 :Bool;
 }
 
+const textBlank :Bv.Rejection = (code = "text_blank", why = "A name, text or muted word has only spaces.");
 const profileMissing :Bv.Rejection = (code = "profile_missing", why = "You have not created a feed profile.");
 const profileUnknown :Bv.Rejection = (code = "profile_unknown", why = "No user with this ID has a feed profile.");
 const postUnknown :Bv.Rejection = (code = "post_unknown", why = "The post does not exist or was deleted.");
@@ -122,21 +123,21 @@ const promotionPast :Bv.Rejection = (code = "promotion_past", why = "The end of 
 
 struct Command {
   union {
-    setProfile @0 :SetProfile $Bv.scope("bv_feed:write") $Bv.doc("Creates or replaces your profile.")
+    setProfile @0 :SetProfile $Bv.scope("bv_feed:write") $Bv.doc("Creates or replaces your profile.") $Bv.rejects([.textBlank])
         $Bv.route(method = "PUT", path = "/api/bv/feed/me", entity = principal);
-    post @1 :Post $Bv.scope("bv_feed:write") $Bv.doc("Publishes a post.") $Bv.rejects([.profileMissing, .postExists])
+    post @1 :Post $Bv.scope("bv_feed:write") $Bv.doc("Publishes a post.") $Bv.rejects([.textBlank, .profileMissing, .postExists])
         $Bv.route(method = "POST", path = "/api/bv/feed/me/posts", entity = principal, success = 201,
                   location = "/api/bv/feed/users/{id}/posts/{postId}");
     comment @2 :Comment $Bv.scope("bv_feed:write")
         $Bv.doc("Comments on a post. The comment is edited, deleted, liked and reported like a post.")
-        $Bv.rejects([.profileMissing, .postExists, .postUnknown, .commentNested, .userBlocked])
+        $Bv.rejects([.textBlank, .profileMissing, .postExists, .postUnknown, .commentNested, .userBlocked])
         $Bv.route(method = "POST", path = "/api/bv/feed/users/{author}/posts/{postId}/comments", entity = principal, success = 201,
                   location = "/api/bv/feed/users/{id}/posts/{commentId}");
     promote @3 :Promote $Bv.scope("bv_feed:promote") $Bv.doc("Publishes a promotional post, which every home page shows until the given time.")
-        $Bv.rejects([.profileMissing, .postExists, .promotionPast])
+        $Bv.rejects([.textBlank, .profileMissing, .postExists, .promotionPast])
         $Bv.route(method = "POST", path = "/api/bv/feed/me/promotions", entity = principal, success = 201,
                   location = "/api/bv/feed/users/{id}/posts/{postId}");
-    edit @4 :Edit $Bv.scope("bv_feed:write") $Bv.doc("Replaces the text of your post.") $Bv.rejects([.postUnknown])
+    edit @4 :Edit $Bv.scope("bv_feed:write") $Bv.doc("Replaces the text of your post.") $Bv.rejects([.textBlank, .postUnknown])
         $Bv.route(method = "PATCH", path = "/api/bv/feed/me/posts/{postId}", entity = principal);
     deletePost @5 :DeletePost $Bv.scope("bv_feed:write") $Bv.doc("Deletes your post. Idempotent.") $Bv.rejects([.postUnknown])
         $Bv.route(method = "DELETE", path = "/api/bv/feed/me/posts/{postId}", entity = principal);
@@ -156,6 +157,7 @@ struct Command {
         $Bv.rejects([.postUnknown])
         $Bv.route(method = "PUT", path = "/api/bv/feed/me/muted-threads/{author}/{postId}", entity = principal);
     muteWords @11 :MuteWords $Bv.scope("bv_feed:write") $Bv.doc("Replaces your muted words. Other users' posts and comments that contain one are hidden.")
+        $Bv.rejects([.textBlank])
         $Bv.route(method = "PUT", path = "/api/bv/feed/me/muted-words", entity = principal);
     markRead @12 :MarkRead $Bv.scope("bv_feed:write") $Bv.doc("Remembers the post at which you stopped reading.") $Bv.rejects([.postUnknown])
         $Bv.route(method = "PUT", path = "/api/bv/feed/me/position", entity = principal);

@@ -7,6 +7,7 @@
 #include <bitvelocity/aggregate.hpp>
 #include <bitvelocity/mutation.hpp>
 #include <bitvelocity/stamp.hpp>
+#include <bitvelocity/text.hpp>
 
 #include "actors/domains/feed/views/keys.hpp"
 #include "actors/domains/feed_aggregates.hpp"
@@ -34,6 +35,11 @@ struct request {
 };
 
 bool has(const contacts& list, std::string_view id) { return list.find(id) != nullptr; }
+
+result<void> require_text(const std::string& text, const std::string& what) {
+  if (!text_search(text).empty()) return {};
+  return malformed("text_blank", what + " must have a visible character");
+}
 
 result<void> require_profile(const request& req) {
   if (!req.current.name.empty()) return {};
@@ -70,6 +76,7 @@ result<stored::content> require_post(const request& req, std::string_view writer
 
 /// A retry has no effect, even after the runtime has forgotten the command.
 decision<event> publish(const request& req, const std::string& post_id, const std::string& text, event evt) {
+  BV_TRY(require_text(text, "the text"));
   BV_TRY(require_profile(req));
   const auto existing = req.content(req.self(), post_id);
   if (!existing) return events{std::move(evt)};
@@ -88,6 +95,7 @@ events end_follow(const request& req, const std::string& other) {
 }
 
 decision<event> on(const request& req, const set_profile& cmd) {
+  BV_TRY(require_text(cmd.name, "the name"));
   if (req.current.name == cmd.name && req.current.bio == cmd.bio) return events{};
   const profile_set evt{cmd.name, cmd.bio, req.stamp};
   return req.current.name.empty() ? events{joined{req.stamp}, evt} : events{evt};
@@ -112,6 +120,7 @@ decision<event> on(const request& req, const promote& cmd) {
 }
 
 decision<event> on(const request& req, const edit& cmd) {
+  BV_TRY(require_text(cmd.text, "the text"));
   BV_TRY(require_post(req, req.self(), cmd.post_id));
   return events{edited{cmd.post_id, cmd.text, req.stamp}};
 }
@@ -165,6 +174,7 @@ decision<event> on(const request& req, const note_block& cmd) {
 }
 
 decision<event> on(const request& req, const mute_words& cmd) {
+  for (const auto& muted : cmd.words) BV_TRY(require_text(muted.text, "a muted word"));
   return req.current.muted_words == cmd.words ? events{} : events{muted_words_set{cmd.words, req.stamp}};
 }
 

@@ -1,13 +1,13 @@
-// The feed's invariants and mutants. The platform's `read_models_follow` checks that every node has the rows that the
+// The feed's invariants. The platform's `read_models_follow` checks that every node has the rows that the
 // events give, so the invariants here query a copy of the read model.
 #include <algorithm>
 #include <bitvelocity/system_invariant.hpp>
 
 #include "actors/domains/feed/contracts/author.hpp"
+#include "actors/domains/feed/sim/mutants.hpp"
 #include "actors/domains/feed/sim/reference_feed.hpp"
 #include "actors/domains/feed/views/read_model.hpp"
 #include "actors/domains/feed_simulation.hpp"
-#include "sim/hunt/mutants.hpp"
 #include "sim/plan/public_playbook.hpp"
 
 namespace bv::feed {
@@ -87,21 +87,6 @@ struct followers_are_notified {
     return std::nullopt;
   }
 };
-
-std::vector<sim::mutant> mutants() {
-  return {
-      {"feed-cache-ignores-follows",
-       "A cached timeline is used after its reader's follows or mutes have changed.",
-       "homes_match_reference",
-       {"feed_timelines"}},
-      {"feed-like-counted-twice", "A repeated like is counted again.", "homes_match_reference", {"feed_timelines"}},
-      {"feed-block-keeps-follower", "A blocked user remains a follower.", "blocks_end_follows", {"feed_blocks"}},
-      {"feed-unfollow-not-forwarded",
-       "A former follower keeps the author's live updates.",
-       "followers_are_notified",
-       {"feed_blocks"}},
-  };
-}
 
 }  // namespace
 

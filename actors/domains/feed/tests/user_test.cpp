@@ -46,6 +46,15 @@ TEST_CASE("feed user: a profile comes before posts, likes and follows") {
   story.when(set_profile{"Ada L.", ""}).then({profile_set{"Ada L.", "", story.stamp()}});
 }
 
+TEST_CASE("feed user: a text of spaces is rejected, and any visible character is enough") {
+  user_story story;
+  for (const auto* blank : {"  ", "\u00a0", "\u3000 "})
+    for (const auto& cmd :
+         std::vector<command>{set_profile{blank}, post{"p", blank}, edit{"p", blank}, mute_words{{{blank}}}})
+      story.when(cmd).rejected("text_blank", error_kind::invalid);
+  for (const auto* text : {"?", "🍵", "茶", "^"}) story.when(post{"p", text}).then({posted{"p", text, story.stamp()}});
+}
+
 TEST_CASE("feed user: stamps increase although the clock steps back") {
   user_story story;
   const auto first = next_stamp("", test::start);

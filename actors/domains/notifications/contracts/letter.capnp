@@ -56,6 +56,7 @@ enum LinkBase {
   site @0;  # [letters] site
   storefront @1;
   merchantAdmin @2;
+  origin @3;  # [letters] site without its path, for the node's other pages
 }
 
 struct Compose {

@@ -24,6 +24,7 @@ std::string url_of(link_base base, const letter_settings& chosen) {
   if (base == link_base::storefront && !chosen.storefront.empty()) return chosen.storefront;
   if (base == link_base::site || chosen.site.empty()) return chosen.site;
   const auto path_start = chosen.site.find('/', chosen.site.find("//") + 2);
+  if (base == link_base::origin) return chosen.site.substr(0, path_start);
   if (base == link_base::merchant_admin) return chosen.site.substr(0, path_start) + "/desk";
   // A site with a path, such as https://shop.example/shop, already names the storefront.
   return path_start == std::string::npos ? chosen.site + "/shop" : chosen.site;

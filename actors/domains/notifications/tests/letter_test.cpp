@@ -44,6 +44,7 @@ TEST_CASE("letter: a link leads to the storefront or the merchant admin, with or
   CHECK(link({"https://a.example", "", "https://b.example"}, link_base::storefront) == "https://b.example/orders/o1");
   CHECK(link({"https://a.example"}, link_base::merchant_admin) == "https://a.example/desk/orders/o1");
   CHECK(link({"https://a.example/shop"}, link_base::merchant_admin) == "https://a.example/desk/orders/o1");
+  CHECK(link({"https://a.example/shop"}, link_base::origin) == "https://a.example/orders/o1");
   CHECK(link({}, link_base::storefront).empty());
 }
 

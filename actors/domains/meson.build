@@ -11,6 +11,7 @@ domains = [
   'telemetry',
   'mqtt',
   'devices',
+  'chat',
   'feed',
   'support',
 ]

@@ -86,7 +86,8 @@ class access_test(unittest.TestCase):
         hers = [{**one, "routes": [route for route in one.get("routes", []) if "{id}" in route["path"]]} for one in self.wishes if one.get("owned") and one["type"] != "bv_apikey"]
         for way, wish, code in self.walk(hers, stranger):
             # RPC follows types, not entities: of those that have their owner's id he is sent his own.
-            if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_support_requester", "bv_person", "bv_recipient", "bv_feed_user")):
+            if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_support_requester", "bv_person", "bv_recipient",
+                                                                                    "bv_chat_user", "bv_feed_user")):
                 self.assertEqual(code, "not_yours", (way, wish))
         for query in (one for one in self.wishes if one["kind"] == "query" and names_its_entity(one["routes"][0])):
             about_hers = [{**query, "body": {name: value for name in query["body"]}} for value in self.ids.values()]

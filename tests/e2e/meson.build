@@ -20,6 +20,7 @@ foreach name, seconds : {
   'caf_gateway_test': 600,
   'changed_rules_test': 300,
   'chaos_test': 600,
+  'chat_test': 120,
   'client_test': 120,
   'cluster_backup_test': 600,
   'cluster_test': 600,

@@ -25,8 +25,9 @@ const std::set<std::string_view> invariants{
     "commits_are_safe", "promises_kept", "one_leader_a_term", "served_when_level", "stale_is_committed", "facts_known",
     "books_agree", "limits_hold", "books_balance", "one_state_a_version", "one_successor", "mqtt_delivered",
     "mqtt_once", "points_stored_once", "alerts_follow_points", "shelves_count_once", "twin_versions",
-    "homes_match_reference", "blocks_end_follows", "followers_are_notified",
-    "one_agent_per_case", "waiting_cases_escalate",
+    "homes_match_reference", "blocks_end_follows", "followers_are_notified", "one_agent_per_case",
+    "waiting_cases_escalate", "chat_posted_once", "chat_only_members_post", "chat_unread_equals_recount",
+    "chat_history_follows_events", "chat_mention_notified_once",
     // of a run itself, not of a checker
     "settles", "crashes", "answered", "handlers_succeed"};
 

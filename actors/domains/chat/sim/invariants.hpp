@@ -1,0 +1,14 @@
+#pragma once
+
+#include <bitvelocity/invariant.hpp>
+#include <vector>
+
+#include "sim/hunt/mutants.hpp"
+
+namespace bv::chat {
+
+std::vector<invariant> make_invariants();
+/// Deliberate bugs that the invariants must detect.
+std::vector<sim::mutant> mutants();
+
+}  // namespace bv::chat

@@ -1,0 +1,47 @@
+// A naive model of chat that keeps every message in a list and counts by scanning it. Invariants and property tests
+// compare the read model's queries with it.
+#pragma once
+
+#include <bitvelocity/invariant.hpp>
+#include <bitvelocity/memory_view.hpp>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "actors/domains/chat/contracts/room.hpp"
+#include "actors/domains/chat/contracts/user.hpp"
+
+namespace bv::chat {
+
+class reference {
+ public:
+  void apply(std::string_view room_id, const room::event& event);
+  void apply(std::string_view user_id, const user::event& event);
+
+  /// Compares each member's unread and mention counts with a recount.
+  [[nodiscard]] complaint check_unread(const memory_view& model) const;
+  /// Compares each room's history, read in small pages.
+  [[nodiscard]] complaint check_history(const memory_view& model) const;
+
+ private:
+  struct message {
+    room::posted post;
+    bool deleted = false;
+    std::map<std::pair<std::string, std::string>, bool> reactions = {};  ///< by emoji and user; false if withdrawn
+  };
+  struct room_log {
+    std::vector<message> messages;
+    std::map<std::string, std::string> cursors;  ///< by member
+
+    message* find(const std::string& message_id);
+    [[nodiscard]] std::string last_stamp() const;
+  };
+
+  static std::string summary_of(const message& expected);
+
+  std::map<std::string, room_log> rooms_;
+};
+
+}  // namespace bv::chat

@@ -1,0 +1,135 @@
+// covers: actors/domains/chat/views/message_rows.cpp actors/domains/chat/views/pictures.cpp
+#include "actors/domains/chat/tests/chat_world.hpp"
+
+namespace bv::chat::testing {
+namespace {
+
+std::string found_ids(const chat_world& world, const std::string& words) {
+  return ids_of(world.ask<queries::bv_chat_search_page>(queries::search_bv_chat_messages{"tea", words}).items);
+}
+
+result<queries::bv_chat_picture> picture_of(const chat_world& world, const std::string& message_id) {
+  return world.pictures.ask<queries::bv_chat_picture>(queries::get_bv_chat_picture{"tea", message_id});
+}
+
+TEST_CASE("messages: a retry never doubles a message, however far the read model is behind") {
+  chat_world world;
+  world.open_room();
+  world.lagging = true;
+  world.post_many(300);
+  CHECK(world.send("ada", room::post{"m1", "text"}) == "no effect");
+  CHECK(world.send("bob", room::post{"m1", "text"}) == "message_id_taken");
+  world.catch_up();
+  world.must("ada", room::post{"last", "text"});
+  CHECK(world.send("ada", room::post{"m1", "text"}) == "no effect");
+  CHECK(world.send("bob", room::post{"m1", "text"}) == "message_id_taken");
+  CHECK(world.rooms_of("bob").at(0).unread == 300);
+}
+
+TEST_CASE("messages: a room's state does not grow with its history, even if the read model stops") {
+  chat_world world;
+  world.open_room();
+  world.must("ada", room::post{"first", "text"});
+  const auto size_bytes = world.state_size_bytes();
+  world.post_many(500);
+  CHECK(world.state_size_bytes() == size_bytes);
+
+  world.lagging = true;
+  int accepted = 0;
+  while (accepted < 9'000 && world.send("ada", room::post{"late" + std::to_string(accepted), "x"}) == "ok") ++accepted;
+  CHECK(accepted == 8'192);
+  CHECK(world.send("ada", room::post{"next", "text"}) == "room_busy");
+  world.catch_up();
+  world.must("ada", room::post{"next", "text"});
+  CHECK(world.state_size_bytes() == size_bytes);
+}
+
+TEST_CASE("messages: the author edits, and the author, a moderator or staff deletes") {
+  chat_world world;
+  world.open_room();
+  world.post_many(2);
+  world.must("bob", room::post{"reply", "yes", "m1"});
+  CHECK(world.send("bob", room::post{"x", "yes", "m9"}) == "message_unknown");
+  CHECK(world.send("ada", room::edit{"reply", "no"}) == "not_the_author");
+  CHECK(world.send("ada", room::edit{"m1", " "}) == "message_empty");
+  world.must("ada", room::edit{"m1", "better"});
+  CHECK(world.message("m1").edited);
+  CHECK(world.message("reply").reply_to.value().text == "better");
+
+  CHECK(world.send("bob", room::delete_message{"m1"}) == "role_too_low");
+  world.must("ada", room::delete_message{"reply"});
+  world.must("sam", room::staff_delete_message{"m2"});
+  CHECK(world.send("ada", room::delete_message{"m2"}) == "no effect");
+  CHECK(world.send("ada", room::edit{"m2", "again"}) == "message_deleted");
+  CHECK(world.send("ada", room::react{"m2", "👍"}) == "message_deleted");
+}
+
+TEST_CASE("messages: no query serves a deleted message, even if an edit and a reaction race the deletion") {
+  chat_world world;
+  world.open_room();
+  world.must("bob", room::post{"first", "hello"});
+  world.must("ada", room::post{"m1", "secret", "first", {"bob"}, room::picture_upload{png_base64, {"secret"}}});
+  CHECK(picture_of(world, "m1").value().media_type == "image/png");
+  CHECK(found_ids(world, "secret") == "m1");
+  CHECK(world.rooms_of("bob").at(0).unread_mentions == 1);
+
+  world.lagging = true;
+  world.must("ada", room::delete_message{"m1"});
+  world.must("ada", room::edit{"m1", "secret again"});
+  world.must("bob", room::react{"m1", "👍"});
+  world.lagging = false;
+  world.catch_up();
+
+  const auto deleted = world.message("m1");
+  CHECK(deleted == queries::bv_chat_message{"m1", deleted.stamp, "ada", "", deleted.posted_at, "", false, true});
+  CHECK(found_ids(world, "secret") == "");
+  CHECK(picture_of(world, "m1").error().code == "picture_unknown");
+  CHECK(world.rooms_of("bob").at(0).last_message.value().text == "");
+  CHECK(world.rooms_of("bob").at(0).unread_mentions == 0);
+  world.must("bob", room::post{"reply", "what was that?", "m1"});
+  CHECK(world.message("reply").reply_to.value().deleted);
+  CHECK(world.message("reply").reply_to.value().text == "");
+}
+
+TEST_CASE("messages: reactions are grouped by emoji, can be withdrawn at once, and are limited") {
+  chat_world world;
+  world.open_room();
+  world.post_many(1);
+  world.lagging = true;
+  for (const auto* user_id : {"bob", "ada", "bob"}) world.must(user_id, room::react{"m1", "👍🏽"});
+  world.must("bob", room::react{"m1", "1️⃣"});
+  world.must("bob", room::unreact{"m1", "1️⃣"});
+  world.lagging = false;
+  world.catch_up();
+  CHECK(world.message("m1").reactions == std::vector<queries::bv_chat_reaction>{{"👍🏽", {"ada", "bob"}}});
+  CHECK(world.send("bob", room::react{"m1", "word"}) != "ok");
+
+  for (char last = '\x80'; last != '\x92'; ++last)
+    world.must("bob", room::react{"m1", std::string("\xf0\x9f\x98") + last});
+  CHECK(world.send("bob", room::react{"m1", "🍵"}) == "too_many_reactions");
+  world.must("bob", room::unreact{"m1", "👍🏽"});
+  world.must("ada", room::react{"m1", "🍵"});
+}
+
+TEST_CASE("messages: text in any script is stored unchanged and can be searched") {
+  const std::vector<std::pair<std::string, std::string>> texts_and_words{
+      {"Grüner Tee aus KÖLN", "koln TEE"},
+      {"今日は抹茶を飲みました", "抹茶"},
+      {"أحب الشاي الأخضر", "الشاي"},
+      {"אני אוהבת תה ירוק", "ירוק"},
+      {"मुझे चाय पसंद है", "चाय"},
+      {"Зелёный ЧАЙ", "чай"},
+      {"family 👨‍👩‍👧\nsecond line", "👨‍👩‍👧"},
+      {"<script>alert('x')</script> & \"quotes\"", "<script>"}};
+  chat_world world;
+  world.open_room();
+  for (int number = 0; const auto& [text, words] : texts_and_words) {
+    const auto id = "m" + std::to_string(++number);
+    world.must("ada", room::post{id, text});
+    CHECK(world.message(id).text == text);
+    CHECK(found_ids(world, words) == id);
+  }
+}
+
+}  // namespace
+}  // namespace bv::chat::testing

@@ -1,0 +1,18 @@
+// The event handlers of the chat read model that concern messages and read cursors.
+#pragma once
+
+#include <bitvelocity/view.hpp>
+
+#include "actors/domains/chat/contracts/room.hpp"
+#include "actors/domains/chat/contracts/user.hpp"
+
+namespace bv::chat {
+
+result<void> on_posted(rows& db, const happened<room::posted>& fact);
+result<void> on_edited(rows& db, const happened<room::edited>& fact);
+result<void> on_deleted(rows& db, const happened<room::message_deleted>& fact);
+result<void> on_reacted(rows& db, const happened<room::reacted>& fact);
+result<void> on_room_read(rows& db, const happened<user::room_read>& fact);
+result<void> on_all_read(rows& db, const happened<user::all_read>& fact);
+
+}  // namespace bv::chat

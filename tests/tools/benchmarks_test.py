@@ -35,6 +35,14 @@ class benchmarks_test(unittest.TestCase):
         self.assertIn("| a read: 3 ms | 2 (carts: 100) | 1.5 |", page)
         self.assertEqual(page.split("<!--")[::2], PAGE.split("<!--")[::2])
 
+    def test_one_section_is_rewritten_and_the_others_stay(self) -> None:
+        for title, end in (("Chat and feed", "### Authentication"), ("Large data sets", "<!-- End")):
+            status, page = run("--section", title)
+            before, _, rest = page.partition(f"### {title}\n")
+            self.assertEqual((status, before), (0, PAGE.partition(f"### {title}\n")[0]))
+            self.assertRegex(rest.partition(end)[0], r"(?s)^\nMeasured on .*\| 138,000 commands/s \|")
+            self.assertEqual(rest.partition(end)[2], PAGE.partition(end)[2])
+
     def test_failing_and_hanging_benchmarks_do_not_stop_the_others(self):
         status, page = run("--time-limit", "10", cases="journal) exit 1;; hot) echo text;; http) exec sleep 60;;")
         self.assertEqual(status, 1)

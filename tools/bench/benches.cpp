@@ -3,6 +3,7 @@
 #include "tools/bench/catalogue/catalogue_bench.hpp"
 #include "tools/bench/growth/growth.hpp"
 #include "tools/bench/mqtt/mqtt_bench.hpp"
+#include "tools/bench/social/social_bench.hpp"
 #include "tools/bench/telemetry/telemetry_bench.hpp"
 #include "tools/bench/trade/trade.hpp"
 #include "tools/bench/webhooks/webhooks_bench.hpp"
@@ -55,6 +56,11 @@ const std::vector<bench>& benches() {
       {"telemetry-storage", "log and derived bytes per point; an hour of readings per requested second",
        run_telemetry_storage},
       {"telemetry-chart", "30 days of a series by the hour, with ten times the series stored", run_telemetry_chart},
+      {"chat", "delivery p99 of 2,000 messages a second to 10,000 WebSockets in 1,000 rooms", run_chat},
+      {"chat-saturation", "the same rooms with one message in flight each, beside NATS JetStream", run_chat_saturation},
+      {"chat-history", "a history page and \"mark all read\", with 1,000 and 1,000,000 messages", run_chat_history},
+      {"feed", "p99 of home pages among 100,000 users, cached and uncached", run_feed},
+      {"feed-fan-out", "time until a post is visible to an author's 100,000 followers", run_feed_fan_out},
       {"memory", "a million carts, live and passivated", run_memory},
       {"recovery", "start with a million carts on disk", run_recovery},
       {"recovery-hot", "the first read of a cart that was in use until a kill -9", run_recovery_hot},

@@ -2,6 +2,7 @@ subdir('catalogue')
 subdir('growth')
 subdir('mqtt')
 subdir('nab')
+subdir('social')
 subdir('telemetry')
 subdir('webhooks')
 bench_sources = files(
@@ -10,10 +11,11 @@ bench_sources = files(
   'http_bench.cpp', 'journal_bench.cpp', 'latency_bench.cpp', 'live_bench.cpp', 'memory_bench.cpp',
   'recovery_bench.cpp', 'rpc_bench.cpp', 'script_bench.cpp', 'sim_bench.cpp', 'traces.cpp', 'transfers_bench.cpp',
   'websocket_bench.cpp',
-  'harness/bench_nodes.cpp', 'harness/bench_result.cpp', 'harness/closed_loop.cpp', 'harness/failover_writers.cpp',
-  'harness/grpc_wire.cpp', 'harness/http_load.cpp', 'harness/log_tail.cpp', 'harness/references.cpp',
-  'harness/web_socket.cpp',
+  'harness/bench_nodes.cpp', 'harness/bench_result.cpp', 'harness/client_pool.cpp', 'harness/closed_loop.cpp',
+  'harness/failover_writers.cpp', 'harness/grpc_wire.cpp', 'harness/http_load.cpp', 'harness/log_tail.cpp',
+  'harness/references.cpp', 'harness/web_socket.cpp',
   'loads/carts.cpp', 'loads/checked_shop.cpp', 'loads/checkouts.cpp', 'loads/shop.cpp',
   'trade/sale_bench.cpp', 'trade/taxed_bench.cpp',
 )
-bench_sources += [catalogue_sources, growth_sources, mqtt_bench_sources, telemetry_bench_sources, webhooks_bench_sources]
+bench_sources += [catalogue_sources, growth_sources, mqtt_bench_sources, social_bench_sources,
+  telemetry_bench_sources, webhooks_bench_sources]

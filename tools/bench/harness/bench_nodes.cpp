@@ -104,15 +104,7 @@ result<std::vector<double>> bench_nodes::cpu_seconds() {
   std::vector<double> all;
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     BV_TRY(nodes_[i].still_runs());
-    // proc(5): utime and stime are the 14th and 15th field, and the 2nd, in brackets, may hold anything.
-    std::stringstream text;
-    text << std::ifstream("/proc/" + std::to_string(nodes_[i].pid()) + "/stat").rdbuf();
-    std::istringstream fields(text.str().substr(text.str().rfind(')') + 1));
-    std::string skipped;
-    for (int field = 3; field < 14; ++field) fields >> skipped;
-    double user = 0, system = 0;
-    fields >> user >> system;
-    all.push_back((user + system) / static_cast<double>(::sysconf(_SC_CLK_TCK)));
+    all.push_back(cpu_seconds_of(nodes_[i].pid()));
   }
   return all;
 }
@@ -180,6 +172,18 @@ result<std::vector<std::string>> bench_nodes::leaders() {
 }
 
 result<void> bench_nodes::stop() { return nodes_.stop(stopped_within); }
+
+double cpu_seconds_of(int pid) {
+  // proc(5): utime and stime are the 14th and 15th field, and the 2nd, in brackets, may hold anything.
+  std::stringstream text;
+  text << std::ifstream("/proc/" + std::to_string(pid) + "/stat").rdbuf();
+  std::istringstream fields(text.str().substr(text.str().rfind(')') + 1));
+  std::string skipped;
+  for (int field = 3; field < 14; ++field) fields >> skipped;
+  double user = 0, system = 0;
+  fields >> user >> system;
+  return (user + system) / static_cast<double>(::sysconf(_SC_CLK_TCK));
+}
 
 double resident_bytes(int pid) {
   double pages = 0, resident_pages = 0;  // proc(5)

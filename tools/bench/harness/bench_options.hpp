@@ -10,7 +10,8 @@ struct bench_options {
   double seconds = 10;  ///< of measuring; set-up and checks come on top
   std::uint64_t seed = 1;
   /// Aggregates of `memory` and `recovery`; the largest size of `growth`;
-  /// KiB of log, about, of `cluster-transfer`; 100 times the listeners of `live` and `websocket`.
+  /// KiB of log, about, of `cluster-transfer`; 100 times the listeners of `live`, `websocket` and `chat`;
+  /// the messages of `chat-history`; 10 times the users of `feed`.
   std::uint64_t scale = 1'000'000;
   std::uint32_t clients = 64;  ///< of `checkout-http`
 };

@@ -44,6 +44,7 @@ class client {
     const bool between_rounds = count_ > 0 && count_ % load_.form.requests_a_round == 0;
     if ((between_rounds && sent_at_ >= load_.until) || load_.failed) return socket_.close();
     request_ = opened_ ? load_.next(number_, count_++) : load_.form.opening;
+    if (request_.empty()) return socket_.close();
     asio::async_write(socket_, asio::buffer(request_), [this](const error_code& fault, std::size_t) {
       if (fault) return fail(fault.message());
       receive();
@@ -59,6 +60,9 @@ class client {
       if (std::exchange(opened_, true)) {
         ++(whole->accepted ? load_.seen.accepted : load_.seen.failed);
         load_.latencies_ms.push_back(static_cast<float>((wall_seconds() - sent_at_) * 1e3));
+        if (load_.form.on_response)
+          load_.form.on_response(number_, std::string_view(answer_).substr(0, whole->size_bytes),
+                                 load_.latencies_ms.back());
       }
       answer_.erase(0, whole->size_bytes);
       send();

@@ -22,12 +22,15 @@ struct wire_form {
   std::optional<answer> (*first_answer)(std::string_view data);
   std::string opening = {};            ///< is sent first, and its answer is not counted; empty: there is none
   std::uint32_t requests_a_round = 1;  ///< a connection makes whole rounds, and one however short the time is
+  /// If set, it gets each whole response with its latency.
+  std::function<void(std::uint32_t connection, std::string_view response, float latency_ms)> on_response = {};
 };
 wire_form plain_http();
 
 /// Keeps one request going on each of `connections` keep-alive connections, which are spread evenly over `ports` of
 /// 127.0.0.1, for `seconds`, from a thread of its own. `next(connection, count)` makes the text of a connection's
-/// count-th request. An answer that is no 2xx counts as failed. Errors: `http_load_failed`, with what the socket said.
+/// count-th request, or an empty text to close the connection. An answer that is no 2xx counts as failed.
+/// Errors: `http_load_failed`, with what the socket said.
 result<loop_outcome> run_http_load(
     const std::vector<std::uint16_t>& ports, std::uint32_t connections, double seconds,
     const std::function<std::string(std::uint32_t connection, std::uint64_t count)>& next,

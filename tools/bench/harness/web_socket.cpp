@@ -13,12 +13,7 @@
 namespace bv::bench {
 namespace {
 
-std::string handshake_as(std::string_view user) {
-  auto text = http_request("GET /api/ws", user);
-  return text.insert(text.size() - 2,
-                     "Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
-                     "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n");
-}
+std::string handshake_as(std::string_view user) { return web_socket_handshake("X-User-Id: " + std::string(user)); }
 
 /// Of less than 64 KiB. The answer to the handshake counts as a part of the message behind it.
 std::optional<wire_form::answer> first_message(std::string_view data) {
@@ -37,6 +32,16 @@ tl::unexpected<error> listener_failed(const std::string& why) {
 }
 
 }  // namespace
+
+std::string web_socket_handshake(std::string_view credentials) {
+  return "GET /api/ws HTTP/1.1\r\nHost: 127.0.0.1\r\n" + std::string(credentials) +
+         "\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
+         "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n";
+}
+
+std::size_t server_frame_size(std::string_view data) {
+  return first_message(data).value_or(wire_form::answer{}).size_bytes;
+}
 
 std::string client_frame(std::string_view text) {
   std::string frame;

@@ -12,6 +12,10 @@ namespace bv::bench {
 
 // The least of a client of WebSocket: one that did more would be measured, too.
 
+/// The request that opens `/api/ws`. `credentials` is a header line.
+std::string web_socket_handshake(std::string_view credentials);
+/// For client_pool. The response to the handshake is part of the first frame.
+std::size_t server_frame_size(std::string_view data);
 /// A text as a client's frame.
 std::string client_frame(std::string_view text);
 /// Commands of bv.v1 as `user`, for run_http_load().

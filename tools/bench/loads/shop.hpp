@@ -28,6 +28,7 @@ class shop {
 
   runtime::gateway& entities() { return running_->actors().entities(); }
   runtime::node& node() { return running_->actors(); }
+  const edge::contract_book& contracts() { return running_->for_clients().contracts(); }
   [[nodiscard]] std::uint16_t http_port() const { return running_->http_port(); }
   [[nodiscard]] std::uint16_t rpc_port() const { return running_->rpc_port(); }
 

@@ -1,1 +1,1 @@
-mqtt_bench_sources = files('mqtt_bench.cpp', 'mqtt_clients.cpp')
+mqtt_bench_sources = files('mqtt_bench.cpp')

@@ -7,8 +7,8 @@
 
 #include "actors/domains/mqtt/packets/client_packets.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
+#include "tools/bench/harness/client_pool.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
-#include "tools/bench/mqtt/mqtt_clients.hpp"
 #include "tools/server/node/open_files.hpp"
 
 namespace bv::bench {
@@ -18,6 +18,11 @@ using mqtt::packet_type;
 
 constexpr std::chrono::milliseconds broker_ready_within{60'000};
 constexpr std::size_t mqtt_publishers = 8, mqtt_payload_bytes = 64;
+
+std::size_t mqtt_frame_size(bytes_view data) { return mqtt::packet_size(data).value_or(0); }
+packet_type type_of_packet(bytes_view packet) {
+  return static_cast<packet_type>(static_cast<unsigned char>(packet[0]) >> 4U);
+}
 
 struct mqtt_node {
   processes::reserved_port port;
@@ -47,7 +52,7 @@ result<std::optional<processes::child_process>> start_mosquitto(const std::strin
   BV_ASSIGN(auto process,
             processes::child_process::start(
                 {.program = program, .arguments = {"-c", config}, .log_file = folder + "/mosquitto.log"}));
-  while (!mqtt_clients(port).connect({}))
+  while (!client_pool(port, mqtt_frame_size).connect({}))
     if (const auto end = process.wait(between_looks)) return check_failed("Mosquitto did not start: " + describe(*end));
   return process;
 }
@@ -57,7 +62,7 @@ result<std::optional<processes::child_process>> start_mosquitto(const std::strin
 class delivery_load {
  public:
   delivery_load(std::uint16_t port, std::uint8_t qos, std::uint64_t window)
-      : clients_(port), qos_(qos), window_(window) {}
+      : clients_(port, mqtt_frame_size), qos_(qos), window_(window) {}
 
   /// Messages per second.
   result<double> run(double seconds) {
@@ -112,7 +117,8 @@ class delivery_load {
     }
   }
 
-  void on_packet(std::size_t client, packet_type type, bytes_view packet) {
+  void on_packet(std::size_t client, bytes_view packet) {
+    const auto type = type_of_packet(packet);
     if (type == packet_type::puback) ++publishers_[client].acknowledged;
     if (type != packet_type::publish) return client < mqtt_publishers ? refill(client) : void();
     auto protocol = mqtt::version::v5;
@@ -127,7 +133,7 @@ class delivery_load {
     refill(mark.client);
   }
 
-  mqtt_clients clients_;
+  client_pool clients_;
   const std::uint8_t qos_;
   const std::uint64_t window_;
   std::array<publisher, mqtt_publishers> publishers_{};
@@ -167,7 +173,7 @@ result<bench_result> measure_delivery(const bench_options& options, std::uint8_t
 }
 
 /// Each has a persistent session and a will, and subscribes to its commands and its twin unless it has resumed.
-result<void> connect_devices(mqtt_clients& clients, std::uint64_t count, bool resumes) {
+result<void> connect_devices(client_pool& clients, std::uint64_t count, bool resumes) {
   const auto prefix_of = [](std::size_t device) { return "devices/sensor-" + std::to_string(device); };
   for (std::size_t device = 0; device < count; ++device) {
     const auto id = "sensor-" + std::to_string(device), status = prefix_of(device) + "/status";
@@ -178,7 +184,8 @@ result<void> connect_devices(mqtt_clients& clients, std::uint64_t count, bool re
                                                  .will = mqtt::message_view{status, "offline", {}, 1, true}})));
   }
   std::uint64_t ready = 0, unexpected = 0;
-  const auto on_packet = [&](std::size_t device, packet_type type, bytes_view packet) {
+  const auto on_packet = [&](std::size_t device, bytes_view packet) {
+    const auto type = type_of_packet(packet);
     if (type == packet_type::suback) unexpected += packet.back() != 1;
     if (type == packet_type::connack) unexpected += (packet[2] == 1) != resumes || packet[3] != 0;
     if (type == packet_type::connack && !resumes)
@@ -200,7 +207,7 @@ result<bench_result> run_mqtt_memory(const bench_options& options) {
   const auto count = listeners_of(options);
   BV_ASSIGN(auto node, start_mqtt_node(options));
   const auto before = resident_bytes(node.nodes[0].pid());
-  mqtt_clients devices(node.port.number());
+  client_pool devices(node.port.number(), mqtt_frame_size);
   BV_TRY(connect_devices(devices, count, false));
   let_pass(std::chrono::duration<double>(options.seconds));  // the allocator returns freed memory over ten seconds
   return bench_result{.name = "mqtt-memory",
@@ -215,10 +222,10 @@ result<bench_result> run_mqtt_memory(const bench_options& options) {
 result<bench_result> run_mqtt_reconnect(const bench_options& options) {
   const auto count = listeners_of(options);
   BV_ASSIGN(auto node, start_mqtt_node(options));
-  std::optional<mqtt_clients> devices(node.port.number());
+  std::optional<client_pool> devices(std::in_place, node.port.number(), mqtt_frame_size);
   BV_TRY(connect_devices(*devices, count, false));
   node.nodes[0].kill();
-  devices.emplace(node.port.number());
+  devices.emplace(node.port.number(), mqtt_frame_size);
   BV_TRY(node.nodes.start(broker_ready_within));
   const auto start = wall_seconds();
   BV_TRY(connect_devices(*devices, count, true));

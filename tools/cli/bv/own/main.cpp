@@ -28,7 +28,7 @@ void add_bench(CLI::App& app, invocation& call) {
   bench->add_option("--seed", asked->seed, "The random seed");
   bench
       ->add_option("--scale", asked->scale,
-                   "Number of entities for memory and recovery; the largest size for growth benchmarks")
+                   "Size of the data set or the load; the default, 1000000, gives the documented sizes")
       ->check(above_zero("a number above 0, such as 10"));
   bench->add_option("--clients", asked->clients, "Number of clients for checkout-http")
       ->check(CLI::Range(1, 1000))

@@ -169,3 +169,27 @@ test("a guest's case about an order is assigned, handed over, answered and close
   await guest.goto(`/shop/support?order=${orderId}`);
   await ask(guest, "An invoice, please", "For my company.");
 });
+
+test("a retry opens one case, limits count characters and cases, and erasure empties the conversation", async () => {
+  const authorization = await keyOf("limited", "customer");
+  const open = async (key: string, text: string) => {
+    const headers = { authorization, "content-type": "application/json", "idempotency-key": key };
+    const response = await fetch(`${node.url}/api/bv/support/cases`, { method: "POST", headers, body: JSON.stringify({ subject: "A private matter", text }) });
+    return (await response.json()) as { caseId?: string; code?: string; path?: string };
+  };
+  assert.equal((await open("long", "🎁".repeat(4001))).path, "text");
+  assert.equal((await open("blank", " \n")).path, "text");
+  const { caseId } = await open("first", "🎁".repeat(4000));
+  assert.equal((await open("first", "🎁".repeat(4000))).caseId, caseId);
+  const burst = await Promise.all(["a", "b", "c", "d", "e", "f"].map((key) => open(key, "Hello")));
+  assert.equal(burst.filter(({ code }) => code === "too_many_cases").length, 2);
+
+  await sam.goto(`/desk/support/${caseId}`);
+  await says(sam, "🎁🎁🎁");
+  assert.match((await node.bvMeanwhile("privacy", "export", "limited")).stdout, /A private matter/);
+  await node.bvMeanwhile("privacy", "erase", "limited", "--yes");
+  // Another browser, because erasure does not change the version, and so not the ETag of a state that Sam's has cached.
+  await mia.goto(`/desk/support/${caseId}`);
+  await heading(mia, "Removed");
+  await says(mia, "This message was removed.");
+});

@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { Link } from "wouter-preact";
 import { Badge, Loaded } from "../../design/states";
 import type { BvSupportView, SupportCase } from "../../shared/client";
-import { moment } from "../../shared/format";
+import { day } from "../../shared/format";
 import { node } from "../../shared/node";
 import { type Answer, useAnswer } from "../../shared/use_answer";
 import { me } from "../../shared/who";
@@ -40,7 +40,7 @@ export function CasesOfOrder({ orderId }: { orderId: string }): JSX.Element | nu
         {({ items }) => (
           <ul class="plain ruled">
             {items.map((state) => (
-              <li key={state.id} class="item"><div><CaseLink state={state} /><p class="small muted">{moment(state.updatedAt!)}</p></div><CaseBadges state={state} /></li>
+              <li key={state.id}><CaseLink state={state} /><p class="row small muted"><CaseBadges state={state} />{day(state.updatedAt!)}</p></li>
             ))}
           </ul>
         )}

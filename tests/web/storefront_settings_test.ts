@@ -67,7 +67,7 @@ test("the merchant sets up the storefront, and a buyer sees it with the legal pa
   await heading(buyer, `Tea ${markup}`);
   await buyer.waitForFunction(() => document.querySelector<HTMLImageElement>(".logo")?.naturalWidth);
   assert.equal(await buyer.evaluate(() => getComputedStyle(document.body).getPropertyValue("--accent").trim()), paletteOf("#ff5fa2", "")["light-accent"]);
-  assert.deepEqual(await footerLinks(), ["Terms of sale", "Right of withdrawal"]);
+  assert.deepEqual(await footerLinks(), ["Support", "Terms of sale", "Right of withdrawal"]);
   await judge(buyer, "shop-branded");
   await link(buyer, "Terms of sale").click();
   await buyer.getByRole("heading", { level: 2, name: "Delivery" }).waitFor();

@@ -50,6 +50,7 @@ foreach name, seconds : {
   'own_writes_test': 300,
   'payments_test': 180,
   'people_test': 300,
+  'privacy_shared_test': 180,
   'privacy_test': 300,
   'public_traffic_test': 180,
   'read_models_test': 300,

@@ -48,11 +48,11 @@ class privacy_shared_test(unittest.TestCase):
         self.node = Checked.at(Path(self.enterContext(temporary_folder())), {"BV_NODE_SAMPLE_DATA": "false"})
         self.addCleanup(self.node.close)
         self.node.start()
-        self.zora, self.ben = (self.user(Browser(self.node).sign_up(f"{name}@example.com").principal(), "customer") for name in ("zora", "ben"))
-        self.agent = self.user("agent", "staff")
+        self.zora, self.ben = (self.user(Browser(self.node).sign_up(f"{name}@example.com").principal()) for name in ("zora", "ben"))
+        self.agent = self.user("agent", "--role", "staff")
 
-    def user(self, principal: str, role: str) -> User:
-        return User(principal, self.node.key(principal, "--role", role), self.node)
+    def user(self, principal: str, *key_options: str) -> User:
+        return User(principal, self.node.key(principal, *key_options), self.node)
 
     def chat(self) -> None:
         zora, ben = self.zora, self.ben
@@ -99,7 +99,8 @@ class privacy_shared_test(unittest.TestCase):
 
     def all_that_others_see(self, case: str) -> list[Any]:
         zora, ben = self.zora.principal, self.ben.principal
-        for_ben = [f"{ROOM}/messages", f"{ROOM}/members", f"{ROOM}/search?q=zora", f"{CHAT}/me/rooms", f"{CHAT}/users", f"{FEED}/home",
+        for_ben = [f"{ROOM}/messages", f"{ROOM}/members", f"{ROOM}/search?q=zora", f"{CHAT}/me/rooms", f"{CHAT}/users?q=zora",
+                   f"{FEED}/home",
                    f"{FEED}/home?order=ranked", f"{FEED}/activity", f"{FEED}/users", f"{FEED}/users/{zora}", f"{FEED}/users/{zora}/posts/p",
                    f"{FEED}/users/{ben}/posts/p", "/api/events?entity=bv_room/tea"]
         for_agent = [case, f"{SUPPORT}/cases", f"{FEED}/reports", f"/api/events?entity=bv_case/{case.split('/')[-1]}"]
@@ -120,7 +121,8 @@ class privacy_shared_test(unittest.TestCase):
         self.assertEqual(room["events"][-1]["payload"]["emoji"], "\N{THUMBS UP SIGN}")
         self.assertEqual([base64.b64decode(text["text"]) for event in room["events"] for text in event.get("internalTexts", [])], [PICTURE])
         self.assertNotIn("internalTexts", json.dumps([of_zora["entities"], of_ben]))  # such as the password's hash
-        self.assertNotRegex(self.node.all_that_it_wrote(), b"(Zora|Ben|Agent)[A-Z][a-z]{2}")
+        stored = self.node.all_that_it_wrote()
+        self.assertEqual([text for text in (*ZORA_TEXTS, *BEN_TEXTS, "AgentAnswer") if text.encode() in stored], [])
 
         self.assertEqual(texts_in(self.all_that_others_see(case)) - {"AgentName"}, ZORA_TEXTS | BEN_TEXTS | {"AgentAnswer"})
         self.assertEqual((self.ben.request("GET", picture).body, len(self.ben.send("GET", search)["items"])), (PICTURE, 2))

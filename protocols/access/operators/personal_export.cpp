@@ -1,29 +1,23 @@
-// A ciphertext names its key, which tells whose text it is. The export decrypts a text if it is under one of the subject's
-// keys, or if its writer sent it directly to the subject's entity, as staff do with the reason for a refund. Any other
-// text was copied from another user's data by a saga or a reaction, and stays out.
+// A ciphertext names its key, which tells whose text it is. The export decrypts only the texts under the subject's keys,
+// which are also the texts that erasure destroys. They include what staff write in the subject's entities.
 #include "protocols/access/operators/personal_export.hpp"
 
-#include <set>
-
-#include "base/signature.hpp"
 #include "protocols/edge/live/event_page.hpp"
 #include "protocols/schema/personal.hpp"
 
 namespace bv::access {
 namespace {
 
-/// Exports the events of one entity in order, and then its state.
+/// Exports the events and the state of one entity.
 class entity_exporter {
  public:
   entity_exporter(const privacy_request& request, const data_subject& subject,
                   const schema::aggregate_contract& contract)
-      : request_(request), subject_(subject), contract_(contract), keys_(request.around.keys) {}
+      : request_(request), principals_(subject.principals()), contract_(contract), keys_(request.around.keys) {}
 
   result<void> add_event(runtime::logged_event event) {
-    const auto sender = signature::of(event.principal).principal;
     json::array internal_texts;
     BV_TRY(schema::visit_personal(contract_.event_root(), event.payload, [&](const auto& field, std::string_view text) {
-      if (!is_subjects(text) && keys_.is_sealed_for(request_.tenant, sender, text)) sent_directly_.emplace(text);
       // Elsewhere such a field is a credential. Here it is content that only a query serves, such as a picture.
       if (field.internal && contract_.for_members() && !text.empty())
         internal_texts.emplace_back(json::object{{"field", field.name}, {"text", disclosed(text)}});
@@ -45,12 +39,8 @@ class entity_exporter {
   }
 
  private:
-  [[nodiscard]] bool is_subjects(std::string_view text) const {
-    return is_sealed_for_any(request_, subject_.principals(), text);
-  }
-
   [[nodiscard]] std::string disclosed(std::string_view text) const {
-    const bool permitted = !text.starts_with(sealed_prefix) || sent_directly_.contains(text) || is_subjects(text);
+    const bool permitted = !text.starts_with(sealed_prefix) || is_sealed_for_any(request_, principals_, text);
     return permitted ? keys_.open(text) : std::string();
   }
 
@@ -61,10 +51,9 @@ class entity_exporter {
   }
 
   const privacy_request& request_;
-  const data_subject& subject_;
+  const std::vector<std::string> principals_;
   const schema::aggregate_contract& contract_;
   keyring& keys_;
-  std::set<std::string, std::less<>> sent_directly_;
   json::array events_;
 };
 

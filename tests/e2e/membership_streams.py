@@ -13,8 +13,9 @@ from bv_node import Node, binary
 from caf_clients import RawClient
 from mqtt_client import Client, Closed
 from web_socket import WebSocket
-from wires import TIMEOUT_S, shown, socket_of
+from wires import shown, socket_of
 
+TIMEOUT_S = 30  # of a whole stream
 Subscribe = Callable[[ExitStack, Node, str, str, str], Iterator[str]]
 
 

@@ -116,10 +116,7 @@ class membership_test(unittest.TestCase):
                 if member_code is None or (protocol, wish["kind"]) == ("RPC", "events"):  # RPC subscribes only by type
                     continue
                 with self.subTest(protocol=protocol, read=wish.get("name", wish["kind"])):
-                    # GraphQL leaves files to REST.
-                    if wish.get("name") != "GetBvChatPicture" or "graphql" not in protocol.lower():
-                        self.assertEqual((member_code, stranger_code), ("", "not_a_member"))
-                    self.assertNotEqual(stranger_code, "")
+                    self.assertEqual((member_code, stranger_code), ("", "not_a_member"))
 
     def test_a_non_member_cannot_tell_whether_a_room_exists(self) -> None:
         self.create("hidden")
@@ -157,20 +154,17 @@ class membership_test(unittest.TestCase):
         self.expect(subscriptions, "membership_ended", ["open", "closed", "membership_ended"])
 
     def test_a_users_stream_has_each_room_from_joining_to_leaving(self) -> None:
-        self.create("first", "bob")
-        self.create("second")
+        self.create("club", "bob")  # RPC orders events only within a shard, so all expected events are of one room
         self.create("public", public=True)
         after = self.cursor()
-        self.post("first", "early")
+        self.post("club", "early")
         live = self.subscribe(streams.BY_TYPE, "bob", "", after)
-        self.post("second", "too_early")
         self.post("public", "not_joined")
-        self.ada("PUT", "/rooms/second/members/bob")
-        self.post("second", "welcome")
-        self.ada("DELETE", "/rooms/second/members/bob")
-        self.post("second", "too_late")
-        self.post("first", "last")
-        expected = ["early", "joined", "welcome", "left", "last"]
+        self.ada("DELETE", "/rooms/club/members/bob")
+        self.post("club", "while_away")
+        self.ada("PUT", "/rooms/club/members/bob")
+        self.post("club", "last")
+        expected = ["early", "left", "joined", "last"]
         self.expect(live, "<<last>>", expected)
         self.expect(self.subscribe(streams.BY_TYPE, "bob", "", after, node=0), "<<last>>", expected)
 

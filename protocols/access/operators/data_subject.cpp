@@ -71,7 +71,6 @@ result<principal_links> find_principal_links(const privacy_request& request, con
 
 struct subject_traces {
   std::set<entity_key> mentioning;  ///< entities with owners whose ID or events contain one of the principals
-  std::map<entity_key, std::vector<runtime::logged_event>> contributions;  ///< also in the principals' own entities
   bool sent_command = false;
 };
 
@@ -95,10 +94,7 @@ result<subject_traces> find_subject_traces(const privacy_request& request, const
     };
     if (contract.owned() && (is_sender || std::ranges::any_of(principals, is_named)))
       traces.mentioning.insert(event.entity);
-    if (!is_sender) return {};
-    traces.sent_command = true;
-    BV_ASSIGN(const bool contributed, is_contribution(request, principals, contract, event));
-    if (contributed) traces.contributions[event.entity].push_back(event);
+    traces.sent_command = traces.sent_command || is_sender;
     return {};
   }));
   return traces;
@@ -170,6 +166,19 @@ bool is_sealed_for_any(const privacy_request& request, const words& principals, 
   });
 }
 
+result<void> visit_contributions(const privacy_request& request, const data_subject& subject,
+                                 const std::function<result<void>(const runtime::logged_event&)>& visit) {
+  const auto principals = subject.principals();
+  std::set<entity_key> owned;
+  for (const auto& entity : subject.entities) owned.insert(entity.key);
+  return scan_personal_events(request, [&](const runtime::logged_event& event, const auto& contract) -> result<void> {
+    if (std::ranges::count(principals, signature::of(event.principal).principal) == 0 || owned.contains(event.entity))
+      return {};
+    BV_ASSIGN(const bool contributed, is_contribution(request, principals, contract, event));
+    return contributed ? visit(event) : result<void>();
+  });
+}
+
 result<void> visit_entity_history(runtime::event_log& log, const entity_key& entity,
                                   const std::function<result<void>(const runtime::logged_event&)>& visit) {
   constexpr std::size_t page_events_max = 1000;
@@ -203,7 +212,7 @@ result<data_subject> find_data_subject(const privacy_request& request) {
                        : "no user or guest has this e-mail address, but it occurs in the data of " +
                              join(found.others, ", ") + "; if that is the same person, specify the principal");
 
-  BV_ASSIGN(auto traces, find_subject_traces(request, principals));
+  BV_ASSIGN(const auto traces, find_subject_traces(request, principals));
   for (const auto& entity : traces.mentioning) BV_TRY(add_if_owned(request, entity, principals, found.entities));
   if (found.entities.empty() && !traces.sent_command)
     return failure(error_kind::not_found, "person_unknown",
@@ -211,8 +220,6 @@ result<data_subject> find_data_subject(const privacy_request& request) {
   if (!name.email.empty()) {
     BV_ASSIGN(found.other_emails, other_emails_of_guests(request.around.keys, found.entities, name.email));
   }
-  found.contributions = std::move(traces.contributions);
-  for (const auto& entity : found.entities) found.contributions.erase(entity.key);
   found.principal = principals.front();
   found.guests.assign(principals.begin() + 1, principals.end());
   return found;

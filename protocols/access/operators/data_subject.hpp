@@ -1,7 +1,6 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <string>
 #include <vector>
 
@@ -38,8 +37,6 @@ struct data_subject {
   /// Further addresses that the guests entered. They may belong to another person who used the same browser.
   std::vector<std::string> other_emails;
   std::vector<subject_entity> entities;
-  /// The events that the person caused in entities that they do not own, as stored and in each entity's order.
-  std::map<entity_key, std::vector<runtime::logged_event>> contributions;
 
   /// `principal` and `guests`.
   [[nodiscard]] std::vector<std::string> principals() const;
@@ -53,6 +50,11 @@ result<data_subject> find_data_subject(const privacy_request& request);
 /// Whether the text is a ciphertext under the key of one of the principals.
 bool is_sealed_for_any(const privacy_request& request, const std::vector<std::string>& principals,
                        std::string_view text);
+
+/// Visits the events that the person caused in entities that they do not own, as stored and in each entity's order.
+/// Reads the whole log and keeps none of it, because the events may contain pictures. Errors: `cancelled`, `visit`'s.
+result<void> visit_contributions(const privacy_request& request, const data_subject& subject,
+                                 const std::function<result<void>(const runtime::logged_event&)>& visit);
 
 /// Visits all events of the entity in order, until `visit` fails.
 result<void> visit_entity_history(runtime::event_log& log, const entity_key& entity,

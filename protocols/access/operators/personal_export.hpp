@@ -5,11 +5,12 @@
 /// The JSON of `bv privacy export`. A personal text that is not the subject's is exported as empty.
 namespace bv::access {
 
-/// An entity that the subject owns, with its state and all its events.
-result<json::object> export_owned_entity(const privacy_request& request, const data_subject& subject,
-                                         const subject_entity& entity);
+struct exported_entities {
+  json::array owned;              ///< each with its state and all its events
+  json::array contributions;      ///< other entities, each with the subject's events only
+  std::size_t omitted_texts = 0;  ///< internal texts, such as pictures, that exceeded the size limit
+};
 
-/// The subject's events in other entities: one element for each entity, without its state.
-result<json::array> export_contributions(const privacy_request& request, const data_subject& subject);
+result<exported_entities> export_entities(const privacy_request& request, const data_subject& subject);
 
 }  // namespace bv::access

@@ -25,8 +25,7 @@ result<words> entities_with_unencrypted_text(const privacy_request& request, con
     });
   };
   for (const auto& entity : subject.entities) BV_TRY(visit_entity_history(request.log, entity.key, check));
-  for (const auto& [entity, events] : subject.contributions)
-    for (const auto& event : events) BV_TRY(check(event));
+  BV_TRY(visit_contributions(request, subject, check));
   return words(found.begin(), found.end());
 }
 
@@ -52,18 +51,13 @@ void put_unless_empty(json::object& report, std::string_view name, const words& 
 result<json::object> export_personal_data(const privacy_request& request) {
   BV_ASSIGN(const auto subject, find_data_subject(request));
   request.around.audit({request.tenant, by_operator, "privacy.export", subject.principal, "ok", "admin", {}});
-  json::array entities;
-  for (const auto& entity : subject.entities) {
-    BV_ASSIGN(auto exported, export_owned_entity(request, subject, entity));
-    entities.emplace_back(std::move(exported));
-    request.progress.progress({{"exported", entities.size()}});
-  }
+  BV_ASSIGN(auto exported, export_entities(request, subject));
   json::object report{{"tenant", request.tenant}, {"principal", subject.principal}};
   put_unless_empty(report, "guests", subject.guests);
   put_unless_empty(report, "otherEmails", subject.other_emails);
-  report["entities"] = std::move(entities);
-  BV_ASSIGN(auto contributions, export_contributions(request, subject));
-  if (!contributions.empty()) report["contributions"] = std::move(contributions);
+  report["entities"] = std::move(exported.owned);
+  if (!exported.contributions.empty()) report["contributions"] = std::move(exported.contributions);
+  if (exported.omitted_texts > 0) report["omittedInternalTexts"] = exported.omitted_texts;
   return report;
 }
 

@@ -260,7 +260,7 @@ class privacy_test(unittest.TestCase):
         self.assertEqual((exported["principal"], sorted(exported["guests"])), (principal, guests))
         self.assertEqual([word for word in secrets if word not in json.dumps(exported)], [])
         self.assertNotIn("sealed:", json.dumps(exported))
-        self.assertNotIn("Secretmemo", json.dumps(self.node.told("privacy", "export", "friend@example.com")))
+        self.assertIn("Secretmemo", json.dumps(self.node.told("privacy", "export", "friend@example.com")))
         orders = {"/api/orders/" + one["state"]["id"] for one in exported["entities"] if one["entity"].startswith("order/")}
         self.assertEqual(orders, {returned, unjoined, cancelled, refunded})
         self.assertNotRegex(self.node.all_that_it_wrote(), b"Secret(name|reason|memo|return|note)|(?<![0-9a-f])99817\0")

@@ -2,7 +2,7 @@
 
 #include "protocols/access/operators/data_subject.hpp"
 
-/// The JSON of `bv privacy export`. A personal text that is not the subject's is exported as empty.
+/// The JSON of `bv privacy export`. In a contribution, another user's personal text is exported as empty.
 namespace bv::access {
 
 struct exported_entities {

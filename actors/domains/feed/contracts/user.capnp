@@ -2,7 +2,7 @@
 # queries in bv_feed.capnp.
 #
 # A post is identified by its author and an ID that is unique for that author. A comment is a post with a parent.
-# Posts and likes are not in the state, so it does not grow with them. Stamps order concurrent changes between regions.
+# The state does not grow with posts or likes. Stamps order concurrent changes between regions.
 @0xf33d6a1c52b7e401;
 
 using Cxx = import "/capnp/c++.capnp";
@@ -14,8 +14,11 @@ $Bv.aggregate(name = "bv_feed_user", domain = "feed");
 # No control characters, and not only line breaks. A text of spaces reaches the rules unencrypted, which reject it.
 const textPattern :Text = "( *|[\\t\\n\\r ]*[^\\x00-\\x20][^\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]*)";
 const linePattern :Text = "[^\\x00-\\x1f]*";
+# Browsers read a path that starts with two slashes, or with a slash and a backslash, as another host.
+const linkPattern :Text = "(/|(https://[A-Za-z0-9]|/[A-Za-z0-9?#_~%-])[!-~]*)?";
 
 struct Contact { user @0 :Text; }
+struct RecentPost { id @0 :Text; }
 
 struct Word {
   text @0 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(50) $Bv.pattern(.linePattern) $Bv.example("\"spoiler\"");
@@ -40,6 +43,7 @@ struct State $Bv.doc("Your feed profile and muted words.")
   blocks @5 :List(Contact) $Bv.key("user") $Bv.internal;
   blockers @6 :List(Contact) $Bv.key("user") $Bv.internal $Bv.doc("The users who most recently blocked this one, oldest first.");
   stamp @7 :Text $Bv.internal $Bv.doc("The stamp of the last event.");
+  recentPosts @8 :List(RecentPost) $Bv.key("id") $Bv.internal $Bv.doc("The IDs of the newest posts, oldest first.");
 }
 
 struct SetProfile {
@@ -59,7 +63,7 @@ struct Comment {
 struct Promote {
   postId @0 :Text $Bv.generated $Bv.entityId $Bv.doc("Choose it yourself to make a retry safe.");
   text @1 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(1000) $Bv.pattern(.textPattern) $Bv.example("\"Free shipping this week.\"");
-  link @2 :Text $Bv.maxLength(500) $Bv.pattern("((https://|/)[!-~]*)?") $Bv.example("\"/shop\"") $Bv.doc("A path or an HTTPS URL; empty for none.");
+  link @2 :Text $Bv.maxLength(500) $Bv.pattern(.linkPattern) $Bv.example("\"/shop\"") $Bv.doc("A path on this site or an HTTPS URL; empty for none.");
   until @3 :Int64 $Bv.instant $Bv.example("\"2100-01-01T00:00:00Z\"");
 }
 struct Edit {

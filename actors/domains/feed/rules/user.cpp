@@ -16,8 +16,8 @@ namespace bv::feed::user {
 namespace {
 
 constexpr std::size_t follows_max = 5000, mutes_max = 1000, blocks_max = 1000;
-/// The state covers blocks that the read model may not have yet. Older ones are looked up.
-constexpr std::size_t recent_blockers_max = 100;
+/// The state covers blocks and post IDs that the read model may not have yet. Older ones are looked up.
+constexpr std::size_t recent_blockers_max = 100, recent_posts_max = 100;
 
 using events = std::vector<event>;
 using contacts = decltype(state::follows);
@@ -75,12 +75,14 @@ result<stored::content> require_post(const request& req, std::string_view writer
 }
 
 /// A retry has no effect, even after the runtime has forgotten the command.
-decision<event> publish(const request& req, const std::string& post_id, const std::string& text, event evt) {
-  BV_TRY(require_text(text, "the text"));
+decision<event> publish(const request& req, const std::string& post_id, const stored::content& draft, event evt) {
+  BV_TRY(require_text(draft.text, "the text"));
   BV_TRY(require_profile(req));
   const auto existing = req.content(req.self(), post_id);
-  if (!existing) return events{std::move(evt)};
-  if (existing->text == text) return events{};
+  if (!existing && req.current.recent_posts.find(post_id) == nullptr) return events{std::move(evt)};
+  if (existing && existing->text == draft.text && existing->parent == draft.parent &&
+      existing->promoted_until == draft.promoted_until && existing->link == draft.link)
+    return events{};
   return rejected("post_exists", "you already have another post with the ID '" + post_id + "'");
 }
 
@@ -102,21 +104,22 @@ decision<event> on(const request& req, const set_profile& cmd) {
 }
 
 decision<event> on(const request& req, const post& cmd) {
-  return publish(req, cmd.post_id, cmd.text, posted{cmd.post_id, cmd.text, req.stamp});
+  return publish(req, cmd.post_id, {.text = cmd.text}, posted{cmd.post_id, cmd.text, req.stamp});
 }
 
 decision<event> on(const request& req, const comment& cmd) {
   BV_ASSIGN(const auto parent, require_post(req, cmd.author, cmd.post_id));
   if (parent.parent != 0) return rejected("comment_nested", "a comment cannot have comments; comment on its post");
   BV_TRY(require_no_block(req, cmd.author));
-  return publish(req, cmd.comment_id, cmd.text,
+  return publish(req, cmd.comment_id, {.text = cmd.text, .parent = parent.number},
                  commented{cmd.author, cmd.post_id, cmd.comment_id, cmd.text, req.stamp});
 }
 
 decision<event> on(const request& req, const promote& cmd) {
   if (cmd.until <= req.ctx.now)
     return malformed("promotion_past", "a promotion must end in the future", "promote.until");
-  return publish(req, cmd.post_id, cmd.text, promoted{cmd.post_id, cmd.text, cmd.link, cmd.until, req.stamp});
+  return publish(req, cmd.post_id, {.text = cmd.text, .promoted_until = cmd.until, .link = cmd.link},
+                 promoted{cmd.post_id, cmd.text, cmd.link, cmd.until, req.stamp});
 }
 
 decision<event> on(const request& req, const edit& cmd) {
@@ -200,6 +203,14 @@ decision<event> on(const request& req, const dismiss& cmd) {
 
 void set_contact(contacts& list, const std::string& id, bool listed) { listed ? list.insert({id}) : list.erase(id); }
 
+void remember_post(state& current, const std::string& post_id) {
+  current.recent_posts.put({post_id});
+  if (current.recent_posts.size() > recent_posts_max) current.recent_posts.erase(current.recent_posts.front().id);
+}
+
+void apply(state& current, const posted& evt) { remember_post(current, evt.post_id); }
+void apply(state& current, const commented& evt) { remember_post(current, evt.comment_id); }
+void apply(state& current, const promoted& evt) { remember_post(current, evt.post_id); }
 void apply(state& current, const profile_set& evt) {
   current.name = evt.name;
   current.bio = evt.bio;

@@ -173,17 +173,47 @@ TEST_CASE_FIXTURE(feed_model, "feed home: a cached page reads no rows per follow
   CHECK(rows_for_page("new") < 40);
 }
 
-TEST_CASE("feed home: the cache evicts the least recently read timeline to stay within its size") {
+TEST_CASE_FIXTURE(feed_model, "feed home: a timeline is cached although posts arrive while it is built") {
+  timeline_cache cache;
+  post("bob", "1");
+  post("cy", "2");
+  post_many("bob", 3, 4);
+  REQUIRE(cache.catch_up(model.contents(), {}));  // another request
+  post("bob", "5");
+  REQUIRE(cache.insert(model.contents(), "ada", {.numbers = {1}}, {"ada", "bob"}, 1, {}));
+  REQUIRE(cache.catch_up(model.contents(), {}));
+  CHECK(cache.find("ada", 0).value().numbers == std::vector<std::uint64_t>{1, 3, 4, 5});
+}
+
+TEST_CASE_FIXTURE(feed_model, "feed home: a promotion or a comment does not become the saved position") {
+  apply("cy", user::promoted{"old", "Free shipping", "", now + 1s, ""});
+  post_many("bob", 1, 3);
+  apply("cy", user::commented{"bob", "1", "c", "Yes", ""});
+  apply("ada", user::position_set{"bob", "2", ""});
+  for (const auto* id : {"old", "c"}) {
+    apply("ada", user::position_set{"cy", id, ""});
+    CHECK(ids_of(home({.cursor = home().resume_cursor})) == "2 1");
+  }
+}
+
+TEST_CASE_FIXTURE(feed_model, "feed home: a blank muted word hides nothing") {
+  post("bob", "1", "Two words");
+  apply("ada", user::muted_words_set{{{"\u00a0"}}, ""});
+  CHECK(ids_of(home()) == "1");
+}
+
+TEST_CASE_FIXTURE(feed_model, "feed home: the cache evicts the least recently read timeline to stay within its size") {
   const timeline_limits limits{.cache_size_bytes_max = 6000};
   timeline_cache cache;
-  cache.insert("ada", {}, {"ada", "bob"}, 0, limits);
-  cache.insert("bob", {}, {"bob"}, 0, limits);
+  const auto all = model.contents();
+  REQUIRE(cache.insert(all, "ada", {}, {"ada", "bob"}, 0, limits));
+  REQUIRE(cache.insert(all, "bob", {}, {"bob"}, 0, limits));
   CHECK(cache.find("ada", 0));
-  cache.insert("cy", {}, {"cy"}, 0, limits);
+  REQUIRE(cache.insert(all, "cy", {}, {"cy"}, 0, limits));
   CHECK(cache.size_bytes() <= limits.cache_size_bytes_max);
   CHECK(cache.find("ada", 0));
   CHECK_FALSE(cache.find("bob", 0));
-  cache.insert("late", {}, {}, 1, limits);  // built for another point of the log
+  REQUIRE(cache.insert(all, "late", {}, {}, 1, limits));  // built for another point of the log
   CHECK_FALSE(cache.find("late", 0));
 }
 

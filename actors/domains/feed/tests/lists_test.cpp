@@ -121,6 +121,25 @@ TEST_CASE_FIXTURE(lists_model, "feed activity: 300 strangers do not hide a follo
   CHECK(ids_of(home()) == "2 1");
 }
 
+TEST_CASE_FIXTURE(lists_model, "feed activity: a muted user's comments neither count nor displace others") {
+  join("d");
+  post_many("ada", 1, 3);
+  comment("d", "ada", "1", "first");
+  like("d", "ada", "2");
+  apply("ada", user::mute_set{"cy", true, ""});
+  for (int i = 0; i < 25; ++i)
+    for (const auto* post_id : {"1", "3"}) comment("cy", "ada", post_id, post_id + std::to_string(i));
+  apply("cy", user::deleted{"10", false, ""});
+  const auto groups = activity();
+  REQUIRE(groups.size() == 2);
+  CHECK(groups[0].post.post_id == "2");
+  CHECK(groups[1].count == 1);
+  CHECK(ids_of(groups[1].people, &pages::person::id) == "d");
+  apply("ada", user::mute_set{"cy", false, ""});
+  CHECK(activity().at(2).count == 25);
+  CHECK(ids_of(activity().at(2).people, &pages::person::id) == "cy d");
+}
+
 TEST_CASE_FIXTURE(lists_model, "feed people: the most followed come first, and names are found in any script") {
   join("d", "Zoë Çelik");
   join("e", "茶の店");

@@ -52,7 +52,11 @@ TEST_CASE("feed user: a text of spaces is rejected, and any visible character is
     for (const auto& cmd :
          std::vector<command>{set_profile{blank}, post{"p", blank}, edit{"p", blank}, mute_words{{{blank}}}})
       story.when(cmd).rejected("text_blank", error_kind::invalid);
-  for (const auto* text : {"?", "🍵", "茶", "^"}) story.when(post{"p", text}).then({posted{"p", text, story.stamp()}});
+  std::string id;
+  for (const auto* text : {"?", "🍵", "茶", "^"}) {
+    id += "p";
+    story.when(post{id, text}).then({posted{id, text, story.stamp()}});
+  }
 }
 
 TEST_CASE("feed user: stamps increase although the clock steps back") {
@@ -70,6 +74,35 @@ TEST_CASE("feed user: a late retry does not double a post, and another text cann
   story.when(post{"a", "Two"}).rejected("post_exists");
   story.when(comment{"bob", "p1", "a", "Two"}).rejected("post_exists");
   story.when(post{"p1", "Two"}).then({posted{"p1", "Two", story.stamp()}});
+}
+
+TEST_CASE("feed user: the same ID and text are no retry if the parent or the promotion differs") {
+  user_story story;
+  story.row(keys::content("bob", "p2"), stored::content{.number = 4});
+  story.row(keys::content("ada", "c"), stored::content{.number = 5, .text = "Yes", .parent = 2});
+  story.when(comment{"bob", "p1", "c", "Yes"}).without_effect();
+  story.when(comment{"bob", "p2", "c", "Yes"}).rejected("post_exists");
+  story.when(post{"c", "Yes"}).rejected("post_exists");
+  const auto until = test::start + 1h;
+  story.row(keys::content("ada", "ad"), stored::content{.text = "Sale", .promoted_until = until, .link = "/a"});
+  story.when(promote{"ad", "Sale", "/a", until}).without_effect();
+  story.when(promote{"ad", "Sale", "/b", until}).rejected("post_exists");
+  story.when(promote{"ad", "Sale", "/a", until + 1h}).rejected("post_exists");
+}
+
+TEST_CASE("feed user: an ID is taken before the read model has its post") {
+  user_story story;
+  story.when(post{"a", "One"}).when(comment{"bob", "p1", "b", "One"}).when(promote{"c", "One", "", test::start + 1h});
+  for (const auto* id : {"a", "b", "c"}) story.when(post{id, "Two"}).rejected("post_exists");
+  for (const auto& id : many_users(100)) story.given({posted{id, "Hi", ""}});
+  CHECK(story.now_held().recent_posts.size() == 100);
+}
+
+TEST_CASE("feed user: a promotion links to this site or to an explicit HTTPS host") {
+  for (const std::string link : {"", "/", "/shop/mug?size=2", "/?text=tea", "https://example.com/a"})
+    CHECK_MESSAGE(validate(promote{"p", "Sale", link, test::start}).has_value(), link);
+  for (const std::string link : {"//example.com", "/\\example.com", "/.//example.com", "https://", "https:///a"})
+    CHECK_MESSAGE(!validate(promote{"p", "Sale", link, test::start}).has_value(), link);
 }
 
 TEST_CASE("feed user: only an own post that still exists is edited or deleted") {

@@ -15,7 +15,7 @@ namespace {
 constexpr std::uint64_t first_promotion_place = 2, promotion_interval = 5;
 constexpr std::size_t promotions_max = 100, ticker_sales_max = 10;
 
-/// Ten times the response is worth twelve hours of age. A comment counts as three likes.
+/// Ten times as many likes offset twelve hours of age. A comment counts as three likes.
 double score(const stored::item& item) {
   constexpr double twelve_hours_ns = 12 * 3600e9;
   return std::log10(1.0 + item.likes + 3.0 * item.comments) + static_cast<double>(item.at.ns) / twelve_hours_ns;

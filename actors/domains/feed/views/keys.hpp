@@ -65,6 +65,11 @@ inline std::string reporter(id person, std::uint64_t number) {
   return join_key({"reporter", person, sortable(number)});
 }
 
+/// stored::ref: the number of the user's comments on another user's post.
+inline std::string comment_count(id person, std::uint64_t number) {
+  return join_key({"comment_count", person, sortable(number)});
+}
+
 /// stored::group, by post and by time.
 inline std::string group(std::uint64_t number, pages::kind kind) {
   return join_key({"group", sortable(number), to_string(kind)});

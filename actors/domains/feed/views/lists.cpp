@@ -42,10 +42,16 @@ result<std::optional<pages::activity>> describe_group(const table& all, viewer& 
   for (const auto* users : {&group.followed, &group.others})
     for (const auto& id : *users) {
       BV_ASSIGN(auto person, caller.person(id));
-      if (!person || person->muted || person->blocked)
-        --activity.count;
-      else if (std::ranges::count(activity.people, id, &pages::person::id) == 0)
+      if (person && !person->muted && !person->blocked) {
         activity.people.push_back(*std::move(person));
+        continue;
+      }
+      stored::ref hidden{1};
+      if (group.kind == pages::kind::comment) {
+        BV_ASSIGN(hidden, row_or_default<stored::ref>(all, keys::comment_count(id, group.number)));
+      }
+      // The user's row can be newer than the group.
+      activity.count -= static_cast<std::uint32_t>(std::min<std::uint64_t>(hidden.number, activity.count));
     }
   if (activity.count == 0) return std::nullopt;
   std::ranges::stable_partition(activity.people, &pages::person::following);

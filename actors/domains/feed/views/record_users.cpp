@@ -130,7 +130,8 @@ class recorder {
   }
 
   result<void> operator()(const user::position_set& evt) {
-    return with_post(evt.author, evt.post_id, [&](const stored::content& post) {
+    return with_post(evt.author, evt.post_id, [&](const stored::content& post) -> result<void> {
+      if (post.parent != 0 || post.promoted_until != timestamp{}) return {};  // it has no place in a timeline
       return all_.update<stored::preferences>(keys::preferences(self_), [&](auto& row) { row.position = post.number; });
     });
   }
@@ -200,32 +201,32 @@ class recorder {
     return item.author == self_ ? result<void>{} : update_activity(item, kind, added);
   }
 
-  /// Followed users have their own list, so that many strangers cannot displace them.
+  /// Followed users have their own list, so that many strangers cannot displace them. A muted user does not move
+  /// the group to the top.
   result<void> update_activity(const stored::item& item, pages::kind kind, bool added) {
     BV_ASSIGN(auto group, all_.get<stored::group>(keys::group(item.number, kind)));
     if (group.count > 0) all_.remove(keys::activity(item.author, group));
     group.number = item.number;
     group.kind = kind;
     step(group.count, added);
+    bool has_comments = false;
+    if (kind == pages::kind::comment)
+      BV_TRY(all_.update<stored::ref>(keys::comment_count(self_, item.number), [&](stored::ref& comments) {
+        has_comments = (added ? ++comments.number : --comments.number) > 0;
+      }));
+    if (added || !has_comments)
+      for (auto* users : {&group.followed, &group.others}) std::erase(*users, self_);
     if (added) {
       BV_ASSIGN(const bool followed, has(keys::following(item.author, self_)));
       auto& users = followed ? group.followed : group.others;
       users.insert(users.begin(), self_);
       if (users.size() > remembered_users_max) users.pop_back();
-      group.at = at_;
-    } else if (!forget(group.followed)) {
-      forget(group.others);
+      BV_ASSIGN(const bool muted, has(keys::muted(item.author, self_)));
+      if (!muted || group.count == 1) group.at = at_;
     }
     all_.put(keys::group(item.number, kind), group);
     if (group.count > 0) all_.put(keys::activity(item.author, group), group);
     return {};
-  }
-
-  bool forget(std::vector<std::string>& users) const {
-    const auto found = std::ranges::find(users, self_);
-    if (found == users.end()) return false;
-    users.erase(found);
-    return true;
   }
 
   rows& all_;

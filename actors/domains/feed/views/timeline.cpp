@@ -65,16 +65,12 @@ result<std::vector<std::uint64_t>> merge(const table& all, std::vector<source> s
 }  // namespace
 
 result<timeline> timeline::open(const table& all, node_cache<timeline_cache>& cache, const timeline_limits& limits) {
-  // The version is read before the follows. If they change in between, the next request builds the timeline again.
+  // The version is read after `last`, so it covers every follow that preceded those posts. It is read before the
+  // follows: if they change in between, the next request builds the timeline again.
+  BV_ASSIGN(const auto last, cache.with([&](timeline_cache& timelines) { return timelines.catch_up(all, limits); }));
   const std::string reader(all.principal());
   BV_ASSIGN(const auto own, row_or_default<stored::counts>(all, keys::counts(reader)));
-  std::optional<cached_timeline> cached;
-  const auto find = [&](timeline_cache& timelines) {
-    auto caught_up = timelines.catch_up(all, limits);
-    cached = timelines.find(reader, own.sources_version);
-    return caught_up;
-  };
-  BV_ASSIGN(const auto last, cache.with(find));
+  auto cached = cache.with([&](timeline_cache& timelines) { return timelines.find(reader, own.sources_version); });
   if (cached) return timeline(all, *std::move(cached), last);
 
   BV_ASSIGN(const auto ids, authors_of_caller(all));
@@ -86,7 +82,10 @@ result<timeline> timeline::open(const table& all, node_cache<timeline_cache>& ca
   std::erase_if(sources, is_large);
   BV_ASSIGN(built.numbers, merge(all, std::move(sources), {.below = last + 1, .count = limits.depth}));
   if (built.numbers.size() == limits.depth) built.floor = built.numbers.front() - 1;
-  cache.with([&](timeline_cache& timelines) { timelines.insert(reader, built, std::move(ordinary), last, limits); });
+  const auto insert = [&](timeline_cache& timelines) {
+    return timelines.insert(all, reader, built, std::move(ordinary), last, limits);
+  };
+  BV_TRY(cache.with(insert));
   return timeline(all, std::move(built), last);
 }
 

@@ -46,9 +46,9 @@ class timeline_cache {
   /// Returns nothing if the timeline is absent, or was built before the reader's follows or mutes changed.
   std::optional<cached_timeline> find(const std::string& reader, std::uint64_t sources_version);
 
-  /// Adds a timeline with the posts up to the number `last`. No effect if the cache has moved past it.
-  void insert(const std::string& reader, cached_timeline timeline, std::vector<std::string> ordinary_authors,
-              std::uint64_t last, const timeline_limits& limits);
+  /// Adds a timeline with the posts up to the number `last`. Appends the posts that the cache has applied since.
+  result<void> insert(const table& all, const std::string& reader, cached_timeline timeline,
+                      std::vector<std::string> ordinary_authors, std::uint64_t last, const timeline_limits& limits);
 
   /// An estimate of the memory in use.
   [[nodiscard]] std::size_t size_bytes() const { return size_bytes_; }

@@ -13,8 +13,9 @@ result<viewer> viewer::open(const table& all) {
 }
 
 viewer::viewer(const table& all, stored::preferences preferences) : all_(&all), preferences_(std::move(preferences)) {
+  // The rules cannot reject a blank word that is encrypted.
   for (const auto& word : preferences_.muted_words)
-    if (auto folded = fold_text(all.plain(word.text)); !folded.empty()) folded_words_.push_back(std::move(folded));
+    if (const auto text = all.plain(word.text); !text_search(text).empty()) folded_words_.push_back(fold_text(text));
 }
 
 result<std::optional<pages::person>> viewer::person(const std::string& id) {

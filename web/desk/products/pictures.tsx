@@ -2,6 +2,7 @@ import type { JSX } from "preact";
 import { Field } from "../../design/field";
 import { Refusal } from "../../design/states";
 import type { Product } from "../../shared/client";
+import { fitPicture } from "../../shared/fit_picture";
 import { node } from "../../shared/node";
 import { pictureAddress } from "../../shared/pictures";
 import { type Outcome, useAct } from "../../shared/use_answer";
@@ -11,23 +12,10 @@ import { Input } from "../parts/fields";
 import { Card } from "../parts/lists";
 import type { Typed } from "../parts/typed";
 
-/** What the node takes, and the largest size that it keeps. */
-const bytesMax = 1_000_000, sideMax = 1600, picturesMax = 20;
-const qualities = [0.9, 0.7, 0.4];
+/** What the node takes. */
+const bytesMax = 1_000_000, picturesMax = 20;
 
-/** A camera's file is too large as it is. Undefined if it is no picture. */
-export async function fitting(file: Blob): Promise<Blob | undefined> {
-  const whole = await createImageBitmap(file).catch(() => undefined);
-  if (!whole) return undefined;
-  const scale = Math.min(1, sideMax / Math.max(whole.width, whole.height));
-  if (scale === 1 && file.size <= bytesMax) return file;
-  const canvas = new OffscreenCanvas(Math.ceil(whole.width * scale), Math.ceil(whole.height * scale)), pen = canvas.getContext("2d")!;
-  Object.assign(pen, { fillStyle: "white", imageSmoothingQuality: "high" }).fillRect(0, 0, canvas.width, canvas.height);
-  pen.drawImage(whole, 0, 0, canvas.width, canvas.height);
-  let shrunk: Blob | undefined;
-  for (const quality of qualities) if (!shrunk || shrunk.size > bytesMax) shrunk = await canvas.convertToBlob({ type: "image/jpeg", quality });
-  return shrunk;
-}
+export const fitting = (file: Blob): Promise<Blob | undefined> => fitPicture(file, bytesMax);
 
 export function Pictures({ product, onChange }: { product: Product.State; onChange: (pictures: string[]) => Promise<Outcome<unknown>> }): JSX.Element {
   const pictures = product.details?.pictures ?? [], moving = useAct(), without = (id: string): string[] => pictures.filter((other) => other !== id);

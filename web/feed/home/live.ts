@@ -1,0 +1,43 @@
+import type { Aggregates } from "../../shared/client";
+import { throttled } from "../../shared/throttle";
+import { useEvents } from "../../shared/use_events";
+import { noteDeleted, refresh } from "../posts/versions";
+import { keyOf, type PostRef } from "../types";
+import { checkNewer, entryKey, setUnitsLeft, timeline } from "./timeline";
+
+const checkIntervalMs = 1000, retryDelayMs = 5000;
+
+const types = [
+  "feed.bv_author.posted.v1", "feed.bv_author.edited.v1", "feed.bv_author.deleted.v1",
+  "ecommerce.sale_ticker.started.v1", "ecommerce.sale_ticker.counted.v1", "ecommerce.sale_ticker.ended.v1",
+] satisfies (keyof Aggregates["bv_author"]["events"] | keyof Aggregates["sale_ticker"]["events"])[];
+
+let retry: ReturnType<typeof setTimeout> | undefined;
+
+export const checkSoon: () => void = throttled(async () => {
+  if (await checkNewer()) return;
+  clearTimeout(retry);
+  retry = setTimeout(checkSoon, retryDelayMs);
+}, checkIntervalMs);
+
+function isListed(post: PostRef): boolean {
+  const { entries = [], waiting = [] } = timeline.peek() ?? {};
+  return [...entries, ...waiting].some((entry) => entryKey(entry) === keyOf(post));
+}
+
+/** Server-sent events name the posts of followed authors. They carry no text: the query applies the user's filters. */
+export function useLiveUpdates(): void {
+  useEvents({ types }, (event) => {
+    const post = event?.payload as PostRef;
+    switch (event?.eventType) {
+      case "feed.bv_author.edited.v1": return void (isListed(post) && refresh(post));
+      case "feed.bv_author.deleted.v1": return noteDeleted(post);
+      case "ecommerce.sale_ticker.counted.v1": {
+        // A sale that was sold out returns to the ticker when a claim expires.
+        const saleId = event.partitionKey.replace("sale_ticker/", ""), listed = timeline.peek()?.ticker.some((sale) => sale.saleId === saleId);
+        return listed ? setUnitsLeft(saleId, (event.payload as { sale: { left: number } }).sale.left) : checkSoon();
+      }
+      default: return checkSoon();
+    }
+  });
+}

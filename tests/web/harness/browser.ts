@@ -34,6 +34,8 @@ export async function api<Answer = Record<string, unknown>>(node: { url: string 
   return JSON.parse(text || "{}") as Answer;
 }
 
+/** The browser logs these itself, and a page cannot prevent that. */
+const networkFailure = /^Failed to load resource|^WebSocket connection to .*net::ERR_INTERNET_DISCONNECTED$/;
 const faults = new WeakMap<Page, string[]>();
 
 /** Notes what no page may do: throw, break its content security policy, or ask anybody but the node. */
@@ -41,7 +43,7 @@ function watch(page: Page): void {
   const seen: string[] = [];
   faults.set(page, seen);
   page.on("pageerror", (why) => seen.push(why.stack ?? why.message));
-  page.on("console", (said) => said.type() === "error" && !said.text().startsWith("Failed to load resource") && seen.push(said.text()));
+  page.on("console", (said) => said.type() === "error" && !networkFailure.test(said.text()) && seen.push(said.text()));
   page.on("request", (asked) => /^(data:|blob:|http:\/\/(localhost|127\.0\.0\.1):)/.test(asked.url()) || seen.push(asked.url()));
 }
 

@@ -12,6 +12,7 @@ from wires import WAYS, Wish, elements_of, names_its_entity, run, socket_of
 
 OF_EVERYBODY = ("ListOrders", "PickingList", "ListInvoices", "PrintInvoice", "SalesReport", "TaxByRate", "OrdersAsCsv", "InvoicesAsCsv", "ListKeys", "ListPeople", "ListLetters", "PreviewLetter", "Why",
                 "ListBvFeedReports", "ListBvCases", "ListBvAgents", "ListFailedRefunds", "ListTransfersToRepay", "ListBvDevices", "ListBvDeviceGroups")
+FOR_ALL_USERS = ("GetBvChatPresence",)  # a display name and whether the user is online
 OWNER = "ann-of-the-walk"
 AT_THE_DOOR = {"scope_missing", "not_yours"}
 USD = {"minor": 5_00, "currency": "USD"}
@@ -89,10 +90,10 @@ class access_test(unittest.TestCase):
             if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_support_requester", "bv_person", "bv_recipient",
                                                                                     "bv_chat_user", "bv_feed_user")):
                 self.assertEqual(code, "not_yours", (way, wish))
-        for query in (one for one in self.wishes if one["kind"] == "query" and names_its_entity(one["routes"][0])):
+        for query in (one for one in self.wishes if one["kind"] == "query" and names_its_entity(one["routes"][0]) and one["name"] not in FOR_ALL_USERS):
             about_hers = [{**query, "body": {name: value for name in query["body"]}} for value in self.ids.values()]
             for way, wish, code in self.walk(about_hers, stranger):
-                self.assertRegex(code, "^not_yours$" if query["name"] in OF_EVERYBODY else "not_owner|_unknown$", (way, wish))
+                self.assertRegex(code, "^not_yours$" if query["name"] in OF_EVERYBODY else "not_owner|^not_a_member$|_unknown$", (way, wish))
         self.assertEqual(self.events(), before)
 
     def test_what_a_stranger_may_list_and_follow_has_nothing_of_hers(self) -> None:

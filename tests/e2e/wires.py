@@ -53,7 +53,7 @@ def as_lua(value: Any) -> str:
         return "{" + ", ".join(f"[{json.dumps(name)}] = {as_lua(one)}" for name, one in value.items()) + "}"
     if isinstance(value, list):
         return "{" + ", ".join(map(as_lua, value)) + "}"
-    return json.dumps(value)
+    return json.dumps(value, ensure_ascii=False)  # Lua has no \uXXXX escapes
 
 
 def elements_of(node: Node) -> list[Wish]:

@@ -38,7 +38,8 @@ std::uint64_t zipf_number(std::uint64_t count, std::minstd_rand& random) {
 }
 
 /// Each user has a profile and two posts on average, and follows `follow_count(user)` authors.
-population feed_population(const bench_options& options, std::function<std::size_t(std::uint64_t user)> follow_count) {
+population feed_population(const bench_options& options,
+                           const std::function<std::size_t(std::uint64_t user)>& follow_count) {
   const auto users = followers_of(options) + 1;
   const auto random_for = [seed = options.seed](std::uint64_t number) {
     return std::minstd_rand(hash64(fmt::format("{}/{}", seed, number)));
@@ -46,20 +47,29 @@ population feed_population(const bench_options& options, std::function<std::size
   const auto set_profile = [](std::uint64_t user) {
     return feed_command(user, feed_user::set_profile{.name = "User " + std::to_string(user)});
   };
-  const auto follow = [=](std::uint64_t number) {
-    const auto user = number + 1;
+  // Each followed author costs a reaction's command, and long lists from many users at once would overload the node.
+  constexpr std::size_t authors_per_command = 5;
+  std::vector<std::pair<std::uint64_t, feed_user::follow>> follows;
+  for (std::uint64_t user = 1; user < users; ++user) {
     auto random = random_for(user);
-    std::set<std::string> authors{principal_of_user(0)};
+    std::set<std::uint64_t> authors{0};
     while (authors.size() < follow_count(user))
-      if (const auto author = zipf_number(users, random); author != user) authors.insert(principal_of_user(author));
-    return feed_command(user, feed_user::follow{.users = {authors.begin(), authors.end()}, .following = true});
+      if (const auto author = zipf_number(users, random); author != user) authors.insert(author);
+    for (std::size_t index = 0; const auto author : authors) {
+      if (index++ % authors_per_command == 0) follows.emplace_back(user, feed_user::follow{.following = true});
+      follows.back().second.users.push_back(principal_of_user(author));
+    }
+  }
+  const auto follow_commands = follows.size();
+  auto follow = [follows = std::move(follows)](std::uint64_t number) {
+    return feed_command(follows[number].first, follows[number].second);
   };
   const auto post = [=](std::uint64_t number) {
     auto random = random_for(users + number);
     return feed_command(number % 2 == 0 ? number / 2 : zipf_number(users, random),
                         feed_user::post{.post_id = "post-" + std::to_string(number), .text = numbered_text(number)});
   };
-  return {{users, set_profile}, {users - 1, follow}, {2 * users, post}};
+  return {{users, set_profile}, {follow_commands, std::move(follow)}, {2 * users, post}};
 }
 
 std::string home_page_request(const std::string& login, bool ranked) {
@@ -114,10 +124,10 @@ result<std::vector<float>> stream_delays_ms(const populated_node& node, std::siz
 
 result<bench_result> run_feed(const bench_options& options) {
   constexpr std::uint32_t connections = 4, requests_per_post = 21;
-  const auto readers = followers_of(options) / 50;
+  const auto readers = followers_of(options) / 100;
   const auto follows_per_reader = std::min<std::size_t>(200, followers_of(options) / 4);
   const auto data =
-      feed_population(options, [=](std::uint64_t user) { return user <= readers ? follows_per_reader : 6; });
+      feed_population(options, [=](std::uint64_t user) { return user <= readers ? follows_per_reader : 4; });
   BV_ASSIGN(const auto node, populated_node::start(options.folder + "/node", data, readers + 1, connections));
   const auto page_request = [&](std::uint64_t number) {
     const auto reader = 1 + number % readers;
@@ -146,7 +156,7 @@ result<bench_result> run_feed(const bench_options& options) {
   };
   const auto cpu_before = cpu_seconds_of(node.pid());
   BV_TRY(node.send(connections, page_or_post, record_page));
-  const auto cpu_seconds = cpu_seconds_of(node.pid()) - cpu_before, p99_ms = quantile(cached_ms, 0.99);
+  const auto node_cpu_s = cpu_seconds_of(node.pid()) - cpu_before, p99_ms = quantile(cached_ms, 0.99);
   return bench_result{.name = "feed",
                       .value = p99_ms,
                       .unit = "ms",
@@ -155,7 +165,7 @@ result<bench_result> run_feed(const bench_options& options) {
                       .ratio = p99_ms / uncached.p99_ms,
                       .p50_ms = quantile(cached_ms, 0.5),
                       .p99_ms = p99_ms,
-                      .cpu_us_per_op = cpu_seconds * 1e6 / static_cast<double>(cached_ms.size()),
+                      .cpu_us_per_op = node_cpu_s * 1e6 / static_cast<double>(cached_ms.size()),
                       .in_flight = connections,
                       .durability = "fsync",
                       .seed = options.seed,

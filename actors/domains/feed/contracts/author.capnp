@@ -7,7 +7,7 @@ using Cxx = import "/capnp/c++.capnp";
 using Bv = import "/protocols/schema/bv.capnp";
 
 $Cxx.namespace("bv::feed::author::wire");
-$Bv.aggregate(name = "bv_author", domain = "feed", snapshotEvery = 1000);
+$Bv.aggregate(name = "bv_author", domain = "feed", snapshotEvery = 20);  # small state; keeps the load before a post short
 
 enum Change {
   posted @0;

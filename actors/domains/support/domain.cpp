@@ -11,6 +11,7 @@ bv::domain domain() {
       .view(support_view())
       .saga(support_round())
       .reaction(case_reactions())
+      .reaction(agent_reactions())
       .reaction(letter_reactions());
 }
 

@@ -32,7 +32,7 @@ function Entry({ event, team }: { event: CaseEvent; team: Team }): JSX.Element |
     case "support.bv_case.answered.v1": return <Message author={`Answer by ${agentName(team, event.payload.agent)}`} at={at} kind="own" text={event.payload.text} />;
     case "support.bv_case.handed_over.v1": {
       const { by, toAgent, note } = event.payload, what = `${toAgent ? "Handed over" : "Returned to the queue"} by ${agentName(team, by)}`;
-      return note ? <Message author={`${what} · only agents see this`} at={at} kind="note" text={note} /> : <Milestone at={at}>{what}</Milestone>;
+      return note ? <Message author={`${what} · only agents see this note`} at={at} kind="note" text={note} /> : <Milestone at={at}>{what}</Milestone>;
     }
     case "support.bv_case.assigned.v1": return <Milestone at={at}>Assigned to {agentName(team, event.payload.agent)}</Milestone>;
     case "support.bv_case.escalated.v1": return <Milestone at={at}>Escalated</Milestone>;
@@ -45,7 +45,7 @@ function Entry({ event, team }: { event: CaseEvent; team: Team }): JSX.Element |
 function HandOver({ state, team, onDone }: Props & { onDone: () => void }): JSX.Element {
   const others = team.value?.items.filter((agent) => agent.id !== state.agent && agent.id !== me) ?? [];
   return (
-    <CommandButton label="Hand over" title="Hand this case over" says="The case is handed over." onDone={onDone}
+    <CommandButton label="Hand over" title="Hand this case over" says="The case was handed over." onDone={onDone}
       send={(typed, how) => node.ask(`bv_case/${state.id}`, "handOver", { agent: typed.text("agent"), note: typed.text("note") }, how)}>
       <Field label="To">
         <select name="agent">
@@ -114,7 +114,7 @@ function CasePage({ id }: { id: string }): JSX.Element {
               <Conversation>{events.map((event) => <Entry key={event.eventId} event={event} team={team} />)}</Conversation>
               {known.agent && known.agent !== me && <p class="notice info">This case is assigned to {agentName(team, known.agent)}. To answer it, hand it over to yourself.</p>}
               <div hidden={closed}>
-                <MessageForm label="Your answer" hint={known.email ? "The customer also gets it by e-mail." : "The customer has given no e-mail address."}
+                <MessageForm label="Your answer" hint={known.email ? "The customer also gets it by e-mail." : "This case has no e-mail address."}
                   send={(text, how) => node.ask(entity, "answer", { text }, how)} onSent={history.again} />
               </div>
             </div>

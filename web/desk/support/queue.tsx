@@ -19,13 +19,13 @@ const whenEmpty = { queue: "The queue is empty.", mine: "No case is assigned to 
 export function SupportQueue(): JSX.Element {
   const list = useChoice("list", lists), cursor = useQuery().get("cursor") || undefined, team = useTeam();
   const page = useAnswer((signal) => node.query("ListBvCases", { list, cursor }, { signal }), [list, cursor]);
-  // A case that is assigned automatically leaves the queue at once, so its agent is told on every tab.
+  // A case that is assigned automatically leaves the queue at once, so every tab shows this count.
   const mine = useAnswer((signal) => node.query("ListBvCases", { list: "mine", limit: casesCountedMax }, { signal }), []);
   const unanswered = mine.value?.items.filter((state) => state.waitingSince).length ?? 0;
   useLive({ types: ["bv_case", "bv_support_team"] }, 3, () => [page, mine, team].forEach((answer) => answer.again()));
   return (
     <Page title="Support" acts={<Availability team={team} />}
-      about={<p role="status">{unanswered > 0 ? <Link href="/desk/support?list=mine">{some(unanswered, "customer")} waiting for your answer</Link> : "No case of yours needs an answer."}</p>}>
+      about={<p role="status">{unanswered > 0 ? <Link href="/desk/support?list=mine">{some(unanswered, "customer")} waiting for your answer</Link> : "None of your cases needs an answer."}</p>}>
       <div class="with-side">
         <div class="stack">
           <Tabs label="Cases" name="list" options={lists} />

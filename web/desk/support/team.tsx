@@ -16,7 +16,7 @@ export function Availability({ team }: { team: Team }): JSX.Element | null {
   if (!team.value) return null;
   if (!own)
     return (
-      <CommandButton label="Become available" class="primary" title="Join the support team" says="New cases are now assigned to you." onDone={team.again}
+      <CommandButton label="Become available" class="primary" title="Join the support team" says="Waiting and new cases are now assigned to you." onDone={team.again}
         send={(typed, how) => node.ask(entity, "setAvailability", { name: typed.text("name"), available: true }, how)}>
         <Field label="Your name" hint="Other agents see it. Customers do not."><input name="name" defaultValue={start.believesNames ? me : ""} required maxLength={60} autofocus /></Field>
       </CommandButton>
@@ -44,7 +44,7 @@ function Deadline({ seconds, onDone }: { seconds: number; onDone: () => void }):
   return (
     <Card title="Deadline" acts={may("shop:write") && change}>
       <p>A case that waits {inWords(seconds)} for an answer is escalated.</p>
-      <p class="small muted">It returns to the front of the queue, and the address that is notified of orders gets an e-mail.</p>
+      <p class="small muted">It returns to the front of the queue, its agent becomes unavailable, and the address that is notified of orders gets an e-mail.</p>
     </Card>
   );
 }

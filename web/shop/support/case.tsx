@@ -26,7 +26,7 @@ function Entry({ event }: { event: CaseEvent }): JSX.Element | null {
   }
 }
 
-/** `readOnly`: the visitor came by the link in an e-mail. */
+/** `readOnly`: the visitor followed the link in an e-mail. */
 function CasePage({ from, readOnly }: { from: Answer<CaseHistory>; readOnly: boolean }): JSX.Element {
   const act = useAct();
   const trouble = readOnly && from.problem?.status === 401 ? <p class="notice bad" role="alert">{t("This link is incomplete or has expired.")}</p> : <Refusal why={from.problem} onAgain={from.again} />;

@@ -11,6 +11,7 @@ struct OrderContact { customer @0 :Text; email @1 :Text $Bv.personal; }
 struct AccountContact { email @0 :Text $Bv.personal; }
 struct FormerGuest { guest @0 :Text; }
 struct AgentLoad { cases @0 :UInt32; }
+struct WaitingLink { previous @0 :Text; next @1 :Text; }
 
 enum CaseList {
   queue @0;   # waiting or escalated; escalated first, then the longest wait

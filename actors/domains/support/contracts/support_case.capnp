@@ -69,6 +69,7 @@ struct HandOver {
 struct Enqueue { round @0 :UInt32; }
 struct Assign { round @0 :UInt32; toAgent @1 :Text; exceptAgent @2 :Text; }
 struct Escalate { round @0 :UInt32; }
+struct Offer { agent @0 :Text; }
 
 const caseUnknown :Bv.Rejection = (code = "case_unknown", why = "There is no such support case.");
 const caseNotYours :Bv.Rejection = (code = "case_not_yours", why = "Only the customer can write as the customer.");
@@ -101,6 +102,7 @@ struct Command {
     assign @8 :Assign $Bv.internal $Bv.rejects([.noAgentAvailable])
         $Bv.doc("Assigns a waiting case to `toAgent`, or else to the available agent with the fewest cases.");
     escalate @9 :Escalate $Bv.internal $Bv.doc("Returns the case to the front of the queue. No effect if the round has ended.");
+    offer @10 :Offer $Bv.internal $Bv.doc("Assigns the case to an agent who has become available. No effect unless it is waiting.");
   }
 }
 
@@ -121,9 +123,10 @@ struct HandedOver {
   by @0 :Text;
   toAgent @1 :Text $Bv.doc("Empty for the queue.");
   note @2 :Text $Bv.personal;
-  agentsOnly @3 :Bool $Bv.withheld("bv_support:answer") $Bv.doc("Always true: customers do not receive this event.");
+  agentsOnly @3 :Bool $Bv.withheld("bv_support:answer") $Bv.doc("Always true: customers do not receive this event. Other events show them the agents' IDs.");
 }
-struct Escalated {}
+struct Escalated { agent @0 :Text $Bv.doc("The agent who missed the deadline. Empty if the case had none."); }
+struct EmailFound { email @0 :Text $Bv.personal; }
 struct Closed { at @0 :Int64 $Bv.instant; }
 struct Reopened { at @0 :Int64 $Bv.instant; }
 # Also the input of the saga.
@@ -150,5 +153,6 @@ struct Event {
     reopened @8 :Reopened;
     roundStarted @9 :RoundStarted;
     roundEnded @10 :RoundEnded $Bv.doc("An answer, a hand-over or the closing of the case ended the round.");
+    emailFound @11 :EmailFound $Bv.doc("The case was opened without an address, and now uses the account's.");
   }
 }

@@ -24,6 +24,7 @@ struct SetAvailability {
   available @1 :Bool = true;
 }
 struct RemoveAgent { agent @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.example("\"mia\""); }
+struct MarkUnavailable { agent @0 :Text; }
 struct SetDeadline { answerWithinSeconds @0 :UInt32 $Bv.min(1) $Bv.max(604800) $Bv.example("1800"); }
 
 const teamUnknown :Bv.Rejection = (code = "team_unknown", why = "The support team's ID must be `main`.");
@@ -32,7 +33,7 @@ const teamFull :Bv.Rejection = (code = "team_full", why = "The support team has 
 struct Command {
   union {
     setAvailability @0 :SetAvailability $Bv.scope("bv_support:answer") $Bv.rejects([.teamUnknown, .teamFull])
-        $Bv.doc("Adds you to the team, and sets whether new cases are assigned to you.")
+        $Bv.doc("Adds you to the team, and sets whether cases are assigned to you. Becoming available assigns up to 10 waiting cases.")
         $Bv.route(method = "PUT", path = "/api/bv/support/teams/{id}/availability");
     removeAgent @1 :RemoveAgent $Bv.scope("bv_support:answer") $Bv.rejects([.teamUnknown])
         $Bv.doc("Removes an agent from the team. The agent's cases stay assigned.")
@@ -40,11 +41,14 @@ struct Command {
     setDeadline @2 :SetDeadline $Bv.scope("shop:write") $Bv.rejects([.teamUnknown])
         $Bv.doc("Sets how soon a case must be answered. Running deadlines do not change.")
         $Bv.route(method = "PUT", path = "/api/bv/support/teams/{id}/deadline");
+    markUnavailable @3 :MarkUnavailable $Bv.internal $Bv.rejects([.teamUnknown])
+        $Bv.doc("Sent when an agent misses a deadline or is suspended.");
   }
 }
 
 struct AvailabilitySet { agent @0 :Agent; }
 struct AgentRemoved { agent @0 :Text; }
+struct CasesOffered { agent @0 :Text; cases @1 :List(Text); }
 struct DeadlineSet { answerWithinSeconds @0 :UInt32; }
 
 struct Event {
@@ -52,5 +56,6 @@ struct Event {
     availabilitySet @0 :AvailabilitySet;
     agentRemoved @1 :AgentRemoved;
     deadlineSet @2 :DeadlineSet;
+    casesOffered @3 :CasesOffered $Bv.doc("The agent gets those of these cases that are still waiting.");
   }
 }

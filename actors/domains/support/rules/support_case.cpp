@@ -98,6 +98,10 @@ decision<event> handle(const state& current, const take&, const context& ctx) {
 
 decision<event> handle(const state& current, const answer& cmd, const context& ctx) {
   BV_ASSIGN(auto decided, handle(current, take{}, ctx));
+  // The read model may not have had the account when the case was opened.
+  if (current.email.empty())
+    if (auto email = account_email(ctx, current.customer); !email.empty())
+      decided.emplace_back(email_found{std::move(email)});
   decided.emplace_back(answered{std::string(ctx.principal), cmd.text, ctx.now});
   return ending_round(current, std::move(decided));
 }
@@ -115,7 +119,7 @@ decision<event> handle(const state& current, const hand_over& cmd, const context
   return decided;
 }
 
-// --- The saga ---
+// --- The saga and the team ---
 
 decision<event> handle(const state& current, const enqueue& cmd, const context&) {
   return is_in_round(current, cmd.round) && current.status == status::pending ? events{queued{}} : events{};
@@ -132,7 +136,11 @@ decision<event> handle(const state& current, const assign& cmd, const context& c
 decision<event> handle(const state& current, const escalate& cmd, const context&) {
   if (!is_in_round(current, cmd.round)) return events{};
   if (current.status == status::assigned && mutated("support-never-escalates-assigned-case")) return events{};
-  return current.status == status::waiting ? events{escalated{}} : events{queued{}, escalated{}};
+  return current.status == status::waiting ? events{escalated{}} : events{queued{}, escalated{current.agent}};
+}
+
+decision<event> handle(const state& current, const offer& cmd, const context&) {
+  return current.status == status::waiting ? events{assigned{cmd.agent}} : events{};
 }
 
 // --- Events ---
@@ -157,6 +165,7 @@ void apply_event(state& current, const written& evt) {
   current.updated_at = evt.at;
 }
 void apply_event(state& current, const answered& evt) { end_wait(current, evt.at); }
+void apply_event(state& current, const email_found& evt) { current.email = evt.email; }
 void apply_event(state& current, const queued&) { move_to(current, status::waiting); }
 void apply_event(state& current, const assigned& evt) { move_to(current, status::assigned, evt.agent); }
 void apply_event(state& current, const handed_over&) { move_to(current, status::pending); }

@@ -10,7 +10,6 @@
 namespace bv::support::requester {
 namespace {
 
-using bv_support_view::account_contact;
 using bv_support_view::order_contact;
 using events = std::vector<event>;
 
@@ -30,8 +29,7 @@ decision<event> handle(const state& current, const open_case& cmd, const context
       return unknown("order_unknown", "you have no such order", "orderId");
     if (email.empty()) email = order->email;
   }
-  if (email.empty())
-    email = lookup<account_contact>(ctx, view_name, account_key(customer)).value_or(account_contact{}).email;
+  if (email.empty()) email = account_email(ctx, customer);
   return events{
       case_requested{cmd.case_id,
                      {customer, cmd.subject, cmd.text, cmd.order_id.value_or(""), email, cmd.language.value_or("")},

@@ -1,4 +1,4 @@
-// Notifications: the customer is told of each answer, and the merchant of each escalation.
+// Notifications: the customer is notified of each answer, and the merchant of each escalation.
 
 #include <bitvelocity/saga.hpp>
 

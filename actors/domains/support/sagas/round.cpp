@@ -1,5 +1,6 @@
 // A round: one wait of a customer for an answer. It starts when a case is opened, reopened or handed over, and when the
-// customer writes after an answer. If it has not ended at its deadline, the saga is undone, which escalates the case.
+// customer writes after an answer. If it has not ended at its deadline, the saga is compensated,
+// which escalates the case.
 
 #include <bitvelocity/saga.hpp>
 
@@ -50,7 +51,7 @@ saga_definition support_round() {
           .call(enqueue).retry(persistent_retry)
           .when_undone(escalate)
 
-      // Without an available agent, the case stays in the queue until an agent takes it.
+      // Without an available agent, the case stays in the queue until an agent takes it or becomes available.
       .step("assign or hand over")
           .call(assign).ignore_rejection("no_agent_available").retry(persistent_retry)
 

@@ -79,12 +79,18 @@ TEST_CASE("support case: a hand-over keeps the deadline, and the earlier round's
 
 TEST_CASE("support case: an escalation returns it to the queue, and lasts until it is answered") {
   waiting_case fixture;
-  fixture.given({assigned{"mia"}}).when(escalate{1}).then({queued{}, escalated{}});
+  fixture.given({assigned{"mia"}}).when(escalate{1}).then({queued{}, escalated{"mia"}});
   fixture.when(escalate{1}).without_effect();
   fixture.by("sam").when(take{}).then({assigned{"sam"}});
   CHECK(fixture.now_held().escalated);
   fixture.when(answer{"Sorry"}).then({answered{"sam", "Sorry", start}});
   CHECK_FALSE(fixture.now_held().escalated);
+}
+
+TEST_CASE("support case: an offer assigns it only while it is waiting") {
+  waiting_case fixture;
+  fixture.when(offer{"mia"}).then({assigned{"mia"}}).when(offer{"sam"}).without_effect();
+  fixture.given({closed{start}}).when(offer{"sam"}).without_effect();
 }
 
 TEST_CASE("support case: only the customer writes, also after logging in") {

@@ -1,4 +1,4 @@
-// The rows of the support read model. Its queries read them, and so do the handlers of cases and requesters.
+// The rows of the support read model. Its queries read them, and so do the command handlers.
 #pragma once
 
 #include <bitvelocity/aggregate.hpp>
@@ -17,6 +17,9 @@ inline constexpr std::string_view view_name = "bv_support";
 inline constexpr std::string_view team_key = "team";
 /// An `agent_load`.
 inline std::string load_key(std::string_view agent) { return join_key({"load", agent}); }
+/// A `waiting_link`. Command handlers cannot scan, so the waiting cases also form a circular linked list, in the order
+/// in which they were queued. The empty ID is its head.
+inline std::string waiting_key(std::string_view case_id) { return join_key({"waiting", case_id}); }
 /// An `order_contact`.
 inline std::string order_key(std::string_view order_id) { return join_key({"order", order_id}); }
 /// An `account_contact`.
@@ -38,6 +41,12 @@ inline std::string of_order(std::string_view order_id) { return join_key({"by-or
 
 inline team::state current_team(const context& ctx) {
   return lookup<team::state>(ctx, view_name, team_key).value_or(team::state{});
+}
+
+/// Empty for a guest, and for an account that the read model does not have yet.
+inline std::string account_email(const context& ctx, std::string_view customer) {
+  const auto account = lookup<bv_support_view::account_contact>(ctx, view_name, account_key(customer));
+  return account ? account->email : "";
 }
 
 /// Whether `principal` is `customer`, or was that guest before logging in.

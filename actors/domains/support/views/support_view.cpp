@@ -1,4 +1,4 @@
-// The support read model: the lists of cases, each agent's load, and what support must know of orders and accounts.
+// The support read model: the lists of cases, each agent's load, and the contact details of orders and accounts.
 
 #include <bitvelocity/view.hpp>
 
@@ -30,6 +30,23 @@ std::vector<std::string> list_keys(const support_case::state& row) {
   return keys;
 }
 
+result<void> link_waiting(rows& view, const std::string& previous, const std::string& next) {
+  BV_TRY(view.update<waiting_link>(waiting_key(previous), [&](auto& row) { row.next = next; }));
+  return view.update<waiting_link>(waiting_key(next), [&](auto& row) { row.previous = previous; });
+}
+
+result<void> append_waiting(rows& view, const std::string& case_id) {
+  BV_ASSIGN(const auto head, view.get<waiting_link>(waiting_key("")));
+  BV_TRY(link_waiting(view, head.previous, case_id));
+  return link_waiting(view, case_id, "");
+}
+
+result<void> remove_waiting(rows& view, const std::string& case_id) {
+  BV_ASSIGN(const auto row, view.get<waiting_link>(waiting_key(case_id)));
+  view.remove(waiting_key(case_id));
+  return link_waiting(view, row.previous, row.next);
+}
+
 result<void> on_case(rows& view, const happened<support_case::event>& fact) {
   const auto key = join_key({"case", fact.id});
   BV_ASSIGN(const auto before, view.get<support_case::state>(key));
@@ -38,6 +55,11 @@ result<void> on_case(rows& view, const happened<support_case::event>& fact) {
   view.put(key, after);
   for (const auto& list_key : list_keys(before)) view.remove(list_key);
   for (const auto& list_key : list_keys(after)) view.put(list_key, after);
+
+  const bool was_waiting = before.status == support_case::status::waiting;
+  const bool is_waiting = after.status == support_case::status::waiting;
+  if (is_waiting && !was_waiting) BV_TRY(append_waiting(view, after.id));
+  if (was_waiting && !is_waiting) BV_TRY(remove_waiting(view, after.id));
 
   if (before.agent == after.agent) return {};
   if (!before.agent.empty()) BV_TRY(view.update<agent_load>(load_key(before.agent), [](auto& load) { --load.cases; }));

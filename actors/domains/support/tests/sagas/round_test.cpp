@@ -1,4 +1,4 @@
-// covers: actors/domains/support/domain.cpp actors/domains/support/sagas/letters.cpp actors/domains/support/views/*.cpp actors/domains/support/sim/playbook.cpp
+// covers: actors/domains/support/domain.cpp actors/domains/support/sagas/agents.cpp actors/domains/support/sagas/letters.cpp actors/domains/support/views/*.cpp actors/domains/support/sim/playbook.cpp
 #include "actors/domains/identity/contracts/person.hpp"
 #include "actors/domains/notifications/contracts/letter.hpp"
 #include "actors/domains/storefront/contracts/bv_storefront.hpp"
@@ -45,6 +45,7 @@ struct support_node : test::hand_run_node {
   }
   void become_available(const std::string& agent) {
     tell<team::contract>("main", team::set_availability{agent, true}, agent);
+    settle();
   }
   std::string agent_of(const std::string& id) { return look<support_case::contract>(id).agent; }
   run_status status_of(const std::string& round) {
@@ -64,7 +65,7 @@ TEST_CASE("support round: cases are spread over the available agents, and an ans
   CHECK(node.listed({case_list::queue}) == ids{"c1"});
   node.become_available("mia");
   node.become_available("sam");
-  node.send("c1", support_case::take{}, "mia");
+  CHECK(node.agent_of("c1") == "mia");
   node.open("c2");
   node.open("c3");
   CHECK(node.agent_of("c2") == "sam");
@@ -119,6 +120,66 @@ TEST_CASE("support round: the queue has escalated cases first, then the longest 
   node.settle();
   node.send("overdue", support_case::take{}, "mia");
   CHECK(node.listed({case_list::queue}) == ids{"overdue", "old", "new"});
+}
+
+TEST_CASE("support agents: becoming available assigns the ten cases that were queued first, escalated or not") {
+  support_node node;
+  node.open("overdue");
+  node.advance(1h);
+  node.settle();
+  REQUIRE(node.look<support_case::contract>("overdue").escalated);
+  for (int number = 1; number <= 14; ++number) node.open("c" + std::to_string(number), std::to_string(number));
+  node.send("c2", support_case::take{}, "kim");
+  node.send("c14", support_case::close{}, "14");
+  node.open("last");
+
+  node.become_available("mia");
+  CHECK(node.listed({case_list::mine}) == ids{"c10", "c9", "c8", "c7", "c6", "c5", "c4", "c3", "c1", "overdue"});
+  node.tell<team::contract>("main", team::set_availability{"A new name", true}, "mia");
+  node.tell<team::contract>("main", team::set_availability{"sam", false}, "sam");
+  node.settle();
+  CHECK(node.agent_of("c11").empty());
+  node.become_available("sam");
+  CHECK(node.listed({case_list::mine}, "sam") == ids{"last", "c13", "c12", "c11"});
+}
+
+TEST_CASE("support agents: an agent who misses a deadline, is suspended or is erased gets no more cases") {
+  namespace person = identity::person;
+  support_node node;
+  node.tell<person::contract>("mia", person::enrol{"mia@shop.example"});
+  node.become_available("mia");
+  node.become_available("sam");
+  node.open("c1");
+  node.open("c2");
+  node.send("c2", support_case::answer{"Today"}, "sam");
+  node.send("c1", support_case::close{}, "ada");
+  node.open("c3");
+  REQUIRE(node.agent_of("c3") == "mia");
+
+  std::vector<bv_agent> expected{{"mia", "mia", false, 0}, {"sam", "sam", true, 2}};
+  SUBCASE("a missed deadline") { node.advance(1h); }
+  SUBCASE("suspension") {
+    node.send("c3", support_case::close{}, "ada");
+    node.tell<person::contract>("mia", person::suspend{}, "");
+  }
+  SUBCASE("erasure") {
+    node.send("c3", support_case::close{}, "ada");
+    node.tell<person::contract>("mia", person::erase{}, "");
+    expected.erase(expected.begin());
+  }
+  node.settle();
+  node.open("c4");
+  CHECK(node.agent_of("c4") == "sam");
+  CHECK(node.answer<bv_agents>(list_bv_agents{}).items == expected);
+}
+
+TEST_CASE("support letters: a case that was opened before its account was known uses the account's address") {
+  support_node node;
+  node.open("c1");
+  node.tell<identity::person::contract>("ada", identity::person::enrol{"ada@shop.example"});
+  node.settle();
+  node.send("c1", support_case::answer{"Heute"}, "mia");
+  CHECK(node.look<letter::contract>("bv_case.c1.7").email == "ada@shop.example");
 }
 
 TEST_CASE("support letters: an answer is sent in the case's language, if there is an address") {

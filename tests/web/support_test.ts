@@ -192,4 +192,6 @@ test("a retry opens one case, limits count characters and cases, and erasure emp
   await mia.goto(`/desk/support/${caseId}`);
   await heading(mia, "Removed");
   await says(mia, "This message was removed.");
+  await button(mia, "Close case").click();
+  await status(mia, "Closed");
 });

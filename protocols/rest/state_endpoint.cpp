@@ -7,6 +7,7 @@
 #include "protocols/http/negotiation.hpp"
 #include "protocols/schema/file_answer.hpp"
 #include "protocols/schema/json/json.hpp"
+#include "protocols/schema/personal.hpp"
 
 namespace bv::rest {
 namespace {
@@ -54,8 +55,11 @@ void serve_state(const environment& around, const schema::aggregate_contract& co
   if (!wanted) return asked.answer.fail(wanted.error());
   const auto times = times_in(asked.asked.where);
   if (!times) return asked.answer.fail(times.error());
-  auto view = [answer = asked.answer, times = *times, contract = &contract, must_exist, entity = *entity,
-               if_none_match = asked.asked.headers.joined("If-None-Match")](result<runtime::entity_view> seen) {
+  // Erasure empties personal fields without a new version, so a client must not keep such a state.
+  const bool erasable = !around.door.callers().believes() && schema::has_personal(contract.state());
+  auto view = [erasable, answer = asked.answer, times = *times, contract = &contract, must_exist, entity = *entity,
+               if_none_match = erasable ? std::string() : asked.asked.headers.joined("If-None-Match")](
+                  result<runtime::entity_view> seen) {
     answer.send([=, seen = std::move(seen)] {
       if (!seen) return answer.problem_of(seen.error());
       if (must_exist && !exists(*contract, *seen))
@@ -64,7 +68,8 @@ void serve_state(const environment& around, const schema::aggregate_contract& co
       if (http::same_tag(if_none_match, tag)) return marked(tagged({}, tag, if_none_match), seen->stale);
       auto body = schema::to_json(contract->state(), seen->state, times);
       if (!body) return answer.problem_of(body.error());
-      return marked(tagged(http::json_response(200, *std::move(body)), tag, {}), seen->stale);
+      return marked(tagged(http::json_response(200, *std::move(body)), tag, {}, erasable ? "no-store" : revalidate),
+                    seen->stale);
     });
   };
   around.door.entities().view(asked.answer.who(), {.entity = *std::move(entity), .wanted = *wanted}, std::move(view));

@@ -206,6 +206,11 @@ class membership_test(unittest.TestCase):
                 self.assertEqual(response.get("problem", {}).get("code"), code)
         self.assertEqual(json.loads(next(member)), {"type": "notice", "id": 1, "from": "ada", "name": "cursor", "data": "7"})
 
+    def test_a_state_with_personal_fields_is_not_cached(self) -> None:
+        version = self.request("ada", "GET", CHAT + "/me").headers["etag"]
+        response = self.nodes[0].request("GET", CHAT + "/me", headers=bearer(self.tokens["ada"]) | {"If-None-Match": version})
+        self.assertEqual((response.status, response.headers["cache-control"], response.json["name"]), (200, "no-store", "ada"))
+
     def test_presence_crosses_nodes_and_is_served_over_grpc(self) -> None:
         [method] = [wish["grpc"] for wish in elements_of(self.nodes[1]) if wish.get("name") == "GetBvChatPresence"]
 

@@ -33,7 +33,9 @@ guard_options completed_for(const node_behind& node, guard_options how) {
 
 result<events_read> collect(const event_source& from, event_filter filter, runtime::log_cursor after, log_horizon until,
                             std::size_t count_max) {
-  BV_TRY(refresh_membership(from.members, filter.track_membership().get(), until.seen));
+  const auto members = filter.track_membership();
+  if (members) members->position = after;
+  BV_TRY(refresh_membership(from.members, members.get(), until.seen));
   constexpr std::size_t page_size_bytes_max = 32 * 1024;  // of each shard
   // What one question may read before it answers with what it has found: a filter may hold back nearly everything.
   auto pages_left = std::max<std::size_t>(64, 4 * after.offsets.size());

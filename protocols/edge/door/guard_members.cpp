@@ -86,11 +86,14 @@ void guard::parts::send_hiding_version(const caller& who, runtime::command_reque
       answer(std::move(outcome));
     });
   };
-  if (request.expected_version.value_or(0) == 0) return send(who, std::move(request), std::move(let_in), hide);
+  if (!request.expected_version) return send(who, std::move(request), std::move(let_in), hide);
   confirm(who, read, entity, {},
           [self = shared_from_this(), who, request = std::move(request), let_in = std::move(let_in), hide,
-           answer = std::move(answer)](const result<void>& readable) {
-            readable ? self->send(who, request, let_in, hide) : answer(failure(readable.error()));
+           answer = std::move(answer)](const result<void>& readable) mutable {
+            // To a non-member, every entity looks as if it did not exist. The handler decides whether it can be created.
+            const bool creates = request.expected_version == 0U && !readable && readable.error().code == "not_a_member";
+            if (creates) request.expected_version.reset();
+            readable || creates ? self->send(who, request, let_in, hide) : answer(failure(readable.error()));
           });
 }
 

@@ -109,7 +109,7 @@ void audience::apply_changes(const shown_event& event, std::span<const runtime::
     stream->members->record(event.entity, event.offset, changes);
     if (stream->members->shows_after(event.entity, event.offset) && !stream->members->is_too_large())
       topics_[event.entity.text()].insert(stream);
-    else
+    else if (stream->filter.entity() || stream->members->shows(event.entity, event.offset))
       fall_behind(*stream);
   }
 }
@@ -161,6 +161,7 @@ void audience::retry_postponed() {
 
 result<void> audience::catch_up(seat& one, const log_horizon& until) {
   reads_left_ = reads_a_visit_and_shard_max * head_.offsets.size();
+  if (one.members) one.members->position = one.at;
   while (!covers(one.at, head_)) {
     if (!one.reading) {
       const log_horizon horizon{head_, furthest(until.seen, head_)};
@@ -229,6 +230,7 @@ void audience::leave_topic(const std::string& topic, seat& one) {
 void audience::fall_behind(seat& one) {
   leave_topics(one);
   one.at = furthest(std::move(one.at), head_);
+  if (one.members && !one.members->known.offsets.empty()) one.members->known = furthest(one.members->known, head_);
   one.level = false;
   stir(one.shared_from_this());  // it may have got room while it still counted as level
 }

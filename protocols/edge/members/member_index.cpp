@@ -12,8 +12,8 @@
 namespace bv::edge {
 namespace {
 
-/// Per shard. Requests fail while the read model is further behind.
-constexpr std::uint64_t members_lag_events_max = 100'000;
+/// Per shard. Requests fail while the read model is further behind. Its stored cursor may trail it by 10,000 events.
+constexpr std::uint64_t members_lag_events_max = 30'000;
 /// A stream that knows less than this is loaded from the rows again, which is cheaper than reading the log.
 constexpr std::uint64_t replayed_events_max = 4096;
 constexpr std::size_t replay_page_size_bytes_max = std::size_t{256} << 10;

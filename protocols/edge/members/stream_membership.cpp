@@ -3,7 +3,17 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/runtime/shard_of.hpp"
+
 namespace bv::edge {
+namespace {
+
+bool has_passed(const runtime::log_cursor& cursor, const entity_key& entity, storage::event_offset offset) {
+  return !cursor.offsets.empty() && offset != runtime::membership_periods::open_end &&
+         offset <= cursor.offsets[runtime::shard_of(entity, cursor.offsets.size()).value];
+}
+
+}  // namespace
 
 stream_membership::stream_membership(std::string tenant, std::string principal,
                                      std::vector<const schema::aggregate_contract*> types)
@@ -19,12 +29,14 @@ stream_membership::stream_membership(entity_key entity, std::string principal, s
 void stream_membership::restore(const entity_key& entity, std::string_view principal,
                                 runtime::membership_periods periods) {
   if (!restricts(entity)) return;
+  if (!entity_ && !periods_.contains(entity) && has_passed(position, entity, periods.last_end())) return;
   (principal == runtime::any_principal ? for_anyone_ : periods_[entity]) = std::move(periods);
   find_end();
 }
 
 void stream_membership::record(const entity_key& entity, storage::event_offset offset,
                                std::span<const runtime::membership_change> changes) {
+  if (has_passed(known, entity, offset)) return;
   for (const auto& change : changes) {
     const bool for_anyone = entity_ && change.principal == runtime::any_principal;
     if ((!for_anyone && change.principal != principal_) || entity.tenant() != tenant_ || !restricts(entity)) continue;

@@ -17,7 +17,7 @@ namespace bv::edge {
 /// for every cursor. It must know every change up to the event that it is asked about, and may know later ones.
 class stream_membership {
  public:
-  /// Of current and past memberships of one principal.
+  /// Of the memberships that one stream knows.
   static constexpr std::size_t entities_max = 50'000;
 
   /// A stream by type. It shows an entity's events from the principal's joining event to its leaving event, and all
@@ -55,6 +55,8 @@ class stream_membership {
 
   /// It knows every change up to here; empty before it is loaded. Maintained by member_index.
   runtime::log_cursor known;
+  /// The reader's cursor, if it is set: memberships that ended before it are not loaded.
+  runtime::log_cursor position;
 
  private:
   [[nodiscard]] bool is_own(const entity_key& entity) const;

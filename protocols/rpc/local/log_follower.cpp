@@ -78,7 +78,9 @@ bool log_follower::parts::feed(following& one) {
   const auto refresh = [&](const runtime::log_cursor& needed) {
     return edge::refresh_membership(door.log().members, one.members.get(), needed);
   };
-  if (const auto known = refresh(*one.at); !known) return !edge::is_members_lag(known.error()) && end(known.error());
+  if (one.members) one.members->position = *one.at;
+  if (const auto known = one.members ? refresh(ends_of(events)) : result<void>(); !known)
+    return !edge::is_members_lag(known.error()) && end(known.error());
   bool spoke = false;
   const auto more = read_on(events, *one.at, page_size_bytes_max, one.wanted.interests(),
                             [&](runtime::event_page& page) -> result<void> {

@@ -168,7 +168,7 @@ TEST_CASE("membership: a command does not tell a non-member the version") {
   CHECK(club.send(club.user("ada"), say).value().version == 1);
   CHECK(club.send(club.user("bob"), say).value().version == 0);
   CHECK(club.send(club.user("ada"), say, 0).error().message == "the version is 1");
-  CHECK(club.send(club.user("bob"), say, 0).error().message == "the entity does not have the expected version");
+  CHECK(club.send(club.user("bob"), say, 0).value().version == 0);  // as if the entity did not exist
   CHECK(club.send(club.user("ada"), say, 1));
   for (const std::uint64_t guess : {1U, 2U}) CHECK(code_of(club.send(club.user("bob"), say, guess)) == "not_a_member");
 }

@@ -218,6 +218,20 @@ TEST_CASE("member streams: events and signals reach the current members without 
   for (const auto& other : std::span(clients).subspan(1)) CHECK(other.calls + other.signals == 0);
 }
 
+TEST_CASE("member index: a stream does not load the memberships that ended before its cursor") {
+  journal cluster;
+  streaming_node host(cluster);
+  cluster.change(key("tea"), "ada");
+  cluster.change(key("old"), "ada");
+  cluster.change(key("old"), "", "ada");
+  host.settle();
+  for (std::uint16_t shard = 0; shard < shards; ++shard) host.log.project(shard, 3);
+  subscriber client{"ada", "club", "", ends_of(host.log)};
+  host.connect(client);
+  host.settle();
+  CHECK(client.stream->members->entities() == std::vector{key("tea")});
+}
+
 TEST_CASE("member index: a table of other contracts is not used, and streams wait for its rebuild") {
   journal cluster;
   streaming_node host(cluster);

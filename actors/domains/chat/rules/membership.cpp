@@ -25,6 +25,13 @@ result<void> require_authority_over(const state& current, const context& ctx, co
   return {};
 }
 
+/// A user blocks another by leaving their direct room.
+bool has_blocked_caller(const context& ctx, const std::string& user) {
+  const auto room_id = direct_room_id(ctx.principal, user);
+  return lookup_room(ctx, room_id).kind == room_kind::direct &&
+         !lookup<stored::member_row>(ctx, view_name, keys::member(room_id, user));
+}
+
 decision<event> admit(const state& current, const context& ctx, const std::string& user) {
   if (current.bans.find(user)) return forbidden("user_banned", user + " is banned from the room");
   if (current.members.size() >= members_max) return rejected("room_full", "the room has 10,000 members");
@@ -82,10 +89,10 @@ result<void> check_room_limit(const context& ctx, const std::string& user) {
   return rejected("too_many_rooms", user + " is a member of 1,000 rooms and must leave one first");
 }
 
-result<void> check_user_exists(const context& ctx, const std::string& user) {
+result<void> check_user_available(const context& ctx, const std::string& user) {
   const auto profile = lookup<stored::profile_row>(ctx, view_name, keys::profile(user));
-  if (profile && !profile->name.empty()) return {};
-  return unknown("chat_user_unknown", user + " does not exist or has not chosen a display name", "user");
+  if (profile && !profile->name.empty() && !has_blocked_caller(ctx, user)) return {};
+  return unknown("chat_user_unknown", user + " does not exist, has no display name or is not available", "user");
 }
 
 decision<event> on(const state& current, const join&, const context& ctx) {
@@ -102,7 +109,7 @@ decision<event> on(const state& current, const leave&, const context& ctx) {
 decision<event> on(const state& current, const add_member& cmd, const context& ctx) {
   BV_TRY(require_writable(current, ctx, is_open_to_all(current) ? room_role::member : room_role::moderator));
   if (current.members.find(cmd.user)) return events{};
-  BV_TRY(check_user_exists(ctx, cmd.user));
+  BV_TRY(check_user_available(ctx, cmd.user));
   return admit(current, ctx, cmd.user);
 }
 

@@ -75,6 +75,9 @@ decision<event> set_reaction(const state& current, const context& ctx, const std
 decision<event> on(const state& current, const post& cmd, const context& ctx) {
   BV_TRY(require_writable(current, ctx, room_role::member));
   BV_TRY(check_not_empty(cmd.text, cmd.picture.has_value()));
+  // Clients remove these segments from a URL's path, so a moderator could not address the message to delete it.
+  if (cmd.message_id == "." || cmd.message_id == "..")
+    return rejected("message_id_taken", "the IDs . and .. are reserved; choose another", "messageId");
 
   // The count is read before the ID, so the read model has at least that many posts when the ID is looked up.
   const auto indexed_count = std::min(lookup_room(ctx, ctx.self.id()).message_count, current.message_count);

@@ -26,8 +26,8 @@ result<void> require_writable(const state& current, const context& ctx, room_rol
 
 /// Rejects a user who cannot join another room.
 result<void> check_room_limit(const context& ctx, const std::string& user);
-/// Rejects a user without a display name, who may not exist.
-result<void> check_user_exists(const context& ctx, const std::string& user);
+/// Rejects a user without a display name, who may not exist, and a user who has blocked the caller.
+result<void> check_user_available(const context& ctx, const std::string& user);
 
 // membership.cpp
 decision<event> on(const state& current, const join& cmd, const context& ctx);

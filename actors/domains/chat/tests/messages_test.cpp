@@ -111,6 +111,45 @@ TEST_CASE("messages: reactions are grouped by emoji, can be withdrawn at once, a
   world.must("ada", room::react{"m1", "🍵"});
 }
 
+TEST_CASE("messages: an ID that cannot be part of a URL's path is rejected") {
+  chat_world world;
+  world.open_room();
+  for (const auto* id : {".", ".."}) CHECK(world.send("bob", room::post{id, "text"}) == "message_id_taken");
+  world.must("bob", room::post{"...", "text"});
+}
+
+TEST_CASE("messages: a user who has left a direct room cannot be added to other rooms by its other user") {
+  chat_world world;
+  world.open_room();
+  world.must("ada", room::create{"Offers", "", false}, "offers");
+  REQUIRE(world.send_own("eve", user::set_name{"Eve"}) == "ok");
+  const auto direct = direct_room_id("ada", "eve");
+  world.must("ada", room::open_direct{"eve"}, direct);
+  world.must("ada", room::add_member{"eve"});
+  world.must("eve", room::leave{});
+
+  world.must("eve", room::leave{}, direct);
+  for (const auto* id : {"tea", "offers"}) CHECK(world.send("ada", room::add_member{"eve"}, id) == "chat_user_unknown");
+  world.must("bob", room::add_member{"eve"});
+
+  world.must("eve", room::open_direct{"ada"}, direct);
+  world.must("ada", room::leave{}, direct);
+  world.must("ada", room::add_member{"eve"}, "offers");
+}
+
+TEST_CASE("messages: the longest emoji sequences are valid reactions") {
+  chat_world world;
+  world.open_room();
+  world.post_many(1);
+  const std::vector<std::string> emojis{
+      "\U0001F3F4\U000E0067\U000E0062\U000E0073\U000E0063\U000E0074\U000E007F",
+      "\U0001F468\u200D\U0001F469\u200D\U0001F467\u200D\U0001F466",
+      "\U0001F469\U0001F3FD\u200D\u2764\uFE0F\u200D\U0001F48B\u200D\U0001F468\U0001F3FF", "\u00A9\uFE0F",
+      "#\uFE0F\u20E3"};
+  for (const auto& emoji : emojis) world.must("bob", room::react{"m1", emoji});
+  CHECK(world.message("m1").reactions.size() == emojis.size());
+}
+
 TEST_CASE("messages: text in any script is stored unchanged and can be searched") {
   const std::vector<std::pair<std::string, std::string>> texts_and_words{
       {"Grüner Tee aus KÖLN", "koln TEE"},
@@ -119,6 +158,9 @@ TEST_CASE("messages: text in any script is stored unchanged and can be searched"
       {"אני אוהבת תה ירוק", "ירוק"},
       {"मुझे चाय पसंद है", "चाय"},
       {"Зелёный ЧАЙ", "чай"},
+      {"\tindented\r\nwindows\r\n", "indented windows"},
+      {"\u00A0100\u00A0km\u2028next\u2029paragraph", "100 km"},
+      {"می\u200Cخواهم", "خواهم"},
       {"family 👨‍👩‍👧\nsecond line", "👨‍👩‍👧"},
       {"<script>alert('x')</script> & \"quotes\"", "<script>"}};
   chat_world world;

@@ -55,12 +55,13 @@ void sim_node::see_committed(storage::shard_id shard, storage::log_index through
 void sim_node::see_whether_it_leads() {
   // Later it may have given up waiting until it is level.
   if (process_->has_led || around_.time.now() - turns_since_ >= runtime::facts_watch::waits_at_most) return;
-  std::vector<storage::log_index> taken_in;
-  for (const auto& one : process_->actors->cluster().shards) {
-    process_->has_led = process_->has_led || one.serving;
-    taken_in.push_back(one.taken_in);
-  }
-  if (process_->has_led) around_.replicas->serves(id().value, taken_in);
+  process_->has_led = std::ranges::any_of(process_->actors->cluster().shards, &runtime::shard_status::serving);
+  if (!process_->has_led) return;
+  // The store is exact. The node's status is not: a follower updates its `taken_in` only once per tick.
+  std::vector<storage::log_index> applied;
+  for (std::uint16_t i = 0; i < around_.what.where.shards; ++i)
+    applied.push_back(process_->store.derived->through(storage::shard_id{i}));
+  around_.replicas->serves(id().value, applied);
 }
 
 void sim_node::see_frame(runtime::node_id to, bytes_view data) {

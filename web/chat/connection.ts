@@ -6,6 +6,7 @@ import { Backoff } from "../shared/backoff";
 import type { Problem } from "../shared/client";
 import type { Outcome } from "../shared/use_answer";
 import { me, start } from "../shared/who";
+import { RecentEvents } from "./recent_events";
 import type { RoomEvent } from "./types";
 
 /** The node reports the stream's position every 15 s. */
@@ -32,6 +33,7 @@ export type Update =
 export const status = signal<"connecting" | "connected" | "disconnected" | "loggedOut">("connecting");
 /** Increases when the stream starts without a cursor. Whatever was loaded before may have missed events. */
 export const streamStarts = signal(0);
+export const recentEvents = new RecentEvents(me);
 
 const unreachable: Problem = { ok: false, code: "node_unreachable", status: 0, detail: "there is no connection" };
 const listeners = new Set<(update: Update) => void>(), inFlight = new Map<number, (outcome: Outcome<unknown>) => void>();
@@ -89,7 +91,10 @@ function receive(message: Received): void {
       return send({ type: "subscribe", id: "user", entity: `bv_chat_user/${me}` });
     case "subscribed":
       if (message.id === "user") return publish({ kind: "user" });
-      if (cursor === undefined) streamStarts.value++;
+      if (cursor === undefined) {
+        recentEvents.clear();
+        streamStarts.value++;
+      }
       cursor = message.cursor;
       backoff.working(performance.now());
       status.value = "connected";
@@ -100,6 +105,7 @@ function receive(message: Received): void {
     case "event":
       if (message.id === "user") return publish({ kind: "user" });
       cursor = message.cursor;
+      recentEvents.add(idOf(message.event.partitionKey), message.event, performance.now());
       return publish({ kind: "event", room: idOf(message.event.partitionKey), event: message.event });
     case "notice":
       if (message.name === "typing" && message.from !== me) publish({ kind: "typing", room: idOf(message.entity), user: message.from });

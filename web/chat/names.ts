@@ -1,9 +1,12 @@
 // Display names. Events and reactions carry only user IDs.
 import { type Signal, signal } from "@preact/signals";
 import { node } from "../shared/node";
+import { failureOf } from "../shared/queued";
+import { throttledQueue } from "../shared/throttle";
 import type { Person } from "./types";
 
 const namesMax = 5000;
+const lookupIntervalMs = 4000, lookupBurst = 20, retryDelayMs = 30_000;
 const names = new Map<string, Signal<string>>();
 
 function add(user: string, name: string): Signal<string> {
@@ -15,11 +18,18 @@ export function rememberName(user: string, name: string): void {
   (names.get(user) ?? add(user, name)).value = name;
 }
 
+const lookUp = throttledQueue(async (user) => {
+  if (names.get(user)?.peek() !== "") return;
+  const found = await node.query("GetBvChatPresence", { user });
+  if (found.ok) rememberName(user, found.value.user.name);
+  else if (failureOf(found.status) !== "rejected") setTimeout(() => lookUp(user), retryDelayMs);
+}, lookupIntervalMs, lookupBurst);
+
 /** The user's ID until the name is known, or if there is none. A component that calls it is rendered again with the name. */
 export function nameOf(user: string): string {
-  if (!names.has(user))
-    void node.query("GetBvChatPresence", { user }).then((found) => (found.ok ? rememberName(user, found.value.user.name) : names.delete(user)));
-  return (names.get(user) ?? add(user, "")).value || user;
+  const known = names.get(user), name = known ?? add(user, "");
+  if (!known) lookUp(user);
+  return name.value || user;
 }
 
 export const labelOf = (person: Person): string => person.name || person.id;

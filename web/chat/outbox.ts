@@ -1,4 +1,5 @@
-import { openOutbox, type Queued } from "../shared/outbox";
+import { openOutbox } from "../shared/outbox";
+import type { Queued } from "../shared/queued";
 import type { Outcome } from "../shared/use_answer";
 import { command, listen } from "./connection";
 import type { Post } from "./types";

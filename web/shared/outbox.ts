@@ -4,16 +4,9 @@
 // tab that sends the same queue has a second effect. A rejected item stays, with its reason, and does not block later ones.
 import { type ReadonlySignal, signal } from "@preact/signals";
 import { reasonOf } from "../design/states";
-import type { Problem } from "./client";
+import { failureOf, parseQueued, type Queued } from "./queued";
 import type { Outcome } from "./use_answer";
 import { me } from "./who";
-
-export interface Queued<Content> {
-  id: string;
-  order: number;
-  content: Content;
-  rejection?: string | undefined;
-}
 
 export interface Outbox<Content> {
   items: ReadonlySignal<readonly Queued<Content>[]>;
@@ -28,13 +21,11 @@ export interface Outbox<Content> {
 const itemsMax = 100, retryDelayMs = 3000;
 
 const newId = (): string => Array.from(crypto.getRandomValues(new Uint8Array(12)), (byte) => byte.toString(16).padStart(2, "0")).join("");
-/** After 401, the item waits for the same user's next login. */
-const isTemporary = ({ status }: Problem<unknown>): boolean => [0, 401, 408, 429, 502, 503, 504].includes(status);
 
-export function openOutbox<Content>(application: string, send: (item: Queued<Content>) => Promise<Outcome<unknown>>): Outbox<Content> {
+export function openOutbox<Content extends { text: string }>(application: string, send: (item: Queued<Content>) => Promise<Outcome<unknown>>): Outbox<Content> {
   const prefix = `bv-outbox/${application}/${me}/`;
   const read = (): Queued<Content>[] => Object.keys(localStorage).filter((key) => key.startsWith(prefix))
-    .flatMap((key) => (JSON.parse(localStorage.getItem(key) ?? "null") as Queued<Content> | null) ?? [])
+    .flatMap((key) => parseQueued<Content>(localStorage.getItem(key)) ?? [])
     .sort((first, second) => first.order - second.order);
   const items = signal(read());
   let sending = false, timer: ReturnType<typeof setTimeout> | undefined;
@@ -58,7 +49,7 @@ export function openOutbox<Content>(application: string, send: (item: Queued<Con
   /** False if the item is still waiting. */
   function settle(item: Queued<Content>, outcome: Outcome<unknown>): boolean {
     if (outcome.ok || localStorage.getItem(prefix + item.id) === null) discard(item);
-    else return !isTemporary(outcome) && store({ ...item, rejection: reasonOf(outcome) });
+    else return failureOf(outcome.status) !== "temporary" && store({ ...item, rejection: reasonOf(outcome), unsure: item.unsure || failureOf(outcome.status) === "unsure" });
     return true;
   }
 
@@ -66,6 +57,7 @@ export function openOutbox<Content>(application: string, send: (item: Queued<Con
     if (sending) return;
     sending = true;
     clearTimeout(timer);
+    timer = undefined;
     for (let item; (item = items.peek().find((queued) => !queued.rejection)); ) {
       const outcome = await send(item);
       if (settle(item, outcome)) continue;
@@ -87,9 +79,8 @@ export function openOutbox<Content>(application: string, send: (item: Queued<Con
   addEventListener("storage", ({ key }) => {
     if (key !== null && !key.startsWith(prefix)) return;
     items.value = read();
-    // The tab that added an item sends it, unless it is closed first.
-    clearTimeout(timer);
-    timer = setTimeout(() => void flush(), retryDelayMs);
+    // The tab that added an item sends it, unless it is closed first. A running timer may be the node's Retry-After.
+    if (!sending) timer ??= setTimeout(() => void flush(), retryDelayMs);
   });
   return { items, add, discard, flush: () => void flush(), retry: (item) => void (store({ ...item, rejection: undefined }) && flush()) };
 }

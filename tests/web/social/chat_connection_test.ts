@@ -3,11 +3,12 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
 import type { Page, WebSocketRoute } from "playwright-core";
 import { serve } from "../../protocols/access/clients/node.mjs";
 import { eventually, type RunningNode, startShop } from "../harness/browser";
-import { chat, composer, createRoom, nameUsers, post, queued, stored, texts, write } from "./chat_steps";
-import { button, cached, look, numbered, shows, visitNamed } from "./steps";
+import { chat, composer, createRoom, listed, nameUsers, post, queued, stored, texts, write } from "./chat_steps";
+import { button, cached, look, numbered, setHidden, shows, visitNamed } from "./steps";
 
 const listeners = await Promise.all([1, 2, 3].map(() => serve(undefined)));
 const seeds = listeners.map((listener) => `127.0.0.1:${(listener.address() as AddressInfo).port}`);
@@ -168,6 +169,63 @@ test("messages from the time without a connection appear, and a rejected one kee
   await look(page, "chat-rejected");
   await button(page, "Discard").click();
   await shows(queued(page), []);
+  await page.context().close();
+});
+
+test("a failed reload after a gap in the stream is repeated, and older pages cannot hide the failure", async () => {
+  await createRoom(b, "gap", "ada", "bob");
+  const page = await visitNamed(b, "ada", "/chat/rooms/gap"), wire = await intercept(page);
+  await post(b, "ada", "gap", ...numbered("Earlier", 60));
+  await page.reload();
+  await write(page, "Before");
+  await shows(texts(page).last(), ["Before"]);
+  let failing = true, olderPages = 0;
+  await page.route(/\/messages(\?|$)/, (route) => {
+    if (route.request().url().includes("before=")) olderPages++;
+    else if (failing) return route.fulfill({ status: 500, contentType: "application/problem+json", json: { code: "internal", status: 500, detail: "broken" } });
+    return route.continue();
+  });
+  wire.refusing = true;
+  wire.sockets.at(-1)!.socket.send(JSON.stringify({ type: "error", id: "rooms", problem: { status: 410 } }));
+  await page.getByText("Reconnecting…").waitFor();
+  await post(b, "bob", "gap", "Missed");
+  wire.refusing = false;
+  await page.getByRole("log").getByRole("alert").waitFor();
+  await button(page, "Older messages").dispatchEvent("click");
+  await post(b, "bob", "gap", "After");
+  await shows(texts(page).last(), ["After"]);
+  assert.equal(olderPages, 0);
+  failing = false;
+  await eventually("the gap is filled", async () => (await texts(page).allTextContents()).slice(-3).join() === "Before,Missed,After");
+  await page.context().close();
+});
+
+test("a busy room causes one room list and one read cursor per 3 s after a burst, and none in a hidden tab", async () => {
+  await createRoom(b, "busy", "ada", "bob");
+  const page = await visitNamed(b, "ada", "/chat/rooms/busy"), counts = { lists: 0, cursors: 0 };
+  await write(page, "Ready");
+  await shows(texts(page), ["Ready"]);
+  const startMs = performance.now();
+  page.on("request", (request) => {
+    const path = new URL(request.url()).pathname;
+    if (path.endsWith("/markRead")) counts.cursors++;
+    if (/\/(rooms|ListBvChatRooms)$/.test(path)) counts.lists++;
+  });
+  async function talkFor(durationMs: number): Promise<void> {
+    for (const endMs = performance.now() + durationMs; performance.now() < endMs; await delay(250)) await post(b, "bob", "busy", "More");
+  }
+  await talkFor(10_000);
+  const intervals = Math.ceil((performance.now() - startMs) / 3000);
+  assert.ok(counts.lists > 0 && counts.lists <= 8 + intervals && counts.cursors > 0 && counts.cursors <= 3 + intervals, JSON.stringify(counts));
+  await setHidden(page, true);
+  await post(b, "bob", "busy", "Hidden");
+  await shows(texts(page).last(), ["Hidden"]);
+  const lists = counts.lists;
+  await talkFor(3500);
+  assert.equal(counts.lists, lists);
+  await post(b, "bob", "busy", "Last");
+  await setHidden(page, false);
+  await listed(page, "busy").getByText("Last").waitFor();
   await page.context().close();
 });
 

@@ -1,10 +1,13 @@
 // The chat page's logic that needs no browser.
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { bounded, type History, messagesMax, withEvent } from "../../../web/chat/room/history";
+import { test, type TestContext } from "node:test";
+import { RecentEvents } from "../../../web/chat/recent_events";
+import { bounded, type History, messagesMax, nextUnquoted, withEvent, withQuotation } from "../../../web/chat/room/history";
 import { mentionedIn, partialMention } from "../../../web/chat/room/mentions";
 import type { RoomEvent } from "../../../web/chat/types";
 import { Backoff } from "../../../web/shared/backoff";
+import { failureOf, parseQueued } from "../../../web/shared/queued";
+import { throttled, throttledQueue } from "../../../web/shared/throttle";
 
 const event = (name: string, payload: object): RoomEvent => ({ eventType: `chat.bv_room.${name}.v1`, payload }) as RoomEvent;
 const posted = (number: number, replyTo = ""): RoomEvent =>
@@ -48,6 +51,59 @@ test("a full list drops messages at the far end, and offers to load them again",
   const newer = bounded(full, "newer"), older = bounded(full, "older");
   assert.deepEqual([ids(newer)[0], newer.items.length, newer.hasOlder, newer.hasNewer], ["m1", messagesMax, true, false]);
   assert.deepEqual([ids(older)[0], older.items.length, older.hasOlder, older.hasNewer], ["m0", messagesMax, false, true]);
+});
+
+test("a quotation is loaded only for a reply in the list whose original is not, and only once", () => {
+  const history = historyOf(posted(2), posted(3, "m1"), posted(4, "m2"));
+  assert.equal(nextUnquoted(history), "m3");
+  assert.equal(nextUnquoted(withEvent(withQuotation(history, "m3", undefined), posted(3, "m1"))), undefined);
+  assert.equal(nextUnquoted(withEvent({ ...historyOf(posted(2)), hasNewer: true }, posted(3, "m1"))), undefined);
+});
+
+test("recent events are kept per room, and are dropped at a gap in the stream or in the membership", () => {
+  const recent = new RecentEvents("ada"), edit = event("edited", { messageId: "m1", text: "old" });
+  const hasEdit = (room: string, nowMs = 0): boolean => recent.of(room, nowMs).includes(edit);
+  for (const room of ["a", "b"]) recent.add(room, edit, 0);
+  recent.add("a", event("joined", { user: "bob" }), 0);
+  assert.deepEqual([hasEdit("a"), hasEdit("c"), hasEdit("a", 60_000)], [true, false, false]);
+  recent.add("a", event("joined", { user: "ada" }), 0);
+  assert.deepEqual([hasEdit("a"), hasEdit("b")], [false, true]);
+  recent.clear();
+  assert.equal(hasEdit("b"), false);
+});
+
+/** Returns a function that lets one interval pass. */
+function mockTimers(context: TestContext): () => void {
+  const timers: (() => void)[] = [];
+  context.mock.method(globalThis, "setTimeout", (action: () => void) => timers.push(action));
+  return () => timers.splice(0).forEach((action) => action());
+}
+
+test("a throttle allows a burst, then one run per interval, loses no call, and recovers when idle", (context) => {
+  let runs = 0;
+  const tick = mockTimers(context), call = throttled(() => runs++, 3000, 3);
+  const flood = (): void => Array.from({ length: 10 }).forEach(call);
+  flood();
+  assert.equal(runs, 3);
+  for (let interval = 0; interval < 20; ++interval) [flood, tick].forEach((step) => step());
+  assert.equal(runs, 23);
+  for (let interval = 0; interval < 9; ++interval) tick();
+  flood();
+  assert.equal(runs, 26);
+});
+
+test("a throttled queue runs each waiting key once, newest first", (context) => {
+  const keys: string[] = [], tick = mockTimers(context), add = throttledQueue((key) => keys.push(key), 4000, 2);
+  for (const key of "abcdc") add(key);
+  assert.equal(keys.join(""), "ab");
+  for (let interval = 0; interval < 5; ++interval) tick();
+  assert.equal(keys.join(""), "abcd");
+});
+
+test("an outbox skips malformed values, and does not take an unknown outcome for a rejection", () => {
+  const item = { id: "1", order: 1, content: { text: "" } };
+  assert.deepEqual([null, "{", "null", "7", '{"id":"1","order":1}', JSON.stringify(item)].flatMap((stored) => parseQueued(stored) ?? []), [item]);
+  assert.deepEqual([429, 403, 500, 200].map(failureOf), ["temporary", "rejected", "unsure", "unsure"]);
 });
 
 test("a mention is a whole name after an @, and not part of an email address", () => {

@@ -203,6 +203,8 @@ test("an owner adds, promotes and bans a member, whose view closes with the reas
   await button(ada, "Members and settings").click();
   await button(ada, "Add people").click();
   await ada.getByRole("searchbox").fill("bob");
+  await button(ada, "Add Bob").waitFor();
+  await look(ada, "chat-add-people");
   await button(ada, "Add Bob").click();
   await openRoom(bob, "board");
   await button(ada, "Manage Bob").click();

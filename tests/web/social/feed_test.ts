@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Locator, Page } from "playwright-core";
 import { api, eventually, startShop, visit, visitAs } from "../harness/browser";
-import { button, cached, command, isFocused, link, look, markup, numbered, shows, tabTo, visitNamed } from "./steps";
+import { button, cached, isFocused, link, look, markup, numbered, setHidden, shows, submit, tabTo, visitNamed } from "./steps";
 
 const node = await startShop("dev", { BV_NODE_SAMPLE_DATA: "false" });
 
@@ -247,6 +247,60 @@ test("posts written offline survive a reload and are sent in order, and a reject
   await page.context().close();
 });
 
+test("a user deletes a comment, and blocks from a profile", async () => {
+  const page = await reader("uma", "vic", ["Debatable"], "/feed/people/vic/posts/debatable");
+  await write(page, "Your comment", "Hasty");
+  await choose(page, "Hasty", "Delete");
+  await look(page, "feed-delete-comment");
+  await submit(page.getByRole("dialog"));
+  await shows(texts(page), ["Debatable"]);
+  await page.goto("/feed/people/vic");
+  await button(page, "Block Vic").click();
+  await look(page, "feed-profile-block");
+  await submit(page.getByRole("dialog"));
+  await page.getByText("You have blocked this user.").waitFor();
+  await page.context().close();
+});
+
+test("posts that were edited or deleted while the tab was hidden are current when it is shown", async () => {
+  const page = await reader("wes", "xia", ["Draft", "Regret", "Live"]);
+  await shows(texts(page), ["Live", "Regret", "Draft"]);
+  await Promise.all([page.waitForResponse("**/api/events/stream*"), page.reload()]);
+  await card(page, "Live").waitFor();
+  await feed("xia", "DELETE", "/me/posts/live");
+  await shows(texts(page), ["Regret", "Draft"]);
+  const closed = page.waitForEvent("requestfailed", (request) => request.url().includes("/api/events/stream"));
+  await setHidden(page, true);
+  await closed;
+  await feed("xia", "PATCH", "/me/posts/draft", { text: "Final" });
+  await feed("xia", "DELETE", "/me/posts/regret");
+  await setHidden(page, false);
+  await shows(texts(page), ["Final"]);
+  await page.context().close();
+});
+
+test("a waiting post is not sent after another user has logged in, and is sent when its author returns", async () => {
+  const secured = await startShop("jwt", { BV_NODE_SAMPLE_DATA: "false" });
+  const page = await visitAs(secured, "author@example.com", [], "/feed", { serviceWorkers: "block" }), context = page.context();
+  const other = (await visitAs(secured, "other@example.com", [], "/healthz")).context(), authorCookies = await context.cookies();
+  await page.getByLabel("Name").fill("Ada");
+  await button(page, "Continue").click();
+  await link(page, "Find people to follow").waitFor();
+  await context.setOffline(true);
+  await write(page, "Your post", "Mine");
+  await shows(page.locator(".queued > .user-text"), ["Mine"]);
+  await context.addCookies(await other.cookies());
+  let attempts = 0;
+  page.on("response", (response) => response.url().endsWith("/post") && attempts++);
+  await context.setOffline(false);
+  await page.getByRole("heading", { name: "Create your profile" }).waitFor();
+  assert.equal(attempts, 0);
+  await context.addCookies(authorCookies);
+  await page.reload();
+  await shows(page.locator("article.post .user-text"), ["Mine"]);
+  await Promise.all([context.close(), other.close()]);
+});
+
 test("keyboard only: post, like, comment and mute", async () => {
   const page = await reader("quin", "rae", ["Readable"]), { keyboard } = page;
   await card(page, "Readable").waitFor();
@@ -325,6 +379,8 @@ test("with logins: a visitor is asked to log in, a follower gets new posts, and 
   await button(customer, "Send report").click();
   await customer.getByText("Staff will review it.").waitFor();
   await goTo(staff, "Reports");
-  await command(button(staff, "Keep post"));
+  await button(staff, "Keep post").click();
+  await look(staff, "feed-keep");
+  await submit(staff.getByRole("dialog"));
   await staff.getByText("No reports are waiting.").waitFor();
 });

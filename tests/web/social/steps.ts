@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { BrowserContextOptions, Locator, Page } from "playwright-core";
 import { eventually, judge, visit } from "../harness/browser";
 
-export { button, command, markup } from "../desk_steps";
+export { button, command, markup, submit } from "../desk_steps";
 
 /** In auth mode dev. */
 export function visitNamed(node: { url: string }, name: string, path: string, options: BrowserContextOptions = {}): Promise<Page> {
@@ -25,6 +25,9 @@ export async function shows(elements: Locator, expected: readonly string[]): Pro
   let texts: string[] = [];
   await eventually("the texts are shown", async () => isDeepStrictEqual((texts = await elements.allTextContents()), expected)).catch(() => assert.deepEqual(texts, expected));
 }
+
+export const setHidden = (page: Page, hidden: boolean): Promise<unknown> =>
+  page.evaluate((value) => Object.defineProperty(document, "hidden", { value, configurable: true }).dispatchEvent(new Event("visibilitychange")), hidden);
 
 export const isFocused = (element: Locator): Promise<boolean> => element.evaluate((node) => node === document.activeElement);
 

@@ -1,6 +1,6 @@
 // The room's members, roles, bans and settings.
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useMemo, useRef, useState } from "preact/hooks";
 import { useLocation } from "wouter-preact";
 import { Dialog } from "../../design/dialog";
 import { Field } from "../../design/field";
@@ -12,6 +12,7 @@ import { CommandButton } from "../../desk/parts/command";
 import type { Typed } from "../../desk/parts/typed";
 import type { AskOptions } from "../../shared/client";
 import { node } from "../../shared/node";
+import { throttled } from "../../shared/throttle";
 import type { Outcome } from "../../shared/use_answer";
 import { usePages } from "../../shared/use_pages";
 import { useUpdates } from "../connection";
@@ -22,10 +23,14 @@ import { PeoplePicker, PersonLine } from "../rooms/people_picker";
 import type { Member, MyRoom } from "../types";
 
 const ranks = { member: 0, moderator: 1, owner: 2 };
+const refreshIntervalMs = 6000, refreshBurst = 8;
 
 /** Calls `refresh` when a member, role or ban of the room changes. */
-export const useMemberChanges = (room: string, refresh: () => void): void =>
-  useUpdates((update) => update.kind === "event" && update.room === room && !("messageId" in update.event.payload) && refresh());
+export function useMemberChanges(room: string, refresh: () => void): void {
+  const latest = useRef(refresh), refreshSoon = useMemo(() => throttled(() => latest.current(), refreshIntervalMs, refreshBurst), []);
+  latest.current = refresh;
+  useUpdates((update) => update.kind === "event" && update.room === room && !("messageId" in update.event.payload) && refreshSoon());
+}
 
 function ManageButton({ room, member: { user, role } }: { room: MyRoom; member: Member }): JSX.Element {
   const entity = `bv_room/${room.id}` as const, name = labelOf(user);
@@ -84,6 +89,7 @@ export function DetailsDialog({ room, onClose }: { room: MyRoom; onClose: () => 
         <CommandButton label="Leave" class="small" title="Leave this conversation?" danger says="You have left the conversation."
           send={async (_, options) => { const outcome = await node.ask(entity, "leave", {}, options); if (outcome.ok) navigate("/chat"); return outcome; }}>
           {room.kind === "private" && <p>You can return only if a moderator adds you.</p>}
+          {room.peer && <p><bdi>{labelOf(room.peer)}</bdi> can then neither write to you nor add you to other rooms, until you open this conversation again.</p>}
         </CommandButton>
         {!room.closed && room.role === "owner" && (
           <CommandButton label="Close room" class="small danger" title="Close this room?" danger says="The room is closed." send={(_, options) => node.ask(entity, "close", {}, options)}>

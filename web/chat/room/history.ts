@@ -4,7 +4,7 @@ import type { Message, Preview, RoomEvent } from "../types";
 
 export interface History {
   /** Oldest first. */
-  items: readonly Message[];
+  items: readonly (Message & { lacksQuotation?: boolean })[];
   hasOlder: boolean;
   hasNewer: boolean;
 }
@@ -35,7 +35,7 @@ export const withPage = (history: History, page: History, direction: Direction):
   ({ ...history, items: merged(history.items, page.items), ...(direction === "older" ? { hasOlder: page.hasOlder } : { hasNewer: page.hasNewer }) });
 
 /** Also changes the quotations of the message. Deletion wins over every other change. */
-function changed(history: History, id: string, change: (message: Message) => Partial<Message>, quotation?: Partial<Preview>): History {
+function changed(history: History, id: string, change: (message: Message) => Partial<History["items"][number]>, quotation?: Partial<Preview>): History {
   const items = history.items.map((message) => {
     if (message.id === id && !message.deleted) return { ...message, ...change(message) };
     return quotation && message.replyTo?.id === id && !message.replyTo.deleted ? { ...message, replyTo: { ...message.replyTo, ...quotation } } : message;
@@ -43,7 +43,10 @@ function changed(history: History, id: string, change: (message: Message) => Par
   return { ...history, items };
 }
 
-export const withQuotation = (history: History, id: string, replyTo: Preview | undefined): History => changed(history, id, () => ({ replyTo }));
+export const withQuotation = (history: History, id: string, replyTo: Preview | undefined): History => changed(history, id, () => ({ replyTo, lacksQuotation: false }));
+
+/** The newest reply that arrived as an event, and whose quoted message was not in the history. */
+export const nextUnquoted = (history: History | undefined): string | undefined => history?.items.findLast((message) => message.lacksQuotation && !message.deleted)?.id;
 
 function reactionsWith({ reactions }: Message, { emoji, user, withdrawn }: { emoji: string; user: string; withdrawn: boolean }): Message["reactions"] {
   const all = reactions.some((reaction) => reaction.emoji === emoji) ? reactions : [...reactions, { emoji, users: [] }];
@@ -59,7 +62,7 @@ export function withEvent(history: History, event: RoomEvent): History {
       const outside = (hasOlder && posted.stamp < (items[0]?.stamp ?? "")) || (hasNewer && posted.stamp > (items.at(-1)?.stamp ?? ""));
       if (outside || items.some((message) => message.id === id)) return history;
       const quoted = items.find((message) => message.id === replyTo);
-      const message = { ...posted, id, authorName: "", postedAt: event.occurredAt, edited: false, deleted: false, reactions: [], replyTo: quoted && previewOf(quoted) };
+      const message = { ...posted, id, authorName: "", postedAt: event.occurredAt, edited: false, deleted: false, reactions: [], replyTo: quoted && previewOf(quoted), lacksQuotation: !!replyTo && !quoted };
       return { ...history, items: merged(items, [message]) };
     }
     case "chat.bv_room.edited.v1": {

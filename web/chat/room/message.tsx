@@ -6,7 +6,7 @@ import { QueuedStatus } from "../../design/social/queued_status";
 import { UserText } from "../../design/social/user_text";
 import { back } from "../../desk/icons";
 import { moment } from "../../shared/format";
-import type { Queued } from "../../shared/outbox";
+import type { Queued } from "../../shared/queued";
 import { clock } from "../../shared/times";
 import { me } from "../../shared/who";
 import { status } from "../connection";

@@ -17,7 +17,7 @@ import { MessageDialog, readersOf } from "./message_dialogs";
 import { type Target, useHistory } from "./use_history";
 import { lastVisibleStamp, useScroll } from "./use_scroll";
 
-const continuesWithinMs = 5 * 60_000, markReadIntervalMs = 1000;
+const continuesWithinMs = 5 * 60_000, markReadIntervalMs = 3000, markReadBurst = 3;
 /** The node keeps no receipts for larger rooms. */
 const receiptMembersMax = 200;
 /** In auth mode dev every user has every scope, so only the room's roles count there. */
@@ -67,15 +67,18 @@ export function MessageList({ room, membership, members, target, unreadAfter, sh
   const [focused, setFocused] = useState<string>(), [dialog, setDialog] = useState<{ action: Exclude<Action, "reply">; message: Message }>();
   const [scrolledUp, setScrolledUp] = useState(false);
 
-  const latest = useRef({ items, membership, marked: "" });
-  Object.assign(latest.current, { items, membership });
-  const markRead = useMemo(() => throttled(async () => {
-    const state = latest.current, stamp = list.current && visible.peek() ? lastVisibleStamp(list.current) : undefined;
-    const message = state.items.find((item) => item.stamp === stamp);
-    if (!message || !state.membership || message.stamp <= state.membership.readUpTo || message.stamp <= state.marked) return;
-    state.marked = message.stamp;
-    if (!(await node.ask(myEntity, "markRead", { room, messageId: message.id })).ok) state.marked = "";
-  }, markReadIntervalMs), []);
+  // A message that was seen is marked even if the user leaves the room before its turn.
+  const seen = useRef<Message>();
+  const sendRead = useMemo(() => throttled(async () => {
+    const message = seen.current;
+    if (message && !(await node.ask(myEntity, "markRead", { room, messageId: message.id })).ok && seen.current === message) seen.current = undefined;
+  }, markReadIntervalMs, markReadBurst), []);
+  function markRead(): void {
+    const stamp = list.current && visible.peek() ? lastVisibleStamp(list.current) : undefined, message = items.find((item) => item.stamp === stamp);
+    if (!message || !membership || message.stamp <= membership.readUpTo || message.stamp <= (seen.current?.stamp ?? "")) return;
+    seen.current = message;
+    sendRead();
+  }
   useEffect(markRead, [history, membership, visible.value]);
 
   function scrollToEnd(): void {

@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX } from "preact";
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { Icon, lens } from "../../design/icon";
 import { Heading } from "../../design/page";
 import { people } from "../../design/social/icons";
@@ -7,7 +7,6 @@ import { Empty, Refusal } from "../../design/states";
 import { lock } from "../../desk/icons";
 import { counted } from "../../shared/counted";
 import { node } from "../../shared/node";
-import { throttled } from "../../shared/throttle";
 import { useAct, useAnswer } from "../../shared/use_answer";
 import { visible } from "../../shared/use_events";
 import { me } from "../../shared/who";
@@ -27,7 +26,7 @@ import { SearchDialog } from "./search";
 import type { Target } from "./use_history";
 
 /** Presence and other users' receipts have no events. A direct room shows both at all times. */
-const directPollMs = 3000, roomPollMs = 15_000, memberRefreshMs = 1000;
+const directPollMs = 3000, roomPollMs = 15_000;
 
 const departureTexts = {
   left: "You have left this conversation.", removed: "You were removed from this room.", banned: "You were banned from this room.",
@@ -39,7 +38,7 @@ function useMembers(room: string, direct: boolean) {
     if (page.ok) for (const { user } of page.value.items) rememberName(user.id, user.name);
     return page;
   }, [room]);
-  useMemberChanges(room, useMemo(() => throttled(members.again, memberRefreshMs), []));
+  useMemberChanges(room, () => visible.peek() && members.again());
   useEffect(() => {
     if (!visible.value || status.value !== "connected") return undefined;
     if (members.value || members.problem) members.again();

@@ -12,7 +12,8 @@ import { labelOf, rememberName } from "../names";
 import { outbox } from "../outbox";
 import type { MyRoom, MyRooms, RoomEvent } from "../types";
 
-const refreshIntervalMs = 500;
+/** docs/apps/chat.md adds up the request rates. Events that arrive together use one request of the burst. */
+const refreshIntervalMs = 3000, refreshBurst = 8, burstIntervalMs = 500;
 /** Half of the presence lease. */
 const presenceIntervalMs = 30_000;
 /** For this long after the user has joined a room, the list may not have it yet. */
@@ -44,12 +45,16 @@ export function useLiveRooms(): Answer<MyRooms> {
     if (found.ok) rememberName(me, found.value.me.name);
     return found;
   }, []);
-  const refresh = useMemo(() => throttled(rooms.again, refreshIntervalMs), []), connected = status.value === "connected";
-  const membershipChangedMs = useRef(-Infinity);
+  const connected = status.value === "connected", membershipChangedMs = useRef(-Infinity), wasHidden = useRef(false);
+  const refresh = useMemo(() => throttled(throttled(() => visible.peek() && rooms.again(), refreshIntervalMs, refreshBurst), burstIntervalMs), []);
+  useEffect(() => {
+    if (visible.value && wasHidden.current) refresh();
+    wasHidden.current = !visible.value;
+  }, [visible.value]);
 
   useUpdates((update) => {
     if (update.kind === "user") refresh();
-    if (update.kind !== "event") return;
+    if (update.kind !== "event" || update.event.eventType === "chat.bv_room.reacted.v1") return;
     // An admin's stream has all rooms, as has everyone's in auth mode dev.
     const { room, event } = update, aboutMe = "user" in event.payload && event.payload.user === me;
     if (aboutMe) noteDeparture(room, event);
@@ -63,7 +68,7 @@ export function useLiveRooms(): Answer<MyRooms> {
     const renew = (): void => void command(myEntity, "online");
     renew();
     // Other users' presence has no events, and a failed handshake does not say that the login has ended.
-    const timer = setInterval(() => { renew(); if (visible.peek()) refresh(); }, presenceIntervalMs);
+    const timer = setInterval(() => { renew(); refresh(); }, presenceIntervalMs);
     return () => clearInterval(timer);
   }, [connected]);
   return rooms;

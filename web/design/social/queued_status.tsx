@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
-import type { Outbox, Queued } from "../../shared/outbox";
+import type { Outbox } from "../../shared/outbox";
+import type { Queued } from "../../shared/queued";
 import "./social.css";
 
 interface QueuedStatusProps<Content> {
@@ -16,9 +17,9 @@ export function QueuedStatus<Content>({ item, outbox, connected, onEdit }: Queue
   if (!item.rejection) return <div class="row small muted">{connected ? "Sending…" : <>Waiting for a connection{discard}</>}</div>;
   return (
     <div class="row small">
-      <span class="rejection" role="alert">Not sent. {item.rejection}</span>
+      <span class="rejection" role="alert">{item.unsure ? "This may not have been sent." : "Not sent."} {item.rejection}</span>
       <button type="button" class="small" onClick={() => outbox.retry(item)}>Try again</button>
-      {onEdit && <button type="button" class="small quiet" onClick={() => { onEdit(item.content); outbox.discard(item); }}>Edit</button>}
+      {onEdit && !item.unsure && <button type="button" class="small quiet" onClick={() => { onEdit(item.content); outbox.discard(item); }}>Edit</button>}
       {discard}
     </div>
   );

@@ -1,11 +1,12 @@
 import type { Aggregates } from "../../shared/client";
-import { throttled } from "../../shared/throttle";
+import { throttled, throttledQueue } from "../../shared/throttle";
 import { useEvents } from "../../shared/use_events";
 import { noteDeleted, refresh } from "../posts/versions";
 import { keyOf, type PostRef } from "../types";
-import { checkNewer, entryKey, setUnitsLeft, timeline } from "./timeline";
+import { checkNewer, entryKey, loadTimeline, setUnitsLeft, timeline } from "./timeline";
 
-const checkIntervalMs = 1000, retryDelayMs = 5000;
+/** docs/apps/feed.md adds up the request rates. */
+const checkIntervalMs = 4000, editIntervalMs = 4000, burst = 5, retryDelayMs = 5000;
 
 const types = [
   "feed.bv_author.posted.v1", "feed.bv_author.edited.v1", "feed.bv_author.deleted.v1",
@@ -18,19 +19,24 @@ export const checkSoon: () => void = throttled(async () => {
   if (await checkNewer()) return;
   clearTimeout(retry);
   retry = setTimeout(checkSoon, retryDelayMs);
-}, checkIntervalMs);
+}, checkIntervalMs, burst);
 
-function isListed(post: PostRef): boolean {
+function listedPost(key: string): PostRef | undefined {
   const { entries = [], waiting = [] } = timeline.peek() ?? {};
-  return [...entries, ...waiting].some((entry) => entryKey(entry) === keyOf(post));
+  return [...entries, ...waiting].find((entry) => entryKey(entry) === key)?.post;
 }
+
+const refreshSoon = throttledQueue((key) => {
+  const post = listedPost(key);
+  if (post) void refresh(post);
+}, editIntervalMs, burst);
 
 /** Server-sent events name the posts of followed authors. They carry no text: the query applies the user's filters. */
 export function useLiveUpdates(): void {
   useEvents({ types }, (event) => {
     const post = event?.payload as PostRef;
     switch (event?.eventType) {
-      case "feed.bv_author.edited.v1": return void (isListed(post) && refresh(post));
+      case "feed.bv_author.edited.v1": return void (listedPost(keyOf(post)) && refreshSoon(keyOf(post)));
       case "feed.bv_author.deleted.v1": return noteDeleted(post);
       case "ecommerce.sale_ticker.counted.v1": {
         // A sale that was sold out returns to the ticker when a claim expires.
@@ -39,5 +45,5 @@ export function useLiveUpdates(): void {
       }
       default: return checkSoon();
     }
-  });
+  }, () => void (timeline.peek() && loadTimeline()));
 }

@@ -103,7 +103,9 @@ async function fetchNewer(): Promise<boolean> {
 export const checkNewer = (): Promise<boolean> => (newerCheck = newerCheck.then(fetchNewer));
 
 export async function showWaiting(): Promise<void> {
-  if (timeline.peek()?.hasGap) return loadTimeline();
+  const current = timeline.peek();
+  // Dropping the oldest entries instead would leave a gap before `olderCursor`.
+  if (current && (current.hasGap || current.entries.length + current.waiting.length > entriesMax)) return loadTimeline();
   update(({ entries, waiting }) => ({ entries: [...waiting, ...entries], waiting: [] }));
 }
 

@@ -1,6 +1,7 @@
 #include "sagas/engine/reaction.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <map>
 #include <mutex>
 #include <utility>
@@ -35,6 +36,64 @@ class gathering {
   std::size_t left_;
   result<void> outcome_;
   std::function<void(result<void>)> done_;
+};
+
+/// Each reaction to an event may have one call in flight. A domain's reactions share this many further calls, which
+/// leaves most of a shard's queue to other requests.
+constexpr int shared_calls_max = 256;
+
+/// Sends the calls of one reaction to one event, in order and within that bound. A failure does not stop later calls.
+/// Threads: any.
+class call_queue : public std::enable_shared_from_this<call_queue> {
+ public:
+  using sender = std::function<void(std::size_t number, completion)>;
+
+  call_queue(std::size_t count, std::shared_ptr<std::atomic<int>> shared_calls, sender send, completion done)
+      : count_(count), shared_calls_(std::move(shared_calls)), send_(std::move(send)), all_(count, std::move(done)) {}
+  call_queue(const call_queue&) = delete;
+  call_queue& operator=(const call_queue&) = delete;
+  ~call_queue() {
+    if (in_flight_ > 1) *shared_calls_ -= in_flight_ - 1;  // the gateway has dropped these calls
+  }
+
+  void send_more() {
+    std::unique_lock lock(mutex_);
+    // A call can finish before `send_` returns. The running loop then continues, so the stack does not grow.
+    if (std::exchange(sending_, true)) return;
+    while (next_ < count_ && (in_flight_ == 0 || take_shared_call())) {
+      ++in_flight_;
+      const auto number = next_++;
+      lock.unlock();
+      send_(number, std::bind_front(&call_queue::on_finished, shared_from_this()));
+      lock.lock();
+    }
+    sending_ = false;
+  }
+
+ private:
+  bool take_shared_call() {
+    if (++*shared_calls_ <= shared_calls_max) return true;
+    --*shared_calls_;
+    return false;
+  }
+
+  void on_finished(result<void> outcome) {
+    {
+      const std::scoped_lock lock(mutex_);
+      if (--in_flight_ > 0) --*shared_calls_;
+    }
+    all_.answered(std::move(outcome));
+    send_more();
+  }
+
+  const std::size_t count_;
+  const std::shared_ptr<std::atomic<int>> shared_calls_;
+  const sender send_;
+  gathering all_;
+  std::mutex mutex_;
+  std::size_t next_ = 0;
+  int in_flight_ = 0;
+  bool sending_ = false;
 };
 
 std::string reaction_source(const std::string& domain, const std::string& name) {
@@ -163,10 +222,12 @@ class reactions final : public runtime::event_handler {
     auto asked = runtime::run_user_code(title, [&] { return job->rule.respond(job->event, job->state); });
     if (!asked) return park(*job, {job->event, asked.error()}, finished);
     if (asked->empty()) return finished({});
-    const auto all = std::make_shared<gathering>(asked->size(), finished);
-    for (std::size_t number = 0; number < asked->size(); ++number)
-      send({job, number, place_of_call(job->event, number), std::move((*asked)[number]),
-            [all](result<void> outcome) { all->answered(std::move(outcome)); }});
+    const auto count = asked->size();
+    auto send_call = [this, job, unsent = *std::move(asked)](std::size_t number, completion done) mutable {
+      send({job, number, place_of_call(job->event, number), std::move(unsent[number]), std::move(done)});
+    };
+    if (count == 1) return send_call(0, finished);
+    std::make_shared<call_queue>(count, shared_calls_, std::move(send_call), finished)->send_more();
   }
 
   void send(pending_call pending) const {
@@ -208,6 +269,7 @@ class reactions final : public runtime::event_handler {
   const std::string name_;
   const reaction_options options_;
   const runtime::note_handler notes_;
+  const std::shared_ptr<std::atomic<int>> shared_calls_ = std::make_shared<std::atomic<int>>(0);  ///< in flight
   runtime::follow_rules rules_;
   std::map<std::pair<std::string, std::uint16_t>, std::vector<reaction>> by_event_;
 };

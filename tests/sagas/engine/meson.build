@@ -3,7 +3,7 @@ saga_world_dep = declare_dependency(dependencies: sagas_dep,
   link_with: static_library('saga_world', 'saga_world.cpp', include_directories: root_inc, dependencies: sagas_dep))
 
 sagas_engine_test = executable('sagas_engine_test',
-  'changed_code_test.cpp',
+  'changed_code_test.cpp', 'reaction_test.cpp',
   'core_test.cpp', 'delivery_test.cpp', 'policies_test.cpp', 'saga_list_test.cpp', 'supervisor_crash_test.cpp', 'supervisor_test.cpp',
   'supervisor_undo_test.cpp', 'waiting_test.cpp',
   include_directories: root_inc,

@@ -1,0 +1,97 @@
+#include "sagas/engine/reaction.hpp"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <deque>
+
+namespace bv::sagas {
+namespace {
+
+constexpr std::size_t shared_calls = 256;
+
+/// A reaction that makes as many calls as its event's payload says, and a gateway that holds them.
+struct held_calls : runtime::gateway {
+  static result<std::vector<call>> respond(const runtime::logged_event& event, bytes_view) {
+    std::vector<call> made;
+    for (int number = 0; number < std::stoi(event.payload); ++number)
+      made.push_back({call::target::entity, "author", std::to_string(number), {}});
+    return made;
+  }
+
+  void ask(runtime::command_request request, runtime::receipt_handler answer) override {
+    command_ids.push_back(std::move(request.command_id));
+    if (immediate) return answer(runtime::receipt{});
+    in_flight.push_back(std::move(answer));
+    in_flight_max = std::max(in_flight_max, in_flight.size());
+  }
+  void view(runtime::view_request, runtime::view_handler) override { FAIL("the reaction needs no state"); }
+
+  void handle(std::uint64_t version, int call_count) {
+    runtime::logged_event event;
+    event.entity = entity_key::trusted("default", "user", "ada");
+    event.version = version;
+    event.ordinal = 0;
+    event.payload = std::to_string(call_count);
+    handler->handle(event, *this, [this](const result<void>& outcome) { ++(outcome ? succeeded : failed); });
+  }
+  void finish_one(const result<runtime::receipt>& outcome = runtime::receipt{}) {
+    const auto answer = std::move(in_flight.front());
+    in_flight.pop_front();
+    answer(outcome);
+  }
+  void finish_all() {
+    while (!in_flight.empty()) finish_one();
+  }
+
+  std::shared_ptr<runtime::event_handler> handler = make_reactions("test", {{"follow", "user", 0, false, respond}}, {});
+  std::deque<runtime::receipt_handler> in_flight;
+  std::vector<std::string> command_ids;
+  std::size_t in_flight_max = 0, succeeded = 0, failed = 0;
+  bool immediate = false;
+};
+
+TEST_CASE_FIXTURE(held_calls, "reaction: events with many calls share a bound, and each call is made once") {
+  constexpr std::size_t events = 50, calls_per_event = 200;
+  for (std::uint64_t version = 1; version <= events; ++version) handle(version, calls_per_event);
+  handle(events + 1, 1);
+  CHECK(in_flight.size() == shared_calls + events + 1);
+  finish_all();
+  CHECK(in_flight_max == shared_calls + events + 1);
+  CHECK(succeeded == events + 1);
+  CHECK(command_ids.size() == events * calls_per_event + 1);
+  CHECK(std::set(command_ids.begin(), command_ids.end()).size() == command_ids.size());
+  handle(events + 2, 1000);
+  CHECK(in_flight.size() == shared_calls + 1);
+}
+
+TEST_CASE_FIXTURE(held_calls, "reaction: a temporary failure stops no other call, and the retry has the same IDs") {
+  handle(1, 300);
+  finish_one(failure(error_kind::overloaded, "overloaded", "try again"));
+  CHECK(failed == 0);
+  finish_all();
+  CHECK(failed == 1);
+  const auto first_attempt = std::exchange(command_ids, {});
+  CHECK(first_attempt.size() == 300);
+  handle(1, 300);
+  finish_all();
+  CHECK(succeeded == 1);
+  CHECK(command_ids == first_attempt);
+}
+
+TEST_CASE_FIXTURE(held_calls, "reaction: calls that the gateway drops no longer count against the bound") {
+  handle(1, 300);
+  in_flight.clear();
+  handle(1, 300);
+  CHECK(in_flight.size() == shared_calls + 1);
+}
+
+TEST_CASE_FIXTURE(held_calls, "reaction: calls that finish at once do not overflow the stack") {
+  immediate = true;
+  handle(1, 50'000);
+  CHECK(succeeded == 1);
+  CHECK(command_ids.size() == 50'000);
+}
+
+}  // namespace
+}  // namespace bv::sagas

@@ -6,7 +6,7 @@ sources = files(
   'domain.cpp',
   'sagas/reactions.cpp',
   'views/home.cpp', 'views/home_cursor.cpp', 'views/lists.cpp', 'views/record_sales.cpp', 'views/record_users.cpp',
-  'views/timeline.cpp', 'views/timeline_cache.cpp', 'views/viewer.cpp',
+  'views/score_cache.cpp', 'views/timeline.cpp', 'views/timeline_cache.cpp', 'views/viewer.cpp',
 )
 sim_sources = files('sim/mutants.cpp', 'sim/playbook.cpp', 'sim/reference_feed.cpp')
 scenarios = files('scenarios/feed_blocks.toml', 'scenarios/feed_timelines.toml')

@@ -26,6 +26,9 @@ struct Counts {
 struct Preferences {
   mutedWords @0 :List(User.Word);
   position @1 :UInt64 $Bv.doc("The number of the post that was marked as read.");
+  everMutedUser @2 :Bool $Bv.doc("While one of these flags is false, queries skip the rows that it stands for.");
+  everMutedThread @3 :Bool;
+  everInBlock @4 :Bool $Bv.doc("Has blocked someone, or has been blocked.");
 }
 
 struct Content $Bv.doc("What an author wrote.") {

@@ -16,7 +16,7 @@ namespace bv::feed {
 
 /// With a handful of users, timelines are evicted, overflow and fall behind, and authors cross the threshold.
 inline constexpr timeline_limits tiny_timeline_limits{
-    .cache_size_bytes_max = 4000, .depth = 6, .ordinary_followers_max = 2, .backlog_max = 10};
+    .cache_size_bytes_max = 4000, .depth = 6, .ordinary_followers_max = 2, .backlog_max = 10, .scores_max = 64};
 
 class reference_feed {
  public:

@@ -173,6 +173,52 @@ TEST_CASE_FIXTURE(feed_model, "feed home: a cached page reads no rows per follow
   CHECK(rows_for_page("new") < 40);
 }
 
+TEST_CASE_FIXTURE(feed_model, "feed home: a cached page reads three rows per post, in either order") {
+  for (int i = 0; i < 300; ++i) {
+    const auto id = "writer" + std::to_string(i);
+    join(id);
+    follow("ada", id);
+    post(id, id);
+  }
+  SUBCASE("ordinary authors") {}
+  SUBCASE("a large author") {
+    for (std::uint32_t i = 0; i < default_timeline_limits.ordinary_followers_max; ++i)
+      follow("fan" + std::to_string(i), "bob");
+    post_many("bob", 1, 10);
+  }
+  for (const auto order : {pages::order::chronological, ranked}) {
+    const auto uncached = home({order, 20});
+    const auto before = model.rows_read();
+    CHECK(home({order, 20}) == uncached);
+    CHECK(uncached.entries.size() == 20);
+    CHECK(model.rows_read() - before <= 3 * 20 + 8);
+  }
+}
+
+TEST_CASE_FIXTURE(feed_model, "feed home: ranking sees a like that is no longer in the list of changes") {
+  post_many("bob", 1, 2);
+  post("cy", "other");
+  CHECK(ids_of(home({ranked})) == "2 1");
+  like("cy", "bob", "1");
+  for (std::uint64_t i = 0; i < keys::score_changes_kept; ++i) like("bob", "cy", "other", i % 2 == 0);
+  CHECK_FALSE(model.contents().find<stored::ref>(keys::score_change(1)).value());
+  like("ada", "cy", "other");
+  CHECK(ids_of(home({ranked})) == "1 2");
+}
+
+TEST_CASE_FIXTURE(feed_model, "feed home: a score that changes while it is read is not cached") {
+  constexpr std::size_t slots = 8;
+  post_many("bob", 1, 2);
+  const std::vector<std::uint64_t> numbers{1, 2};
+  const auto all = model.contents();
+  score_cache cache;
+  const auto change_count = cache.find(all, numbers, slots).value().change_count;
+  like("cy", "bob", "1");
+  REQUIRE(cache.find(all, numbers, slots));  // another request
+  REQUIRE(cache.insert(all, std::vector<scored_post>{{0.5, 1}, {0.5, 2}}, change_count, slots));
+  CHECK(cache.find(all, numbers, slots).value().missing == std::vector<std::uint64_t>{1});
+}
+
 TEST_CASE_FIXTURE(feed_model, "feed home: a timeline is cached although posts arrive while it is built") {
   timeline_cache cache;
   post("bob", "1");

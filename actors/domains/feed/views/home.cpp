@@ -23,10 +23,13 @@ double score(const stored::item& item) {
 
 class page_builder {
  public:
-  page_builder(const pages::get_bv_feed_home& query, const table& all, const timeline& posts, viewer& caller)
+  page_builder(const pages::get_bv_feed_home& query, const table& all, const timeline& posts, viewer& caller,
+               node_cache<home_cache>& cache, const timeline_limits& limits)
       : all_(all),
         timeline_(posts),
         viewer_(caller),
+        cache_(cache),
+        scores_max_(limits.scores_max),
         limit_(query.limit),
         ranked_(query.order == pages::order::ranked) {}
 
@@ -53,7 +56,7 @@ class page_builder {
         BV_TRY(sort_best_last(cursor.pending));
       }
       for (; count < limit_ && !cursor.pending.empty(); cursor.pending.pop_back()) {
-        BV_ASSIGN(auto post, viewer_.post(cursor.pending.back(), viewer::filter::timeline));
+        BV_ASSIGN(auto post, timeline_post(cursor.pending.back()));
         if (!post) continue;
         page_.entries.push_back({.post = std::move(post)});
         ++count;
@@ -77,7 +80,7 @@ class page_builder {
     std::vector<std::uint64_t> order;
     auto next = numbers.begin();
     for (; next != numbers.end() && order.size() < limit_; ++next) {
-      BV_ASSIGN(auto post, viewer_.post(*next, viewer::filter::timeline));
+      BV_ASSIGN(auto post, timeline_post(*next));
       top = *next;
       if (!post) continue;
       posts.emplace(top, *std::move(post));
@@ -90,17 +93,24 @@ class page_builder {
     return {};
   }
 
+  /// A number from a cursor can be forged, or be older than an unfollow. The cached timeline is current.
+  result<std::optional<pages::post>> timeline_post(std::uint64_t number) {
+    return viewer_.post(number, timeline_.is_cached(number) ? viewer::filter::posts : viewer::filter::timeline);
+  }
+
   /// `numbers` is ascending, which is the chronological order already.
   result<void> sort_best_last(std::vector<std::uint64_t>& numbers) const {
     if (!ranked_) return {};
-    std::vector<std::pair<double, std::uint64_t>> scored;
-    scored.reserve(numbers.size());
-    for (const auto number : numbers) {
+    BV_ASSIGN(auto scores, cache_.with([&](home_cache& data) { return data.scores.find(all_, numbers, scores_max_); }));
+    for (const auto number : scores.missing) {
       BV_ASSIGN(const auto item, row_or_default<stored::item>(all_, keys::item(number)));
-      scored.emplace_back(score(item), number);
+      scores.known.push_back({score(item), number});
     }
-    std::ranges::sort(scored);
-    std::ranges::transform(scored, numbers.begin(), [](const auto& pair) { return pair.second; });
+    const auto added = std::span(scores.known).last(scores.missing.size());
+    BV_TRY(cache_.with(
+        [&](home_cache& data) { return data.scores.insert(all_, added, scores.change_count, scores_max_); }));
+    std::ranges::sort(scores.known);
+    std::ranges::transform(scores.known, numbers.begin(), &scored_post::number);
     return {};
   }
 
@@ -127,7 +137,7 @@ class page_builder {
       if (row.sale) {
         BV_ASSIGN(entry.sale, with_product(*row.sale));
       } else {
-        BV_ASSIGN(entry.post, viewer_.post(row.number, viewer::filter::promotions));
+        BV_ASSIGN(entry.post, viewer_.post(row.number, viewer::filter::posts));
       }
       if (!entry.sale && !entry.post) continue;
       page_.entries.push_back(std::move(entry));
@@ -140,9 +150,9 @@ class page_builder {
 
   /// Nothing unless the product is published and the caller may read the catalogue.
   [[nodiscard]] result<std::optional<pages::sale>> with_product(pages::sale sale) const {
+    if (!all_.has_scope("product:read")) return std::nullopt;
     BV_ASSIGN(const auto product, all_.find<stored::product>(keys::product(sale.sku)));
-    if (!product || product->draft || all_.now() < product->published_from || !all_.has_scope("product:read"))
-      return std::nullopt;
+    if (!product || product->draft || all_.now() < product->published_from) return std::nullopt;
     sale.product_id = product->id;
     sale.name = product->name;
     return sale;
@@ -151,6 +161,8 @@ class page_builder {
   const table& all_;
   const timeline& timeline_;
   viewer& viewer_;
+  node_cache<home_cache>& cache_;
+  const std::size_t scores_max_;
   const std::size_t limit_;
   const bool ranked_;
   std::vector<stored::promotion> promotions_;
@@ -159,13 +171,13 @@ class page_builder {
 
 }  // namespace
 
-result<pages::home> home_page(const pages::get_bv_feed_home& query, const table& all, node_cache<timeline_cache>& cache,
+result<pages::home> home_page(const pages::get_bv_feed_home& query, const table& all, node_cache<home_cache>& cache,
                               const timeline_limits& limits) {
   BV_ASSIGN(const auto posts, timeline::open(all, cache, limits));
   BV_ASSIGN(auto caller, viewer::open(all));
   const home_cursor newest{.top = posts.last(), .below = posts.last() + 1};
   BV_ASSIGN(const auto cursor, query.cursor ? parse_home_cursor(*query.cursor) : newest);
-  return page_builder(query, all, posts, caller).build(cursor);
+  return page_builder(query, all, posts, caller, cache, limits).build(cursor);
 }
 
 }  // namespace bv::feed

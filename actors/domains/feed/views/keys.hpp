@@ -46,6 +46,11 @@ inline std::string content(id writer, id post_id) { return join_key({"content", 
 inline constexpr std::string_view items = "item/";
 inline std::string item(std::uint64_t number) { return std::string(items) + sortable(number); }
 
+/// stored::ref: a count of the changes to likes and comments, and the post of each of the latest changes.
+inline constexpr std::string_view score_change_count = "score_change_count", score_changes = "score_change/";
+inline constexpr std::uint64_t score_changes_kept = 4096;
+inline std::string score_change(std::uint64_t serial) { return std::string(score_changes) + sortable(serial); }
+
 /// stored::ref: an author's posts, including deleted ones.
 inline std::string authored(id writer) { return join_key({"authored", writer, ""}); }
 inline std::string authored(id writer, std::uint64_t number) { return authored(writer) + sortable(number); }

@@ -8,7 +8,7 @@
 #include "actors/domains/feed/contracts/bv_feed.hpp"
 #include "actors/domains/feed/contracts/user.hpp"
 #include "actors/domains/feed/views/keys.hpp"
-#include "actors/domains/feed/views/timeline_cache.hpp"
+#include "actors/domains/feed/views/timeline.hpp"
 
 namespace bv::feed {
 
@@ -18,7 +18,7 @@ result<void> record_announcement(rows& all, const happened<commerce::sale::annou
 result<void> record_withdrawal(rows& all, const happened<commerce::sale::withdrawn>& fact);
 result<void> record_product(rows& all, const happened<commerce::product::event>& fact);
 
-result<pages::home> home_page(const pages::get_bv_feed_home& query, const table& all, node_cache<timeline_cache>& cache,
+result<pages::home> home_page(const pages::get_bv_feed_home& query, const table& all, node_cache<home_cache>& cache,
                               const timeline_limits& limits);
 result<pages::profile> get_profile(const pages::get_bv_feed_profile& query, const table& all);
 result<pages::thread> get_thread(const pages::get_bv_feed_thread& query, const table& all);
@@ -27,8 +27,7 @@ result<pages::activities> list_activity(const pages::list_bv_feed_activity& quer
 result<pages::reports> list_reports(const pages::list_bv_feed_reports& query, const table& all);
 
 template <const timeline_limits& Limits>
-result<pages::home> get_home(const pages::get_bv_feed_home& query, const table& all,
-                             node_cache<timeline_cache>& cache) {
+result<pages::home> get_home(const pages::get_bv_feed_home& query, const table& all, node_cache<home_cache>& cache) {
   return home_page(query, all, cache, Limits);
 }
 

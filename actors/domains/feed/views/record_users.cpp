@@ -108,12 +108,14 @@ class recorder {
 
   result<void> operator()(const user::mute_set& evt) {
     set_flag(keys::muted(self_, evt.user), evt.muted);
+    BV_TRY(mark(self_, &stored::preferences::ever_muted_user));
     return all_.update<stored::counts>(keys::counts(self_), [](stored::counts& counts) { ++counts.sources_version; });
   }
 
   result<void> operator()(const user::block_set& evt) {
     set_flag(keys::blocked(self_, evt.user), evt.blocked);
-    return {};
+    BV_TRY(mark(self_, &stored::preferences::ever_in_block));
+    return mark(evt.user, &stored::preferences::ever_in_block);
   }
 
   result<void> operator()(const user::block_noted&) { return {}; }
@@ -121,7 +123,7 @@ class recorder {
   result<void> operator()(const user::thread_mute_set& evt) {
     return with_post(evt.author, evt.post_id, [&](const stored::content& post) -> result<void> {
       set_flag(keys::thread_mute(self_, post), evt.muted);
-      return {};
+      return mark(self_, &stored::preferences::ever_muted_thread);
     });
   }
 
@@ -168,6 +170,10 @@ class recorder {
 
   void set_flag(const std::string& key, bool present) { present ? all_.put(key, stored::ref{}) : all_.remove(key); }
 
+  result<void> mark(std::string_view person, bool stored::preferences::*flag) {
+    return all_.update<stored::preferences>(keys::preferences(person), [&](auto& row) { row.*flag = true; });
+  }
+
   [[nodiscard]] result<bool> has(const std::string& key) const {
     BV_ASSIGN(const auto row, all_.find<stored::ref>(key));
     return row.has_value();
@@ -198,6 +204,11 @@ class recorder {
     step(kind == pages::kind::like ? item.likes : item.comments, added);
     ++item.revision;
     all_.put(keys::item(number), item);
+    BV_TRY(all_.update<stored::ref>(keys::score_change_count, [&](stored::ref& changes) {
+      all_.put(keys::score_change(++changes.number), stored::ref{number});
+      if (changes.number > keys::score_changes_kept)
+        all_.remove(keys::score_change(changes.number - keys::score_changes_kept));
+    }));
     return item.author == self_ ? result<void>{} : update_activity(item, kind, added);
   }
 

@@ -6,9 +6,15 @@
 #include <cstdint>
 #include <vector>
 
+#include "actors/domains/feed/views/score_cache.hpp"
 #include "actors/domains/feed/views/timeline_cache.hpp"
 
 namespace bv::feed {
+
+struct home_cache {
+  timeline_cache timelines;
+  score_cache scores;
+};
 
 /// Up to `count` numbers between `above` and `below`, both excluded.
 struct number_range {
@@ -21,10 +27,13 @@ struct number_range {
 class timeline {
  public:
   /// Takes the caller's timeline from the cache, or builds and caches it.
-  static result<timeline> open(const table& all, node_cache<timeline_cache>& cache, const timeline_limits& limits);
+  static result<timeline> open(const table& all, node_cache<home_cache>& cache, const timeline_limits& limits);
 
   /// The last number that the read model had assigned.
   [[nodiscard]] std::uint64_t last() const { return last_; }
+
+  /// Whether the post is in the cached part of the timeline.
+  [[nodiscard]] bool is_cached(std::uint64_t number) const;
 
   /// The numbers in ascending order.
   [[nodiscard]] result<std::vector<std::uint64_t>> read(number_range range) const;
@@ -34,7 +43,7 @@ class timeline {
       : all_(&all), cached_(std::move(cached)), last_(last) {}
 
   const table* all_;
-  cached_timeline cached_;
+  cached_timeline cached_;  ///< including the posts of large authors
   std::uint64_t last_;
 };
 

@@ -1,5 +1,6 @@
 // Fan-out on write, in memory. The cache keeps the newest post numbers of recent readers, and appends each new post
-// once to the timelines of its author's cached followers. Large authors are left out and merged when a page is read.
+// once to the timelines of its author's cached followers. Large authors are left out: each has one cached list,
+// which is merged in when a page is read.
 //
 // An author counts as large or ordinary per timeline, when that timeline is built. Both ways give the same posts, so
 // nothing has to move when an author crosses the threshold.
@@ -25,6 +26,8 @@ struct timeline_limits {
   std::uint32_t ordinary_followers_max = 10'000;
   /// A cache that is more posts behind than this starts again empty.
   std::uint64_t backlog_max = 2000;
+  /// Ranking scores, of 16 bytes each.
+  std::size_t scores_max = std::size_t{1} << 18U;
 };
 
 inline constexpr timeline_limits default_timeline_limits{};

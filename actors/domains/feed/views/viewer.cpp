@@ -20,14 +20,26 @@ viewer::viewer(const table& all, stored::preferences preferences) : all_(&all), 
 
 result<std::optional<pages::person>> viewer::person(const std::string& id) {
   if (const auto known = people_.find(id); known != people_.end()) return known->second;
-  BV_ASSIGN(auto loaded, load_person(id));
-  return people_[id] = std::move(loaded);
+  BV_ASSIGN(auto found, author_of_post(id));
+  if (!found) return std::nullopt;
+  BV_ASSIGN(const auto counts, row_or_default<stored::counts>(*all_, keys::counts(id)));
+  found->followers = counts.followers;
+  found->follows = counts.follows;
+  found->posts = counts.posts;
+  BV_ASSIGN(found->following, has(keys::following(all_->principal(), id)));
+  return people_[id] = std::move(found);
+}
+
+result<std::optional<pages::person>> viewer::author_of_post(const std::string& id) {
+  if (const auto known = authors_.find(id); known != authors_.end()) return known->second;
+  BV_ASSIGN(auto loaded, load_author(id));
+  return authors_[id] = std::move(loaded);
 }
 
 result<std::optional<pages::post>> viewer::post(std::uint64_t number, filter hidden) {
   BV_ASSIGN(const auto item, all_->find<stored::item>(keys::item(number)));
   if (!item) return std::nullopt;
-  BV_ASSIGN(const auto writer, person(item->author));
+  BV_ASSIGN(const auto writer, hidden == filter::timeline ? person(item->author) : author_of_post(item->author));
   if (!writer || writer->blocked || (hidden == filter::timeline && !item->in_timelines)) return std::nullopt;
   BV_ASSIGN(const auto content, all_->find<stored::content>(keys::content(item->author, item->post_id)));
   if (!content || content->deleted) return std::nullopt;
@@ -49,17 +61,16 @@ result<std::optional<pages::post>> viewer::post(std::uint64_t number, filter hid
 }
 
 result<bool> viewer::has_muted_thread(const stored::content& content) const {
-  return has(keys::thread_mute(all_->principal(), content));
+  return preferences_.ever_muted_thread ? has(keys::thread_mute(all_->principal(), content)) : false;
 }
 
-result<std::optional<pages::person>> viewer::load_person(const std::string& id) const {
+result<std::optional<pages::person>> viewer::load_author(const std::string& id) const {
   const auto self = all_->principal();
   BV_ASSIGN(const auto profile, all_->find<stored::profile>(keys::profile(id)));
   if (!profile || all_->plain(profile->name).empty()) return std::nullopt;
-  BV_ASSIGN(const auto counts, row_or_default<stored::counts>(*all_, keys::counts(id)));
-  pages::person found{id, profile->name, profile->bio, counts.followers, counts.follows, counts.posts};
-  BV_ASSIGN(found.following, has(keys::following(self, id)));
-  BV_ASSIGN(found.muted, has(keys::muted(self, id)));
+  pages::person found{id, profile->name, profile->bio};
+  BV_ASSIGN(found.muted, preferences_.ever_muted_user ? has(keys::muted(self, id)) : false);
+  if (!preferences_.ever_in_block) return found;
   BV_ASSIGN(found.blocked, has(keys::blocked(self, id)));
   BV_ASSIGN(const bool blocks_caller, has(keys::blocked(id, self)));
   // With a block in both directions, the caller must still find the user to lift their own.

@@ -18,9 +18,9 @@ class viewer {
   /// Which posts to leave out. Deleted posts and those across a block always are. Mutes never hide the caller's own.
   enum class filter : std::uint8_t {
     none,
-    comments,    ///< by muted users, and with muted words
-    promotions,  ///< the same, and in muted threads
-    timeline,    ///< the same, and by users whom the caller does not follow
+    comments,  ///< by muted users, and with muted words
+    posts,     ///< the same, and in muted threads
+    timeline,  ///< the same, and by users whom the caller does not follow
   };
 
   static result<viewer> open(const table& all);
@@ -36,7 +36,9 @@ class viewer {
  private:
   viewer(const table& all, stored::preferences preferences);
 
-  [[nodiscard]] result<std::optional<pages::person>> load_person(const std::string& id) const;
+  /// As `person`, but without the counts and `following`, which a post does not show.
+  result<std::optional<pages::person>> author_of_post(const std::string& id);
+  [[nodiscard]] result<std::optional<pages::person>> load_author(const std::string& id) const;
   [[nodiscard]] result<bool> is_filtered(const pages::person& writer, const stored::content& content,
                                          filter hidden) const;
   [[nodiscard]] result<bool> has(const std::string& key) const;
@@ -44,7 +46,7 @@ class viewer {
   const table* all_;
   stored::preferences preferences_;
   std::vector<std::string> folded_words_;
-  std::map<std::string, std::optional<pages::person>> people_;
+  std::map<std::string, std::optional<pages::person>> authors_, people_;
 };
 
 }  // namespace bv::feed

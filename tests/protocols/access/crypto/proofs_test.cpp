@@ -1,13 +1,58 @@
 #include <doctest/doctest.h>
+#include <openssl/evp.h>
 
+#include "base/base64url.hpp"
 #include "base/sha256.hpp"
 #include "protocols/access/crypto/passwords.hpp"
+#include "protocols/access/crypto/raw.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
 #include "protocols/access/crypto/totp.hpp"
 #include "protocols/access/crypto/webauthn.hpp"
 
 namespace bv::access {
 namespace {
+
+/// What earlier releases stored.
+bytes encrypted_by_openssl_siv(bytes_view key, bytes_view plain) {
+  const owned<EVP_CIPHER, EVP_CIPHER_free> cipher(EVP_CIPHER_fetch(nullptr, "AES-128-SIV", nullptr));
+  const owned<EVP_CIPHER_CTX, EVP_CIPHER_CTX_free> siv(EVP_CIPHER_CTX_new());
+  bytes sealed(16 + plain.size(), '\0');
+  int size = 0;
+  REQUIRE(EVP_EncryptInit_ex2(siv.get(), cipher.get(), raw(key), nullptr, nullptr) == 1);
+  REQUIRE(EVP_EncryptUpdate(siv.get(), writable(sealed) + 16, &size, raw(plain), static_cast<int>(plain.size())) == 1);
+  REQUIRE(EVP_EncryptFinal_ex(siv.get(), writable(sealed), &size) == 1);
+  REQUIRE(EVP_CIPHER_CTX_ctrl(siv.get(), EVP_CTRL_AEAD_GET_TAG, 16, sealed.data()) == 1);
+  return sealed;
+}
+
+TEST_CASE("encryption: it equals OpenSSL's AES-SIV, and rejects another key and any changed byte") {
+  for (bytes plain = "a"; plain.size() <= 150; plain += sha256(plain).front()) {
+    CAPTURE(plain.size());
+    const auto key = sha256(plain), sealed = encrypt(key, plain);
+    REQUIRE(to_hex(sealed) == to_hex(encrypted_by_openssl_siv(key, plain)));
+    REQUIRE_FALSE(decrypt(sha256(key), sealed));
+    REQUIRE_FALSE(decrypt(key, sealed.substr(0, sealed.size() - 1)));
+    for (std::size_t i = 0; i < sealed.size(); ++i) {
+      auto changed = sealed;
+      changed[i] = static_cast<char>(changed[i] ^ 0x80);
+      REQUIRE_FALSE(decrypt(key, changed));
+    }
+    REQUIRE(decrypt(key, sealed) == plain);
+  }
+}
+
+TEST_CASE("hmac: a case of RFC 4231, and an empty key does not reuse the previous one") {
+  CHECK(to_hex(hmac("Jefe", "what do ya want for nothing?")) ==
+        "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843");
+  CHECK(to_hex(hmac({}, {})) == "b613679a0814d9ec772f95d778c35fc5ff1697c493715653c6c712144292c5ad");
+}
+
+TEST_CASE("strict base64url: a value has one spelling") {
+  for (const bytes data : {"", "a", "ab", "abc", "abcd", "abc\xfb\xff"})
+    CHECK(strict_base64url(to_base64url(data)) == data);
+  for (const auto* const text : {"A", "YR", "YWJ", "YWJjA", "YWJjZB", "YQ==", "YW+j", "YW\xffj"})
+    CHECK_FALSE(strict_base64url(text));
+}
 
 TEST_CASE("totp: the codes of RFC 6238, for a step to either side") {
   constexpr std::string_view secret = "12345678901234567890";

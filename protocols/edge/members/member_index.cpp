@@ -57,7 +57,8 @@ result<void> member_index::check_revision() const {
 result<storage::event_offset> member_index::position_of_rows(storage::shard_id shard) const {
   storage::event_offset position{complete_through_[shard.value].load()};
   const auto end = log_.end(shard);
-  if (position >= end) return position;
+  constexpr std::uint64_t cheap_replay_events_max = 16;  // costs less than reading the cursor's row
+  if (position >= end || (position.value > 0 && end.value - position.value <= cheap_replay_events_max)) return position;
   BV_ASSIGN(const auto row, rows_->get(runtime::cursor_key(shard)));
   storage::event_offset stored;
   if (row) std::from_chars(row->data(), row->data() + row->size(), stored.value);

@@ -258,10 +258,18 @@ void audience::pass_on(const ephemeral_message& message) {
 }
 
 void audience::greet_the_quiet() {
+  send_heartbeats(heartbeats_due_.size());
   for (const auto& one : seats_) {
-    if (one->quiet) one->to->still_at(one->level ? furthest(one->at, head_) : one->at);
+    if (one->quiet) heartbeats_due_.push_back(one);
     one->quiet = !one->quiet;
   }
+  send_heartbeats();
+}
+
+void audience::send_heartbeats(std::size_t count_max) {
+  for (; count_max > 0 && !heartbeats_due_.empty(); --count_max, heartbeats_due_.pop_front())
+    if (const auto stream = heartbeats_due_.front().lock(); stream && seats_.contains(stream))
+      stream->to->still_at(stream->level ? furthest(stream->at, head_) : stream->at);
 }
 
 }  // namespace bv::edge

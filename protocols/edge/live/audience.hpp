@@ -46,8 +46,12 @@ class audience {
   /// Whether listeners wait for the list of members to catch up. They continue in the turn after retry_postponed().
   [[nodiscard]] bool has_postponed() const { return !postponed_.empty(); }
   void retry_postponed();
-  /// Tells those where they are who were told nothing since it was last called.
+  /// Tells those where they are who were told nothing since it was last called. It sends only the first batch, so that
+  /// thousands of heartbeats do not delay events. The others follow with send_heartbeats(), or with the next call.
   void greet_the_quiet();
+  [[nodiscard]] bool has_heartbeats() const { return !heartbeats_due_.empty(); }
+  void send_heartbeats(std::size_t count_max = heartbeats_per_batch);
+  static constexpr std::size_t heartbeats_per_batch = 32;
   [[nodiscard]] std::size_t size() const { return seats_.size(); }
 
  private:
@@ -68,6 +72,7 @@ class audience {
   std::unordered_set<std::shared_ptr<seat>> seats_, postponed_;
   std::unordered_map<std::string, std::unordered_set<seat*>> topics_;  ///< of those who are level
   std::deque<std::shared_ptr<seat>> waiting_;
+  std::deque<std::weak_ptr<seat>> heartbeats_due_;  ///< at most one for each listener
   /// Read in this turn for somebody who is behind: after a restart many are, at the same place.
   std::map<std::tuple<std::string, storage::shard_id, storage::event_offset>, std::shared_ptr<shown_page>> pages_;
   std::size_t reads_left_ = 0;  ///< to the one who is visited

@@ -29,7 +29,7 @@ struct hub::parts {
   // Of the thread.
   audience all{from};
   log_horizon horizon;
-  clock::time_point next_look, next_retry;
+  clock::time_point next_look, next_retry, next_heartbeats;
 
   std::optional<duration> turn();
   void look_around();
@@ -59,10 +59,16 @@ std::optional<duration> hub::parts::turn() {
   listeners -= before - all.size();
   if (all.size() == 0) return std::nullopt;
   const auto now = clock::now();
+  constexpr duration heartbeat_batch_interval = std::chrono::milliseconds{2};
   if (now >= next_look) {
     all.greet_the_quiet();
     next_look = now + heartbeat / 2;
+    next_heartbeats = now + heartbeat_batch_interval;
+  } else if (now >= next_heartbeats) {
+    all.send_heartbeats();
+    next_heartbeats = now + heartbeat_batch_interval;
   }
+  if (all.has_heartbeats()) return duration(next_heartbeats - now);
   return all.has_postponed() ? retry_interval : duration(next_look - now);
 }
 

@@ -187,6 +187,27 @@ TEST_CASE("audience: an event is read and rendered once, and who does not want i
   CHECK(idle.calls == 0);
 }
 
+TEST_CASE("audience: heartbeats leave in batches, and the next round completes the previous one") {
+  hall here;
+  constexpr auto batch = audience::heartbeats_per_batch;
+  for (std::size_t i = 0; i < 3 * batch + 1; ++i) here.enter("", "cart/2");
+  here.log.add(1, false);
+  here.settle();
+  const auto informed = [&] {
+    return static_cast<std::size_t>(std::ranges::count(here.people, ends_of(here.log), &hearer::last));
+  };
+  here.all.greet_the_quiet();
+  CHECK(informed() == 0);
+  here.all.greet_the_quiet();
+  CHECK(informed() == batch);
+  here.all.send_heartbeats();
+  CHECK(informed() == 2 * batch);
+  CHECK(here.all.has_heartbeats());
+  here.all.greet_the_quiet();
+  CHECK(informed() == here.people.size());
+  CHECK_FALSE(here.all.has_heartbeats());
+}
+
 TEST_CASE("audience: who is far behind reads a part in each turn") {
   hall here;
   const auto& late = here.enter("*expired*");

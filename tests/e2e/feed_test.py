@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Any
 
 from bv_node import Answer
-from checked import Checked, bearer, code_of
+from checked import Browser, Checked, bearer, code_of
 from event_stream import Stream
 
 FEED = "/api/bv/feed"
@@ -86,9 +86,25 @@ class feed_test(unittest.TestCase):
         too_long = self.call("poet", "POST", f"{FEED}/me/posts", {"text": "🍵" * 1001})
         self.assertEqual(code_of(too_long), "too_long")
         self.assertIn("1000 characters", too_long.json["detail"])
-        for text, code in (("", "too_short"), (" \u3000", "text_blank"), (" \n ", "pattern_mismatch"), ("bell\a", "pattern_mismatch")):
+        for text, code in (("", "too_short"), ("  ", "text_blank"), (" \u3000\u200b", "pattern_mismatch"), (" \n ", "pattern_mismatch"), ("bell\a", "pattern_mismatch")):
             self.assertEqual(code_of(self.call("poet", "POST", f"{FEED}/me/posts", {"text": text})), code)
         self.assertEqual([post["text"] for post in self.ok("poet", "GET", f"{FEED}/users/poet")["posts"]], TEXTS[::-1])
+
+    def test_names_and_texts_need_a_visible_character_also_in_chat_and_support(self) -> None:
+        self.join("namer")
+        self.ok("namer", "PUT", "/api/bv/chat/rooms/names", {"name": "Names"})
+        fields: list[tuple[str, str, str, dict[str, str]]] = [
+            ("PUT", f"{FEED}/me", "name", {}), ("POST", f"{FEED}/me/posts", "text", {}),
+            ("PUT", "/api/bv/chat/me/name", "name", {}), ("POST", "/api/bv/chat/rooms", "name", {}),
+            ("POST", "/api/bv/chat/rooms/names/messages", "text", {}),
+            ("POST", "/api/bv/support/cases", "subject", {"text": "Where is it?"}), ("POST", "/api/bv/support/cases", "text", {"subject": "Late"})]
+        for method, path, field, rest in fields:
+            overrides = ["a\u202ab", "a\u202eb", "a\u2066b", "a\u2069b"]
+            invisible = ["\u00a0", "\u200b", "\u3164", "\u202f\ufeff", "\u200d\ufe0f", "\U000e0020"]
+            for text in invisible + (overrides if field != "text" else []):
+                self.assertEqual(code_of(self.call("namer", method, path, rest | {field: text})), "pattern_mismatch", (path, text))
+            for text in ("👩\u200d👩\u200d👧", "❤\ufe0f می\u200cروم\u00a0नमस्ते 茶 한"):
+                self.ok("namer", method, path, rest | {field: text})
 
     def test_staff_remove_a_reported_post_and_erasure_removes_the_rest(self) -> None:
         self.join("spammer", "witness")
@@ -100,6 +116,9 @@ class feed_test(unittest.TestCase):
         for method, path, body in (("GET", "reports", None), ("DELETE", "moderation/spammer/ad", None),
                                    ("POST", "me/promotions", {"text": "Mine", "until": "2100-01-01T00:00:00Z"})):
             self.assertEqual(code_of(self.call("witness", method, f"{FEED}/{path}", body)), "scope_missing")
+        self.join("staff")
+        self.ok("spammer", "PUT", f"{FEED}/me/blocks/staff", {})
+        self.assertEqual(self.ok("staff", "GET", f"{FEED}/users/spammer/posts/ad")["post"]["text"], "Buy now")
         [report] = self.ok("staff", "GET", f"{FEED}/reports")["reports"]
         self.assertEqual((report["text"], report["complaints"][0]["note"]), ("Buy now", "Again"))
         self.ok("staff", "DELETE", f"{FEED}/moderation/spammer/ad")
@@ -111,6 +130,17 @@ class feed_test(unittest.TestCase):
         self.assertEqual(self.home("witness")["entries"], [])
         self.assertEqual(self.ok("witness", "GET", f"{FEED}/users?text=spam")["items"], [])
         self.assertNotIn(b"Good morning", self.node.all_that_it_wrote())
+
+    def test_an_erased_account_cannot_be_followed_or_liked(self) -> None:
+        self.join("fan")
+        author = Browser(self.node).sign_up("leaver@example.com")
+        for method, path, body in (("PUT", "me", {"name": "Leaver"}), ("POST", "me/posts", {"postId": "p", "text": "Bye"})):
+            self.assertTrue(author.request(method, f"{FEED}/{path}", body).ok)
+        [person] = self.ok("fan", "GET", f"{FEED}/users?text=leaver")["items"]
+        self.node.told("privacy", "erase", "leaver@example.com", "--yes")
+        self.home("fan")  # waits for the read model
+        self.assertEqual(code_of(self.call("fan", "PUT", f"{FEED}/me/likes/{person['id']}/p", {})), "post_unknown")
+        self.assertEqual(code_of(self.call("fan", "POST", f"{FEED}/me/follows", {"users": [person["id"]]})), "profile_unknown")
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ import { Field } from "../design/field";
 import { Page } from "../design/page";
 import { PagedList } from "../design/social/lists";
 import { TextArea } from "../design/social/text_area";
-import { UserText } from "../design/social/user_text";
+import { ClampedText } from "../design/social/user_text";
 import { Badge } from "../design/states";
 import { CommandButton, CommandForm } from "../desk/parts/command";
 import { counted } from "../shared/counted";
@@ -23,7 +23,7 @@ export function ReportsPage(): JSX.Element {
   const pages = usePages((cursor, signal) => node.query("ListBvFeedReports", { cursor }, { signal }), (page) => page.reports, []);
   useRefresh(pages.again);
   return (
-    <Page title="Reports" about="Each post is shown as it was when it was first reported.">
+    <Page title="Reports" about="Each post is shown as it was when it was reported.">
       <div class="stack">
         <PagedList pages={pages} label="Reported posts" empty="No reports are waiting." class="stack">
           {(report) => (
@@ -33,9 +33,14 @@ export function ReportsPage(): JSX.Element {
                 <Badge tone="bad">{counted(report.count, "report")}</Badge>
                 <span class="small muted">{moment(report.at ?? "")}</span>
               </div>
-              <div class="notice"><UserText text={report.text} /></div>
+              <div class="notice"><ClampedText text={report.text} /></div>
               <ul class="plain small">
-                {report.complaints.map(({ reporter, reason, note }) => <li key={reporter}><b>{reasons[reason]}</b>{note && <>: <bdi>{note}</bdi></>}</li>)}
+                {report.complaints.map(({ reason, note, text }, index) => (
+                  <li key={index}>
+                    <b>{reasons[reason]}</b>{note && <>: <bdi>{note}</bdi></>}
+                    {text !== report.text && <div class="notice"><p class="muted">The text at the time of this report:</p><ClampedText text={text} /></div>}
+                  </li>
+                ))}
               </ul>
               <div class="row end">
                 <CommandButton label="Keep post" class="small" title="Keep this post and close its reports?" says="The reports are closed." onDone={pages.again}

@@ -7,8 +7,9 @@ sources = files(
   'sagas/reactions.cpp',
   'views/home.cpp', 'views/home_cursor.cpp', 'views/lists.cpp', 'views/record_sales.cpp', 'views/record_users.cpp',
   'views/score_cache.cpp', 'views/timeline.cpp', 'views/timeline_cache.cpp', 'views/viewer.cpp',
+  'views/word_filter.cpp',
 )
 sim_sources = files('sim/mutants.cpp', 'sim/playbook.cpp', 'sim/reference_feed.cpp')
 scenarios = files('scenarios/feed_blocks.toml', 'scenarios/feed_timelines.toml')
 tests = files('tests/domain_test.cpp', 'tests/home_test.cpp', 'tests/lists_test.cpp', 'tests/reference_test.cpp')
-needs = [public_api_dep, commerce_dep]  # of commerce, the contracts of sales and products
+needs = [public_api_dep, commerce_dep, identity_dep]  # only for the contracts of sales, products and erasure

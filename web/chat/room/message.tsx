@@ -3,7 +3,7 @@ import { Icon } from "../../design/icon";
 import { Avatar } from "../../design/social/avatar";
 import { pencil } from "../../design/social/icons";
 import { QueuedStatus } from "../../design/social/queued_status";
-import { UserText } from "../../design/social/user_text";
+import { ClampedText, UserText } from "../../design/social/user_text";
 import { back } from "../../desk/icons";
 import { moment } from "../../shared/format";
 import type { Queued } from "../../shared/queued";
@@ -52,7 +52,7 @@ export function MessageView({ room, message, continued, current, actions, note, 
         <b class="one-line"><bdi>{name}</bdi></b> <time class="muted" dateTime={postedAt} title={moment(postedAt)}>{clock(postedAt)}</time>
       </div>
       {replyTo && <button type="button" class="quotation" tabIndex={tabIndex} onClick={() => onJump(replyTo.stamp)}><span class="unseen">In reply to </span><Quotation of={replyTo} /></button>}
-      {text && <UserText text={text} marks={mentions.map((user) => `@${nameOf(user)}`)} tabIndex={tabIndex} />}
+      {text && <ClampedText text={text} marks={mentions.map((user) => `@${nameOf(user)}`)} tabIndex={tabIndex} />}
       {!text && !message.picture && <p class="muted"><i>{summaryOf(previewOf(message))}</i></p>}
       {message.picture && <Picture room={room} message={message} tabIndex={tabIndex} />}
       {reactions.length > 0 && (

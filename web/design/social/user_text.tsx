@@ -1,4 +1,5 @@
-import type { JSX } from "preact";
+import type { JSX, Ref } from "preact";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import "./social.css";
 
 /** Without punctuation at its end, which more likely belongs to the sentence. */
@@ -9,20 +10,53 @@ interface UserTextProps {
   text: string;
   /** Parts to highlight, such as mentions. */
   marks?: readonly string[];
-  /** Of its links. */
+  /** Of its links and its button. */
   tabIndex?: number;
 }
 
+/** Glyphs can extend this far beyond their lines. */
+const overflowTolerancePx = 8;
+
 /** Plain text in any script and direction. Only HTTP URLs become links, and they show their own address. */
-export function UserText({ text, marks = [], tabIndex }: UserTextProps): JSX.Element {
+export function UserText({ text, marks = [], tabIndex, clamped, elementRef = null }: UserTextProps & { clamped?: boolean; elementRef?: Ref<HTMLParagraphElement> }): JSX.Element {
   const longestFirst = marks.toSorted((first, second) => second.length - first.length);
   const parts = text.split(new RegExp(`(${[url, ...longestFirst.map(escaped)].join("|")})`, "u"));
   return (
-    <p class="user-text" dir="auto">
+    <p ref={elementRef} class={clamped ? "user-text clamped" : "user-text"} dir="auto">
       {parts.map((part, index) => {
         if (index % 2 === 0) return part;
         return marks.includes(part) ? <mark key={index}>{part}</mark> : <a key={index} href={part} target="_blank" rel="noopener noreferrer nofollow ugc" tabIndex={tabIndex}>{part}</a>;
       })}
     </p>
+  );
+}
+
+/** Shows only the first lines of a tall text, until the reader asks for more. */
+export function ClampedText(props: UserTextProps): JSX.Element {
+  const text = useRef<HTMLParagraphElement>(null), toggle = useRef<HTMLButtonElement>(null);
+  const [overflows, setOverflows] = useState(false), [expanded, setExpanded] = useState(false);
+  useLayoutEffect(() => {
+    if (expanded) return undefined;
+    const element = text.current!, content = document.createRange();
+    const measure = (): void => {
+      content.selectNodeContents(element);
+      setOverflows(content.getBoundingClientRect().height > element.clientHeight + overflowTolerancePx);
+    };
+    const revealLink = ({ target }: FocusEvent): void => setExpanded((target as Element).getBoundingClientRect().top >= element.getBoundingClientRect().bottom);
+    const observer = new ResizeObserver(measure);
+    measure();
+    observer.observe(element);
+    element.addEventListener("focusin", revealLink);
+    if (document.activeElement === toggle.current) toggle.current?.scrollIntoView({ block: "nearest" });
+    return () => {
+      observer.disconnect();
+      element.removeEventListener("focusin", revealLink);
+    };
+  }, [props.text, expanded]);
+  return (
+    <>
+      <UserText {...props} clamped={!expanded} elementRef={text} />
+      {overflows && <button ref={toggle} type="button" class="small show-more" tabIndex={props.tabIndex} aria-expanded={expanded} onClick={() => setExpanded(!expanded)}>{expanded ? "Show less" : "Show more"}</button>}
+    </>
   );
 }

@@ -4,7 +4,7 @@ import { Link } from "wouter-preact";
 import { Icon } from "../../design/icon";
 import { Avatar } from "../../design/social/avatar";
 import { bubble, dots } from "../../design/social/icons";
-import { UserText } from "../../design/social/user_text";
+import { ClampedText } from "../../design/social/user_text";
 import { Badge } from "../../design/states";
 import { counted } from "../../shared/counted";
 import { count, moment } from "../../shared/format";
@@ -40,7 +40,7 @@ function Card({ listed, post, isComment = false, onHidden }: PostCardProps & { l
         {post.promoted && <Badge tone="warn">Promoted</Badge>}
       </div>
       <div class="body stack tight">
-        {post.text ? <UserText text={post.text} /> : <p class="muted"><i>Post removed</i></p>}
+        {post.text ? <ClampedText text={post.text} /> : <p class="muted"><i>Post removed</i></p>}
         {post.link && <p><a class="button small" href={post.link} rel="noopener noreferrer sponsored">Learn more</a></p>}
       </div>
       <div class="buttons">

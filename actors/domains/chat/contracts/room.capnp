@@ -8,6 +8,18 @@ using Bv = import "/protocols/schema/bv.capnp";
 $Cxx.namespace("bv::chat::room::wire");
 $Bv.aggregate(name = "bv_room", domain = "chat", snapshotEvery = 500);
 
+# A name or text needs one character that is neither a space nor invisible, and a name has no direction overrides
+# (U+202A-202E, U+2066-2069). They are written as UTF-8, because RE2 and JSON Schema share no escape for them. U+202C
+# is repeated to end the overrides where the pattern is displayed.
+const namePattern :Text = "[^\\x00-\\x1f\xe2\x80\xaa-\xe2\x80\xae\xe2\x80\xac\xe2\x80\xac\xe2\x81\xa6-\xe2\x81\xa9]*"
+    "[^\\x00-\\x20\\x7f-\\xa0\\xad\xcd\x8f\xd8\x9c\xe1\x85\x9f-\xe1\x85\xa0\xe1\x9a\x80\xe1\x9e\xb4-\xe1\x9e\xb5\xe1\xa0\x8b-\xe1\xa0\x8f\xe2\x80\x80-\xe2\x80\x8f\xe2\x80\xa8-\xe2\x80\xaf"
+    "\xe2\x81\x9f-\xe2\x81\xaf\xe2\xa0\x80\xe3\x80\x80\xe3\x85\xa4\xef\xb8\x80-\xef\xb8\x8f\xef\xbb\xbf\xef\xbe\xa0\xf3\xa0\x80\x80-\xf3\xa0\xbf\xbf]"
+    "[^\\x00-\\x1f\xe2\x80\xaa-\xe2\x80\xae\xe2\x80\xac\xe2\x80\xac\xe2\x81\xa6-\xe2\x81\xa9]*";
+const textPattern :Text = " *|[^\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]*"
+    "[^\\x00-\\x20\\x7f-\\xa0\\xad\xcd\x8f\xd8\x9c\xe1\x85\x9f-\xe1\x85\xa0\xe1\x9a\x80\xe1\x9e\xb4-\xe1\x9e\xb5\xe1\xa0\x8b-\xe1\xa0\x8f\xe2\x80\x80-\xe2\x80\x8f\xe2\x80\xa8-\xe2\x80\xaf"
+    "\xe2\x81\x9f-\xe2\x81\xaf\xe2\xa0\x80\xe3\x80\x80\xe3\x85\xa4\xef\xb8\x80-\xef\xb8\x8f\xef\xbb\xbf\xef\xbe\xa0\xf3\xa0\x80\x80-\xf3\xa0\xbf\xbf]"
+    "[^\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]*";
+
 enum RoomKind {
   private @0;  # only members can read it, and moderators add members
   public @1;   # every user can read and join it
@@ -48,13 +60,13 @@ struct State $Bv.doc("A chat room with its members and bans.") $Bv.forMembers
 }
 
 struct Create {
-  name @0 :Text $Bv.minLength(1) $Bv.maxLength(80) $Bv.pattern("[^\\x00-\\x1f]*[^\\x00-\\x20][^\\x00-\\x1f]*") $Bv.example("\"Tea\"");
+  name @0 :Text $Bv.minLength(1) $Bv.maxLength(80) $Bv.pattern(.namePattern) $Bv.example("\"Tea\"");
   topic @1 :Text $Bv.maxLength(300) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"Brewing, tasting and teaware\"");
   isPublic @2 :Bool $Bv.doc("Whether every user can read and join the room. It cannot be changed later.");
 }
 struct OpenDirect { user @0 :Text $Bv.entityId $Bv.example("\"bob\"") $Bv.doc("The other user."); }
 struct Describe {
-  name @0 :Text $Bv.minLength(1) $Bv.maxLength(80) $Bv.pattern("[^\\x00-\\x1f]*[^\\x00-\\x20][^\\x00-\\x1f]*") $Bv.example("\"Green tea\"");
+  name @0 :Text $Bv.minLength(1) $Bv.maxLength(80) $Bv.pattern(.namePattern) $Bv.example("\"Green tea\"");
   topic @1 :Text $Bv.maxLength(300) $Bv.pattern("[^\\x00-\\x1f]*") $Bv.example("\"Sencha, matcha and more\"");
 }
 struct Close {}
@@ -88,7 +100,7 @@ struct PictureUpload {
 struct Post {
   messageId @0 :Text $Bv.generated $Bv.minLength(1) $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._:-]+")
       $Bv.doc("Unique within the room. Choose it in the client, so that a retry has no second effect.");
-  text @1 :Text $Bv.personal $Bv.maxLength(4000) $Bv.pattern(" *|[\\t\\n\\r ]*[^\\x00-\\x20][^\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]*")
+  text @1 :Text $Bv.personal $Bv.maxLength(4000) $Bv.pattern(.textPattern)
       $Bv.example("\"Which tea do you recommend?\"")
       $Bv.doc("Plain text. It may be empty if there is a picture.");
   replyTo @2 :Text $Bv.maxLength(64) $Bv.pattern("[A-Za-z0-9._:-]*") $Bv.example("\"\"") $Bv.doc("The ID of the message that this one replies to, if any.");
@@ -97,7 +109,7 @@ struct Post {
 }
 struct Edit {
   messageId @0 :Text $Bv.entityId $Bv.example("\"m-1\"");
-  text @1 :Text $Bv.personal $Bv.maxLength(4000) $Bv.pattern(" *|[\\t\\n\\r ]*[^\\x00-\\x20][^\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]*")
+  text @1 :Text $Bv.personal $Bv.maxLength(4000) $Bv.pattern(.textPattern)
       $Bv.example("\"Which green tea do you recommend?\"");
 }
 struct DeleteMessage { messageId @0 :Text $Bv.entityId $Bv.example("\"m-1\""); }
@@ -127,12 +139,13 @@ const notAMember :Bv.Rejection = (code = "not_a_member", why = "You must join th
 const roleTooLow :Bv.Rejection = (code = "role_too_low", why = "Your role in the room does not permit this.");
 const memberUnknown :Bv.Rejection = (code = "member_unknown", why = "The user is not a member of the room.");
 const ownerRequired :Bv.Rejection = (code = "owner_required", why = "The owner cannot change their own role. Make another member the owner.");
-const userUnknown :Bv.Rejection = (code = "chat_user_unknown", why = "The user does not exist or has not chosen a display name.");
+const userUnknown :Bv.Rejection = (code = "chat_user_unknown", why = "The user does not exist, has not chosen a display name, or has blocked you.");
+const displayNameRequired :Bv.Rejection = (code = "display_name_required", why = "You must choose a display name before you add a user.");
 const userBanned :Bv.Rejection = (code = "user_banned", why = "The user is banned from the room.");
 const tooManyRooms :Bv.Rejection = (code = "too_many_rooms", why = "The user is a member of 1,000 rooms.");
 const tooManyBans :Bv.Rejection = (code = "too_many_bans", why = "The room has 1,000 bans.");
 const messageEmpty :Bv.Rejection = (code = "message_empty", why = "A message needs text or a picture.");
-const messageIdTaken :Bv.Rejection = (code = "message_id_taken", why = "Another user's message has this ID.");
+const messageIdTaken :Bv.Rejection = (code = "message_id_taken", why = "Another user's message has this ID, or the ID is `.` or `..`.");
 const messageUnknown :Bv.Rejection = (code = "message_unknown", why = "The room has no such message.");
 const messageDeleted :Bv.Rejection = (code = "message_deleted", why = "The message was deleted.");
 const notTheAuthor :Bv.Rejection = (code = "not_the_author", why = "Only its author can edit a message.");
@@ -162,7 +175,7 @@ struct Command {
         $Bv.rejects([.roomUnknown, .notAMember])
         $Bv.route(method = "DELETE", path = "/api/bv/chat/rooms/{id}/membership");
     addMember @6 :AddMember $Bv.scope("bv_chat:write") $Bv.doc("Adds a user. In a private room, for moderators and the owner. No effect for a member.")
-        $Bv.rejects([.roomUnknown, .notAMember, .roomClosed, .roleTooLow, .userUnknown, .userBanned, .roomFull, .tooManyRooms])
+        $Bv.rejects([.roomUnknown, .notAMember, .roomClosed, .roleTooLow, .displayNameRequired, .userUnknown, .userBanned, .roomFull, .tooManyRooms])
         $Bv.route(method = "PUT", path = "/api/bv/chat/rooms/{id}/members/{user}");
     removeMember @7 :RemoveMember $Bv.scope("bv_chat:write") $Bv.doc("Removes a member whose role is lower than yours.")
         $Bv.rejects([.roomUnknown, .notAMember, .roleTooLow, .memberUnknown])

@@ -3,6 +3,7 @@
 
 using Cxx = import "/capnp/c++.capnp";
 using Bv = import "/protocols/schema/bv.capnp";
+using Room = import "/actors/domains/chat/contracts/room.capnp";
 
 $Cxx.namespace("bv::chat::user::wire");
 $Bv.aggregate(name = "bv_chat_user", domain = "chat");
@@ -22,7 +23,7 @@ struct State $Bv.doc("Your chat profile.")
 }
 
 struct SetName {
-  name @0 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(64) $Bv.pattern("[^\\x00-\\x1f]*[^\\x00-\\x20][^\\x00-\\x1f]*") $Bv.example("\"Ada\"");
+  name @0 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(64) $Bv.pattern(Room.namePattern) $Bv.example("\"Ada\"");
 }
 struct SetReceipts { hidden @0 :Bool $Bv.doc("Whether to hide from other members how far you have read."); }
 struct MarkRead {

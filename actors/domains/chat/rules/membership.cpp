@@ -25,6 +25,11 @@ result<void> require_authority_over(const state& current, const context& ctx, co
   return {};
 }
 
+bool has_display_name(const context& ctx, std::string_view user) {
+  const auto profile = lookup<stored::profile_row>(ctx, view_name, keys::profile(user));
+  return profile && !profile->name.empty();
+}
+
 /// A user blocks another by leaving their direct room.
 bool has_blocked_caller(const context& ctx, const std::string& user) {
   const auto room_id = direct_room_id(ctx.principal, user);
@@ -90,8 +95,7 @@ result<void> check_room_limit(const context& ctx, const std::string& user) {
 }
 
 result<void> check_user_available(const context& ctx, const std::string& user) {
-  const auto profile = lookup<stored::profile_row>(ctx, view_name, keys::profile(user));
-  if (profile && !profile->name.empty() && !has_blocked_caller(ctx, user)) return {};
+  if (has_display_name(ctx, user) && !has_blocked_caller(ctx, user)) return {};
   return unknown("chat_user_unknown", user + " does not exist, has no display name or is not available", "user");
 }
 
@@ -110,6 +114,9 @@ decision<event> on(const state& current, const add_member& cmd, const context& c
   BV_TRY(require_writable(current, ctx, is_open_to_all(current) ? room_role::member : room_role::moderator));
   if (current.members.find(cmd.user)) return events{};
   BV_TRY(check_user_available(ctx, cmd.user));
+  // Without a name, the added user could not open the direct room that blocks the caller.
+  if (!has_display_name(ctx, ctx.principal))
+    return for_now(rejected("display_name_required", "choose a display name before you add a user"));
   return admit(current, ctx, cmd.user);
 }
 

@@ -122,7 +122,7 @@ TEST_CASE("messages: a user who has left a direct room cannot be added to other 
   chat_world world;
   world.open_room();
   world.must("ada", room::create{"Offers", "", false}, "offers");
-  REQUIRE(world.send_own("eve", user::set_name{"Eve"}) == "ok");
+  for (const auto* id : {"ada", "bob", "eve"}) REQUIRE(world.send_own(id, user::set_name{id}) == "ok");
   const auto direct = direct_room_id("ada", "eve");
   world.must("ada", room::open_direct{"eve"}, direct);
   world.must("ada", room::add_member{"eve"});

@@ -65,11 +65,14 @@ TEST_CASE("room: anyone joins a public room, and only moderators add to a privat
   auto open = room_of_three(room_kind::public_);
   open.by("eve").when(post{"m1", "hello"}).rejected("not_a_member", error_kind::forbidden);
   open.when(join{}).then({joined{"eve", member, "eve"}}).when(join{}).without_effect();
+  open.when(add_member{"dan"}).rejected("display_name_required");
+  given_row(open, keys::profile("eve"), stored::profile_row{"Eve"});
   open.when(add_member{"dan"}).then({joined{"dan", member, "eve"}});
 
   auto restricted = room_of_three(room_kind::private_);
   restricted.by("bob").when(add_member{"dan"}).rejected("role_too_low", error_kind::forbidden);
   restricted.by("cleo").when(add_member{"nobody"}).rejected("chat_user_unknown", error_kind::not_found);
+  given_row(restricted, keys::profile("cleo"), stored::profile_row{"Cleo"});
   restricted.when(add_member{"dan"}).then({joined{"dan", member, "cleo"}}).when(add_member{"dan"}).without_effect();
 }
 

@@ -159,6 +159,7 @@ struct Complaint {
   reporter @0 :Text;
   reason @1 :User.Reason;
   note @2 :Text $Bv.personal;
+  text @3 :Text $Bv.personal $Bv.doc("The text of the post at the time of this report.");
 }
 
 struct Report $Bv.doc("The open reports of one post.") {
@@ -167,7 +168,7 @@ struct Report $Bv.doc("The open reports of one post.") {
   authorName @2 :Text $Bv.personal;
   text @3 :Text $Bv.personal $Bv.doc("The text at the time of the first report.");
   count @4 :UInt32 $Bv.doc("The number of users who reported the post.");
-  complaints @5 :List(Complaint) $Bv.doc("The first ten reports.");
+  complaints @5 :List(Complaint) $Bv.doc("The first ten reports, and up to ten more that are each about another text.");
   at @6 :Int64 $Bv.instant $Bv.doc("The time of the first report.");
 }
 

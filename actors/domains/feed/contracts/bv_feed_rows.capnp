@@ -38,8 +38,13 @@ struct Content $Bv.doc("What an author wrote.") {
   parent @3 :UInt64 $Bv.doc("For a comment: the number of its post.");
   promotedUntil @4 :Int64 $Bv.instant;
   link @5 :Text;
-  edited @6 :Bool;
+  edits @6 :UInt32;
   deleted @7 :Bool;
+}
+
+struct Reporter $Bv.doc("A user's last report of a post.") {
+  edits @0 :UInt32 $Bv.doc("Of the post at that time.");
+  openedAt @1 :Int64 $Bv.instant $Bv.doc("Identifies the entry of the staff queue that counted the user.");
 }
 
 struct Item $Bv.doc("The small part of a post, which ranking reads and likes change.") {

@@ -11,8 +11,18 @@ using Bv = import "/protocols/schema/bv.capnp";
 $Cxx.namespace("bv::feed::user::wire");
 $Bv.aggregate(name = "bv_feed_user", domain = "feed");
 
-# No control characters, and not only line breaks. A text of spaces reaches the rules unencrypted, which reject it.
-const textPattern :Text = "( *|[\\t\\n\\r ]*[^\\x00-\\x20][^\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]*)";
+# A name or text needs one character that is neither a space nor invisible, and a name has no direction overrides
+# (U+202A-202E, U+2066-2069). They are written as UTF-8, because RE2 and JSON Schema share no escape for them. U+202C
+# is repeated to end the overrides where the pattern is displayed.
+# A text of spaces reaches the rules unencrypted, which reject it.
+const namePattern :Text = " *|[^\\x00-\\x1f\xe2\x80\xaa-\xe2\x80\xae\xe2\x80\xac\xe2\x80\xac\xe2\x81\xa6-\xe2\x81\xa9]*"
+    "[^\\x00-\\x20\\x7f-\\xa0\\xad\xcd\x8f\xd8\x9c\xe1\x85\x9f-\xe1\x85\xa0\xe1\x9a\x80\xe1\x9e\xb4-\xe1\x9e\xb5\xe1\xa0\x8b-\xe1\xa0\x8f\xe2\x80\x80-\xe2\x80\x8f\xe2\x80\xa8-\xe2\x80\xaf"
+    "\xe2\x81\x9f-\xe2\x81\xaf\xe2\xa0\x80\xe3\x80\x80\xe3\x85\xa4\xef\xb8\x80-\xef\xb8\x8f\xef\xbb\xbf\xef\xbe\xa0\xf3\xa0\x80\x80-\xf3\xa0\xbf\xbf]"
+    "[^\\x00-\\x1f\xe2\x80\xaa-\xe2\x80\xae\xe2\x80\xac\xe2\x80\xac\xe2\x81\xa6-\xe2\x81\xa9]*";
+const textPattern :Text = " *|[^\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]*"
+    "[^\\x00-\\x20\\x7f-\\xa0\\xad\xcd\x8f\xd8\x9c\xe1\x85\x9f-\xe1\x85\xa0\xe1\x9a\x80\xe1\x9e\xb4-\xe1\x9e\xb5\xe1\xa0\x8b-\xe1\xa0\x8f\xe2\x80\x80-\xe2\x80\x8f\xe2\x80\xa8-\xe2\x80\xaf"
+    "\xe2\x81\x9f-\xe2\x81\xaf\xe2\xa0\x80\xe3\x80\x80\xe3\x85\xa4\xef\xb8\x80-\xef\xb8\x8f\xef\xbb\xbf\xef\xbe\xa0\xf3\xa0\x80\x80-\xf3\xa0\xbf\xbf]"
+    "[^\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]*";
 const linePattern :Text = "[^\\x00-\\x1f]*";
 # Browsers read a path that starts with two slashes, or with a slash and a backslash, as another host.
 const linkPattern :Text = "(/|(https://[A-Za-z0-9]|/[A-Za-z0-9?#_~%-])[!-~]*)?";
@@ -47,7 +57,7 @@ struct State $Bv.doc("Your feed profile and muted words.")
 }
 
 struct SetProfile {
-  name @0 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(50) $Bv.pattern(.linePattern) $Bv.example("\"Ada\"");
+  name @0 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(50) $Bv.pattern(.namePattern) $Bv.example("\"Ada\"");
   bio @1 :Text $Bv.personal $Bv.maxLength(300) $Bv.pattern("[^\\x00-\\x08\\x0b\\x0c\\x0e-\\x1f]*") $Bv.example("\"Drinks tea.\"");
 }
 struct Post {
@@ -117,8 +127,9 @@ struct NoteBlock {
 const textBlank :Bv.Rejection = (code = "text_blank", why = "A name, text or muted word has only spaces.");
 const profileMissing :Bv.Rejection = (code = "profile_missing", why = "You have not created a feed profile.");
 const profileUnknown :Bv.Rejection = (code = "profile_unknown", why = "No user with this ID has a feed profile.");
-const postUnknown :Bv.Rejection = (code = "post_unknown", why = "The post does not exist or was deleted.");
+const postUnknown :Bv.Rejection = (code = "post_unknown", why = "The post does not exist, was deleted, or its author was erased.");
 const postExists :Bv.Rejection = (code = "post_exists", why = "You already have another post with this ID.");
+const postIdInvalid :Bv.Rejection = (code = "post_id_invalid", why = "The ID is `.` or `..`, which a URL cannot contain.");
 const commentNested :Bv.Rejection = (code = "comment_nested", why = "A comment cannot have comments.");
 const userBlocked :Bv.Rejection = (code = "user_blocked", why = "One of the two users has blocked the other.");
 const userIsSelf :Bv.Rejection = (code = "user_is_self", why = "You cannot follow, mute or block yourself.");
@@ -129,19 +140,19 @@ struct Command {
   union {
     setProfile @0 :SetProfile $Bv.scope("bv_feed:write") $Bv.doc("Creates or replaces your profile.") $Bv.rejects([.textBlank])
         $Bv.route(method = "PUT", path = "/api/bv/feed/me", entity = principal);
-    post @1 :Post $Bv.scope("bv_feed:write") $Bv.doc("Publishes a post.") $Bv.rejects([.textBlank, .profileMissing, .postExists])
+    post @1 :Post $Bv.scope("bv_feed:write") $Bv.doc("Publishes a post.") $Bv.rejects([.textBlank, .profileMissing, .postExists, .postIdInvalid])
         $Bv.route(method = "POST", path = "/api/bv/feed/me/posts", entity = principal, success = 201,
                   location = "/api/bv/feed/users/{id}/posts/{postId}");
     comment @2 :Comment $Bv.scope("bv_feed:write")
         $Bv.doc("Comments on a post. The comment is edited, deleted, liked and reported like a post.")
-        $Bv.rejects([.textBlank, .profileMissing, .postExists, .postUnknown, .commentNested, .userBlocked])
+        $Bv.rejects([.textBlank, .profileMissing, .postExists, .postIdInvalid, .postUnknown, .commentNested, .userBlocked])
         $Bv.route(method = "POST", path = "/api/bv/feed/users/{author}/posts/{postId}/comments", entity = principal, success = 201,
                   location = "/api/bv/feed/users/{id}/posts/{commentId}");
     promote @3 :Promote $Bv.scope("bv_feed:promote") $Bv.doc("Publishes a promotional post, which every home page shows until the given time.")
-        $Bv.rejects([.textBlank, .profileMissing, .postExists, .promotionPast])
+        $Bv.rejects([.textBlank, .profileMissing, .postExists, .postIdInvalid, .promotionPast])
         $Bv.route(method = "POST", path = "/api/bv/feed/me/promotions", entity = principal, success = 201,
                   location = "/api/bv/feed/users/{id}/posts/{postId}");
-    edit @4 :Edit $Bv.scope("bv_feed:write") $Bv.doc("Replaces the text of your post.") $Bv.rejects([.textBlank, .postUnknown])
+    edit @4 :Edit $Bv.scope("bv_feed:write") $Bv.doc("Replaces the text of your post.") $Bv.rejects([.textBlank, .postUnknown, .userBlocked])
         $Bv.route(method = "PATCH", path = "/api/bv/feed/me/posts/{postId}", entity = principal);
     deletePost @5 :DeletePost $Bv.scope("bv_feed:write") $Bv.doc("Deletes your post. Idempotent.") $Bv.rejects([.postUnknown])
         $Bv.route(method = "DELETE", path = "/api/bv/feed/me/posts/{postId}", entity = principal);
@@ -165,7 +176,7 @@ struct Command {
         $Bv.route(method = "PUT", path = "/api/bv/feed/me/muted-words", entity = principal);
     markRead @12 :MarkRead $Bv.scope("bv_feed:write") $Bv.doc("Remembers the post at which you stopped reading.") $Bv.rejects([.postUnknown])
         $Bv.route(method = "PUT", path = "/api/bv/feed/me/position", entity = principal);
-    report @13 :Report $Bv.scope("bv_feed:write") $Bv.doc("Reports a post to staff. Each user counts once per post.") $Bv.rejects([.postUnknown])
+    report @13 :Report $Bv.scope("bv_feed:write") $Bv.doc("Reports a post to staff. A repeated report has no effect unless the post was edited since.") $Bv.rejects([.postUnknown])
         $Bv.route(method = "POST", path = "/api/bv/feed/users/{author}/posts/{postId}/reports", entity = principal);
     removePost @14 :RemovePost $Bv.scope("bv_feed:moderate") $Bv.doc("Removes a user's post and closes its reports. Idempotent.") $Bv.rejects([.postUnknown])
         $Bv.route(method = "DELETE", path = "/api/bv/feed/moderation/{id}/{postId}");

@@ -46,9 +46,14 @@ result<void> require_profile(const request& req) {
   return for_now(rejected("profile_missing", "create a feed profile first"));
 }
 
+/// False after the user's erasure.
+bool has_profile(const request& req, const std::string& id) {
+  return lookup<stored::profile>(req.ctx, view_name, keys::profile(id)).has_value();
+}
+
 result<void> require_other_user(const request& req, const std::string& id) {
   if (id == req.self()) return malformed("user_is_self", "you cannot follow, mute or block yourself");
-  if (lookup<stored::profile>(req.ctx, view_name, keys::profile(id))) return {};
+  if (has_profile(req, id)) return {};
   return unknown("profile_unknown", "there is no feed profile '" + id + "'");
 }
 
@@ -74,8 +79,16 @@ result<stored::content> require_post(const request& req, std::string_view writer
   return *std::move(content);
 }
 
+/// Whether the user may like the post or comment on it.
+result<void> require_reachable_author(const request& req, const std::string& writer, const std::string& post_id) {
+  if (!has_profile(req, writer)) return no_post(writer, post_id);
+  return require_no_block(req, writer);
+}
+
 /// A retry has no effect, even after the runtime has forgotten the command.
 decision<event> publish(const request& req, const std::string& post_id, const stored::content& draft, event evt) {
+  if (post_id == "." || post_id == "..")
+    return malformed("post_id_invalid", "a URL cannot contain the ID '" + post_id + "'");
   BV_TRY(require_text(draft.text, "the text"));
   BV_TRY(require_profile(req));
   const auto existing = req.content(req.self(), post_id);
@@ -110,7 +123,7 @@ decision<event> on(const request& req, const post& cmd) {
 decision<event> on(const request& req, const comment& cmd) {
   BV_ASSIGN(const auto parent, require_post(req, cmd.author, cmd.post_id));
   if (parent.parent != 0) return rejected("comment_nested", "a comment cannot have comments; comment on its post");
-  BV_TRY(require_no_block(req, cmd.author));
+  BV_TRY(require_reachable_author(req, cmd.author, cmd.post_id));
   return publish(req, cmd.comment_id, {.text = cmd.text, .parent = parent.number},
                  commented{cmd.author, cmd.post_id, cmd.comment_id, cmd.text, req.stamp});
 }
@@ -124,7 +137,10 @@ decision<event> on(const request& req, const promote& cmd) {
 
 decision<event> on(const request& req, const edit& cmd) {
   BV_TRY(require_text(cmd.text, "the text"));
-  BV_TRY(require_post(req, req.self(), cmd.post_id));
+  BV_ASSIGN(const auto content, require_post(req, req.self(), cmd.post_id));
+  if (content.parent != 0)
+    if (const auto parent = lookup<stored::item>(req.ctx, view_name, keys::item(content.parent)))
+      BV_TRY(require_no_block(req, parent->author));
   return events{edited{cmd.post_id, cmd.text, req.stamp}};
 }
 
@@ -134,7 +150,7 @@ decision<event> on(const request& req, const remove_post& cmd) { return withdraw
 decision<event> on(const request& req, const like& cmd) {
   BV_TRY(require_profile(req));
   BV_TRY(require_post(req, cmd.author, cmd.post_id));
-  if (cmd.liked) BV_TRY(require_no_block(req, cmd.author));
+  if (cmd.liked) BV_TRY(require_reachable_author(req, cmd.author, cmd.post_id));
   return events{like_set{cmd.author, cmd.post_id, cmd.liked, req.stamp}};
 }
 
@@ -156,14 +172,14 @@ decision<event> on(const request& req, const follow& cmd) {
 
 decision<event> on(const request& req, const mute& cmd) {
   if (has(req.current.mutes, cmd.user) == cmd.muted) return events{};
-  BV_TRY(require_other_user(req, cmd.user));
+  if (cmd.muted) BV_TRY(require_other_user(req, cmd.user));
   if (cmd.muted) BV_TRY(require_room(req.current.mutes.size() + 1, mutes_max, "mute"));
   return events{mute_set{cmd.user, cmd.muted, req.stamp}};
 }
 
 decision<event> on(const request& req, const block& cmd) {
   if (has(req.current.blocks, cmd.user) == cmd.blocked) return events{};
-  BV_TRY(require_other_user(req, cmd.user));
+  if (cmd.blocked) BV_TRY(require_other_user(req, cmd.user));
   if (cmd.blocked) BV_TRY(require_room(req.current.blocks.size() + 1, blocks_max, "block"));
   auto all = end_follow(req, cmd.user);
   all.emplace_back(block_set{cmd.user, cmd.blocked, req.stamp});

@@ -1,10 +1,11 @@
 #include "actors/domains/feed/sim/reference_feed.hpp"
 
 #include <algorithm>
-#include <bitvelocity/text.hpp>
 #include <cmath>
 
 #include "base/overloaded.hpp"
+
+#include "actors/domains/feed/views/word_filter.hpp"
 
 namespace bv::feed {
 namespace {
@@ -115,9 +116,10 @@ bool reference_feed::is_visible(const std::string& reader, const stored_post& po
   if (post.deleted || writer == reader) return !post.deleted;
   if (blocks(reader, writer) || blocks(writer, reader) || post.muters.contains(reader)) return false;
   const auto words = muted_words_.find(reader);
-  return words == muted_words_.end() || std::ranges::none_of(words->second, [&](const user::word& word) {
-           return fold_text(post.shown.text).find(fold_text(word.text)) != std::string::npos;
-         });
+  word_filter muted;
+  if (words != muted_words_.end())
+    for (const auto& word : words->second) muted.add(word.text);
+  return !muted.matches(post.shown.text);
 }
 
 std::vector<pages::post> posts_of(const pages::home& page) {

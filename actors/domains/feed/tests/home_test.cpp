@@ -47,7 +47,7 @@ TEST_CASE_FIXTURE(feed_model, "feed home: filtering neither shortens a page nor 
   post_many("bob", 1, 3);
   post_many("bob", 4, 300, "A SPOILER");
   post("bob", "301");
-  post("bob", "302", "spoilers");
+  post("bob", "302", "#spoiler!");
   post("bob", "303");
   apply("ada", user::muted_words_set{{{"Spoiler"}}, ""});
   CHECK(ids_of(home({.limit = 2})) == "303 301");

@@ -166,13 +166,72 @@ TEST_CASE_FIXTURE(lists_model, "feed reports: each user counts once, and staff s
   CHECK(reports()[0].count == 2);
   CHECK(ids_of(reports()[0].complaints, &pages::complaint::reporter) == "ada cy");
   apply("staff", user::dismissed{"bob", "1", ""});
-  apply("ada", complaint);
   CHECK(reports().empty());
   apply("another", complaint);
   CHECK(reports().at(0).text == "Harmless");
   apply("bob", user::deleted{"1", true, ""});
   CHECK(reports().empty());
   CHECK(home().entries.empty());
+}
+
+TEST_CASE_FIXTURE(lists_model, "feed reports: a dismissed report can be repeated only after an edit") {
+  post("bob", "1", "Mild");
+  const user::reported complaint{"bob", "1", user::reason::abuse, "", ""};
+  apply("ada", complaint);
+  apply("staff", user::dismissed{"bob", "1", ""});
+  apply("ada", complaint);
+  CHECK(reports().empty());
+  apply("bob", user::edited{"1", "Rude", ""});
+  apply("ada", complaint);
+  CHECK(reports().at(0).text == "Rude");
+  CHECK(reports().at(0).count == 1);
+}
+
+TEST_CASE_FIXTURE(lists_model, "feed reports: each keeps its text, also after ten reports of another text") {
+  post("bob", "1", "Mild");
+  const user::reported complaint{"bob", "1", user::reason::abuse, "", ""};
+  for (int i = 0; i < 12; ++i) apply("u" + std::to_string(i), complaint);
+  apply("bob", user::edited{"1", "Rude", ""});
+  apply("u0", complaint);
+  apply("bob", user::edited{"1", "Mild", ""});
+  const auto report = reports().at(0);
+  CHECK(report.count == 12);
+  REQUIRE(report.complaints.size() == 11);
+  CHECK(report.complaints.front().text == "Mild");
+  CHECK(report.complaints.back().text == "Rude");
+}
+
+TEST_CASE_FIXTURE(lists_model, "feed: a moderator reads threads and profiles through blocks") {
+  post("bob", "1");
+  comment("bob", "bob", "1", "c");
+  apply("bob", user::block_set{"cy", true, ""});
+  const query_caller moderator{"cy", now, {"bv_feed:moderate:any"}};
+  const pages::get_bv_feed_thread query{"bob", "1"};
+  CHECK(rejection<pages::thread>(query, "cy") == "post_unknown");
+  CHECK(model.ask<pages::thread>(query, moderator).value().comments.size() == 1);
+  CHECK(model.ask<pages::profile>(pages::get_bv_feed_profile{"bob"}, moderator).value().posts.size() == 1);
+  apply("cy", user::block_set{"bob", true, ""});
+  CHECK(model.ask<pages::thread>(query, moderator).value().post.text == "Hello");
+}
+
+TEST_CASE_FIXTURE(lists_model, "feed: muted words match whole words, or any part in scripts without spaces") {
+  apply("ada", user::muted_words_set{{{"ice"}, {" new  york"}, {"кот"}, {"ネタバレ"}, {"แมว"}, {"🍵"}}, ""});
+  int number = 0;
+  const auto is_hidden = [&](const std::string& text) {
+    const auto id = std::to_string(++number);
+    post("bob", id, text);
+    return ids_of(home({.limit = 1})) != id;
+  };
+  for (const std::string text : {"Ice!", "juice, “ice”", "New\nYork", "new \u00a0\tyork", "Мой КОТ.",
+                                 "これはネタバレです", "รักแมวมาก", "tea🍵time", "新しいiceです"})
+    CHECK_MESSAGE(is_hidden(text), text);
+  for (const std::string text : {"orange juice", "iced", "ice9", "newyork", "new yorker", "который", "скот"})
+    CHECK_MESSAGE(!is_hidden(text), text);
+}
+
+TEST_CASE_FIXTURE(lists_model, "feed: erasure removes the profile that the rules look up") {
+  REQUIRE(model.apply<identity::person::contract>("bob", identity::person::erased{}));
+  CHECK_FALSE(model.contents().find<stored::profile>(keys::profile("bob")).value());
 }
 
 }  // namespace bv::feed

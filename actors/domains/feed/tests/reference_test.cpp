@@ -86,7 +86,7 @@ class random_feed {
     if (kind < 76) return apply(writer, user::deleted{post_id, false, ""});
     if (kind < 77) return apply(writer, user::posted{post_id, "a late duplicate", ""});
     if (kind < 79) return apply(self, user::thread_mute_set{writer, post_id, !rarely, ""});
-    if (kind < 80) return apply(self, user::muted_words_set{std::vector<user::word>(rarely ? 1 : 0, {"spoil"}), ""});
+    if (kind < 80) return apply(self, user::muted_words_set{std::vector<user::word>(rarely ? 1 : 0, {"spoiler"}), ""});
     if (self == other) return;
     if (kind < 84) return apply(self, user::mute_set{other, rarely, ""});
     if (kind < 87) return apply(self, user::block_set{other, rarely, ""});

@@ -48,10 +48,9 @@ TEST_CASE("feed user: a profile comes before posts, likes and follows") {
 
 TEST_CASE("feed user: a text of spaces is rejected, and any visible character is enough") {
   user_story story;
-  for (const auto* blank : {"  ", "\u00a0", "\u3000 "})
-    for (const auto& cmd :
-         std::vector<command>{set_profile{blank}, post{"p", blank}, edit{"p", blank}, mute_words{{{blank}}}})
-      story.when(cmd).rejected("text_blank", error_kind::invalid);
+  for (const auto& cmd : std::vector<command>{set_profile{"  "}, post{"p", "  "}, edit{"p", "  "}, mute_words{{{"  "}}},
+                                              mute_words{{{"\u00a0"}}}, mute_words{{{"\u3000 "}}}})
+    story.when(cmd).rejected("text_blank", error_kind::invalid);
   std::string id;
   for (const auto* text : {"?", "🍵", "茶", "^"}) {
     id += "p";
@@ -196,6 +195,37 @@ TEST_CASE("feed user: muted words are replaced as a whole") {
   story.when(mute_words{words}).then({muted_words_set{words, story.stamp()}});
   story.when(mute_words{words}).without_effect();
   story.when(mute_words{}).then({muted_words_set{{}, story.stamp()}});
+}
+
+TEST_CASE("feed user: an ID that a URL cannot contain is rejected") {
+  user_story story;
+  for (const auto* id : {".", ".."})
+    for (const auto& cmd :
+         std::vector<command>{post{id, "Hi"}, comment{"bob", "p1", id, "Hi"}, promote{id, "Hi", "", test::start + 1h}})
+      story.when(cmd).rejected("post_id_invalid", error_kind::invalid);
+  story.when(post{"...", "Hi"}).then({posted{"...", "Hi", story.stamp()}});
+}
+
+TEST_CASE("feed user: a comment under a blocker's post can be deleted, but not edited") {
+  user_story story;
+  story.row(keys::item(2), stored::item{2, "bob", "p1"});
+  story.row(keys::content("ada", "c"), stored::content{.number = 4, .parent = 2});
+  story.when(edit{"c", "Kind"}).then({edited{"c", "Kind", story.stamp()}});
+  story.row(keys::blocked("bob", "ada"), stored::ref{});
+  story.when(edit{"c", "Rude"}).rejected("user_blocked");
+  story.when(delete_post{"c"}).then({deleted{"c", false, story.stamp()}});
+}
+
+TEST_CASE("feed user: an erased user gets no follows, likes or comments, but earlier ones can be undone") {
+  user_story story;
+  story.row(keys::content("gone", "p"), stored::content{.number = 4});
+  story.when(follow{{"gone"}}).rejected("profile_unknown", error_kind::not_found);
+  story.when(like{"gone", "p"}).rejected("post_unknown", error_kind::not_found);
+  story.when(comment{"gone", "p", "c", "Hi"}).rejected("post_unknown", error_kind::not_found);
+  story.given({mute_set{"gone", true, ""}, block_set{"gone", true, ""}});
+  story.when(mute{"gone", false}).then({mute_set{"gone", false, story.stamp()}});
+  story.when(block{"gone", false}).then({block_set{"gone", false, story.stamp()}});
+  story.when(dismiss{"gone", "p"}).then({dismissed{"gone", "p", story.stamp()}});
 }
 
 }  // namespace bv::feed::user

@@ -61,11 +61,13 @@ inline std::string comment(const stored::content& reply) {
   return comments(reply.parent) + join_key({reply.stamp, sortable(reply.number)});
 }
 
-/// stored::ref: the user has liked, muted or reported the post.
+/// stored::ref: the user has liked or muted the post.
 inline std::string like(id person, std::uint64_t number) { return join_key({"like", person, sortable(number)}); }
 inline std::string thread_mute(id person, const stored::content& post) {
   return join_key({"thread_mute", person, sortable(post.parent != 0 ? post.parent : post.number)});
 }
+
+/// stored::reporter.
 inline std::string reporter(id person, std::uint64_t number) {
   return join_key({"reporter", person, sortable(number)});
 }

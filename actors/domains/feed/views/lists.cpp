@@ -62,7 +62,7 @@ result<std::optional<pages::activity>> describe_group(const table& all, viewer& 
 }  // namespace
 
 result<pages::profile> get_profile(const pages::get_bv_feed_profile& query, const table& all) {
-  BV_ASSIGN(auto caller, viewer::open(all));
+  BV_ASSIGN(auto caller, viewer::open_for_review(all));
   BV_ASSIGN(auto person, caller.person(query.author));
   if (!person) return pages::unknown("profile_unknown", "there is no feed profile '" + query.author + "'");
   pages::profile page{*std::move(person)};
@@ -74,7 +74,7 @@ result<pages::profile> get_profile(const pages::get_bv_feed_profile& query, cons
 }
 
 result<pages::thread> get_thread(const pages::get_bv_feed_thread& query, const table& all) {
-  BV_ASSIGN(auto caller, viewer::open(all));
+  BV_ASSIGN(auto caller, viewer::open_for_review(all));
   BV_ASSIGN(const auto content, row_or_default<stored::content>(all, keys::content(query.author, query.post_id)));
   BV_ASSIGN(auto post, caller.post(content.number, viewer::filter::none));
   if (!post) return pages::unknown("post_unknown", query.author + " has no post '" + query.post_id + "'");

@@ -9,10 +9,12 @@
 #include "actors/domains/feed/contracts/user.hpp"
 #include "actors/domains/feed/views/keys.hpp"
 #include "actors/domains/feed/views/timeline.hpp"
+#include "actors/domains/identity/contracts/person.hpp"
 
 namespace bv::feed {
 
 result<void> record_user(rows& all, const happened<user::event>& fact);
+result<void> record_erasure(rows& all, const happened<identity::person::erased>& fact);
 result<void> record_schedule(rows& all, const happened<commerce::sale::scheduled>& fact);
 result<void> record_announcement(rows& all, const happened<commerce::sale::announced>& fact);
 result<void> record_withdrawal(rows& all, const happened<commerce::sale::withdrawn>& fact);
@@ -38,6 +40,7 @@ domain_view read_model() {
   return view(std::string(view_name), revision{1})
       .uncached_rows()
       .on<user::contract>(record_user)
+      .on<identity::person::contract, identity::person::erased>(record_erasure)
       .on<commerce::sale::contract, commerce::sale::scheduled>(record_schedule)
       .on<commerce::sale::contract, commerce::sale::announced>(record_announcement)
       .on<commerce::sale::contract, commerce::sale::withdrawn>(record_withdrawal)

@@ -12,6 +12,12 @@ namespace {
 constexpr std::size_t remembered_users_max = 20;
 constexpr std::size_t complaints_max = 10;
 
+/// A full list still takes reports of other texts, so that an edit cannot hide behind earlier reports.
+void add_complaint(std::vector<pages::complaint>& kept, pages::complaint added) {
+  const bool known_text = std::ranges::find(kept, added.text, &pages::complaint::text) != kept.end();
+  if (kept.size() < (known_text ? complaints_max : 2 * complaints_max)) kept.push_back(std::move(added));
+}
+
 /// Applies one event of the user `self`.
 class recorder {
  public:
@@ -56,7 +62,7 @@ class recorder {
   result<void> operator()(const user::edited& evt) {
     return with_post(self_, evt.post_id, [&](stored::content& post) {
       post.text = evt.text;
-      post.edited = true;
+      ++post.edits;
       all_.put(keys::content(self_, evt.post_id), post);
       return all_.update<stored::item>(keys::item(post.number), [](stored::item& item) { ++item.revision; });
     });
@@ -140,13 +146,15 @@ class recorder {
 
   result<void> operator()(const user::reported& evt) {
     return with_post(evt.author, evt.post_id, [&](const stored::content& post) -> result<void> {
-      BV_ASSIGN(const bool repeated, has(keys::reporter(self_, post.number)));
-      if (repeated) return {};
-      set_flag(keys::reporter(self_, post.number), true);
+      BV_ASSIGN(const auto earlier, all_.find<stored::reporter>(keys::reporter(self_, post.number)));
+      if (earlier && earlier->edits == post.edits) return {};
       BV_ASSIGN(const auto writer, all_.get<stored::profile>(keys::profile(evt.author)));
       return all_.update<pages::report>(keys::report(post.number), [&](pages::report& report) {
+        const bool counted = report.count > 0 && earlier && earlier->opened_at == report.at;
         if (report.count == 0) report = {evt.author, evt.post_id, writer.name, post.text, 0, {}, at_};
-        if (++report.count <= complaints_max) report.complaints.push_back({self_, evt.reason, evt.note});
+        if (!counted) ++report.count;
+        add_complaint(report.complaints, {self_, evt.reason, evt.note, post.text});
+        all_.put(keys::reporter(self_, post.number), stored::reporter{post.edits, report.at});
       });
     });
   }
@@ -249,6 +257,11 @@ class recorder {
 
 result<void> record_user(rows& all, const happened<user::event>& fact) {
   return std::visit(recorder(all, fact.id, fact.at), fact.event);
+}
+
+result<void> record_erasure(rows& all, const happened<identity::person::erased>& fact) {
+  all.remove(keys::profile(fact.id));
+  return {};
 }
 
 }  // namespace bv::feed

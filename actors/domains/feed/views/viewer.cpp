@@ -1,8 +1,5 @@
 #include "actors/domains/feed/views/viewer.hpp"
 
-#include <algorithm>
-#include <bitvelocity/text.hpp>
-
 #include "actors/domains/feed/views/keys.hpp"
 
 namespace bv::feed {
@@ -12,10 +9,14 @@ result<viewer> viewer::open(const table& all) {
   return viewer(all, std::move(preferences));
 }
 
+result<viewer> viewer::open_for_review(const table& all) {
+  BV_ASSIGN(auto caller, open(all));
+  caller.moderates_ = all.has_scope("bv_feed:moderate:any");
+  return caller;
+}
+
 viewer::viewer(const table& all, stored::preferences preferences) : all_(&all), preferences_(std::move(preferences)) {
-  // The rules cannot reject a blank word that is encrypted.
-  for (const auto& word : preferences_.muted_words)
-    if (const auto text = all.plain(word.text); !text_search(text).empty()) folded_words_.push_back(fold_text(text));
+  for (const auto& word : preferences_.muted_words) muted_words_.add(all.plain(word.text));
 }
 
 result<std::optional<pages::person>> viewer::person(const std::string& id) {
@@ -40,7 +41,8 @@ result<std::optional<pages::post>> viewer::post(std::uint64_t number, filter hid
   BV_ASSIGN(const auto item, all_->find<stored::item>(keys::item(number)));
   if (!item) return std::nullopt;
   BV_ASSIGN(const auto writer, hidden == filter::timeline ? person(item->author) : author_of_post(item->author));
-  if (!writer || writer->blocked || (hidden == filter::timeline && !item->in_timelines)) return std::nullopt;
+  if (!writer || (hidden == filter::timeline && !item->in_timelines)) return std::nullopt;
+  if (writer->blocked && (!moderates_ || hidden != filter::none)) return std::nullopt;
   BV_ASSIGN(const auto content, all_->find<stored::content>(keys::content(item->author, item->post_id)));
   if (!content || content->deleted) return std::nullopt;
   BV_ASSIGN(const bool filtered, is_filtered(*writer, *content, hidden));
@@ -51,7 +53,7 @@ result<std::optional<pages::post>> viewer::post(std::uint64_t number, filter hid
                      .author_name = writer->name,
                      .text = content->text,
                      .at = item->at,
-                     .edited = content->edited,
+                     .edited = content->edits > 0,
                      .likes = item->likes,
                      .comments = item->comments,
                      .liked = liked,
@@ -74,17 +76,14 @@ result<std::optional<pages::person>> viewer::load_author(const std::string& id) 
   BV_ASSIGN(found.blocked, has(keys::blocked(self, id)));
   BV_ASSIGN(const bool blocks_caller, has(keys::blocked(id, self)));
   // With a block in both directions, the caller must still find the user to lift their own.
-  if (blocks_caller && !found.blocked) return std::nullopt;
+  if (blocks_caller && !found.blocked && !moderates_) return std::nullopt;
   return found;
 }
 
 result<bool> viewer::is_filtered(const pages::person& writer, const stored::content& content, filter hidden) const {
   if (hidden == filter::none || writer.id == all_->principal()) return false;
   if (writer.muted || (hidden == filter::timeline && !writer.following)) return true;
-  if (!folded_words_.empty()) {
-    const auto text = fold_text(all_->plain(content.text));
-    if (std::ranges::any_of(folded_words_, [&](const auto& word) { return text.find(word) != text.npos; })) return true;
-  }
+  if (!muted_words_.empty() && muted_words_.matches(all_->plain(content.text))) return true;
   return hidden == filter::comments ? false : has_muted_thread(content);
 }
 

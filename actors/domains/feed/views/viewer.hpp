@@ -6,9 +6,9 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "actors/domains/feed/contracts/bv_feed_rows.hpp"
+#include "actors/domains/feed/views/word_filter.hpp"
 
 namespace bv::feed {
 
@@ -24,6 +24,8 @@ class viewer {
   };
 
   static result<viewer> open(const table& all);
+  /// For a thread or a profile. No block hides the post that a moderator asks for, and other users' blocks hide nothing.
+  static result<viewer> open_for_review(const table& all);
 
   [[nodiscard]] const stored::preferences& preferences() const { return preferences_; }
 
@@ -45,7 +47,8 @@ class viewer {
 
   const table* all_;
   stored::preferences preferences_;
-  std::vector<std::string> folded_words_;
+  word_filter muted_words_;
+  bool moderates_ = false;
   std::map<std::string, std::optional<pages::person>> authors_, people_;
 };
 

@@ -14,6 +14,18 @@ using Bv = import "/protocols/schema/bv.capnp";
 $Cxx.namespace("bv::support::support_case::wire");
 $Bv.aggregate(name = "bv_case", domain = "support");
 
+# A subject or text needs one character that is neither a space nor invisible, and a subject has no direction overrides
+# (U+202A-202E, U+2066-2069). They are written as UTF-8, because RE2 and JSON Schema share no escape for them. U+202C
+# is repeated to end the overrides where the pattern is displayed.
+const subjectPattern :Text = "[^\\x00-\\x1f\xe2\x80\xaa-\xe2\x80\xae\xe2\x80\xac\xe2\x80\xac\xe2\x81\xa6-\xe2\x81\xa9]*"
+    "[^\\x00-\\x20\\x7f-\\xa0\\xad\xcd\x8f\xd8\x9c\xe1\x85\x9f-\xe1\x85\xa0\xe1\x9a\x80\xe1\x9e\xb4-\xe1\x9e\xb5\xe1\xa0\x8b-\xe1\xa0\x8f\xe2\x80\x80-\xe2\x80\x8f\xe2\x80\xa8-\xe2\x80\xaf"
+    "\xe2\x81\x9f-\xe2\x81\xaf\xe2\xa0\x80\xe3\x80\x80\xe3\x85\xa4\xef\xb8\x80-\xef\xb8\x8f\xef\xbb\xbf\xef\xbe\xa0\xf3\xa0\x80\x80-\xf3\xa0\xbf\xbf]"
+    "[^\\x00-\\x1f\xe2\x80\xaa-\xe2\x80\xae\xe2\x80\xac\xe2\x80\xac\xe2\x81\xa6-\xe2\x81\xa9]*";
+const textPattern :Text = "[\\s\\S]*"
+    "[^\\x00-\\x20\\x7f-\\xa0\\xad\xcd\x8f\xd8\x9c\xe1\x85\x9f-\xe1\x85\xa0\xe1\x9a\x80\xe1\x9e\xb4-\xe1\x9e\xb5\xe1\xa0\x8b-\xe1\xa0\x8f\xe2\x80\x80-\xe2\x80\x8f\xe2\x80\xa8-\xe2\x80\xaf"
+    "\xe2\x81\x9f-\xe2\x81\xaf\xe2\xa0\x80\xe3\x80\x80\xe3\x85\xa4\xef\xb8\x80-\xef\xb8\x8f\xef\xbb\xbf\xef\xbe\xa0\xf3\xa0\x80\x80-\xf3\xa0\xbf\xbf]"
+    "[\\s\\S]*";
+
 enum Status {
   unopened @0;
   pending @1;  # the saga is about to queue it
@@ -54,13 +66,13 @@ struct Open {
   language @5 :Text;
 }
 struct WriteMessage {
-  text @0 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(4000) $Bv.pattern("\\s*\\S[\\s\\S]*") $Bv.example("\"Is there any news?\"");
+  text @0 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(4000) $Bv.pattern(.textPattern) $Bv.example("\"Is there any news?\"");
 }
 struct Close {}
 struct Reopen {}
 struct Take {}
 struct Answer {
-  text @0 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(4000) $Bv.pattern("\\s*\\S[\\s\\S]*") $Bv.example("\"It ships today.\"");
+  text @0 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(4000) $Bv.pattern(.textPattern) $Bv.example("\"It ships today.\"");
 }
 struct HandOver {
   agent @0 :Text $Bv.maxLength(128) $Bv.example("\"mia\"") $Bv.doc("The next agent. Empty returns the case to the queue.");

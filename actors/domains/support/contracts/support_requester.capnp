@@ -16,8 +16,8 @@ struct State $Bv.doc("How many support cases you have opened recently.")
 
 struct OpenCase {
   caseId @0 :Text $Bv.generated $Bv.drawn $Bv.entityId $Bv.maxLength(64);
-  subject @1 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(120) $Bv.pattern(" *[^\\x00-\\x20][^\\x00-\\x1f]*") $Bv.example("\"Where is my parcel?\"");
-  text @2 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(4000) $Bv.pattern("\\s*\\S[\\s\\S]*") $Bv.example("\"It has not arrived yet.\"");
+  subject @1 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(120) $Bv.pattern(Case.subjectPattern) $Bv.example("\"Where is my parcel?\"");
+  text @2 :Text $Bv.personal $Bv.minLength(1) $Bv.maxLength(4000) $Bv.pattern(Case.textPattern) $Bv.example("\"It has not arrived yet.\"");
   orderId @3 :Text $Bv.optional $Bv.entityId $Bv.example("\"o-1\"") $Bv.doc("One of your orders.");
   email @4 :Text $Bv.optional $Bv.personal $Bv.maxLength(254) $Bv.example("\"buyer@shop.example\"")
       $Bv.pattern("[A-Za-z0-9.!#$%&'*+/=?^_`{|}~-]+@[^\\x00-,./:-@\\x5b-`{-\\xa0]+(\\.[^\\x00-,./:-@\\x5b-`{-\\xa0]+)*")

@@ -14,7 +14,14 @@ std::string_view first_characters(std::string_view text, std::size_t count_max) 
   return common::beginning_of(text, count_max);
 }
 
-std::string fold_text(std::string_view text) { return common::folded(text); }
+std::string fold_text(std::string_view text) {
+  auto folded = common::folded(text);
+  // Keyboards differ in which apostrophe they type.
+  for (const std::string_view apostrophe : {"\u2018", "\u2019", "\u02BC"})
+    for (auto at = folded.find(apostrophe); at != std::string::npos; at = folded.find(apostrophe, at))
+      folded.replace(at, apostrophe.size(), "'");
+  return folded;
+}
 
 std::string digest(std::string_view text) { return to_hex(sha256(text)); }
 

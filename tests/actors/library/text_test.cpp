@@ -19,6 +19,8 @@ TEST_CASE("text: a search needs every term, and ignores case, accents and width"
   CHECK_FALSE(text_search("cafe tea").matches("Müller's café"));
   CHECK(text_search("東京\u3000天気").matches("今日の東京の天気"));
   CHECK(text_search("ПРИВЕТ 😀").matches("😀 привет"));
+  CHECK(text_search("don't").matches("I don’t know"));
+  CHECK(text_search("don’t").matches("I don't know"));
   CHECK(text_search(" \n").empty());
   CHECK_FALSE(text_search(" ").matches("a b"));
 }

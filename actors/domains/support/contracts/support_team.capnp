@@ -36,13 +36,13 @@ struct Command {
         $Bv.doc("Adds you to the team, and sets whether cases are assigned to you. Becoming available assigns up to 10 waiting cases.")
         $Bv.route(method = "PUT", path = "/api/bv/support/teams/{id}/availability");
     removeAgent @1 :RemoveAgent $Bv.scope("bv_support:answer") $Bv.rejects([.teamUnknown])
-        $Bv.doc("Removes an agent from the team. The agent's cases stay assigned.")
+        $Bv.doc("Removes an agent from the team. Each of the agent's cases is queued when its customer writes.")
         $Bv.route(method = "DELETE", path = "/api/bv/support/teams/{id}/agents/{agent}");
     setDeadline @2 :SetDeadline $Bv.scope("shop:write") $Bv.rejects([.teamUnknown])
         $Bv.doc("Sets how soon a case must be answered. Running deadlines do not change.")
         $Bv.route(method = "PUT", path = "/api/bv/support/teams/{id}/deadline");
     markUnavailable @3 :MarkUnavailable $Bv.internal $Bv.rejects([.teamUnknown])
-        $Bv.doc("Sent when an agent misses a deadline or is suspended.");
+        $Bv.doc("Sent when an agent misses a deadline.");
   }
 }
 

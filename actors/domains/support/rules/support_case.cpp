@@ -71,6 +71,8 @@ decision<event> handle(const state& current, const write_message& cmd, const con
     return rejected("case_full",
                     "you can write " + std::to_string(customer_messages_max) + " messages in a case; open a new one");
   events decided{written{cmd.text, ctx.now}};
+  if (current.status == status::assigned && lookup<team::agent>(ctx, view_name, former_agent_key(current.agent)))
+    decided.emplace_back(queued{});
   if (current.waiting_since == timestamp{}) decided.emplace_back(next_round(current, ctx));
   return decided;
 }

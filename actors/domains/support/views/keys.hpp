@@ -15,6 +15,8 @@ inline constexpr std::string_view view_name = "bv_support";
 
 /// A `team::state`.
 inline constexpr std::string_view team_key = "team";
+/// A `team::agent` who was removed from the team and has not joined it again.
+inline std::string former_agent_key(std::string_view agent) { return join_key({"former-agent", agent}); }
 /// An `agent_load`.
 inline std::string load_key(std::string_view agent) { return join_key({"load", agent}); }
 /// A `waiting_link`. Command handlers cannot scan, so the waiting cases also form a circular linked list, in the order

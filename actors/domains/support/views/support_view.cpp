@@ -68,6 +68,10 @@ result<void> on_case(rows& view, const happened<support_case::event>& fact) {
 }
 
 result<void> on_team(rows& view, const happened<team::event>& fact) {
+  if (const auto* removed = std::get_if<team::agent_removed>(&fact.event))
+    view.put(former_agent_key(removed->agent), team::agent{.id = removed->agent});
+  if (const auto* joined = std::get_if<team::availability_set>(&fact.event))
+    view.remove(former_agent_key(joined->agent.id));
   return view.update<team::state>(team_key, [&](team::state& row) { evolve(row, fact.event); });
 }
 

@@ -143,7 +143,7 @@ TEST_CASE("support agents: becoming available assigns the ten cases that were qu
   CHECK(node.listed({case_list::mine}, "sam") == ids{"last", "c13", "c12", "c11"});
 }
 
-TEST_CASE("support agents: an agent who misses a deadline, is suspended or is erased gets no more cases") {
+TEST_CASE("support agents: an agent who misses a deadline or can no longer answer gets no more cases") {
   namespace person = identity::person;
   support_node node;
   node.tell<person::contract>("mia", person::enrol{"mia@shop.example"});
@@ -161,6 +161,15 @@ TEST_CASE("support agents: an agent who misses a deadline, is suspended or is er
   SUBCASE("suspension") {
     node.send("c3", support_case::close{}, "ada");
     node.tell<person::contract>("mia", person::suspend{}, "");
+    expected.erase(expected.begin());
+  }
+  SUBCASE("loss of the staff role") {
+    node.send("c3", support_case::close{}, "ada");
+    for (const auto* role : {"admin", "staff"}) node.tell<person::contract>("mia", person::set_roles{{role}}, "");
+    node.settle();
+    CHECK(node.look<team::contract>("main").agents.size() == 2);
+    node.tell<person::contract>("mia", person::set_roles{}, "");
+    expected.erase(expected.begin());
   }
   SUBCASE("erasure") {
     node.send("c3", support_case::close{}, "ada");
@@ -171,6 +180,24 @@ TEST_CASE("support agents: an agent who misses a deadline, is suspended or is er
   node.open("c4");
   CHECK(node.agent_of("c4") == "sam");
   CHECK(node.answer<bv_agents>(list_bv_agents{}).items == expected);
+}
+
+TEST_CASE("support agents: a customer's message queues the case if its agent has left the team") {
+  support_node node;
+  node.become_available("mia");
+  for (const auto* id : {"c1", "c2"}) {
+    node.open(id);
+    node.send(id, support_case::answer{"Today"}, "mia");
+  }
+  node.tell<team::contract>("main", team::remove_agent{"mia"}, "mia");
+  node.settle();
+  node.send("c1", support_case::write_message{"When?"}, "ada");
+  CHECK(node.listed({case_list::queue}) == ids{"c1"});
+
+  node.tell<team::contract>("main", team::set_availability{"mia", false}, "mia");
+  node.settle();
+  node.send("c2", support_case::write_message{"When?"}, "ada");
+  CHECK(node.agent_of("c2") == "mia");
 }
 
 TEST_CASE("support letters: a case that was opened before its account was known uses the account's address") {

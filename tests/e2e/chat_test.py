@@ -72,6 +72,25 @@ class chat_test(unittest.TestCase):
             self.assertEqual(code_of(send(eve, "GET", room + path)), "not_a_member", path)
         self.assertEqual(code_of(send(eve, "POST", room + "/messages", {"text": "hello"})), "room_unknown")
 
+    def test_of_the_riff_formats_only_webp_is_a_picture(self) -> None:
+        must(self.ada, "PUT", "/rooms/riff", {"name": "Riff"})
+        for form, accepted in ((b"WAVEfmt ", False), (b"WEBPVP8 ", True), (b"WEBPVP8L", True)):
+            content = base64.b64encode(b"RIFF\xff\xff\xff\xff" + form + bytes(8)).decode()
+            self.assertEqual(send(self.ada, "POST", "/rooms/riff/messages", {"picture": {"content": content}}).ok, accepted, form)
+
+    def test_a_user_who_left_a_private_room_reads_nothing_until_added_again(self) -> None:
+        user = self.sign_up("Kim")
+        membership = "/rooms/board/members/" + must(user, "GET", "/me/rooms")["me"]["id"]
+        must(self.ada, "PUT", "/rooms/board", {"name": "Confidential"})
+        must(self.ada, "PUT", membership)
+        must(user, "DELETE", "/rooms/board/membership")
+        self.assertEqual(code_of(send(self.ada, "PUT", membership)), "user_left")
+        self.assertNotIn("Confidential", str(must(user, "PUT", "/rooms/board/return")))
+        self.assertEqual(code_of(send(user, "GET", "/rooms/board")), "not_a_member")
+        self.assertEqual(code_of(send(user, "POST", "/rooms/board/typing")), "not_a_member")
+        must(self.ada, "PUT", membership)
+        must(user, "GET", "/rooms/board")
+
     def test_limits_count_characters(self) -> None:
         room = "/rooms/" + must(self.ada, "POST", "/rooms", {"name": "茶" * 80})["id"]
         largest = base64.b64encode(base64.b64decode(PNG).ljust(510_000, b"\0")).decode()

@@ -7,6 +7,7 @@ import type { Person } from "./types";
 
 const namesMax = 5000;
 const lookupIntervalMs = 4000, lookupBurst = 20, retryDelayMs = 30_000;
+const erasedName = "Deleted user";
 const names = new Map<string, Signal<string>>();
 
 function add(user: string, name: string): Signal<string> {
@@ -14,14 +15,20 @@ function add(user: string, name: string): Signal<string> {
   return names.set(user, signal(name)).get(user)!;
 }
 
+/** An empty name may be that of an erased user, which only a lookup can tell. */
 export function rememberName(user: string, name: string): void {
-  (names.get(user) ?? add(user, name)).value = name;
+  const known = names.get(user);
+  if (name) (known ?? add(user, name)).value = name;
+  else if (known?.peek() && known.peek() !== erasedName) {
+    known.value = "";
+    lookUp(user);
+  }
 }
 
 const lookUp = throttledQueue(async (user) => {
   if (names.get(user)?.peek() !== "") return;
   const found = await node.query("GetBvChatPresence", { user });
-  if (found.ok) rememberName(user, found.value.user.name);
+  if (found.ok) rememberName(user, found.value.user.erased ? erasedName : found.value.user.name);
   else if (failureOf(found.status) !== "rejected") setTimeout(() => lookUp(user), retryDelayMs);
 }, lookupIntervalMs, lookupBurst);
 
@@ -32,4 +39,4 @@ export function nameOf(user: string): string {
   return name.value || user;
 }
 
-export const labelOf = (person: Person): string => person.name || person.id;
+export const labelOf = (person: Person): string => (person.erased ? erasedName : person.name || person.id);

@@ -4,7 +4,7 @@ subdir('contracts')
 
 sources = files(
   'domain.cpp',
-  'rules/membership.cpp', 'rules/messages.cpp',
+  'rules/emoji.cpp', 'rules/membership.cpp', 'rules/messages.cpp',
   'sagas/reactions.cpp',
   'views/chat_view.cpp', 'views/message_queries.cpp', 'views/message_rows.cpp', 'views/pictures.cpp', 'views/room_queries.cpp',
 )

@@ -260,6 +260,52 @@ test("keyboard only: open a room, write, react, edit and reply", async () => {
   await button(message(ada, "More"), /In reply to Cy Question/).waitFor();
 });
 
+test("links keep their parentheses, arrow keys work from them, and a broken picture has a placeholder", async () => {
+  await createRoom(node, "details", "cy", "ada");
+  const urls = ["https://e.example/Tea_(meal)", "https://e.example/a", "https://e.example/b_(c_(d))"];
+  await post(node, "cy", "details", "First", `${urls[0]}. (${urls[1]}) (see ${urls[2]})`);
+  await chat(node, "cy", "POST", "/rooms/details/messages", { messageId: "broken", picture: { content: "iVBORw0KGgoAAAAA", info: {} } });
+  await chat(node, "cy", "PUT", "/rooms/details/messages/broken/reactions/%E2%9D%A4");
+  await ada.goto("/chat/rooms/details");
+  await shows(texts(ada).getByRole("link"), urls);
+  await ada.getByText("The picture could not be loaded.").waitFor();
+  await shows(ada.locator(".reactions bdi"), ["\u2764\uFE0F"]);
+  await composer(ada).press("Shift+Tab");
+  await ada.keyboard.press("Shift+Tab");
+  assert.equal(await ada.locator("article:focus-within").count(), 1);
+  await link(ada, urls[1]!).press("ArrowUp");
+  assert.ok(await isFocused(message(ada, "First")));
+});
+
+test("departures: an empty direct room says so, an erased user has no ID, and a user allows their return", async () => {
+  await nameUsers(node, "eve");
+  const { user } = await chat<{ user: { directRoom: string } }>(node, "ada", "GET", "/users/eve");
+  await chat(node, "ada", "PUT", `/rooms/${user.directRoom}/direct`, { user: "eve" });
+  await ada.goto(`/chat/rooms/${user.directRoom}`);
+  await ada.getByRole("main").getByText("Offline").waitFor();
+  const alone = ada.getByText("Nobody else is in this conversation");
+  assert.equal(await alone.count(), 0);
+  await chat(node, "eve", "DELETE", `/rooms/${user.directRoom}/membership`);
+  await alone.waitFor();
+
+  // In auth mode dev there is no account to erase.
+  await createRoom(node, "former", "cy", "ada");
+  await chat(node, "gone", "PUT", "/rooms/lobby", { name: "lobby", isPublic: true });
+  await post(node, "gone", "lobby", "Goodbye");
+  await ada.route(/\/chat\/users\/gone/, (route) => route.fulfill({ json: { user: { id: "gone", name: "", erased: true } } }));
+  await ada.goto("/chat/rooms/lobby");
+  await message(ada, "Goodbye").getByText("Deleted user").waitFor();
+  await ada.unrouteAll();
+
+  await chat(node, "ada", "DELETE", "/rooms/former/membership");
+  await assert.rejects(chat(node, "cy", "PUT", "/rooms/former/members/ada"), /user_left/);
+  await ada.goto("/chat/rooms/former");
+  await button(ada, "Allow adding me again").click();
+  await ada.getByText("A moderator can now add you again.").waitFor();
+  await chat(node, "cy", "PUT", "/rooms/former/members/ada");
+  await listed(ada, "former").waitFor();
+});
+
 test("on a phone, the list and the room are separate screens", async () => {
   await createRoom(node, "phone", "ada");
   await ada.goto("/chat");

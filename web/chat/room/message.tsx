@@ -26,6 +26,9 @@ const buttons: Record<Action, [label: string, icon: string]> = {
 /** Each name may cost a request. */
 const reactionNamesMax = 3;
 
+/** The node stores emoji without U+FE0F, and some then appear as plain symbols. */
+const inColor = (emoji: string): string => emoji.replace(/(?!\p{Emoji_Presentation})\p{Emoji}(?!\p{Emoji_Modifier})/gu, "$&\uFE0F");
+
 export const Quotation = ({ of }: { of: Preview }): JSX.Element => (
   <span class="one-line"><b><bdi>{of.authorName || nameOf(of.author)}</bdi></b> <bdi>{summaryOf(of)}</bdi></span>
 );
@@ -60,7 +63,7 @@ export function MessageView({ room, message, continued, current, actions, note, 
           {reactions.map(({ emoji, users }) => (
             <button key={emoji} type="button" tabIndex={tabIndex} aria-pressed={users.includes(me)} disabled={!actions.includes("react")}
               title={users.slice(0, reactionNamesMax).map(nameOf).join(", ") + (users.length > reactionNamesMax ? " and others" : "")}
-              onClick={() => void setReaction(room, id, emoji, !users.includes(me))}><bdi>{emoji}</bdi> {users.length}</button>
+              onClick={() => void setReaction(room, id, emoji, !users.includes(me))}><bdi>{inColor(emoji)}</bdi> {users.length}</button>
           ))}
         </div>
       )}

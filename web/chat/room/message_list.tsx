@@ -35,9 +35,10 @@ function actionsFor(message: Message, membership: MyRoom | undefined): Action[] 
   return (Object.keys(allowed) as Action[]).filter((action) => allowed[action]);
 }
 
-/** The arrow keys, Home and End move between messages. */
+/** The arrow keys, Home and End move between messages, also from a message's links and buttons. */
 function moveFocus(event: JSX.TargetedKeyboardEvent<HTMLElement>): void {
-  const messages = [...event.currentTarget.querySelectorAll<HTMLElement>("[data-stamp]")], index = messages.indexOf(event.target as HTMLElement);
+  const messages = [...event.currentTarget.querySelectorAll<HTMLElement>("[data-stamp]")];
+  const index = messages.indexOf((event.target as HTMLElement).closest<HTMLElement>("[data-stamp], dialog")!);
   const next = index < 0 ? undefined : messages[{ ArrowUp: index - 1, ArrowDown: index + 1, Home: 0, End: messages.length - 1 }[event.key] ?? -1];
   if (!next) return;
   event.preventDefault();

@@ -38,6 +38,7 @@ export function UploadPreview({ upload }: { upload: Upload }): JSX.Element {
 /** Fetched by the client when it scrolls into view, because an `img` cannot send the user's name in auth mode dev. */
 export function Picture({ room, message, tabIndex }: { room: string; message: Message; tabIndex: number }): JSX.Element {
   const button = useRef<HTMLButtonElement>(null), [inView, setInView] = useState(false), [enlarged, setEnlarged] = useState(false);
+  const [undecodable, setUndecodable] = useState(false);
   useEffect(() => {
     const observer = new IntersectionObserver((entries) => entries.some((entry) => entry.isIntersecting) && setInView(true));
     if (button.current) observer.observe(button.current);
@@ -45,7 +46,7 @@ export function Picture({ room, message, tabIndex }: { room: string; message: Me
   }, []);
   const file = useAnswer<Blob | undefined>(async (signal) => (inView ? node.query("GetBvChatPicture", { room, messageId: message.id }, { signal }) : { ok: true, value: undefined }), [inView]);
   const url = useObjectUrl(() => file.value, file.value), description = message.picture?.description || "Attachment without a description";
-  if (file.problem) return <p class="muted"><i>{file.problem.status === 404 ? "Picture removed" : "The picture could not be loaded."}</i></p>;
+  if (file.problem || undecodable) return <p class="muted"><i>{file.problem?.status === 404 ? "Picture removed" : "The picture could not be loaded."}</i></p>;
 
   // The space is reserved, so that the list does not move when the picture arrives.
   const width = message.picture?.width || previewSidePx, height = message.picture?.height || previewSidePx;
@@ -54,7 +55,7 @@ export function Picture({ room, message, tabIndex }: { room: string; message: Me
     <>
       <button ref={button} type="button" class="picture" style={{ width: `${width * scale}px`, aspectRatio: `${width} / ${height}` }} tabIndex={tabIndex}
         aria-label={`Enlarge: ${description}`} onClick={() => setEnlarged(true)}>
-        {url && <img src={url} alt={description} />}
+        {url && <img src={url} alt={description} onError={() => setUndecodable(true)} />}
       </button>
       {enlarged && <Dialog title="Picture" onClose={() => setEnlarged(false)}><img class="enlarged" src={url} alt={description} /></Dialog>}
     </>

@@ -61,6 +61,25 @@ function JoinBar({ room }: { room: string }): JSX.Element {
   );
 }
 
+/** Also shown for a missing room, because a non-member cannot read whether they once left it. */
+function AllowReturn({ room }: { room: string }): JSX.Element {
+  const allowing = useAct(), [allowed, setAllowed] = useState(false);
+  async function allow() {
+    const outcome = await node.ask(`bv_room/${room}`, "allowReturn");
+    setAllowed(outcome.ok);
+    return outcome;
+  }
+  return (
+    <div class="stack tight">
+      <div class="row apart">
+        <span class="muted" role="status">{allowed ? "A moderator can now add you again." : "If you left this room, nobody can add you until you allow it."}</span>
+        {!allowed && <button type="button" onClick={() => void allowing.run(allow)}>Allow adding me again</button>}
+      </div>
+      <Refusal why={allowing.problem} />
+    </div>
+  );
+}
+
 interface ConversationProps {
   id: string;
   title: string;
@@ -96,6 +115,7 @@ function Conversation({ id, title, membership, isVisitor }: ConversationProps): 
       <MessageList room={id} membership={membership} members={members} target={target} unreadAfter={unreadAfter} showEnd={showEnd} onTarget={setTarget}
         onReceipts={memberPage.again} onReply={(message) => composer.current?.reply(message)} onEditQueued={writable ? (content) => composer.current?.restore(content) : undefined} />
       <Activity room={id} />
+      {peer && memberCount === 1 && <p class="composer small muted" role="status">Nobody else is in this conversation, so nobody receives your messages.</p>}
       {writable && <Composer room={id} people={members.map(({ user }) => user)} hasMorePeople={!!memberPage.value?.nextCursor} handle={composer} onSent={() => showEnd.current?.()} />}
       {isVisitor && <JoinBar room={id} />}
       {membership?.closed && <p class="composer muted">This room is closed. You can read it, but not write.</p>}
@@ -108,11 +128,12 @@ function Conversation({ id, title, membership, isVisitor }: ConversationProps): 
 const Loading = (): JSX.Element => <p class="loading" role="status">Loading…</p>;
 
 /** Unsent messages stay visible, so that their text is not lost. */
-const Unavailable = ({ id, children }: { id: string; children: ComponentChildren }): JSX.Element => (
+const Unavailable = ({ id, mayHaveLeft, children }: { id: string; mayHaveLeft: boolean; children: ComponentChildren }): JSX.Element => (
   <>
     <div class="bar"><BackLink /><Heading title="Room unavailable" /></div>
     <div class="sheet">
       <Empty icon={lock}><p role="alert">{children}</p></Empty>
+      {mayHaveLeft && !id.startsWith("dm-") && <AllowReturn key={id} room={id} />}
       {outbox.items.value.filter((item) => item.content.room === id).map((item) => <QueuedMessage key={item.id} item={item} />)}
     </div>
   </>
@@ -125,11 +146,11 @@ export function RoomPage({ id }: { id: string }): JSX.Element {
   // A departure from before this view was opened does not prevent reading a public room, or joining it again.
   const departure = departures.value.find(({ room }) => room === id), [earlier] = useState(departure);
 
-  if (departure && departure !== earlier) return <Unavailable id={id}>{departureTexts[departure.reason]}</Unavailable>;
+  if (departure && departure !== earlier) return <Unavailable id={id} mayHaveLeft={departure.reason === "left"}>{departureTexts[departure.reason]}</Unavailable>;
   // The room list has yet to show a room that the user has just created or joined.
   if (!membership && state.value?.members.some(({ user }) => user === me)) return <Loading />;
   if (state.value ? state.value.kind !== "public" : [400, 403, 404].includes(state.problem?.status ?? 0))
-    return <Unavailable id={id}>This room does not exist, or you are not a member.</Unavailable>;
+    return <Unavailable id={id} mayHaveLeft>This room does not exist, or you are not a member.</Unavailable>;
   // Without a connection the room is unknown, but the user can write and see what is queued.
   const offline = status.value === "disconnected" || !!rooms.problem || !!state.problem;
   if (!membership && !state.value && !offline) return <Loading />;

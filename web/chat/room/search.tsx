@@ -5,6 +5,7 @@ import { PagedList, SearchField } from "../../design/social/lists";
 import { moment } from "../../shared/format";
 import { node } from "../../shared/node";
 import { usePages, useSettled } from "../../shared/use_pages";
+import { nameOf } from "../names";
 
 interface SearchProps {
   room: string;
@@ -18,7 +19,7 @@ function Results({ room, text, onJump }: SearchProps & { text: string }): JSX.El
       {(message) => (
         <li key={message.id}>
           <button type="button" class="quiet" onClick={() => onJump(message.stamp)}>
-            <span class="one-line small muted"><bdi>{message.authorName || message.author}</bdi> · {moment(message.postedAt ?? "")}</span>
+            <span class="one-line small muted"><bdi>{message.authorName || nameOf(message.author)}</bdi> · {moment(message.postedAt ?? "")}</span>
             <span class="user-text" dir="auto">{message.text}</span>
           </button>
         </li>

@@ -12,6 +12,7 @@ import { me } from "../../shared/who";
 import { hash } from "../icons";
 import { outbox } from "../outbox";
 import { summaryOf } from "../room/history";
+import { nameOf } from "../names";
 import type { MyRoom } from "../types";
 import { myEntity, roomAddress, titleOf, useMyRooms } from "./my_rooms";
 
@@ -30,7 +31,7 @@ function RoomLink({ room }: { room: MyRoom }): JSX.Element {
       <span class="name one-line"><bdi>{titleOf(room)}</bdi>{room.peer?.online && <span class="unseen">, online</span>}</span>
       <time class="muted" dateTime={last?.postedAt}>{last?.postedAt && age(last.postedAt)}</time>
       <span class="one-line small muted">
-        {last && (last.author === me ? "You: " : !room.peer && <><bdi>{last.authorName || last.author}</bdi>: </>)}
+        {last && (last.author === me ? "You: " : !room.peer && <><bdi>{last.authorName || nameOf(last.author)}</bdi>: </>)}
         <bdi>{last ? summaryOf(last) : "No messages yet"}</bdi>
       </span>
       <span class="counts">

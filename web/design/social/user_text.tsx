@@ -2,8 +2,11 @@ import type { JSX, Ref } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import "./social.css";
 
-/** Without punctuation at its end, which more likely belongs to the sentence. */
-const url = String.raw`https?://[^\s<>"\p{Cf}、。，]*[^\s<>"\p{Cf}、。，.,;:!?')\]]`;
+const separators = String.raw`\s<>"\p{Cf}、。，`, notParenthesis = `[^${separators}()]`;
+/** One that closes a parenthesis within the URL, at most two deep. */
+const balancedParenthesis = String.raw`\)(?<=://[^${separators}]*\((?:${notParenthesis}|\(${notParenthesis}*\))*\))`;
+/** Without other punctuation at its end, which more likely belongs to the sentence. */
+const url = String.raw`https?://[^${separators}]*(?:[^${separators}.,;:!?')\]]|${balancedParenthesis})`;
 const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
 
 interface UserTextProps {

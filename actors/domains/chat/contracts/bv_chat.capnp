@@ -109,6 +109,7 @@ struct BvChatPerson {
   name @1 :Text $Bv.personal $Bv.doc("Empty if the user has not chosen a display name.");
   online @2 :Bool;
   directRoom @3 :Text $Bv.doc("The ID of your direct room with this user, whether or not it exists. Empty for yourself.");
+  erased @4 :Bool $Bv.doc("Whether the user's account was erased.");
 }
 
 struct FindBvChatUsers $Bv.doc("Users who have a display name, by ID. A request examines at most 2,000 users, so a short or empty page can have a `nextCursor`.")

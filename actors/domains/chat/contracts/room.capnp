@@ -37,7 +37,9 @@ struct RoomMember {
   role @1 :RoomRole;
 }
 
-struct RoomBan { user @0 :Text; }
+struct RoomBan { user @0 :Text; byStaff @1 :Bool; }
+
+struct FormerMember { user @0 :Text; mayBeAdded @1 :Bool; }
 
 struct RecentPost {
   messageId @0 :Text;
@@ -57,6 +59,7 @@ struct State $Bv.doc("A chat room with its members and bans.") $Bv.forMembers
   messageCount @6 :UInt64 $Bv.doc("Includes deleted messages.");
   lastStamp @7 :Text $Bv.internal;
   recentPosts @8 :List(RecentPost) $Bv.key("messageId") $Bv.internal;  # those that the read model may not have yet
+  formerMembers @9 :List(FormerMember) $Bv.key("user") $Bv.internal;  # those who chose to leave, oldest first
 }
 
 struct Create {
@@ -73,6 +76,7 @@ struct Close {}
 
 struct Join {}
 struct Leave {}
+struct AllowReturn {}
 struct AddMember { user @0 :Text $Bv.entityId $Bv.example("\"bob\""); }
 struct RemoveMember { user @0 :Text $Bv.entityId $Bv.example("\"bob\""); }
 struct SetRole {
@@ -91,7 +95,7 @@ struct PictureInfo {
 }
 
 struct PictureUpload {
-  content @0 :Text $Bv.personal $Bv.minLength(16) $Bv.maxLength(680000) $Bv.pattern("(iVBORw0KGg|/9j/|UklGR)[A-Za-z0-9+/]*={0,2}")
+  content @0 :Text $Bv.personal $Bv.minLength(16) $Bv.maxLength(680000) $Bv.pattern("(iVBORw0KGg|/9j/|UklGR[A-Za-z0-9+/]{6}XRUJQVlA4)[A-Za-z0-9+/]*={0,2}")
       $Bv.example("\"iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGP4z8AAAAMBAQDJ/pLvAAAAAElFTkSuQmCC\"")
       $Bv.doc("A PNG, JPEG or WebP file of at most 510,000 bytes, in base64.");
   info @1 :PictureInfo;
@@ -142,6 +146,7 @@ const ownerRequired :Bv.Rejection = (code = "owner_required", why = "The owner c
 const userUnknown :Bv.Rejection = (code = "chat_user_unknown", why = "The user does not exist, has not chosen a display name, or has blocked you.");
 const displayNameRequired :Bv.Rejection = (code = "display_name_required", why = "You must choose a display name before you add a user.");
 const userBanned :Bv.Rejection = (code = "user_banned", why = "The user is banned from the room.");
+const userLeft :Bv.Rejection = (code = "user_left", why = "The user has left the room and has not allowed being added again.");
 const tooManyRooms :Bv.Rejection = (code = "too_many_rooms", why = "The user is a member of 1,000 rooms.");
 const tooManyBans :Bv.Rejection = (code = "too_many_bans", why = "The room has 1,000 bans.");
 const messageEmpty :Bv.Rejection = (code = "message_empty", why = "A message needs text or a picture.");
@@ -149,6 +154,7 @@ const messageIdTaken :Bv.Rejection = (code = "message_id_taken", why = "Another 
 const messageUnknown :Bv.Rejection = (code = "message_unknown", why = "The room has no such message.");
 const messageDeleted :Bv.Rejection = (code = "message_deleted", why = "The message was deleted.");
 const notTheAuthor :Bv.Rejection = (code = "not_the_author", why = "Only its author can edit a message.");
+const emojiInvalid :Bv.Rejection = (code = "emoji_invalid", why = "A reaction must be one emoji.");
 const tooManyReactions :Bv.Rejection = (code = "too_many_reactions", why = "A message can have 500 reactions, and 20 from one user, including withdrawn ones.");
 
 struct Command {
@@ -175,7 +181,7 @@ struct Command {
         $Bv.rejects([.roomUnknown, .notAMember])
         $Bv.route(method = "DELETE", path = "/api/bv/chat/rooms/{id}/membership");
     addMember @6 :AddMember $Bv.scope("bv_chat:write") $Bv.doc("Adds a user. In a private room, for moderators and the owner. No effect for a member.")
-        $Bv.rejects([.roomUnknown, .notAMember, .roomClosed, .roleTooLow, .displayNameRequired, .userUnknown, .userBanned, .roomFull, .tooManyRooms])
+        $Bv.rejects([.roomUnknown, .notAMember, .roomClosed, .roleTooLow, .displayNameRequired, .userUnknown, .userLeft, .userBanned, .roomFull, .tooManyRooms])
         $Bv.route(method = "PUT", path = "/api/bv/chat/rooms/{id}/members/{user}");
     removeMember @7 :RemoveMember $Bv.scope("bv_chat:write") $Bv.doc("Removes a member whose role is lower than yours.")
         $Bv.rejects([.roomUnknown, .notAMember, .roleTooLow, .memberUnknown])
@@ -186,7 +192,7 @@ struct Command {
     ban @9 :Ban $Bv.scope("bv_chat:write") $Bv.doc("Removes a user whose role is lower than yours, and prevents them from joining again.")
         $Bv.rejects([.roomUnknown, .notAMember, .roleTooLow, .tooManyBans])
         $Bv.route(method = "PUT", path = "/api/bv/chat/rooms/{id}/bans/{user}");
-    unban @10 :Unban $Bv.scope("bv_chat:write") $Bv.doc("Lifts a ban. For moderators and the owner.")
+    unban @10 :Unban $Bv.scope("bv_chat:write") $Bv.doc("Lifts a ban that is not from staff. For moderators and the owner.")
         $Bv.rejects([.roomUnknown, .notAMember, .roleTooLow])
         $Bv.route(method = "DELETE", path = "/api/bv/chat/rooms/{id}/bans/{user}");
     removeErased @11 :RemoveErased $Bv.internal $Bv.doc("Removes a member whose account was erased.");
@@ -201,10 +207,10 @@ struct Command {
         $Bv.rejects([.roomUnknown, .notAMember, .messageUnknown, .roleTooLow])
         $Bv.route(method = "DELETE", path = "/api/bv/chat/rooms/{id}/messages/{messageId}");
     react @15 :React $Bv.scope("bv_chat:write") $Bv.doc("Adds your reaction to a message.")
-        $Bv.rejects([.roomUnknown, .notAMember, .roomClosed, .messageUnknown, .messageDeleted, .tooManyReactions])
+        $Bv.rejects([.roomUnknown, .notAMember, .roomClosed, .messageUnknown, .messageDeleted, .emojiInvalid, .tooManyReactions])
         $Bv.route(method = "PUT", path = "/api/bv/chat/rooms/{id}/messages/{messageId}/reactions/{emoji}");
     unreact @16 :Unreact $Bv.scope("bv_chat:write") $Bv.doc("Withdraws your reaction.")
-        $Bv.rejects([.roomUnknown, .notAMember, .roomClosed, .messageUnknown, .messageDeleted, .tooManyReactions])
+        $Bv.rejects([.roomUnknown, .notAMember, .roomClosed, .messageUnknown, .messageDeleted, .emojiInvalid, .tooManyReactions])
         $Bv.route(method = "DELETE", path = "/api/bv/chat/rooms/{id}/messages/{messageId}/reactions/{emoji}");
     typing @17 :Typing $Bv.scope("bv_chat:write") $Bv.signal(5) $Bv.doc("Tells the room's subscribers that you are typing, for 5 seconds.")
         $Bv.route(method = "POST", path = "/api/bv/chat/rooms/{id}/typing");
@@ -221,6 +227,10 @@ struct Command {
     staffClose @21 :StaffClose $Bv.scope("bv_chat:moderate") $Bv.doc("Closes a public or private room.")
         $Bv.rejects([.roomUnknown, .directRoom])
         $Bv.route(method = "POST", path = "/api/bv/chat/moderation/rooms/{id}/close");
+
+    allowReturn @22 :AllowReturn $Bv.scope("bv_chat:write") $Bv.doc("Lets others add you again to a room that you have left.")
+        $Bv.rejects([.roomUnknown])
+        $Bv.route(method = "PUT", path = "/api/bv/chat/rooms/{id}/return");
   }
 }
 
@@ -237,7 +247,8 @@ struct Closed { by @0 :Text; isPublic @1 :Bool $Bv.forAnyone $Bv.doc("Always fal
 struct Joined { user @0 :Text $Bv.joins; role @1 :RoomRole; by @2 :Text; }
 struct Left { user @0 :Text $Bv.leaves; by @1 :Text; }
 struct RoleChanged { user @0 :Text; role @1 :RoomRole; by @2 :Text; }
-struct Banned { user @0 :Text; by @1 :Text; }
+struct ReturnAllowed { user @0 :Text; }
+struct Banned { user @0 :Text; by @1 :Text; byStaff @2 :Bool; }
 struct Unbanned { user @0 :Text; by @1 :Text; }
 
 struct Posted {
@@ -272,5 +283,6 @@ struct Event {
     edited @11 :Edited $Bv.doc("Ignore it if the message is deleted.");
     messageDeleted @12 :MessageDeleted;
     reacted @13 :Reacted $Bv.doc("Sets or withdraws one user's reaction. It may repeat the current value.");
+    returnAllowed @14 :ReturnAllowed $Bv.doc("A user who has left can be added again.");
   }
 }

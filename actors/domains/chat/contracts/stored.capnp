@@ -55,6 +55,7 @@ struct PictureRow {
 struct ProfileRow {
   name @0 :Text;
   hidesReceipts @1 :Bool;
+  erased @2 :Bool;
 }
 
 struct MembershipsRow { rooms @0 :List(Text); }

@@ -14,12 +14,15 @@ struct PendingMention {
   dueAt @2 :Int64 $Bv.instant;
 }
 
+struct SentNotification { at @0 :Int64 $Bv.instant; }
+
 struct State $Bv.doc("Your chat profile.")
     $Bv.route(method = "GET", path = "/api/bv/chat/me", entity = principal) $Bv.scope("bv_chat:read") {
   name @0 :Text $Bv.personal $Bv.doc("The display name. Empty until you choose one.");
   hidesReceipts @1 :Bool;
   lastStamp @2 :Text $Bv.internal;
   pendingMentions @3 :List(PendingMention) $Bv.internal;  # oldest first
+  recentNotifications @4 :List(SentNotification) $Bv.internal;  # within an hour of the latest
 }
 
 struct SetName {
@@ -67,6 +70,7 @@ struct MentionMissed {
   stamp @1 :Text;
   roomName @2 :Text;
   email @3 :Text $Bv.personal $Bv.internal;
+  at @4 :Int64 $Bv.instant;
 }
 struct RoomsAbandoned { rooms @0 :List(Text); }
 
@@ -77,7 +81,7 @@ struct Event {
     roomRead @2 :RoomRead;
     allRead @3 :AllRead;
     mentionNoted @4 :MentionNoted;
-    mentionDismissed @5 :MentionDismissed $Bv.doc("The mention needs no notification of its own.");
+    mentionDismissed @5 :MentionDismissed $Bv.doc("The mention needs no notification of its own, or exceeds the hourly limit.");
     mentionMissed @6 :MentionMissed $Bv.doc("The mention is still unread. Triggers a notification.");
     roomsAbandoned @7 :RoomsAbandoned $Bv.doc("Triggers the removal of an erased user from these rooms.");
   }

@@ -59,11 +59,13 @@ events departure(const state& current, const context& ctx, const std::string& us
   return changes;
 }
 
-decision<event> impose_ban(const state& current, const context& ctx, const std::string& user) {
-  if (current.bans.find(user)) return events{};
-  if (current.bans.size() >= bans_max) return rejected("too_many_bans", "the room has 1,000 bans; lift one first");
+decision<event> impose_ban(const state& current, const context& ctx, const std::string& user, bool by_staff) {
+  const auto* existing = current.bans.find(user);
+  if (existing && (existing->by_staff || !by_staff)) return events{};
+  if (!existing && current.bans.size() >= bans_max)
+    return rejected("too_many_bans", "the room has 1,000 bans; lift one first");
   auto changes = departure(current, ctx, user);
-  changes.insert(changes.begin(), banned{user, caller(ctx)});  // first, because the user's stream ends at `left`
+  changes.insert(changes.begin(), banned{user, caller(ctx), by_staff});  // first: the user's stream ends at `left`
   return changes;
 }
 
@@ -110,6 +112,12 @@ decision<event> on(const state& current, const leave&, const context& ctx) {
   return departure(current, ctx, caller(ctx));
 }
 
+decision<event> on(const state& current, const allow_return&, const context& ctx) {
+  const auto* former = current.former_members.find(ctx.principal);
+  if (!former && !current.members.find(ctx.principal) && !is_open_to_all(current)) return no_such_room();
+  return former && !former->may_be_added ? events{return_allowed{caller(ctx)}} : events{};
+}
+
 decision<event> on(const state& current, const add_member& cmd, const context& ctx) {
   BV_TRY(require_writable(current, ctx, is_open_to_all(current) ? room_role::member : room_role::moderator));
   if (current.members.find(cmd.user)) return events{};
@@ -117,6 +125,8 @@ decision<event> on(const state& current, const add_member& cmd, const context& c
   // Without a name, the added user could not open the direct room that blocks the caller.
   if (!has_display_name(ctx, ctx.principal))
     return for_now(rejected("display_name_required", "choose a display name before you add a user"));
+  if (const auto* former = current.former_members.find(cmd.user); former && !former->may_be_added)
+    return forbidden("user_left", cmd.user + " has left the room and has not allowed being added again");
   return admit(current, ctx, cmd.user);
 }
 
@@ -143,11 +153,13 @@ decision<event> on(const state& current, const set_role& cmd, const context& ctx
 
 decision<event> on(const state& current, const ban& cmd, const context& ctx) {
   BV_TRY(require_authority_over(current, ctx, cmd.user));
-  return impose_ban(current, ctx, cmd.user);
+  return impose_ban(current, ctx, cmd.user, false);
 }
 
 decision<event> on(const state& current, const unban& cmd, const context& ctx) {
   BV_TRY(require_role(current, ctx, room_role::moderator));
+  if (const auto* existing = current.bans.find(cmd.user); existing && existing->by_staff)
+    return forbidden("role_too_low", "staff banned " + cmd.user + ", so only staff can lift the ban");
   return lift_ban(current, ctx, cmd.user);
 }
 
@@ -156,7 +168,7 @@ decision<event> on(const state& current, const unban& cmd, const context& ctx) {
 decision<event> on(const state& current, const staff_ban& cmd, const context& ctx) {
   if (ctx.version == 0) return no_such_room();
   if (current.kind == room_kind::direct) return rejected("direct_room", "a direct room has no bans");
-  return impose_ban(current, ctx, cmd.user);
+  return impose_ban(current, ctx, cmd.user, true);
 }
 
 decision<event> on(const state& current, const staff_unban& cmd, const context& ctx) {

@@ -9,6 +9,7 @@
 #include <optional>
 #include <utility>
 
+#include "actors/domains/chat/rules/emoji.hpp"
 #include "actors/domains/chat/rules/lookups.hpp"
 #include "actors/domains/chat/rules/room.hpp"
 
@@ -60,14 +61,16 @@ events deletion(const state& current, const context& ctx, const stored::message_
 
 /// The event is stored even if it seems to change nothing, because the row may lack the caller's previous reaction.
 decision<event> set_reaction(const state& current, const context& ctx, const std::string& message_id,
-                             const std::string& emoji, bool withdrawn) {
+                             const std::string& text, bool withdrawn) {
   BV_ASSIGN(const auto message, changeable_message(current, ctx, message_id));
+  const auto emoji = normalized_emoji(text);
+  if (!emoji) return malformed("emoji_invalid", "a reaction must be one emoji", "emoji");
   const auto& all = message.reactions;
   const auto is_same = [&](const auto& reaction) { return reaction.user == ctx.principal && reaction.emoji == emoji; };
   const auto own_count = std::ranges::count(all, ctx.principal, &stored::reaction_row::user);
   if (std::ranges::none_of(all, is_same) && (all.size() >= reactions_max || own_count >= reactions_per_user_max))
     return rejected("too_many_reactions", "a message can have 500 reactions, and 20 from one user");
-  return events{reacted{message_id, next_stamp(current.last_stamp, ctx), caller(ctx), emoji, withdrawn}};
+  return events{reacted{message_id, next_stamp(current.last_stamp, ctx), caller(ctx), *emoji, withdrawn}};
 }
 
 }  // namespace

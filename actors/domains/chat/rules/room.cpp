@@ -3,6 +3,7 @@
 #include "actors/domains/chat/rules/room.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <string_view>
 
 #include "actors/domains/chat/views/keys.hpp"
@@ -10,6 +11,8 @@
 
 namespace bv::chat::room {
 namespace {
+
+constexpr std::size_t former_members_max = 1'000;
 
 /// These characters need no escaping in a link.
 bool is_valid_room_id(std::string_view id) {
@@ -73,10 +76,19 @@ void apply(state& current, const described& evt) {
   current.topic = evt.topic;
 }
 void apply(state& current, const closed&) { current.closed = true; }
-void apply(state& current, const joined& evt) { current.members.put({evt.user, evt.role}); }
-void apply(state& current, const left& evt) { current.members.erase(evt.user); }
+void apply(state& current, const joined& evt) {
+  current.members.put({evt.user, evt.role});
+  current.former_members.erase(evt.user);
+}
+void apply(state& current, const left& evt) {
+  current.members.erase(evt.user);
+  auto& former = current.former_members;
+  if (evt.by == evt.user) former.put({evt.user, false});
+  if (former.size() > former_members_max) former.erase(former.front().user);
+}
+void apply(state& current, const return_allowed& evt) { current.former_members.put({evt.user, true}); }
 void apply(state& current, const role_changed& evt) { current.members.put({evt.user, evt.role}); }
-void apply(state& current, const banned& evt) { current.bans.put({evt.user}); }
+void apply(state& current, const banned& evt) { current.bans.put({evt.user, evt.by_staff}); }
 void apply(state& current, const unbanned& evt) { current.bans.erase(evt.user); }
 void apply(state& current, const posted& evt) {
   auto& recent = current.recent_posts;

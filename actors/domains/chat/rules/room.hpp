@@ -32,6 +32,7 @@ result<void> check_user_available(const context& ctx, const std::string& user);
 // membership.cpp
 decision<event> on(const state& current, const join& cmd, const context& ctx);
 decision<event> on(const state& current, const leave& cmd, const context& ctx);
+decision<event> on(const state& current, const allow_return& cmd, const context& ctx);
 decision<event> on(const state& current, const add_member& cmd, const context& ctx);
 decision<event> on(const state& current, const remove_member& cmd, const context& ctx);
 decision<event> on(const state& current, const remove_erased& cmd, const context& ctx);

@@ -21,6 +21,10 @@ using events = std::vector<event>;
 /// How long a mention must stay unread before the user is notified.
 constexpr duration mention_delay = std::chrono::minutes{2};
 constexpr std::size_t pending_mentions_max = 100;
+/// Anyone can create rooms and mention a user there, so the limit is per recipient.
+constexpr std::size_t notifications_per_hour_max = 5;
+
+bool is_within_an_hour(const sent_notification& sent, timestamp now) { return now < sent.at + std::chrono::hours{1}; }
 
 std::optional<stored::member_row> membership(const context& ctx, const std::string& room_id) {
   return lookup<stored::member_row>(ctx, view_name, keys::member(room_id, ctx.self.id()));
@@ -34,7 +38,7 @@ bool is_unread(const context& ctx, const pending_mention& mention) {
 
 mention_missed missed(const context& ctx, const pending_mention& mention) {
   const auto address = lookup<stored::email_row>(ctx, view_name, keys::email(ctx.self.id()));
-  return {mention.room, mention.stamp, lookup_room(ctx, mention.room).name, address ? address->email : ""};
+  return {mention.room, mention.stamp, lookup_room(ctx, mention.room).name, address ? address->email : "", ctx.now};
 }
 
 decision<event> on(const state& current, const set_name& cmd, const context& ctx) {
@@ -72,10 +76,12 @@ decision<event> on(const state& current, const note_mention& cmd, const context&
 decision<event> on(const state& current, const check_mentions&, const context& ctx) {
   events changes;
   std::set<std::string> notified_rooms;
+  const auto sent_count = static_cast<std::size_t>(std::ranges::count_if(
+      current.recent_notifications, [&](const auto& sent) { return is_within_an_hour(sent, ctx.now); }));
   for (const auto& mention : current.pending_mentions) {
     const bool is_covered = notified_rooms.contains(mention.room);
     if (!is_covered && mention.due_at > ctx.now) continue;
-    if (is_covered || !is_unread(ctx, mention)) {
+    if (is_covered || sent_count + notified_rooms.size() >= notifications_per_hour_max || !is_unread(ctx, mention)) {
       changes.emplace_back(mention_dismissed{mention.room, mention.stamp});
     } else {
       changes.emplace_back(missed(ctx, mention));
@@ -107,6 +113,8 @@ void apply(state& current, const all_read& evt) { current.last_stamp = evt.stamp
 void apply(state& current, const mention_noted& evt) { current.pending_mentions.push_back(evt.mention); }
 void apply(state& current, const mention_dismissed& evt) { remove_pending(current, evt.room, evt.stamp); }
 void apply(state& current, const mention_missed& evt) {
+  std::erase_if(current.recent_notifications, [&](const auto& sent) { return !is_within_an_hour(sent, evt.at); });
+  current.recent_notifications.push_back({evt.at});
   if (mutated("chat-missed-mention-stays-pending"))
     for (auto& mention : current.pending_mentions) mention.due_at = mention.due_at + mention_delay;
   else

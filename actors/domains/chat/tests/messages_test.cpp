@@ -127,6 +127,7 @@ TEST_CASE("messages: a user who has left a direct room cannot be added to other 
   world.must("ada", room::open_direct{"eve"}, direct);
   world.must("ada", room::add_member{"eve"});
   world.must("eve", room::leave{});
+  world.must("eve", room::allow_return{});
 
   world.must("eve", room::leave{}, direct);
   for (const auto* id : {"tea", "offers"}) CHECK(world.send("ada", room::add_member{"eve"}, id) == "chat_user_unknown");
@@ -148,6 +149,20 @@ TEST_CASE("messages: the longest emoji sequences are valid reactions") {
       "#\uFE0F\u20E3"};
   for (const auto& emoji : emojis) world.must("bob", room::react{"m1", emoji});
   CHECK(world.message("m1").reactions.size() == emojis.size());
+}
+
+TEST_CASE("messages: a reaction is one emoji, and U+FE0F makes no difference") {
+  chat_world world;
+  world.open_room();
+  world.post_many(1);
+  for (const auto* text : {"привет", "好", "é", "👍好", "👍👍", "1👍", "\uFE0F", "👍\u200D", "🇩", "🇩🇪🇩🇪"})
+    CHECK(world.send("bob", room::react{"m1", text}) == "emoji_invalid");
+  world.must("ada", room::react{"m1", "\u2764"});
+  world.must("bob", room::react{"m1", "\u2764\uFE0F"});
+  CHECK(world.message("m1").reactions == std::vector<queries::bv_chat_reaction>{{"\u2764", {"ada", "bob"}}});
+  world.must("ada", room::unreact{"m1", "\u2764\uFE0F"});
+  CHECK(world.message("m1").reactions == std::vector<queries::bv_chat_reaction>{{"\u2764", {"bob"}}});
+  for (const auto* emoji : {"🇩🇪", "⭐", "🫖"}) world.must("bob", room::react{"m1", emoji});
 }
 
 TEST_CASE("messages: text in any script is stored unchanged and can be searched") {

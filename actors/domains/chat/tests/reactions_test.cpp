@@ -40,8 +40,11 @@ TEST_CASE("reactions: only the member who has not read a mention is notified, an
   CHECK(letter_to("bob").content.subject == "You were mentioned in Tea");
   CHECK(letter_to("cleo").status == letter::status::unwritten);
 
+  const queries::get_bv_chat_presence bob{"bob"};
+  CHECK_FALSE(node.answer<queries::bv_chat_presence>(bob, "ada").user.erased);
   node.tell<person::contract>("bob", person::erase{}, "");
   advance_seconds(2);
+  CHECK(node.answer<queries::bv_chat_presence>(bob, "ada").user.erased);
   const auto members = node.look<room::contract>("tea").members;
   CHECK(members.size() == 2);
   CHECK(members.front() == room::room_member{"ada", room::room_role::owner});

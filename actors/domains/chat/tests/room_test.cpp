@@ -52,10 +52,14 @@ TEST_CASE("room: a private room rejects a non-member exactly as a missing room d
   auto existing = room_of_three(room_kind::private_);
   existing.given({banned{"eve", "ada"}});
   test::scenario<contract> missing(make_room(), "tea");
-  const std::vector<command> commands{
-      describe{"x"},    close{},           join{},       leave{},        add_member{"x"}, remove_member{"bob"},
-      set_role{"bob"},  ban{"bob"},        unban{"eve"}, post{"m1", ""}, edit{"m1", "x"}, delete_message{"m1"},
-      react{"m1", "👍"}, unreact{"m1", "👍"}};
+  const std::vector<command> commands{describe{"x"},    close{},
+                                      join{},           leave{},
+                                      add_member{"x"},  remove_member{"bob"},
+                                      set_role{"bob"},  ban{"bob"},
+                                      unban{"eve"},     post{"m1", ""},
+                                      edit{"m1", "x"},  delete_message{"m1"},
+                                      react{"m1", "👍"}, unreact{"m1", "👍"},
+                                      allow_return{}};
   for (const auto& cmd : commands)
     for (auto* story : {&existing, &missing})
       story->by("eve").when(cmd).rejected("room_unknown", error_kind::not_found);
@@ -90,6 +94,38 @@ TEST_CASE("room: removing and banning need a higher role, and a ban lasts until 
   story.by("bob").when(join{}).then({joined{"bob", member, "bob"}});
 }
 
+TEST_CASE("room: only staff lift a staff ban, also one that replaced a moderator's") {
+  auto story = room_of_three(room_kind::public_);
+  story.by("cleo").when(ban{"bob"});
+  story.by("sam").when(staff_ban{"bob"}).then({banned{"bob", "sam", true}}).when(staff_ban{"bob"}).without_effect();
+  story.by("ada").when(ban{"bob"}).without_effect();
+  story.when(unban{"bob"}).rejected("role_too_low", error_kind::forbidden);
+  story.by("sam").when(staff_unban{"bob"}).then({unbanned{"bob", "sam"}});
+}
+
+TEST_CASE("room: a user who has left returns only by their own choice") {
+  auto open = room_of_three(room_kind::public_), restricted = room_of_three(room_kind::private_);
+  for (auto* story : {&open, &restricted}) {
+    given_row(*story, keys::profile("ada"), stored::profile_row{"Ada"});
+    story->by("ada").when(add_member{"dan"});
+    story->by("dan").when(leave{});
+    story->by("ada").when(add_member{"dan"}).rejected("user_left", error_kind::forbidden);
+  }
+  open.by("dan").when(join{}).then({joined{"dan", member, "dan"}});
+  open.by("ada").when(remove_member{"dan"}).when(add_member{"dan"}).then({joined{"dan", member, "ada"}});
+
+  restricted.by("dan").when(join{}).rejected("room_unknown", error_kind::not_found);
+  restricted.when(allow_return{}).then({return_allowed{"dan"}}).when(allow_return{}).without_effect();
+  restricted.by("ada").when(add_member{"dan"}).then({joined{"dan", member, "ada"}});
+}
+
+TEST_CASE("room: it remembers the last 1,000 users who left") {
+  auto story = room_of_three(room_kind::public_);
+  for (int number = 0; number <= 1'000; ++number) story.given({left{std::to_string(number), std::to_string(number)}});
+  CHECK(story.now_held().former_members.size() == 1'000);
+  CHECK(story.now_held().former_members.front().user == "1");
+}
+
 TEST_CASE("room: the owner assigns roles and hands the room over") {
   auto story = room_of_three(room_kind::private_);
   story.by("cleo").when(set_role{"bob", moderator}).rejected("role_too_low", error_kind::forbidden);
@@ -103,7 +139,7 @@ TEST_CASE("room: an owner who leaves, is banned or is erased has a successor, an
   auto story = room_of_three(room_kind::public_);
   story.by("ada").when(leave{}).then({left{"ada", "ada"}, role_changed{"cleo", owner, ""}});
   story.by("sam").when(staff_ban{"cleo"});
-  story.then({banned{"cleo", "sam"}, left{"cleo", "sam"}, role_changed{"bob", owner, ""}});
+  story.then({banned{"cleo", "sam", true}, left{"cleo", "sam"}, role_changed{"bob", owner, ""}});
   story.when(staff_unban{"cleo"}).then({unbanned{"cleo", "sam"}});
   story.by("").when(remove_erased{"bob"}).then({left{"bob", ""}, closed{"", false}});
   story.by("ada").when(join{}).rejected("room_unknown", error_kind::not_found);

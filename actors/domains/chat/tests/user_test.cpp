@@ -43,7 +43,8 @@ TEST_CASE("chat user: unread mentions in a room cause one notification after two
   story.when(note_mention{"tea", "3"}).at(test::start + 1min).when(note_mention{"tea", "4"});
   CHECK(story.wakes_at() == test::start + 2min);
   story.when(check_mentions{}).without_effect();
-  story.when_woken().then({mention_missed{"tea", "3", "Tea", "bob@example.com"}, mention_dismissed{"tea", "4"}});
+  story.when_woken().then(
+      {mention_missed{"tea", "3", "Tea", "bob@example.com", test::start + 2min}, mention_dismissed{"tea", "4"}});
   CHECK(story.wakes_at() == timestamp{});
 }
 
@@ -53,6 +54,22 @@ TEST_CASE("chat user: a mention that was read, or is in a room that the user lef
   story.at(test::start + 1min).when(note_mention{"tea", "4"});
   story.when_woken().then({mention_dismissed{"tea", "1"}, mention_dismissed{"former", "4"}});
   CHECK(story.wakes_at() == test::start + 3min);
+}
+
+TEST_CASE("chat user: at most five notifications are sent in an hour, whatever the number of rooms") {
+  auto story = bob_with_unread({"3"});
+  std::vector<event> expected;
+  for (const std::string room_id : {"1", "2", "3", "4", "5", "6"}) {
+    given_row(story, keys::member(room_id, "bob"), stored::member_row{.unread_mentions = {"3"}});
+    story.when(note_mention{room_id, "3"});
+    expected.emplace_back(mention_missed{room_id, "3", "", "bob@example.com", test::start + 2min});
+  }
+  expected.back() = mention_dismissed{"6", "3"};
+  story.when_woken().then(expected);
+  story.at(test::start + 59min).when(note_mention{"6", "3"}).when_woken().then({mention_dismissed{"6", "3"}});
+  story.at(test::start + 61min).when(note_mention{"tea", "3"});
+  story.when_woken().then({mention_missed{"tea", "3", "Tea", "bob@example.com", test::start + 63min}});
+  CHECK(story.now_held().recent_notifications.size() == 1);
 }
 
 TEST_CASE("chat user: at most 100 mentions are pending") {

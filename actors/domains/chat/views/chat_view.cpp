@@ -87,7 +87,7 @@ result<void> on_enrolled(rows& db, const happened<person::enrolled>& fact) {
 
 result<void> on_erased(rows& db, const happened<person::erased>& fact) {
   db.remove(keys::email(fact.id));
-  db.remove(keys::profile(fact.id));
+  db.put(keys::profile(fact.id), profile_row{.erased = true});
   return {};
 }
 

@@ -24,10 +24,13 @@ using stored::room_row;
 constexpr std::uint32_t receipts_members_max = 200;
 
 bv_chat_person person_of(const table& db, std::string_view user_id, const profile_row& profile) {
+  // A user of an external identity provider has no account here, so only their encrypted name shows the erasure.
+  const bool is_name_erased = !profile.name.empty() && db.plain(profile.name).empty();
   return {.id = std::string(user_id),
           .name = profile.name,
           .online = !db.signals<user::contract, user::online>(user_id).empty(),
-          .direct_room = user_id == db.principal() ? "" : direct_room_id(db.principal(), user_id)};
+          .direct_room = user_id == db.principal() ? "" : direct_room_id(db.principal(), user_id),
+          .erased = profile.erased || is_name_erased};
 }
 
 result<bv_chat_person> find_person(const table& db, std::string_view user_id) {

@@ -49,7 +49,7 @@ struct State $Bv.doc("A support case. Its messages are in its event history.")
   agent @7 :Text $Bv.doc("Empty unless the case is assigned.");
   escalated @8 :Bool $Bv.doc("A deadline has passed, and no agent has answered since.");
   openedAt @9 :Int64 $Bv.instant;
-  updatedAt @10 :Int64 $Bv.instant $Bv.doc("When it was last written to, closed or reopened.");
+  updatedAt @10 :Int64 $Bv.instant $Bv.doc("When it was last written to, escalated, closed or reopened.");
   waitingSince @11 :Int64 $Bv.instant $Bv.doc("Absent unless an answer is outstanding.");
   dueAt @12 :Int64 $Bv.instant $Bv.doc("The deadline of the current round. Absent between rounds.");
   round @13 :UInt32 $Bv.doc("The number of the latest round.");
@@ -137,7 +137,7 @@ struct HandedOver {
   note @2 :Text $Bv.personal;
   agentsOnly @3 :Bool $Bv.withheld("bv_support:answer") $Bv.doc("Always true: customers do not receive this event. Other events show them the agents' IDs.");
 }
-struct Escalated { agent @0 :Text $Bv.doc("The agent who missed the deadline. Empty if the case had none."); }
+struct Escalated { agent @0 :Text $Bv.doc("The agent who missed the deadline. Empty if the case had none."); at @1 :Int64 $Bv.instant; }
 struct EmailFound { email @0 :Text $Bv.personal; }
 struct Closed { at @0 :Int64 $Bv.instant; }
 struct Reopened { at @0 :Int64 $Bv.instant; }

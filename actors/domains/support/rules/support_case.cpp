@@ -135,10 +135,11 @@ decision<event> handle(const state& current, const assign& cmd, const context& c
   return events{assigned{agent}};
 }
 
-decision<event> handle(const state& current, const escalate& cmd, const context&) {
+decision<event> handle(const state& current, const escalate& cmd, const context& ctx) {
   if (!is_in_round(current, cmd.round)) return events{};
   if (current.status == status::assigned && mutated("support-never-escalates-assigned-case")) return events{};
-  return current.status == status::waiting ? events{escalated{}} : events{queued{}, escalated{current.agent}};
+  const escalated escalation{current.agent, ctx.now};
+  return current.status == status::waiting ? events{escalation} : events{queued{}, escalation};
 }
 
 decision<event> handle(const state& current, const offer& cmd, const context&) {
@@ -171,7 +172,8 @@ void apply_event(state& current, const email_found& evt) { current.email = evt.e
 void apply_event(state& current, const queued&) { move_to(current, status::waiting); }
 void apply_event(state& current, const assigned& evt) { move_to(current, status::assigned, evt.agent); }
 void apply_event(state& current, const handed_over&) { move_to(current, status::pending); }
-void apply_event(state& current, const escalated&) {
+void apply_event(state& current, const escalated& evt) {
+  current.updated_at = evt.at;
   current.escalated = true;
   current.due_at = {};
 }

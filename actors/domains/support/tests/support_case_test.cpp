@@ -79,11 +79,12 @@ TEST_CASE("support case: a hand-over keeps the deadline, and the earlier round's
 
 TEST_CASE("support case: an escalation returns it to the queue, and lasts until it is answered") {
   waiting_case fixture;
-  fixture.given({assigned{"mia"}}).when(escalate{1}).then({queued{}, escalated{"mia"}});
+  fixture.given({assigned{"mia"}}).at(start + 1h).when(escalate{1}).then({queued{}, escalated{"mia", start + 1h}});
+  CHECK(fixture.now_held().updated_at == start + 1h);
   fixture.when(escalate{1}).without_effect();
   fixture.by("sam").when(take{}).then({assigned{"sam"}});
   CHECK(fixture.now_held().escalated);
-  fixture.when(answer{"Sorry"}).then({answered{"sam", "Sorry", start}});
+  fixture.when(answer{"Sorry"}).then({answered{"sam", "Sorry", start + 1h}});
   CHECK_FALSE(fixture.now_held().escalated);
 }
 

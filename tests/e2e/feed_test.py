@@ -86,7 +86,8 @@ class feed_test(unittest.TestCase):
         too_long = self.call("poet", "POST", f"{FEED}/me/posts", {"text": "🍵" * 1001})
         self.assertEqual(code_of(too_long), "too_long")
         self.assertIn("1000 characters", too_long.json["detail"])
-        for text, code in (("", "too_short"), ("  ", "text_blank"), (" \u3000\u200b", "pattern_mismatch"), (" \n ", "pattern_mismatch"), ("bell\a", "pattern_mismatch")):
+        for text, code in (("", "too_short"), ("  ", "text_blank"), (" \u3000\u200b", "pattern_mismatch"),
+                           (" \n ", "pattern_mismatch"), ("bell\a", "pattern_mismatch")):
             self.assertEqual(code_of(self.call("poet", "POST", f"{FEED}/me/posts", {"text": text})), code)
         self.assertEqual([post["text"] for post in self.ok("poet", "GET", f"{FEED}/users/poet")["posts"]], TEXTS[::-1])
 

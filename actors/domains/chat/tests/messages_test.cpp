@@ -1,3 +1,4 @@
+// covers: actors/domains/chat/rules/emoji.cpp
 // covers: actors/domains/chat/views/message_rows.cpp actors/domains/chat/views/pictures.cpp
 #include "actors/domains/chat/tests/chat_world.hpp"
 

@@ -23,8 +23,9 @@ bool is_stamp(std::string_view text) {
 
 timestamp time_of_stamp(std::string_view stamp) {
   constexpr std::size_t time_digits = 16;
+  const auto digits = stamp.substr(0, time_digits);
   timestamp time;
-  if (is_stamp(stamp)) std::from_chars(stamp.data(), stamp.data() + time_digits, time.ns, 16);
+  if (is_stamp(stamp)) std::from_chars(digits.data(), digits.data() + digits.size(), time.ns, 16);
   return time;
 }
 

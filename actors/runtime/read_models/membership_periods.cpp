@@ -40,8 +40,9 @@ bytes membership_periods::encode() const {
 membership_periods membership_periods::decode(bytes_view row) {
   membership_periods periods;
   for (auto space = row.find(' '); space != row.npos; space = row.find(' ')) {
+    const auto digits = row.substr(0, space);
     storage::event_offset offset;
-    std::from_chars(row.data(), row.data() + space, offset.value);
+    std::from_chars(digits.data(), digits.data() + digits.size(), offset.value);
     periods.apply(offset, !periods.is_open());
     row.remove_prefix(space + 1);
   }

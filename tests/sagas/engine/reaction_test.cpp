@@ -13,9 +13,9 @@ constexpr std::size_t shared_calls = 256;
 /// A reaction that makes as many calls as its event's payload says, and a gateway that holds them.
 struct held_calls : runtime::gateway {
   static result<std::vector<call>> respond(const runtime::logged_event& event, bytes_view) {
-    std::vector<call> made;
-    for (int number = 0; number < std::stoi(event.payload); ++number)
-      made.push_back({call::target::entity, "author", std::to_string(number), {}});
+    std::vector<call> made(std::stoul(event.payload));
+    for (std::size_t number = 0; number < made.size(); ++number)
+      made[number] = {call::target::entity, "author", std::to_string(number), {}};
     return made;
   }
 

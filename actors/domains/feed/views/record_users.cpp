@@ -231,7 +231,8 @@ class recorder {
     bool has_comments = false;
     if (kind == pages::kind::comment)
       BV_TRY(all_.update<stored::ref>(keys::comment_count(self_, item.number), [&](stored::ref& comments) {
-        has_comments = (added ? ++comments.number : --comments.number) > 0;
+        comments.number = added ? comments.number + 1 : comments.number - 1;
+        has_comments = comments.number > 0;
       }));
     if (added || !has_comments)
       for (auto* users : {&group.followed, &group.others}) std::erase(*users, self_);

@@ -23,7 +23,8 @@ bool is_valid_room_id(std::string_view id) {
 
 decision<event> on(const state&, const create& cmd, const context& ctx) {
   if (!is_valid_room_id(ctx.self.id()))
-    return malformed("room_id_invalid", "a room's ID has letters, digits and . _ -, and does not start with . or dm-");
+    return malformed("room_id_invalid", "a room's ID has letters, digits and . _ -, and does not start with . or dm-",
+                     "id");
   if (ctx.version > 0) return rejected("room_exists", "a room with this ID exists; choose another ID");
   BV_TRY(check_room_limit(ctx, caller(ctx)));
   const auto kind = cmd.is_public ? room_kind::public_ : room_kind::private_;
@@ -35,7 +36,7 @@ decision<event> on(const state&, const create& cmd, const context& ctx) {
 decision<event> on(const state& current, const open_direct& cmd, const context& ctx) {
   if (cmd.user == ctx.principal) return malformed("direct_room", "a direct room needs another user", "user");
   if (const auto id = direct_room_id(ctx.principal, cmd.user); id != ctx.self.id())
-    return malformed("room_id_invalid", "your direct room with " + cmd.user + " has the ID " + id);
+    return malformed("room_id_invalid", "your direct room with " + cmd.user + " has the ID " + id, "id");
   if (current.members.find(ctx.principal)) return events{};
   BV_TRY(check_room_limit(ctx, caller(ctx)));
   const joined caller_joined{caller(ctx), room_role::member, caller(ctx)};

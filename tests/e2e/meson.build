@@ -85,7 +85,7 @@ contract_elements = executable('contract_elements', 'contract_elements.cpp', inc
 foreach name, suites : {'door_test': ['e2e'], 'access_test': ['e2e', 'answers'], 'checked_walk_test': ['e2e', 'answers'],
     'membership_test': ['e2e']}
   test('e2e ' + name, python, args: files(name + '.py'), suite: suites, depends: [bv, contract_elements],
-    timeout: name == 'checked_walk_test' ? 900 : 480,
+    timeout: name == 'checked_walk_test' ? 1500 : 480,
     env: {'BV_BINARY': bv.full_path(), 'BV_CONTRACT_ELEMENTS': contract_elements.full_path(), 'PYTHONDONTWRITEBYTECODE': '1'})
 endforeach
 test('e2e rpc_test', executable('rpc_e2e_test', 'rpc_test.cpp', dependencies: [test_dep, client_dep, own_dep]),

@@ -33,6 +33,14 @@ struct caller {
 /// id is refused. A refusal is never kept under it, for then there is nothing of that id.
 inline constexpr std::string_view own_id_prefix = "own/";
 
+/// Keeps the order of commands that are sent to one entity without waiting for responses (command_chains.hpp).
+struct command_link {
+  std::uint64_t id = 0;  ///< unique to this attempt; 0: the command is in no chain
+  /// The `id` of the previous command. Unless the entity has recorded the outcome of that one, this one fails with
+  /// `out_of_order` and has no effect. 0 starts a chain.
+  std::uint64_t after = 0;
+};
+
 struct command_request {
   entity_key entity;
   bytes command;           ///< Cap'n Proto message, root: the contract's Command
@@ -45,6 +53,9 @@ struct command_request {
   /// for as long as its deadline allows, and is sent again meanwhile. Empty: none.
   std::string voids = {};
   bool wants_events = false;  ///< asks for receipt::payloads
+  command_link link = {};
+  /// The sender acts on a rejection, so a temporary one is stored as final and a retry gets it again.
+  bool rejection_is_final = false;
 };
 
 /// The total size of the events that a receipt can carry.

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "actors/runtime/entities/aggregate.hpp"
+#include "actors/runtime/entities/command_chains.hpp"
 #include "actors/runtime/entities/companion.hpp"
 #include "actors/runtime/entities/remembered.hpp"
 #include "actors/runtime/entities/timer_brake.hpp"
@@ -22,6 +23,7 @@ struct entity {
   std::uint64_t type_tag = 0;  ///< see event_kinds
   std::unique_ptr<entity_state> state;
   remembered_commands remembered;
+  command_chains chains;
 
   bool deleted = false;           ///< see deletion.hpp; `state` must then not be shown or stored
   std::uint64_t version = 0;      ///< events so far, uncommitted ones included

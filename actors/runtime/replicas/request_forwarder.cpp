@@ -227,7 +227,10 @@ frames::content to_frame(std::uint64_t number, const request_forwarder::request&
                      .by_operator = asked.from.is_operator,
                      .waited_ms = static_cast<std::uint32_t>((now - command.taken_in) / std::chrono::milliseconds{1}),
                      .taken_in_ns = taken_in.ns,
-                     .wants_events = asked.wants_events};
+                     .wants_events = asked.wants_events,
+                     .link_id = asked.link.id,
+                     .link_after = asked.link.after,
+                     .rejection_is_final = asked.rejection_is_final};
 }
 
 result<command_request> from_frame(frames::ask asked, timestamp now) {
@@ -240,7 +243,9 @@ result<command_request> from_frame(frames::ask asked, timestamp now) {
       .deadline = now + std::chrono::milliseconds{asked.remaining_ms},
       .expected_version = asked.expects_version ? std::optional(asked.expected_version) : std::nullopt,
       .voids = std::move(asked.voids),
-      .wants_events = asked.wants_events};
+      .wants_events = asked.wants_events,
+      .link = {asked.link_id, asked.link_after},
+      .rejection_is_final = asked.rejection_is_final};
 }
 
 namespace {

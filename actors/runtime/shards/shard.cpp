@@ -240,7 +240,7 @@ void shard::execute(entity& who, admitted_command command) {
   live_.used(who, now);
   const auto id = request.command_id.empty() ? hash128_value{} : hash128(request.command_id);
   const auto body_hash = hash64(request.command);
-  if (answered_before(who, command, id, body_hash)) return;
+  if (answered_before(who, command, id, body_hash)) return who.chains.extend(request.link);
   // Not stored, because every retry gets the same response.
   if (who.deleted) {
     around_.measured.commands_rejected.add();
@@ -248,6 +248,7 @@ void shard::execute(entity& who, admitted_command command) {
   }
   const auto* const remote = remote_.of(who.key);
   if (remote && lines_.contains(who.key)) return lines_.at(who.key).waiting.push_back(std::move(command));
+  if (!who.chains.allows(request.link)) return reply(command.answer, failure(out_of_order()), command.admitted);
   void_other(who, command);
   if (request.expected_version && *request.expected_version != who.version)
     return answer_unwritten(who, command,
@@ -294,7 +295,7 @@ void shard::reject(entity& who, admitted_command& command, hash128_value id, std
   if (id == hash128_value{} || !stands) return answer_unwritten(who, command, std::move(answer));
   // The system itself, a saga first of all, acts on a refusal: for it each is final under its id.
   auto kept = answer;
-  if (request.from.principal.empty()) kept.error().retry_after_ms = 0;
+  if (request.from.principal.empty() || request.rejection_is_final) kept.error().retry_after_ms = 0;
   record(who, command, id, body_hash, {}, kept);
   if (passes(kept.error())) note_when_told(who, command, id);
   answer_when_committed(who, command, std::move(answer));

@@ -55,6 +55,7 @@ void shard::record(entity& who, const admitted_command& command, hash128_value i
     who.bytes_since_snapshot += remembered_size_bytes(stored_reply);
     who.remembered.remember({.id = id, .body_hash = body_hash, .at = now, .index = index, .reply = stored_reply},
                             around_.bounds.remembered_per_entity_max, around_.bounds.remember_for);
+    who.chains.extend(request.link);
   }
 
   if (snapshot_is_due(who, around_.bounds) || who.snapshot_missed || who.deleted) take_snapshot(who, now);

@@ -24,6 +24,9 @@ struct Ask {
   waitedMs @12 :UInt32 $Bv.doc("Time since that node accepted the request, excluding transit. Used if takenInNs is 0.");
   takenInNs @13 :Int64 $Bv.doc("A lower bound for when that node accepted the request, by the recipient's clock. 0 from older versions.");
   wantsEvents @14 :Bool $Bv.doc("The receipt should have the events' payloads. Older versions ignore it.");
+  linkId @15 :UInt64 $Bv.doc("See command_link. This and the next two fields are set from feature level 6 on.");
+  linkAfter @16 :UInt64;
+  rejectionIsFinal @17 :Bool;
 }
 
 struct Look {

@@ -272,7 +272,9 @@ TEST_CASE("forwarder: a command survives its frame, its deadline by what is left
                                .from = {"ada", "trace", "corr", true},
                                .deadline = there + 1500ms,
                                .expected_version = 0,
-                               .wants_events = true},
+                               .wants_events = true,
+                               .link = {.id = 8, .after = 7},
+                               .rejection_is_final = true},
                               {},
                               there};
   auto arrived = from_frame(std::get<frames::ask>(to_frame(5, sent, there, there)), here);
@@ -285,6 +287,9 @@ TEST_CASE("forwarder: a command survives its frame, its deadline by what is left
   CHECK(arrived->from.correlation == "corr");
   CHECK(arrived->from.is_operator);
   CHECK(arrived->wants_events);
+  CHECK(arrived->link.id == 8);
+  CHECK(arrived->link.after == 7);
+  CHECK(arrived->rejection_is_final);
   CHECK(std::get<frames::receipt>(to_frame(receipt{.version = 1, .events = {0}, .payloads = {"event"}})).payloads ==
         std::vector<bytes>{"event"});
   CHECK(arrived->deadline == here + 1500ms);

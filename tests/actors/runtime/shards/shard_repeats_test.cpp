@@ -9,6 +9,25 @@ using namespace bv::test;
 using std::chrono::hours;
 using std::chrono::minutes;
 
+namespace {
+
+shard_world::answer send_linked(shard_world& world, const counter::command& command, std::string command_id,
+                                runtime::command_link link) {
+  auto response = std::make_shared<shard_world::answer::element_type>();
+  world.ask({.entity = counter_key("a"),
+             .command = counter::contract::encode(command),
+             .command_id = std::move(command_id),
+             .from = {.principal = "ann"},
+             .deadline = world.time.now() + minutes{1},
+             .link = link,
+             .rejection_is_final = true},
+            [response](result<runtime::receipt> outcome) { *response = std::move(outcome); });
+  world.run_mail();
+  return response;
+}
+
+}  // namespace
+
 TEST_CASE("shard: a command id gets its first answer again and acts once") {
   shard_world world;
   const auto first = world.send("a", counter::add{5}, "id-1");
@@ -138,4 +157,53 @@ TEST_CASE("shard: a command that wants its events gets them, also when it is rep
   world.crash_and_restart();
   CHECK(payloads("id-1", true) == first);
   CHECK(world.sum_of("a") == 10);
+}
+
+TEST_CASE("shard: a chain runs without waiting for commits, also past a stored rejection") {
+  shard_world world;
+  send_linked(world, counter::add{5}, "id-1", {1, 0});
+  const auto rejected = send_linked(world, counter::add{-9}, "id-2", {2, 1});
+  const auto last = send_linked(world, counter::add{1}, "id-3", {3, 2});
+  world.settle();
+  CHECK(code_of(rejected) == "below_zero");
+  CHECK(receipt_of(last).version == 2);
+}
+
+TEST_CASE("shard: a command does not run unless the previous one of its chain is recorded") {
+  shard_world world;
+  send_linked(world, counter::add{5}, "id-1", {1, 0});
+  world.settle();
+  SUBCASE("it was lost") {}
+  SUBCASE("its rejection was not stored") { send_linked(world, counter::add{5000}, "id-2", {2, 1}); }
+  SUBCASE("it is a duplicate that is itself out of order") { send_linked(world, counter::add{5}, "id-1", {2, 9}); }
+  SUBCASE("the shard has restarted") {
+    send_linked(world, counter::touch{}, "id-2", {2, 1});
+    world.crash_and_restart();
+  }
+  const auto next = send_linked(world, counter::add{1}, "id-3", {3, 2});
+  world.settle();
+  CHECK(code_of(next) == "out_of_order");
+  CHECK(world.sum_of("a") == 5);
+}
+
+TEST_CASE("shard: chains of several senders interleave, and a duplicate extends its chain") {
+  shard_world world;
+  send_linked(world, counter::add{5}, "id-1", {1, 0});
+  send_linked(world, counter::add{5}, "id-1", {11, 0});
+  send_linked(world, counter::add{1}, "id-2", {2, 1});
+  send_linked(world, counter::add{1}, "id-3", {12, 11});
+  world.settle();
+  CHECK(world.sum_of("a") == 7);
+}
+
+TEST_CASE("shard: a temporary rejection is final for a sender that acts on it") {
+  shard_world world;
+  const auto first = send_linked(world, counter::take{5}, "id-1", {});
+  world.send("a", counter::add{100});
+  world.settle();
+  world.advance(minutes{1});
+  const auto again = send_linked(world, counter::take{5}, "id-1", {});
+  world.settle();
+  CHECK(code_of(again) == code_of(first));
+  CHECK(world.sum_of("a") == 100);
 }

@@ -142,6 +142,14 @@ result<caller> credentials::in_tenant(const caller& who, std::string_view tenant
   return moved;
 }
 
+caller credentials::declared(std::string_view wire, bearer is, bool is_operator) const {
+  is.shown = proof::name;
+  const auto rights = std::make_shared<const bearer>(std::move(is));
+  auto who = caller_of({.wire = wire, .user = rights->principal}, rights).value();
+  who.is_operator_ = is_operator;
+  return who;
+}
+
 caller credentials::imagine(bearer is) const {
   return caller_of({.wire = "http"}, std::make_shared<const bearer>(std::move(is))).value();
 }

@@ -39,6 +39,9 @@ class credentials {
   /// `who` with `tenant` as the tenant of its queries. Errors: `bad_address`; `other_tenant` if its credential is
   /// limited to another tenant.
   static result<caller> in_tenant(const caller& who, std::string_view tenant);
+  /// A principal that the node's config declares, such as a connector's. It shows no credential in any auth mode, and
+  /// has no rate limit.
+  [[nodiscard]] caller declared(std::string_view wire, bearer is, bool is_operator) const;
   /// Somebody who is not there, to see what he would be told.
   [[nodiscard]] caller imagine(bearer is) const;
   /// Error `token_expired`, also of one that was revoked.

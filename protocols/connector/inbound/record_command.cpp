@@ -1,0 +1,145 @@
+#include "protocols/connector/inbound/record_command.hpp"
+
+#include <optional>
+
+#include "base/hash.hpp"
+#include "base/mutation.hpp"
+#include "base/text/byte_order_mark.hpp"
+#include "protocols/connector/inbound/record_format.hpp"
+#include "protocols/edge/intake.hpp"
+#include "protocols/http/identity.hpp"
+#include "protocols/schema/foreign/tape_builder.hpp"
+#include "protocols/schema/json/envelope.hpp"
+#include "protocols/schema/personal.hpp"
+
+namespace bv::connector::inbound {
+namespace {
+
+using node_type = schema::json_node::type;
+
+/// Numbers keep their digits.
+void append_value(std::string& json, const schema::json_node& value) {
+  const bool is_object = value.of == node_type::object;
+  if (value.of == node_type::text) return schema::append_json_string(json, value.text);
+  if (!is_object && value.of != node_type::array) {
+    json += value.of == node_type::integer   ? std::to_string(value.integer)
+            : value.of == node_type::natural ? std::to_string(value.natural)
+            : value.of == node_type::real    ? std::string(value.text)
+            : value.of == node_type::null    ? "null"
+            : value.truth                    ? "true"
+                                             : "false";
+    return;
+  }
+  json += is_object ? '{' : '[';
+  for (const auto& element : schema::children_of(value)) {
+    if (&element != first_child(value)) json += ',';
+    if (is_object) {
+      schema::append_json_string(json, element.key);
+      json += ':';
+    }
+    append_value(json, element);
+  }
+  json += is_object ? '}' : ']';
+}
+
+/// The fields of a saga's `receive` command. A payload that is not a string is passed as JSON text.
+void add_signal_fields(schema::tape_builder& fields, const record_content& content) {
+  std::string payload;
+  if (content.payload && content.payload->of == node_type::text)
+    payload = content.payload->text;
+  else if (content.payload)
+    append_value(payload, *content.payload);
+  const auto kept = fields.keep(std::move(payload));
+  fields.open(node_type::object, {});
+  fields.add(node_type::text, "name").text = content.signal;
+  fields.add(node_type::text, "payload").text = kept;
+  fields.close();
+}
+
+/// Copies a payload without the unknown fields that the connector ignores. `type` is null for a value without fields.
+void add_fields(schema::tape_builder& fields, const schema::json_node& value, const schema::struct_type* type,
+                const settings& connector) {
+  if (!type || value.children == 0) return fields.copy(value, value.key);
+  const bool is_root = fields.depth() == 0;
+  fields.open(value.of, value.key);
+  for (const auto& element : schema::children_of(value)) {
+    if (value.of == node_type::array)
+      add_fields(fields, element, type, connector);
+    else if (const auto* const field = type->find_shown(element.key))
+      add_fields(fields, element, field->structure, connector);
+    else if (!connector.ignore_unknown_fields && !(is_root && element.key == connector.id_field))
+      fields.copy(element, element.key);
+  }
+  fields.close();
+}
+
+std::string random_hex_digits(runtime::random_source& random) {
+  const auto high = random.next();
+  return to_hex(hash128_value{high, random.next()});
+}
+
+/// The body distinguishes records at the same position of a re-created topic. The command's name distinguishes two
+/// connectors that send different commands for the same message.
+std::string id_of_record(const record& received, const record_content& content) {
+  auto identity = content.event_id.empty() ? to_hex(hash128(received.body)) + received.source_id : content.event_id;
+  identity.append(1, '\0').append(content.command).append(1, '\0').append(content.signal);
+  return to_hex(hash128(identity));
+}
+
+result<std::pair<std::string, id_source>> command_id_of(const record& received, const record_content& content,
+                                                        const std::string& principal, runtime::random_source& random) {
+  if (content.idempotency_key) {
+    BV_ASSIGN(auto id, http::command_id_for(*content.idempotency_key, principal, "key"));
+    return std::pair(std::move(id), id_source::sender);
+  }
+  const auto prefix = "record/" + principal + '/';
+  if ((received.source_id.empty() && content.event_id.empty()) || mutated("connector-command-id-per-delivery"))
+    return std::pair(prefix + random_hex_digits(random), id_source::random);
+  return std::pair(prefix + id_of_record(received, content), id_source::record);
+}
+
+/// Continues the producer's trace in a new span. Headers that are malformed count as absent.
+runtime::caller trace_of(const record_content& content, runtime::random_source& random) {
+  constexpr std::size_t traceparent_size = 55, span_start = 36, span_size = 16;
+  runtime::caller from;
+  const auto given = content.traceparent;
+  if (given.size() == traceparent_size && given.starts_with("00-") && !schema::trace_id_of(given).empty())
+    from.trace = given;
+  else
+    from.trace.append("00-").append(random_hex_digits(random)).append("-0000000000000000-01");
+  from.trace.replace(span_start, span_size, random_hex_digits(random), 0, span_size);
+  from.correlation = edge::is_correlation(content.correlation) ? content.correlation : schema::trace_id_of(from.trace);
+  return from;
+}
+
+}  // namespace
+
+result<record_command> command_of(const record& received, const settings& connector,
+                                  const edge::contract_book& contracts, runtime::random_source& random) {
+  std::optional<schema::json_tape> body;
+  if (without_mark(received.body).find_first_not_of(" \t\r\n") != std::string_view::npos) {
+    BV_ASSIGN(body, schema::json_tape::parse(received.body));
+  }
+  BV_ASSIGN(const auto content, read_content(received, body ? &body->root() : nullptr, connector));
+  BV_ASSIGN(const auto id, command_id_of(received, content, connector.principal, random));
+
+  const auto name = content.signal.empty() ? content.command : "receive";
+  const auto* const contract = contracts.find(std::string_view(content.entity).substr(0, content.entity.find('/')));
+  const auto* const command = contract ? contract->find_command(name) : nullptr;
+  schema::tape_builder fields;
+  if (!content.signal.empty())
+    add_signal_fields(fields, content);
+  else if (content.payload && command)
+    add_fields(fields, *content.payload, command->parameters, connector);
+
+  const auto* const payload = fields.size() > 0 ? &fields.root() : nullptr;
+  BV_ASSIGN(auto taken,
+            edge::take_in({content.entity, name, payload, id.first, connector.tenant}, contracts, connector.principal));
+  taken.request.from = trace_of(content, random);
+  taken.request.expected_version = content.expected_version;
+  taken.request.rejection_is_final = true;
+  const auto id_from = taken.request.command_id == id.first ? id.second : id_source::sender;
+  return record_command{std::move(taken.request), id_from, command && schema::has_personal(*command->parameters)};
+}
+
+}  // namespace bv::connector::inbound

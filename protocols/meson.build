@@ -5,6 +5,8 @@ caf_net_sources = [] # BASP, and the links between nodes
 links_sources = []   # RPC's server, the admin socket and outgoing HTTP
 typed_sources = []   # GraphQL and gRPC
 access_sources = []  # authentication, and the outside services
+connector_sources = []  # connectors, and the protocols of brokers and gateways
+connector_needs = []    # their third-party libraries
 embedded_files = []  # generated; they contain the build directory's path, so ccache never has them
 
 # What protocols are made with.
@@ -31,6 +33,7 @@ protocols = [
   'admin',
   'smtp',
   'access',
+  'connector',  # those behind it declare their connectors
   'webhook',
   'notifications',
   'stripe',
@@ -87,7 +90,11 @@ mqtt_needs = [access_dep, mqtt_dep, ingestion_dep]
 mqtt_protocol_dep = declare_dependency(dependencies: mqtt_needs,
   link_with: static_library('mqtt_protocol', mqtt_sources, cpp_args: http_args, dependencies: mqtt_needs))
 
-protocol_needs += [mqtt_protocol_dep, access_dep, caf_gateway_dep, typed_dep]
+connector_needs += access_dep
+connector_protocols_dep = declare_dependency(dependencies: connector_needs,
+  link_with: static_library('connectors', connector_sources, dependencies: connector_needs))
+
+protocol_needs += [connector_protocols_dep, mqtt_protocol_dep, access_dep, caf_gateway_dep, typed_dep]
 protocols_dep = declare_dependency(dependencies: protocol_needs,
   link_with: static_library('protocols', protocol_sources, 'protocols.cpp', cpp_args: cold, dependencies: protocol_needs))
 

@@ -11,6 +11,9 @@
 #include "protocols/edge/door/guard.hpp"
 #include "protocols/edge/live/hub.hpp"
 
+namespace bv::connector {
+class registry;
+}
 namespace bv::runtime {
 class ephemeral_channel;
 class inspector;
@@ -36,6 +39,7 @@ struct node_behind {
   const runtime::read_model_control* read_models = nullptr;      ///< null: there are none
   runtime::ephemeral_channel* ephemeral = nullptr;               ///< checks no authorization; null in tests only
   std::shared_ptr<const runtime::projection_view> members = {};  ///< `bv_members`; null if the node does not host it
+  connector::registry* connectors = nullptr;  ///< set by the protocol `connector`, for those behind it
 };
 
 struct door_options {

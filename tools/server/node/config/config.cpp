@@ -230,10 +230,10 @@ void reader::read_keys(const config::table& known, const toml::table& given) {
     } else if (!known.subtable) {
       problems.push_back(unknown_key(known, key.str(), where));
     } else if (!value.is_table()) {
+      const auto keys = known.keys.empty() ? "keys" : "its keys are " + joined(names_of(known)) + ", and others";
       problems.push_back(problem("config_unknown_key",
-                                 "[" + known.name + "] has no key \"" + std::string(key.str()) + "\"; its keys are " +
-                                     joined(names_of(known)) + ", and others belong in a table [" + known.name +
-                                     ".NAME]",
+                                 "[" + known.name + "] has no key \"" + std::string(key.str()) + "\"; " + keys +
+                                     " belong in a table [" + known.name + ".NAME]",
                                  where));
     } else if (auto subtable = known.subtable(std::string(key.str()))) {
       places_["[" + subtable->name + "]"] = where;

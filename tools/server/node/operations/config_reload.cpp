@@ -18,12 +18,13 @@ std::string list_of(const std::vector<std::string>& words) {
   return text;
 }
 
-/// Adds the subtables that either config has.
+/// Adds the subtables that either config has, at any depth.
 std::vector<config::table> with_subtables(const std::vector<config::table>& tables, const config::values& before,
                                           const config::values& after) {
   auto all = tables;
-  for (const auto& table : tables) {
-    if (!table.subtable) continue;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (!all[i].subtable) continue;
+    const auto table = all[i];  // a copy, because the list grows
     std::set<std::string> names;
     for (const auto* values : {&before, &after})
       for (auto& name : table.subtable_names(*values)) names.insert(std::move(name));

@@ -1,20 +1,102 @@
 #include "actors/common/calendar.hpp"
 
 #include <unicode/basictz.h>
-#include <unicode/gregocal.h>
 #include <unicode/tztrans.h>
 
 #include <algorithm>
 #include <array>
+#include <fstream>
+#include <map>
 #include <memory>
+#include <mutex>
+#include <sstream>
+#include <utility>
+
+#include "actors/common/zones/zone_file.hpp"
 
 namespace bv::common {
 namespace {
 
-using std::chrono::milliseconds;
+using std::chrono::seconds;
+using std::chrono::sys_seconds;
 
-std::unique_ptr<icu::TimeZone> zone_called(std::string_view name) {
-  return std::unique_ptr<icu::TimeZone>(icu::TimeZone::createTimeZone(icu::UnicodeString::fromUTF8(std::string(name))));
+constexpr std::string_view zone_directory = "/usr/share/zoneinfo/";
+
+/// Excludes other directories, and entries that are not zones, such as `localtime` and `right/UTC`.
+bool is_zone_file_name(std::string_view name) {
+  constexpr std::string_view allowed = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_+-/";
+  return !name.empty() && name.front() >= 'A' && name.front() <= 'Z' && name.find_first_not_of(allowed) == name.npos &&
+         name.find("//") == name.npos;
+}
+
+std::optional<zone_rules> system_zone(std::string_view name) {
+  if (!is_zone_file_name(name)) return std::nullopt;
+  const std::ifstream file(std::string(zone_directory).append(name), std::ios::binary);
+  std::ostringstream contents;
+  contents << file.rdbuf();
+  return parse_zone_file(contents.str());
+}
+
+/// Stored settings can have names that only ICU knows, such as "PST" and "GMT+5:30".
+std::optional<zone_rules> icu_zone(std::string_view name) {
+  const std::unique_ptr<icu::TimeZone> zone(
+      icu::TimeZone::createTimeZone(icu::UnicodeString::fromUTF8(std::string(name))));
+  if (*zone == icu::TimeZone::getUnknown()) return std::nullopt;
+  const auto to_date = [](sys_seconds time) { return static_cast<UDate>(time.time_since_epoch().count()) * 1000; };
+  const auto offset_at = [&](sys_seconds time) {
+    UErrorCode failed = U_ZERO_ERROR;
+    std::int32_t standard_ms = 0, summer_ms = 0;
+    zone->getOffset(to_date(time), false, standard_ms, summer_ms, failed);
+    return seconds{(standard_ms + summer_ms) / 1000};
+  };
+  sys_seconds time = day{std::chrono::year{1677} / 1 / 1};
+  zone_rules rules{offset_at(time), {}};
+  icu::TimeZoneTransition change;
+  while (time < day{last_zone_year / 12 / 31} &&
+         static_cast<const icu::BasicTimeZone&>(*zone).getNextTransition(to_date(time), false, change)) {
+    time = sys_seconds{seconds{static_cast<std::int64_t>(change.getTime() / 1000)}};
+    rules.add(time, offset_at(time));
+  }
+  return rules;
+}
+
+/// Null if there is no such zone. The cache has at most one entry for each name in the two databases.
+std::shared_ptr<const zone_rules> rules_of_zone(std::string_view name) {
+  static std::mutex mutex;
+  static std::map<std::string, std::shared_ptr<const zone_rules>, std::less<>> cache;
+  const std::lock_guard lock(mutex);
+  if (const auto cached = cache.find(name); cached != cache.end()) return cached->second;
+  auto rules = system_zone(name);
+  const bool is_from_system = rules.has_value();
+  if (!rules) rules = icu_zone(name);
+  if (!rules) return nullptr;
+  auto shared = std::make_shared<const zone_rules>(*std::move(rules));
+  // ICU accepts any number of spellings of a fixed offset.
+  if (is_from_system || !shared->changes.empty()) cache.emplace(name, shared);
+  return shared;
+}
+
+std::shared_ptr<const zone_rules> rules_or_utc(std::string_view name) {
+  auto rules = rules_of_zone(name);
+  return rules ? rules : std::make_shared<const zone_rules>();
+}
+
+time_zone::period period_of_zone(const zone_rules& rules, sys_seconds moment) {
+  constexpr std::chrono::years far{10'000};
+  const auto& changes = rules.changes;
+  const auto next = std::ranges::upper_bound(changes, moment, {}, &zone_rules::change::at);
+  const auto passed = next - changes.begin();
+  return {.begin = passed > 0 ? next[-1].at : sys_seconds{-far},
+          .end = next != changes.end() ? next->at : sys_seconds{far},
+          .offset = passed > 0 ? next[-1].offset : rules.first_offset,
+          .previous_offset = passed > 1 ? next[-2].offset : rules.first_offset};
+}
+
+/// The first period whose clocks pass the local time, by showing or by skipping it.
+time_zone::period first_period_past(const zone_rules& rules, sys_seconds local) {
+  auto period = period_of_zone(rules, local - std::chrono::days{2});
+  while (local - period.offset >= period.end) period = period_of_zone(rules, period.end);
+  return period;
 }
 
 /// ICU also knows Java's three-letter names, in which BST is Bangladesh.
@@ -24,41 +106,19 @@ bool is_non_iana_abbreviation(std::string_view name) {
   return name.size() == 3 && std::ranges::find(iana, name) == iana.end();
 }
 
-UDate date_of(duration since_1970) { return static_cast<UDate>(std::chrono::floor<milliseconds>(since_1970).count()); }
-
 }  // namespace
 
-bool is_time_zone(std::string_view name) { return *zone_called(name) != icu::TimeZone::getUnknown(); }
+bool is_time_zone(std::string_view name) { return rules_of_zone(name) != nullptr; }
 
 std::optional<time_zone> time_zone::find(std::string_view name) {
   if (is_non_iana_abbreviation(name)) return std::nullopt;
-  auto rules = zone_called(name);
-  if (*rules == icu::TimeZone::getUnknown()) return std::nullopt;
   time_zone zone;
-  zone.rules_ = std::shared_ptr<const icu::BasicTimeZone>(static_cast<const icu::BasicTimeZone*>(rules.release()));
+  zone.rules_ = rules_of_zone(name);
+  if (!zone.rules_) return std::nullopt;
   return zone;
 }
 
-time_zone::period time_zone::period_at(std::chrono::sys_seconds moment) const {
-  using std::chrono::seconds;
-  using std::chrono::sys_seconds;
-  const auto& rules = *static_cast<const icu::BasicTimeZone*>(rules_.get());
-  const auto to_date = [](sys_seconds time) { return static_cast<UDate>(time.time_since_epoch().count()) * 1000; };
-  const auto offset_at = [&](sys_seconds time) {
-    UErrorCode failed = U_ZERO_ERROR;
-    std::int32_t standard_ms = 0, summer_ms = 0;
-    rules.getOffset(to_date(time), false, standard_ms, summer_ms, failed);
-    return seconds{(standard_ms + summer_ms) / 1000};
-  };
-  constexpr std::chrono::years far{10'000};
-  period found{sys_seconds{-far}, sys_seconds{far}, offset_at(moment), {}};
-  icu::TimeZoneTransition change;
-  const auto change_time = [&] { return sys_seconds{seconds{static_cast<std::int64_t>(change.getTime() / 1000)}}; };
-  if (rules.getPreviousTransition(to_date(moment), true, change)) found.begin = change_time();
-  if (rules.getNextTransition(to_date(moment), false, change)) found.end = change_time();
-  found.previous_offset = offset_at(found.begin - seconds{1});
-  return found;
-}
+time_zone::period time_zone::period_at(sys_seconds moment) const { return period_of_zone(*rules_, moment); }
 
 std::string time_zone::local_text(timestamp moment) const {
   const std::chrono::sys_seconds second{std::chrono::floor<std::chrono::seconds>(duration{moment.ns})};
@@ -70,31 +130,31 @@ std::string time_zone::local_text(timestamp moment) const {
 }
 
 day day_of(timestamp moment, std::string_view zone) {
-  UErrorCode failed = U_ZERO_ERROR;
-  std::int32_t standard_ms = 0, summer_ms = 0;
-  zone_called(zone)->getOffset(date_of(duration{moment.ns}), false, standard_ms, summer_ms, failed);
-  return day{std::chrono::floor<std::chrono::days>(duration{moment.ns} + milliseconds{standard_ms + summer_ms})};
+  const sys_seconds utc{std::chrono::floor<seconds>(duration{moment.ns})};
+  return std::chrono::floor<std::chrono::days>(utc + period_of_zone(*rules_or_utc(zone), utc).offset);
 }
 
 timestamp beginning_of(day which, std::string_view zone) {
-  UErrorCode failed = U_ZERO_ERROR;
-  std::int32_t standard_ms = 0, summer_ms = 0;
-  // Where clocks change at midnight there is none, or there are two: the offset before the change gives the first moment.
-  static_cast<const icu::BasicTimeZone&>(*zone_called(zone))
-      .getOffsetFromLocal(date_of(which.time_since_epoch()), UCAL_TZ_LOCAL_FORMER, UCAL_TZ_LOCAL_FORMER, standard_ms,
-                          summer_ms, failed);
-  return timestamp{} + which.time_since_epoch() - milliseconds{standard_ms + summer_ms};
+  const auto period = first_period_past(*rules_or_utc(zone), which);
+  // Where clocks skip midnight, the day begins with the change.
+  return timestamp{} + std::max(which - period.offset, period.begin).time_since_epoch();
 }
 
 std::optional<timestamp> moment_of(const local_time& at, std::string_view zone) {
-  UErrorCode failed = U_ZERO_ERROR;
-  icu::GregorianCalendar calendar(zone_called(zone).release(), icu::Locale::getRoot(), failed);
-  calendar.setLenient(false);
-  calendar.clear();
-  calendar.set(at.year, at.month - 1, at.day, at.hour, at.minute, at.second);
-  const auto since_1970_ms = calendar.getTime(failed);
-  if (U_FAILURE(failed)) return std::nullopt;
-  return timestamp{} + milliseconds{static_cast<std::int64_t>(since_1970_ms)};
+  namespace chrono = std::chrono;
+  const auto within = [](int value, int min, int max) { return value >= min && value <= max; };
+  if (!within(at.year, 1678, 2261) || !within(at.month, 1, 12) || !within(at.day, 1, 31) || !within(at.hour, 0, 23) ||
+      !within(at.minute, 0, 59) || !within(at.second, 0, 59))
+    return std::nullopt;
+  const auto date = chrono::year{at.year} / at.month / at.day;
+  if (!date.ok()) return std::nullopt;
+  const auto local = day{date} + chrono::hours{at.hour} + chrono::minutes{at.minute} + seconds{at.second};
+  const auto rules = rules_or_utc(zone);
+  auto period = first_period_past(*rules, local);
+  // Of a time that clocks repeat, this is the later one.
+  if (const auto next = period_of_zone(*rules, period.end); local - next.offset >= period.end) period = next;
+  if (local - period.offset < period.begin) return std::nullopt;
+  return timestamp{} + (local - period.offset).time_since_epoch();
 }
 
 std::string day_text(day which) { return to_rfc3339(timestamp{} + which.time_since_epoch()).substr(0, 10); }

@@ -8,10 +8,13 @@
 
 #include "base/time.hpp"
 
-/// Days as they are in a time zone of the IANA database: some have 23 hours, some 25.
+/// Days as they are in a time zone of the IANA database: some have 23 hours, some 25. A process reads each zone once
+/// from /usr/share/zoneinfo, and uses ICU's older data for a name that is not there.
 namespace bv::common {
 
 using day = std::chrono::sys_days;
+
+struct zone_rules;
 
 bool is_time_zone(std::string_view name);
 
@@ -33,7 +36,7 @@ class time_zone {
   [[nodiscard]] std::string local_text(timestamp moment) const;
 
  private:
-  std::shared_ptr<const void> rules_;  ///< an icu::BasicTimeZone
+  std::shared_ptr<const zone_rules> rules_;
 };
 
 /// A zone that is unknown is UTC.

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "actors/common/calendar.hpp"
 #include "actors/common/currency.hpp"
 #include "base/assert.hpp"
 
@@ -49,9 +50,10 @@ std::string date_in(std::string_view language, timestamp moment, std::string_vie
   const std::unique_ptr<icu::DateFormat> form(
       icu::DateFormat::createDateInstance(icu::DateFormat::kLong, locale_of(language)));
   BV_ASSERT(form != nullptr, "ICU has its data");
-  form->adoptTimeZone(icu::TimeZone::createTimeZone(icu::UnicodeString::fromUTF8(std::string(zone))));
+  form->setTimeZone(*icu::TimeZone::getGMT());
+  const std::chrono::milliseconds midnight = day_of(moment, zone).time_since_epoch();
   icu::UnicodeString made;
-  return utf8_of(form->format(static_cast<UDate>(moment.ns / 1'000'000), made));
+  return utf8_of(form->format(static_cast<UDate>(midnight.count()), made));
 }
 
 std::string country_in(std::string_view language, const std::string& code) {

@@ -37,6 +37,7 @@ class package_test(unittest.TestCase):
         fields = dict(re.findall(r"(?m)^(\S+): (.*)", self.control("bitvelocity")))
         self.assertLessEqual(int(fields["Installed-Size"]), PROGRAM_SIZE_KIB_MAX)
         self.assertIn("librocksdb", fields["Depends"])
+        self.assertIn("tzdata", fields["Depends"])
         self.assertNotIn("bitvelocity", fields["Depends"], "roll and the Containerfile take one file")
 
     def test_each_command_has_its_page_and_is_completed(self) -> None:

@@ -21,6 +21,14 @@ std::string run_id_of(const std::string& saga, std::string_view schedule_id, con
   return saga + "-" + (fits ? std::string(schedule_id) : to_hex(hash128(schedule_id)).substr(0, 24)) + "-" + suffix;
 }
 
+/// The rule's time that is nearest to `planned`, if it is later; otherwise `planned`.
+timestamp later_equivalent(const time_rule& rule, timestamp planned) {
+  const auto later = rule.next_times(planned, 1);
+  if (later.empty()) return planned;
+  const bool earlier_is_nearer = rule.times_between(planned - (later.front() - planned), planned, 0).count > 0;
+  return earlier_is_nearer ? planned : later.front();
+}
+
 /// Handles one command, and keeps the state up to date with each of its events.
 class decision {
  public:
@@ -169,15 +177,25 @@ class decision {
     if (state_.upcoming.empty() || ctx_.now < next_due(state_)) return {};
     BV_ASSIGN(const auto rule, stored_rule());
     const auto policy = state_.settings.missed;
-    auto times = rule.times_between(state_.handled_through, ctx_.now,
-                                    policy == missed_policy::all ? state_.settings.catch_up_max : 1);
+    const std::size_t latest_max = policy == missed_policy::all ? state_.settings.catch_up_max : 1;
+    // An update of the time zone database can move the rule's times, even those that have fired. The planned time then
+    // fires in place of its new equivalent, so that none is repeated or lost.
+    const auto planned_time = next_due(state_);
+    const bool moved = rule.next_times(state_.handled_through, 1) != std::vector{planned_time};
+    const auto after = moved ? later_equivalent(rule, planned_time) : state_.handled_through;
+    auto times = rule.times_between(after, ctx_.now, latest_max);
+    if (moved) {
+      times.first = planned_time;
+      ++times.count;
+      if (times.latest.size() < latest_max) times.latest.insert(times.latest.begin(), planned_time);
+    }
     const bool is_late = !times.latest.empty() && ctx_.now - times.latest.back() > lateness_max;
     if (is_late && policy == missed_policy::skip) times.latest.clear();
     if (times.count > times.latest.size() && !mutated("missed-times-not-counted"))
       add(missed{times.first, times.count - times.latest.size(), ctx_.now});
     const bool catches_up = policy == missed_policy::all && (is_late || times.count > 1);
     for (const auto time : times.latest) enqueue({time, 0, catches_up, ctx_.now});
-    plan(rule, ctx_.now);
+    plan(rule, std::max(after, ctx_.now));
     return {};
   }
 

@@ -76,6 +76,16 @@ class saga_signals_test(unittest.TestCase):
         built_in = node.request("POST", "/api/bv/sagas/top-up-1/start", {"definition": "top-up"}, "boss")
         self.assertEqual(code_of(built_in), "saga_input_invalid")
 
+    def test_a_started_run_keeps_the_trace_and_correlation_of_its_request(self) -> None:
+        node = self.development_node()
+        trace = "4bf92f3577b34da6a3ce929d0e0e4736"
+        headers = {"traceparent": f"00-{trace}-00f067aa0ba902b7-01", "X-Correlation-Id": "ticket-7", "Prefer": "wait=30"}
+        start = {"definition": "ride", "input": '{"bike": "b2"}', "signal": {"name": "returned"}}
+        ended = node.request("POST", "/api/bv/sagas/ride-7/start", start, "boss", headers=headers)
+        self.assertEqual((ended.json["status"], ended.json["correlation"]), ("completed", "ticket-7"))
+        last_event = node.request("GET", "/api/actors/saga/ride-7/events").json["items"][-1]
+        self.assertEqual(last_event["traceId"], trace)
+
     def test_guests_customers_and_operator_keys_in_auth_mode_jwt(self) -> None:
         node = Checked.at(self.folder, self.settings | {"BV_ACCESS_ROLES": "guest rider:write"})
         self.enterContext(closing(node)).start()

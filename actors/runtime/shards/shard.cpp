@@ -267,7 +267,9 @@ void shard::execute(entity& who, admitted_command command) {
                                   .command_id = request.command_id,
                                   .random = random_.next(),
                                   .known = known,
-                                  .by_operator = request.from.is_operator});
+                                  .by_operator = request.from.is_operator,
+                                  .trace = request.from.trace,
+                                  .correlation = request.from.correlation});
   note_decision(who, events, now);
   if (!events) {
     const bool rests_on_facts = known.looked_up() && is_refusal(events.error().kind);

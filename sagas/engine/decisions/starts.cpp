@@ -152,8 +152,11 @@ decision on(const definitions& known, run::state& now, const run::start_run& cmd
   const auto prefix = cmd.definition + "-";
   if (!ctx.self.id().starts_with(prefix) || ctx.self.id().size() == prefix.size())
     return run::malformed("saga_id_invalid", "the ID of this saga's runs has the form " + prefix + "BUSINESS_ID", "id");
-  const run::start start{
-      .definition = cmd.definition, .input = cmd.input, .owner = cmd.owner.value_or(std::string(ctx.principal))};
+  const run::start start{.definition = cmd.definition,
+                         .input = cmd.input,
+                         .trace = std::string(ctx.trace),
+                         .correlation = std::string(ctx.correlation),
+                         .owner = cmd.owner.value_or(std::string(ctx.principal))};
   return start_saga(known, now, start, true, cmd.signal, ctx);
 }
 

@@ -1,9 +1,11 @@
 """Sagas and read models in a remote handler: the TypeScript SDK against a real node, together with Lua and C++."""
 # covers: tools/cli/handler_sdk/typescript_handler.cpp
 # mypy: allow-untyped-calls
+import http.client
 import json
 import shutil
 import signal
+import socket
 import subprocess
 import tempfile
 import threading
@@ -239,6 +241,59 @@ class remote_sagas_test(unittest.TestCase):
         failed = check()
         self.assertEqual(failed.returncode, 2)
         self.assertIn("manifest.json: views[totals].on[3]: parcel has no event 'orderd'; did you mean 'ordered'?", failed.stderr)
+        for event, start, words in (("bv_room.posted", {"id": "event.text"}, "id: a personal field can only be an input"),
+                                    ("bv_room.created", {"id": "meta.id", "when": {"event.kind": "x"}}, "when.event.kind: must be one of")):
+            manifest.write_text(json.dumps({"sagas": [{"name": "greeting", "starts": {event: start}}]}))
+            self.assertIn(words, check().stderr)
+
+
+class sdk_test(unittest.TestCase):
+    """The SDK without a node, with rules that the type checker accepts although they are wrong."""
+    SCRIPT = """
+        const { aggregate, serve } = require(process.argv[1]);
+        serve([aggregate("queue", {
+          decide: { take: (state) => ({ taken: { item: state.items.shift() } }), clear: () => ({ cleared: {} }) },
+          evolve: { taken: (state) => void state.items.shift(), cleared: async () => { throw new Error("lost"); } },
+        })], { path: process.argv[2] });"""
+
+    def setUp(self) -> None:
+        self.path = str(Path(self.enterContext(temporary_folder())) / "handler.sock")
+        self.command = ["node", "-e", self.SCRIPT, f"{BUILD.name}/bv.js", self.path]
+        self.start()
+
+    def start(self) -> None:
+        def listens() -> bool:
+            with socket.socket(socket.AF_UNIX) as probe:
+                return probe.connect_ex(self.path) == 0
+        self.process = self.enterContext(subprocess.Popen(self.command))
+        self.addCleanup(self.process.kill)
+        eventually("the handler listens", listens)
+
+    def post(self, body: bytes) -> tuple[int, bytes]:
+        connection = http.client.HTTPConnection("localhost")
+        connection.sock = socket.socket(socket.AF_UNIX)
+        self.addCleanup(connection.close)
+        connection.sock.connect(self.path)
+        connection.request("POST", "/", body)
+        response = connection.getresponse()
+        return response.status, response.read()
+
+    def decide(self, command: str) -> Any:
+        call = {"id": 1, "op": "decide", "type": "queue", "state": {"items": [1, 2, 3]}, "command": {command: {}}, "context": {}}
+        return json.loads(self.post(json.dumps({"protocol": 1, "calls": [call]}).encode())[1])["answers"][0]
+
+    def test_only_events_change_the_state(self) -> None:
+        self.assertIn("evolve.cleared must not be async", self.decide("clear")["failed"])
+        self.assertEqual(self.decide("take"), {"id": 1, "events": [{"taken": {"item": 1}}], "state": {"items": [2, 3]}})
+        self.assertEqual(self.post(b" " * (64 * 2**20 + 1))[0], 413)
+
+    def test_a_restart_replaces_the_socket_only_of_a_handler_that_has_ended(self) -> None:
+        self.assertIn("EADDRINUSE", subprocess.run(self.command, capture_output=True, text=True, timeout=60).stderr)
+        self.assertIn("events", self.decide("take"))
+        self.process.kill()
+        self.process.wait()
+        self.start()
+        self.assertIn("events", self.decide("take"))
 
 
 if __name__ == "__main__":

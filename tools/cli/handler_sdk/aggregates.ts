@@ -77,7 +77,7 @@ function applyEvent(rules: UntypedRules, state: unknown, stored: unknown): void 
   if (upcast) return applyEvent(rules, state, upcast(event));
   const evolve = own(rules.evolve, name);
   if (!evolve) throw new Error(`evolve has no function for the event ${name}`);
-  const returned = evolve(state, event);
+  const returned = synchronous(`evolve.${name}`, evolve(state, event));
   if (!(returned instanceof Object) || returned === state) return;
   // An arrow function may also return the value that it has assigned to a field.
   const fields = Object.entries(state as Json);
@@ -97,13 +97,15 @@ function runAggregate({ rules }: AggregateDefinition, call: AggregateCall): Json
   if (!decide) throw new Error(`decide has no function for the command ${name}`);
   let decision: unknown;
   try {
-    decision = decide(call.state, command, { ...call.context, tenant: call.tenant, id: call.entity, version: call.version });
+    const context = { ...call.context, tenant: call.tenant, id: call.entity, version: call.version };
+    // Only events may change the state. The type checker allows a change to a nested value, such as shift() on a list.
+    decision = synchronous(`decide.${name}`, decide(copyOf(call.state), command, context));
   } catch (error) {
     if (!(error instanceof Rejection)) throw error;
     decision = error;
   }
   if (decision instanceof Rejection) return { rejected: decision.rejected };
   const events = Array.isArray(decision) ? decision : [decision];
-  // The events may share objects with the state, which `evolve` changes.
-  return { events: copyOf(events), ...evolveState(rules, call.state, copyOf(events)) };
+  // `evolve` may put an event's objects into the state, and change them there.
+  return { events, ...evolveState(rules, call.state, copyOf(events)) };
 }

@@ -4,6 +4,8 @@ export type Definition = AggregateDefinition | SagaDefinition | ViewDefinition |
 
 /** The node reads at most 4 MiB of a response. */
 const resultSizeMax = 3 * 1024 * 1024;
+/** Far more than the node sends. */
+const requestSizeMax = 64 * 1024 * 1024;
 
 function declarationsOf(definitions: readonly Definition[]): Json & { digest: string } {
   const ofKind = (kind: Definition["kind"]): Json[] =>
@@ -73,6 +75,15 @@ export function createHandler(definitions: readonly Definition[]): (request: str
   };
 }
 
+/** Replaces the socket file of a handler that has ended. If one still listens there, the server fails with EADDRINUSE. */
+function listenOnSocket(server: Server, path: string): Server {
+  if (!existsSync(path) || !lstatSync(path).isSocket()) return server.listen({ path });
+  const probe = connect({ path }, () => probe.destroy());
+  probe.on("error", (error: NodeJS.ErrnoException) => error.code === "ECONNREFUSED" && rmSync(path, { force: true }));
+  probe.on("close", () => server.listen({ path }));
+  return server;
+}
+
 /**
  * Serves the definitions on a port, by default 7100 on 127.0.0.1, or on a Unix socket. If the program was started with
  * `--write-manifest FILE`, it writes the manifest and exits instead.
@@ -86,14 +97,20 @@ export function serve(definitions: readonly Definition[], address: { port?: numb
     else console.error("--write-manifest needs the name of a file");
     process.exit(file ? 0 : 2);
   }
-  return createServer((request, response) => {
+  const server = createServer((request, response) => {
     const chunks: Buffer[] = [];
-    request.on("data", (chunk: Buffer) => chunks.push(chunk));
+    let size = 0;
+    request.on("data", (chunk: Buffer) => {
+      size += chunk.length;
+      if (size <= requestSizeMax) chunks.push(chunk);
+    });
     request.on("end", () => {
+      if (size > requestSizeMax) return void response.writeHead(413).end(`a request must not exceed ${requestSizeMax} bytes`);
       handle(Buffer.concat(chunks).toString()).then(
         (body) => response.setHeader("Content-Type", "application/json").end(body),
         (error: unknown) => response.writeHead(400).end(String(error)),
       );
     });
-  }).listen("path" in address ? address : { port: 7100, host: "127.0.0.1", ...address });
+  });
+  return "path" in address ? listenOnSocket(server, address.path) : server.listen({ port: 7100, host: "127.0.0.1", ...address });
 }

@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, lstatSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import { findSourceMap, SourceMap } from "node:module";
+import { connect } from "node:net";
 import { fileURLToPath } from "node:url";
 
 // Values
@@ -67,6 +68,13 @@ class Mismatch extends Error {}
 
 function own<Value>(map: Record<string, Value> | undefined, key: string): Value | undefined {
   return map && Object.hasOwn(map, key) ? map[key] : undefined;
+}
+
+/** The result of a function that must not be async. The exception of an async one would be lost, and end the process. */
+function synchronous<Value>(title: string, returned: Value): Value {
+  if (!(returned instanceof Promise)) return returned;
+  returned.catch(() => undefined);
+  throw new Error(`${title} must not be async`);
 }
 
 /** The name and the fields of a command or an event. */

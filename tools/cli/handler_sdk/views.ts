@@ -105,11 +105,7 @@ function runView(definition: ViewDefinition, call: ProjectCall): Json {
       return parseJson(json ?? "null") ?? undefined;
     };
     try {
-      const returned = apply(event, { get, put, remove: (key) => put(key, null) }, meta);
-      if (returned instanceof Promise) {
-        returned.catch(() => undefined);
-        throw new Error(`the function for ${meta.type}.${name} must not be async`);
-      }
+      synchronous(`the function for ${meta.type}.${name}`, apply(event, { get, put, remove: (key) => put(key, null) }, meta));
     } catch (error) {
       if (missing.size === 0) return { applied, failed: describeError(error) };
     }

@@ -1,6 +1,8 @@
 // The input of a run is stored as JSON, so it does not depend on the numbers of its struct's fields.
 #include "tools/server/remote/remote_saga.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <optional>
@@ -16,8 +18,9 @@ namespace {
 
 /// A constant, or a field of the event or of its metadata.
 struct value_source {
-  std::vector<std::string> path = {};  ///< starts with "event" or "meta"; empty for a constant
-  std::string constant = {};           ///< JSON
+  std::vector<std::string> path = {};    ///< starts with "event" or "meta"; empty for a constant
+  std::string constant = {};             ///< JSON
+  const schema::field* field = nullptr;  ///< of the event
 
   /// JSON; "null" if the field is absent.
   [[nodiscard]] std::string json(const schema::json_node& document) const {
@@ -87,6 +90,7 @@ value_source read_path(const std::string& text, const json_value& place, const s
   const auto* type = &event;
   for (auto name = path.begin() + 1; name != path.end(); ++name) {
     const auto* const field = type ? type->find_shown(*name) : nullptr;
+    source.field = field;
     if (!field) place.reject("the event has no field " + text);
     type = field && field->of == schema::kind::structure ? field->structure : nullptr;
   }
@@ -99,6 +103,32 @@ value_source read_source(const json_value& declared, const schema::struct_type& 
   return {.constant = declared["value"].json()};
 }
 
+/// A personal field can be stored encrypted, so its value identifies nothing.
+value_source not_personal(value_source source, const json_value& place) {
+  if (source.field && source.field->personal) place.reject("a personal field can only be an input or a payload");
+  return source;
+}
+
+/// A value that the field can never have would silently start no run.
+void check_condition(const value_source& source, const json_value& value) {
+  using node_type = schema::json_node::type;
+  if (!value || source.path.empty()) return;
+  const auto* const field = source.field;
+  const auto metadata_kind = source.path.back() == "version" ? schema::kind::uint64 : schema::kind::text;
+  const auto kind = field ? field->of : metadata_kind;
+  if (field && kind == schema::kind::enumeration) {
+    const auto& names = field->enumeration->values;
+    if (std::ranges::count(names, value.text()) == 0)
+      value.reject(fmt::format("must be one of {}", fmt::join(names, ", ")));
+  } else if (kind == schema::kind::text || (field && field->instant)) {
+    if (!value.is(node_type::text)) value.reject("must be a string");
+  } else if (kind == schema::kind::boolean) {
+    if (!value.is(node_type::boolean)) value.reject("must be true or false");
+  } else if (schema::is_integer(kind)) {
+    if (!value.is(node_type::integer) && !value.is(node_type::natural)) value.reject("must be an integer");
+  }
+}
+
 /// The elements of an array, or the value alone.
 std::vector<json_value> one_or_more(const json_value& value) {
   return value.is(schema::json_node::type::array) ? value.elements() : std::vector{value};
@@ -106,7 +136,7 @@ std::vector<json_value> one_or_more(const json_value& value) {
 
 void read_start(start_rule& rule, const json_value& declared, const schema::struct_type& event) {
   declared.allow_only({"id", "input", "when", "owner", "signal"});
-  for (const auto& part : one_or_more(declared["id"])) rule.id.push_back(read_source(part, event));
+  for (const auto& part : one_or_more(declared["id"])) rule.id.push_back(not_personal(read_source(part, event), part));
   if (rule.id.empty()) declared["id"].reject("must not be empty");
   for (const auto& [name, source] : declared["input"].members()) {
     if (!rule.input_type->find(name)) source.reject("the saga's input has no such field");
@@ -115,10 +145,14 @@ void read_start(start_rule& rule, const json_value& declared, const schema::stru
   for (const auto& field : rule.input_type->fields())
     if (field.required && !declared["input"][field.name]) declared["input"][field.name].reject("is required");
   for (const auto& [path, values] : declared["when"].members()) {
-    auto& allowed = rule.when.emplace_back(read_path(path, values, event), std::vector<std::string>{}).second;
-    std::ranges::transform(one_or_more(values), std::back_inserter(allowed), &json_value::json);
+    auto& [source, allowed] =
+        rule.when.emplace_back(not_personal(read_path(path, values, event), values), std::vector<std::string>{});
+    const auto choices = one_or_more(values);
+    if (choices.empty()) values.reject("must not be empty");
+    for (const auto& value : choices) check_condition(source, value);
+    std::ranges::transform(choices, std::back_inserter(allowed), &json_value::json);
   }
-  if (const auto owner = declared["owner"]) rule.owner = read_source(owner, event);
+  if (const auto owner = declared["owner"]) rule.owner = not_personal(read_source(owner, event), owner);
   if (const auto signal = declared["signal"]) {
     signal.allow_only({"name", "payload"});
     rule.signal = signal_name(signal["name"]);

@@ -220,8 +220,11 @@ sagas::step_request read_new_step(const catalog& known, const json_value& declar
   step.name = declared["name"].text_or("");
   step.returns_faults = declared["returnsFaults"].flag();
   for (const auto& call : declared["compensations"].elements()) {
-    const auto& added =
-        step.compensations.emplace_back(call ? std::optional(read_call(known, call, true)) : std::nullopt);
+    // A call that is never sent needs no compensation, which often has the same invalid ID.
+    const auto index = step.compensations.size();
+    const bool never_sent = index < step.calls.size() && step.calls[index].fault != nullptr;
+    const auto& added = step.compensations.emplace_back(
+        call && !never_sent ? std::optional(read_call(known, call, true)) : std::nullopt);
     if (added && added->fault) call.reject(describe(*added->fault));
     if (added && run.past_point_of_no_return) call.reject("a step after the point of no return cannot be compensated");
   }

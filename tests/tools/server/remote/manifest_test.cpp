@@ -140,6 +140,9 @@ TEST_CASE("manifest: a mistake is reported with its file and its place") {
            {R"("event.holdId"})", R"("event.id"})", "input.holdId: the event has no field event.id"},
            {R"(, "holdId": "event.holdId")", "", "input.holdId: is required"},
            {R"(["meta.id",)", R"(["meta.entity",)", R"(id[0]: must be "event.FIELD")"},
+           {"[1, 2]", R"([1, "2"])", "when.event.count[1]: must be an integer"},
+           {"[1, 2]", "[]", "when.event.count: must not be empty"},
+           {R"("event.count": [)", R"("meta.id": [)", "when.meta.id[0]: must be a string"},
            {"show.sold", "shows.sold", "views[sales].on[0]: there is no aggregate 'shows'"},
            {R"("ShowSales")", R"("Purchase")", "ShowSales.sold needs a field with the same name and type in Purchase"},
            {R"(["show"])", R"([{"parameter": "film"}])", "page[0].parameter: must name a text"},
@@ -208,6 +211,12 @@ TEST_CASE("remote saga: a bug parks the run, an invalid value rejects the call, 
   for (const auto& invalid : {replaced(step, R"("h1")", R"("")"), replaced(step, "s1", "s/1")})
     CHECK(std::get<sagas::step_request>(handler.decide(invalid).value()).calls.at(0).fault->kind ==
           error_kind::invalid);
+  const auto compensated = replaced(
+      step, "}]}",
+      R"(}],"compensations":[{"kind":"command","type":"show","id":"s/1","command":"confirm","fields":{"holdId":"h1"}}]})");
+  CHECK(handler.decide(compensated).error().code == "handler_answer_invalid");
+  const auto never_sent = std::get<sagas::step_request>(handler.decide(replaced(compensated, "s1", "s/1")).value());
+  CHECK((never_sent.calls.at(0).fault && !never_sent.compensations.at(0)));
   CHECK(handler.decide(R"("mismatch":"no such version")").error().kind == error_kind::unavailable);
   CHECK(handler.decide(R"("returned":{"output":9007199254740993})").error().code == needs_wide_id);
   for (const auto* body : {"<html>", R"({"answers":[]})", R"({"answers":[{"id":2}]})"}) {

@@ -68,7 +68,7 @@ class client_test(unittest.TestCase):
         self.assertIn("quantity", self.bv("ask", "cart/alice", "addItem", '{"sku":"MUG-1","quantity":99}', code=2))
         self.assertIn("product_unknown", self.bv("ask", "cart/alice", "addItem", '{"sku":"NONE"}', code=1))
         self.assertEqual(json.loads(self.bv("get", "cart/nobody", "--json", code=1))["error"]["code"], "not_found")
-        self.assertIn("node_unreachable", self.bv("get", "cart/alice", "--connect", "127.0.0.1:1", code=1))
+        self.assertRegex(self.bv("get", "cart/alice", "--connect", "127.0.0.1:1", code=1), "node_unreachable.*RPC port")
         self.assertIn("omit the scheme", self.bv("get", "cart/alice", "--connect", "http://127.0.0.1:8080", code=2))
         self.assertIn("the port is missing", self.bv("get", "cart/alice", "--connect", "127.0.0.1", code=2))
         self.assertIn("remove everything after the port", self.bv("get", "cart/alice", "--connect", "127.0.0.1:8080/", code=2))

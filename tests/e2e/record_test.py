@@ -7,6 +7,7 @@ import unittest
 from pathlib import Path
 
 from bv_node import Node, binary, eventually, temporary_folder
+from ports import free_ports
 from shop import Client, events_of, saga_ended
 
 
@@ -123,7 +124,9 @@ class record_test(unittest.TestCase):
         self.replay(file, "attemptFailed")
 
     def test_what_is_not_there_is_said_with_what_may_be_meant(self):
-        node, client = self.start()
+        rpc = f"127.0.0.1:{free_ports(1)[0]}"
+        node, client = self.start(BV_RPC_LISTEN=rpc)
+        self.assertIn("takes the node's HTTP URL", bv("record", "--saga", "x", "--connect", rpc, code=1).stderr)
         order = self.order(node, "zoe")
         self.wait_for(client, order)
         here = f"http://127.0.0.1:{node.port}"

@@ -316,6 +316,13 @@ class saga_timeline_test(unittest.TestCase):
         self.assertTrue((self.folder / "new/folder").is_dir())
         self.assertIn("can't create the directory", bv(*run, file / "below", code=2).stderr)
 
+    def test_a_retry_with_the_same_key_sends_no_second_signal(self) -> None:
+        for _ in range(2):
+            self.sagas("start", "collector", "k", '{"count": 1}', "--signal", "other", "--idempotency-key", "start")
+            self.sagas("signal", "collector-k", "another", "--idempotency-key", "signal")
+        signals = self.node.request("GET", "/api/sagas/collector-k").json["signals"]
+        self.assertEqual([signal["name"] for signal in signals], ["other", "another"])
+
     def test_wrong_requests_are_explained(self) -> None:
         self.assertIn("saga_unknown", self.sagas("show", "nothing", code=1).stderr)
         self.assertIn("saga_unknown", self.sagas("signal", "nothing", "go", code=1).stderr)

@@ -72,8 +72,9 @@ class schedules_test(unittest.TestCase):
         self.assertIn("hour field", self.bv(*create, "0 25 1 * *", code=2))
         self.bv(*create, "every month on day 31 at 09:00")
         self.assertRegex(self.bv("schedules", "list", "--prefix", "mon"), r"monthly .* Europe/Berlin .*T09:00:00\+0[12]:00")
-        self.assertEqual(self.bv("schedules", "trigger", "monthly", "--at", "2026-01-31T09:00:00+01:00"),
-                         "started wait-monthly-20260131T080000Z-manual1\n")
+        for _ in range(2):
+            self.assertEqual(self.bv("schedules", "trigger", "monthly", "--at", "2026-01-31T09:00:00+01:00", "--idempotency-key", "k"),
+                             "started wait-monthly-20260131T080000Z-manual1\n")
         self.assertIn("manual1 had not ended", self.bv("schedules", "trigger", "monthly", code=1))
         self.assertIn("1 started, 1 skipped", self.bv("schedules", "show", "monthly"))
         self.assertIn(b'bv_schedule_times_total{outcome="skipped"} 1', self.node.request("GET", "/metrics").body)

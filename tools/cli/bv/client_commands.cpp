@@ -90,6 +90,7 @@ void add_saga_subcommands(CLI::App& sagas, invocation& call) {
   start->add_option("--owner", started->owner, "The user who may send the definition's owner signals");
   auto* first_signal = start->add_option("--signal", started->signal, "A signal to deliver with the start");
   start->add_option("--payload", started->payload, "The payload of that signal")->needs(first_signal);
+  add_idempotency_key(*start, started->command_id);
 
   const auto sent = std::make_shared<saga_signal_options>();
   auto* signal = add("signal", "Send a signal to a saga", [sent](rpc::node_client& node, const client_manner& how) {
@@ -99,6 +100,7 @@ void add_saga_subcommands(CLI::App& sagas, invocation& call) {
   signal->add_option("id", sent->id, "The saga ID")->required();
   signal->add_option("name", sent->name, "The signal's name")->required();
   signal->add_option("payload", sent->payload, "Any text; - for standard input");
+  add_idempotency_key(*signal, sent->command_id);
 
   const auto cancelled = std::make_shared<dead_letter_options>();
   auto* cancel =

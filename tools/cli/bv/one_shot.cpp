@@ -96,6 +96,11 @@ CLI::App* add_client(CLI::App& to, const std::string& name, const char* about, i
   return made;
 }
 
+void add_idempotency_key(CLI::App& to, std::string& command_id) {
+  to.add_option("--idempotency-key", command_id,
+                "Makes a retry safe: commands with the same key take effect only once");
+}
+
 void add_connection_options(CLI::App& to, connection_options& where) {
   to.add_option("--connect", where.address,
                 "The node's RPC address, such as 127.0.0.1:9200, or its socket path; default: the local node");

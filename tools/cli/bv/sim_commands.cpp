@@ -51,7 +51,7 @@ void add_record(CLI::App& sim, invocation& call) {
   record->add_option("--saga", options.saga, "The saga ID, such as checkout-ORDER")->required();
   auto* from = record->add_option_group("from", "Where to read the saga's events");
   from->add_option("--data-dir", options.data_dir, "Data directory of a node that is not running");
-  from->add_option("--connect", options.address, "A running node: http://HOST:PORT, or with https");
+  from->add_option("--connect", options.address, "The HTTP URL of a running node, such as http://localhost:8080");
   from->require_option(1);
   record->add_option("--ca", options.authority, "With https: PEM file of the CA that issued the node's certificate");
   record->add_option("--token", options.token, "With --connect: a bearer token, such as one from bv token");

@@ -71,8 +71,12 @@ result<std::unique_ptr<rpc::node_client>> connect_to(const connection_options& w
     tell(news.connected ? "reconnected to " + address
                         : "no connection to " + address + ": " + news.why.message + "; trying again");
   };
-  BV_ASSIGN(auto client, rpc::remote_client::connect(place, std::move(how)));
-  return client;
+  auto client = rpc::remote_client::connect(place, std::move(how));
+  if (client) return *std::move(client);
+  // An HTTP port accepts the connection and then does not respond.
+  if (client.error().code == "node_unreachable" && !where.address.empty() && !place.starts_with("unix:"))
+    client.error().message += "; --connect takes the node's RPC port (9200 by default), not its HTTP port";
+  return failure(client.error());
 }
 
 }  // namespace bv::tools

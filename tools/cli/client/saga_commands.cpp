@@ -34,12 +34,16 @@ result<json::object> ask_page(rpc::node_client& node, const schema::query_contra
 
 /// The command for each of the sagas.
 result<void> ask_each(rpc::node_client& node, const dead_letter_options& what, const char* command,
-                      const std::string& fields, const client_manner& how) {
+                      const std::string& fields, const client_manner& how, const std::string& command_id = {}) {
   std::optional<error> first;
   for (const auto& id : what.ids) {
-    auto told = run_ask(
-        node, {.entity = "saga/" + id, .command = command, .fields = fields, .command_id = {}, .expected_version = {}},
-        how);
+    auto told = run_ask(node,
+                        {.entity = "saga/" + id,
+                         .command = command,
+                         .fields = fields,
+                         .command_id = command_id,
+                         .expected_version = {}},
+                        how);
     if (told) continue;
     if (told.error().context.empty()) told.error().context = id;
     if (first)
@@ -99,12 +103,12 @@ result<void> run_saga_start(rpc::node_client& node, const saga_start_options& wh
   if (!what.owner.empty()) fields["owner"] = what.owner;
   if (!what.signal.empty()) fields["signal"] = json::object{{"name", what.signal}, {"payload", what.payload}};
   return ask_each(node, {{sagas::saga_id(what.definition, what.business_id)}, {}}, "startRun", json::serialize(fields),
-                  how);
+                  how, what.command_id);
 }
 
 result<void> run_saga_signal(rpc::node_client& node, const saga_signal_options& what, const client_manner& how) {
   const json::object fields{{"name", what.name}, {"payload", what.payload}};
-  BV_TRY(ask_each(node, {{what.id}, {}}, "receive", json::serialize(fields), how));
+  BV_TRY(ask_each(node, {{what.id}, {}}, "receive", json::serialize(fields), how, what.command_id));
   if (is_not_started(node, what.id, how))
     how.remark("no run '" + what.id + "' exists yet; the signal is kept in case it starts");
   return {};

@@ -32,6 +32,7 @@ struct saga_start_options {
   std::string input = "{}";     ///< JSON
   std::string owner;            ///< empty: none
   std::string signal, payload;  ///< delivered with the start, if the signal has a name
+  std::string command_id;       ///< empty: a new one
 };
 
 /// `bv sagas start`: prints the run's ID. Starting the same run with the same input again has no effect.
@@ -39,6 +40,7 @@ result<void> run_saga_start(rpc::node_client& node, const saga_start_options& wh
 
 struct saga_signal_options {
   std::string id, name, payload;
+  std::string command_id;  ///< empty: a new one
 };
 
 /// `bv sagas signal`.

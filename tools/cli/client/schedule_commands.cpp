@@ -27,7 +27,11 @@ std::string schedule_entity(const schedule_options& options) { return "bv_schedu
 
 result<void> ask_schedule(rpc::node_client& node, const schedule_options& options, const char* command,
                           const json::object& fields, const client_manner& how) {
-  return run_ask(node, {.entity = schedule_entity(options), .command = command, .fields = json::serialize(fields)},
+  return run_ask(node,
+                 {.entity = schedule_entity(options),
+                  .command = command,
+                  .fields = json::serialize(fields),
+                  .command_id = options.command_id},
                  how);
 }
 

@@ -11,6 +11,7 @@ namespace bv::tools {
 /// The arguments of all `bv schedules` commands; each reads its own.
 struct schedule_options {
   std::string id, prefix, reason;
+  std::string command_id;  ///< empty: a new one
   std::string rule, zone, saga, input, time_field;
   std::string overlap = "skip", missed = "latest";
   std::size_t catch_up_max = 100;

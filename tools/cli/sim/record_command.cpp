@@ -87,6 +87,8 @@ int run_sim_record_command(const sim_record_options& options) {
   }
   if (!made) {
     const bool wrong_address = made.error().code == "bad_address" || made.error().code == "not_a_node";
+    if (!options.address.empty() && (made.error().code == "no_answer" || made.error().code == "not_a_node"))
+      made.error().message += "; --connect takes the node's HTTP URL (port 8080 by default), not its RPC address";
     return wrong(made.error(), wrong_address ? exit_usage : exit_failed);
   }
   if (!options.out_file.empty())

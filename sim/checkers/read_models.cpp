@@ -19,7 +19,7 @@ class read_models_checker final : public judge {
       const auto say = [&](bytes_view key, const std::string& wrong) {
         report(found, all.now, node_name(model.node) + " " + model.name + ": row " + printable(key) + " " + wrong);
       };
-      for (const auto& [key, value] : model.anew) {
+      for (const auto& [key, value] : model.rebuilt) {
         const auto kept = model.kept.find(key);
         if (kept == model.kept.end())
           say(key, "is missing");
@@ -27,7 +27,7 @@ class read_models_checker final : public judge {
           say(key, "does not match its events");
       }
       for (const auto& [key, _] : model.kept)
-        if (!model.anew.contains(key)) say(key, "should not be there");
+        if (!model.rebuilt.contains(key)) say(key, "should not be there");
     }
   }
 };

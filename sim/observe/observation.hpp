@@ -114,11 +114,11 @@ struct observations {
     timestamp asked_at;  ///< by the world's clock: what was committed before is in it
   };
   std::vector<last_state> states;
-  /// A read model as it was kept up to date, and as it is when it is computed anew from the first event.
+  /// A read model as it was kept up to date, and as it is after a rebuild from the first event.
   struct read_model {
     std::uint16_t node = 0;
     std::string name;
-    read_model_rows kept, anew;
+    read_model_rows kept, rebuilt;
   };
   std::vector<read_model> read_models;
 };

@@ -88,7 +88,7 @@ void runner::end_observations() {
   observed_ = true;
 }
 
-/// Reads every read model as it is, has it computed anew, and reads it again.
+/// Reads every read model as it is, rebuilds it, and reads it again.
 void runner::rebuild_read_models() {
   const auto read = [this](std::uint16_t number, auto see) {
     auto models = world_.nodes()[number]->read_models();
@@ -115,7 +115,7 @@ void runner::rebuild_read_models() {
       if (!advance_until(now() + undisturbed_max, [&] { return !node.rebuilding() && node.at_rest(); }))
         return broken("read_models_follow", node.name() + " does not finish rebuilding its read models");
       auto next = seen_.read_models.begin() + static_cast<std::ptrdiff_t>(first);
-      read(number, [&](const auto&, const auto& rows) { (next++)->anew = rows; });
+      read(number, [&](const auto&, const auto& rows) { (next++)->rebuilt = rows; });
       if (runtime::ends_of(node.actors().events()) != log_end) seen_.read_models.resize(first);
     }
   }

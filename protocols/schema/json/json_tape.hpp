@@ -21,7 +21,7 @@ struct json_node {
   std::uint32_t span = 1;  ///< nodes that the value takes, itself included
   std::uint32_t children = 0;
   std::string_view key;       ///< if the parent is an object
-  std::string_view text;      ///< of a text, unescaped; of a real, as it was written
+  std::string_view text;      ///< of a text, unescaped; empty for a number
   std::int64_t integer = 0;   ///< if it fits
   std::uint64_t natural = 0;  ///< an integer that only fits without a sign
   double real = 0;

@@ -100,8 +100,8 @@ void supervisor::fail_step() {
   flush(std::move(broken));
 }
 
-/// The same for every retry of a call, and the same after a restart: whoever is asked answers the first
-/// answer again. Only a redrive of a refused call takes a new one, because the refusal would stand.
+/// The same for every retry of a call, also after a restart, so the target repeats its first response. Only the redrive
+/// of a rejected call gets a new ID, because the target would repeat the rejection.
 std::string supervisor::command_id(const branch& one, run::status direction) const {
   auto id = call_id(self_.id(), working_, working_.current, one.number, direction == run::status::compensating,
                     one.asked.command_id);

@@ -7,9 +7,9 @@ namespace {
 
 std::vector<violation> judge_read_models(const history& h) { return h.judge_by("read_models_follow"); }
 
-history with(read_model_rows kept, read_model_rows anew) {
+history with(read_model_rows kept, read_model_rows rebuilt) {
   history h;
-  h.seen.read_models.push_back({0, "stock_view", std::move(kept), std::move(anew)});
+  h.seen.read_models.push_back({0, "stock_view", std::move(kept), std::move(rebuilt)});
   return h;
 }
 

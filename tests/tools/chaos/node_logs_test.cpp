@@ -148,5 +148,5 @@ TEST_CASE("chaos logs: read models are laid beside the first node's, without the
   REQUIRE(all.logs.read_models.size() == 2);
   CHECK(all.logs.read_models[1].node == 1);
   CHECK(all.logs.read_models[1].kept == sim::read_model_rows{{"MUG", "3"}});
-  CHECK(all.logs.read_models[1].anew == sim::read_model_rows{{"MUG", "2"}});
+  CHECK(all.logs.read_models[1].rebuilt == sim::read_model_rows{{"MUG", "2"}});
 }

@@ -107,8 +107,11 @@ test("dead letters are grouped by their reason; one is redriven, then all that m
 
 test("a workflow's page shows its timeline and what it waits for, sends the signal, and saves the run as a scenario", async () => {
   await api(node, "dev", "POST", "/api/bv/sagas/parcel-p1/start", { definition: "parcel", input: JSON.stringify({ errand: "<img src=x>", gate: "south" }) });
+  // This currency cannot be converted to a string.
+  await api(node, "dev", "POST", "/api/sagas/parcel-p1/signals/odd", { payload: '{"minor": 7, "currency": {"toString": 0}}' });
   const page = await visit(node, "/console/sagas/parcel-p1"), section = (name: string) => page.locator("section").filter({ has: page.getByRole("heading", { name }) });
   await section("Waiting for").getByText("The signal delivered").waitFor();
+  await section("Timeline").getByText("minor 7 · currency {…}").waitFor();
   const failed = section("Timeline").getByRole("listitem").filter({ hasText: "try the gate" });
   await failed.getByText("errand <img src=x> stands at a <b>closed</b> gate").waitFor();
   await failed.getByText(/yard\.lua:\d+/).waitFor();

@@ -13,7 +13,7 @@ import type { Shape } from "./shapes";
 const elementsShown = 20;
 
 const isMoney = (value: unknown): value is Money =>
-  isStruct(value) && Object.keys(value).length === 2 && typeof value["minor"] === "number" && /^[A-Z]{3}$/.test(String(value["currency"]));
+  isStruct(value) && Object.keys(value).length === 2 && typeof value["minor"] === "number" && typeof value["currency"] === "string" && /^[A-Z]{3}$/.test(value["currency"]);
 
 export const isEmpty = (value: unknown): boolean => value === undefined || value === "" || (typeof value === "object" && Object.keys(value ?? {}).length === 0);
 

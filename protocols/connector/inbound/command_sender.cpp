@@ -58,6 +58,7 @@ std::vector<record> command_sender::revoke(partition_id partition) {
         dropped.push_back(std::move(command.original));
       }
     std::erase_if(queue.waiting, [](const queued_command& command) { return command.revoked; });
+    if (queue.waiting.empty() && queue.sent.empty()) blocked_.erase(entity);
   }
   return dropped;
 }
@@ -109,7 +110,7 @@ void command_sender::settle(entity_queue& queue, timestamp now, std::vector<sett
       settled.push_back({std::move(first.original),
                          outcome || is_duplicate ? std::nullopt : std::optional(outcome.error()), is_duplicate});
     queue.sent.pop_front();
-    queue.failed_attempts = 0;
+    if (std::exchange(queue.failed_attempts, 0) > 0) blocked_.erase(queue.entity);
     queue.chain_length_max = std::min(queue.chain_length_max + 1, options_.in_flight_per_entity_max);
   }
   if (queue.unanswered == 0 && !queue.sent.empty()) requeue(queue, now);
@@ -128,7 +129,7 @@ void command_sender::requeue(entity_queue& queue, timestamp now) {
   if (cause.code == "out_of_order" || cause.kind == error_kind::forbidden) return;
   ++retries_;
   ++queue.failed_attempts;
-  queue.last_error = cause;
+  if (queue.failed_attempts >= attempts_before_problem) blocked_[queue.entity] = cause;
   if (queue.scheduled) std::erase(ready_, &queue);
   queue.scheduled = true;
   retry_timers_.emplace(now + retry_delay(queue.failed_attempts, cause, options_, random_), &queue);
@@ -138,6 +139,7 @@ void command_sender::requeue(entity_queue& queue, timestamp now) {
 void command_sender::schedule(entity_queue& queue) {
   if (queue.scheduled) return;
   if (queue.waiting.empty() && queue.sent.empty()) {
+    blocked_.erase(queue.entity);
     queues_.erase(queues_.find(queue.entity));
   } else if (can_send(queue)) {
     queue.scheduled = true;
@@ -175,13 +177,10 @@ std::optional<timestamp> command_sender::due() const {
 }
 
 std::optional<error> command_sender::problem() const {
-  for (const auto& [entity, queue] : queues_) {
-    if (queue.failed_attempts < attempts_before_problem || (queue.waiting.empty() && queue.sent.empty())) continue;
-    auto blocking = queue.last_error;
-    blocking.context = entity.type_and_id();
-    return blocking;
-  }
-  return std::nullopt;
+  if (blocked_.empty()) return std::nullopt;
+  auto [entity, cause] = *blocked_.begin();
+  cause.message = "records of the type " + std::string(entity.type()) + " are waiting: " + cause.message;
+  return std::optional(std::move(cause));
 }
 
 }  // namespace bv::connector::inbound

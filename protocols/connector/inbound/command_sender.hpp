@@ -63,8 +63,7 @@ class command_sender {
     std::uint32_t unanswered = 0;
     std::uint32_t chain_length_max = 0;
     std::uint32_t failed_attempts = 0;  ///< since a record was last settled
-    error last_error;
-    bool scheduled = false;  ///< it is in `ready_` or `retry_timers_`
+    bool scheduled = false;             ///< it is in `ready_` or `retry_timers_`
   };
 
   /// An entity's queue and its `sent` commands stay in place until all of them have been answered.
@@ -96,6 +95,7 @@ class command_sender {
   std::map<entity_key, entity_queue> queues_;
   std::deque<entity_queue*> ready_;
   std::multimap<timestamp, entity_queue*> retry_timers_;
+  std::map<entity_key, error> blocked_;  ///< the latest error of each entity that has failed repeatedly
   std::uint32_t in_flight_ = 0;
   std::uint64_t retries_ = 0;
 };

@@ -7,6 +7,7 @@
 #include "base/mutation.hpp"
 #include "protocols/connector/inbound/command_sender.hpp"
 #include "protocols/connector/inbound/offset_tracker.hpp"
+#include "protocols/connector/registry.hpp"
 
 namespace bv::connector::inbound {
 namespace {
@@ -160,5 +161,12 @@ std::size_t consumer::unfinished(partition_id partition) const { return state_->
 const counters& consumer::totals() const { return state_->totals; }
 
 std::optional<error> consumer::problem() const { return state_->sender.problem(); }
+
+void consumer::synchronize(incoming_control& control, const std::optional<error>& broker_problem) {
+  set_paused(control.paused());
+  const auto& counted = state_->totals;
+  control.update({.committed = counted.applied + counted.duplicates, .dead_letters = counted.dead_letters},
+                 broker_problem ? broker_problem : problem());
+}
 
 }  // namespace bv::connector::inbound

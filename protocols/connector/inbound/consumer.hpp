@@ -22,6 +22,10 @@ namespace bv::edge {
 class guard;
 }
 
+namespace bv::connector {
+class incoming_control;
+}
+
 namespace bv::connector::inbound {
 
 struct consumer_options {
@@ -94,6 +98,8 @@ class consumer {
   [[nodiscard]] const counters& totals() const;
   /// The temporary error that has blocked an entity for several attempts, until that entity makes progress.
   [[nodiscard]] std::optional<error> problem() const;
+  /// Takes the pause from the connector's entity, and reports totals and problem to it. Call it before every fetch.
+  void synchronize(incoming_control& control, const std::optional<error>& broker_problem);
 
  private:
   struct state;

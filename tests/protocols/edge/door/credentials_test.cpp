@@ -72,4 +72,14 @@ TEST_CASE("credentials: however a token is damaged, it never stands for all scop
   }
 }
 
+TEST_CASE("credentials: a declared principal has its own rights, whatever its name") {
+  const auto boss = at_noon.declared("kafka", {.principal = "boss", .tenant = "acme", .scopes = {"cart:read"}}, false);
+  CHECK(boss.signature() == "boss");
+  CHECK(boss.tenant() == "acme");
+  CHECK(boss.reach_of("cart:manage") == reach::none);
+  CHECK_FALSE(boss.is().all_tenants);
+  CHECK_FALSE(boss.is_operator());
+  CHECK(at_noon.declared("kafka", {.principal = "ann"}, true).is_operator());
+}
+
 }  // namespace bv::edge::test

@@ -13,7 +13,7 @@ CODE = r'\\?"([a-z][a-z0-9_]*[a-z0-9]|[A-Z]+_[A-Z_]+)\\?"'  # the quotes are esc
 ARGUMENT = rf'\s*(?:{CODE}|[^;,?]*\?\s*{CODE}\s*:\s*(?:{CODE}|[\w.]+))'
 # Functions that take a code as the first argument and a message as the second, and those that take it second.
 CODE_FIRST = (r"rejected|unknown|malformed|forbidden|invalid|oauth_error|bad_cell|complain|beyond|fail|problem"
-              r"|refusal|failed_file|breach|theirs|unusable|changed|found_?\.add(?:_unknown)?")
+              r"|invalid_record|refusal|failed_file|breach|theirs|unusable|changed|found_?\.add(?:_unknown)?")
 CODE_SECOND = r"raise_invalid|or_else_say|open_file|at"
 PATTERNS = [re.compile(pattern) for pattern in (
     rf"(?:error_kind::\w+|\{{kind),{ARGUMENT},",

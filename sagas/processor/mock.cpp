@@ -80,14 +80,14 @@ mock::mock(mock_options temper, sagas::timer& later, const runtime::clock* time)
 timestamp mock::now() const { return time_ ? time_->now() : timestamp{}; }
 
 remembered_payment& mock::ledger::account_of(std::string_view tenant, const instruction& asked) {
+  while (accounts.size() + refunds >= records_max) {
+    refunds -= accounts.extract(by_age.front()).mapped().refunds.size();
+    by_age.pop_front();
+  }
   const auto [found, is_new] = accounts.try_emplace(prefix_of(tenant, asked.purpose) + asked.payment_id);
   if (is_new) {
     found->second.currency = asked.amount.currency;
     by_age.push_back(found->first);
-  }
-  if (by_age.size() > payments_max) {
-    accounts.erase(by_age.front());
-    by_age.pop_front();
   }
   return found->second;
 }
@@ -116,7 +116,13 @@ void mock::call(const sagas::service_request& request, sagas::service_handler an
     return authorize(request.tenant, asked, std::move(answer));
   if (asked.operation == operation::statement)
     return answer(encode(ledger_.with([&](const ledger& all) { return all.page(request.tenant, asked.cursor); })));
-  answer(ledger_.with([&](ledger& all) { return settle(all.account_of(request.tenant, asked), asked, now()); }));
+  answer(ledger_.with([&](ledger& all) {
+    auto& account = all.account_of(request.tenant, asked);
+    const auto refunds_before = account.refunds.size();
+    auto outcome = settle(account, asked, now());
+    all.refunds += account.refunds.size() - refunds_before;
+    return outcome;
+  }));
 }
 
 void mock::authorize(std::string_view tenant, const instruction& asked, sagas::service_handler answer) {

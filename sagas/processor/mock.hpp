@@ -45,12 +45,13 @@ class mock final : public sagas::external_service {
   [[nodiscard]] books totals() const;
 
  private:
-  /// Payments that it remembers; the oldest is forgotten first.
-  static constexpr std::size_t payments_max = 200'000;
+  /// Payments and refunds that it remembers, together. The oldest payment is forgotten first, with its refunds.
+  static constexpr std::size_t records_max = 200'000;
 
   struct ledger {
     std::map<std::string, remembered_payment> accounts;  ///< by tenant, purpose and id
     std::deque<std::string> by_age;
+    std::size_t refunds = 0;  ///< of all accounts
     remembered_payment& account_of(std::string_view tenant, const instruction& asked);
     [[nodiscard]] statement page(std::string_view tenant, const std::string& after) const;
   };

@@ -36,7 +36,9 @@ protocols = [
   'connector',  # those behind it declare their connectors
   'webhook',
   'notifications',
+  'card_provider',
   'stripe',
+  'soap',
   'services',
   'devices',
   'mqtt',

@@ -43,7 +43,7 @@ struct environment {
   std::function<std::vector<std::unique_ptr<admin::operation>>()> operations = {};
   /// The codes of conditions that the operator should correct although the node serves. They are public. Threads: any.
   std::function<std::vector<std::string>()> warnings = {};
-  std::string payment_provider = "mock";  ///< the provider of card payments: "mock" or "stripe"
+  std::string payment_provider = "mock";  ///< the provider of card payments: "mock", "stripe" or "soap"
 };
 
 }  // namespace bv::edge

@@ -9,13 +9,14 @@
 #include <vector>
 
 #include "protocols/access/config/secrets.hpp"
+#include "protocols/card_provider/key_status.hpp"
 #include "protocols/http_client/connection.hpp"
-#include "protocols/stripe/client/key_status.hpp"
 #include "protocols/stripe/client/pacer.hpp"
 #include "protocols/stripe/settings.hpp"
 
 namespace bv::stripe {
 
+using card_provider::key_status;
 using object = boost::json::object;
 using fields = std::vector<std::pair<std::string, std::string>>;
 

@@ -1,7 +1,7 @@
 # Stripe as the provider that takes cards: what sagas ask of it, and what it tells back.
 access_sources += files(
   'amounts.cpp', 'api.cpp', 'intent.cpp', 'intent_finder.cpp', 'operations.cpp', 'provider.cpp', 'settings.cpp',
-  'hosted_page.cpp', 'key_probe.cpp', 'client/key_status.cpp', 'client/pacer.cpp',
+  'hosted_page.cpp', 'client/pacer.cpp',
   'signature.cpp', 'statement.cpp', 'webhook.cpp',
   'disputes.cpp', 'refunds.cpp',
 )

@@ -3,9 +3,9 @@
 #include <atomic>
 #include <optional>
 
+#include "protocols/card_provider/key_probe.hpp"
 #include "protocols/edge/worker_pool.hpp"
 #include "protocols/stripe/hosted_page.hpp"
-#include "protocols/stripe/key_probe.hpp"
 #include "protocols/stripe/operations.hpp"
 #include "sagas/processor/calls.hpp"
 
@@ -60,7 +60,7 @@ struct provider::parts {
   api stripe;
   intent_finder intents;
   std::atomic<bool> stopping{false};
-  std::optional<key_probe> probe;
+  std::optional<card_provider::key_probe> probe;
   edge::worker_pool workers{threads, waiting_max};  ///< last: they use all of it
 };
 
@@ -96,7 +96,12 @@ std::shared_ptr<sagas::downstream> provider::service() {
                                              policy, parts_->time, parts_->later);
 }
 
-void provider::start_key_checks() { parts_->probe.emplace(parts_->stripe); }
+void provider::start_key_checks() {
+  parts_->probe.emplace([&stripe = parts_->stripe] {
+    const bool has_secret = stripe.webhook_secret().has_value();
+    return stripe.get("/v1/payment_intents", {{"limit", "1"}}).has_value() && has_secret;
+  });
+}
 
 std::vector<std::string> provider::key_problems() const { return parts_->stripe.keys().codes(); }
 

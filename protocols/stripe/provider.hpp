@@ -5,27 +5,23 @@
 #include <vector>
 
 #include "base/config/values.hpp"
-#include "protocols/stripe/client/key_status.hpp"
-#include "sagas/engine/resilience/downstream.hpp"
+#include "protocols/card_provider/adapter.hpp"
+#include "protocols/card_provider/key_status.hpp"
 
 namespace bv::stripe {
 
 /// Stripe as the payment processor of sagas. It has the threads that wait for Stripe's answers. Threads: any.
-class provider {
+class provider final : public card_provider::adapter {
  public:
   /// `time` and `later` must outlive it.
   provider(const config::values& chosen, const runtime::clock& time, sagas::timer& later,
-           key_status::listener on_key_problem = {});
-  /// Waits for the requests that are under way, and begins no more.
-  ~provider();
+           card_provider::key_status::listener on_key_problem = {});
+  ~provider() override;
 
-  /// Behind a breaker and a bulkhead, under the name that sagas call. Not to be called once the provider is gone.
-  [[nodiscard]] std::shared_ptr<sagas::downstream> service();
-
-  /// Tries the keys in the background, now and periodically. Call it once.
-  void start_key_checks();
-  /// The codes of the current problems with the keys.
-  [[nodiscard]] std::vector<std::string> key_problems() const;
+  [[nodiscard]] std::string name() const override { return "stripe"; }
+  [[nodiscard]] std::shared_ptr<sagas::downstream> service() override;
+  void start_key_checks() override;
+  [[nodiscard]] std::vector<std::string> key_problems() const override;
 
  private:
   struct parts;
@@ -35,6 +31,6 @@ class provider {
 
 /// Null unless `[stripe]` is enabled.
 std::unique_ptr<provider> make_provider(const config::values& chosen, const runtime::clock& time, sagas::timer& later,
-                                        key_status::listener on_key_problem);
+                                        card_provider::key_status::listener on_key_problem);
 
 }  // namespace bv::stripe

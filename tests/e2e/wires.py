@@ -327,5 +327,7 @@ WAYS: dict[str, dict[str, Way]] = {
     "webhook": {},
     "smtp": {},
     "notifications": {},
+    "card_provider": {},
     "stripe": {},
+    "soap": {},  # the simulated gateway reaches no entity
 }

@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { reachable } from "../shared/node";
-import { hasPaymentPage, start } from "../shared/who";
+import { simulatesPayments, start } from "../shared/who";
 import { t } from "../shared/words";
 
 const shownMs = 5000, toastsMax = 3;
@@ -18,7 +18,7 @@ export function toast(text: string): void {
 export const Announcements = (): JSX.Element => (
   <>
     <a class="skip button" href="#main">{t("Skip to the content")}</a>
-    {!hasPaymentPage && !start.believesNames && (
+    {simulatesPayments && !start.believesNames && (
       <aside class="notice warn connection" aria-label={t("Test mode")}>{t("Test mode: card payments and top-ups are simulated. Nothing is charged.")}</aside>
     )}
     <div role="status">{!reachable.value && <p class="notice warn connection">{t("No connection. This page may be out of date.")}</p>}</div>

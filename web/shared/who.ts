@@ -8,7 +8,7 @@ interface Start {
   principal: string;
   roles: string[];
   scopes: string[];
-  /** The provider of card payments: "mock" or "stripe". */
+  /** The provider of card payments: "mock", "stripe" or "soap". */
   paymentProvider: string;
   applications: { address: string; title: string }[];
   /** The answer to the page's `bv-first`, at the application's own address. */
@@ -32,8 +32,10 @@ export const me = start.believesNames ? believedName() : start.principal;
 export const isGuest = start.roles.includes("guest");
 export const loggedIn = start.believesNames || (start.proof !== "nothing" && !isGuest);
 
-/** Cards are entered on the provider's page. The mock has none, and collects no money. */
-export const hasPaymentPage = start.paymentProvider !== "mock";
+/** Cards are entered on the provider's page. The mock and a SOAP gateway have none. */
+export const hasPaymentPage = start.paymentProvider === "stripe";
+/** No money is collected. */
+export const simulatesPayments = start.paymentProvider === "mock";
 
 /** Whether to offer something; the node decides. "order:read" is met by "order:read:any" too. */
 export function may(scope: string): boolean {

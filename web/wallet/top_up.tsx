@@ -3,7 +3,7 @@ import { submitted } from "../design/field";
 import { Page } from "../design/page";
 import { Refusal } from "../design/states";
 import { money } from "../shared/format";
-import { hasPaymentPage } from "../shared/who";
+import { hasPaymentPage, simulatesPayments } from "../shared/who";
 import { EarlierPayment } from "./confirm";
 import type { LiveAccount } from "./ledger/accounts";
 import { AmountField, amountOf } from "./ledger/fields";
@@ -16,7 +16,7 @@ export function TopUp({ wallet: { currency, available } }: { wallet: LiveAccount
     if (amount) pay({ command: "topUp", fields: { amount, ...(hasPaymentPage && { hosted: true }) } });
   });
   return (
-    <Page title="Top up" about={hasPaymentPage ? "You enter your card on the next page." : "A test payment: no card details are asked for."}>
+    <Page title="Top up" about={hasPaymentPage ? "You enter your card on the next page." : simulatesPayments && "A test payment: no card details are asked for."}>
       <form class="card stack" onSubmit={topUp}>
         <AmountField currency={currency} hint={`You have ${money({ minor: available, currency })}.`} />
         {!busy && <EarlierPayment />}

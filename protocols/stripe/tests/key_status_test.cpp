@@ -1,8 +1,9 @@
-#include "protocols/stripe/client/key_status.hpp"
+// covers: protocols/card_provider/key_status.cpp
+#include "protocols/card_provider/key_status.hpp"
 
 #include <doctest/doctest.h>
 
-namespace bv::stripe {
+namespace bv::card_provider {
 
 TEST_CASE("key status: a problem is reported once, and lasts until its own subject works") {
   using texts = std::vector<std::string>;
@@ -28,4 +29,4 @@ TEST_CASE("key status: a failed renewal is logged once a minute, and is no probl
   CHECK(keys.codes().empty());
 }
 
-}  // namespace bv::stripe
+}  // namespace bv::card_provider

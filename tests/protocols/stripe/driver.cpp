@@ -7,7 +7,7 @@
 //
 // It, and the node beside it in tests/trade/providers,
 // covers: protocols/stripe/api.cpp protocols/stripe/intent.cpp protocols/stripe/intent_finder.cpp
-// covers: protocols/stripe/hosted_page.cpp protocols/stripe/key_probe.cpp
+// covers: protocols/stripe/hosted_page.cpp protocols/card_provider/key_probe.cpp
 // covers: protocols/stripe/operations.cpp protocols/stripe/statement.cpp protocols/stripe/webhook.cpp
 // covers: protocols/stripe/disputes.cpp protocols/stripe/refunds.cpp
 

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
+#include "protocols/card_provider/adapter.hpp"
 #include "protocols/edge/door/door.hpp"
 #include "protocols/edge/worker_pool.hpp"
 #include "protocols/services/http_services.hpp"
-#include "protocols/stripe/provider.hpp"
 #include "sagas/engine/application.hpp"
 #include "sagas/engine/resilience/timer.hpp"
 #include "storage/store.hpp"
@@ -43,7 +43,7 @@ struct running_node::parts {
   storage::store store;
   runtime::scheduler actors;
   std::unique_ptr<sagas::timer> later;
-  std::unique_ptr<stripe::provider> cards;  ///< null: the mock takes them
+  std::unique_ptr<card_provider::adapter> cards;  ///< null: the mock takes them
   services::http_services http_services;
   const bool has_mock_payments = uses_mock_with_logins(config, whole);
   sagas::application hosted;

@@ -67,14 +67,14 @@ edge::environment running_node::parts::surroundings() {
   around.metrics = [this] { return metrics(); };
   around.operations = [this] { return operations(); };
   around.warnings = [this] { return warnings(); };
-  if (cards) around.payment_provider = "stripe";
+  if (!simulates_payments(config)) around.payment_provider = cards->name();
   return around;
 }
 
 std::vector<std::string> running_node::parts::warnings() const {
-  if (cards) return cards->key_problems();
-  if (has_mock_payments) return {std::string(mock_payments_code)};
-  return {};
+  auto codes = cards ? cards->key_problems() : std::vector<std::string>();
+  if (has_mock_payments) codes.emplace_back(mock_payments_code);
+  return codes;
 }
 
 std::vector<std::unique_ptr<admin::operation>> running_node::parts::operations() {

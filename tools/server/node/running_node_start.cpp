@@ -3,6 +3,8 @@
 
 #include "protocols/edge/ids.hpp"
 #include "protocols/services/settings.hpp"
+#include "protocols/soap/provider.hpp"
+#include "protocols/stripe/provider.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/processor/mock.hpp"
 #include "tools/server/node/config/settings.hpp"
@@ -35,12 +37,19 @@ runtime::note_handler notes_to(logger& log, std::string component) {
   };
 }
 
-stripe::key_status::listener key_problems_to(logger& log) {
-  return [&log](const error& problem, bool resolved) {
-    log.write(resolved ? log_level::info : log_level::error, "stripe",
+card_provider::key_status::listener key_problems_to(logger& log, const char* component) {
+  return [&log, component](const error& problem, bool resolved) {
+    log.write(resolved ? log_level::info : log_level::error, component,
               resolved ? "a key works again" : "a key is missing or was rejected",
               {{"code", problem.code}, {"reason", problem.message}});
   };
+}
+
+/// Null if the config enables none.
+std::unique_ptr<card_provider::adapter> make_card_provider(const config::values& config, const runtime::clock& time,
+                                                           sagas::timer& later, logger& log) {
+  if (auto gateway = soap::make_provider(config, time, later, key_problems_to(log, "soap"))) return gateway;
+  return stripe::make_provider(config, time, later, key_problems_to(log, "stripe"));
 }
 
 std::vector<std::shared_ptr<sagas::downstream>> with_payments(std::vector<std::shared_ptr<sagas::downstream>> services,
@@ -83,7 +92,7 @@ running_node::parts::parts(const node_config& chosen, program of, logger& to)
       log(to),
       actors(chosen.node.threads, [&chosen](auto& system) { configure_networking(chosen, system); }),
       later(sagas::make_thread_timer()),
-      cards(stripe::make_provider(config.others, time, *later, key_problems_to(log))),
+      cards(make_card_provider(config.others, time, *later, log)),
       http_services(config.others, time, *later, notes_to(log, "services")),
       hosted(*whole.domains,
              with_payments(

@@ -8,7 +8,7 @@ import type { Account, Address, Bill, Means, Shop } from "../../shared/client";
 import { type Money, money } from "../../shared/format";
 import { node } from "../../shared/node";
 import { useAct, useAnswer } from "../../shared/use_answer";
-import { hasPaymentPage, may, me, start } from "../../shared/who";
+import { hasPaymentPage, may, me, simulatesPayments, start } from "../../shared/who";
 import { t } from "../../shared/words";
 import { term } from "../words/language";
 import { askQuote } from "./quote";
@@ -57,7 +57,7 @@ export function Payment({ total, terms, chosen, onChoose }: PaymentProps): JSX.E
   return (
     <div class="options">
       <Option group="payment" name={t("Card")} checked={chosen === "card"} onChoose={() => onChoose("card")}
-        about={hasPaymentPage ? t("You enter your card on the next page.") : t("A test payment: no card details are asked for.")} />
+        about={hasPaymentPage ? t("You enter your card on the next page.") : simulatesPayments && t("A test payment: no card details are asked for.")} />
       {hasWallets && (
         <Option group="payment" name={t("Wallet")} checked={chosen === "wallet"} disabled={!fits && chosen !== "wallet"} onChoose={() => onChoose("wallet")}
           about={!available ? t("You have no wallet yet.") : fits || !total ? t("{amount} available", { amount: available }) : t("{amount} does not cover this order.", { amount: available })} />

@@ -227,6 +227,9 @@ void reader::read_keys(const config::table& known, const toml::table& given) {
     const auto where = place(key.source());
     if (const auto* const what = find_key(known, key.str())) {
       store(known, *what, from_toml(value), where);
+    } else if (const auto* const nested = find(known.name + "." + std::string(key.str())); nested && value.is_table()) {
+      places_["[" + nested->name + "]"] = where;
+      read_keys(*nested, *value.as_table());
     } else if (!known.subtable) {
       problems.push_back(unknown_key(known, key.str(), where));
     } else if (!value.is_table()) {

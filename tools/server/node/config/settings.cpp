@@ -6,6 +6,8 @@
 #include <iterator>
 #include <utility>
 
+#include "protocols/soap/settings.hpp"
+#include "protocols/stripe/settings.hpp"
 #include "sagas/processor/mock.hpp"
 #include "tools/server/node/config/payment_settings.hpp"
 
@@ -170,6 +172,11 @@ config::table payments_table() {
   const config::table own =
       table_of<payment_settings>(table.name).key("allow_mock", config::boolean(), &payment_settings::allow_mock);
   table.keys.insert(table.keys.begin(), own.keys.begin(), own.keys.end());
+  table.check = [](const config::values& all) -> config::problems {
+    if (!all.of<soap::settings>().enabled || !all.of<stripe::settings>().enabled) return {};
+    return {{error_kind::invalid, "config_value", "a node has one payment provider: disable [soap] or [stripe]",
+             "[soap] enabled"}};
+  };
   return table;
 }
 

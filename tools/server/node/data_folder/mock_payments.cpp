@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "protocols/access/config/settings.hpp"
+#include "protocols/soap/settings.hpp"
 #include "protocols/stripe/settings.hpp"
 #include "tools/server/node/config/payment_settings.hpp"
 
@@ -23,12 +24,16 @@ bool is_public_host(const std::string& host) {
 
 }  // namespace
 
+bool simulates_payments(const node_config& config) {
+  const auto& gateway = config.of<soap::settings>();
+  return gateway.enabled ? soap::is_simulated_gateway(gateway.url) : !config.of<stripe::settings>().enabled;
+}
+
 bool uses_mock_with_logins(const node_config& config, const program& hosted) {
   const auto takes_payments = [](const domain& candidate) {
     return candidate.name == "commerce" || candidate.name == "payments";
   };
-  return !config.auth.believes() && !config.of<stripe::settings>().enabled &&
-         std::ranges::any_of(*hosted.domains, takes_payments);
+  return !config.auth.believes() && simulates_payments(config) && std::ranges::any_of(*hosted.domains, takes_payments);
 }
 
 bool is_new_data_dir(const node_config& config) {
@@ -46,7 +51,7 @@ result<void> check_mock_payments(const node_config& config, const program& hoste
   return failure(error_kind::invalid, "mock_payments",
                  "[access] url is public (" + logins.url +
                      "), but the payment provider is a mock that approves orders and wallet top-ups without "
-                     "collecting money. Configure [stripe], or set [payments] allow_mock = true",
+                     "collecting money. Configure [stripe] or [soap], or set [payments] allow_mock = true",
                  config.file.empty() ? "embedded default" : config.file);
 }
 

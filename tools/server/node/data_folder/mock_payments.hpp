@@ -13,6 +13,9 @@ namespace bv::tools {
 
 inline constexpr std::string_view mock_payments_code = "mock_payments";
 
+/// Whether card payments go to the mock, or to the simulated SOAP gateway, which is the same mock.
+bool simulates_payments(const node_config& config);
+
 /// False for a program without the built-in domains that take payments.
 bool uses_mock_with_logins(const node_config& config, const program& hosted);
 

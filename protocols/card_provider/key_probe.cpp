@@ -1,6 +1,9 @@
-#include "protocols/stripe/key_probe.hpp"
+#include "protocols/card_provider/key_probe.hpp"
 
-namespace bv::stripe {
+#include <algorithm>
+#include <chrono>
+
+namespace bv::card_provider {
 namespace {
 
 constexpr std::chrono::seconds probe_interval_while_failing{2};
@@ -22,8 +25,7 @@ key_probe::~key_probe() {
 void key_probe::run() {
   auto retry_pause = probe_interval_while_failing;
   for (;;) {
-    const bool has_secret = api_.webhook_secret().has_value();
-    const bool works = api_.get("/v1/payment_intents", {{"limit", "1"}}).has_value() && has_secret;
+    const bool works = check_();
     const auto pause = works ? probe_interval : retry_pause;
     retry_pause = works ? probe_interval_while_failing : std::min(2 * retry_pause, probe_interval_while_failing_max);
     std::unique_lock lock(mutex_);
@@ -31,4 +33,4 @@ void key_probe::run() {
   }
 }
 
-}  // namespace bv::stripe
+}  // namespace bv::card_provider

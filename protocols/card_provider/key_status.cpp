@@ -1,8 +1,8 @@
-#include "protocols/stripe/client/key_status.hpp"
+#include "protocols/card_provider/key_status.hpp"
 
 #include <set>
 
-namespace bv::stripe {
+namespace bv::card_provider {
 
 void key_status::report(const std::string& subject, const error& problem) {
   std::unique_lock lock(mutex_);
@@ -33,4 +33,4 @@ std::vector<std::string> key_status::codes() const {
   return {distinct.begin(), distinct.end()};
 }
 
-}  // namespace bv::stripe
+}  // namespace bv::card_provider

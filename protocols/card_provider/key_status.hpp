@@ -10,9 +10,9 @@
 
 #include "base/result.hpp"
 
-namespace bv::stripe {
+namespace bv::card_provider {
 
-/// The current problems with Stripe's secrets. Each has a subject, and lasts until that subject works again: a
+/// The current problems with a provider's secrets. Each has a subject, and lasts until that subject works again: a
 /// restricted key that may read payments but not create them must not look repaired by every read. Threads: any.
 class key_status {
  public:
@@ -37,4 +37,4 @@ class key_status {
   std::chrono::steady_clock::time_point quiet_until_;
 };
 
-}  // namespace bv::stripe
+}  // namespace bv::card_provider

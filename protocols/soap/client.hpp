@@ -1,0 +1,59 @@
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "protocols/card_provider/key_status.hpp"
+#include "protocols/http_client/connection.hpp"
+#include "protocols/schema/sagas/payment_processor.hpp"
+#include "protocols/soap/settings.hpp"
+#include "sagas/engine/resilience/downstream.hpp"
+
+namespace bv::soap {
+
+/// Carries out the instructions of sagas at a gateway. It has no state, socket or thread. Threads: any that may block.
+class client {
+ public:
+  /// Each may block.
+  struct dependencies {
+    /// Sends a request once, to the gateway's URL. Errors: those of http_client::dispatcher.
+    std::function<result<http_client::answer>(http_client::request)> send;
+    std::function<result<std::string>()> read_password;
+    std::function<bytes()> draw_nonce;
+  };
+
+  /// `time` and `keys` must outlive it.
+  client(settings config, dependencies uses, const runtime::clock& time, card_provider::key_status& keys);
+
+  /// Begins no request after the call's deadline. Errors: those of classify_response(), `payment_declined`,
+  /// `authorization_gone` and `secret_unavailable`.
+  result<bytes> perform(const sagas::service_request& call) const;
+
+  /// Whether the gateway accepts the credentials.
+  [[nodiscard]] bool ping() const;
+
+ private:
+  /// One instruction, with the names by which the gateway knows its payment.
+  struct task {
+    const processor::instruction& instruction;
+    std::string account, reference;
+    timestamp deadline;
+  };
+  result<bytes> authorize(const task& payment) const;
+  result<bytes> capture(const task& payment) const;
+  result<bytes> reverse(const task& payment) const;
+  result<bytes> refund(const task& payment) const;
+  result<bytes> read_statement(const task& query) const;
+
+  /// Sends one request, and returns what classify_response() makes of it.
+  result<xml_element> invoke(const std::string& operation, std::string_view fields, timestamp deadline) const;
+  result<std::string> read_password() const;
+
+  const settings config_;
+  const dependencies uses_;
+  const runtime::clock& time_;
+  card_provider::key_status& keys_;
+};
+
+}  // namespace bv::soap

@@ -35,8 +35,11 @@ struct table {
   std::function<problems(const values&)> files;  ///< what would end the start, of the files that it names
   /// Makes the table `[NAME.SUBNAME]`, whose name the operator chooses; null if there are none. Error `config_value`.
   std::function<result<table>(const std::string& subname)> subtable = {};
-  /// The subtables that have been read.
+  /// The subtables, or the free keys, that have been read.
   std::function<std::vector<std::string>(const values&)> subtable_names = {};
+  /// Makes a key whose name the operator chooses, for a value of that kind; null if there are none. The name can have
+  /// dots, with or without quotes, so such a table has no subtables.
+  std::function<key(const std::string& name, kind written)> free_key = {};
 };
 
 /// Makes the table of `Options`, whose members have the defaults.

@@ -141,6 +141,7 @@ class reader {
   [[nodiscard]] error unknown_key(const config::table& in, std::string_view key, std::string where) const;
   void store(const config::table& in, const config::key& what, std::optional<config::value> said, std::string where);
   void read_keys(const config::table& known, const toml::table& given);
+  void read_free_keys(const config::table& known, const toml::table& given, const std::string& prefix);
   [[nodiscard]] std::string place(const toml::source_region& region) const {
     return name_ + ":" + std::to_string(region.begin.line);
   }
@@ -222,7 +223,21 @@ void reader::read_tables(const toml::table& root) {
   }
 }
 
+void reader::read_free_keys(const config::table& known, const toml::table& given, const std::string& prefix) {
+  for (const auto& [key, value] : given) {
+    const auto name = prefix + std::string(key.str());
+    if (value.is_table()) {
+      read_free_keys(known, *value.as_table(), name + ".");
+      continue;
+    }
+    const auto said = from_toml(value);
+    const auto written = said ? static_cast<config::kind>(said->index()) : config::kind::text;
+    store(known, known.free_key(name, written), said, place(key.source()));
+  }
+}
+
 void reader::read_keys(const config::table& known, const toml::table& given) {
+  if (known.free_key) return read_free_keys(known, given, "");
   for (const auto& [key, value] : given) {
     const auto where = place(key.source());
     if (const auto* const what = find_key(known, key.str())) {

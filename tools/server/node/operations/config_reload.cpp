@@ -18,18 +18,21 @@ std::string list_of(const std::vector<std::string>& words) {
   return text;
 }
 
-/// Adds the subtables that either config has, at any depth.
+/// Adds the subtables and free keys that either config has, at any depth.
 std::vector<config::table> with_subtables(const std::vector<config::table>& tables, const config::values& before,
                                           const config::values& after) {
   auto all = tables;
   for (std::size_t i = 0; i < all.size(); ++i) {
-    if (!all[i].subtable) continue;
+    if (!all[i].subtable_names) continue;
     const auto table = all[i];  // a copy, because the list grows
     std::set<std::string> names;
     for (const auto* values : {&before, &after})
       for (auto& name : table.subtable_names(*values)) names.insert(std::move(name));
     for (const auto& name : names)
-      if (auto subtable = table.subtable(name)) all.push_back(*std::move(subtable));
+      if (table.free_key)
+        all[i].keys.push_back(table.free_key(name, config::kind::text));
+      else if (auto subtable = table.subtable(name))
+        all.push_back(*std::move(subtable));
   }
   return all;
 }

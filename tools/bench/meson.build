@@ -1,3 +1,4 @@
+subdir('brokers')
 subdir('catalogue')
 subdir('growth')
 subdir('mqtt')
@@ -17,5 +18,5 @@ bench_sources = files(
   'loads/carts.cpp', 'loads/checked_shop.cpp', 'loads/checkouts.cpp', 'loads/shop.cpp',
   'trade/sale_bench.cpp', 'trade/taxed_bench.cpp',
 )
-bench_sources += [catalogue_sources, growth_sources, mqtt_bench_sources, social_bench_sources,
+bench_sources += [broker_bench_sources, catalogue_sources, growth_sources, mqtt_bench_sources, social_bench_sources,
   telemetry_bench_sources, webhooks_bench_sources]

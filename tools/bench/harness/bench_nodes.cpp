@@ -66,12 +66,14 @@ void let_pass(std::chrono::duration<double> time) {
 }
 
 result<std::unique_ptr<bench_nodes>> bench_nodes::start(const std::string& folder, std::size_t count,
-                                                        std::uint16_t shards, processes::variable_list settings) {
+                                                        std::uint16_t shards, processes::variable_list settings,
+                                                        std::string tables) {
   processes::cluster_options wanted{.folder = folder, .program = {}};
   wanted.names.resize(count);
   wanted.shards = shards;
   wanted.replicas = static_cast<std::uint16_t>(count);
   wanted.variables = std::move(settings);
+  wanted.tables = std::move(tables);
   wanted.sample_data = true;
   wanted.log_level = "warning";
   BV_ASSIGN(auto nodes, processes::process_cluster::make(wanted));

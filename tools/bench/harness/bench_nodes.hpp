@@ -16,9 +16,9 @@ namespace bv::bench {
 /// and three are: what a cluster costs is measured against the one, loaded in the same way over the same protocol.
 class bench_nodes {
  public:
-  /// Returns when all serve and have the goods. `folder` is made.
+  /// Returns when all serve and have the goods. `folder` is made. `tables` are added to their config files.
   static result<std::unique_ptr<bench_nodes>> start(const std::string& folder, std::size_t count, std::uint16_t shards,
-                                                    processes::variable_list settings = {});
+                                                    processes::variable_list settings = {}, std::string tables = {});
 
   processes::process_cluster& nodes() { return nodes_; }
   [[nodiscard]] std::vector<std::uint16_t> ports();

@@ -58,7 +58,7 @@ std::string config_of(const cluster_options& options, const std::vector<node_pla
             "\n";
     text += "authority = \"../ca/ca.crt\"\n";
   }
-  return text + "\n[log]\nlevel = " + quoted(options.log_level) + "\nformat = \"json\"\n";
+  return text + "\n[log]\nlevel = " + quoted(options.log_level) + "\nformat = \"json\"\n" + options.tables;
 }
 
 result<void> write_file(const std::string& path, const std::string& text) {

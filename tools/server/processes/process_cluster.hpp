@@ -79,6 +79,7 @@ struct cluster_options {
   bool sample_data = false;          ///< the first node puts it in
   std::string log_level = "info";
   variable_list variables{};  ///< BV_…, which go before the config files
+  std::string tables{};       ///< TOML that is added to each config file
 };
 
 /// Nodes as processes, with configs and certificates made for them. The folder stays when it ends; the processes don't.

@@ -1,0 +1,1 @@
+broker_bench_sources = files('connector_bench.cpp')

@@ -34,6 +34,7 @@ protocols = [
   'smtp',
   'access',
   'connector',  # those behind it declare their connectors
+  'kafka',
   'webhook',
   'notifications',
   'card_provider',

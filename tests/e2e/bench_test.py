@@ -12,7 +12,7 @@ from bv_node import binary
 
 NAMES = ["journal", "encryption", "commands", "hot", "http", "access-http", "access-token", "access-policy", "live",
          "websocket-commands", "websocket-fan-out", "websocket-memory", "websocket-tls-memory",
-         "mqtt-qos0", "mqtt-qos1", "mqtt-memory", "mqtt-reconnect", "webhooks",
+         "mqtt-qos0", "mqtt-qos1", "mqtt-memory", "mqtt-reconnect", "webhooks", "kafka",
          "graphql-catalogue", "graphql-product", "graphql-orders", "graphql-validate", "grpc-commands",
          "rpc-throughput", "rpc-latency", "transfers-spread", "transfers-hot", "transfers-batch", "script-throughput", "script-latency", "latency",
          "checkout", "checkout-http", "checkout-taxed", "sale", "catalogue-import", "catalogue-search", "memory", "recovery", "recovery-hot",

@@ -324,6 +324,7 @@ WAYS: dict[str, dict[str, Way]] = {
     "mqtt": {"MQTT": mqtt},
     "admin": {},
     "access": {},
+    "kafka": {},  # its principal comes from the config; tests/brokers/kafka checks its authorization
     "webhook": {},
     "smtp": {},
     "notifications": {},

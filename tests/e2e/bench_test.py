@@ -17,7 +17,7 @@ NAMES = ["journal", "encryption", "commands", "hot", "http", "access-http", "acc
          "rpc-throughput", "rpc-latency", "transfers-spread", "transfers-hot", "transfers-batch", "script-throughput", "script-latency", "latency",
          "checkout", "checkout-http", "checkout-taxed", "sale", "catalogue-import", "catalogue-search", "memory", "recovery", "recovery-hot",
          "telemetry", "telemetry-cluster", "telemetry-storage", "telemetry-chart",
-         "workflow", "chat", "chat-saturation", "chat-history", "feed", "feed-fan-out",
+         "workflow", "workflow-resume", "chat", "chat-saturation", "chat-history", "feed", "feed-fan-out",
          "growth-entities", "growth-shards", "growth-state", "growth-journal", "growth-history", "growth-rare", "cluster-throughput", "cluster-latency", "cluster-failover", "cluster-idle", "cluster-transfer", "sim"]
 KEYS = {"name", "value", "unit", "reference", "reference_value", "ratio", "p50_ms", "p99_ms", "cpu_us_per_op", "in_flight",
         "durability", "seed", "build", "checks", "curves"}

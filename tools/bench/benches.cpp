@@ -40,6 +40,8 @@ const std::vector<bench>& benches() {
       {"rpc-throughput", "add-to-cart over one RPC connection, 256 in flight", run_rpc_throughput},
       {"rpc-latency", "add-to-cart over RPC, one at a time", run_rpc_latency},
       {"workflow", "five-step Lua workflows, started and awaited over 256 HTTP connections", run_workflow},
+      {"workflow-resume", "a signal to a run that has looped 100,000 times; one kill -9 per requested second",
+       run_workflow_resume},
       {"transfers-spread", "money between 10,000 wallets, 1,024 transfers in flight", run_transfers},
       {"transfers-hot", "money from 10,000 wallets to one merchant, 1,024 in flight", run_transfers_hot},
       {"transfers-batch", "money between 10,000 wallets over HTTP, 2,000 transfers a request", run_transfers_batch},

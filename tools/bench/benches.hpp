@@ -43,6 +43,7 @@ result<bench_result> run_grpc_commands(const bench_options& options);
 result<bench_result> run_rpc_throughput(const bench_options& options);
 result<bench_result> run_rpc_latency(const bench_options& options);
 result<bench_result> run_workflow(const bench_options& options);
+result<bench_result> run_workflow_resume(const bench_options& options);
 result<bench_result> run_transfers(const bench_options& options);
 result<bench_result> run_transfers_hot(const bench_options& options);
 result<bench_result> run_transfers_batch(const bench_options& options);

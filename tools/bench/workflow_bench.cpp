@@ -1,6 +1,7 @@
-// A five-step Lua workflow on a node process. tests/peers/workflow runs the same work on Restate and Temporal.
+// Lua workflows on a node process. tests/peers/workflow runs the five-step workflow on Restate and Temporal.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <filesystem>
 #include <fstream>
@@ -36,6 +37,15 @@ saga("five", {
     return {sum = sum}
   end,
 })
+
+saga("loop", {
+  input = {left = "integer"},
+  run = function(run, input)
+    if input.left == 0 then run:wait("go") end
+    run:call(to("counter", run.id, {"add", amount = 1}))
+    return run:continue_with{left = math.max(input.left - 1, 0)}
+  end,
+})
 )";
 
 std::uint64_t number_after(std::string_view text, std::string_view prefix) {
@@ -66,10 +76,8 @@ result<void> check_counters(std::uint16_t port, std::uint64_t runs, std::uint64_
                                   runs, sum_of_outputs, additions, sum_of_results));
 }
 
-}  // namespace
-
-result<bench_result> run_workflow(const bench_options& options) {
-  const auto script = std::filesystem::absolute(options.folder + "/five.lua").string();
+result<processes::process_cluster> start_workflow_node(const bench_options& options) {
+  const auto script = std::filesystem::absolute(options.folder + "/workflows.lua").string();
   std::ofstream(script) << workflow_script;
   BV_ASSIGN(auto nodes,
             processes::process_cluster::make({.folder = options.folder,
@@ -78,6 +86,43 @@ result<bench_result> run_workflow(const bench_options& options) {
                                               .log_level = "warning",
                                               .variables = {{"BV_LUA_FILES", script}, {"BV_AUTH_OPERATORS", "boss"}}}));
   BV_TRY(nodes.start(std::chrono::minutes{1}));
+  return nodes;
+}
+
+/// Polls the counter of a `loop` run until it has reached `total`.
+result<void> await_iterations(std::uint16_t port, const std::string& run, std::uint64_t total) {
+  constexpr double seconds_max = 1800;
+  std::uint64_t seen = 0;
+  auto form = plain_http();
+  form.on_response = [&](std::uint32_t, std::string_view response, float) {
+    seen = number_after(response, R"("total":)");
+  };
+  const auto read = [&](std::uint32_t, std::uint64_t) {
+    return seen < total ? http_request("GET /api/actors/counter/" + run, "boss") : "";
+  };
+  BV_TRY(run_http_load({port}, 1, seconds_max, read, form));
+  if (seen == total) return {};
+  return check_failed(fmt::format("{} made {} calls instead of {}", run, seen, total));
+}
+
+result<void> run_loop(std::uint16_t port, const std::string& run, std::uint64_t iterations) {
+  const auto body = fmt::format(R"({{"definition":"loop","input":"{{\"left\":{}}}"}})", iterations);
+  BV_TRY(ask_once(port, http_request("POST /api/bv/sagas/" + run + "/start", "boss", body)));
+  return await_iterations(port, run, iterations);
+}
+
+/// From the signal until the run's next call has taken effect.
+result<double> resume_ms(std::uint16_t port, const std::string& run, std::uint64_t total) {
+  const auto began = std::chrono::steady_clock::now();
+  BV_TRY(ask_once(port, http_request("POST /api/sagas/" + run + "/signals/go", "boss", "{}")));
+  BV_TRY(await_iterations(port, run, total));
+  return std::chrono::duration<double, std::milli>(std::chrono::steady_clock::now() - began).count();
+}
+
+}  // namespace
+
+result<bench_result> run_workflow(const bench_options& options) {
+  BV_ASSIGN(auto nodes, start_workflow_node(options));
   const auto port = nodes[0].place().http_port;
 
   std::uint64_t started = 0, sum_of_outputs = 0;
@@ -106,6 +151,40 @@ result<bench_result> run_workflow(const bench_options& options) {
   report.cpu_us_per_op = node_cpu_s * 1e6 / static_cast<double>(outcome.accepted);
   report.checks = {fmt::format("all {} runs completed, each step took effect once, and the outputs match the counters",
                                outcome.accepted)};
+  return report;
+}
+
+result<bench_result> run_workflow_resume(const bench_options& options) {
+  BV_ASSIGN(auto nodes, start_workflow_node(options));
+  auto& node = nodes[0];
+  const auto port = node.place().http_port;
+  const auto iterations = std::max<std::uint64_t>(1, options.scale / 10);
+  const auto restarts = std::max<std::uint64_t>(1, static_cast<std::uint64_t>(options.seconds));
+  BV_TRY(run_loop(port, "loop-old", iterations));
+  std::vector<double> old_ms, new_ms;
+  for (std::uint64_t round = 1; round <= restarts; ++round) {
+    const auto warm_up = fmt::format("loop-warm-{}", round), fresh = fmt::format("loop-new-{}", round);
+    BV_TRY(run_loop(port, warm_up, 1));
+    BV_TRY(run_loop(port, fresh, 1));
+    node.kill();
+    BV_TRY(node.start());
+    BV_TRY(node.wait_until_ready(std::chrono::minutes{1}));
+    BV_TRY(resume_ms(port, warm_up, 2));
+    BV_ASSIGN(old_ms.emplace_back(), resume_ms(port, "loop-old", iterations + round));
+    BV_ASSIGN(new_ms.emplace_back(), resume_ms(port, fresh, 2));
+  }
+  std::ranges::sort(old_ms);
+  std::ranges::sort(new_ms);
+  bench_result report{.name = "workflow-resume",
+                      .value = old_ms[restarts / 2],
+                      .unit = "ms",
+                      .reference = "the same for a run that has looped once",
+                      .reference_value = new_ms[restarts / 2],
+                      .ratio = old_ms[restarts / 2] / new_ms[restarts / 2],
+                      .durability = "fsync",
+                      .seed = options.seed};
+  report.checks = {
+      fmt::format("after {} iterations and {} restarts, each call took effect once", iterations, restarts)};
   return report;
 }
 

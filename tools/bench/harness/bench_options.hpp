@@ -11,7 +11,7 @@ struct bench_options {
   std::uint64_t seed = 1;
   /// Aggregates of `memory` and `recovery`; the largest size of `growth`;
   /// KiB of log, about, of `cluster-transfer`; 100 times the listeners of `live`, `websocket` and `chat`;
-  /// the messages of `chat-history`; 10 times the users of `feed`.
+  /// the messages of `chat-history`; 10 times the users of `feed` and the iterations of `workflow-resume`.
   std::uint64_t scale = 1'000'000;
   std::uint32_t clients = 64;  ///< of `checkout-http`
 };

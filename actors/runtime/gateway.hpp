@@ -91,6 +91,9 @@ struct view_request {
   /// Answers once the entity has this version: for those who know
   /// that it will come, as a saga makes it. Not for a stale view.
   std::uint64_t at_least = 0;
+  /// Also waits while the entity is aggregate_type::in_progress(), without encoding the states in between. An older
+  /// leader ignores this. Only with `at_least`.
+  bool when_finished = false;
 };
 
 /// How a stale view stands to what is committed, as far as its

@@ -1,6 +1,7 @@
 """A run's owner signals it on every protocol and in both auth modes, and operators start runs."""
 # covers: protocols/edge/sagas/owner_signals.cpp
 import json
+import re
 import unittest
 from contextlib import closing
 from pathlib import Path
@@ -23,6 +24,12 @@ saga("ride", {
   run = function(run, input)
     local name, payload = run:wait({"returned", "stolen"})
     return {bike = input.bike, name = name, payload = payload, owner = run.owner}
+  end})
+
+saga("many-steps", {
+  input = {},
+  run = function(run)
+    for step = 1, 40 do run:sleep("1ms") end
   end})
 """
 
@@ -75,6 +82,18 @@ class saga_signals_test(unittest.TestCase):
                          {"bike": "b2", "name": "returned", "payload": "ada", "owner": "ada"})
         built_in = node.request("POST", "/api/bv/sagas/top-up-1/start", {"definition": "top-up"}, "boss")
         self.assertEqual(code_of(built_in), "saga_input_invalid")
+
+    def test_waiting_for_a_run_reads_its_state_only_at_the_end(self) -> None:
+        node = self.development_node()
+
+        def state_reads() -> float:
+            return float(re.findall(r"^bv_views_total (.*)$", node.request("GET", "/metrics").body.decode(), re.M)[0])
+
+        before = state_reads()
+        ended = node.request("POST", "/api/bv/sagas/many-steps-1/start", {"definition": "many-steps", "input": "{}"},
+                             "boss", headers={"Prefer": "wait=30"})
+        self.assertEqual(ended.json["status"], "completed")
+        self.assertLess(state_reads() - before, 10)
 
     def test_a_started_run_keeps_the_trace_and_correlation_of_its_request(self) -> None:
         node = self.development_node()

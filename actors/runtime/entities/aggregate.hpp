@@ -105,6 +105,8 @@ class aggregate_type {
   /// True while the entity has work of its own to do (a running saga): it is then not passivated, and a
   /// restart spawns it at once instead of at its first message.
   virtual bool active(const entity_state&) const { return false; }
+  /// True while the entity is a process that has not ended or stopped. Unlike active(), this includes its waits.
+  virtual bool in_progress(const entity_state&) const { return false; }
 
   /// The volatile side of an entity that acts on others once its events are committed (sagas); null for
   /// plain aggregates. Made when the entity is spawned.

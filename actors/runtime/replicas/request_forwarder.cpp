@@ -210,7 +210,7 @@ frames::content to_frame(std::uint64_t number, const request_forwarder::request&
                          timestamp taken_in) {
   if (const auto* const view = std::get_if<admitted_view>(&what))
     return frames::look{number, view->request.entity.text(), remaining_ms(view->request.deadline, now),
-                        view->request.at_least};
+                        view->request.at_least, view->request.when_finished};
   const auto& command = std::get<admitted_command>(what);
   const auto& asked = command.request;
   return frames::ask{.number = number,

@@ -237,7 +237,8 @@ void shard_member::on_content(node_id from, frames::look what) {
   served_->deliver(
       admitted_view{{.entity = *std::move(entity),
                      .deadline = now + std::chrono::milliseconds{what.remaining_ms},
-                     .at_least = what.at_least},
+                     .at_least = what.at_least,
+                     .when_finished = what.when_finished},
                     [this, from, number](result<entity_view> said) { answer(from, number, to_frame(std::move(said))); },
                     now});
 }

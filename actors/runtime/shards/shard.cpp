@@ -334,7 +334,7 @@ void shard::answer_unwritten(const entity& who, admitted_command& command, resul
 }
 
 void shard::execute(entity& who, admitted_view view) {
-  if (who.version < view.request.at_least) {
+  if (who.version < view.request.at_least || (view.request.when_finished && who.type->in_progress(*who.state))) {
     if (stopping_) return reply(view.answer, failure(stopping_error()), view.admitted);
     return await_version(std::move(view));
   }

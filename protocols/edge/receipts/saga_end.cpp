@@ -11,7 +11,7 @@ namespace {
 
 enum class saga_phase : std::uint8_t { under_way, ended, failed };
 
-/// Reads two fields in place: this runs at every commit of the saga, whose state grows with each step.
+/// Reads two fields in place: with an older leader, this runs at every commit of the saga.
 saga_phase phase_of_saga(bytes_view encoded) {
   using status = sagas::run::wire::Status;
   auto phase = saga_phase::failed;
@@ -30,6 +30,7 @@ saga_phase phase_of_saga(bytes_view encoded) {
 
 void when_saga_ends(runtime::gateway& entities, runtime::view_request saga, std::function<void(bool)> done) {
   ++saga.at_least;
+  saga.when_finished = true;
   entities.view(saga, [&entities, saga, done = std::move(done)](const result<runtime::entity_view>& seen) mutable {
     if (!seen || seen->version < saga.at_least) return done(false);
     if (const auto phase = phase_of_saga(seen->state); phase != saga_phase::under_way)

@@ -34,6 +34,7 @@ struct Look {
   entity @1 :Text;
   remainingMs @2 :UInt32;
   atLeast @3 :UInt64 $Bv.doc("The version that is waited for; see view_request.");
+  whenFinished @4 :Bool $Bv.doc("See view_request. Older versions ignore it.");
 }
 
 struct Receipt {

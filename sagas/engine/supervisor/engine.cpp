@@ -62,6 +62,10 @@ class saga_aggregate final : public runtime::aggregate_type {
     return run::contract::encode(run::command(run::wake{}));
   }
   bool active(const runtime::entity_state& state) const override { return is_active(state_of(state)); }
+  bool in_progress(const runtime::entity_state& state) const override {
+    const auto& now = state_of(state);
+    return now.status == run::status::running || now.status == run::status::compensating;
+  }
 
   std::unique_ptr<runtime::companion> make_companion(const entity_key& self,
                                                      runtime::companion_services& services) const override {

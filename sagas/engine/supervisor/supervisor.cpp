@@ -128,8 +128,8 @@ void supervisor::drive() {
   let_go();
 }
 
-/// A saga that has ended stays in its shard's memory for minutes. Of this one's pictures of it only the end is needed,
-/// and whoever joins it later brings new ones.
+/// A saga that has ended stays in its shard's memory for minutes. The supervisor then needs only its final status: a
+/// later join commits the whole state again.
 void supervisor::let_go() {
   const bool settled = !flushing_ && pending_.empty() && under_way_ == 0 && latest_version_ == known_version_;
   if (!settled || !has_nothing_left(working_)) return;

@@ -35,6 +35,7 @@ protocols = [
   'access',
   'connector',  # those behind it declare their connectors
   'kafka',
+  'amqp',
   'webhook',
   'notifications',
   'card_provider',

@@ -41,6 +41,7 @@ LIBRARIES = [
     (re.compile(r"^rocksdb/"), "RocksDB", ["storage", "tools/bench"]),
     (re.compile(r"^boost/(asio|beast)"), "Beast/Asio", ["protocols/*", "tools/bench"]),
     (re.compile(r"^librdkafka/"), "librdkafka", ["protocols/kafka", "tools/bench"]),
+    (re.compile(r"^amqp(_\w+)?\.h"), "librabbitmq", ["protocols/amqp", "tools/bench"]),
     (re.compile(r"^nghttp2/"), "nghttp2", ["protocols/http"]),
     (re.compile(r"^(kj/async|kj/compat|capnp/(rpc|ez-rpc|capability|serialize-async))"), "KJ's event loop and RPC", ["protocols/rpc"]),
     (re.compile(r"^(CLI/|toml)"), "the command line's and the config's libraries", ["tools/cli/bv", "tools/cli/sdk", "tools/server/node", "sim/plan"]),

@@ -325,6 +325,7 @@ WAYS: dict[str, dict[str, Way]] = {
     "admin": {},
     "access": {},
     "kafka": {},  # its principal comes from the config; tests/brokers/kafka checks its authorization
+    "amqp": {},  # likewise, tests/brokers/amqp
     "webhook": {},
     "smtp": {},
     "notifications": {},

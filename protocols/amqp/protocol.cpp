@@ -1,0 +1,57 @@
+// Connectors to RabbitMQ over AMQP 0-9-1 (docs/api/amqp.md).
+#include "protocols/edge/protocol.hpp"
+
+#include <list>
+
+#include "protocols/amqp/sink.hpp"
+#include "protocols/amqp/source.hpp"
+#include "protocols/edge/door/door.hpp"
+
+namespace bv::amqp {
+namespace {
+
+class amqp_service final : public edge::service {
+ public:
+  explicit amqp_service(const edge::environment& environment)
+      : broker_(std::make_shared<broker>(environment.config, [warn = environment.warn](const error& problem) {
+          warn("cannot read the broker's password", {{"why", problem.message}});
+        })) {}
+
+  result<void> equip(edge::node_behind& node, edge::door_options&) override {
+    for (const auto& entry : broker_->config.sinks)
+      BV_TRY(node.connectors->add_outgoing(outgoing_connector(broker_, entry.first)));
+    for (const auto& entry : broker_->config.sources)
+      BV_TRY(sources_.emplace_back(broker_, entry.first).declare(*node.connectors));
+    return {};
+  }
+
+  result<void> serve(edge::door& gateway) override {
+    for (auto& incoming : sources_) BV_TRY(incoming.start(gateway.entities()));
+    return {};
+  }
+
+  void drain() override {
+    for (auto& incoming : sources_) incoming.request_stop();
+    for (auto& incoming : sources_) incoming.join();
+  }
+
+  void stop() override { drain(); }
+
+ private:
+  const std::shared_ptr<broker> broker_;
+  std::list<source> sources_;
+};
+
+}  // namespace
+
+edge::protocol protocol() {
+  return {.name = "amqp",
+          .settings = table(),
+          .make = [](const edge::environment& environment) -> std::unique_ptr<edge::service> {
+            const auto& own = environment.config.of<settings>();
+            if (own.sinks.empty() && own.sources.empty()) return nullptr;
+            return std::make_unique<amqp_service>(environment);
+          }};
+}
+
+}  // namespace bv::amqp

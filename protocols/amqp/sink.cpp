@@ -1,0 +1,155 @@
+#include "protocols/amqp/sink.hpp"
+
+#include <iterator>
+#include <mutex>
+#include <thread>
+#include <utility>
+
+#include "protocols/amqp/confirms.hpp"
+#include "protocols/amqp/connection.hpp"
+#include "protocols/amqp/messages.hpp"
+
+namespace bv::amqp {
+namespace {
+
+class publisher final : public connector::sink {
+ public:
+  publisher(std::shared_ptr<broker> target, const std::string& name, std::function<void()> wake)
+      : broker_(std::move(target)),
+        id_("amqp." + name),
+        settings_(broker_->config.sinks.at(name)),
+        wake_(std::move(wake)),
+        encoder_(settings_),
+        thread_([this] { run(); }) {}
+
+  ~publisher() override {
+    waiter_.stop();
+    thread_.join();
+  }
+
+  void send(std::span<const connector::message* const> batch) override {
+    {
+      const std::lock_guard lock(mutex_);
+      queued_.insert(queued_.end(), batch.begin(), batch.end());
+    }
+    waiter_.wake();
+  }
+
+  connector::sink_status poll(std::vector<connector::outcome>& outcomes) override {
+    const std::lock_guard lock(mutex_);
+    outcomes.insert(outcomes.end(), std::move_iterator(reported_.begin()), std::move_iterator(reported_.end()));
+    reported_.clear();
+    return status_;
+  }
+
+ private:
+  struct unconfirmed {
+    const connector::message* event;
+    std::string returned = {};  ///< why, if the broker has returned it
+  };
+
+  void run() {
+    const auto link = connection::open(*broker_, id_, waiter_);
+    const auto outcome = link ? publish_until_stopped(**link) : failure(link.error());
+    if (!outcome) report({connector::sink_state::failed, outcome.error().code, outcome.error().message});
+  }
+
+  result<void> publish_until_stopped(connection& link) {
+    BV_TRY(link.declare(topology_of(settings_)));
+    BV_TRY(link.enable_confirms());
+    std::vector<const connector::message*> batch;
+    std::vector<broker_method> received;
+    while (!waiter_.stopping()) {
+      batch.clear();
+      {
+        const std::lock_guard lock(mutex_);
+        batch.swap(queued_);
+      }
+      for (const auto* const event : batch) {
+        if (const auto encoded = encoder_.publish(*event, link.output()))
+          window_.add({event});
+        else
+          outcomes_.push_back({event, connector::verdict::rejected, describe(encoded.error())});
+      }
+      const auto transferred = link.transfer(received);
+      for (const auto& method : received) BV_TRY(handle(method));
+      BV_TRY(transferred);
+      const auto& blocked = link.blocked();
+      report(blocked ? connector::sink_status{connector::sink_state::unavailable, blocked->code, blocked->message}
+                     : connector::sink_status{});
+      waiter_.wait({link.interest()}, link.due());
+    }
+    return {};
+  }
+
+  result<void> handle(const broker_method& method) {
+    if (method.id == AMQP_BASIC_NACK_METHOD) return failure(publish_error(method, settings_.exchange));
+    if (method.id == AMQP_BASIC_RETURN_METHOD) return handle_return(method);
+    if (method.id == AMQP_BASIC_ACK_METHOD)
+      window_.confirm(method.tag, method.multiple, [&](unconfirmed& message) {
+        const auto verdict = message.returned.empty() ? connector::verdict::delivered : connector::verdict::rejected;
+        outcomes_.push_back({message.event, verdict, std::move(message.returned)});
+      });
+    return {};
+  }
+
+  /// The broker returns an unroutable message without its tag, and then confirms it like any other.
+  result<void> handle_return(const broker_method& method) {
+    auto problem = publish_error(method, settings_.exchange);
+    const auto* const properties = pool_.properties(method.properties);
+    if (settings_.unroutable == unroutable_policy::wait || !properties ||
+        (properties->_flags & AMQP_BASIC_MESSAGE_ID_FLAG) == 0)
+      return failure(std::move(problem));
+    auto* const message = window_.find([&](const unconfirmed& candidate) {
+      return candidate.returned.empty() && candidate.event->id == as_view(properties->message_id);
+    });
+    if (!message) return failure(std::move(problem));
+    message->returned = describe(problem);
+    return {};
+  }
+
+  void report(connector::sink_status status) {
+    {
+      const std::lock_guard lock(mutex_);
+      if (outcomes_.empty() && status.state == status_.state) return;
+      reported_.insert(reported_.end(), std::move_iterator(outcomes_.begin()), std::move_iterator(outcomes_.end()));
+      status_ = std::move(status);
+    }
+    outcomes_.clear();
+    wake_();
+  }
+
+  const std::shared_ptr<broker> broker_;
+  const std::string id_;
+  const sink_settings& settings_;
+  const std::function<void()> wake_;
+  poller waiter_;
+
+  std::mutex mutex_;  ///< for the next three
+  std::vector<const connector::message*> queued_;
+  std::vector<connector::outcome> reported_;
+  connector::sink_status status_{connector::sink_state::connecting};
+
+  // Used only by the thread.
+  event_encoder encoder_;
+  decoding_pool pool_;
+  confirm_window<unconfirmed> window_;
+  std::vector<connector::outcome> outcomes_;
+
+  std::thread thread_;
+};
+
+}  // namespace
+
+connector::outgoing_declaration outgoing_connector(std::shared_ptr<broker> target, const std::string& name) {
+  const auto& sink = target->config.sinks.at(name);
+  return {.id = "amqp." + name,
+          .target = "exchange " + sink.exchange,
+          .settings = sink.common,
+          .limits = {.window_messages = unconfirmed_messages_max},
+          .make_sink = [target, name](std::function<void()> wake) -> result<std::unique_ptr<connector::sink>> {
+            return std::make_unique<publisher>(target, name, std::move(wake));
+          }};
+}
+
+}  // namespace bv::amqp

@@ -1,0 +1,163 @@
+#include "protocols/amqp/source.hpp"
+
+#include <algorithm>
+#include <random>
+#include <utility>
+
+#include "protocols/amqp/confirms.hpp"
+#include "protocols/amqp/connection.hpp"
+#include "protocols/amqp/messages.hpp"
+#include "protocols/edge/door/credentials.hpp"
+
+namespace bv::amqp {
+namespace {
+
+constexpr duration first_reconnect_delay = std::chrono::milliseconds{100};
+constexpr duration reconnect_delay_max = std::chrono::seconds{5};
+/// A session that lasts this long has worked. One whose first dead letter fails does not clear the problem.
+constexpr duration stable_after = std::chrono::seconds{1};
+constexpr duration drain_time_max = std::chrono::seconds{2};
+
+}  // namespace
+
+/// Consumes on one connection and publishes dead letters on another. A broker that is short of memory stops reading
+/// from publishers, and must still receive the acknowledgements that free its memory.
+///
+/// A session never cancels its consumer. RabbitMQ would activate the next consumer while this one still has earlier
+/// messages. Closing the connection first returns those to the front of the queue.
+class source::session {
+ public:
+  session(source& owner, connector::inbound::partition_id partition)
+      : owner_(owner), consumer_(*owner.consumer_), partition_(partition), codec_(owner.settings_) {}
+
+  /// Returns without an error when the connector stops or is paused.
+  result<void> run() {
+    BV_TRY(connect());
+    const auto stable_at = steady_now() + stable_after;
+    auto drain_until = instant::max();
+    for (;;) {
+      const auto now = steady_now();
+      if (drain_until == instant::max() && (owner_.waiter_->stopping() || owner_.control_->paused()))
+        drain_until = now + drain_time_max;
+      const bool draining = drain_until != instant::max();
+      if (draining) deliveries_->set_reading(false);
+      BV_TRY(receive());
+      const auto turn_due = take_turn();
+      if (now >= stable_at) owner_.problem_.reset();
+      owner_.report(dead_letters_->blocked());
+      if (draining && (consumer_.unfinished() == 0 || now >= drain_until)) return deliveries_->transfer(received_);
+      deliveries_->set_reading(!draining && consumer_.room() > 0);
+      owner_.waiter_->wait({deliveries_->interest(), dead_letters_->interest()},
+                           std::min({turn_due, drain_until, deliveries_->due(), dead_letters_->due(),
+                                     owner_.problem_ ? stable_at : instant::max()}));
+    }
+  }
+
+ private:
+  result<void> connect() {
+    const auto& settings = owner_.settings_;
+    BV_ASSIGN(dead_letters_, connection::open(*owner_.broker_, owner_.id_ + " dead letters", *owner_.waiter_));
+    BV_TRY(dead_letters_->declare(topology_of(settings)));
+    BV_TRY(dead_letters_->enable_confirms());
+    BV_ASSIGN(deliveries_, connection::open(*owner_.broker_, owner_.id_, *owner_.waiter_));
+    return deliveries_->consume(settings.queue, static_cast<std::uint16_t>(settings.common.window_records));
+  }
+
+  result<void> receive() {
+    BV_TRY(deliveries_->transfer(received_));
+    for (auto& method : received_)
+      if (method.id == AMQP_BASIC_DELIVER_METHOD) consumer_.add(codec_.to_record(partition_, std::move(method)));
+    BV_TRY(dead_letters_->transfer(received_));
+    for (const auto& method : received_) {
+      if (method.id == AMQP_BASIC_RETURN_METHOD || method.id == AMQP_BASIC_NACK_METHOD)
+        return failure(publish_error(method, dead_letter_exchange(owner_.settings_)));
+      if (method.id == AMQP_BASIC_ACK_METHOD)
+        window_.confirm(method.tag, method.multiple, [&](auto stored) { consumer_.dead_letter_stored(stored); });
+    }
+    return {};
+  }
+
+  /// Returns when the next turn is due.
+  instant take_turn() {
+    const auto now = edge::machine_time();
+    const auto progress = consumer_.turn(now);
+    for (const auto& letter : progress.dead_letters) {
+      codec_.publish(letter, dead_letters_->output());
+      window_.add(letter.original.at);
+    }
+    for (const auto& finished : progress.acknowledgeable) {
+      amqp_basic_ack_t fields{.delivery_tag = static_cast<std::uint64_t>(finished.offset), .multiple = 1};
+      std::ignore = deliveries_->output().method(AMQP_BASIC_ACK_METHOD, &fields);
+      consumer_.confirm(finished);  // the broker's prefetch limits how far a redelivery reaches back
+    }
+    return progress.due ? steady_now() + (*progress.due - now) : instant::max();
+  }
+
+  source& owner_;
+  connector::inbound::consumer& consumer_;
+  const connector::inbound::partition_id partition_;
+  record_codec codec_;
+  std::unique_ptr<connection> dead_letters_, deliveries_;
+  confirm_window<connector::inbound::position> window_;
+  std::vector<broker_method> received_;
+};
+
+source::source(std::shared_ptr<broker> target, const std::string& name)
+    : broker_(std::move(target)), name_(name), id_("amqp." + name), settings_(broker_->config.sources.at(name)) {}
+
+source::~source() {
+  request_stop();
+  join();
+}
+
+result<void> source::declare(connector::registry& connectors) {
+  BV_ASSIGN(control_,
+            connectors.add_incoming({id_, "queue " + settings_.queue, [waiter = waiter_] { waiter->wake(); }}));
+  return {};
+}
+
+result<void> source::start(const edge::guard& entities) {
+  seed_ = std::random_device{}();
+  auto made = connector::inbound::consumer::make(
+      entities, settings_.common, {.protocol = "amqp", .seed = seed_, .wake = [waiter = waiter_] { waiter->wake(); }});
+  if (!made) return failure(made.error().kind, made.error().code, "[amqp.in." + name_ + "]: " + made.error().message);
+  consumer_ = std::move(*made);
+  thread_ = std::thread([this] { run(); });
+  return {};
+}
+
+void source::request_stop() { waiter_->stop(); }
+
+void source::join() {
+  if (thread_.joinable()) thread_.join();
+  consumer_.reset();
+}
+
+void source::run() {
+  std::mt19937_64 jitter(seed_);
+  auto delay = first_reconnect_delay;
+  instant reconnect_at;
+  connector::inbound::partition_id partition = 0;
+  while (!waiter_->stopping()) {
+    const bool paused = control_->paused();
+    if (paused) problem_.reset();
+    report();
+    if (paused || steady_now() < reconnect_at) {
+      waiter_->wait({}, paused ? instant::max() : reconnect_at);
+      continue;
+    }
+    ++partition;
+    const auto outcome = session(*this, partition).run();
+    consumer_->revoke(partition);
+    if (outcome) continue;
+    delay = problem_ ? std::min(2 * delay, reconnect_delay_max) : first_reconnect_delay;
+    reconnect_at = steady_now() + delay / 2 + delay / 2 * static_cast<std::int64_t>(jitter() % 1000) / 1000;
+    problem_ = outcome.error();
+  }
+}
+
+void source::report(const std::optional<error>& blocked) {
+  consumer_->synchronize(*control_, blocked ? blocked : problem_);
+}
+
+}  // namespace bv::amqp

@@ -1,5 +1,6 @@
 #include "tools/bench/benches.hpp"
 
+#include "tools/bench/brokers/amqp_bench.hpp"
 #include "tools/bench/brokers/kafka_bench.hpp"
 #include "tools/bench/catalogue/catalogue_bench.hpp"
 #include "tools/bench/growth/growth.hpp"
@@ -32,6 +33,7 @@ const std::vector<bench>& benches() {
       {"mqtt-reconnect", "10,000 MQTT devices resume their sessions after a kill -9", run_mqtt_reconnect},
       {"webhooks", "events of 640 carts to one quick receiver, signed and in order", run_webhooks},
       {"kafka", "events from the log through a connector to librdkafka's mock cluster", run_kafka},
+      {"amqp", "the same to a quorum queue of RabbitMQ", run_amqp, "BV_BENCH_AMQP_BROKER"},
       {"graphql-catalogue", "a page with 20 products and the cart, by GraphQL", run_graphql_catalogue},
       {"graphql-product", "a page with a product, four like it and the cart", run_graphql_product},
       {"graphql-orders", "a page with ten orders, their lines and payments, and the cart", run_graphql_orders},

@@ -16,6 +16,7 @@ struct bench {
   std::string_view name;
   std::string_view purpose;
   result<bench_result> (*run)(const bench_options&);
+  const char* required_variable = nullptr;  ///< `all` omits the benchmark unless the environment has it
 };
 
 /// All benchmarks, in the order in which they are documented. Those

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 #include <string>
 
 #include "tools/bench/benches.hpp"
@@ -35,6 +36,7 @@ int run_bench_command(const bench_command_options& options) {
   for (const auto& each : bench::benches()) {
     const bool of_the_subject = !is_one && each.name.starts_with(options.name + "-");
     if (options.name != "all" && options.name != each.name && !of_the_subject) continue;
+    if (options.name == "all" && each.required_variable && !std::getenv(each.required_variable)) continue;
     found = true;
     succeeded = run_one(each, options) && succeeded;
   }

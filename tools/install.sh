@@ -55,3 +55,26 @@ unpack_promtool() {
 }
 download_prometheus() { apt-get download -qq -o APT::Sandbox::User=root prometheus; }
 update_lists() { if [ "$(id -u)" -eq 0 ]; then apt-get update -qq; else sudo -n apt-get update -qq; fi; }
+
+# unpack_rabbitmq: the broker of the group `brokers` and its Erlang runtime, in build-rabbitmq. Their packages are not installed,
+# because RabbitMQ and epmd would run on this machine from then on.
+unpack_rabbitmq() {
+  [ -d build-rabbitmq/usr ] && return 0
+  local folder
+  folder=$(mktemp -d)
+  if (cd "$folder" && { download_rabbitmq || { update_lists && download_rabbitmq; }; } &&
+      for package in *.deb; do dpkg-deb -x "$package" . || exit 1; done) >/dev/null 2>&1; then
+    # Debian's start script ignores ERL_ROOTDIR.
+    # shellcheck disable=SC2016
+    sed -i 's|ROOTDIR=/usr/lib/erlang|ROOTDIR=$ERL_ROOTDIR|' "$folder"/usr/lib/erlang/{,erts-*/}bin/erl
+    mkdir -p build-rabbitmq
+    mv "$folder/usr" build-rabbitmq/
+  else
+    echo "RabbitMQ could not be fetched: the AMQP connector is not tested against a broker" >&2
+  fi
+  rm -rf "$folder"
+}
+download_rabbitmq() {
+  apt-get download -qq -o APT::Sandbox::User=root rabbitmq-server \
+    erlang-{asn1,base,crypto,eldap,ftp,inets,mnesia,os-mon,parsetools,public-key,runtime-tools,snmp,ssl,syntax-tools,tftp,tools,xmerl}
+}

@@ -2,7 +2,9 @@
 // refused"); what follows from it is decided here, against the committed state and the definition.
 
 #include <algorithm>
+#include <utility>
 
+#include "actors/runtime/refusal.hpp"
 #include "base/mutation.hpp"
 #include "sagas/engine/decisions/decisions.hpp"
 #include "sagas/engine/workflow/plan.hpp"
@@ -15,6 +17,27 @@ using run::rejected;
 
 /// The least pause before a workflow repeats a call that this node had no room for.
 constexpr duration overload_pause_min = std::chrono::milliseconds{500};
+
+/// While a remote handler is down, the pause is this part of the time since the step began, within these bounds.
+constexpr int outage_pause_divisor = 8;
+constexpr duration outage_pause_min = std::chrono::seconds{1}, outage_pause_max = std::chrono::seconds{10};
+
+/// Whether the call was not made because its target's handler is down or busy, or its read model is behind. A call that
+/// hangs while the handler responds to others has a longer retry hint, and does count as an attempt.
+bool waits_for_target(const run::broken& broken) {
+  const auto& code = broken.fault.code;
+  const bool handler_down =
+      code == "handler_unavailable" && std::cmp_less_equal(broken.retry_after_ms, runtime::passing_retry_after_ms);
+  return !broken.final && (handler_down || code == "handler_busy" || code == "read_models_behind");
+}
+
+/// Grows with time, because no attempts are counted and each pause is journaled.
+duration outage_pause(const run::state& now, const runtime::context& when) {
+  auto since = std::max(now.started_at, now.iteration_started_at);
+  for (const auto& step : now.steps) since = std::max(since, step.finished_at);
+  const auto pause = std::clamp((when.now - since) / outage_pause_divisor, outage_pause_min, outage_pause_max);
+  return linear_with_jitter(pause, 1, pause).pause_after(1, when.random);
+}
 
 std::string name_of_step(const run::state& now) {
   return now.current < now.steps.size() ? now.steps[now.current].name : std::string();
@@ -57,8 +80,11 @@ void break_step(const step& step, const run::state& now, unfolding& out, const r
     return out.happened(run::attempt_failed{broken.step, failures - 1, broken.fault, when.now + pause, when.now});
   }
   // The node has not made the call, so this was no attempt.
-  if (now.is_workflow && !broken.final && (broken.fault.code == "service_busy" || broken.fault.code == "overloaded")) {
-    const auto pause = std::max({policy.pause_after(failures, when.random), wished, overload_pause_min});
+  const bool node_busy =
+      now.is_workflow && !broken.final && (broken.fault.code == "service_busy" || broken.fault.code == "overloaded");
+  if (node_busy || waits_for_target(broken)) {
+    const auto least = node_busy ? overload_pause_min : outage_pause(now, when);
+    const auto pause = std::max({policy.pause_after(failures, when.random), wished, least});
     keep_results(now, out, broken);
     return out.happened(run::attempt_failed{broken.step, failures - 1, broken.fault, when.now + pause, when.now});
   }

@@ -142,6 +142,9 @@ result<run::proposal> to_proposal(workflow_decision decision) {
                        "the input to continue with must not exceed " + std::to_string(input_size_bytes_max) + " bytes");
                  },
                  [](workflow_rejection& rejection) -> proposed {
+                   if (rejection.code.empty())
+                     return failure(error_kind::internal, "handler_failed",
+                                    "the code of a rejection must not be empty");
                    return run::reject_run{to_fault({error_kind::conflict, rejection.code, rejection.message}, {})};
                  }},
       decision);

@@ -1,5 +1,6 @@
 #include "sagas/engine/linking/link_domains.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "sagas/engine/workflow/workflow.hpp"
@@ -66,6 +67,36 @@ result<void> link_reactions(std::vector<reaction>& rules, const shared_directory
   return {};
 }
 
+/// A remote handler converts a replaced event only for its own state, so followers get both events as they were stored.
+void warn_of_missed_events(const std::vector<domain>& all, const schema::aggregate_contract& contract,
+                           const schema::event_type& replaced, const runtime::note_handler& notes) {
+  const auto& successor = contract.events()[replaced.replaced_by.value()];
+  const auto warn = [&](const std::string& follower, const schema::event_type& handled) {
+    const auto& missed = &handled == &replaced ? successor : replaced;
+    notes({runtime::note_level::warning,
+           follower + " handles " + contract.name() + "." + handled.name + " but not " + contract.name() + "." +
+               missed.name + "; the replaced events of a remote aggregate are not converted, so handle both"});
+  };
+  for (const auto& hosted : all) {
+    for (const auto& model : hosted.views) {
+      const auto interests = model.rules->interests();
+      const bool handles_old = runtime::wanted(interests, contract.name(), replaced.ordinal);
+      if (handles_old != runtime::wanted(interests, contract.name(), successor.ordinal))
+        warn("the read model " + model.rules->name(), handles_old ? replaced : successor);
+    }
+    const auto reaction_to = [&](const schema::event_type& event) -> const reaction* {
+      const auto found = std::ranges::find_if(hosted.reactions, [&](const reaction& rule) {
+        return rule.type == contract.name() && rule.ordinal == event.ordinal;
+      });
+      return found == hosted.reactions.end() ? nullptr : &*found;
+    };
+    const auto *const to_old = reaction_to(replaced), *const to_new = reaction_to(successor);
+    if (to_old && !to_new) warn("the reaction " + to_old->name, replaced);
+    // Other reactions never see the events from before their deployment.
+    if (to_new && !to_old && hosted.replays_history) warn("the reaction " + to_new->name, successor);
+  }
+}
+
 }  // namespace
 
 result<std::optional<found_event>> link_event(const contract_directory& contracts, std::string_view name,
@@ -94,6 +125,10 @@ result<std::vector<domain>> link_domains(std::vector<domain> all, const runtime:
         }
     }
   }
+  for (const auto& hosted : all)
+    for (const auto& type : hosted.aggregates)
+      for (const auto& event : type->contract().events())
+        if (event.replaced_by && !type->upcasts() && notes) warn_of_missed_events(all, type->contract(), event, notes);
   return all;
 }
 

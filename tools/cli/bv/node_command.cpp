@@ -186,7 +186,11 @@ int run_node_command(const node_command_options& options) {
       std::fputs(to_text(problems).c_str(), stderr);
       return exit_usage;
     }
-    if (const auto whole = with_loaded_domains(options.runs, *config, [](const runtime::note&) {}); !whole) {
+    const auto print_warning = [](const runtime::note& note) {
+      if (note.level != runtime::note_level::info)
+        std::fprintf(stderr, "warning: %s\n", std::string(note.message).c_str());
+    };
+    if (const auto whole = with_loaded_domains(options.runs, *config, print_warning); !whole) {
       std::fputs(to_text(config_problems{whole.error()}).c_str(), stderr);
       return exit_usage;
     }

@@ -4,9 +4,11 @@
 #include <boost/json/monotonic_resource.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
+#include <charconv>
 #include <cmath>
 #include <lua.hpp>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "protocols/schema/json/json.hpp"
@@ -93,7 +95,11 @@ void push_scalar(lua_State* in, const json::value& value, const schema::field* o
         return lua_pushnumber(in, static_cast<double>(value.get_int64()));
       return lua_pushinteger(in, value.get_int64());
     case json::kind::uint64:
-      return lua_pushinteger(in, static_cast<lua_Integer>(value.get_uint64()));  // the same 64 bits
+      if (of && (is_real(of->of) || is_real(of->element)))
+        return lua_pushnumber(in, static_cast<double>(value.get_uint64()));
+      // Lua's integers are signed, so a larger one is a string, as in json.decode.
+      if (!std::in_range<lua_Integer>(value.get_uint64())) return push_text(in, std::to_string(value.get_uint64()));
+      return lua_pushinteger(in, static_cast<lua_Integer>(value.get_uint64()));
     case json::kind::double_: return lua_pushnumber(in, value.get_double());
     default: break;
   }
@@ -147,6 +153,7 @@ struct writer {
       case LUA_TBOOLEAN: out += lua_toboolean(in, index) != 0 ? "true" : "false"; return;
       case LUA_TNUMBER: return number(index, of);
       case LUA_TSTRING:
+        if (of && of->of == schema::kind::uint64) return large_integer(text_at(in, index));
         return of && of->of == schema::kind::enumeration ? enumerator(text_at(in, index), *of)
                                                          : text(text_at(in, index));
       case LUA_TTABLE: return table(index, of, depth);
@@ -168,19 +175,29 @@ struct writer {
 
   void number(int index, const schema::field* of) {
     if (lua_isinteger(in, index) != 0) {
-      const auto whole = lua_tointeger(in, index);
-      out += of && of->of == schema::kind::uint64 && whole < 0 ? std::to_string(static_cast<std::uint64_t>(whole))
-                                                               : std::to_string(whole);
+      out += std::to_string(lua_tointeger(in, index));
       return;
     }
     const double real = lua_tonumber(in, index);
     if (!std::isfinite(real))
       raise_invalid(in, "wrong_type", "a command can't hold " + std::to_string(real), of ? of->name : "");
+    // Arithmetic on the string of a large integer gives such a float.
+    if (of && schema::is_integer(of->of) && std::abs(real) >= 0x1p63)
+      raise_invalid(in, "number_out_of_range", "an integer above 2^63 - 1 must be a string of digits", of->name);
     // 4 / 2 is 2.0 in Lua, and a fine quantity.
     if (std::abs(real) < 9e15 && real == std::floor(real))
       out += std::to_string(static_cast<std::int64_t>(real));
     else
       out += json::serialize(json::value(real));
+  }
+
+  /// The reverse of push_scalar(). Any other string stays one, which the contract rejects.
+  void large_integer(std::string_view digits) {
+    std::uint64_t whole = 0;
+    const auto* const end = digits.data() + digits.size();
+    const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), whole);
+    if (parsed.ec != std::errc{} || parsed.ptr != end || std::in_range<lua_Integer>(whole)) return text(digits);
+    out += std::to_string(whole);
   }
 
   /// `timed_out` is as good as `timedOut`.

@@ -8,7 +8,9 @@
 #include <utility>
 
 #include "protocols/edge/json_text.hpp"
+#include "protocols/schema/json/base64.hpp"
 #include "protocols/schema/tombstone.hpp"
+#include "protocols/schema/validation.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/http/http_call.hpp"
 #include "sagas/engine/schedules/rule.hpp"
@@ -37,6 +39,7 @@ result<void> write_response(edge::json_text& out, bytes_view encoded) {
     schema::append_json_string(members += ':', value);
   }
   out.number("status", response.status).raw("headers", "{" + members + "}").text("body", response.body);
+  if (!schema::is_utf8(response.body)) out.text("bodyBase64", schema::to_base64(response.body));
   return {};
 }
 

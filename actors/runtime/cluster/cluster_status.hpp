@@ -38,7 +38,7 @@ struct peer_status {
   bool lives = false;                 ///< it answered, or somebody who did reaches it
   bool answers = false;               ///< when asked how it stands
   bool tells = false;                 ///< what follows; an earlier version does not
-  std::string unready_code, unready;  ///< why it is not ready, in its own words; empty if it is
+  std::string unready_code, unready;  ///< why it is not ready, or `handler_unavailable`; else empty
 };
 
 struct cluster_status {

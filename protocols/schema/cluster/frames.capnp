@@ -119,7 +119,7 @@ struct Welcome {
 # How a node stands, in its own words.
 struct NodeStatus {
   question @0 :UInt64 $Bv.doc("0 if status was not requested, or the node's version does not support it.");
-  code @1 :Text $Bv.doc("Why it is not ready, as /readyz has it; empty if it is.");
+  code @1 :Text $Bv.doc("Why it is not ready, as /readyz has it, or the warning handler_unavailable; otherwise empty.");
   message @2 :Text;
   leads @3 :List(LedShard);
 }

@@ -129,7 +129,7 @@ result<void> running_node::parts::make_node() {
                                 .flight = flight};
   BV_ASSIGN(options.settings, domain_settings(config, whole));
   if (seat.links) {
-    seat.options.readiness = [this] { return ready->check(); };
+    seat.options.readiness = [this] { return ready->check().and_then([this] { return check_health(whole); }); };
     seat.options.on_expelled = [this](const error& why) { expel(why); };
     options.cluster = seat.options;
   }
@@ -218,6 +218,7 @@ result<std::unique_ptr<running_node>> running_node::start(const node_config& con
   made->make_readiness();
   BV_TRY(made->protocols->serve(*made->door));
   made->attach_sagas();
+  static_cast<void>(check_health(made->whole));  // starts the checks
   made->node->start([p = made.get()](result<void> outcome) { p->recovered(std::move(outcome)); });
   return std::unique_ptr<running_node>(new running_node(std::move(made)));
 }

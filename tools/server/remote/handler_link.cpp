@@ -64,7 +64,9 @@ handler_link::~handler_link() {
     const std::lock_guard lock(guard_);
     stopping_ = true;
   }
+  stop_requested_.notify_all();
   for (auto* const each : {&batched_, &isolated_}) each->changed.notify_all();
+  if (health_checks_.joinable()) health_checks_.join();
   for (auto* const each : {&batched_, &isolated_})
     for (auto& thread : each->threads) thread.join();
   for (const auto* const each : {&batched_, &isolated_})
@@ -156,18 +158,28 @@ bool handler_link::send_batch(lane& from, http_client::connection& line, bool li
   if (sent.empty()) return false;
 
   std::unique_lock lock(guard_);
-  const auto began = under_way_.insert(clock::now());
+  // A handler that is still blocked by a suspected call would run the repeated one next, and never catch up.
+  if (away_ && &from == &isolated_) {
+    lock.unlock();
+    if (const auto probed = probe(probe_timeout_max); !probed) {
+      on_away(std::move(sent), probed.error().message);
+      return true;
+    }
+    lock.lock();
+  }
+  const auto began = clock::now();
+  const auto request = under_way_.insert(began);
   const bool was_away = away_.has_value();
   lock.unlock();
   const auto answer = exchange(line, line_is_old, calls.request(how_.manifest));
   lock.lock();
-  under_way_.erase(began);
+  under_way_.erase(request);
   if (!answer) {
     lock.unlock();
-    on_no_answer(std::move(sent), answer.error(), was_away);
+    on_no_answer(std::move(sent), answer.error(), began, was_away);
     return true;
   }
-  away_.reset();
+  on_answer();
   if (!hanging_.empty())
     for (const auto& answered : sent) hanging_.on_answered(name_of_call(answered.what));
   lock.unlock();
@@ -176,38 +188,84 @@ bool handler_link::send_batch(lane& from, http_client::connection& line, bool li
   return true;
 }
 
-bool handler_link::answers_probe() {
-  if (const std::lock_guard lock(guard_); stopping_) return false;
-  http_client::connection line(to_.server, {.within = std::min(how_.timeout, probe_timeout_max),
-                                            .body_size_bytes_max = answer_size_bytes_max,
-                                            .authority = how_.authority});
-  return exchange(line, false, batch(0).request()).has_value();
+void handler_link::on_answer() {
+  away_.reset();
+  healthy_ = true;
+  answered_at_ = clock::now();
 }
 
-void handler_link::on_no_answer(std::vector<waiting_call> sent, const error& why, bool was_away) {
+result<void> handler_link::probe(std::chrono::milliseconds timeout_max) {
+  if (const std::lock_guard lock(guard_); stopping_)
+    return failure(error_kind::unavailable, "stopping", "the node is stopping");
+  http_client::connection line(to_.server, {.within = std::min(how_.timeout, timeout_max),
+                                            .body_size_bytes_max = answer_size_bytes_max,
+                                            .authority = how_.authority});
+  BV_TRY(exchange(line, false, batch(0).request()));
+  const std::lock_guard lock(guard_);
+  on_answer();
+  return {};
+}
+
+result<void> handler_link::health() {
+  const std::lock_guard lock(guard_);
+  if (!stopping_ && !health_checks_.joinable()) health_checks_ = std::thread([this] { check_health(); });
+  if (healthy_) return {};
+  return failure(error_kind::unavailable, "handler_unavailable", "the handler " + how_.name + " does not respond");
+}
+
+void handler_link::check_health() {
+  std::unique_lock lock(guard_);
+  do {
+    const auto began = clock::now();
+    if (healthy_ && !away_ && began - answered_at_ < idle_after) continue;
+    lock.unlock();
+    const auto probed = probe(health_timeout_max);
+    lock.lock();
+    if (probed || stopping_ || answered_at_ > began || !std::exchange(healthy_, false) || !how_.notes) continue;
+    how_.notes({runtime::note_level::warning,
+                "the handler " + how_.name + " fails its health check: " + probed.error().message});
+  } while (!stop_requested_.wait_for(lock, health_interval, [this] { return stopping_; }));
+}
+
+void handler_link::on_no_answer(std::vector<waiting_call> sent, const error& why, clock::time_point began,
+                                bool was_away) {
+  std::unique_lock lock(guard_);
+  const bool failed_first = std::exchange(failed_at_, clock::now()) < began && !was_away;
+  lock.unlock();
   const bool timed_out = why.kind == error_kind::timeout;
-  const bool handler_up = timed_out && answers_probe();
+  const bool handler_up = timed_out && probe(probe_timeout_max).has_value();
   const bool alone = sent.size() == 1;
   const auto first = name_of_call(sent.front().what);
   auto cause = why.message;
-  std::chrono::milliseconds pause{};
+  hanging_calls::entry culprit;
 
-  std::unique_lock lock(guard_);
-  // A handler with one thread answers no probe while it hangs, so the request that silenced it is suspected too.
+  lock.lock();
+  // A handler with one thread answers no probe while it hangs, so the request that silenced it is suspected too. Requests
+  // that time out after that one have only waited for it.
   if (handler_up || (timed_out && !was_away)) {
     for (const auto& unanswered : sent) hanging_.suspect(name_of_call(unanswered.what));
-    if (alone) pause = hanging_.on_timeout(first, clock::now());
+    if (alone && (handler_up || failed_first)) culprit = hanging_.on_timeout(first, clock::now());
     cause += "; the request held " + first + (alone ? "" : " and " + std::to_string(sent.size() - 1) + " more calls");
   }
-  if (handler_up) {
-    away_.reset();
-    hung_at_ = clock::now();
-    lock.unlock();
-    if (alone) return sent.front().what.done(failure(call_hangs(cause, pause)));
-    for (auto& unanswered : sent) submit(std::move(unanswered));
-    return;
+  const bool gives_up =
+      culprit.timeouts >= json_call_timeouts_max && std::holds_alternative<json_call>(sent.front().what.question);
+  if (gives_up) hanging_.on_failed(first);
+  if (handler_up) hung_at_ = clock::now();
+  lock.unlock();
+  if (gives_up) {
+    sent.front().what.done(failure(handler_failure("it has exceeded [remote] timeout_ms " +
+                                                   std::to_string(culprit.timeouts) + " times; it must not block")));
+    sent.clear();
   }
+  if (!handler_up) return on_away(std::move(sent), cause);
+  for (auto& unanswered : sent)
+    alone ? unanswered.what.done(failure(call_hangs(cause, culprit.pause))) : submit(std::move(unanswered));
+}
+
+void handler_link::on_away(std::vector<waiting_call> sent, const std::string& cause) {
+  std::unique_lock lock(guard_);
   away_ = handler_away(cause);
+  failed_at_ = clock::now();
   // The calls that waited behind this request would only wait as long again.
   for (auto* const each : {&batched_, &isolated_})
     for (auto& behind : std::exchange(each->waiting, {})) sent.push_back(std::move(behind));

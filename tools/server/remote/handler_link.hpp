@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "actors/runtime/entities/remote_type.hpp"
+#include "actors/runtime/note.hpp"
 #include "protocols/http_client/connection.hpp"
 #include "tools/server/remote/batch.hpp"
 #include "tools/server/remote/hanging_calls.hpp"
@@ -25,6 +26,8 @@ struct link_options {
   std::size_t connections = 2;
   std::string authority;      ///< PEM file of who vouches for handlers; empty: the system's authorities
   std::string manifest = {};  ///< the digest of the handler's manifest, if it has one
+  std::string name = {};      ///< the handler's address, for messages
+  runtime::note_handler notes = {};
 };
 
 /// The way to one handler. Each connection has a thread, which takes all calls that have come meanwhile as one batch,
@@ -43,6 +46,11 @@ class handler_link {
   /// A handler that was away and takes this long over the next request still is: nobody else waits for it.
   static constexpr std::chrono::milliseconds doubt_after{100};
   static constexpr std::chrono::milliseconds probe_timeout_max{500};
+  /// Health checks are sent to a handler that has not responded for `idle_after`, or whose last request has failed.
+  static constexpr std::chrono::seconds health_interval{1}, health_timeout_max{2}, idle_after{5};
+  /// A json_call fails with `handler_failed` at this many timeouts of its own. Its sender would retry it without limit,
+  /// and each attempt can block the whole handler.
+  static constexpr int json_call_timeouts_max = 3;
   /// A call that was held up by a hanging one may wait for this many timeouts instead of one.
   static constexpr int held_up_timeouts_max = 4;
 
@@ -59,6 +67,9 @@ class handler_link {
 
   /// Errors: those of a batch; `handler_unavailable`, `handler_busy`.
   void send(call what);
+
+  /// Error `handler_unavailable` while the handler fails its health checks. The first call starts them. Does not block.
+  result<void> health();
 
  private:
   using clock = std::chrono::steady_clock;
@@ -83,8 +94,14 @@ class handler_link {
   std::optional<waiting_call> take(lane& from);
   /// False: there was nothing to send.
   bool send_batch(lane& from, http_client::connection& line, bool line_is_old);
-  void on_no_answer(std::vector<waiting_call> sent, const error& why, bool was_away);
-  bool answers_probe();
+  void on_no_answer(std::vector<waiting_call> sent, const error& why, clock::time_point began, bool was_away);
+  /// Fails these calls and all that wait.
+  void on_away(std::vector<waiting_call> sent, const std::string& cause);
+  /// With `guard_` locked.
+  void on_answer();
+  /// Sends an empty request on a new connection.
+  result<void> probe(std::chrono::milliseconds timeout_max);
+  void check_health();
   result<std::string> exchange(http_client::connection& line, bool line_is_old, std::string request);
   void go_on(waiting_call one, result<runtime::remote_outcome> said);
 
@@ -93,7 +110,11 @@ class handler_link {
   std::mutex guard_;
   lane batched_, isolated_;
   hanging_calls hanging_;
-  clock::time_point hung_at_;  ///< when a request last timed out while the handler was up
+  clock::time_point hung_at_;                  ///< when a request last timed out while the handler was up
+  clock::time_point answered_at_, failed_at_;  ///< of the latest requests
+  std::thread health_checks_;
+  std::condition_variable stop_requested_;
+  bool healthy_ = true;
   std::size_t waiting_size_bytes_ = 0;
   std::multiset<clock::time_point> under_way_;  ///< since when
   std::optional<error> away_;                   ///< why the last request failed, if it did

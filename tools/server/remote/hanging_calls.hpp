@@ -19,6 +19,7 @@ class hanging_calls {
   struct entry {
     std::chrono::milliseconds pause{};  ///< zero until it has timed out in a request of its own
     instant blocked_until;
+    int timeouts = 0;  ///< in requests of its own
   };
 
   [[nodiscard]] bool empty() const { return calls_.empty(); }
@@ -33,15 +34,18 @@ class hanging_calls {
     calls_.try_emplace(name);
   }
 
-  /// The call timed out in a request of its own. Returns the pause before the next attempt. The first pause is only a
-  /// hint, because one timeout may be an accident.
-  std::chrono::milliseconds on_timeout(const std::string& name, instant now) {
+  /// The call timed out in a request of its own. The first pause is only a hint, because one timeout may be an accident.
+  entry on_timeout(const std::string& name, instant now) {
     suspect(name);
     auto& call = calls_.at(name);
     call.pause = std::clamp(2 * call.pause, pause_min, pause_max);
     if (call.pause > pause_min) call.blocked_until = now + call.pause;
-    return call.pause;
+    ++call.timeouts;
+    return call;
   }
+
+  /// The call stays suspected, but its next attempt counts as the first.
+  void on_failed(const std::string& name) { calls_.at(name) = {}; }
 
   void on_answered(const std::string& name) { calls_.erase(name); }
 

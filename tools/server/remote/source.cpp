@@ -126,14 +126,15 @@ class linked_type final : public runtime::remote_type {
 };
 
 result<std::shared_ptr<handler_link>> make_link(const remote_settings& chosen, const std::string& handler,
-                                                std::string digest = {}) {
+                                                const runtime::note_handler& notes, std::string digest = {}) {
   BV_ASSIGN(auto url, url_of(handler));
   return std::make_shared<handler_link>(
-      std::move(url), link_options{chosen.timeout, chosen.connections, chosen.authority, std::move(digest)});
+      std::move(url),
+      link_options{chosen.timeout, chosen.connections, chosen.authority, std::move(digest), handler, notes});
 }
 
 /// No handler is asked anything: a node starts without them.
-result<tools::loaded_domains> load_remote(const remote_settings& chosen) {
+result<tools::loaded_domains> load_remote(const remote_settings& chosen, const runtime::note_handler& notes) {
   tools::loaded_domains loaded;
   BV_ASSIGN(const auto types, declared_types::read(chosen.contracts));
   if (chosen.aggregates.empty() && chosen.manifests.empty()) return loaded;
@@ -143,7 +144,7 @@ result<tools::loaded_domains> load_remote(const remote_settings& chosen) {
   std::vector<std::shared_ptr<manifest>> manifests;
   for (const auto& [file, handler] : chosen.manifests) {
     BV_ASSIGN(const auto read, manifest::read(file));
-    BV_ASSIGN(links[handler], make_link(chosen, handler, read->digest()));
+    BV_ASSIGN(links[handler], make_link(chosen, handler, notes, read->digest()));
     const auto send = [link = links[handler]](json_call call, runtime::remote_type::outcome_handler done) {
       link->send({nullptr, std::move(call), [done = std::move(done)](result<runtime::remote_outcome> outcome) {
                     // The link's own message is advice for the sender of a command.
@@ -161,12 +162,14 @@ result<tools::loaded_domains> load_remote(const remote_settings& chosen) {
     known->keep(contract);
     auto& link = links[one.handler];
     if (!link) {
-      BV_ASSIGN(link, make_link(chosen, one.handler));
+      BV_ASSIGN(link, make_link(chosen, one.handler, notes));
     }
     shared.aggregates.push_back(
         std::make_shared<linked_type>(one, std::make_shared<handlers_contract>(std::move(contract)), link));
   }
   loaded.domains.push_back(std::move(shared));
+  loaded.health_checks.reserve(links.size());
+  for (const auto& entry : links) loaded.health_checks.emplace_back([link = entry.second] { return link->health(); });
   if (manifests.empty()) return loaded;
   loaded.link = [known, manifests](std::vector<domain>& all) -> result<void> {
     known->fill(all);
@@ -195,8 +198,8 @@ tools::domain_source source() {
                   .key("timeout_ms", config::span<std::chrono::milliseconds>(10, 60'000), &remote_settings::timeout)
                   .key("connections", config::integer(1, 64), &remote_settings::connections)
                   .key("authority", config::file(), &remote_settings::authority),
-          .load = [](const tools::node_config& config, const std::vector<domain>&, const runtime::note_handler&) {
-            return load_remote(config.of<remote_settings>());
+          .load = [](const tools::node_config& config, const std::vector<domain>&, const runtime::note_handler& notes) {
+            return load_remote(config.of<remote_settings>(), notes);
           }};
 }
 

@@ -90,6 +90,8 @@ member_health health_of(const runtime::peer_status& who) {
     return member_health{std::move(word), counts ? std::move(trouble) : std::string()};
   };
   if (who.tells && who.unready_code.empty()) return {"ok", {}};
+  if (who.tells && who.unready_code == "handler_unavailable")
+    return troubled(who.unready_code, "is ready, but " + who.unready);
   if (who.tells) return troubled(who.unready_code, "is not ready: " + who.unready);
   if (who.answers) return {"unknown", {}};
   if (who.reached) return troubled("silent", "does not respond");

@@ -9,7 +9,7 @@ namespace bv::tools {
 
 /// How a member is doing, in one word for a table, and what is wrong with it, if that is so.
 struct member_health {
-  /// `ok`, `unreachable`, `silent`, `unknown` (of an earlier version), or why it is not ready, as `disk_full`.
+  /// `ok`, `unreachable`, `silent`, `unknown` (of an earlier version), `handler_unavailable`, or a readiness code.
   std::string word;
   std::string trouble;  ///< for people; empty if nobody has to do anything
 };

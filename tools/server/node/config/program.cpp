@@ -40,12 +40,20 @@ result<void> check_names(const std::vector<domain>& all) {
   return {};
 }
 
+result<void> check_health(const program& hosted) {
+  result<void> health;
+  for (const auto& check : hosted.health_checks)
+    if (auto outcome = check(); health) health = std::move(outcome);
+  return health;
+}
+
 result<program> with_loaded_domains(program of, const node_config& config, const runtime::note_handler& notes) {
   auto all = *of.domains;
   std::vector<decltype(loaded_domains::link)> links;
   for (const auto& source : of.sources) {
     BV_ASSIGN(auto loaded, source.load(config, all, notes));
     std::ranges::move(loaded.domains, std::back_inserter(all));
+    std::ranges::move(loaded.health_checks, std::back_inserter(of.health_checks));
     if (loaded.link) links.push_back(std::move(loaded.link));
   }
   for (const auto& link : links) BV_TRY(link(all));

@@ -12,6 +12,10 @@ namespace bv::tools {
 
 struct node_config;
 
+/// Whether a process that the domains depend on responds. A failure is a warning: the node stays ready. The first call
+/// starts the checks. Does not block. Threads: any.
+using health_check = std::function<result<void>()>;
+
 /// What a domain_source has loaded.
 struct loaded_domains {
   /// Implicit, because most sources have nothing to link.
@@ -21,6 +25,7 @@ struct loaded_domains {
   /// Called after all sources have loaded, to resolve references to the domains of later sources. It may change only
   /// the source's own elements of `all`. Null: there are no such references.
   std::function<result<void>(std::vector<domain>& all)> link;
+  std::vector<health_check> health_checks;
 };
 
 /// Domains that are not compiled in: a table of the config says where they are.
@@ -38,7 +43,11 @@ struct program {
   domain_list domains;
   edge::protocol_list protocols;
   std::vector<domain_source> sources = {};
+  std::vector<health_check> health_checks = {};  ///< of the loaded domains
 };
+
+/// The error of the first of its health checks that fails.
+result<void> check_health(const program& hosted);
 
 /// Error `aggregate_name_taken`, with the files of both: whoever asks for one of them would get the other.
 result<void> check_aggregate_names(std::vector<const schema::aggregate_contract*> all);

@@ -11,33 +11,33 @@ namespace {
 
 using error_text = std::array<char, 512>;
 
-const char* problem_code(rd_kafka_resp_err_t code) {
+}  // namespace
+
+error problem_of(rd_kafka_resp_err_t code, std::string text) {
   switch (code) {
     case RD_KAFKA_RESP_ERR__TRANSPORT:
     case RD_KAFKA_RESP_ERR__RESOLVE:
     case RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN:
     case RD_KAFKA_RESP_ERR__TIMED_OUT:
     case RD_KAFKA_RESP_ERR__TIMED_OUT_QUEUE:
-    case RD_KAFKA_RESP_ERR__WAIT_COORD: return "kafka_unreachable";
+    case RD_KAFKA_RESP_ERR__WAIT_COORD: return {error_kind::unavailable, "kafka_unreachable", std::move(text)};
     case RD_KAFKA_RESP_ERR__AUTHENTICATION:
-    case RD_KAFKA_RESP_ERR_SASL_AUTHENTICATION_FAILED: return "kafka_authentication_failed";
-    case RD_KAFKA_RESP_ERR__SSL: return "kafka_tls_failed";
+    case RD_KAFKA_RESP_ERR_SASL_AUTHENTICATION_FAILED:
+      return {error_kind::unavailable, "kafka_authentication_failed", std::move(text)};
+    case RD_KAFKA_RESP_ERR__SSL: return {error_kind::unavailable, "kafka_tls_failed", std::move(text)};
     case RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC:
     case RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION:
-    case RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART: return "kafka_topic_missing";
+    case RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART:
+      return {error_kind::unavailable, "kafka_topic_missing", std::move(text)};
     case RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED:
     case RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED:
-    case RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED: return "kafka_not_authorized";
+    case RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED:
+      return {error_kind::unavailable, "kafka_not_authorized", std::move(text)};
     case RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE:
-    case RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE: return "kafka_batch_too_large";
-    default: return "kafka_error";
+    case RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE:
+      return {error_kind::unavailable, "kafka_batch_too_large", std::move(text)};
+    default: return {error_kind::unavailable, "kafka_error", std::move(text)};
   }
-}
-
-}  // namespace
-
-error problem_of(rd_kafka_resp_err_t code, std::string_view text) {
-  return {error_kind::unavailable, problem_code(code), std::string(text)};
 }
 
 std::optional<error> failure_in(rd_kafka_event_t* event) {

@@ -6,7 +6,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <string_view>
+#include <string>
 
 #include "protocols/kafka/client_options.hpp"
 #include "protocols/kafka/settings.hpp"
@@ -28,7 +28,7 @@ using partition_list_ptr =
 result<configuration_ptr> make_configuration(const property_map& properties);
 
 /// The problem that operators see for one of librdkafka's errors.
-error problem_of(rd_kafka_resp_err_t code, std::string_view text);
+error problem_of(rd_kafka_resp_err_t code, std::string text);
 /// Of an event of type ERROR. Nothing for a connection error, from which librdkafka recovers by itself.
 std::optional<error> failure_in(rd_kafka_event_t* event);
 

@@ -48,4 +48,18 @@ result<bool> read_on(event_log& log, log_cursor& at, std::size_t size_bytes_max,
   return more;
 }
 
+result<selection_start> find_selected(event_log& log, storage::shard_id shard, storage::event_offset after,
+                                      const event_selection& selection, std::size_t size_bytes_max) {
+  constexpr std::size_t page_bytes = 64 * 1024;
+  const auto end = log.end(shard);
+  for (std::size_t read_bytes = 0; read_bytes < size_bytes_max && after < end; read_bytes += page_bytes) {
+    BV_ASSIGN(const auto page, log.read_kept(shard, after, page_bytes, selection.interests));
+    for (const auto& event : page.events)
+      if (selection.tenant.empty() || event.entity.tenant() == selection.tenant)
+        return selection_start{storage::event_offset{event.offset.value - 1}, event.at};
+    after = page.through;
+  }
+  return selection_start{after, std::nullopt};
+}
+
 }  // namespace bv::runtime

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -101,5 +102,20 @@ result<log_cursor> resume_cursor(event_log& log, std::string_view text);
 /// if some shard has more still. After an error `at` may have moved; who must not miss anything reads on from a copy.
 result<bool> read_on(event_log& log, log_cursor& at, std::size_t size_bytes_max, std::span<const event_interest> wanted,
                      const std::function<result<void>(event_page&)>& take);
+
+/// Some kinds of events, of one tenant or of all.
+struct event_selection {
+  std::vector<event_interest> interests = {};  ///< not empty
+  std::string tenant = {};                     ///< empty: all
+};
+
+struct selection_start {
+  storage::event_offset after;  ///< no selected event precedes this position
+  std::optional<timestamp> at;  ///< of the event that follows it; nothing if none was found
+};
+
+/// Looks for the first retained event of the selection after `after`, in about `size_bytes_max` of a shard's log.
+result<selection_start> find_selected(event_log& log, storage::shard_id shard, storage::event_offset after,
+                                      const event_selection& selection, std::size_t size_bytes_max);
 
 }  // namespace bv::runtime

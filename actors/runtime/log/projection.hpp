@@ -41,6 +41,14 @@ class remote_page {
   virtual result<void> apply(const logged_event& event, projection_rows& rows) const = 0;
 };
 
+class projection_view;
+
+/// Events that retention and erasure must keep, for a reader whose position is stored in an entity.
+struct retention_hold {
+  event_selection events;
+  std::string after;  ///< a cursor; empty for the beginning of the log
+};
+
 /// A read model: a table computed from the log, event by event. The rows of a page of events are written
 /// in one piece with the cursor, so each event counts exactly once. A pure function of the rows
 /// and the event; keys that start with a zero byte belong to the runtime.
@@ -63,6 +71,13 @@ class projection {
   virtual bool caches_rows() const { return true; }
   /// An error or an exception stops the read model at this event; the rest of the node continues.
   virtual result<void> apply(const logged_event& event, projection_rows& rows) const = 0;
+
+  /// True if retention asks holds() before each round.
+  virtual bool holds_events() const { return false; }
+  /// Computed from the read model's own table. Threads: any.
+  virtual result<std::vector<retention_hold>> holds(const projection_view& /*view*/, timestamp /*now*/) const {
+    return std::vector<retention_hold>{};
+  }
 
   /// True if open_page() replaces apply(). Only the read model's own queries then wait for it.
   virtual bool is_remote() const { return false; }

@@ -20,10 +20,21 @@ result<storage::event_offset> passed_by_followers(storage::journal& log, storage
   storage::event_offset passed{~std::uint64_t{0}};
   for (const auto& one : followers) {
     if (!wanted(one.wanted, type)) continue;
-    BV_ASSIGN(const auto cursor, log.read_cursor(one.name, shard));
+    BV_ASSIGN(const auto cursor, one.passed.empty() ? log.read_cursor(one.name, shard) : one.passed[shard.value]);
     passed = std::min(passed, cursor);
   }
   return passed;
+}
+
+result<log_follower> follower_of(const retention_hold& hold, event_log& log) {
+  constexpr std::size_t searched_bytes_max = std::size_t{64} << 20;
+  BV_ASSIGN(auto cursor, resume_cursor(log, hold.after));
+  for (std::uint16_t shard = 0; shard < log.shard_count(); ++shard) {
+    auto& offset = cursor.offsets[shard];
+    BV_ASSIGN(const auto start, find_selected(log, storage::shard_id{shard}, offset, hold.events, searched_bytes_max));
+    offset = start.after;
+  }
+  return log_follower{{}, hold.events.interests, std::move(cursor.offsets)};
 }
 
 result<void> check_retention(std::span<const retention_rule> rules,

@@ -20,7 +20,9 @@
 namespace bv::runtime {
 
 class aggregate_type;
+class event_log;
 class projection;
+struct retention_hold;
 
 struct retention_options {
   std::vector<retention_rule> rules;  ///< of all other types events are kept for ever
@@ -48,7 +50,12 @@ std::string dropped_cursor(std::string_view type);
 struct log_follower {
   std::string name;
   std::vector<event_interest> wanted;
+  std::vector<storage::event_offset> passed = {};  ///< by shard; if empty, the journal has a cursor of that name
 };
+
+/// A follower that stands directly before each shard's first held event, or at its end if there is none. The reader
+/// therefore need not store a new position when it has only passed events that it does not want.
+result<log_follower> follower_of(const retention_hold& hold, event_log& log);
 
 /// What all followers of the type have dealt with, as far as this node knows: the next leader continues from there.
 result<storage::event_offset> passed_by_followers(storage::journal& log, storage::shard_id shard,

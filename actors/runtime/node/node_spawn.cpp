@@ -206,9 +206,12 @@ result<void> node::parts::spawn_followers() {
   const auto erasable = erasable_types(options.aggregates, options.projections, options.notes);
   if (!options.retention.rules.empty() || !erasable.empty()) {
     recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));  // no shard's: it is busy for long
+    std::vector<retention_runner::holder> holders;
+    for (const auto& rules : options.projections)
+      if (rules->holds_events()) holders.push_back({rules, known.by_name.at(rules->name())});
     followers.push_back(system.spawn<retention_runner>(retention_runner::environment{
         store, log, time, mailer.shards, recoverers.back(), options.handlers, links ? &links->features() : nullptr,
-        options.notes, options.retention, erasable, ways}));
+        options.notes, options.retention, erasable, ways, std::move(holders)}));
   }
   follow_runners runners;
   for (const auto& [name, runner] : projection_runners)

@@ -47,12 +47,42 @@ void retention_runner::begin_round() {
   at_ = 0;
   dropped_bytes_ = 0;
   if (around_.features && !around_.features->speaks(feature::retention)) return rest();
+  if (!holders_current_ && !around_.holders.empty()) return await_holders();
   // Built-in rules exist on every node. Where their types are not in use, a round is this one step.
   in_background([this] {
+    if (const auto read = read_holds(); !read) {
+      if (read.error().code != "projection_not_ready")
+        around_.notes({note_level::warning, "retention is stalled: " + describe(read.error())});
+      return caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this] { rest(); }});
+    }
     for (auto& one : places_)
       if (!one.has_entities) one.has_entities = !skip_unused_type(around_.store, one.shard, one.rule).value_or(false);
     caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this] { begin_place(); }});
   });
+}
+
+/// A node that is catching up may have old events of one shard, but not yet the entity in another that holds them.
+void retention_runner::await_holders() {
+  around_.entities.when_current({}, [this, weak = address()](const result<void>& current) {
+    const auto self = caf::actor_cast<caf::actor>(weak);
+    if (!self) return;
+    caf::anon_send(self, run_action{[this, current] {
+                     holders_current_ = current.has_value();
+                     holders_current_ ? begin_round() : rest();
+                   }});
+  });
+}
+
+result<void> retention_runner::read_holds() {
+  followers_.resize(around_.handlers.size());
+  for (const auto& [rules, view] : around_.holders) {
+    BV_ASSIGN(const auto holds, rules->holds(*view, around_.time.now()));
+    for (const auto& hold : holds) {
+      BV_ASSIGN(auto follower, follower_of(hold, around_.log));
+      followers_.push_back(std::move(follower));
+    }
+  }
+  return {};
 }
 
 void retention_runner::begin_place() {

@@ -29,6 +29,11 @@ namespace bv::runtime {
 /// background_work. Runs on CAF's scheduler; takes run_action.
 class retention_runner final : public mailed_actor {
  public:
+  /// A read model that says which events to keep: projection::holds().
+  struct holder {
+    std::shared_ptr<const projection> rules;
+    std::shared_ptr<const projection_view> view;
+  };
   struct environment {
     storage::store& store;
     committed_log& log;
@@ -41,6 +46,7 @@ class retention_runner final : public mailed_actor {
     retention_options wanted;
     contract_list erasable;
     gateway& entities;
+    std::vector<holder> holders;
   };
 
   retention_runner(caf::actor_config& config, environment around);
@@ -67,6 +73,9 @@ class retention_runner final : public mailed_actor {
 
   void rest();
   void begin_round();
+  void await_holders();
+  /// In the background.
+  result<void> read_holds();
   void begin_place();
   void measure();
   void go_on();
@@ -86,7 +95,8 @@ class retention_runner final : public mailed_actor {
   void stumble(const error& why);
 
   environment around_;
-  std::vector<log_follower> followers_;
+  std::vector<log_follower> followers_;  ///< the handlers, then this round's holds
+  bool holders_current_ = false;
   const std::size_t shard_count_;
   std::vector<place> places_;
   std::size_t at_ = 0;                    ///< place of this round

@@ -19,7 +19,7 @@ DOMAIN_KNOWN_IN = {
     "tools/cli/library": "people and their logins are in every program",
 }
 # Every program has the contracts of these domains, so any folder above the domains may include them.
-PLATFORM_DOMAINS = ["devices", "identity", "mqtt", "notifications", "telemetry", "webhooks"]
+PLATFORM_DOMAINS = ["connectors", "devices", "identity", "mqtt", "notifications", "telemetry", "webhooks"]
 # These domains are written as an outside developer would write them: against include/bitvelocity.
 PUBLIC_API_DOMAINS = ["chat", "feed", "support"]
 CONTRACT_HEADER = re.compile(r"^(actors/domains/\w+/contracts/\w+|protocols/schema/common)\.hpp$")

@@ -6,6 +6,7 @@ domains = [
   'storefront',
   'notifications',
   'webhooks',
+  'connectors',
   'catalogue',
   'providers',
   'telemetry',
@@ -17,14 +18,14 @@ domains = [
 ]
 
 if not alone
-  domains = ['identity', 'notifications', 'webhooks', 'telemetry', 'mqtt', 'devices']  # the platform's own
+  domains = ['identity', 'notifications', 'webhooks', 'connectors', 'telemetry', 'mqtt', 'devices']  # the platform's own
 endif
 
 # Domains that are compiled together, which saves parsing the same headers again. A library follows those that its
 # domains need, and so does a domain within a library. A domain that is not listed here gets a library of its own.
 # The first must not need the shop, because libbitvelocity.so contains it.
 libraries = {
-  'platform_domains': ['identity', 'webhooks', 'telemetry', 'mqtt'],
+  'platform_domains': ['identity', 'webhooks', 'connectors', 'telemetry', 'mqtt'],
   'commerce': ['commerce'],
   'catalogue': ['catalogue'],
   'payments': ['payments', 'storefront', 'providers'],

@@ -1,5 +1,5 @@
 # The platform as others link it: bv::run(), the shared library, and what builds their contracts.
-library_needs = [cli_dep, identity_dep, webhooks_dep, mqtt_dep, simulation_deps]
+library_needs = [cli_dep, identity_dep, webhooks_dep, connectors_dep, mqtt_dep, simulation_deps]
 public_lib = static_library('public', 'run.cpp', 'service_doubles.cpp', include_directories: [root_inc, public_inc], dependencies: library_needs)
 public_dep = declare_dependency(link_with: public_lib, include_directories: [root_inc, public_inc], dependencies: library_needs)
 

@@ -2,6 +2,7 @@
 #include <memory>
 #include <utility>
 
+#include "actors/domains/connectors/connectors.hpp"
 #include "actors/domains/identity/identity.hpp"
 #include "actors/domains/identity_simulation.hpp"
 #include "actors/domains/mqtt/mqtt.hpp"
@@ -14,6 +15,7 @@ namespace bv {
 int run(int count, char** words, const program_name& called, std::vector<domain> domains) {
   domains.push_back(identity::domain().simulated(identity::playbook()));
   domains.push_back(webhooks::domain());
+  domains.push_back(connectors::domain());
   domains.push_back(mqtt::domain());
   const tools::command_line shown{
       .name = called.name,

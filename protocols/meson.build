@@ -86,7 +86,7 @@ caf_gateway_dep = declare_dependency(dependencies: caf_net_dep,
 typed_dep = declare_dependency(dependencies: http_dep,
   link_with: static_library('typed', typed_sources, dependencies: http_dep))
 
-access_needs = [links_dep, identity_dep, devices_dep, notifications_dep, webhooks_dep]
+access_needs = [links_dep, identity_dep, devices_dep, notifications_dep, webhooks_dep, connectors_dep]
 access_dep = declare_dependency(dependencies: access_needs, link_with: static_library('access', access_sources,
   dependencies: [access_needs, icu_dep, zint_dep, dependency('libargon2'), dependency('libcurl')]))
 

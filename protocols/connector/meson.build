@@ -1,5 +1,15 @@
 # What all connections to message brokers share. A broker's own folder adds a sink or a source.
-connector_sources += files('headers.cpp', 'settings.cpp')
+sources = files('protocol.cpp')
+
+# Webhooks use these too.
+access_sources += files(
+  'delivery/delivery_worker.cpp', 'delivery/event_source.cpp', 'delivery/lane.cpp', 'delivery/start_points.cpp',
+)
+connector_sources += files(
+  'headers.cpp', 'service.cpp', 'settings.cpp', 'task_thread.cpp',
+  'entity/entity_link.cpp', 'entity/incoming_status.cpp', 'entity/undeclared_watch.cpp',
+  'outbound/envelopes.cpp', 'outbound/lag.cpp', 'outbound/outgoing_connector.cpp',
+)
 connector_sources += files(
   'inbound/command_sender.cpp', 'inbound/consumer.cpp', 'inbound/offset_tracker.cpp', 'inbound/record.cpp',
   'inbound/record_command.cpp', 'inbound/record_format.cpp', 'inbound/settings.cpp',

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "base/config/values.hpp"
@@ -47,6 +48,8 @@ class service {
   /// The keys that are live have other values from here on.
   virtual void take_up(const config::values&) {}
   virtual void measure(metrics&) const {}
+  /// Adds to environment::warnings. Unlike the others, it may be called at any time; it must not block.
+  virtual void add_warnings(std::vector<std::string>&) const {}
 
   /// Whoever looks for a node to ask is told to take another; who asks is still answered.
   virtual void announce_stop() {}

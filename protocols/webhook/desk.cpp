@@ -71,7 +71,7 @@ void desk::send_if_authorized(std::vector<parcel> batch) {
                     }
                     if (!*authorized && !std::exchange(maker_.unauthorized, true)) touch();
                     for (const auto& one : batch)
-                      maker_.unauthorized ? courier_->withdraw() : send({one.sent, one.replayed, now});
+                      maker_.unauthorized ? courier_->withdraw(one) : send({one.sent, one.replayed, now});
                   }));
 }
 
@@ -124,7 +124,7 @@ result<void> desk::take_up(const runtime::entity_view& seen) {
 }
 
 void desk::send(const parcel& one) {
-  at_.client.send(url_, signer_.request(one.sent->id, one.sent->body, one.at),
+  at_.client.send(url_, signer_.request(std::string(one.sent->id), std::string(one.sent->body), one.at),
                   answer_to_courier([this, one](const result<http_client::answer>& came) {
                     const auto now = edge::machine_time();
                     ++(came && came->status / 100 == 2 ? at_.counted.delivered : at_.counted.failed);

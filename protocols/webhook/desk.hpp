@@ -4,10 +4,10 @@
 #include <optional>
 #include <vector>
 
+#include "protocols/connector/delivery/inbox.hpp"
 #include "protocols/edge/environment.hpp"
 #include "protocols/http_client/guarded_client.hpp"
 #include "protocols/webhook/courier/courier.hpp"
-#include "protocols/webhook/inbox.hpp"
 #include "protocols/webhook/maker_check.hpp"
 #include "protocols/webhook/signer.hpp"
 
@@ -20,10 +20,10 @@ struct tally {
 
 /// What all desks of a node work with; it outlives them.
 struct workplace {
-  journal from;
+  connector::event_store from;
   runtime::gateway& entities;  ///< opens secrets
   http_client::guarded_client& client;
-  inbox& answers;
+  connector::inbox& answers;
   decltype(edge::environment::warn) warn;
   maker_check check_maker;  ///< null: callers are not authenticated
   tally counted = {};

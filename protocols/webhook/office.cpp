@@ -16,9 +16,9 @@ runtime::event_kinds kinds_of(const runtime::event_interest& one) { return runti
 
 }  // namespace
 
-office::office(journal from, runtime::gateway& entities, const runtime::query_handler& list, maker_check check_maker,
-               const edge::environment& around)
-    : answers_(std::make_shared<inbox>([this] { thread_.wake(); })),
+office::office(connector::event_store from, runtime::gateway& entities, const runtime::query_handler& list,
+               maker_check check_maker, const edge::environment& around)
+    : answers_(std::make_shared<connector::inbox>([this] { thread_.wake(); })),
       client_(around.config.of<http_client::outbound_settings>()),
       place_{from, entities, client_, *answers_, around.warn, std::move(check_maker)},
       roster_(entities, from.log, list, *answers_),
@@ -86,7 +86,7 @@ void office::listen_for_desks() {
     for (const auto& interest : roster::rights_interests()) kinds.add(kinds_of(interest));
   for (const auto& [name, one] : endpoints_)
     if (const auto* const working = one.here ? one.here->at_work() : nullptr; working && working->sends())
-      for (const auto& interest : working->bag().interests()) kinds.add(kinds_of(interest));
+      for (const auto& interest : working->interests()) kinds.add(kinds_of(interest));
   const std::lock_guard lock(guard_);
   wakes_for_ = kinds;
 }

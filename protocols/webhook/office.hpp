@@ -16,8 +16,8 @@ namespace bv::webhook {
 class office {
  public:
   /// Begins at once. `entities` opens secrets; `list` is the query ListWebhooks. What is referred to outlives it.
-  office(journal from, runtime::gateway& entities, const runtime::query_handler& list, maker_check check_maker,
-         const edge::environment& around);
+  office(connector::event_store from, runtime::gateway& entities, const runtime::query_handler& list,
+         maker_check check_maker, const edge::environment& around);
   ~office() { stop(); }
 
   void measure(edge::metrics& page) const;
@@ -38,7 +38,7 @@ class office {
   void listen_for_desks();
   [[nodiscard]] figures count() const;
 
-  const std::shared_ptr<inbox> answers_;
+  const std::shared_ptr<connector::inbox> answers_;
   http_client::guarded_client client_;
   workplace place_;
   roster roster_;

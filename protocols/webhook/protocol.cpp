@@ -37,8 +37,8 @@ class service final : public edge::service {
   result<void> serve(edge::door& in) override {
     door_ = &in;
     if (list_)
-      office_.emplace(journal{*log_, in.contracts(), keys_}, *opened_, *list_, make_maker_check(in, current_rights_),
-                      around_);
+      office_.emplace(connector::event_store{*log_, in.contracts(), keys_}, *opened_, *list_,
+                      make_maker_check(in, current_rights_), around_);
     return {};
   }
 

@@ -8,7 +8,8 @@
 
 namespace bv::webhook {
 
-roster::roster(runtime::gateway& entities, runtime::event_log& log, const runtime::query_handler& list, inbox& answers)
+roster::roster(runtime::gateway& entities, runtime::event_log& log, const runtime::query_handler& list,
+               connector::inbox& answers)
     : entities_(entities), log_(log), list_(list), answers_(answers), followed_(rights_interests()) {
   followed_.insert(followed_.begin(), interest(true));
 }

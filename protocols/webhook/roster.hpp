@@ -7,7 +7,7 @@
 
 #include "actors/runtime/log/event_log.hpp"
 #include "actors/runtime/query.hpp"
-#include "protocols/webhook/inbox.hpp"
+#include "protocols/connector/delivery/inbox.hpp"
 
 namespace bv::webhook {
 
@@ -16,7 +16,8 @@ namespace bv::webhook {
 class roster {
  public:
   /// `list`: the query ListWebhooks. All outlive it.
-  roster(runtime::gateway& entities, runtime::event_log& log, const runtime::query_handler& list, inbox& answers);
+  roster(runtime::gateway& entities, runtime::event_log& log, const runtime::query_handler& list,
+         connector::inbox& answers);
 
   /// Since it was last asked. May touch the disk.
   std::vector<entity_key> touched(timestamp now);
@@ -37,7 +38,7 @@ class roster {
   runtime::gateway& entities_;
   runtime::event_log& log_;
   const runtime::query_handler& list_;
-  inbox& answers_;
+  connector::inbox& answers_;
   std::vector<runtime::event_interest> followed_;  ///< first those of the endpoints
   std::optional<runtime::log_cursor> at_;          ///< nothing: all are still to be asked for
   std::optional<timestamp> wakes_at_;

@@ -1,9 +1,9 @@
 #include "protocols/webhook/vetting.hpp"
 
 #include "base/overloaded.hpp"
+#include "protocols/connector/delivery/event_source.hpp"
 #include "protocols/edge/rights/credential_name.hpp"
 #include "protocols/schema/event_names.hpp"
-#include "protocols/webhook/courier/mailbag.hpp"
 #include "protocols/webhook/signer.hpp"
 
 namespace bv::webhook {
@@ -36,7 +36,7 @@ result<void> check_secret(const std::string& secret) {
 result<std::vector<std::string>> types_heard(const edge::door& in, const edge::caller& who,
                                              const std::vector<std::string>& names) {
   auto known = in.contracts().all();
-  std::erase_if(known, [](const auto* one) { return !may_be_sent(*one); });
+  std::erase_if(known, [](const auto* one) { return !connector::may_be_sent(*one); });
   BV_ASSIGN(const auto found, schema::find_events(known, names).map_error(at("events")));
   std::vector<runtime::event_interest> wanted;
   for (const auto& one : found) wanted.push_back({one.of->name()});
@@ -57,7 +57,7 @@ result<std::vector<std::string>> types_heard(const edge::door& in, const edge::c
 std::vector<std::string> types_readable_by(const edge::door& in, const edge::caller& who) {
   std::vector<std::string> types;
   for (const auto* contract : in.contracts().all())
-    if (may_be_sent(*contract) && edge::authorize_withheld(who, *contract) &&
+    if (connector::may_be_sent(*contract) && edge::authorize_withheld(who, *contract) &&
         in.entities().allows(who, edge::element::events_of(*contract), nullptr) == edge::verdict::granted)
       types.push_back(contract->name());
   return types;

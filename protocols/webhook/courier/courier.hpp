@@ -4,13 +4,16 @@
 #include <optional>
 #include <vector>
 
-#include "protocols/webhook/courier/track.hpp"
+#include "actors/domains/webhooks/contracts/endpoint.hpp"
+#include "protocols/connector/delivery/delivery_worker.hpp"
 
 namespace bv::webhook {
 
-/// A letter that is under way.
+namespace endpoint = webhooks::endpoint;
+
+/// A message that is under way.
 struct parcel {
-  const letter* sent = nullptr;  ///< valid until its answer is given, while the courier lives
+  const connector::message* sent = nullptr;  ///< valid until its answer is given, while the courier lives
   bool replayed = false;
   timestamp at;
 };
@@ -22,23 +25,23 @@ struct outcome {
   std::string problem = {};  ///< why none came
 };
 
-/// Delivers for one endpoint, from one state on: says what is to be sent and what is to be reported, and is told what came
-/// of both. It has no socket, no thread and no clock.
+/// The delivery worker of one endpoint. It adds what only webhooks have: their body, the meaning of HTTP responses, the
+/// list of attempts, and the format of their stored state. It has no socket, no thread and no clock.
 class courier {
  public:
   /// `state` has its secrets open. Errors: the log's.
-  static result<std::unique_ptr<courier>> make(journal from, std::string tenant, const endpoint::state& state,
-                                               std::uint64_t seed);
+  static result<std::unique_ptr<courier>> make(connector::event_store from, std::string tenant,
+                                               const endpoint::state& state, std::uint64_t seed);
 
   /// A later state of the endpoint. False if that has voided its plans: it is to make way for a new one.
   [[nodiscard]] bool follow(const endpoint::state& state);
 
   /// What is to be sent now, so that at most `under_way_max` are. May touch the disk.
   std::vector<parcel> due(timestamp now, std::size_t under_way_max);
-  /// True if the letter is given up with that.
+  /// True if the event is given up with that.
   bool answered(const parcel& which, const outcome& came, timestamp now);
   /// A due parcel will not be sent. Its event stays undelivered, for the courier that follows a resume.
-  void withdraw() { --under_way_; }
+  void withdraw(const parcel& which) { worker_->withdraw(*which.sent); }
 
   /// What is to be reported now: one report at a time, and one a second at most, unless it is in `haste`.
   std::optional<endpoint::report> report_due(timestamp now, bool haste = false);
@@ -48,39 +51,25 @@ class courier {
   /// When something may be due although nothing is answered and the log has not grown.
   [[nodiscard]] std::optional<timestamp> wakes_at(timestamp now) const;
   /// What has kept it from reading since it was last asked.
-  std::optional<error> take_trouble() { return std::exchange(found_.trouble, {}); }
+  std::optional<error> take_trouble() { return worker_->take_trouble(); }
 
   [[nodiscard]] bool sends() const;
   /// Nothing is under way, and all is reported.
-  [[nodiscard]] bool rests() const { return under_way_ == 0 && !handed_in_ && !has_news(); }
-  [[nodiscard]] const mailbag& bag() const { return bag_; }
+  [[nodiscard]] bool rests() const { return worker_->rests(); }
+  [[nodiscard]] const std::vector<runtime::event_interest>& interests() const { return worker_->source().interests(); }
   /// How many events of the log, wanted or not, lie behind its cursor.
-  [[nodiscard]] std::uint64_t behind() const;
+  [[nodiscard]] std::uint64_t behind() const { return worker_->behind(); }
 
  private:
-  courier(journal from, std::string tenant, const endpoint::state& state, std::uint64_t seed);
+  courier(std::string tenant, timestamp quiet_until) : tenant_(std::move(tenant)), news_{.quiet_until = quiet_until} {}
 
-  [[nodiscard]] result<void> lay_tracks(const endpoint::state& state);
-  [[nodiscard]] bool has_news() const;
   void note(endpoint::attempt tried);
-  void on_success(const std::string& id);
-  void on_failure(const outcome& came, timestamp now);
 
-  const mailbag bag_;
-  runtime::random_source chance_;
-  findings found_;
-  std::optional<track> live_, replay_;
-  std::set<std::string> missed_;
+  const std::string tenant_;
+  std::unique_ptr<connector::delivery_worker> worker_;
   bool active_ = false;
-  std::size_t under_way_ = 0;
-  timestamp failing_since_, last_failure_at_, probed_at_;
-
-  endpoint::report news_;  ///< for the next report, but for the tracks
-  bool changed_ = false;
-  std::uint64_t round_, reported_total_ = 0;  ///< the second of the live cursor
+  endpoint::report news_;  ///< what it adds to the worker's next report
   std::optional<endpoint::report> handed_in_;
-  bool awaits_receipt_ = false;
-  timestamp reported_at_;
 };
 
 }  // namespace bv::webhook

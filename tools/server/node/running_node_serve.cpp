@@ -75,6 +75,7 @@ std::vector<std::string> running_node::parts::warnings() const {
   auto codes = cards ? cards->key_problems() : std::vector<std::string>();
   if (has_mock_payments) codes.emplace_back(mock_payments_code);
   if (const auto health = check_health(whole); !health) codes.push_back(health.error().code);
+  if (protocols) protocols->add_warnings(codes);
   return codes;
 }
 

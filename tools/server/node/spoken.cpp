@@ -74,6 +74,10 @@ void spoken_protocols::measure(edge::metrics& page) const {
   for (const auto& each : made_) each.service->measure(page);
 }
 
+void spoken_protocols::add_warnings(std::vector<std::string>& codes) const {
+  for (const auto& each : made_) each.service->add_warnings(codes);
+}
+
 std::uint16_t spoken_protocols::port(std::string_view name) const {
   const auto found = std::ranges::find(made_, name, &one::name);
   return found == made_.end() ? 0 : found->service->port();

@@ -35,6 +35,7 @@ class spoken_protocols {
   void take_up(const config::values& chosen);
   /// Also while it begins to serve: the first question may come before the last protocol is there.
   void measure(edge::metrics& page) const;
+  void add_warnings(std::vector<std::string>& codes) const;
   /// 0 if there is none of that name, or it is not on TCP.
   [[nodiscard]] std::uint16_t port(std::string_view name) const;
 

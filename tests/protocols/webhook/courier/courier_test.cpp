@@ -1,7 +1,8 @@
-// covers: protocols/webhook/courier/beginnings.cpp protocols/webhook/courier/mailbag.cpp protocols/webhook/courier/track.cpp
+// covers: protocols/connector/delivery/delivery_worker.cpp protocols/connector/delivery/event_source.cpp
+// covers: protocols/connector/delivery/lane.cpp protocols/connector/delivery/start_points.cpp
 #include "protocols/webhook/courier/courier.hpp"
 
-#include "protocols/webhook/courier/schedule.hpp"
+#include "protocols/connector/delivery/retry_schedule.hpp"
 #include "tests/protocols/webhook/courier/courier_world.hpp"
 
 namespace bv::webhook::test {
@@ -31,7 +32,8 @@ struct judging_receiver {
     REQUIRE(before.contains(one.id));
     REQUIRE(bodies.try_emplace(one.id, one.body).first->second == one.body);
     const auto& earlier = before[one.id];
-    if (!one.replayed) REQUIRE((earlier.empty() || arrived.contains(earlier) || failures[earlier] > pauses.size()));
+    if (!one.replayed)
+      REQUIRE((earlier.empty() || arrived.contains(earlier) || failures[earlier] > connector::retry_delays.size()));
     if (one.at >= down_until && !poison.contains(one.id) && chance.below(100) >= fails_percent) {
       arrived.insert(one.id);
       return {200};
@@ -162,7 +164,7 @@ TEST_CASE("courier: a receiver that is back has all within minutes; one that sta
     world.receiver = answering(0);
     for (std::size_t i = 0; i < 3000; ++i) world.happen(i % 500);
     world.pass(std::min<duration>(away, 5 * day - 1min));
-    CHECK(world.state.live.retries.size() == retries_max);
+    CHECK(world.state.live.retries.size() == connector::retries_max);
     CHECK(world.count<endpoint::disabled>() == 0);
     world.pass(away - std::min<duration>(away, 5 * day - 1min));
     world.receiver = answering(200);

@@ -124,7 +124,8 @@ class courier_world {
     }
     for (const auto& one : courier_->due(now, under_way_max)) {
       const auto& sent = *one.sent;
-      requests.push_back({sent.id, sent.entity, sent.body, sent.version, now, one.replayed});
+      requests.push_back(
+          {std::string(sent.id), std::string(sent.key), std::string(sent.body), sent.version, now, one.replayed});
       under_way_.emplace(now + 1ms + duration{chance.below(200'000'000)}, std::pair{one, receiver(requests.back())});
     }
     REQUIRE(under_way_.size() <= under_way_max);
@@ -134,7 +135,7 @@ class courier_world {
   }
 
   void hand_in(const endpoint::report& news) {
-    REQUIRE(news.live.retries.size() <= retries_max);
+    REQUIRE(news.live.retries.size() <= connector::retries_max);
     const bool fails = chance.below(100) < reports_fail_percent, is_lost = fails && chance.below(2) == 0;
     if (!is_lost && !ask(news)) return crash();
     courier_->reported(!fails);

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-namespace bv::webhook {
+namespace bv::connector {
 
 /// Brings answers from any thread to the one that has asked. It holds no more than there are questions. Those who answer
 /// share it: they may be later than its reader's end.
@@ -45,4 +45,4 @@ class inbox : public std::enable_shared_from_this<inbox> {
   std::vector<std::function<void()>> jobs_;
 };
 
-}  // namespace bv::webhook
+}  // namespace bv::connector

@@ -1,0 +1,165 @@
+#include "protocols/connector/delivery/event_source.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "protocols/edge/door/sealed_node.hpp"
+#include "protocols/schema/json/envelope.hpp"
+#include "protocols/schema/personal.hpp"
+
+namespace bv::connector {
+namespace {
+
+constexpr std::size_t log_page_bytes = 64 * 1024;
+constexpr std::size_t expected_message_bytes = 512;
+
+bool is_dropped(const auto& read) { return !read && read.error().code == "offset_dropped"; }
+
+std::unique_ptr<message_page> empty_page(std::uint64_t through, std::string loss = {}) {
+  auto page = std::make_unique<message_page>();
+  page->through = through;
+  page->loss = std::move(loss);
+  return page;
+}
+
+/// The sizes of a message's ID, entity, traceparent, correlation ID and body, which a page's text has in this order.
+using text_sizes = std::array<std::size_t, 5>;
+
+/// Called when the text is complete, because it moves while it grows.
+void point_into_text(message_page& page, const std::vector<text_sizes>& sizes) {
+  std::string_view rest = page.text;
+  for (std::size_t i = 0; i < sizes.size(); ++i) {
+    auto& entry = page.messages[i];
+    const std::array views{&entry.id, &entry.entity, &entry.traceparent, &entry.correlation_id, &entry.body};
+    for (std::size_t part = 0; part < views.size(); ++part) {
+      *views[part] = rest.substr(0, sizes[i][part]);
+      rest.remove_prefix(sizes[i][part]);
+    }
+    entry.tenant = entry.entity.substr(0, entry.entity.find('/'));
+    entry.key = entry.entity.substr(entry.tenant.size() + 1);
+  }
+}
+
+}  // namespace
+
+event_source::event_source(event_store store, runtime::event_selection selection, bool personal_fields,
+                           body_writer write_body)
+    : store_(std::move(store)),
+      selection_(std::move(selection)),
+      personal_fields_(personal_fields),
+      write_body_(std::move(write_body)) {
+  for (const auto* const contract : store_.contracts.all()) {
+    if (interests().empty() || !runtime::wanted(interests(), contract->name())) continue;
+    auto& type = types_.emplace_back(selected_type{contract, {}});
+    type.has_personal.reserve(contract->events().size());
+    for (const auto& event : contract->events()) type.has_personal.push_back(schema::has_personal(*event.payload));
+  }
+}
+
+result<void> event_source::append_body(std::string& out, const selected_type& type, outgoing_event event) const {
+  if (!type.has_personal[event.logged.ordinal] || (personal_fields_ && !store_.keys)) return write_body_(out, event);
+  const auto& root = event.contract.event_root();
+  const auto emptied = [](const schema::field&, std::string_view) -> result<std::string> { return std::string(); };
+  BV_ASSIGN(const auto payload, personal_fields_ ? edge::opened(root, event.payload, *store_.keys)
+                                                 : schema::change_personal(root, event.payload, emptied));
+  event.payload = payload;
+  return write_body_(out, event);
+}
+
+result<std::unique_ptr<message_page>> event_source::render(const std::vector<runtime::logged_event>& events,
+                                                           std::uint64_t through, const filter& accepts) const {
+  auto page = empty_page(through);
+  std::vector<text_sizes> sizes;
+  sizes.reserve(events.size());
+  page->messages.reserve(events.size());
+  page->text.reserve(events.size() * expected_message_bytes);
+  auto type = types_.end();
+  for (const auto& event : events) {
+    if (!selection_.tenant.empty() && event.entity.tenant() != selection_.tenant) continue;
+    if (const auto name = event.entity.type(); type == types_.end() || type->contract->name() != name)
+      type = std::ranges::find_if(types_, [&](const selected_type& known) { return known.contract->name() == name; });
+    if (type == types_.end()) continue;
+    const auto id = schema::event_id(event.shard.value, event.offset.value, event.epoch);
+    if (accepts && !accepts(id)) continue;
+    const auto* const kind = type->contract->find_event(event.ordinal);
+    if (!kind)
+      return failure(error_kind::unavailable, "event_unknown", "a newer version wrote this event; upgrade the node",
+                     id);
+    page->text.append(id).append(event.entity.text()).append(event.trace).append(event.correlation);
+    const auto body_start = page->text.size();
+    BV_TRY(append_body(page->text, *type, {event, *type->contract, id, kind->type, event.payload}));
+    sizes.push_back({id.size(), event.entity.text().size(), event.trace.size(), event.correlation.size(),
+                     page->text.size() - body_start});
+    auto& entry = page->messages.emplace_back();
+    entry.entity_type = type->contract->name();
+    entry.type = kind->type;
+    entry.version = event.version;
+    entry.time = event.at;
+    entry.shard = event.shard;
+    entry.offset = event.offset;
+  }
+  if (page->messages.size() < events.size() / 2) {
+    page->text.shrink_to_fit();
+    page->messages.shrink_to_fit();
+  }
+  point_into_text(*page, sizes);
+  return page;
+}
+
+result<std::unique_ptr<message_page>> event_source::page(storage::shard_id shard, storage::event_offset after,
+                                                         const filter& accepts) const {
+  if (types_.empty()) return empty_page(log().end(shard).value);
+  auto read = log().read(shard, after, log_page_bytes, interests());
+  auto loss = is_dropped(read) ? read.error().message : "";
+  if (!loss.empty()) read = log().read_kept(shard, after, log_page_bytes, interests());
+  if (!read) return failure(read.error());
+  BV_ASSIGN(auto rendered, render(read->events, read->through.value, accepts));
+  rendered->loss = std::move(loss);
+  return rendered;
+}
+
+result<std::unique_ptr<message_page>> event_source::history(std::string_view entity, std::uint64_t version,
+                                                            std::size_t count_max, const filter& accepts) const {
+  BV_ASSIGN(const auto key, entity_key::parse(entity));
+  auto read = log().history(key, version - 1, count_max);
+  const std::string name(key.type_and_id());
+  if (is_dropped(read)) return empty_page(version, name + ": " + read.error().message);
+  if (!read) return failure(read.error());
+  if (read->empty())
+    return failure(error_kind::unavailable, "log_behind",
+                   "this node does not have version " + std::to_string(version) + " of " + name + " yet");
+  const auto through = read->back().version;
+  std::erase_if(*read, [&](const auto& event) { return !runtime::wanted(interests(), key.type(), event.ordinal); });
+  return render(*read, through, accepts);
+}
+
+result<bool> event_source::is_older(storage::shard_id shard, std::uint64_t offset, timestamp than,
+                                    dropped_as dropped) const {
+  runtime::event_page read{.through = storage::event_offset{offset - 1}};
+  for (std::size_t size_bytes = 1; !read.at_end; size_bytes = log_page_bytes) {
+    BV_ASSIGN(read, log().read_kept(shard, read.through, size_bytes, {}));
+    if (dropped == dropped_as::older && (read.events.empty() || read.events.front().offset.value != offset))
+      return true;
+    if (!read.events.empty()) return read.events.front().at < than;
+  }
+  return false;
+}
+
+/// Most moments are recent, so it searches back from the end in steps that double, and then bisects.
+result<runtime::log_cursor> event_source::cursor_at(timestamp moment, dropped_as dropped) const {
+  runtime::log_cursor found{runtime::ends_of(log()).offsets};
+  for (std::uint16_t shard = 0; shard < found.offsets.size(); ++shard) {
+    std::uint64_t older = 0, newer = found.offsets[shard].value + 1;
+    for (std::uint64_t step = 1; newer - older > 1;) {
+      step = std::min(step, (newer - older) / 2);
+      BV_ASSIGN(const bool too_far, is_older(storage::shard_id{shard}, newer - step, moment, dropped));
+      (too_far ? older : newer) = newer - step;
+      step *= 2;
+    }
+    found.offsets[shard].value = older;
+  }
+  return found;
+}
+
+}  // namespace bv::connector

@@ -1,0 +1,67 @@
+#include "protocols/connector/entity/incoming_status.hpp"
+
+#include "protocols/connector/delivery/retry_schedule.hpp"
+
+namespace bv::connector {
+namespace {
+
+constexpr duration count_interval = std::chrono::seconds{1};
+
+}  // namespace
+
+void incoming_channel::update(const incoming_totals& totals, const std::optional<error>& problem) {
+  const std::lock_guard lock(mutex_);
+  const bool problem_changed =
+      problem.has_value() != problem_.has_value() || (problem && problem->code != problem_->code);
+  const bool count_became_due = totals != totals_ && !std::exchange(count_due_, true);
+  totals_ = totals;
+  if (problem_changed) problem_ = problem;
+  if (wake_ && (problem_changed || count_became_due)) wake_();
+}
+
+incoming_status::incoming_status(const connector_host& host, incoming_declaration declared,
+                                 std::shared_ptr<incoming_channel> channel, const std::function<void()>& wake)
+    : declared_(std::move(declared)),
+      channel_(std::move(channel)),
+      link_(host, declared_.id,
+            {.declaration = {.direction = model::bv_connector_direction::incoming, .target = declared_.target}}, wake) {
+  const std::lock_guard lock(channel_->mutex_);
+  channel_->wake_ = wake;
+}
+
+incoming_status::~incoming_status() {
+  const std::lock_guard lock(channel_->mutex_);
+  channel_->wake_ = {};
+}
+
+std::optional<timestamp> incoming_status::turn(timestamp now) {
+  link_.receive(now);
+  if (link_.take_new_state()) {
+    const bool paused = link_.state().paused;
+    if (channel_->paused_.exchange(paused) != paused && declared_.wake && !ending_) declared_.wake();
+  }
+  {
+    const std::lock_guard lock(channel_->mutex_);
+    totals_ = channel_->totals_;
+    channel_->count_due_ = totals_ != counted_;
+    link_.set_problem(channel_->problem_);
+  }
+  auto due = link_.advance();
+  if (totals_ == counted_ || !link_.can_send()) return due;
+  if (now < counted_at_ + count_interval && !ending_) {
+    keep_earliest(due, counted_at_ + count_interval);
+    return due;
+  }
+  counted_at_ = now;
+  link_.send(model::count{totals_.committed - counted_.committed, totals_.dead_letters - counted_.dead_letters},
+             [this, sent = totals_](const auto& receipt) {
+               if (receipt) counted_ = sent;
+             });
+  return due;
+}
+
+connector_figures incoming_status::figures() const {
+  return {.delivered = totals_.committed, .failed = totals_.dead_letters, .failing = link_.is_failing()};
+}
+
+}  // namespace bv::connector

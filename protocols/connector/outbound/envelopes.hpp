@@ -1,0 +1,13 @@
+#pragma once
+
+#include <string>
+
+#include "protocols/connector/delivery/event_source.hpp"
+#include "protocols/connector/settings.hpp"
+
+namespace bv::connector {
+
+/// Writes bodies in the configured envelope. `node_name` is the `producer` of the format `bitvelocity`.
+body_writer envelope_writer(const outgoing_settings& settings, std::string node_name);
+
+}  // namespace bv::connector

@@ -1,0 +1,81 @@
+#include "protocols/connector/task_thread.hpp"
+
+#include "protocols/connector/entity/entity_link.hpp"
+#include "protocols/edge/door/credentials.hpp"
+
+namespace bv::connector {
+namespace {
+
+/// A connector's cursor also has to pass the events that it does not send, or each search for its lag gets longer.
+constexpr std::size_t ignored_batches_max = 1024;
+
+runtime::event_kinds control_kinds() {
+  const auto interest = control_events();
+  return runtime::event_kinds::of({&interest, 1});
+}
+
+}  // namespace
+
+task_thread::task_thread(runtime::event_log& log, const task_maker& make)
+    : control_kinds_(control_kinds()),
+      thread_(
+          log, [this](const runtime::event_kinds& grown) { return wakes_for(grown); }, [this] { return turn(); }) {
+  auto task = make([this] { thread_.wake(); });
+  {
+    const std::lock_guard lock(mutex_);
+    task_ = std::move(task);
+    started_ = true;
+  }
+  thread_.wake();
+}
+
+bool task_thread::wakes_for(const runtime::event_kinds& grown) {
+  if (control_kinds_.may_share(grown)) return true;
+  const std::lock_guard lock(mutex_);
+  if (!sent_kinds_) return false;
+  ++ignored_batches_;
+  return sent_kinds_->may_share(grown) || ignored_batches_ >= ignored_batches_max;
+}
+
+std::optional<duration> task_thread::turn() {
+  if (const std::lock_guard lock(mutex_); !started_ || has_ended_) return std::nullopt;
+  const bool ending = winds_up_;
+  if (ending) task_->wind_up();
+  const auto due = task_->turn(edge::machine_time());
+  const auto figures = task_->figures();
+  const auto sent = task_->sent_events();
+  const auto sent_kinds = sent.empty() ? std::nullopt : std::optional(runtime::event_kinds::of(sent));
+  if (ending && task_->rests()) task_.reset();
+
+  const std::lock_guard lock(mutex_);
+  figures_ = figures;
+  ignored_batches_ = 0;
+  has_ended_ = !task_;
+  if (has_ended_) ended_.notify_all();
+  // An event that was committed during this turn has not woken the thread if it was not listening yet.
+  if (!std::exchange(sent_kinds_, sent_kinds) && sent_kinds) return duration{};
+  return due ? std::optional(std::max(*due - edge::machine_time(), duration{})) : std::nullopt;
+}
+
+connector_figures task_thread::figures() const {
+  const std::lock_guard lock(mutex_);
+  return figures_;
+}
+
+void task_thread::wind_up() {
+  winds_up_ = true;
+  thread_.wake();
+}
+
+void task_thread::stop(std::chrono::steady_clock::time_point deadline) {
+  {
+    std::unique_lock lock(mutex_);
+    ended_.wait_until(lock, deadline, [this] { return has_ended_; });
+  }
+  thread_.stop();
+  task_.reset();
+  const std::lock_guard lock(mutex_);
+  has_ended_ = true;
+}
+
+}  // namespace bv::connector

@@ -29,6 +29,8 @@ class Record(NamedTuple):
 
 
 class Broker(Protocol):
+    """An attribute `can_be_interrupted = False` leaves the outages out of the rounds with killed nodes."""
+
     def outgoing_config(self) -> str:
         """The tables of one outgoing connector with `events = ["cart"]` and the default envelope."""
 
@@ -169,6 +171,8 @@ class FaultRounds:
     def run_faults(self, nodes: list[Node], load: Callable[[int], None], progress: Callable[[], int], outgoing: bool) -> None:
         """Each fault begins while a share of the load is being processed, and the node that is killed is the busiest."""
         faults = [{"node"}, {"broker"}, {"node"}, {"node", "broker"}, {"node"}]
+        if not getattr(self.broker, "can_be_interrupted", True):
+            faults = [{"node"}] * len(faults)
         share = -(-MESSAGES // len(faults))
         with ThreadPoolExecutor(1) as pool:
             for number, fault in enumerate(faults):

@@ -1,7 +1,8 @@
 tools_node_test = executable('tools_node_test', [
   'caretaker_test.cpp', 'spoken_test.cpp',
   'cluster/cluster_report_test.cpp',
-  'config/amqp_config_test.cpp', 'config/config_files_test.cpp', 'config/config_test.cpp', 'config/services_config_test.cpp',
+  'config/amqp_config_test.cpp', 'config/config_files_test.cpp', 'config/config_test.cpp', 'config/kafka_config_test.cpp',
+  'config/services_config_test.cpp',
   'data_folder/exposure_test.cpp',
   'data_folder/run_marker_test.cpp', 'data_folder/sample_data_test.cpp',
   'operations/backup_operation_test.cpp', 'operations/reload_operation_test.cpp',

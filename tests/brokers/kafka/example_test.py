@@ -25,7 +25,9 @@ class ExampleTest(KafkaCase):
                            "-H", "correlation-id=delivery-7")
 
         example = re.findall(r"```toml\n(.*?)```", (ROOT / "docs/api/kafka.md").read_text(), re.S)[0]
-        node = self.start_node(example, BV_KAFKA_BROKERS=f"127.0.0.1:{listener.port}", BV_KAFKA_AUTHORITY=certificate, KAFKA_PASSWORD="hunter2")
+        local = re.sub(r"(?m)^brokers = .*", f'brokers = ["127.0.0.1:{listener.port}"]', example)
+        self.assertNotIn("example.com", local)
+        node = self.start_node(local, BV_KAFKA_AUTHORITY=certificate, KAFKA_PASSWORD="hunter2")
 
         [dead_letter] = self.wait_for_records(dead_letters, 1)
         self.assertEqual((dead_letter["headers"]["bv-error-code"], dead_letter["headers"]["bv-source-offset"]), ("below_min", "0"))

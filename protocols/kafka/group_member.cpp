@@ -78,10 +78,7 @@ result<timestamp> group_member::turn(timestamp now) {
   }
   for (const auto& position : progress.acknowledgeable) assigned_.at(position.partition).finished = position.offset;
   commit(now);
-  if (is_revoked_ && has_released(now)) {
-    unassign();
-    joining_since_ = now;
-  }
+  if (is_revoked_ && has_released(now)) unassign();
 
   if (!had_room && commands_.room() > 0) return now;
   auto due = std::min(now + turn_interval_max, progress.due.value_or(now + turn_interval_max));
@@ -138,8 +135,10 @@ result<void> group_member::handle(rd_kafka_event_t* event, timestamp now) {
         return assign(*rd_kafka_event_topic_partition_list(event));
       }
       is_revoked_ = true;
-      // Lost partitions may have a new owner already, and their offsets cannot be committed.
-      release_deadline_ = rd_kafka_assignment_lost(client_->handle()) != 0 ? now : now + release_timeout;
+      joining_since_ = now;
+      if (!release_deadline_) release_deadline_ = now + release_timeout;
+      // Lost partitions may have a new owner already, so none of their records may be applied any more.
+      if (rd_kafka_assignment_lost(client_->handle()) != 0) unassign();
       return {};
     default: return {};
   }

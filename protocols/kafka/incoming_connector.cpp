@@ -63,7 +63,7 @@ void incoming_connector::run(std::uint64_t seed) {
     if (served) return;
     delay = failure_ ? std::min(2 * delay, rejoin_delay_max) : rejoin_delay_min;
     failure_ = served.error();
-    report(failure_);
+    commands_->synchronize(*control_, failure_);
     if (member) member->reset();
     const auto rejoin_at =
         steady_time() + duration(std::uniform_int_distribution(delay.count() / 2, delay.count())(random));
@@ -77,10 +77,9 @@ result<void> incoming_connector::serve(group_member& member) {
   for (bool is_stopping = false;;) {
     const auto now = steady_time();
     if (is_stopping) member.begin_release(now);
-    commands_->set_paused(control_->paused());
+    commands_->synchronize(*control_, member.problem() ? member.problem() : failure_);
     BV_ASSIGN(const auto due, member.turn(now));
     if (const auto joined_at = member.joined_at(); joined_at && now > *joined_at + recovered_after) failure_.reset();
-    report(member.problem() ? member.problem() : failure_ ? failure_ : commands_->problem());
     if (is_stopping && member.has_released(now)) return {};
     is_stopping = wait_until(due);
   }
@@ -90,11 +89,6 @@ bool incoming_connector::wait_until(timestamp due) {
   std::unique_lock lock(signal_->guard);
   signal_->raised.wait_for(lock, due - steady_time(), [this] { return std::exchange(signal_->is_woken, false); });
   return signal_->is_stopping;
-}
-
-void incoming_connector::report(const std::optional<error>& problem) {
-  const auto& totals = commands_->totals();
-  control_->update({totals.applied, totals.dead_letters}, problem);
 }
 
 }  // namespace bv::kafka

@@ -43,7 +43,6 @@ class incoming_connector {
   result<void> serve(group_member& member);
   /// Returns whether the connector must stop.
   bool wait_until(timestamp due);
-  void report(const std::optional<error>& problem);
 
   const settings& kafka_;
   const std::string name_;

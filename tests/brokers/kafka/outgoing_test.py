@@ -71,7 +71,7 @@ class OutgoingTest(KafkaCase):
         self.kafka.set_topic_error(topic, 0)
         self.wait_for_records(topic, 1)
 
-        for count, (error, code) in enumerate(((TOPIC_AUTHORIZATION_FAILED, "kafka_not_authorized"), (MESSAGE_TOO_LARGE, "kafka_batch_too_large")), 2):
+        for count, error, code in (2, TOPIC_AUTHORIZATION_FAILED, "kafka_not_authorized"), (3, MESSAGE_TOO_LARGE, "kafka_batch_too_large"):
             self.kafka.fail_requests(PRODUCE, error)
             self.add_item(node, "ada")
             wait_for_problem(node, "carts", code)

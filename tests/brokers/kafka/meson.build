@@ -5,3 +5,4 @@ kafka_test = {'suite': 'brokers', 'depends': [bv, kafka_modules], 'timeout': 900
 test('kafka outgoing', python, args: files('outgoing_test.py'), kwargs: kafka_test)
 test('kafka incoming', python, args: files('incoming_test.py'), kwargs: kafka_test)
 test('kafka faults', python, args: files('faults_test.py'), kwargs: kafka_test)
+test('kafka retention', python, args: files('retention_test.py'), kwargs: kafka_test)

@@ -1,3 +1,2 @@
-courier_test = executable('courier_test', 'courier/courier_test.cpp', custom_target('note.capnp', input: 'note.capnp', kwargs: contract),
-  dependencies: [test_dep, access_dep, webhooks_dep])
-test('courier', courier_test, suite: 'protocols/webhook', timeout: 240)
+# ../connector builds the tests of courier/ into its own program, which uses this contract too.
+note_contract = custom_target('note.capnp', input: 'note.capnp', kwargs: contract)

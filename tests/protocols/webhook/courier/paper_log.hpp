@@ -17,6 +17,18 @@ class paper_log final : public runtime::event_log {
   }
   /// Retention takes all that is older.
   timestamp kept_since;
+  bool led = true;
+  /// The log continues from its present end in a new restore epoch.
+  void restore(std::uint64_t epoch) {
+    restored_at_ = ends_of(*this);
+    epoch_ = epoch;
+  }
+
+  bool led_here(storage::shard_id) const override { return led; }
+  std::uint64_t epoch() const override { return epoch_; }
+  result<storage::event_offset> end_of_epoch(storage::shard_id shard, std::uint64_t epoch) override {
+    return epoch < epoch_ ? restored_at_.offsets[shard.value] : end(shard);
+  }
 
   std::uint16_t shard_count() const override { return static_cast<std::uint16_t>(shards_.size()); }
   storage::event_offset end(storage::shard_id shard) const override {
@@ -55,6 +67,8 @@ class paper_log final : public runtime::event_log {
   static tl::unexpected<error> dropped() { return failure(error_kind::not_found, "offset_dropped", "it is dropped"); }
 
   std::vector<std::vector<runtime::logged_event>> shards_{3};
+  std::uint64_t epoch_ = 0;
+  runtime::log_cursor restored_at_;
 };
 
 }  // namespace bv::webhook::test

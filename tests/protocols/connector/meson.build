@@ -1,0 +1,7 @@
+# The delivery mechanism with both of its users, incoming records, and the parts of adapters that need no broker.
+connectors_test = executable('connectors_test', note_contract,
+  'outbound/outgoing_connector_test.cpp', '../webhook/courier/courier_test.cpp',
+  'inbound/consumer_test.cpp', 'inbound/record_command_test.cpp',
+  '../amqp/frames_test.cpp', '../amqp/topology_test.cpp',
+  dependencies: [test_dep, connector_protocols_dep, commerce_dep])
+test('connectors', connectors_test, suite: 'protocols/connector', timeout: 240)

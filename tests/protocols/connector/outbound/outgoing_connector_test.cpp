@@ -1,0 +1,383 @@
+// covers: protocols/connector/entity/entity_link.cpp protocols/connector/entity/incoming_status.cpp
+// covers: protocols/connector/entity/undeclared_watch.cpp protocols/connector/headers.cpp
+// covers: protocols/connector/outbound/envelopes.cpp protocols/connector/outbound/lag.cpp
+#include "protocols/connector/outbound/outgoing_connector.hpp"
+
+#include "actors/runtime/log/retention.hpp"
+#include "protocols/connector/entity/incoming_status.hpp"
+#include "protocols/connector/headers.hpp"
+#include "tests/protocols/connector/connector_world.hpp"
+
+namespace bv::connector::test {
+namespace {
+
+using event_ids = std::multiset<std::string>;
+using text_list = std::vector<std::string>;
+
+const sink_status refused{sink_state::failed, "broker_unreachable", "connection refused"};
+
+auto always(verdict result) {
+  return [result](const message&) { return result; };
+}
+
+/// Commits events while the node, the leadership and the broker fail. Returns each event's predecessor, by ID.
+std::map<std::string, std::string> commit_under_faults(connector_world& world) {
+  auto& random = world.random;
+  const auto entities = 1 + random.below(200);
+  std::map<std::string, std::string> predecessors;
+  std::map<std::size_t, std::string> last;
+  for (int step = 0; step < 80; ++step) {
+    for (auto burst = random.below(random.below(8) == 0 ? 200 : 6); burst > 0; --burst) {
+      const auto entity = random.below(entities), kind = random.below(10);
+      const auto id = world.commit(entity, kind != 0, kind == 1 ? "acme" : "default");
+      if (kind > 1) predecessors[id] = std::exchange(last[entity], id);
+    }
+    world.pass(duration{random.below(std::array<duration, 3>{12ms, 2s, 2min}[random.below(3)].count())});
+    const auto fault = random.below(24);
+    if (fault < 3) world.start();
+    if (fault == 3 || fault == 4) world.set_broker(refused);
+    if (fault == 5) world.set_broker({sink_state::unavailable, "blocked", "the disk is full"});
+    if (fault >= 6 && fault < 11) world.set_broker({});
+    if (fault >= 11 && fault < 15) world.set_leader(fault != 11);
+    if (fault == 15) world.tell(model::pause{});
+    if (fault >= 16 && fault < 19) world.tell(model::resume{});
+  }
+  return predecessors;
+}
+
+}  // namespace
+
+TEST_CASE("outgoing connector: under faults every event arrives, and first deliveries are in order per entity") {
+  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+    CAPTURE(seed);
+    connector_world world(seed);
+    const bool keeps_order = seed % 3 != 0;
+    world.declared.limits = {keeps_order, 1 + world.random.below(300)};
+    // Only a sink that has one message of an entity at a time keeps order when single events fail.
+    if (!keeps_order)
+      world.judge = [&](const message&) { return world.random.below(20) == 0 ? verdict::retry : verdict::delivered; };
+    world.start();
+    world.pass(1s);
+    world.commands_fail_percent = 10;
+    const auto predecessors = commit_under_faults(world);
+    world.commands_fail_percent = 0;
+    world.set_leader(true);
+    world.set_broker({});
+    world.tell(model::resume{});
+    world.pass(48h);
+
+    std::set<std::string> seen{""};
+    for (const auto& delivery : world.received) {
+      REQUIRE(seen.contains(predecessors.at(delivery.id)));
+      seen.insert(delivery.id);
+    }
+    CHECK(seen.size() == predecessors.size() + 1);
+    CHECK(world.in_flight_peak <= world.declared.limits.window_messages);
+    CHECK(world.is_idle());
+    CHECK(world.row().lag_events == 0);
+    CHECK_FALSE(world.state.problem.has_value());
+  }
+}
+
+TEST_CASE("outgoing connector: a busy entity fills the window") {
+  connector_world world;
+  world.declared.limits.window_messages = 100;
+  for (int i = 0; i < 1000; ++i) world.commit(1);
+  world.start();
+  world.pass(60ms);
+  CHECK(world.received.size() == 1000);
+  CHECK(world.in_flight_peak == 100);
+
+  connector_world small;
+  small.declared.limits.window_bytes = 1;
+  for (std::size_t i = 0; i < 10; ++i) small.commit(i);
+  small.start();
+  small.pass(1s);
+  CHECK(small.received.size() == 10);
+  CHECK(small.in_flight_peak == 1);
+}
+
+TEST_CASE("outgoing connector: it starts at the node's start or at the beginning, and selects by tenant") {
+  for (const bool everything : {false, true}) {
+    connector_world world;
+    const auto old = world.commit(1);
+    world.pass(1h);
+    world.host.started_at = world.now;
+    const auto early = world.commit(1), foreign = world.commit(1, true, "acme");
+    world.pass(1s);
+    if (everything) world.declared.settings = {.events = {"*"}, .start = start_position::beginning, .tenant = "*"};
+    world.start();
+    world.pass(2s);
+    CHECK(world.ids() == (everything ? event_ids{old, early, foreign} : event_ids{early}));
+  }
+  const connector_world world;
+  CHECK(declaration_of({.settings = {.events = {"bv_connector"}}}, world.contracts).error().code == "unknown_event");
+}
+
+TEST_CASE("outgoing connector: an outage of days costs two events and two log lines, and shows as lag") {
+  connector_world world;
+  world.start();
+  world.pass(2s);
+  const auto stored_before = world.stored_events;
+  const auto committed_at = world.now;
+  world.set_broker(refused);
+  for (std::size_t i = 0; i < 500; ++i) world.commit(i % 7);
+  world.pass(72h);
+  CHECK(world.stored_events == stored_before + 1);
+  CHECK(world.sinks_made < 72 * 3600 / 5);
+  CHECK(world.task->figures().failing);
+  CHECK(world.row().problem->message == "connection refused");
+  CHECK(world.row().lag_events >= 500);
+  CHECK(world.row().oldest_pending_at == committed_at);
+
+  world.start();  // the next leader neither hides the problem nor reports it again
+  world.pass(1min);
+  CHECK(world.stored_events == stored_before + 1);
+  world.log_lines.clear();
+  world.set_broker({});
+  world.pass(12s);
+  CHECK(world.received.size() == 500);
+  CHECK(world.log_lines == text_list{"a connector has recovered"});
+  CHECK_FALSE(world.state.problem.has_value());
+  const auto turns = world.turns;
+  world.pass(72h);
+  CHECK(world.turns == turns);
+}
+
+TEST_CASE("outgoing connector: a problem that keeps changing is stored ever more rarely") {
+  connector_world world;
+  world.start();
+  for (int i = 0; i < 3600; ++i) {
+    world.set_broker({sink_state::unavailable, i % 2 == 0 ? "timeout" : "broker_unreachable", ""});
+    world.pass(1s);
+  }
+  CHECK(world.stored_events < 20);
+  CHECK(world.log_lines.size() < 20);
+}
+
+TEST_CASE("outgoing connector: a broker that never responds becomes a problem") {
+  connector_world world;
+  world.set_broker({sink_state::connecting});
+  world.start();
+  world.pass(29s);
+  CHECK_FALSE(world.state.problem.has_value());
+  world.pass(2s);
+  CHECK(world.row().problem.value().code == "delivery_stalled");
+}
+
+TEST_CASE("outgoing connector: a pause completes what is in flight, disconnects and repeats nothing") {
+  connector_world world;
+  world.start();
+  const auto before = world.commit(1);
+  world.pass(1ms);
+  world.tell(model::pause{});
+  const auto after = world.commit(1);
+  world.pass(1h);
+  CHECK(world.ids() == event_ids{before});
+  CHECK_FALSE(world.is_connected());
+  world.tell(model::resume{});
+  world.pass(2s);
+  CHECK(world.ids() == event_ids{before, after});
+}
+
+TEST_CASE("outgoing connector: a retry holds back the later events of its entity only") {
+  connector_world world;
+  world.start();
+  const auto bad = world.commit(1);
+  world.judge = [&](const message& sent) { return sent.id == bad ? verdict::retry : verdict::delivered; };
+  world.pass(10ms);
+  const auto later = world.commit(1), other = world.commit(2);
+  world.pass(27h);
+  CHECK(world.ids() == event_ids{other});
+  CHECK(world.row().retrying == 1);
+  world.pass(4h);
+  CHECK(world.ids() == event_ids{other, later});
+  CHECK(world.state.dead_letters.front().id == bad);
+}
+
+TEST_CASE("outgoing connector: when a whole window fails, the stored retries stay bounded and nothing is lost") {
+  connector_world world;
+  world.judge = always(verdict::retry);
+  for (std::size_t i = 0; i < 900; ++i) world.commit(i % 300);
+  world.start();
+  world.pass(1h);
+  CHECK(world.state.live.retries.size() == retries_max);
+  world.judge = always(verdict::delivered);
+  world.pass(6min);
+  const auto ids = world.ids();
+  CHECK(std::set(ids.begin(), ids.end()).size() == 900);
+  CHECK(world.is_idle());
+}
+
+TEST_CASE("outgoing connector: it stops when the dead letters are full, and continues after their replay") {
+  connector_world world;
+  world.judge = always(verdict::rejected);
+  for (std::size_t i = 0; i < 1500; ++i) world.commit(i % 40);
+  world.start();
+  world.pass(1h);
+  REQUIRE(world.state.dead_letters.size() == dead_letters_max);
+  CHECK(world.state.dead_letters.front().reason == "too large");
+  CHECK(world.row().problem.value().code == "dead_letters_full");
+  CHECK(world.is_idle());
+
+  world.judge = always(verdict::delivered);
+  world.tell(model::replay_dead_letters{});
+  world.pass(5s);
+  const auto ids = world.ids();
+  CHECK(std::set(ids.begin(), ids.end()).size() == 1500);
+  CHECK(world.state.dead_letters.empty());
+  CHECK_FALSE(world.state.problem.has_value());
+}
+
+TEST_CASE("outgoing connector: a replay sends the selected dead letters, or its window") {
+  connector_world world;
+  world.judge = always(verdict::rejected);
+  world.start();
+  const auto first = world.commit(1), second = world.commit(1), third = world.commit(1);
+  world.pass(1min);
+  world.judge = always(verdict::delivered);
+  world.tell(model::replay_dead_letters{text_list{second}});
+  world.pass(1min);
+  CHECK(world.ids() == event_ids{second});
+  CHECK(world.row().dead_letters == 2);
+
+  const auto since = world.now;
+  const auto cursor = world.state.live.cursor, fourth = world.commit(2);
+  world.pass(1min);
+  for (const auto& window : {model::replay{.after = cursor}, model::replay{.since = since}}) {
+    world.tell(window);
+    world.pass(1min);
+  }
+  CHECK(world.ids(1) == event_ids{fourth, fourth, fourth});
+  world.tell(model::replay{.before = since, .from_beginning = true});
+  world.pass(1min);
+  CHECK(world.ids(4) == event_ids{first, second, third});
+  CHECK(world.state.dead_letters.empty());
+}
+
+TEST_CASE("outgoing connector: a cursor ahead of this node waits, and one from before a restore moves back") {
+  for (const bool restored : {false, true}) {
+    connector_world world;
+    world.tell(model::declare{declaration_of(world.declared, world.contracts).value()});
+    const runtime::log_cursor ahead{std::vector(world.log.shard_count(), storage::event_offset{10})};
+    world.tell(model::report{.round = world.state.round, .live = {to_text(ahead)}});
+    if (restored) world.log.restore(77);
+    world.start();
+    world.pass(1s);
+    std::size_t beyond_cursor = 0;
+    for (int i = 0; i < 20; ++i) beyond_cursor += std::stoi(world.commit(1).substr(2)) > 10 ? 1 : 0;
+    world.pass(2s);
+    CHECK(world.received.size() == (restored ? 20 : beyond_cursor));
+    CHECK(runtime::parse_cursor(world.state.live.cursor).value().epoch == world.log.epoch());
+  }
+}
+
+TEST_CASE("outgoing connector: retention waits before the first undelivered event, not for unselected ones") {
+  connector_world world;
+  const auto passed = [&] {
+    const auto hold = world.list.projection->holds(*world.list.rows, world.now).value().at(0);
+    return runtime::follower_of(hold, world.log).value().passed;
+  };
+  world.start();
+  world.pass(1s);
+  world.tell(model::pause{});
+  world.commit(1, false);
+  world.commit(1, true, "acme");
+  auto expected = ends_of(world.log).offsets;
+  CHECK(passed() == expected);
+  world.commit(1);
+  world.commit(1, false);
+  CHECK(passed() == expected);
+  world.tell(model::resume{});
+  world.pass(2s);
+  CHECK(passed() == ends_of(world.log).offsets);
+}
+
+TEST_CASE("outgoing connector: each envelope has the event's ID, and personal fields only on request") {
+  const auto body = [](envelope_format envelope, bool personal_fields) {
+    connector_world world;
+    world.declared.settings = {{"note"}, envelope, "/shop", personal_fields};
+    const auto id = world.commit(7);
+    world.start();
+    world.pass(1s);
+    auto text = world.received.at(0).body;
+    if (const auto at = text.find('"' + id + '"'); at != std::string::npos) text.replace(at + 1, id.size(), "ID");
+    return text;
+  };
+  CHECK(body(envelope_format::bitvelocity, false) ==
+        R"({"eventId":"ID","eventType":"test.note.written.v1","occurredAt":"2026-11-21T08:00:00.000Z",)"
+        R"("producer":"node-1","traceId":"","correlationId":"","schemaVersion":1,"tenantId":"default",)"
+        R"("partitionKey":"note/7","payload":{"text":""},"version":1})");
+  CHECK(body(envelope_format::cloudevents, true) ==
+        R"({"specversion":"1.0","id":"ID","source":"/shop","type":"test.note.written.v1","subject":"note/7",)"
+        R"("time":"2026-11-21T08:00:00.000Z","tenantid":"default","partitionkey":"note/7","entityversion":"1",)"
+        R"("datacontenttype":"application/json","data":{"text":"Ada"}})");
+  CHECK(body(envelope_format::cloudevents_binary, false) == R"({"text":""})");
+
+  header_builder builder({.envelope = envelope_format::cloudevents_binary}, "ce_");
+  std::map<std::string_view, std::string_view> headers;
+  for (const auto& [name, value] : builder.headers_of({.id = "3-1", .correlation_id = "c", .version = 4}))
+    headers[name] = value;
+  CHECK(headers.at("ce_id") == "3-1");
+  CHECK(headers.at("ce_entityversion") == "4");
+  CHECK(headers.at("correlation-id") == "c");
+  CHECK_FALSE(headers.contains("traceparent"));
+}
+
+TEST_CASE("outgoing connector: a leader without it in its config marks it, and the next one continues") {
+  connector_world world;
+  world.start();
+  world.commit(1);
+  world.pass(2s);
+  world.task = std::make_unique<undeclared_watch>(world.host, *world.list_query, std::set<std::string>{}, world.wake);
+  world.set_leader(false);
+  const auto meanwhile = world.commit(1);
+  world.pass(1min);
+  CHECK(world.state.undeclared_at == timestamp{});
+  world.set_leader(true);
+  world.pass(1min);
+  CHECK(world.log_lines == text_list{"connector_undeclared"});
+
+  world.host.started_at = world.now;
+  world.start();
+  world.pass(2s);
+  CHECK(world.state.undeclared_at == timestamp{});
+  CHECK(world.ids(1) == event_ids{meanwhile});
+}
+
+TEST_CASE("incoming status: it passes on a pause, and stores counters and its own problem") {
+  connector_world world;
+  const auto channel = std::make_shared<incoming_channel>();
+  int consumer_wakes = 0;
+  world.task = std::make_unique<incoming_status>(
+      world.host, incoming_declaration{world.declared.id, "topic in", [&] { ++consumer_wakes; }}, channel, world.wake);
+  CHECK(channel->paused());
+  world.set_leader(false);
+  world.pass(1ms);
+  CHECK_FALSE(channel->paused());
+  for (std::uint64_t i = 1; i <= 300; ++i) {
+    channel->update({i, i / 100}, std::nullopt);
+    world.pass(10ms);
+  }
+  world.pass(1s);
+  CHECK(world.state.delivered == 300);
+  CHECK(world.state.failed == 3);
+  CHECK(world.stored_events <= 5);
+
+  world.tell(model::set_problem{model::bv_connector_problem{"timeout", "", "node-2"}});
+  channel->update({300, 3}, error{error_kind::unavailable, "topic_missing", "no topic \xff"});
+  world.pass(1min);
+  CHECK(world.row().problem.value().node == "node-2");
+  world.tell(model::resume{});
+  world.pass(1s);
+  CHECK(world.row().problem.value().message == "no topic ?");
+  channel->update({300, 3}, std::nullopt);
+  world.tell(model::pause{});
+  world.pass(1s);
+  CHECK_FALSE(world.state.problem.has_value());
+  CHECK(channel->paused());
+  CHECK(consumer_wakes == 2);
+  CHECK(world.is_idle());
+}
+
+}  // namespace bv::connector::test

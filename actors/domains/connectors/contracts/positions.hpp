@@ -13,6 +13,9 @@ namespace bv::connectors::connector {
 /// The value of `tenant` that selects all tenants.
 inline constexpr std::string_view all_tenants = "*";
 
+/// Defined with the rules. The list of connectors uses it too.
+void evolve(state& current, const event& change);
+
 /// The shard and offset in an event ID such as "3-1041".
 inline runtime::event_position position_of(std::string_view event_id) {
   runtime::event_position position{storage::shard_id{0}, storage::event_offset{1}};

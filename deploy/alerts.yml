@@ -143,6 +143,48 @@ groups:
             Its circuit breaker is open, so sagas wait or are compensated. Check the service and the network.
             See docs/operating/troubleshooting.md.
 
+      - alert: BitVelocityConnectorFailing
+        expr: max by (job, connector) (bv_connector_failing) == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The connector {{ $labels.connector }} is failing
+          description: >-
+            Run `bv connectors show {{ $labels.connector }}` for the reason. Nothing is lost while it waits.
+            See docs/operating/troubleshooting.md.
+
+      - alert: BitVelocityConnectorLagging
+        expr: max by (job, connector) (bv_connector_lag_seconds) > 300
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The connector {{ $labels.connector }} is {{ $value | humanizeDuration }} behind
+          description: >-
+            It is paused, failing, slow or no longer in the config. Retention and erasure wait for it.
+            See docs/operating/troubleshooting.md.
+
+      - alert: BitVelocityConnectorDeadLetters
+        expr: max by (job, connector) (bv_connector_dead_letters) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The connector {{ $labels.connector }} has {{ $value }} dead letters
+          description: >-
+            Run `bv connectors deadletters list {{ $labels.connector }}`, then retry or discard them. Delivery stops at 1,000.
+            See docs/operating/troubleshooting.md.
+
+      # An incoming connector's dead letters are in the broker, so only their arrival is known.
+      - alert: BitVelocityConnectorRejections
+        expr: >-
+          sum by (job, connector) (increase(bv_connector_failed_total[1h])) > 0
+          unless max by (job, connector) (bv_connector_dead_letters) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Messages of the connector {{ $labels.connector }} were rejected in the last hour
+          description: >-
+            If it is an incoming connector, read its dead letters from the broker.
+            See docs/operating/troubleshooting.md.
+
       - alert: BitVelocityReadModelFailed
         expr: bv_projection_failed == 1
         for: 1m

@@ -107,6 +107,34 @@ tests:
     promql_expr_test:
       - {expr: 'count_over_time(ALERTS{alertstate="firing"}[9m])', eval_time: 9m, exp_samples: []}
 
+  - name: each connector has one alert per cause, however many nodes report it
+    interval: 1m
+    input_series:
+      - {series: 'up{job="bitvelocity", instance="a"}', values: 1x30}
+      - {series: 'bv_connector_failing{instance="a", connector="down"}', values: 1x30}
+      - {series: 'bv_connector_failing{instance="b", connector="down"}', values: 0x30}
+      - {series: 'bv_connector_failing{instance="a", connector="moves between nodes"}', values: 1x28 0x1}
+      - {series: 'bv_connector_failing{instance="b", connector="moves between nodes"}', values: 0x28 1x1}
+      - {series: 'bv_connector_failing{instance="a", connector="reconnects"}', values: 0x28 1x1}
+      - {series: 'bv_connector_lag_seconds{instance="a", connector="behind"}', values: 0+60x30}
+      - {series: 'bv_connector_lag_seconds{instance="b", connector="behind"}', values: 0+60x30}
+      - {series: 'bv_connector_lag_seconds{instance="a", connector="slightly behind"}', values: 290x30}
+      - {series: 'bv_connector_dead_letters{instance="a", connector="outgoing"}', values: 0x20 2x9}
+      - {series: 'bv_connector_dead_letters{instance="b", connector="outgoing"}', values: 0x20 2x9}
+      - {series: 'bv_connector_failed_total{instance="a", connector="outgoing"}', values: 0x20 2x9}
+      - {series: 'bv_connector_dead_letters{instance="a", connector="incoming"}', values: 0x30}
+      - {series: 'bv_connector_failed_total{instance="a", connector="incoming"}', values: 0x20 1x9}
+      - {series: 'bv_connector_failed_total{instance="a", connector="rejected long ago"}', values: 7x30}
+    promql_expr_test:
+      - expr: count by (alertname, connector) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="BitVelocityConnectorFailing", connector="down"}', value: 1}
+          - {labels: '{alertname="BitVelocityConnectorFailing", connector="moves between nodes"}', value: 1}
+          - {labels: '{alertname="BitVelocityConnectorLagging", connector="behind"}', value: 1}
+          - {labels: '{alertname="BitVelocityConnectorDeadLetters", connector="outgoing"}', value: 1}
+          - {labels: '{alertname="BitVelocityConnectorRejections", connector="incoming"}', value: 1}
+
   - name: without a node to watch there is an alert as well
     interval: 1m
     input_series:

@@ -89,7 +89,9 @@ CLI::App* add_client(CLI::App& to, const std::string& name, const char* about, i
       ->check(above_zero("a number of seconds, such as 5"))
       ->capture_default_str();
   made->add_flag("--json", asked->json, "Print one JSON object per line");
-  const auto called = to.get_parent() ? to.get_name() + " " + name : name;
+  auto called = name;
+  for (const auto* parent = &to; parent->get_parent(); parent = parent->get_parent())
+    called.insert(0, parent->get_name() + " ");
   made->callback([=, &call] {
     if (made->get_subcommands().empty()) call.run = [=] { return run_client(called, *asked, act); };
   });

@@ -53,15 +53,17 @@ struct change_watch {
   }
 };
 
+result<runtime::entity_view> view_entity(rpc::node_client& node, const entity_key& key, const client_manner& how) {
+  const auto request = [&](runtime::view_handler handler) {
+    node.entities().view({.entity = key, .deadline = how.now() + how.timeout}, std::move(handler));
+  };
+  return rpc::answer_to<runtime::entity_view>(request, how.timeout);
+}
+
 /// Prints it, unless it is at the version that was printed last. Its version; 0 if there is no such entity.
 result<std::uint64_t> print_state(rpc::node_client& node, const rpc::named_entity& of, const client_manner& how,
-                                  std::uint64_t printed = 0) {
-  BV_ASSIGN(const auto seen, rpc::answer_to<runtime::entity_view>(
-                                 [&](runtime::view_handler answer) {
-                                   node.entities().view({.entity = of.key, .deadline = how.now() + how.timeout},
-                                                        std::move(answer));
-                                 },
-                                 how.timeout));
+                                  std::uint64_t printed) {
+  BV_ASSIGN(const auto seen, view_entity(node, of.key, how));
   if (seen.version == 0 || schema::is_gone(*of.contract, seen.state)) return 0;
   if (seen.version == printed) return printed;
   BV_ASSIGN(const auto text, schema::to_json(of.contract->state(), seen.state));
@@ -113,13 +115,22 @@ result<void> run_ask(rpc::node_client& node, const ask_options& what, const clie
   return {};
 }
 
+result<json::object> read_state(rpc::node_client& node, const std::string& entity, const client_manner& how) {
+  BV_ASSIGN(const auto named, rpc::find_entity(node, how.tenant, entity));
+  BV_ASSIGN(const auto view, view_entity(node, named.key, how));
+  if (view.version == 0 || schema::is_gone(*named.contract, view.state))
+    return failure(error_kind::not_found, "not_found", "there is no " + entity);
+  BV_ASSIGN(const auto text, schema::to_json(named.contract->state(), view.state));
+  return json::parse(text).as_object();
+}
+
 result<void> run_get(rpc::node_client& node, const get_options& what, const client_manner& how) {
-  BV_ASSIGN(const auto entity, rpc::find_entity(node, how.tenant, what.entity));
   if (!what.watch) {
-    BV_ASSIGN(const auto version, print_state(node, entity, how));
-    if (version == 0) return failure(error_kind::not_found, "not_found", "there is no " + what.entity);
+    BV_ASSIGN(const auto state, read_state(node, what.entity, how));
+    how.write(repl::to_text(state, how.on) + "\n");
     return {};
   }
+  BV_ASSIGN(const auto entity, rpc::find_entity(node, how.tenant, what.entity));
   const auto watch = std::make_shared<change_watch>();
   const auto following = node.follow({.wanted = {{std::string(entity.key.type())}}, .after = {}},
                                      [watch, key = entity.key](const result<rpc::followed_events>& seen) {

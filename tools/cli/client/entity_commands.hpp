@@ -1,5 +1,6 @@
 #pragma once
 
+#include <boost/json/fwd.hpp>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -21,6 +22,9 @@ struct ask_options {
 /// `bv ask`: sends a command and prints what came of it. Errors: as
 /// find_entity, find_command, schema::message_draft, and the node's.
 result<void> run_ask(rpc::node_client& node, const ask_options& what, const client_manner& how);
+
+/// The state of `entity`, such as cart/alice. Error `not_found`.
+result<boost::json::object> read_state(rpc::node_client& node, const std::string& entity, const client_manner& how);
 
 struct get_options {
   std::string entity;

@@ -3,7 +3,7 @@ cli_sources += files(
   'audit_commands.cpp', 'connection.cpp', 'entity_commands.cpp', 'events_command.cpp', 'log_reading.cpp', 'login.cpp',
   'saga_commands.cpp', 'saga_timeline.cpp', 'why_commands.cpp',
 )
-cli_sources += files('schedule_commands.cpp')
+cli_sources += files('connector_commands.cpp', 'schedule_commands.cpp')
 
 # `bv ledger` and `bv catalog` know a domain, so only `bv` has them.
 own_sources += files('ledger_sample.cpp', 'ledger_verify.cpp', 'catalog_commands.cpp')

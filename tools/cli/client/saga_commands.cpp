@@ -73,7 +73,7 @@ result<json::array> query_rows(rpc::node_client& node, std::string_view query_na
   BV_ASSIGN(const auto* query, rpc::find_query(node, query_name));
   json::array rows;
   while (rows.size() < count_max) {
-    parameters["limit"] = std::min(count_max - rows.size(), page_rows_max);
+    if (query->parameters().find_shown("limit")) parameters["limit"] = std::min(count_max - rows.size(), page_rows_max);
     BV_ASSIGN(auto page, ask_page(node, *query, parameters, how));
     for (auto& row : page["items"].as_array()) rows.push_back(std::move(row));
     const auto* next = page.if_contains("nextCursor");

@@ -10,7 +10,8 @@
 
 namespace bv::tools {
 
-/// Up to `count_max` rows of a list query that has `limit`, `cursor`, `items` and `nextCursor`.
+/// Up to `count_max` rows of a list query that has `limit`, `cursor`, `items` and `nextCursor`. All rows of a query
+/// that has only `items`.
 result<boost::json::array> query_rows(rpc::node_client& node, std::string_view query_name,
                                       boost::json::object parameters, std::size_t count_max, const client_manner& how);
 /// As a table, or as one JSON object per line.

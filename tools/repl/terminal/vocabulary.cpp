@@ -8,7 +8,7 @@
 namespace bv::repl {
 namespace {
 
-constexpr std::array<known_word, 36> builtin_words{{
+constexpr std::array<known_word, 38> builtin_words{{
     {"actor", "(\"", "Any actor by type and id: actor(\"cart\", \"alice\")."},
     {"aggregate", "(\"",
      "Defines an aggregate in Lua, on the embedded node: aggregate(\"coupon\", {state = …, commands = …, decide = …, "
@@ -20,6 +20,8 @@ constexpr std::array<known_word, 36> builtin_words{{
      "5)."},
     {"cancel_saga", "(\"", "Cancels a run: cancel_saga(\"rental\", \"r1\", \"wrong bike\")."},
     {"cluster", ".", "The nodes and shards: cluster.nodes()."},
+    {"connector", "(\"", "A connector or a webhook endpoint: connector(\"kafka.orders\"):pause()."},
+    {"connectors", "()", "Lists the connectors and webhook endpoints."},
     {"events", "(\"", "Events as they are committed: for e in events(\"ecommerce.order.*\", 5) do … end."},
     {"expect", "(", "Fails unless the value is true or the comparison holds: expect(stock.available, \">=\", 0)."},
     {"expect_error", "(\"",

@@ -134,6 +134,36 @@ end
 
 function helpers.schedules(parameters) return bv.ask_query("ListBvSchedules", parameters) end
 
+-- --- Connectors -----------------------------------------------------------------------------------------------------------------------------
+
+local connectors_max = 1000
+
+-- connector("kafka.orders") and connector("webhook.wh-1") are actors, each with the commands of its own contract.
+function helpers.connector(id)
+  if type(id) ~= "string" then fail("wrong_type", "specify the connector's ID, as in connector(\"kafka.orders\")") end
+  local endpoint = id:match("^webhook%.(.*)$")
+  return endpoint and bv.actor("bv_webhook", endpoint) or bv.actor("bv_connector", id)
+end
+
+local function add_webhooks(items)
+  local cursor
+  repeat
+    local page = bv.ask_query("ListWebhooks", {limit = 200, cursor = cursor})
+    for _, row in ipairs(page.items) do
+      insert(items, {id = "webhook." .. row.id, direction = "outgoing", target = row.url, events = row.events, status = row.status,
+        delivered = row.delivered, failed = row.failed, retrying = row.retrying})
+    end
+    cursor = page.next_cursor
+  until cursor == nil or #items >= connectors_max
+end
+
+function helpers.connectors()
+  local items = bv.ask_query("ListBvConnectors").items
+  local listed, fault = pcall(add_webhooks, items)
+  if not listed and fault.code ~= "scope_missing" then error(fault, 0) end
+  return {items = items}
+end
+
 -- --- Who asks -------------------------------------------------------------------------------------------------------------------------------
 
 local function back(principal, tenant_before, fine, ...)
@@ -283,6 +313,7 @@ local overview = [[
   money(12.50, "USD"), usd "12.50", at "2026-12-17T10:00:00Z", now(), seconds(5), days(30)
   start_saga(name, id, input), signal_saga(name, id, signal, payload), cancel_saga(name, id, reason), show_saga(name, id)
   schedules(), schedule("billing"):pause(), :resume(), :trigger()
+  connectors(), connector("kafka.orders"):pause(), :resume(), :replay{since = …}
   next_time(rule, zone, now()), format_time(now(), format, zone), time_parts(now(), zone), json.encode(value), id_of_text(text)
   cluster.nodes(), cluster.shards(), sleep(0.5)]]
 
@@ -294,6 +325,9 @@ local helper_texts = {
   schedule = "schedule(name): .state, :pause{reason = …}, :resume(), :trigger{scheduled_at = …}; see help(\"bv_schedule\")\n" ..
     "schedule(name, {cron = …, zone = …, saga = …, input = …, time_field = …, overlap = …, missed = …}) defines one on an embedded node",
   schedules = "schedules{prefix = …, limit = …, cursor = …}: lists the schedules",
+  connector = "connector(id): .state, :pause(), :resume(), :replay{after = …, since = …, before = …}, :cancel_replay(),\n" ..
+    ":replay_dead_letters{ids = …}, :discard_dead_letters{ids = …}; see help(\"bv_connector\"), and help(\"bv_webhook\") for webhook.ID",
+  connectors = "connectors(): lists the connectors and webhook endpoints with their status, lag and problem",
   next_time = "next_time(\"0 9 1 * *\", \"Europe/Berlin\", instant): the rule's first time after the instant",
   format_time = "format_time(instant, \"%Y-%m-%d %H:%M:%S\", zone): the local date and time as text; %u is the weekday",
   time_parts = "time_parts(instant, zone): year, month, day, hour, minute, second, and weekday with 1 for Monday",

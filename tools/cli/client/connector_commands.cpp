@@ -1,0 +1,245 @@
+// Connectors and webhook endpoints have different contracts. An endpoint is converted to a connector's JSON form, so
+// that one piece of code prints both.
+#include "tools/cli/client/connector_commands.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+
+#include "tools/cli/client/entity_commands.hpp"
+#include "tools/cli/client/saga_commands.hpp"
+
+namespace bv::tools {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::string_view webhook_id_prefix = "webhook.";
+/// An endpoint's replay has no `fromBeginning`, and the time 0 counts as absent.
+constexpr std::string_view before_all_events = "1970-01-01T00:00:01Z";
+
+bool names_webhook(const connector_options& options) { return options.id.starts_with(webhook_id_prefix); }
+
+std::string connector_entity(const connector_options& options) {
+  return names_webhook(options) ? "bv_webhook/" + options.id.substr(webhook_id_prefix.size())
+                                : "bv_connector/" + options.id;
+}
+
+result<void> ask_connector(rpc::node_client& node, const connector_options& options, const char* command,
+                           const json::object& fields, const client_manner& how) {
+  return run_ask(node, {.entity = connector_entity(options), .command = command, .fields = json::serialize(fields)},
+                 how);
+}
+
+tl::unexpected<error> not_for_webhooks(std::string message) {
+  return failure(error_kind::invalid, "webhook_unsupported", std::move(message));
+}
+
+tl::unexpected<error> no_such_connector(const connector_options& options) {
+  return failure(error_kind::not_found, names_webhook(options) ? "webhook_unknown" : "connector_unknown",
+                 "there is no connector '" + options.id + "'; `bv connectors list` shows the IDs");
+}
+
+result<json::object> read_connector(rpc::node_client& node, const connector_options& options,
+                                    const client_manner& how) {
+  auto state = read_state(node, connector_entity(options), how);
+  if (!state && state.error().code == "not_found") return no_such_connector(options);
+  return state;
+}
+
+/// Empty if the member is absent.
+std::string_view text_field(const json::object& object, std::string_view name) {
+  const auto* const member = object.if_contains(name);
+  return member && member->is_string() ? std::string_view(member->get_string()) : std::string_view();
+}
+
+/// `endpoint` is a row of ListWebhooks or an endpoint's state.
+json::object row_of_webhook(const std::string& id, const json::object& endpoint) {
+  json::object row{{"id", id}, {"direction", "outgoing"}, {"target", endpoint.at("url")}};
+  for (const auto* const name : {"events", "status", "delivered", "failed", "retrying"})
+    if (const auto* const member = endpoint.if_contains(name)) row[name] = *member;
+  return row;
+}
+
+/// What only an endpoint's state has.
+void add_webhook_details(json::object& row, const json::object& state) {
+  const auto reason = text_field(state, text_field(state, "status") == "disabled" ? "disabledFor" : "pausedFor");
+  if (!reason.empty())
+    row["problem"] = json::object{{"code", reason}};
+  else if (const auto* const since = state.if_contains("failingSince"))
+    row["problem"] = json::object{{"code", "failing"}, {"since", *since}};
+  row["retrying"] =
+      state.at("live").at("retries").as_array().size() + state.at("replayed").at("retries").as_array().size();
+  row["deadLetters"] = state.at("missed").as_array().size();
+  row["replaying"] = state.contains("replay");
+  row["cursor"] = state.at("live").at("cursor");
+}
+
+/// The connector's row, with its replay, retries and last loss.
+result<json::object> connector_details(rpc::node_client& node, const connector_options& options,
+                                       const client_manner& how) {
+  BV_ASSIGN(const auto state, read_connector(node, options, how));
+  json::object details;
+  if (names_webhook(options)) {
+    details = row_of_webhook(options.id, state);
+    add_webhook_details(details, state);
+  } else {
+    BV_ASSIGN(const auto rows, query_rows(node, "ListBvConnectors", {}, options.count_max, how));
+    const auto row = std::ranges::find(rows, std::string_view(options.id),
+                                       [](const json::value& listed) { return text_field(listed.as_object(), "id"); });
+    if (row == rows.end()) return no_such_connector(options);
+    details = row->as_object();
+  }
+  if (const auto* const replay = state.if_contains("replay")) details["replay"] = *replay;
+  auto retries = state.at("live").at("retries").as_array();
+  for (const auto& retry : state.at("replayed").at("retries").as_array()) retries.push_back(retry);
+  details["retries"] = std::move(retries);
+  details["lastLoss"] = state.at("lastLoss");
+  return details;
+}
+
+std::string connector_status_text(const json::object& row) {
+  const auto* const replaying = row.if_contains("replaying");
+  return std::string(text_field(row, "status")).append(replaying && replaying->as_bool() ? ", replaying" : "");
+}
+
+bool is_incoming_row(const json::object& row) { return text_field(row, "direction") == "incoming"; }
+
+/// The broker has an incoming connector's lag and dead letters, and an endpoint's row has neither.
+json::object connector_table_row(const json::object& row) {
+  const auto outgoing_count = [&](std::string_view name) {
+    const auto* const count = row.if_contains(name);
+    return count && !is_incoming_row(row) ? *count : json::value("-");
+  };
+  const auto* const problem = row.if_contains("problem");
+  return {{"id", row.at("id")},
+          {"target", std::string(is_incoming_row(row) ? "from " : "to ").append(text_field(row, "target"))},
+          {"status", connector_status_text(row)},
+          {"lag", outgoing_count("lagEvents")},
+          {"delivered", row.at("delivered")},
+          {"failed", row.at("failed")},
+          {"dead letters", outgoing_count("deadLetters")},
+          {"problem", problem ? text_field(problem->as_object(), "code") : std::string_view()}};
+}
+
+json::object connector_summary(const json::object& details) {
+  json::object summary;
+  const auto copy = [&summary](const json::object& from, std::string_view name, std::string_view label) {
+    const auto* const member = from.if_contains(name);
+    const bool is_empty = !member || *member == json::string() || *member == json::array();
+    if (!is_empty) summary[label] = *member;
+  };
+  for (const auto* const name : {"id", "direction", "target", "events"}) copy(details, name, name);
+  summary["status"] = connector_status_text(details);
+  if (const auto* const problem = details.if_contains("problem")) {
+    copy(problem->as_object(), "code", "problem");
+    copy(problem->as_object(), "message", "reason");
+    copy(problem->as_object(), "node", "reported by");
+    copy(problem->as_object(), "since", "since");
+  }
+  copy(details, "delivered", is_incoming_row(details) ? "committed" : "delivered");
+  copy(details, "failed", is_incoming_row(details) ? "dead letters" : "failed");
+  if (is_incoming_row(details)) return summary;
+  copy(details, "deadLetters", "dead letters");
+  copy(details, "lagEvents", "lag");
+  copy(details, "oldestPendingAt", "oldest pending");
+  copy(details, "cursor", "cursor");
+  copy(details, "lastLoss", "last loss");
+  copy(details, "replay", "replay");
+  copy(details, "retries", "retries");
+  return summary;
+}
+
+json::object selected_dead_letters(const connector_options& options) {
+  if (options.event_ids.empty()) return {};
+  return {{"ids", json::array(options.event_ids.begin(), options.event_ids.end())}};
+}
+
+}  // namespace
+
+result<void> run_connectors_list(rpc::node_client& node, const connector_options& options, const client_manner& how) {
+  const auto connectors = query_rows(node, "ListBvConnectors", {}, options.count_max, how);
+  if (!connectors && connectors.error().kind != error_kind::forbidden) return failure(connectors.error());
+  const auto endpoints = query_rows(node, "ListWebhooks", {}, options.count_max, how);
+  if (!endpoints && (!connectors || endpoints.error().kind != error_kind::forbidden))
+    return failure(connectors ? endpoints.error() : connectors.error());
+  if (!connectors) how.remark("only webhook endpoints are listed: " + describe(connectors.error()));
+  if (!endpoints) how.remark("webhook endpoints are not listed: " + describe(endpoints.error()));
+
+  auto rows = connectors.value_or(json::array());
+  for (const auto& endpoint : endpoints.value_or(json::array())) {
+    const auto id = std::string(webhook_id_prefix).append(text_field(endpoint.as_object(), "id"));
+    rows.push_back(row_of_webhook(id, endpoint.as_object()));
+  }
+  rows.resize(std::min(rows.size(), options.count_max));
+  if (!how.on.json)
+    for (auto& row : rows) row = connector_table_row(row.as_object());
+  print_rows(rows, how);
+  return {};
+}
+
+result<void> run_connectors_show(rpc::node_client& node, const connector_options& options, const client_manner& how) {
+  BV_ASSIGN(const auto details, connector_details(node, options, how));
+  how.write(repl::to_text(how.on.json ? details : connector_summary(details), how.on) + "\n");
+  return {};
+}
+
+result<void> run_connectors_pause(rpc::node_client& node, const connector_options& options, const client_manner& how) {
+  return ask_connector(node, options, "pause", {}, how);
+}
+
+result<void> run_connectors_resume(rpc::node_client& node, const connector_options& options, const client_manner& how) {
+  return ask_connector(node, options, "resume", {}, how);
+}
+
+result<void> run_connectors_replay(rpc::node_client& node, const connector_options& options, const client_manner& how) {
+  json::object fields;
+  if (!options.after.empty()) fields["after"] = options.after;
+  if (!options.since.empty()) fields["since"] = options.since;
+  if (!options.before.empty()) fields["before"] = options.before;
+  if (options.from_beginning && names_webhook(options)) fields["since"] = before_all_events;
+  if (options.from_beginning && !names_webhook(options)) fields["fromBeginning"] = true;
+  if (options.after.empty() && options.since.empty() && !options.from_beginning)
+    return failure(error_kind::invalid, "replay_unbounded",
+                   "specify where the replay starts: --after, --since or --from-beginning");
+  return ask_connector(node, options, "replay", fields, how);
+}
+
+result<void> run_connectors_cancel_replay(rpc::node_client& node, const connector_options& options,
+                                          const client_manner& how) {
+  if (names_webhook(options))
+    return not_for_webhooks("a webhook endpoint's replay cannot be cancelled; a new replay replaces it");
+  return ask_connector(node, options, "cancelReplay", {}, how);
+}
+
+result<void> run_connectors_delete(rpc::node_client& node, const connector_options& options, const client_manner& how) {
+  return ask_connector(node, options, "remove", {}, how);
+}
+
+result<void> run_connectors_dead_letters(rpc::node_client& node, const connector_options& options,
+                                         const client_manner& how) {
+  BV_ASSIGN(const auto state, read_connector(node, options, how));
+  if (!names_webhook(options) && is_incoming_row(state.at("declaration").as_object()))
+    return failure(error_kind::conflict, "connector_incoming",
+                   "this connector is incoming; read its dead letters from the broker");
+  print_rows(state.at(names_webhook(options) ? "missed" : "deadLetters").as_array(), how);
+  return {};
+}
+
+result<void> run_connectors_retry(rpc::node_client& node, const connector_options& options, const client_manner& how) {
+  if (!names_webhook(options))
+    return ask_connector(node, options, "replayDeadLetters", selected_dead_letters(options), how);
+  if (!options.event_ids.empty())
+    return not_for_webhooks("a webhook endpoint retries all its dead letters together; omit the event IDs");
+  return ask_connector(node, options, "replay", {{"onlyMissed", true}}, how);
+}
+
+result<void> run_connectors_discard(rpc::node_client& node, const connector_options& options,
+                                    const client_manner& how) {
+  if (names_webhook(options))
+    return not_for_webhooks("a webhook endpoint's dead letters cannot be discarded; it keeps the last 1,000");
+  if (options.event_ids.empty() && !options.all)
+    return failure(error_kind::invalid, "missing_field", "name the events to discard, or pass --all");
+  return ask_connector(node, options, "discardDeadLetters", selected_dead_letters(options), how);
+}
+
+}  // namespace bv::tools

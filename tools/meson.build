@@ -7,6 +7,7 @@ subdir('cli')
 if alone
   subdir('bench')
   subdir('chaos')
+  subdir('connector_sim')
   subdir('cli/devices')
   subdir('cli/new')
   subdir('cli/bv/own')

@@ -15,7 +15,7 @@ struct connector_options {
   std::string after, since, before;  ///< a cursor and two RFC 3339 times; each may be empty
   bool from_beginning = false;
   std::vector<std::string> event_ids;  ///< of dead letters; empty: all
-  bool all = false;  ///< confirms a discard without event IDs
+  bool all = false;                    ///< confirms a discard without event IDs
   std::size_t count_max = 100;
 };
 

@@ -6,6 +6,7 @@ what happens in a run on purpose, refresh them:
 """
 # covers: actors/domains/mqtt/sim/*.cpp
 # covers: actors/domains/devices/sim/*.cpp
+# covers: tools/connector_sim/*.cpp
 import json
 import os
 import subprocess

@@ -90,9 +90,10 @@ std::unique_ptr<connector::connector_task> source_topic::join(const edge::guard&
 void source_topic::rebalance(duration interval) {
   std::erase_if(members_, [](const auto& joined) { return joined.expired(); });
   if (!broker_.is_up() || members_.empty()) return;
-  const auto move_percent = static_cast<std::uint32_t>(table_.rebalance_percent * interval / std::chrono::seconds{1});
+  const auto calls_per_second = static_cast<std::uint64_t>(std::chrono::seconds{1} / interval);
   for (auto& assigned : partitions_) {
-    if (assigned.owner.expired() || broker_.fault_occurs(move_percent)) {
+    const bool moves = broker_.random().below(calls_per_second) == 0 && broker_.fault_occurs(table_.rebalance_percent);
+    if (assigned.owner.expired() || moves) {
       revoke(assigned);
       const auto owner = members_[broker_.random().below(members_.size())].lock();
       assigned.owner = owner;

@@ -24,7 +24,7 @@ class source_topic {
   std::unique_ptr<connector::connector_task> join(const edge::guard& entities,
                                                   std::shared_ptr<connector::incoming_control> control,
                                                   std::uint64_t seed, const std::function<void()>& wake);
-  /// Assigns the partitions that have no owner, and moves some others. To be called every `interval`.
+  /// Assigns the partitions that have no owner, and moves some others. To be called every `interval`, at most 1 s.
   void rebalance(duration interval);
 
   /// All records have been produced and acknowledged.

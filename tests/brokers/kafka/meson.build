@@ -6,3 +6,5 @@ test('kafka outgoing', python, args: files('outgoing_test.py'), kwargs: kafka_te
 test('kafka incoming', python, args: files('incoming_test.py'), kwargs: kafka_test)
 test('kafka faults', python, args: files('faults_test.py'), kwargs: kafka_test)
 test('kafka retention', python, args: files('retention_test.py'), kwargs: kafka_test)
+test('kafka operations', python, args: files('operations_test.py'), suite: 'brokers', depends: bv, timeout: 300,
+  env: broker_environment + {'PYTHONPATH': broker_environment['PYTHONPATH'] + ':' + (meson.project_source_root() / 'tests/trade/webhooks')})

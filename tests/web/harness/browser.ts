@@ -18,9 +18,9 @@ const pictures = process.env["BV_PICTURES"];
 export const browser: Browser = await startBrowser();
 
 /** With the sample data, and a processor that approves of all. In mode `jwt` people log in. */
-export async function startShop(mode: "dev" | "jwt", settings: Settings = {}): Promise<RunningNode> {
+export async function startShop(mode: "dev" | "jwt", settings: Settings = {}, nodeArguments: string[] = []): Promise<RunningNode> {
   const believed = mode === "dev" ? { BV_AUTH_MODE: "dev", BV_ACCESS_URL: undefined, BV_ACCESS_KEY_FILE: undefined, BV_ACCESS_TENANTS: undefined } : {};
-  const node = await startNode({ ...believed, BV_NODE_SAMPLE_DATA: "true", ...settings });
+  const node = await startNode({ ...believed, BV_NODE_SAMPLE_DATA: "true", ...settings }, nodeArguments);
   if (settings["BV_NODE_SAMPLE_DATA"] !== "false") await eventually("the sample data is there", () => node.log().includes("sample data is there"));
   return node;
 }

@@ -44,7 +44,7 @@ const isReady = (url, env) => (env.BV_TLS_CERTIFICATE
   ? promisify(execFile)("curl", ["--fail", "--insecure", `${url.replace("http", "https")}/readyz`]).then(() => true, () => false)
   : fetch(`${url}/readyz`).then((it) => it.ok, () => false));
 
-export async function startNode(settings = {}) {
+export async function startNode(settings = {}, nodeArguments = /** @type {string[]} */ ([])) {
   const folder = mkdtempSync(join(tmpdir(), "bv-access-"));
   const place = await serve(), port = place.address().port, url = `http://localhost:${port}`;
   const unlimited = ["COMMANDS_PER_PRINCIPAL", "READS_PER_PRINCIPAL", "COMMANDS_PER_ADDRESS", "READS_PER_ADDRESS", "LOGINS_PER_ADDRESS"];
@@ -57,7 +57,7 @@ export async function startNode(settings = {}) {
   await new Promise((closed) => place.close(closed));
   let child, ended, log = "";
   const start = async () => {
-    child = spawn(program, ["node"], { env });
+    child = spawn(program, ["node", ...nodeArguments], { env });
     ended = once(child, "exit");
     for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (log += text));
     await eventually("the node is ready", () => (assert.equal(child.exitCode, null, log), isReady(url, env)));

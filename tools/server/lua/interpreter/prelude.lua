@@ -157,10 +157,18 @@ local function add_webhooks(items)
   until cursor == nil or #items >= connectors_max
 end
 
+local function add_brokers(items)
+  for _, row in ipairs(bv.ask_query("ListBvConnectors").items) do insert(items, row) end
+end
+
+-- A caller who may read only one of the two kinds gets that one.
 function helpers.connectors()
-  local items = bv.ask_query("ListBvConnectors").items
-  local listed, fault = pcall(add_webhooks, items)
-  if not listed and fault.code ~= "scope_missing" then error(fault, 0) end
+  local items, denied = {}, false
+  for _, add in ipairs{add_brokers, add_webhooks} do
+    local listed, fault = pcall(add, items)
+    if not listed and (denied or fault.code ~= "scope_missing") then error(fault, 0) end
+    denied = not listed
+  end
   return {items = items}
 end
 

@@ -28,10 +28,10 @@ export type AggregateRules<Type extends RemoteType> = {
   /** For each command: its events, or a rejection with one of its `$Bv.rejects`. */
   decide: {
     [Name in keyof CommandsOf<Type>]: (
-      state: Readonly<StateOf<Type>>,
+      state: Immutable<StateOf<Type>>,
       command: CommandsOf<Type>[Name],
       context: Context,
-    ) => EventOf<Type> | EventOf<Type>[] | Rejection<Member<RemoteAggregates[Type]["rejections"], Name> & string>;
+    ) => Immutable<EventOf<Type> | EventOf<Type>[]> | Rejection<Member<RemoteAggregates[Type]["rejections"], Name> & string>;
   };
   /** For each event: changes the state in place. */
   evolve: { [Name in keyof EventsOf<Type>]: (state: StateOf<Type>, event: EventsOf<Type>[Name]) => void };
@@ -39,7 +39,7 @@ export type AggregateRules<Type extends RemoteType> = {
   ? { wakeUp?: never }
   : {
       /** When the entity is to receive a timer command; null for never. */
-      wakeUp: (state: Readonly<StateOf<Type>>) => { at: instant | Date; command: TimerOf<Type> } | null;
+      wakeUp: (state: Immutable<StateOf<Type>>) => { at: instant | Date; command: Immutable<TimerOf<Type>> } | null;
     }) &
   ([keyof UpcastsOf<Type>] extends [never]
     ? { upcast?: never }
@@ -74,7 +74,7 @@ type AggregateCall = { tenant: string; type: string; entity: string; version: nu
 function applyEvent(rules: UntypedRules, state: unknown, stored: unknown): void {
   const [name, event] = memberOf(stored);
   const upcast = own(rules.upcast, name);
-  if (upcast) return applyEvent(rules, state, upcast(event));
+  if (upcast) return applyEvent(rules, state, synchronous(`upcast.${name}`, upcast(event)));
   const evolve = own(rules.evolve, name);
   if (!evolve) throw new Error(`evolve has no function for the event ${name}`);
   const returned = synchronous(`evolve.${name}`, evolve(state, event));
@@ -87,7 +87,7 @@ function applyEvent(rules: UntypedRules, state: unknown, stored: unknown): void 
 
 function evolveState(rules: UntypedRules, state: unknown, events: unknown[]): Json {
   for (const event of events) applyEvent(rules, state, event);
-  return { state, wakeUp: rules.wakeUp?.(state) };
+  return { state, wakeUp: rules.wakeUp && synchronous("wakeUp", rules.wakeUp(copyOf(state))) };
 }
 
 function runAggregate({ rules }: AggregateDefinition, call: AggregateCall): Json {
@@ -98,13 +98,15 @@ function runAggregate({ rules }: AggregateDefinition, call: AggregateCall): Json
   let decision: unknown;
   try {
     const context = { ...call.context, tenant: call.tenant, id: call.entity, version: call.version };
-    // Only events may change the state. The type checker allows a change to a nested value, such as shift() on a list.
+    // Only events may change the state, so `decide` and `wakeUp` get a copy.
     decision = synchronous(`decide.${name}`, decide(copyOf(call.state), command, context));
   } catch (error) {
     if (!(error instanceof Rejection)) throw error;
     decision = error;
   }
   if (decision instanceof Rejection) return { rejected: decision.rejected };
+  const forgotten = forgottenEnding(undefined);
+  if (forgotten) return { failed: forgotten };
   const events = Array.isArray(decision) ? decision : [decision];
   // `evolve` may put an event's objects into the state, and change them there.
   return { events, ...evolveState(rules, call.state, copyOf(events)) };

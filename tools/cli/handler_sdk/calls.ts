@@ -12,6 +12,13 @@ export class Call<Result = unknown> {
     this.data = copyOf(data);
     this.resultOf = resultOf;
   }
+
+  /** Makes `await to(…)` an error for the compiler, and parks a run that does it anyway. */
+  then(): void {
+    const scope = scopes.getStore();
+    if (!scope) throw new Error("only a saga can make a call, with run.call()");
+    scope.awaitedCall ??= toJson(this.target);
+  }
 }
 
 /** The argument may be omitted if it has no required field. */
@@ -57,41 +64,70 @@ export interface HttpOptions {
   json?: unknown;
   /** Instead of `json`; set a Content-Type in `headers`. */
   body?: string;
-  headers?: Record<string, string>;
-  query?: Record<string, string | number | boolean>;
+  /** Here and in `query`, a value that is undefined or null is omitted. */
+  headers?: Record<string, string | null | undefined>;
+  query?: Record<string, string | int64 | boolean | null | undefined>;
 }
 
 export interface HttpResponse<Body = unknown> {
   status: number;
   /** The names are in lowercase. */
   headers: Record<string, string>;
-  body: string;
+  /** Throws unless the body is text in UTF-8 or in the charset of its Content-Type. */
+  readonly body: string;
+  readonly bytes: Uint8Array;
   /** The parsed body, or undefined if it is not JSON. Nothing checks it against `Body`. */
   json: Body;
 }
 
 function jsonIn(text: string): unknown {
   try {
-    return parseJson(text);
+    return parseJson(text.replace(/^\ufeff/, ""));
   } catch {
     return undefined;
   }
 }
+
+function decodeText(bytes: Uint8Array, contentType = ""): string | undefined {
+  try {
+    return new TextDecoder(/charset="?([\w-]+)/i.exec(contentType)?.[1], { fatal: true }).decode(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
+/** The node adds `bodyBase64` if the body is not UTF-8. */
+type StoredResponse = Pick<HttpResponse, "status" | "headers" | "body"> & { bodyBase64?: base64 };
+
+function responseOf<Body>({ status, headers, body, bodyBase64 }: StoredResponse): HttpResponse<Body> {
+  const bytes = (): Uint8Array => (bodyBase64 === undefined ? Buffer.from(body) : Buffer.from(bodyBase64, "base64"));
+  const text = bodyBase64 === undefined ? body : decodeText(bytes(), headers["content-type"]);
+  const response = {
+    status,
+    headers,
+    get body() {
+      if (text === undefined) throw new Error("the response is not text in UTF-8 or in its declared charset; read `bytes` instead");
+      return text;
+    },
+    json: text === undefined ? undefined : jsonIn(text),
+  };
+  // Not enumerable, so that a response can be a run's output.
+  return Object.defineProperty(response, "bytes", { get: bytes }) as HttpResponse<Body>;
+}
+
+const textsOf = (values: HttpOptions["query"] = {}): Json =>
+  Object.fromEntries(Object.entries(values).flatMap(([name, value]) => (value === undefined || value === null ? [] : [[name, String(value)]])));
 
 /** Calls a service of the config. Each element of a `path` that is a list is escaped as one segment. */
 export function http<Body = unknown>(
   service: string,
   method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE",
   path: string | readonly string[],
-  { json, body, headers, query: parameters = {} }: HttpOptions = {},
+  { json, body, headers, query: parameters }: HttpOptions = {},
 ): Call<HttpResponse<Body>> {
   if (json !== undefined && body !== undefined) throw new Error("an HTTP call takes `json` or `body`, not both");
-  const texts = Object.fromEntries(Object.entries(parameters).map(([name, value]) => [name, String(value)]));
-  const data = { body: json === undefined ? body : toJson(json), headers, query: texts };
-  return new Call({ kind: "http", service, method, path }, data, (response: HttpResponse) => ({
-    ...response,
-    json: jsonIn(response.body) as Body,
-  }));
+  const data = { body: json === undefined ? body : toJson(json), headers: textsOf(headers), query: textsOf(parameters) };
+  return new Call({ kind: "http", service, method, path }, data, responseOf<Body>);
 }
 
 export interface Signal<Name extends string = string> {
@@ -116,6 +152,7 @@ export function toSaga<Input = object, Output = unknown>(
   input: NoInfer<Input>,
   { owner, signal }: { owner?: string; signal?: { name: string; payload?: unknown } } = {},
 ): Call<Output> {
+  checkIntegers("the input", input);
   const data = { input, owner, signal: signal && { name: signal.name, payload: payloadOf(signal.payload) } };
   return new Call({ kind: "saga", saga: nameOfSaga(saga), id }, data);
 }

@@ -31,6 +31,8 @@ export interface Fault {
   /** Of a rejected HTTP call. */
   status?: number;
   body?: string;
+  /** Only if the body is not UTF-8. `body` then has U+FFFD for each byte that is not ASCII. */
+  bodyBase64?: base64;
 }
 
 export class Continuation {
@@ -80,9 +82,15 @@ function fullCall(call: Call): Json {
 }
 
 function deadlineOf(time: number | Date | instant | NextTime): Json {
-  if (typeof time === "number") return { afterMs: Math.ceil(time) };
-  return typeof time === "string" || time instanceof Date ? { at: time } : { ...time };
+  if (typeof time === "number" && Number.isFinite(time)) return { afterMs: Math.ceil(time) };
+  if (typeof time === "string" || time instanceof Date) return { at: time };
+  if (typeof time === "object" && time?.rule) return { ...time };
+  throw new Error(`expected a finite number of milliseconds, a time or nextTime(), not ${inspect(time)}`);
 }
+
+/** Undefined for no limit. */
+const limitOf = (milliseconds: number | null | undefined): number | undefined =>
+  milliseconds === undefined || milliseconds === null || milliseconds === Infinity ? undefined : Math.ceil(milliseconds);
 
 /** One run of a saga. Await each step before you request the next. */
 export class Run<Input> {
@@ -129,11 +137,11 @@ export class Run<Input> {
     return this.#value(callerOf(this.callback), { callback: signal });
   }
 
-  /** Waits for the first of the signals. Returns null after the timeout, which is a duration or a time. */
+  /** Waits for the first of the signals. Returns null after the timeout, which is a duration or a time. Null or Infinity is none. */
   wait<const Name extends string>(signals: Name | readonly Name[]): Promise<Signal<Name>>;
-  wait<const Name extends string>(signals: Name | readonly Name[], timeout: number | Date | NextTime): Promise<Signal<Name> | null>;
-  wait(signals: string | readonly string[], timeout?: number | Date | NextTime): Promise<Signal | null> {
-    const until = timeout === undefined ? undefined : deadlineOf(timeout);
+  wait<const Name extends string>(signals: Name | readonly Name[], timeout: number | Date | NextTime | null | undefined): Promise<Signal<Name> | null>;
+  wait(signals: string | readonly string[], timeout?: number | Date | NextTime | null): Promise<Signal | null> {
+    const until = timeout === undefined || timeout === null || timeout === Infinity ? undefined : deadlineOf(timeout);
     const received = this.#value<Omit<Signal, "json"> | null>(callerOf(this.wait), { signals: [signals].flat(), until });
     return received.then((signal) => signal && { ...signal, json: jsonIn(signal.payload) });
   }
@@ -153,6 +161,7 @@ export class Run<Input> {
 
   /** Return the result to drop the history, including the compensations, and run the function again. */
   continueWith(input: Input): Continuation {
+    expectEnding("continued", this.continueWith);
     return new Continuation(input);
   }
 
@@ -162,8 +171,8 @@ export class Run<Input> {
       ...rest,
       calls: calls.map(fullCall),
       compensations: compensate?.map((call) => (call ? fullCall(call) : null)),
-      timeoutMs: timeout && Math.ceil(timeout),
-      attemptTimeoutMs: attemptTimeout && Math.ceil(attemptTimeout),
+      timeoutMs: limitOf(timeout),
+      attemptTimeoutMs: limitOf(attemptTimeout),
     };
     return this.#step(source, calls, { returnsFaults }, details);
   }
@@ -240,7 +249,7 @@ export function saga<const InputName extends keyof Structs | undefined = undefin
   name: string,
   { run, deadline, version = 1, ...declared }: SagaRules<InputName, Result>,
 ): SagaDefinition<InputOf<InputName, "write">, Exclude<Result, Rejection | Continuation>> {
-  const declaration = { name, version, deadlineMs: deadline, ...declared };
+  const declaration = { name, version, deadlineMs: limitOf(deadline), ...declared };
   return { kind: "saga", name, version, source: callerOf(saga), declaration, run };
 }
 
@@ -249,10 +258,14 @@ const microtasksDone = (): Promise<void> => new Promise((resolve) => queueMicrot
 
 function endOfRun(value: unknown): Json {
   if (value instanceof Rejection) return { rejected: { code: value.rejected.code, message: value.rejected.message } };
-  return value instanceof Continuation ? { continued: value.continued ?? {} } : { returned: { output: value } };
+  if (value instanceof Continuation) return { continued: value.continued ?? {} };
+  checkIntegers("the output", value);
+  return { returned: { output: value } };
 }
 
 function misuseOf([step, second]: PendingStep[], ended: boolean, lastSource: string): string | undefined {
+  const awaitedCall = scopes.getStore()?.awaitedCall;
+  if (awaitedCall) return `after ${lastSource}: the call ${awaitedCall} was awaited or returned, but not made; pass it to run.call()`;
   if (step && second)
     return `${second.source}: a step was requested before the step at ${step.source} had ended; await each step, and use run.all() instead of Promise.all()`;
   if (step && ended) return `${step.source}: the function ended without awaiting this step`;
@@ -275,7 +288,7 @@ async function runSaga(definition: SagaDefinition, call: ResumeCall): Promise<Js
   })();
   for (;;) {
     await microtasksDone();
-    const failed = end?.["failed"] ?? misuseOf(replay.pending, end !== undefined, lastSource);
+    const failed = end?.["failed"] ?? forgottenEnding(end) ?? misuseOf(replay.pending, end !== undefined, lastSource);
     if (failed) return { replayed, failed };
     const step = replay.pending.pop();
     if (!step) return { replayed, source: lastSource.replace(":", " after line "), ...end };

@@ -51,7 +51,7 @@ export function createHandler(definitions: readonly Definition[]): (request: str
     throw new Error(`the handler has no ${title}`);
   }
 
-  async function respond(call: NodeCall): Promise<string> {
+  async function resultOf(call: NodeCall): Promise<string> {
     try {
       const result = toJson({ id: call.id, ...(await run(call)) });
       if (Buffer.byteLength(result) > resultSizeMax) throw new Error(`the result exceeds ${resultSizeMax} bytes`);
@@ -61,6 +61,12 @@ export function createHandler(definitions: readonly Definition[]): (request: str
     }
   }
 
+  async function respond(call: NodeCall): Promise<string> {
+    const [result, escapedError] = await inScope(() => resultOf(call));
+    return escapedError === undefined ? result : toJson({ id: call.id, failed: escapedError });
+  }
+
+  catchEscapedErrors();
   return async (request) => {
     const { protocol, manifest, calls } = parseJson(request) as { protocol: number; manifest?: string; calls: NodeCall[] };
     if (protocol !== 1) throw new Error(`protocol ${protocol} is not supported`);

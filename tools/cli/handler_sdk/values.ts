@@ -1,9 +1,11 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { createHash } from "node:crypto";
 import { existsSync, lstatSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import { findSourceMap, SourceMap } from "node:module";
 import { connect } from "node:net";
 import { fileURLToPath } from "node:url";
+import { inspect, TextDecoder } from "node:util";
 
 // Values
 
@@ -15,6 +17,8 @@ export type base64 = string;
 export type int64 = number | bigint;
 /** null if it is not finite. */
 export type real = int64 | null;
+/** Read-only at every depth. */
+export type Immutable<Value> = { readonly [Key in keyof Value]: Immutable<Value[Key]> };
 
 /** Durations are in milliseconds. */
 export const seconds = (count: number): number => count * 1000;
@@ -45,6 +49,8 @@ export class Rejection<Code extends string = string> {
 
 /** Return or throw the result: from `decide` to reject the command, or from a saga to compensate the run. */
 export function reject<const Code extends string>(code: Code, message?: string, options: RejectionOptions = {}): Rejection<Code> {
+  if (typeof code !== "string" || code === "") throw new Error("the code of a rejection must be a string that is not empty");
+  expectEnding("rejected", reject);
   return new Rejection(code, message, options);
 }
 
@@ -70,7 +76,7 @@ function own<Value>(map: Record<string, Value> | undefined, key: string): Value 
   return map && Object.hasOwn(map, key) ? map[key] : undefined;
 }
 
-/** The result of a function that must not be async. The exception of an async one would be lost, and end the process. */
+/** The result of a function that must not be async. The exception of an async one would be lost. */
 function synchronous<Value>(title: string, returned: Value): Value {
   if (!(returned instanceof Promise)) return returned;
   returned.catch(() => undefined);
@@ -125,6 +131,13 @@ function toJson(value: unknown, depth = 0): string {
   return `{${members.slice(1)}}`;
 }
 
+/** For JSON without a contract, in which the node would round an integer that needs more than 64 bits. */
+function checkIntegers(title: string, value: unknown): void {
+  for (const [token] of toJson(value).matchAll(stringOrNumber))
+    if (/^-?\d{19,}$/.test(token) && (BigInt(token) < -(2n ** 63n) || BigInt(token) >= 2n ** 64n))
+      throw new Error(`${title} has the integer ${token}, which needs more than 64 bits; convert it to a string`);
+}
+
 /** Later changes to the value do not reach the copy. */
 function copyOf<Value>(value: Value): Value {
   return parseJson(toJson(value)) as Value;
@@ -174,10 +187,15 @@ function callerOf(callee: (...parameters: never[]) => unknown): string {
 
 const sdkFile = (() => callerOf(callerOf).replace(/\d+$/, ""))();
 
-/** The error with the first line outside this module that led to it. */
+/** The error with the first line outside this module that led to it. Any value can be thrown, and this never throws. */
 function describeError(error: unknown): string {
-  if (!(error instanceof Error)) return error instanceof Rejection ? `reject(${toJson(error.rejected.code)}) is not allowed here` : String(error);
-  const frames = (error.stack ?? "").split("\n").slice(error.message.split("\n").length);
-  const source = frames.map(sourceOfFrame).find((line) => line && !line.startsWith(sdkFile));
-  return source ? `${source}: ${String(error)}` : String(error);
+  try {
+    if (error instanceof Rejection) return `reject(${toJson(error.rejected.code)}) is not allowed here`;
+    if (!(error instanceof Error)) return `the function threw ${inspect(error, { breakLength: Infinity })}`;
+    const frames = (error.stack ?? "").split("\n").slice(error.message.split("\n").length);
+    const source = frames.map(sourceOfFrame).find((line) => line && !line.startsWith(sdkFile));
+    return source ? `${source}: ${String(error)}` : String(error);
+  } catch {
+    return "the function threw a value that cannot be converted to text";
+  }
 }

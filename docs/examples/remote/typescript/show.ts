@@ -1,7 +1,7 @@
 // The rules of ../show.capnp.
-import { aggregate, reject, seconds, type Show } from "./bv.js";
+import { aggregate, reject, seconds, type Immutable, type Show } from "./bv.js";
 
-function shortage(show: Show.State, count: number) {
+function shortage(show: Immutable<Show.State>, count: number) {
   if (show.tickets === 0) return reject("show_unknown", "there is no such show", { kind: "not_found" });
   const left = show.holds.reduce((rest, hold) => rest - hold.count, show.tickets - show.sold);
   return left < count ? reject("sold_out", `${left} are left`, { forNow: true }) : null;

@@ -185,6 +185,16 @@ groups:
             If it is an incoming connector, read its dead letters from the broker.
             See docs/operating/troubleshooting.md.
 
+      - alert: BitVelocityHandlerUnavailable
+        expr: bv_warning{code="handler_unavailable"} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A remote handler of {{ $labels.instance }} does not respond
+          description: >-
+            Its commands fail on the shards that this node leads. Restart the handler, or drain the node.
+            See docs/operating/troubleshooting.md.
+
       - alert: BitVelocityReadModelFailed
         expr: bv_projection_failed == 1
         for: 1m

@@ -59,6 +59,7 @@ tests:
       - {series: 'bv_warning{instance="wrong key", code="provider_key_refused"}', values: 1x120}
       - {series: 'bv_service_breaker_state{instance="outage", service="payment-processor"}', values: 1x120}
       - {series: 'bv_service_failures_total{instance="outage", service="payment-processor"}', values: 0+5x120}
+      - {series: 'bv_warning{instance="handler", code="handler_unavailable"}', values: 1x120}
       - {series: 'bv_projection_failed{instance="read model", projection="order_view"}', values: 1x120}
       - {series: 'bv_commands_total{instance="overloaded", outcome="accepted"}', values: 0+900x120}
       - {series: 'bv_commands_total{instance="overloaded", outcome="overloaded"}', values: 0+100x120}
@@ -91,6 +92,7 @@ tests:
           - {labels: '{alertname="BitVelocityScheduleNotRun", instance="restarted"}', value: 1}
           - {labels: '{alertname="BitVelocityPaymentKeyFailed", instance="wrong key"}', value: 1}
           - {labels: '{alertname="BitVelocityServiceFailing", instance="outage"}', value: 1}
+          - {labels: '{alertname="BitVelocityHandlerUnavailable", instance="handler"}', value: 1}
           - {labels: '{alertname="BitVelocityReadModelFailed", instance="read model"}', value: 1}
           - {labels: '{alertname="BitVelocityOverloaded", instance="overloaded"}', value: 1}
           - {labels: '{alertname="BitVelocityCommitsSlow", instance="slow disk"}', value: 1}

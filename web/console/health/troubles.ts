@@ -27,6 +27,8 @@ export function troublesOf(metrics: Metrics, recent: Rates | undefined, parked: 
     if (paymentKeyWarnings.has(code)) tell("bad", "A key of the payment provider is missing or was rejected.", "The node's log has the details.");
   for (const id of metrics.where("bv_connector_failing", Boolean)) tell("bad", `The connector ${id} is failing.`, "See its problem.", `${connectors}/${id}`);
   for (const name of metrics.where("bv_projection_failed", Boolean)) tell("bad", `The read model ${name} has stopped.`, "See the error, then retry or skip the event.", readModels);
+  if (metrics.where("bv_warning", Boolean).includes("handler_unavailable"))
+    tell("bad", "A remote handler does not respond.", "The node's log names it. Restart it, or drain this node.");
   if (recent && recent.turnedAway > turnedAwayMax * recent.commands)
     tell("bad", `${rounded((100 * recent.turnedAway) / recent.commands)} % of commands fail with overload or a timeout.`, "The node needs more CPU or a faster disk.");
 

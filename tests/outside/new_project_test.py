@@ -106,7 +106,7 @@ class new_project_test(AuthorTest):
                    "build/rules-test.p/tests_main.cpp.o build/contracts/libcontracts.a "
                    "$(pkg-config --cflags --libs bitvelocity) -lboost_json "
                    "-Wl,-rpath,$(pkg-config --variable=libdir bitvelocity)", "corner-shop")
-        self.assertRegex(self.typed("./workflow"), r"test cases:\s+1 \|\s+1 passed")
+        self.assertRegex(self.typed("./workflow"), r"test cases:\s+2 \|\s+2 passed")
 
     def test_a_changed_contract_is_compiled_with_what_includes_it_and_the_platform_is_not(self) -> None:
         self.typed("ninja -C build", "corner-shop")

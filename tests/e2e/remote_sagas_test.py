@@ -23,6 +23,9 @@ BUILD = tempfile.TemporaryDirectory(prefix="bv-e2e-")
 ORIGINAL = ["node", f"{BUILD.name}/handler.js"]
 EDITED = ["env", "EDITED=1", *ORIGINAL]
 WIDE = 2**53 + 1
+FILES = {"/latin": ("application/json; charset=ISO-8859-1", '"Köln"'.encode("latin-1")),
+         "/marked": ("application/json", '"Köln"'.encode("utf-8-sig")),
+         "/binary": ("image/png", b"\x89\x00\xff")}
 
 
 def setUpModule() -> None:
@@ -36,7 +39,7 @@ def line_of(comment: str) -> str:
 
 
 class Locks(BaseHTTPRequestHandler):
-    """A service that remembers the callback URL of a POST, and has nothing to GET."""
+    """A service that remembers the callback URL of a POST, and has only FILES to GET."""
     urls: list[str] = []
 
     def do_POST(self) -> None:
@@ -44,11 +47,15 @@ class Locks(BaseHTTPRequestHandler):
         self.respond(201)
 
     def do_GET(self) -> None:
-        self.respond(404)
+        if self.path in FILES:
+            self.respond(200, *FILES[self.path])
+        else:
+            self.respond(404)
 
-    def respond(self, status: int) -> None:
-        body = json.dumps({"path": self.path}).encode()
-        self.wfile.write(f"HTTP/1.1 {status} So\r\nConnection: close\r\nContent-Length: {len(body)}\r\n\r\n".encode() + body)
+    def respond(self, status: int, content_type: str = "application/json", content: bytes = b"") -> None:
+        body = content or json.dumps({"path": self.path}).encode()
+        head = f"HTTP/1.1 {status} So\r\nConnection: close\r\nContent-Type: {content_type}\r\nContent-Length: {len(body)}\r\n\r\n"
+        self.wfile.write(head.encode() + body)
 
 
 class remote_sagas_test(unittest.TestCase):
@@ -153,13 +160,19 @@ class remote_sagas_test(unittest.TestCase):
         self.config.write_text(self.config.read_text() + f'[services.locks]\nurl = "http://127.0.0.1:{locks.server_port}"\n')
         self.node.start()
         mistakes = {"concurrent": "use run.all() instead of Promise.all()", "foreign": "awaits something that is not a step",
-                    "unawaited": "ended without awaiting this step", "throws": "Error: planted"}
-        for name in [*mistakes, "catches", "loops", "service", "compiled", "waits", "signals"]:
+                    "unawaited": "ended without awaiting this step", "throws": "Error: planted", "floats": "Error: floating",
+                    "forgetsReject": "write `return reject(", "forgetsContinue": "write `return run.continueWith(",
+                    "forgetsCall": "pass it to run.call()", "emptyCode": "not empty", "sleepsForever": "not Infinity"}
+        without_line = {"throwsObject": "{ a: 1 }", "overflows": f"the integer {2**64}, which"}
+        for name in [*mistakes, *without_line, "encodings", "catches", "loops", "service", "compiled", "waits", "signals"]:
             self.start_trial(name, 3)
         for name, words in mistakes.items():
             message = self.run_with(f"trial-{name}", status="parked")["fault"]["message"]
             self.assertIn(words, message)
             self.assertIn(line_of(name) + ":", message)
+        for name, words in without_line.items():
+            self.assertIn(words, self.run_with(f"trial-{name}", status="parked")["fault"]["message"])
+        self.assertEqual(self.output_of("trial-encodings"), ["Köln", "Köln", [0x89, 0, 0xff], "not text"])
         self.assertEqual(self.output_of("trial-catches"), ["finally", "purse_empty", "below_min", None])
         self.assertEqual((self.output_of("trial-loops"), self.get("/api/actors/purse/loops").json["balance"]), (2, 3))
         self.assertEqual((self.output_of("trial-signals"), self.output_of("trial-waits")), ("saga_unknown", {"from": "trial-signals", "share": 0.1}))
@@ -231,13 +244,62 @@ class remote_sagas_test(unittest.TestCase):
         self.assertEqual(self.get("/api/totals/a").json["parcels"], 2)
         self.assertEqual(self.run_with("payment-p2", status="compensated")["fault"]["code"], "purse_empty")
 
+    def test_lua_keeps_an_unsigned_integer_exact_or_rejects_it(self) -> None:
+        largest = 2**64 - 1
+        self.node.start()
+        self.post("/api/actors/purse/original/number", {"serial": largest})
+        for mistake in ("none", "negative", "arithmetic"):
+            self.post(f"/api/bv/sagas/copy_serial-{mistake}/start", {"definition": "copy_serial", "input": json.dumps({"mistake": mistake})}, "boss")
+        self.assertEqual(self.output_of("copy_serial-none"), str(largest))
+        for mistake in ("negative", "arithmetic"):
+            fault = eventually("the call is rejected", lambda: self.get(f"/api/sagas/copy_serial-{mistake}").json.get("fault"))
+            self.assertIn("number_out_of_range", json.dumps(fault))
+        self.assertEqual(self.get("/api/actors/purse/copy").json["serial"], largest)
+
+    def test_a_handler_that_is_down_uses_up_no_attempts(self) -> None:
+        def waits_with(step: int, code: str) -> bool:
+            steps = self.run_with("top_up-t", status="running")["steps"]
+            return len(steps) > step and steps[step].get("fault", {}).get("code") == code
+        self.handler.kill()
+        self.node.start()
+        self.order("p1", "a", 1)
+        self.post("/api/bv/sagas/top_up-t/start", {"definition": "top_up", "input": '{"purse": "b"}'}, "boss")
+        eventually("the query waits", lambda: waits_with(0, "read_models_behind"))
+        self.handler.start()
+        self.run_with("top_up-t", awaitedSignals=["go"])
+        self.handler.kill()
+        self.post("/api/sagas/top_up-t/signals/go", user="boss")
+        eventually("the command waits", lambda: waits_with(2, "handler_unavailable"))
+        self.handler.start()
+        self.run_with("top_up-t", status="completed")
+        self.assertEqual(self.get("/api/actors/purse/b").json["balance"], 1)
+
+    def test_a_function_that_blocks_the_handler_is_parked(self) -> None:
+        self.node.settings["BV_REMOTE_TIMEOUT_MS"] = 500
+        self.node.start()
+        self.start_trial("blocks")
+        eventually("the run is delayed", lambda: self.get("/api/sagas/trial-blocks").json.get("fault"))
+        self.start_trial("loops", 20)
+        self.assertIn("has exceeded [remote] timeout_ms 3 times", self.run_with("trial-blocks", status="parked")["fault"]["message"])
+        self.assertEqual(self.output_of("trial-loops"), 19)
+
     def test_check_needs_no_handler_and_names_a_mistake(self) -> None:
         def check() -> subprocess.CompletedProcess[str]:
             return subprocess.run([binary(), "node", "--config", "node.toml", "--check"], cwd=self.folder, capture_output=True, text=True, timeout=60)
         self.handler.kill()
-        self.assertEqual(check().returncode, 0)
+        valid = check()
+        self.assertEqual(valid.returncode, 0)
+        self.assertRegex(valid.stderr, r"\Awarning: the read model totals handles purse.deposited but not purse.paidIn;.*\n\Z")
         manifest = self.folder / "manifest.json"
-        manifest.write_text(manifest.read_text().replace("parcel.ordered", "parcel.orderd"))
+        original = manifest.read_text()
+        manifest.write_text(original.replace('"purse.deposited"', '"purse.deposited", "purse.paidIn"'))
+        self.assertEqual(check().stderr, "")
+        lua = self.folder / "parcels.lua"
+        lua.write_text(lua.read_text().replace("purse.withdrawn", "purse.paid_in") + """
+            saga("receipt", {input = {}, run = function() end, starts = {["purse.paid_in"] = function(_, meta) return meta.id, {} end}})""")
+        self.assertRegex(check().stderr, r"(?s)(?=.*read model withdrawals handles purse.paidIn but not purse.deposited)"
+                                         r"(?=.*reaction \S*receipt\S* handles purse.paidIn but not purse.deposited)")
+        manifest.write_text(original.replace("parcel.ordered", "parcel.orderd"))
         failed = check()
         self.assertEqual(failed.returncode, 2)
         self.assertIn("manifest.json: views[totals].on[3]: parcel has no event 'orderd'; did you mean 'ordered'?", failed.stderr)
@@ -250,9 +312,19 @@ class remote_sagas_test(unittest.TestCase):
 class sdk_test(unittest.TestCase):
     """The SDK without a node, with rules that the type checker accepts although they are wrong."""
     SCRIPT = """
-        const { aggregate, serve } = require(process.argv[1]);
+        const { aggregate, reject, serve } = require(process.argv[1]);
+        process.on("SIGUSR2", () => Promise.reject(new Error("outside of any call")));
         serve([aggregate("queue", {
-          decide: { take: (state) => ({ taken: { item: state.items.shift() } }), clear: () => ({ cleared: {} }) },
+          decide: {
+            take: (state) => ({ taken: { item: state.items.shift() } }),
+            clear: () => ({ cleared: {} }),
+            promise: () => Promise.reject(new Error("returned")),
+            float: () => (Promise.reject(new Error("floating")), []),
+            timer: () => (setTimeout(() => { throw new Error("late"); }, 50), []),
+            forget: () => (reject("empty"), []),
+            hostile: () => { throw Object.assign(new Error(), { message: null }); },
+          },
+          wakeUp: (state) => void state.items.reverse(),
           evolve: { taken: (state) => void state.items.shift(), cleared: async () => { throw new Error("lost"); } },
         })], { path: process.argv[2] });"""
 
@@ -265,7 +337,7 @@ class sdk_test(unittest.TestCase):
         def listens() -> bool:
             with socket.socket(socket.AF_UNIX) as probe:
                 return probe.connect_ex(self.path) == 0
-        self.process = self.enterContext(subprocess.Popen(self.command))
+        self.process = self.enterContext(subprocess.Popen(self.command, stderr=subprocess.PIPE, text=True))
         self.addCleanup(self.process.kill)
         eventually("the handler listens", listens)
 
@@ -278,9 +350,27 @@ class sdk_test(unittest.TestCase):
         response = connection.getresponse()
         return response.status, response.read()
 
+    def decide_all(self, *commands: str) -> Any:
+        calls = [{"id": 1 + index, "op": "decide", "type": "queue", "state": {"items": [1, 2, 3]}, "command": {command: {}}, "context": {}}
+                 for index, command in enumerate(commands)]
+        return json.loads(self.post(json.dumps({"protocol": 1, "calls": calls}).encode())[1])["answers"]
+
     def decide(self, command: str) -> Any:
-        call = {"id": 1, "op": "decide", "type": "queue", "state": {"items": [1, 2, 3]}, "command": {command: {}}, "context": {}}
-        return json.loads(self.post(json.dumps({"protocol": 1, "calls": [call]}).encode())[1])["answers"][0]
+        return self.decide_all(command)[0]
+
+    def test_a_mistake_fails_only_its_own_call(self) -> None:
+        mistakes = {"promise": "must not be async", "float": "floating", "forget": "write `return reject(", "hostile": "cannot be converted"}
+        first, *failed, last = self.decide_all("take", *mistakes, "take")
+        for answer, words in zip(failed, mistakes.values(), strict=True):
+            self.assertIn(words, answer["failed"])
+        self.assertEqual([first["state"], last["state"]], [{"items": [2, 3]}] * 2)
+        assert self.process.stderr
+        if "failed" not in self.decide("timer"):
+            self.assertRegex(self.process.stderr.readline(), "after its call had ended.*late")
+        self.assertIn("events", self.decide("take"))
+        self.process.send_signal(signal.SIGUSR2)
+        self.assertEqual(self.process.wait(60), 1)
+        self.assertIn("outside of any call", self.process.stderr.read())
 
     def test_only_events_change_the_state(self) -> None:
         self.assertIn("evolve.cleared must not be async", self.decide("clear")["failed"])

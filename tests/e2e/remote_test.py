@@ -217,6 +217,16 @@ class remote_test(unittest.TestCase):
             handler.process.send_signal(signal.SIGCONT)
         self.assertEqual(Counter(one.result().status for one in sales), {429: 36, 201: 4})
 
+    def test_an_idle_node_reports_that_its_handler_is_down(self) -> None:
+        handler = self.handler(IN_TYPESCRIPT)
+        handler.kill()
+        node = self.node(handler.address)
+        eventually("the node warns", lambda: node.request("GET", "/readyz").json == {"status": "ready", "warnings": ["handler_unavailable"]})
+        self.assertIn(b'bv_warning{code="handler_unavailable"} 1', node.request("GET", "/metrics").body)
+        eventually("the log names the handler", lambda: f"{handler.address} fails its health check" in node.log)
+        handler.start()
+        eventually("the warning ends", lambda: node.request("GET", "/readyz").json == {"status": "ready"})
+
     def test_what_comes_after_the_timeout_does_nothing(self) -> None:
         handler = self.handler(IN_TYPESCRIPT)
         node = self.node(handler.address, BV_REMOTE_TIMEOUT_MS=500)
@@ -273,8 +283,9 @@ class remote_test(unittest.TestCase):
         may_answer = threading.Event()
 
         def say(calls: list[Json]) -> tuple[int, bytes]:
-            batches.append(calls)
-            may_answer.wait(60)
+            if calls:  # not a health check
+                batches.append(calls)
+                may_answer.wait(60)
             return each(selling(900))(calls)
 
         node = self.node(self.puppet(say).address, BV_REMOTE_CONNECTIONS=1, BV_CLUSTER_SHARDS=1, BV_RUNTIME_IN_FLIGHT_PER_SHARD_MAX=64)
@@ -308,6 +319,9 @@ class remote_test(unittest.TestCase):
         cluster = Cluster(self.folder)
         self.addCleanup(cluster.close)
         nodes = list(cluster.nodes.values())
+
+        def members() -> subprocess.CompletedProcess[str]:
+            return subprocess.run([binary(), "admin", "--data-dir", nodes[0].folder / "data", "nodes"], capture_output=True, text=True, timeout=60)
         for node in nodes:
             node.settings |= {"BV_REMOTE_AGGREGATES": f"{CONTRACT} {handler.address}", "BV_REMOTE_TIMEOUT_MS": 20_000, "BV_NODE_SAMPLE_DATA": "false"}
             node.spawn()
@@ -318,7 +332,10 @@ class remote_test(unittest.TestCase):
         handler.kill()
         for node in nodes:  # those who do not lead the show too
             eventually("the node says that the handler is away", lambda: sell(node, "s0-0", "never").json["code"] == "handler_unavailable")
+        eventually("the report names the handler", lambda: members().stdout.count(f"but the handler {handler.address} does not respond") == 3)
+        self.assertEqual((members().returncode, members().stdout.count(" handler_unavailable ")), (1, 3))
         handler.start()
+        eventually("the cluster is healthy", lambda: members().returncode == 0)
         buyers.wait_for("tickets are sold again", buyers.told, 100)
         nodes[0].kill()
         buyers.wait_for("tickets are sold by two nodes", buyers.told, 200)

@@ -10,12 +10,14 @@ const purse = aggregate("purse", {
     payIn: (_, { dollars }) => ({ paidIn: { dollars } }),
     withdraw: (state, { amount }) => (state.balance < amount ? reject("purse_empty") : { withdrawn: { amount } }),
     close: () => ({ closed: {} }),
+    number: (_, { serial }) => ({ numbered: { serial } }),
   },
   upcast: { paidIn: ({ dollars }) => ({ deposited: { amount: dollars * 100 } }) },
   evolve: {
     deposited: (state, { amount }) => (state.balance = BigInt(state.balance) + BigInt(amount)),
     withdrawn: (state, { amount }) => (state.balance = BigInt(state.balance) - BigInt(amount)),
     closed: () => undefined,
+    numbered: (state, { serial }) => (state.serial = serial),
   },
 });
 
@@ -54,6 +56,34 @@ const trials: Record<string, (run: Run<Types.Trial_Input>, input: Types.Trial) =
     await run.sleep(1);
     throw new Error("planted"); // throws
   },
+  async floats(run) {
+    void (async () => { throw new Error("floating"); })(); // floats
+    await run.call(deposit("never"));
+  },
+  async forgetsReject(run) {
+    reject("fraud"); // forgetsReject
+    await run.call(deposit("never"));
+  },
+  async forgetsContinue(run, input) {
+    run.continueWith(input); // forgetsContinue
+  },
+  async forgetsCall(run) {
+    await run.sleep(1); // forgetsCall
+    // @ts-expect-error a call is not a promise
+    await deposit("never");
+  },
+  emptyCode: async () => reject(""), // emptyCode
+  sleepsForever: (run) => run.sleep(Infinity), // sleepsForever
+  throwsObject: () => Promise.reject(Object.assign(Object.create(null), { a: 1 })),
+  overflows: async () => ({ sum: [2n ** 64n - 1n, 2n ** 64n] }),
+  async blocks() {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500);
+  },
+  async encodings(run) {
+    const get = (path: string) => run.call(http("locks", "GET", path, { query: { cursor: undefined } }));
+    const [latin, marked, binary] = [await get("/latin"), await get("/marked"), await get("/binary")];
+    return [latin.json, marked.json, [...binary.bytes], await (async () => binary.body)().catch(() => "not text")];
+  },
   async catches(run) {
     const seen: string[] = [];
     try {
@@ -76,14 +106,14 @@ const trials: Record<string, (run: Run<Types.Trial_Input>, input: Types.Trial) =
     const url = await run.callback("locked");
     const response = await run.call(http<{ path: string }>("locks", "POST", ["locks", "a/b"], { json: { url }, query: { force: true } }));
     const [, missing] = await run.try(http("locks", "GET", "/missing"));
-    return [response.status, response.json.path, missing?.code, missing?.status, (await run.wait("locked")).payload];
+    return [response.status, response.json.path, missing?.code, missing?.status, (await run.wait("locked", null))?.payload];
   },
   async compiled(run) {
     await run.call(to("inventory", "MUG-9", "initialise", { productId: "mug" }));
     const { events } = await run.call(to("inventory", "MUG-9", "receive", { quantity: 4 }));
     return [events[0]?.received?.quantity, (await run.call(query("GetTotal", { purse: "MUG-9" }))).total];
   },
-  waits: async (run) => (await run.wait("ping")).json,
+  waits: async (run) => (await run.wait("ping", Infinity))?.json,
   async signals(run) {
     await run.call(signalSaga("trial", "waits", "ping", { from: run.id, share: 0.1 }));
     return (await run.try(cancelSaga("trial", "absent")))[1]?.code;

@@ -1,5 +1,5 @@
 // The compiler must reject each marked line.
-import { aggregate, query, reject, saga, schedule, stateOf, to, toSaga, view, type AggregateRules } from "./bv.js";
+import { aggregate, query, reject, saga, schedule, stateOf, to, toSaga, view, type AggregateRules, type Immutable } from "./bv.js";
 
 // @ts-expect-error no such aggregate
 to("purses", "p", "close");
@@ -25,6 +25,12 @@ export const event: Decide["deposit"] = () => ({ deposit: { amount: 1 } });
 export const field: Decide["deposit"] = () => ({ deposited: { amont: 1 } });
 // @ts-expect-error an event has no function
 export const evolve: AggregateRules<"purse">["evolve"] = { deposited: () => undefined, withdrawn: () => undefined };
+// @ts-expect-error only `evolve` changes the state
+export const change: Decide["close"] = (state) => (state.balance = 0) || [];
+// @ts-expect-error nor a list in it
+export const pop = (state: Immutable<{ holds: { count: number }[] }>) => state.holds.pop();
+// @ts-expect-error nor an element of that list
+export const nested = (state: Immutable<{ holds: { count: number }[] }>) => state.holds[0]!.count++;
 
 saga("started", {
   input: "Payment",

@@ -30,3 +30,24 @@ saga("audit", {
     return {total = totals.total, echo = echo.count}
   end,
 })
+
+-- With one attempt each, a call that counts as failed compensates the run.
+saga("top_up", {
+  input = {purse = "text"},
+  run = function(run, input)
+    run:call(query("list_totals", {}), {attempts = 1})
+    run:wait("go")
+    run:call(to("purse", input.purse, {"deposit", amount = 1}), {attempts = 1})
+  end,
+})
+
+saga("copy_serial", {
+  input = {mistake = "text"},
+  run = function(run, input)
+    local serial = run:call(state_of("purse", "original")).serial
+    if input.mistake == "negative" then serial = -1 end
+    if input.mistake == "arithmetic" then serial = serial - 5000 end
+    run:call(to("purse", "copy", {"number", serial = serial}))
+    return serial
+  end,
+})

@@ -4,11 +4,12 @@ using Bv = import "/protocols/schema/bv.capnp";
 
 $Bv.aggregate(name = "purse", domain = "test");
 
-struct State { balance @0 :Int64; }
+struct State { balance @0 :Int64; serial @1 :UInt64; }
 struct Amount { amount @0 :Int64 $Bv.min(1); }
 struct Dollars { dollars @0 :UInt32; }
 struct Withdraw { amount @0 :Int64 $Bv.min(1); }
 struct Close {}
+struct Number { serial @0 :UInt64; }
 
 const purseEmpty :Bv.Rejection = (code = "purse_empty", why = "The balance is too low.");
 
@@ -18,6 +19,7 @@ struct Command {
     payIn @1 :Dollars;
     withdraw @2 :Withdraw $Bv.rejects([.purseEmpty]);
     close @3 :Close;
+    number @4 :Number;
   }
 }
 
@@ -25,6 +27,7 @@ struct PaidIn { dollars @0 :UInt32; }
 struct Deposited { amount @0 :Int64; }
 struct Withdrawn { amount @0 :Int64; }
 struct Closed {}
+struct Numbered { serial @0 :UInt64; }
 
 struct Event {
   union {
@@ -32,5 +35,6 @@ struct Event {
     deposited @1 :Deposited;
     withdrawn @2 :Withdrawn;
     closed @3 :Closed $Bv.deletes;
+    numbered @4 :Numbered;
   }
 }

@@ -105,6 +105,7 @@ TEST_CASE("workflow: a decision that cannot be stored parks the run") {
   CHECK(ending_of_decision(workflow_result{std::string(workflow_output_size_bytes_max + 1, '1')}) ==
         "parked saga_output_invalid");
   CHECK(ending_of_decision(workflow_rejection{"sold_out", "\xff"}) == "compensated sold_out");
+  CHECK(ending_of_decision(workflow_rejection{"", "no code"}) == "parked handler_failed");
 }
 
 TEST_CASE("workflow: a run cannot wait for itself") {
@@ -246,6 +247,33 @@ TEST_CASE("workflow: overload of this node is not a failed attempt") {
   start_workflow(world, "w");
   world.run_until_quiet();
   CHECK(ending_of(world, "w-1") == "completed");
+}
+
+TEST_CASE("saga: a target whose handler is down delays a run up to its deadline, and uses no attempts") {
+  const auto ending = [](const definition& hosted, const error& cause, duration outage) {
+    saga_world world({hosted});
+    world.participants = [&, end = world.now() + outage](const seen_call& call) {
+      return call.body == "place" && world.now() < end ? reaction{failure(cause)} : reaction::ok();
+    };
+    start_workflow(world, "w", "b1");
+    world.run_for(outage + 10s + 10ms);
+    CHECK(world.times_called("place") < 100);  // the pauses grow
+    return ending_of(world, "w-1");
+  };
+  const definition step_list = saga<basket>("w", version{1}).step("a").call(place);
+  const auto function = workflow_of("w", [](test_run& run) {
+    run.step({.calls = {command("order", "b1", "place")}, .retry = no_retry()});
+    return workflow_result{};
+  });
+  const error down{error_kind::unavailable, "handler_unavailable", "down", {}, 1000};
+  for (const auto& cause : {down, error{error_kind::overloaded, "handler_busy", "busy"},
+                            error{error_kind::unavailable, "read_models_behind", "behind"}}) {
+    CHECK(ending(step_list, cause, 20s) == "completed");
+    CHECK(ending(function, cause, 5min) == "completed");
+  }
+  CHECK(ending(step_list, down, 1min).ends_with("saga_deadline"));
+  const error hangs{error_kind::unavailable, "handler_unavailable", "this call hangs", {}, 2000};
+  CHECK(ending(function, hangs, 1min) == "compensated handler_unavailable");
 }
 
 TEST_CASE("workflow: a signature names the targets, is bounded, and ignores bodies and options") {

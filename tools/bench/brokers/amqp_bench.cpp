@@ -52,7 +52,7 @@ result<rabbitmq_connection> connect_to_rabbitmq(const rabbitmq_login& login) {
 }
 
 /// What follows `name` in a JSON text, up to the next comma.
-std::string_view json_text_after(std::string_view json, std::string_view name) {
+std::string_view envelope_field(std::string_view json, std::string_view name) {
   const auto start = json.find(name);
   if (start == json.npos) return {};
   json.remove_prefix(start + name.size());
@@ -118,10 +118,10 @@ class rabbitmq_broker final : public bench_broker {
         return check_failed("the broker did not deliver a message");
       remove_queue_header(message.message.properties.headers);
       sample_.push_back(message);
-      const auto body = amqp::as_view(message.message.body), digits = json_text_after(body, "\"version\":");
+      const auto body = amqp::as_view(message.message.body), digits = envelope_field(body, "\"version\":");
       std::uint64_t version = 0;
       std::from_chars(digits.data(), digits.data() + digits.size(), version);
-      auto& previous = versions[std::string(json_text_after(body, "\"partitionKey\":"))];
+      auto& previous = versions[std::string(envelope_field(body, "\"partitionKey\":"))];
       if (version != previous + 1) return check_failed("the events of a cart are out of order");
       previous = version;
     }

@@ -33,7 +33,7 @@ class ExampleTest(KafkaCase):
         self.assertEqual((dead_letter["headers"]["bv-error-code"], dead_letter["headers"]["bv-source-offset"]), ("below_min", "0"))
         [event] = eventually("the event is published", lambda: [record for record in self.kafka.read(events) if "note-7" in record["payload"]])
         self.assertEqual((event["key"], event["headers"]["correlation-id"]), ("inventory/MUG-1", "delivery-7"))
-        self.assertEqual(json.loads(event["payload"])["actor"], "warehouse")
+        self.assertEqual(json.loads(event["payload"])["payload"]["quantity"], 50)
         eventually("both offsets are committed", lambda: self.kafka.committed_count("shop", commands) == 2)
         self.assertNotIn("hunter2", node.log)
 

@@ -15,16 +15,13 @@ class KafkaBroker:
     def __init__(self, folder: Path) -> None:
         self.kafka = KafkaCluster()
         self.events, self.commands, self.dead_letters = (self.kafka.create_topic(name, PARTITIONS) for name in ("events", "commands", "dead"))
-        with open(folder / "events", "wb") as output:
-            self.consumer = subprocess.Popen(["kcat", "-C", "-b", self.kafka.brokers, "-t", self.events, "-o", "beginning", "-u", "-q", "-E",
-                                              "-X", "fetch.wait.max.ms=50", "-X", "reconnect.backoff.max.ms=500"],
-                                             stdout=output, stderr=subprocess.DEVNULL)
-        self.output, self.partial_line = open(folder / "events", "rb"), b""
+        self.consumer: subprocess.Popen[bytes] | None = None
+        self.output, self.read_size = folder / "events", 0
 
     def close(self) -> None:
-        self.consumer.kill()
-        self.consumer.wait()
-        self.output.close()
+        if self.consumer:
+            self.consumer.kill()
+            self.consumer.wait()
         self.kafka.close()
 
     def outgoing_config(self) -> str:
@@ -35,7 +32,16 @@ class KafkaBroker:
                 f'dead_letter_topic = "{self.dead_letters}"\n{common_keys}')
 
     def received(self) -> list[bytes]:
-        *lines, self.partial_line = (self.partial_line + self.output.read()).split(b"\n")
+        if not self.consumer:  # kcat survives an outage, but not one at its start
+            with open(self.output, "wb") as output:
+                self.consumer = subprocess.Popen(["kcat", "-C", "-b", self.kafka.brokers, "-t", self.events, "-o", "beginning", "-u", "-q", "-E",
+                                                  "-X", "fetch.wait.max.ms=50", "-X", "reconnect.backoff.max.ms=500"],
+                                                 stdout=output, stderr=subprocess.DEVNULL)
+        assert self.consumer.poll() is None, "kcat has ended"
+        with open(self.output, "rb") as printed:
+            printed.seek(self.read_size)
+            lines = printed.read().split(b"\n")[:-1]
+        self.read_size += sum(len(line) + 1 for line in lines)
         return lines
 
     def publish(self, records: list[Record]) -> None:

@@ -33,7 +33,7 @@ class IncomingTest(KafkaCase):
         self.wait_for_commit(len(bodies))
         self.assertEqual(cart_version(node, "ada"), 1)
         letters = sorted(self.kafka.read(self.dead_letters), key=lambda letter: letter["headers"]["bv-source-offset"])
-        self.assertEqual([letter["headers"]["bv-error-code"] for letter in letters], ["bad_json", "empty_record", "scope_missing", "bad_json"])
+        self.assertEqual([letter["headers"]["bv-error-code"] for letter in letters], ["malformed_json", "empty_record", "scope_missing", "malformed_json"])
         partition = str(self.kafka.read(self.topic)[0]["partition"])
         for offset, letter in enumerate(letters):
             source = [letter["headers"][f"bv-source-{name}"] for name in ("topic", "partition", "offset")]

@@ -55,6 +55,10 @@ SEEDS: dict[str, list[bytes]] = {
                 b'mutation ($e: SampleEverythingInput) { sampleStore(id: "\\u{e9}", input: {everything: $e}) { id } b: sampleStore(id: 1, input: {everything: '
                 b'{colours: [RED], exact: -1e3, choice: {left: {}}}}) { id } }\0{"e": {"words": "a", "items": [{"sku": "a"}]}}', b"subscription { events { type } }"],
     "protobuf": [bytes.fromhex("0801 20ffffffff0f 550000003f 62026162 7003 7a0408011001 8201030a0161 aa01020203 e201030a0178 fa01040a020801")],
+    "soap": [b'<?xml version="1.0" encoding="ISO-8859-1"?><s:Envelope xmlns:s="http://schemas.xmlsoap.org/soap/envelope/"><s:Header>'
+             b'<h s:actor="a&amp;" s:mustUnderstand="1"/></s:Header><s:Body><s:Fault>\xe9<![CDATA[<]]><faultcode>s:Client.A</faultcode>'
+             b'<detail><B><Code>1</Code></B></detail></s:Fault></s:Body></s:Envelope>', b"<!DOCTYPE a [<!ENTITY b 'c'>]><a>&b;</a>",
+             '<Envelope xmlns="http://www.w3.org/2003/05/soap-envelope"><Body><a>&#13;</a></Body></Envelope>'.encode("utf-16")],
     "texts": [b'sep=;\na; "b""c"\n\n', b"a=%41+b&c=&d"],
     "telemetry": [b'[{"device": "a", "time": "2026-03-01 08:00:00+01:00", "b": {"c": [1.5, "ON", null]}}]', b'{"ts": 1772352000.5, "a": "1e3"}\r\n{"a": true}',
                   b'[{"bn": "a:", "bt": 1.7e9, "bv": 0.1, "bu": "kg", "bver": 10}, {"n": "b", "v": 2, "s": 1, "t": -5}, {"vs": "on", "x_": 1}, {"vb": true}]',

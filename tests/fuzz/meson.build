@@ -17,12 +17,13 @@ foreach name : ['images/colour_profile', 'images/jpeg_decoder', 'images/read_ima
 endforeach
 parsers += telemetry_formats_sources + files('telemetry_target.cpp')
 parsers += mqtt_packet_sources + files('mqtt_target.cpp')
+parsers += files('../../protocols/soap/encoding.cpp', '../../protocols/soap/envelope.cpp', '../../protocols/soap/xml.cpp')
 libfuzzer = cpp.find_library('clang_rt.fuzzer-' + host_machine.cpu_family(), static: true,
   dirs: run_command('sh', '-c', 'ls -d /usr/lib/llvm-14/lib/clang/*/lib/linux', check: true).stdout().split())
 fuzz = executable('fuzz', 'basp_target.cpp', 'catalogue_targets.cpp', 'coverage.cpp', 'targets.cpp', parsers, schema_fixtures,
   cpp_args: [http_args, '-fsanitize-coverage=trace-pc,trace-cmp', '-fno-profile-arcs', '-fno-test-coverage'],
   link_args: ['-Wl,--wrap=__sanitizer_cov_trace_pc', '-Wl,--allow-multiple-definition'],
   dependencies: [libfuzzer, access_dep, catalogue_dep, typed_dep, links_dep, openssl_dep])
-foreach target : ['http', 'frames', 'basp', 'json', 'wire', 'tokens', 'policies', 'texts', 'telemetry', 'mqtt', 'graphql', 'protobuf', 'products', 'pictures']
+foreach target : ['http', 'frames', 'basp', 'json', 'wire', 'tokens', 'policies', 'texts', 'telemetry', 'mqtt', 'graphql', 'protobuf', 'soap', 'products', 'pictures']
   test('fuzz ' + target, python, args: [files('fuzz_test.py'), fuzz, meson.current_build_dir() / 'corpus', '10', target], suite: 'fuzz', timeout: 60)
 endforeach

@@ -24,6 +24,7 @@
 #include "protocols/schema/json/json.hpp"
 #include "protocols/schema/json/json_tape.hpp"
 #include "protocols/schema/personal.hpp"
+#include "protocols/soap/envelope.hpp"
 #include "protocols/websocket/frames.hpp"
 #include "protocols/websocket/messages.hpp"
 #include "tests/fuzz/basp_target.hpp"
@@ -176,6 +177,15 @@ void fuzz_protobuf(std::string_view input) {
               "what was taken is told as it was");
 }
 
+void fuzz_soap(std::string_view input) {
+  const auto message = soap::read_envelope(input, {}, input.size());
+  if (!message) return;
+  std::ignore = soap::codes_of_fault(message->payload);
+  const auto echo = soap::write_envelope(message->soap, {}, soap::text_element("a", message->payload.text));
+  BV_ASSERT(soap::read_envelope(echo, {}, echo.size()).value().payload.text == message->payload.text,
+            "text stays text");
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const char* data, std::size_t size) {
@@ -190,6 +200,7 @@ extern "C" int LLVMFuzzerTestOneInput(const char* data, std::size_t size) {
       {"texts", fuzz_texts},
       {"graphql", fuzz_graphql},
       {"protobuf", fuzz_protobuf},
+      {"soap", fuzz_soap},
       {"telemetry", fuzz::telemetry_payload},
       {"mqtt", fuzz::mqtt_stream},
       {"products", fuzz::product_file},

@@ -2,4 +2,5 @@
 subdir('catalogue')
 subdir('notifications')
 subdir('providers')
+subdir('soap')
 subdir('webhooks')

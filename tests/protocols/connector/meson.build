@@ -3,5 +3,7 @@ connectors_test = executable('connectors_test', note_contract,
   'outbound/outgoing_connector_test.cpp', '../webhook/courier/courier_test.cpp',
   'inbound/consumer_test.cpp', 'inbound/record_command_test.cpp',
   '../amqp/frames_test.cpp', '../amqp/topology_test.cpp',
-  dependencies: [test_dep, connector_protocols_dep, commerce_dep])
+  '../soap/client_test.cpp', '../soap/faults_test.cpp', '../soap/gateway_test.cpp', '../soap/xml_test.cpp',
+  '../../../actors/domains/commerce/tests/sagas/shop_world.cpp',
+  dependencies: [test_dep, connector_protocols_dep, commerce_dep, saga_world_dep])
 test('connectors', connectors_test, suite: 'protocols/connector', timeout: 240)

@@ -57,6 +57,16 @@ TEST_CASE("processor: the same request again changes nothing") {
   service.call({"rubbish", "key", "", {}}, [&](result<bytes> answer) { CHECK(!answer); });
 }
 
+TEST_CASE("processor: the refunds of one payment cannot grow without limit") {
+  held_back later;
+  mock service({}, later);
+  for (int number = 0; number < 200'000; ++number)
+    service.call(
+        {encode(instruction{operation::refund, "P1", "O1", {1, "USD"}, std::to_string(number)}), "key", "", {}},
+        [](const result<bytes>&) {});
+  CHECK(service.totals().given_back == 1);
+}
+
 TEST_CASE("processor: who is slow answers when his time has come") {
   held_back later;
   mock service({.approve_percent = 100, .slow_percent = 100}, later);

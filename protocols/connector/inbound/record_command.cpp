@@ -1,5 +1,7 @@
 #include "protocols/connector/inbound/record_command.hpp"
 
+#include <array>
+#include <charconv>
 #include <optional>
 
 #include "base/hash.hpp"
@@ -17,19 +19,25 @@ namespace {
 
 using node_type = schema::json_node::type;
 
-/// Numbers keep their digits.
+/// The shortest text that reads as the same number, and not as an integer.
+std::string real_text(double number) {
+  std::array<char, 32> digits{};
+  std::string text(digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr);
+  return text.find_first_of(".e") == std::string::npos ? text + ".0" : text;
+}
+
 void append_value(std::string& json, const schema::json_node& value) {
-  const bool is_object = value.of == node_type::object;
-  if (value.of == node_type::text) return schema::append_json_string(json, value.text);
-  if (!is_object && value.of != node_type::array) {
-    json += value.of == node_type::integer   ? std::to_string(value.integer)
-            : value.of == node_type::natural ? std::to_string(value.natural)
-            : value.of == node_type::real    ? std::string(value.text)
-            : value.of == node_type::null    ? "null"
-            : value.truth                    ? "true"
-                                             : "false";
-    return;
+  switch (value.of) {
+    case node_type::null: json += "null"; return;
+    case node_type::boolean: json += value.truth ? "true" : "false"; return;
+    case node_type::integer: json += std::to_string(value.integer); return;
+    case node_type::natural: json += std::to_string(value.natural); return;
+    case node_type::real: json += real_text(value.real); return;
+    case node_type::text: return schema::append_json_string(json, value.text);
+    case node_type::array:
+    case node_type::object: break;
   }
+  const bool is_object = value.of == node_type::object;
   json += is_object ? '{' : '[';
   for (const auto& element : schema::children_of(value)) {
     if (&element != first_child(value)) json += ',';

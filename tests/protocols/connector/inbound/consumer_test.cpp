@@ -206,7 +206,7 @@ TEST_CASE_FIXTURE(consumer_world, "consumer: a permission error counts only at t
 }
 
 TEST_CASE_FIXTURE(consumer_world, "consumer: a command with personal fields is alone in flight for its entity") {
-  connector.scopes = {"cart:manage:any"};
+  connector.scopes = {"cart:manage:any", "order:write:any"};
   restart();
   std::int64_t offset = 0;
   for (const std::string command : {"clear", "checkout", "clear"})

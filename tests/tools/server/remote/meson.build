@@ -13,6 +13,6 @@ endforeach
 # The default group has the cases that restart nothing.
 remote_sagas = files('../../../e2e/remote_sagas_test.py')
 test('e2e remote_sagas_test', python, args: [remote_sagas, '-k', 'test_the_steps', '-k', 'test_check', '-k', 'test_a_mistake',
-  '-k', 'test_lua'], suite: 'e2e', depends: [bv, remote_modules], timeout: 300, env: remote_environment)
+  '-k', 'test_lua', '-k', 'sdk_test'], suite: 'e2e', depends: [bv, remote_modules], timeout: 300, env: remote_environment)
 test('e2e remote_sagas_rounds', python, args: remote_sagas, suite: ['e2e', 'rounds', 'long-rounds'],
   depends: [bv, remote_modules], timeout: 600, env: remote_environment)

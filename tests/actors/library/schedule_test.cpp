@@ -157,20 +157,19 @@ TEST_CASE("schedule: an update of the zone's offset neither repeats nor loses a 
   // Planned for 09:00 UTC. The other zones stand for the same one after the update.
   for (const auto& [zone, later_time] : {std::pair{"Etc/GMT+1", "10:00"}, {"Etc/GMT-1", "08:00"}})
     for (const auto policy : {missed_policy::latest, missed_policy::skip, missed_policy::all}) {
-      state current;
-      current.settings =
-          settings_of({.name = "job", .rule = "0 9 1 * *", .zone = zone, .saga = "quick", .missed = policy});
-      current.handled_through = parse_rfc3339("2027-02-01T09:00:00Z").value();
-      current.upcoming = {{parse_rfc3339("2027-03-01T09:00:00Z").value()}};
+      state job;
+      job.settings = settings_of({.name = "job", .rule = "0 9 1 * *", .zone = zone, .saga = "quick", .missed = policy});
+      job.handled_through = parse_rfc3339("2027-02-01T09:00:00Z").value();
+      job.upcoming = {{parse_rfc3339("2027-03-01T09:00:00Z").value()}};
       std::string times;
       for (int round = 0; round < 2; ++round) {
-        const auto events = decide({}, current, tick{}, {next_due(current), key, 1, "", "", 0, facts}).value();
+        const auto events = decide({}, job, tick{}, {next_due(job), key, 1, "", "", 0, facts}).value();
         for (const auto& happened : events)
           if (const auto* fact = std::get_if<queued>(&happened))
             times += to_rfc3339(fact->due.scheduled_at).substr(5, 11);
       }
       CHECK(times == std::string("03-01T09:0004-01T") + later_time);
-      CHECK(current.counts.missed == 0);
+      CHECK(job.counts.missed == 0);
     }
 }
 

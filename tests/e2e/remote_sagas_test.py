@@ -274,7 +274,7 @@ class remote_sagas_test(unittest.TestCase):
         self.run_with("top_up-t", status="completed")
         self.assertEqual(self.get("/api/actors/purse/b").json["balance"], 1)
 
-    def test_a_function_that_blocks_the_handler_is_parked(self) -> None:
+    def test_a_function_that_blocks_the_handler_is_parked_or_stops_its_read_model(self) -> None:
         self.node.settings["BV_REMOTE_TIMEOUT_MS"] = 500
         self.node.start()
         self.start_trial("blocks")
@@ -282,6 +282,9 @@ class remote_sagas_test(unittest.TestCase):
         self.start_trial("loops", 20)
         self.assertIn("has exceeded [remote] timeout_ms 3 times", self.run_with("trial-blocks", status="parked")["fault"]["message"])
         self.assertEqual(self.output_of("trial-loops"), 19)
+        self.deposit("a", 17)
+        eventually("the read model stops at the event", lambda: "timeout_ms 3 times" in self.read_model().get("error", ""), 60)
+        self.assertEqual(self.get("/api/totals").json["code"], "view_stopped")
 
     def test_check_needs_no_handler_and_names_a_mistake(self) -> None:
         def check() -> subprocess.CompletedProcess[str]:

@@ -40,6 +40,8 @@ const payment = saga("payment", {
 
 const deposit = (id: string) => to("purse", id, "deposit", { amount: 1 });
 
+const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500);
+
 const trials: Record<string, (run: Run<Types.Trial_Input>, input: Types.Trial) => Promise<unknown>> = {
   echo: async (_, input) => input,
   async concurrent(run) {
@@ -76,9 +78,7 @@ const trials: Record<string, (run: Run<Types.Trial_Input>, input: Types.Trial) =
   sleepsForever: (run) => run.sleep(Infinity), // sleepsForever
   throwsObject: () => Promise.reject(Object.assign(Object.create(null), { a: 1 })),
   overflows: async () => ({ sum: [2n ** 64n - 1n, 2n ** 64n] }),
-  async blocks() {
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500);
-  },
+  blocks: async () => block(),
   async encodings(run) {
     const get = (path: string) => run.call(http("locks", "GET", path, { query: { cursor: undefined } }));
     const [latin, marked, binary] = [await get("/latin"), await get("/marked"), await get("/binary")];
@@ -135,6 +135,7 @@ const totals = view("totals", {
     "purse.deposited"({ amount }, rows, { id }) {
       change(rows, id, BigInt(amount));
       if (amount === 13 && !edited) throw new Error("unlucky");
+      if (amount === 17) block();
     },
     "purse.withdrawn": ({ amount }, rows, { id }) => change(rows, id, -BigInt(amount)),
     "purse.closed": (_, rows, { id }) => rows.remove(["purse", id]),

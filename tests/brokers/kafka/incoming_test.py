@@ -14,9 +14,12 @@ class IncomingTest(KafkaCase):
         self.topic, self.dead_letters = self.kafka.create_topic("commands"), self.kafka.create_topic("dead", 1)
         self.group = f"{self.topic}-group"
 
+    def config(self, keys: str = "", properties: str = "") -> str:
+        return (self.kafka.table(properties=properties) + f'[kafka.in.partner]\ntopics = ["{self.topic}"]\ngroup = "{self.group}"\n'
+                f'dead_letter_topic = "{self.dead_letters}"\nprincipal = "partner"\nscopes = ["cart:manage:any"]\n{keys}')
+
     def start_consumer(self, keys: str = "", properties: str = "") -> Node:
-        return self.start_node(self.kafka.table(properties=properties) + f'[kafka.in.partner]\ntopics = ["{self.topic}"]\ngroup = "{self.group}"\n'
-                               f'dead_letter_topic = "{self.dead_letters}"\nprincipal = "partner"\nscopes = ["cart:manage:any"]\n{keys}')
+        return self.start_node(self.config(keys, properties))
 
     def wait_for_commit(self, count: int) -> None:
         eventually(f"{count} records are committed", lambda: self.kafka.committed_count(self.group, self.topic) == count, PATIENCE_S)
@@ -33,7 +36,8 @@ class IncomingTest(KafkaCase):
         self.wait_for_commit(len(bodies))
         self.assertEqual(cart_version(node, "ada"), 1)
         letters = sorted(self.kafka.read(self.dead_letters), key=lambda letter: letter["headers"]["bv-source-offset"])
-        self.assertEqual([letter["headers"]["bv-error-code"] for letter in letters], ["malformed_json", "empty_record", "scope_missing", "malformed_json"])
+        self.assertEqual([letter["headers"]["bv-error-code"] for letter in letters],
+                         ["malformed_json", "empty_record", "scope_missing", "malformed_json"])
         partition = str(self.kafka.read(self.topic)[0]["partition"])
         for offset, letter in enumerate(letters):
             source = [letter["headers"][f"bv-source-{name}"] for name in ("topic", "partition", "offset")]
@@ -88,7 +92,7 @@ class IncomingTest(KafkaCase):
         self.wait_for_version(node, 2)
 
     @needs_mock
-    def test_problems_are_reported_and_a_node_stops_without_its_broker(self) -> None:
+    def test_problems_are_reported_until_they_end(self) -> None:
         self.kafka.produce(self.topic, [add_item_record("ada")])
         self.kafka.set_topic_error(self.topic, UNKNOWN_TOPIC)
         self.kafka.fail_requests(OFFSET_COMMIT, GROUP_AUTHORIZATION_FAILED)
@@ -100,13 +104,18 @@ class IncomingTest(KafkaCase):
         self.wait_for_commit(1)
         wait_for_problem(node, "partner", None)
 
+    @needs_mock
+    def test_a_node_stops_although_a_commit_waits_for_the_broker(self) -> None:
+        """librdkafka waits for a session timeout, which here is longer than Node.stop() does."""
         self.kafka.fail_requests(OFFSET_COMMIT, OFFSET_METADATA_TOO_LARGE)
         self.kafka.produce(self.topic, [add_item_record("ada")])
-        self.wait_for_version(node, 2)
+        node = self.start_node(self.config().replace("session.timeout.ms = 3000", "session.timeout.ms = 120000"))
+        self.wait_for_version(node, 1)
         self.kafka.set_up(False)
+        wait_for_problem(node, "partner", "kafka_unreachable")
         began = time.monotonic()
         self.assertEqual(node.stop(), 0)
-        print(f"stopped in {time.monotonic() - began:.1f} s with a commit outstanding")
+        print(f"stopped in {time.monotonic() - began:.1f} s")
 
 
 if __name__ == "__main__":

@@ -22,6 +22,12 @@ constexpr std::int64_t kafka_sample_per_partition = 1000;  ///< the mock keeps o
 
 using kafka_message_ptr = std::unique_ptr<rd_kafka_message_t, kafka::deleter<rd_kafka_message_destroy>>;
 
+/// A record of the connector, with its headers already parsed.
+struct kafka_sample {
+  kafka_message_ptr message;
+  const rd_kafka_headers_t* headers = nullptr;
+};
+
 result<void> kafka_succeeded(rd_kafka_resp_err_t code) {
   if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return {};
   return check_failed(rd_kafka_err2str(code));
@@ -65,8 +71,12 @@ class mock_kafka final : public bench_broker {
       BV_TRY(check_order(messages));
     }
     for (std::size_t i = 0; i < kafka_sample_per_partition; ++i)
-      for (auto& messages : partitions)
-        if (i < messages.size()) sample_.push_back(std::move(messages[i]));
+      for (auto& messages : partitions) {
+        if (i >= messages.size()) continue;
+        rd_kafka_headers_t* headers = nullptr;
+        BV_TRY(kafka_succeeded(rd_kafka_message_headers(messages[i].get(), &headers)));
+        sample_.push_back({std::move(messages[i]), headers});
+      }
     return {};
   }
 
@@ -77,7 +87,7 @@ class mock_kafka final : public bench_broker {
     for (std::uint64_t sent = 0, confirmed = 0; confirmed < count;) {
       const bool may_send = sent < count && sent - confirmed < connector::sink_limits{}.window_messages;
       if (may_send) {
-        BV_TRY(send(*bare, topic, *sample_[sent++ % sample_.size()]));
+        BV_TRY(send(*bare, topic, sample_[sent++ % sample_.size()]));
         continue;
       }
       const kafka::event_ptr event(rd_kafka_queue_poll(bare->events(), kafka_timeout_ms));
@@ -113,13 +123,11 @@ class mock_kafka final : public bench_broker {
     return {};
   }
 
-  static result<void> send(const kafka::client& bare, const kafka::topic_ptr& topic,
-                           const rd_kafka_message_t& message) {
-    rd_kafka_headers_t* headers = nullptr;
-    BV_TRY(kafka_succeeded(rd_kafka_message_headers(&message, &headers)));
+  static result<void> send(const kafka::client& bare, const kafka::topic_ptr& topic, const kafka_sample& sample) {
+    const auto& message = *sample.message;
     return kafka_succeeded(rd_kafka_producev(bare.handle(), RD_KAFKA_VTYPE_RKT, topic.get(), RD_KAFKA_VTYPE_KEY,
                                              message.key, message.key_len, RD_KAFKA_VTYPE_VALUE, message.payload,
-                                             message.len, RD_KAFKA_VTYPE_HEADERS, rd_kafka_headers_copy(headers),
+                                             message.len, RD_KAFKA_VTYPE_HEADERS, rd_kafka_headers_copy(sample.headers),
                                              RD_KAFKA_VTYPE_END));
   }
 
@@ -127,7 +135,7 @@ class mock_kafka final : public bench_broker {
   std::unique_ptr<rd_kafka_mock_cluster_t, kafka::deleter<rd_kafka_mock_cluster_destroy>> cluster_;
   std::string address_;
   std::unique_ptr<kafka::client> reader_;
-  std::vector<kafka_message_ptr> sample_;
+  std::vector<kafka_sample> sample_;
 };
 
 }  // namespace

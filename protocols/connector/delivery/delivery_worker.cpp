@@ -14,7 +14,7 @@ constexpr duration report_interval = std::chrono::seconds{1};
 /// A receiver that has failed for this long is down. While nothing new may be sent, it is probed at this interval. When
 /// it is back, waiting events are sent at once and not hours later.
 constexpr duration outage_min = std::chrono::minutes{5};
-/// A cursor that has passed only unselected events is reported this rarely. Otherwise each report would cause the next.
+/// A cursor that has passed only events of other types is reported this rarely. Otherwise each report would cause the next.
 constexpr std::uint64_t unreported_events_max = 10'000;
 constexpr std::size_t reason_bytes_max = 200;
 
@@ -186,7 +186,7 @@ void delivery_worker::rewind() {
 
 bool delivery_worker::has_news() const {
   return changed_ || findings_.retries_changed || !findings_.loss.empty() || (replay_ && replay_->has_ended()) ||
-         total_of(live_->cursor()) >= reported_total_ + unreported_events_max;
+         total_of(live_->cursor()) >= reported_total_ + (findings_.skipped_held_events ? 1 : unreported_events_max);
 }
 
 std::optional<model::report> delivery_worker::report_due(timestamp now, bool urgent) {
@@ -201,7 +201,7 @@ std::optional<model::report> delivery_worker::report_due(timestamp now, bool urg
     if (replay_) submitted_->replayed = replay_->progress(epoch);
     submitted_->loss = std::exchange(findings_.loss, {});
     reported_total_ = total_of(live_->cursor());
-    changed_ = findings_.retries_changed = false;
+    changed_ = findings_.retries_changed = findings_.skipped_held_events = false;
   }
   awaits_receipt_ = true;
   reported_at_ = now;

@@ -44,17 +44,23 @@ void point_into_text(message_page& page, const std::vector<text_sizes>& sizes) {
 }  // namespace
 
 event_source::event_source(event_store store, runtime::event_selection selection, bool personal_fields,
-                           body_writer write_body)
+                           body_writer write_body, bool holds_retention)
     : store_(std::move(store)),
-      selection_(std::move(selection)),
+      interests_(std::move(selection.interests)),
+      tenant_(std::move(selection.tenant)),
       personal_fields_(personal_fields),
+      holds_retention_(holds_retention),
       write_body_(std::move(write_body)) {
   for (const auto* const contract : store_.contracts.all()) {
-    if (interests().empty() || !runtime::wanted(interests(), contract->name())) continue;
-    auto& type = types_.emplace_back(selected_type{contract, {}});
-    type.has_personal.reserve(contract->events().size());
-    for (const auto& event : contract->events()) type.has_personal.push_back(schema::has_personal(*event.payload));
+    if (interests_.empty() || !runtime::wanted(interests_, contract->name())) continue;
+    auto& type = types_.emplace_back(selected_type{contract, {}, {}});
+    for (const auto& event : contract->events()) {
+      type.is_selected.push_back(runtime::wanted(interests_, contract->name(), event.ordinal));
+      type.has_personal.push_back(schema::has_personal(*event.payload));
+    }
   }
+  if (holds_retention_)
+    for (auto& interest : interests_) interest.ordinals.clear();
 }
 
 result<void> event_source::append_body(std::string& out, const selected_type& type, outgoing_event event) const {
@@ -76,16 +82,19 @@ result<std::unique_ptr<message_page>> event_source::render(const std::vector<run
   page->text.reserve(events.size() * expected_message_bytes);
   auto type = types_.end();
   for (const auto& event : events) {
-    if (!selection_.tenant.empty() && event.entity.tenant() != selection_.tenant) continue;
     if (const auto name = event.entity.type(); type == types_.end() || type->contract->name() != name)
       type = std::ranges::find_if(types_, [&](const selected_type& known) { return known.contract->name() == name; });
     if (type == types_.end()) continue;
     const auto id = schema::event_id(event.shard.value, event.offset.value, event.epoch);
-    if (accepts && !accepts(id)) continue;
     const auto* const kind = type->contract->find_event(event.ordinal);
     if (!kind)
       return failure(error_kind::unavailable, "event_unknown", "a newer version wrote this event; upgrade the node",
                      id);
+    if (!type->is_selected[event.ordinal] || (!tenant_.empty() && event.entity.tenant() != tenant_)) {
+      page->skips_held_events = holds_retention_;
+      continue;
+    }
+    if (accepts && !accepts(id)) continue;
     page->text.append(id).append(event.entity.text()).append(event.trace).append(event.correlation);
     const auto body_start = page->text.size();
     BV_TRY(append_body(page->text, *type, {event, *type->contract, id, kind->type, event.payload}));

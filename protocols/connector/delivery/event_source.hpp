@@ -36,8 +36,9 @@ struct lane_message : message {
 struct message_page {
   std::string text;  ///< the messages refer to it
   std::vector<lane_message> messages;
-  std::uint64_t through = 0;  ///< the last offset or version of that part
-  std::string loss;           ///< what retention has dropped of it
+  std::uint64_t through = 0;       ///< the last offset or version of that part
+  std::string loss;                ///< what retention has dropped of it
+  bool skips_held_events = false;  ///< it has unselected events that retention keeps until the cursor has passed them
   std::size_t unsettled = 0;
 };
 
@@ -69,10 +70,13 @@ class event_source {
   using filter = std::function<bool(std::string_view)>;
 
   /// A selection without interests selects nothing. Without `personal_fields`, those fields are empty.
-  event_source(event_store store, runtime::event_selection selection, bool personal_fields, body_writer write_body);
+  /// With `holds_retention`, it also reads the unselected events of the selected types.
+  event_source(event_store store, runtime::event_selection selection, bool personal_fields, body_writer write_body,
+               bool holds_retention = false);
 
   [[nodiscard]] runtime::event_log& log() const { return store_.log; }
-  [[nodiscard]] const std::vector<runtime::event_interest>& interests() const { return selection_.interests; }
+  /// The events that it reads.
+  [[nodiscard]] const std::vector<runtime::event_interest>& interests() const { return interests_; }
 
   [[nodiscard]] result<std::unique_ptr<message_page>> page(storage::shard_id shard, storage::event_offset after,
                                                            const filter& accepts) const;
@@ -88,7 +92,7 @@ class event_source {
  private:
   struct selected_type {
     const schema::aggregate_contract* contract = nullptr;
-    std::vector<bool> has_personal;  ///< by ordinal
+    std::vector<bool> is_selected, has_personal;  ///< by ordinal
   };
 
   [[nodiscard]] result<std::unique_ptr<message_page>> render(const std::vector<runtime::logged_event>& events,
@@ -98,8 +102,9 @@ class event_source {
                                       dropped_as dropped) const;
 
   event_store store_;
-  runtime::event_selection selection_;
-  bool personal_fields_;
+  std::vector<runtime::event_interest> interests_;
+  std::string tenant_;
+  bool personal_fields_, holds_retention_;
   body_writer write_body_;
   std::vector<selected_type> types_;
 };

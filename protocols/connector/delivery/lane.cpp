@@ -93,6 +93,7 @@ void lane::read(timestamp now) {
 
 void lane::add_page(storage::shard_id shard, std::unique_ptr<message_page> page, std::uint64_t until) {
   if (findings_->loss.empty()) findings_->loss = std::move(page->loss);
+  findings_->skipped_held_events |= page->skips_held_events;
   for (auto& entry : page->messages) {
     entry.page = page.get();
     if (entry.offset.value <= until && enqueue(entry))

@@ -19,7 +19,8 @@ inline constexpr std::size_t retries_max = 100;
 struct read_findings {
   std::string loss = {};
   std::optional<error> trouble = {};
-  bool retries_changed = false;  ///< events that awaited a retry are no longer selected, or were dropped
+  bool retries_changed = false;      ///< events that awaited a retry are no longer selected, or were dropped
+  bool skipped_held_events = false;  ///< message_page::skips_held_events
 };
 
 /// Where a lane starts, and where it ends if it is a replay.

@@ -39,7 +39,6 @@ result<model::declaration> declaration_of(const outgoing_declaration& declared, 
                               declared.settings.tenant};
   for (const auto& [contract, events] : found) {
     auto& subscription = resolved.subscriptions.emplace_back(model::subscription{contract->name()});
-    // Without ordinals, a node stops at an event that only a newer version knows, and does not skip it.
     if (events.size() == contract->events().size()) continue;
     subscription.ordinals.reserve(events.size());
     for (const auto* const event : events) subscription.ordinals.push_back(event->ordinal);
@@ -87,7 +86,7 @@ void outgoing_connector::adopt(const model::state& state, timestamp now) {
   const auto& settings = declared_.settings;
   auto worker = delivery_worker::make(
       {host_.store, model::selection_of(state.declaration), settings.personal_fields,
-       envelope_writer(settings, host_.node_name)},
+       envelope_writer(settings, host_.node_name), /*holds_retention=*/true},
       state,
       {.limits = declared_.limits, .dead_letters_max = dead_letters_max, .tracks_epoch = true, .seed = random_.next()});
   if (!worker) {

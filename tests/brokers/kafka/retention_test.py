@@ -10,54 +10,62 @@ from kafka_cluster import needs_mock
 
 RETENTION = '[retention]\nkeep = ["cart 1s"]\nway_back = "1s"\n'
 STATE = "/api/bv/connectors/kafka.removals"
+OLD_CARTS = [f"old-{number}" for number in range(12)]
 
 
 def is_dropped(node: Node, cart: str) -> bool:
     return bool(node.request("GET", f"/api/actors/cart/{cart}/events").status == 404)
 
 
+def metric(node: Node, name: str) -> float:
+    prefix = f'bv_connector_{name}{{connector="kafka.removals"}} '
+    [line] = [line for line in node.request("GET", "/metrics").body.decode().splitlines() if line.startswith(prefix)]
+    return float(line.removeprefix(prefix))
+
+
 @needs_mock
 class RetentionTest(KafkaCase):
     broker_count = 1
 
-    def start_with_undelivered_event(self) -> Node:
+    def setUp(self) -> None:
+        """Leaves carts from before the connector, and one with an undelivered event. Retention has not run yet."""
+        super().setUp()
         topic = self.kafka.create_topic("removals")
+        self.declaration = self.kafka.table() + f'[kafka.out.removals]\nevents = ["cart.item_removed"]\ntopic = "{topic}"\n'
         self.kafka.set_up(False)
-        node = self.start_node(RETENTION + self.kafka.table() + f'[kafka.out.removals]\nevents = ["cart.item_removed"]\ntopic = "{topic}"\n')
+        node = self.start_node("")
+        for cart in OLD_CARTS:
+            self.add_item(node, cart)
+        self.assertEqual(node.stop(), 0)
+        node = self.start_node(self.declaration)
         self.add_item(node, "ada")
         self.assertTrue(node.request("DELETE", "/api/cart/items/MUG-1", user="ada").ok)
         wait_for_problem(node, "removals", "kafka_unreachable")
+        self.assertEqual(node.request("DELETE", STATE).json["code"], "connector_declared")
+        eventually("the event is older than `keep`", lambda: metric(node, "lag_seconds") > 1)
+        self.assertEqual(metric(node, "failing"), 1)
+        self.assertEqual(node.stop(), 0)
+
+    def start_with_retention(self, config: str) -> Node:
+        node = self.start_node(RETENTION + config)
+        eventually("retention has run", lambda: all(is_dropped(node, cart) for cart in OLD_CARTS), PATIENCE_S)
+        self.assertFalse(is_dropped(node, "ada"))
         return node
 
-    def assert_retention_keeps_only_the_undelivered_event(self, node: Node) -> None:
-        """Carts in other shards have no event that the connector sends. Once they are dropped, retention has run."""
-        for round_number in range(2):
-            carts = [f"later-{round_number}-{number}" for number in range(8)]
-            for cart in carts:
-                self.add_item(node, cart)
-            eventually("later events are dropped", lambda: any(is_dropped(node, cart) for cart in carts), PATIENCE_S)
-        self.assertEqual(node.request("GET", "/api/actors/cart/ada/events?after=1").json["items"][0]["version"], 2)
-        self.assertGreater(connector(node, "removals")["lagEvents"], 0)
-
-    def test_an_event_is_kept_until_the_broker_has_it(self) -> None:
-        node = self.start_with_undelivered_event()
-        self.assert_retention_keeps_only_the_undelivered_event(node)
-        self.assertIn('bv_connector_failing{connector="kafka.removals"} 1', node.request("GET", "/metrics").body.decode())
+    def test_events_are_kept_until_the_connector_has_passed_them(self) -> None:
+        node = self.start_with_retention(self.declaration)
         self.kafka.set_up(True)
         [record] = self.wait_for_records("removals", 1)
         self.assertEqual((record["key"], json.loads(record["payload"])["version"]), ("cart/ada", 2))
-        eventually("it is dropped", lambda: node.request("GET", "/api/actors/cart/ada/events?after=1").status == 404, PATIENCE_S)
+        self.add_item(node, "unselected")
+        eventually("they are dropped", lambda: is_dropped(node, "ada") and is_dropped(node, "unselected"), PATIENCE_S)
         self.assertEqual(node.request("GET", STATE).json["lastLoss"], "")
 
     def test_an_undeclared_connector_holds_its_events_until_it_is_deleted(self) -> None:
-        node = self.start_with_undelivered_event()
-        self.assertEqual(node.request("DELETE", STATE).json["code"], "connector_declared")
-        self.assertEqual(node.stop(), 0)
-        node = self.start_node(RETENTION)
-        eventually("it is undeclared", lambda: connector(node, "removals")["status"] == "undeclared")
-        self.assert_retention_keeps_only_the_undelivered_event(node)
+        node = self.start_with_retention("")
+        self.assertEqual(connector(node, "removals")["status"], "undeclared")
         self.assertTrue(node.request("DELETE", STATE).ok)
-        eventually("it is dropped", lambda: node.request("GET", "/api/actors/cart/ada/events?after=1").status == 404, PATIENCE_S)
+        eventually("they are dropped", lambda: is_dropped(node, "ada"), PATIENCE_S)
 
 
 if __name__ == "__main__":

@@ -74,7 +74,7 @@ class connector_world final : public runtime::gateway {
     const auto event = selected ? note::event{note::written{"Ada", "hidden"}} : note::event{note::folded{}};
     const auto& logged = append(entity_key::trusted(tenant, "note", std::to_string(entity)), event.index(),
                                 note::contract::encode(event));
-    woken_ |= selected && task && !task->sent_events().empty();
+    if (task && !task->sent_events().empty()) woken_ |= runtime::wanted(task->sent_events(), "note", logged.ordinal);
     return std::to_string(logged.shard.value) + "-" + std::to_string(logged.offset.value);
   }
 

@@ -78,7 +78,11 @@ class connector_list_projection final : public runtime::projection {
       const bool expired = state.undeclared_at != timestamp{} && now >= state.undeclared_at + undeclared_hold;
       if (expired || state.declaration.subscriptions.empty() || mutated("connector-retention-does-not-wait")) continue;
       BV_ASSIGN(auto cursor, first_needed(state));
-      found.push_back({connector::selection_of(state.declaration), std::move(cursor)});
+      // Whole types, of all tenants. The log does not say which events it has dropped, only their type, so the
+      // connector could not tell unselected ones from a loss.
+      auto types = connector::selection_of(state.declaration).interests;
+      for (auto& type : types) type.ordinals.clear();
+      found.push_back({{std::move(types)}, std::move(cursor)});
     }
     return found;
   }

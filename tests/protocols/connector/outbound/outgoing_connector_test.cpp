@@ -79,6 +79,26 @@ TEST_CASE("outgoing connector: under faults every event arrives, and first deliv
   }
 }
 
+TEST_CASE("outgoing connector: under faults and rejections every event arrives or is a dead letter") {
+  for (std::uint64_t seed = 1; seed <= 15; ++seed) {
+    CAPTURE(seed);
+    connector_world world(seed);
+    world.declared.limits.window_messages = 1 + world.random.below(300);
+    world.judge = [&](const message&) {
+      return std::array{verdict::retry, verdict::rejected, verdict::delivered}[std::min(world.random.below(8), 2UL)];
+    };
+    world.start();
+    const auto committed = commit_under_faults(world);
+    world.set_leader(true);
+    world.set_broker({});
+    world.tell(model::resume{});
+    world.pass(96h);
+    const auto ids = world.ids();
+    for (const auto& [id, predecessor] : committed) REQUIRE((ids.contains(id) || world.state.dead_letters.find(id)));
+    CHECK(world.is_idle());
+  }
+}
+
 TEST_CASE("outgoing connector: a busy entity fills the window") {
   connector_world world;
   world.declared.limits.window_messages = 100;
@@ -272,7 +292,7 @@ TEST_CASE("outgoing connector: a cursor ahead of this node waits, and one from b
   }
 }
 
-TEST_CASE("outgoing connector: retention waits before the first undelivered event, not for unselected ones") {
+TEST_CASE("outgoing connector: retention waits for all events of its types, which it passes and reports") {
   connector_world world;
   const auto passed = [&] {
     const auto hold = world.list.projection->holds(*world.list.rows, world.now).value().at(0);
@@ -280,14 +300,18 @@ TEST_CASE("outgoing connector: retention waits before the first undelivered even
   };
   world.start();
   world.pass(1s);
+  for (const bool other_tenant : {false, true}) {
+    const auto before = ends_of(world.log).offsets;
+    world.commit(1, other_tenant, other_tenant ? "acme" : "default");
+    CHECK(passed() == before);
+    world.pass(2s);
+    CHECK(passed() == ends_of(world.log).offsets);
+  }
   world.tell(model::pause{});
-  world.commit(1, false);
-  world.commit(1, true, "acme");
-  auto expected = ends_of(world.log).offsets;
-  CHECK(passed() == expected);
+  const auto paused_at = ends_of(world.log).offsets;
   world.commit(1);
-  world.commit(1, false);
-  CHECK(passed() == expected);
+  world.pass(1h);
+  CHECK(passed() == paused_at);
   world.tell(model::resume{});
   world.pass(2s);
   CHECK(passed() == ends_of(world.log).offsets);

@@ -266,6 +266,13 @@ void lane::drop_pages() {
 }
 
 void lane::rewind() {
+  // The oldest message in flight may have caused the failure. If it is sent first, nothing is repeated before it fails again.
+  const lane_message* oldest = nullptr;
+  for (const auto& pages : pages_)
+    for (const auto& page : pages)
+      for (const auto& entry : page->messages)
+        if (is_with_sink(entry) && (!oldest || entry.time < oldest->time)) oldest = &entry;
+  if (oldest) next_shard_ = oldest->shard.value;
   drop_pages();
   for (auto& [name, entity] : held_) {
     entity.page.reset();

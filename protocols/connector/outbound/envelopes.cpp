@@ -1,10 +1,15 @@
-// https://github.com/cloudevents/spec/blob/v1.0.2/cloudevents/formats/json-format.md
+// Rendering is most of a connector's work, so envelopes are appended piece by piece. Event IDs, entity keys and trace
+// IDs have no character that JSON escapes.
+//
+// CloudEvents: https://github.com/cloudevents/spec/blob/v1.0.2/cloudevents/formats/json-format.md
 #include "protocols/connector/outbound/envelopes.hpp"
 
 #include "protocols/schema/json/envelope.hpp"
 
 namespace bv::connector {
 namespace {
+
+using std::string_view_literals::operator""sv;
 
 constexpr auto instant_format = schema::instants::milliseconds;
 
@@ -13,47 +18,90 @@ result<void> write_payload(std::string& out, const outgoing_event& event) {
                                     instant_format);
 }
 
-/// The envelope of /api/events. It also has the entity's version, by which a consumer can detect duplicates.
-result<void> write_own_envelope(std::string& out, const outgoing_event& event, std::string_view producer) {
-  const auto& logged = event.logged;
-  const schema::event_facts facts{logged.shard.value, logged.offset.value, logged.entity,      logged.ordinal,
-                                  logged.at,          logged.trace,        logged.correlation, producer,
-                                  logged.principal,   logged.epoch};
-  BV_ASSIGN(auto envelope, schema::event_json(event.contract, facts, event.payload, instant_format));
-  envelope.pop_back();
-  out.append(envelope).append(R"(,"version":)").append(std::to_string(logged.version)).push_back('}');
-  return {};
+/// Appends times as instant_text() does. Consecutive events mostly share their second, so its text is kept.
+class time_writer {
+ public:
+  void append(std::string& out, timestamp time) {
+    constexpr std::int64_t ns_per_ms = 1'000'000, ms_per_second = 1000;
+    constexpr std::size_t fraction_start = 20;  // 2026-11-21T08:00:00.250Z
+    const auto ms = time.ns / ns_per_ms;
+    if (text_.empty() || ms / ms_per_second != second_) {
+      second_ = ms / ms_per_second;
+      text_ = schema::instant_text(time, instant_format);
+    }
+    text_[fraction_start] = static_cast<char>('0' + ms / 100 % 10);
+    text_[fraction_start + 1] = static_cast<char>('0' + ms / 10 % 10);
+    text_[fraction_start + 2] = static_cast<char>('0' + ms % 10);
+    out += text_;
+  }
+
+ private:
+  std::int64_t second_ = 0;
+  std::string text_;
+};
+
+std::string json_string_of(std::string_view text) {
+  std::string json;
+  schema::append_json_string(json, text);
+  return json;
 }
 
-result<void> write_cloud_event(std::string& out, const outgoing_event& event, std::string_view source) {
-  const auto add = [&](std::string_view name, std::string_view text) {
-    if (!text.empty()) schema::append_json_string(out += name, text);
-  };
-  const auto& logged = event.logged;
-  add(R"({"specversion":"1.0","id":)", event.id);
-  add(R"(,"source":)", source);
-  add(R"(,"type":)", event.type);
-  add(R"(,"subject":)", logged.entity.type_and_id());
-  add(R"(,"time":)", schema::instant_text(logged.at, instant_format));
-  add(R"(,"tenantid":)", logged.entity.tenant());
-  add(R"(,"partitionkey":)", logged.entity.type_and_id());
-  // A string, because the integers of CloudEvents have 32 bits.
-  add(R"(,"entityversion":)", std::to_string(logged.version));
-  add(R"(,"traceparent":)", logged.trace);
-  add(R"(,"correlationid":)", logged.correlation);
-  out += R"(,"datacontenttype":"application/json","data":)";
-  BV_TRY(write_payload(out, event));
-  out += '}';
-  return {};
+void append_if_present(std::string& out, std::string_view name, std::string_view text) {
+  if (!text.empty()) schema::append_json_string(out += name, text);
 }
+
+/// What schema::event_json() returns, and the entity's version, by which a consumer can detect duplicates.
+struct own_envelope_writer {
+  std::string producer_json;
+  time_writer times = {};
+
+  result<void> operator()(std::string& out, const outgoing_event& event) {
+    const auto& logged = event.logged;
+    schema::append_json_string(out.append(R"({"eventId":")"sv).append(event.id).append(R"(","eventType":)"sv),
+                               event.type);
+    times.append(out += R"(,"occurredAt":")"sv, logged.at);
+    out.append(R"(","producer":)"sv).append(producer_json);
+    out.append(R"(,"traceId":")"sv).append(schema::trace_id_of(logged.trace));
+    schema::append_json_string(out += R"(","correlationId":)"sv, logged.correlation);
+    out.append(R"(,"schemaVersion":)"sv).append(std::to_string(event.contract.events()[logged.ordinal].version));
+    out.append(R"(,"tenantId":")"sv).append(logged.entity.tenant());
+    out.append(R"(","partitionKey":")"sv).append(logged.entity.type_and_id()) += '"';
+    const auto cause = schema::cause_of(event.contract, logged.principal);
+    append_if_present(out, R"(,"actor":)", cause.actor);
+    append_if_present(out, R"(,"onBehalfOf":)", cause.on_behalf_of);
+    BV_TRY(write_payload(out += R"(,"payload":)"sv, event));
+    out.append(R"(,"version":)"sv).append(std::to_string(logged.version)) += '}';
+    return {};
+  }
+};
+
+struct cloud_event_writer {
+  std::string source_json;
+  time_writer times = {};
+
+  result<void> operator()(std::string& out, const outgoing_event& event) {
+    const auto& logged = event.logged;
+    const auto key = logged.entity.type_and_id();
+    out.append(R"({"specversion":"1.0","id":")"sv).append(event.id).append(R"(","source":)"sv).append(source_json);
+    schema::append_json_string(out += R"(,"type":)"sv, event.type);
+    times.append(out.append(R"(,"subject":")"sv).append(key).append(R"(","time":")"sv), logged.at);
+    out.append(R"(","tenantid":")"sv).append(logged.entity.tenant()).append(R"(","partitionkey":")"sv).append(key);
+    // A string, because the integers of CloudEvents have 32 bits.
+    out.append(R"(","entityversion":")"sv).append(std::to_string(logged.version)) += '"';
+    append_if_present(out, R"(,"traceparent":)", logged.trace);
+    append_if_present(out, R"(,"correlationid":)", logged.correlation);
+    BV_TRY(write_payload(out += R"(,"datacontenttype":"application/json","data":)"sv, event));
+    out += '}';
+    return {};
+  }
+};
 
 }  // namespace
 
-body_writer envelope_writer(const outgoing_settings& settings, std::string node_name) {
+body_writer envelope_writer(const outgoing_settings& settings, std::string_view node_name) {
   if (settings.envelope == envelope_format::cloudevents_binary) return write_payload;
-  const bool own = settings.envelope == envelope_format::bitvelocity;
-  return [write = own ? write_own_envelope : write_cloud_event, origin = own ? std::move(node_name) : settings.source](
-             std::string& out, const outgoing_event& event) { return write(out, event, origin); };
+  if (settings.envelope == envelope_format::cloudevents) return cloud_event_writer{json_string_of(settings.source)};
+  return own_envelope_writer{json_string_of(node_name)};
 }
 
 }  // namespace bv::connector

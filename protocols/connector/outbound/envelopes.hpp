@@ -1,6 +1,6 @@
 #pragma once
 
-#include <string>
+#include <string_view>
 
 #include "protocols/connector/delivery/event_source.hpp"
 #include "protocols/connector/settings.hpp"
@@ -8,6 +8,7 @@
 namespace bv::connector {
 
 /// Writes bodies in the configured envelope. `node_name` is the `producer` of the format `bitvelocity`.
-body_writer envelope_writer(const outgoing_settings& settings, std::string node_name);
+/// Threads: one at a time.
+body_writer envelope_writer(const outgoing_settings& settings, std::string_view node_name);
 
 }  // namespace bv::connector

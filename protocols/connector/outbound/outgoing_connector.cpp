@@ -134,6 +134,7 @@ void outgoing_connector::poll_sink(timestamp now) {
       case verdict::rejected: worker_->rejected(*sent, reason, now); break;
     }
   }
+  window_ = std::min(window_ + outcomes_.size(), declared_.limits.window_messages);
   if (std::exchange(sink_state_, status.state) != status.state || !outcomes_.empty()) progress_at_ = now;
   if (status.state == sink_state::ready) {
     if (!outcomes_.empty() && recovering_since_ == timestamp{}) recovering_since_ = now;
@@ -152,7 +153,7 @@ void outgoing_connector::send_batch(timestamp now) {
   if (!link_.is_current()) return;
   if (worker_->in_flight() == 0) progress_at_ = now;
   batch_.clear();
-  worker_->take(now, declared_.limits.window_messages, batch_);
+  worker_->take(now, window_, batch_);
   if (!batch_.empty()) sink_->send(batch_);
   const bool caught_up = worker_->in_flight() == 0 && worker_->sends_at(now) != now;
   if (caught_up || (recovering_since_ != timestamp{} && now >= recovering_since_ + recovered_after)) {
@@ -163,6 +164,8 @@ void outgoing_connector::send_batch(timestamp now) {
 }
 
 void outgoing_connector::fail_sink(error why, timestamp now) {
+  // If one event keeps failing the sink, each attempt must not deliver the whole window behind it again.
+  if (worker_->in_flight() > 0) window_ = 1;
   close_sink();
   sink_problem_ = std::move(why);
   backoff_ = std::clamp(2 * backoff_, backoff_min, backoff_max);

@@ -65,6 +65,7 @@ class outgoing_connector final : public connector_task {
   std::optional<error> sink_problem_;
   timestamp reconnect_at_, progress_at_, recovering_since_;
   duration backoff_{};
+  std::size_t window_ = declared_.limits.window_messages;  ///< 1 after a failure; it grows by one with each outcome
   std::vector<const message*> batch_;
   std::vector<outcome> outcomes_;
 };

@@ -58,6 +58,8 @@ class connector_world final : public runtime::gateway {
   sink_status broker;  ///< what its sinks report
   /// The broker's verdict on a message.
   std::function<verdict(const message&)> judge = [](const message&) { return verdict::delivered; };
+  /// This event fails the sink. The broker still takes the later ones that were sent, but confirms none of them.
+  std::string unroutable;
   std::vector<delivery> received;
   std::size_t sinks_made = 0, in_flight_peak = 0;
 
@@ -139,15 +141,18 @@ class connector_world final : public runtime::gateway {
       world_.in_flight_peak = std::max(world_.in_flight_peak, queue_.size());
     }
     sink_status poll(std::vector<outcome>& outcomes) override {
+      bool failed = false;
       for (; confirms_at() && *confirms_at() <= world_.now; queue_.pop_front()) {
         const auto& sent = *queue_.front().second;
+        failed |= sent.id == world_.unroutable;
+        if (sent.id == world_.unroutable) continue;
         const auto result = world_.judge(sent);
-        outcomes.push_back({&sent, result, "too large"});
+        if (!failed) outcomes.push_back({&sent, result, "too large"});
         if (result == verdict::delivered)
           world_.received.push_back(
               {std::string(sent.id), std::string(sent.key), std::string(sent.body), sent.version});
       }
-      return world_.broker;
+      return failed ? sink_status{sink_state::failed, "unroutable"} : world_.broker;
     }
     [[nodiscard]] std::optional<timestamp> confirms_at() const {
       if (queue_.empty() || world_.broker.state != sink_state::ready) return std::nullopt;

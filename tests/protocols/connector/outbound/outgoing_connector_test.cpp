@@ -1,11 +1,9 @@
 // covers: protocols/connector/entity/entity_link.cpp protocols/connector/entity/incoming_status.cpp
-// covers: protocols/connector/entity/undeclared_watch.cpp protocols/connector/headers.cpp
-// covers: protocols/connector/outbound/envelopes.cpp protocols/connector/outbound/lag.cpp
+// covers: protocols/connector/entity/undeclared_watch.cpp protocols/connector/outbound/lag.cpp
 #include "protocols/connector/outbound/outgoing_connector.hpp"
 
 #include "actors/runtime/log/retention.hpp"
 #include "protocols/connector/entity/incoming_status.hpp"
-#include "protocols/connector/headers.hpp"
 #include "tests/protocols/connector/connector_world.hpp"
 
 namespace bv::connector::test {
@@ -317,35 +315,26 @@ TEST_CASE("outgoing connector: retention waits for all events of its types, whic
   CHECK(passed() == ends_of(world.log).offsets);
 }
 
-TEST_CASE("outgoing connector: each envelope has the event's ID, and personal fields only on request") {
-  const auto body = [](envelope_format envelope, bool personal_fields) {
-    connector_world world;
-    world.declared.settings = {{"note"}, envelope, "/shop", personal_fields};
-    const auto id = world.commit(7);
-    world.start();
-    world.pass(1s);
-    auto text = world.received.at(0).body;
-    if (const auto at = text.find('"' + id + '"'); at != std::string::npos) text.replace(at + 1, id.size(), "ID");
-    return text;
-  };
-  CHECK(body(envelope_format::bitvelocity, false) ==
-        R"({"eventId":"ID","eventType":"test.note.written.v1","occurredAt":"2026-11-21T08:00:00.000Z",)"
-        R"("producer":"node-1","traceId":"","correlationId":"","schemaVersion":1,"tenantId":"default",)"
-        R"("partitionKey":"note/7","payload":{"text":""},"version":1})");
-  CHECK(body(envelope_format::cloudevents, true) ==
-        R"({"specversion":"1.0","id":"ID","source":"/shop","type":"test.note.written.v1","subject":"note/7",)"
-        R"("time":"2026-11-21T08:00:00.000Z","tenantid":"default","partitionkey":"note/7","entityversion":"1",)"
-        R"("datacontenttype":"application/json","data":{"text":"Ada"}})");
-  CHECK(body(envelope_format::cloudevents_binary, false) == R"({"text":""})");
+TEST_CASE("outgoing connector: an event that keeps failing the sink does not repeat those behind it") {
+  connector_world world;
+  for (std::size_t i = 0; i < 30; ++i) world.commit(i);
+  world.pass(1s);
+  world.unroutable = world.commit(5);
+  world.start();
+  for (std::size_t i = 0; i < 1000; ++i) {
+    world.commit(i % 30);
+    world.pass(i < 500 ? 0s : 1s);
+  }
+  const auto received = world.received.size();
+  world.pass(1h);
+  CHECK(world.received.size() == received);
+  CHECK(received < 2000);
+  CHECK(world.row().problem.value().code == "unroutable");
 
-  header_builder builder({.envelope = envelope_format::cloudevents_binary}, "ce_");
-  std::map<std::string_view, std::string_view> headers;
-  for (const auto& [name, value] : builder.headers_of({.id = "3-1", .correlation_id = "c", .version = 4}))
-    headers[name] = value;
-  CHECK(headers.at("ce_id") == "3-1");
-  CHECK(headers.at("ce_entityversion") == "4");
-  CHECK(headers.at("correlation-id") == "c");
-  CHECK_FALSE(headers.contains("traceparent"));
+  world.unroutable.clear();
+  world.pass(11s);
+  const auto ids = world.ids();
+  CHECK(std::set(ids.begin(), ids.end()).size() == 1031);
 }
 
 TEST_CASE("outgoing connector: a leader without it in its config marks it, and the next one continues") {

@@ -1,6 +1,8 @@
 #include "protocols/kafka/client.hpp"
 
 #include <array>
+#include <cstdio>
+#include <cstdlib>
 #include <future>
 #include <thread>
 
@@ -10,6 +12,18 @@ namespace bv::kafka {
 namespace {
 
 using error_text = std::array<char, 512>;
+
+/// Exit handlers would free OpenSSL's state under the threads of a consumer that is still closing. So if there is one,
+/// the process ends without the handlers that were registered before this call.
+void skip_exit_handlers_while_closing(const std::shared_future<void>& closed) {
+  const auto at_exit = [](int status, void* argument) {
+    const std::unique_ptr<std::shared_future<void>> closing(static_cast<std::shared_future<void>*>(argument));
+    if (closing->wait_for(std::chrono::seconds{0}) == std::future_status::ready) return;
+    std::fflush(nullptr);
+    std::_Exit(status);
+  };
+  ::on_exit(at_exit, new std::shared_future<void>(closed));
+}
 
 }  // namespace
 
@@ -88,9 +102,9 @@ void client::close_consumer(std::unique_ptr<client> consumer, std::chrono::milli
     rd_kafka_consumer_close(consumer->handle());
     consumer.reset();
   });
-  const auto closed = closing.get_future();
+  const auto closed = closing.get_future().share();
   std::thread(std::move(closing)).detach();
-  closed.wait_for(patience);
+  if (closed.wait_for(patience) != std::future_status::ready) skip_exit_handlers_while_closing(closed);
 }
 
 queue_ptr client::make_queue() {

@@ -16,12 +16,13 @@ struct reserved_properties {
 };
 
 /// The patterns include librdkafka's aliases.
-constexpr std::array<reserved_properties, 12> reserved{{
+constexpr std::array<reserved_properties, 13> reserved{{
     {"bootstrap.servers|metadata.broker.list", "use [kafka] brokers"},
     {"security.protocol|sasl.(mechanisms?|username|password)", "use [kafka] tls, sasl, username and password"},
     {"ssl.(ca|certificate|key).location", "use [kafka] authority, certificate and key"},
     {"compression.(codec|type)", "use [kafka] compression"},
-    {"group.id|auto.offset.reset", "use [kafka.in.NAME] group and start"},
+    {"group.id", "use [kafka.in.NAME] group"},
+    {"auto.offset.reset", "a rebalance would skip records; set the group's offsets with Kafka's tools instead"},
     {"(request.required.)?acks|delivery.report.only.error|(message|delivery).timeout.ms|(message.send.max.)?retries",
      "a record counts as delivered only when all in-sync replicas have it, however long that takes"},
     {"enable.(idempotence|gapless.guarantee)|partitioner|queuing.strategy",
@@ -90,7 +91,7 @@ property_map consumer_properties(const settings& kafka, const incoming_settings&
   properties.emplace("session.timeout.ms", "10000");  // how long the partitions of a crashed node are not consumed
   properties.emplace("queued.max.messages.kbytes", "16384");
   properties["group.id"] = incoming.group;
-  properties["auto.offset.reset"] = incoming.start == connector::start_position::beginning ? "earliest" : "latest";
+  properties["auto.offset.reset"] = "earliest";
   properties["enable.auto.commit"] = "false";
   properties["enable.auto.offset.store"] = "false";
   return properties;

@@ -97,8 +97,7 @@ result<config::table> incoming_table(const std::string& name) {
       connector::inbound::with_keys(config::table_of<settings>("kafka.in." + name), field(&incoming_settings::common))
           .key("topics", config::list("a list of topics", parse_topics), field(&incoming_settings::topics))
           .key("group", config::text("a consumer group", parse_any_text), field(&incoming_settings::group))
-          .key("dead_letter_topic", config::text("a topic", parse_topic), field(&incoming_settings::dead_letter_topic))
-          .key("start", connector::start_form(), field(&incoming_settings::start));
+          .key("dead_letter_topic", config::text("a topic", parse_topic), field(&incoming_settings::dead_letter_topic));
   made.check = [name](const config::values& all) {
     const auto& kafka = all.of<settings>();
     const auto& own = entry_named(kafka.incoming, name);

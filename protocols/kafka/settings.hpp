@@ -24,7 +24,6 @@ struct incoming_settings {
   connector::inbound::settings common;
   std::vector<std::string> topics;
   std::string group, dead_letter_topic;
-  connector::start_position start = connector::start_position::beginning;
 };
 
 /// The table `[kafka]`.

@@ -133,6 +133,8 @@ std::optional<std::vector<storage::log_index>> sim_node::level() const {
     if (one.taken_in != one.committed) return std::nullopt;
     all.push_back(one.committed);
   }
+  // A status can be one tick old, so equal statuses do not show that every node knows of the latest commit.
+  for (const auto& [shard, seen] : seen_) all.push_back(seen);
   return all;
 }
 

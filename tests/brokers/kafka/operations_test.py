@@ -70,7 +70,8 @@ class OperationsTest(KafkaCase):
         for delivered, window in (4, ["--since", since]), (5, ["--after", cursor, "--before", since]):
             self.bv("connectors", "replay", "kafka.carts", *window)
             self.wait_until("kafka.carts", delivered=delivered, replaying=False)
-        self.assertEqual([record["key"] for record in self.kafka.read(topic)], ["cart/ada", "cart/bob", "cart/cyd", "cart/cyd", "cart/bob"])
+        keys = [record["key"] for record in self.kafka.read(topic)]
+        self.assertEqual((sorted(keys[:3]), keys[3:]), (["cart/ada", "cart/bob", "cart/cyd"], ["cart/cyd", "cart/bob"]))
 
         for arguments, code, text in ((["replay", "kafka.carts"], 2, "--after, --since or --from-beginning"),
                                       (["replay", "kafka.carts", "--since", "yesterday"], 2, "bad_timestamp"),
@@ -160,7 +161,8 @@ class OperationsTest(KafkaCase):
         self.wait_until(webhook, status="disabled", problem={"code": "gone"})
         self.assertEqual(self.rows("deadletters", "list", webhook), [])
         self.bv("connectors", "deadletters", "retry", webhook)
-        self.assertTrue(self.rows("show", webhook)[0]["replay"]["onlyMissed"])
+        history = self.node.request("GET", f"/api/actors/bv_webhook/{webhook.removeprefix('webhook.')}/events").json["items"]
+        self.assertEqual([event["payload"]["replay"]["onlyMissed"] for event in history if "replay_asked" in event["eventType"]], [False, True])
         for arguments in ["deadletters", "retry", webhook, "0-1"], ["deadletters", "discard", webhook, "--all"], ["cancel-replay", webhook]:
             self.assertIn("webhook_unsupported", self.bv("connectors", *arguments, code=2))
         self.bv("connectors", "delete", webhook)

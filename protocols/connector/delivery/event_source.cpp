@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/mutation.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/schema/json/envelope.hpp"
 #include "protocols/schema/personal.hpp"
@@ -85,7 +86,8 @@ result<std::unique_ptr<message_page>> event_source::render(const std::vector<run
     if (const auto name = event.entity.type(); type == types_.end() || type->contract->name() != name)
       type = std::ranges::find_if(types_, [&](const selected_type& known) { return known.contract->name() == name; });
     if (type == types_.end()) continue;
-    const auto id = schema::event_id(event.shard.value, event.offset.value, event.epoch);
+    const auto epoch = mutated("connector-unstable-event-id") ? through : event.epoch;
+    const auto id = schema::event_id(event.shard.value, event.offset.value, epoch);
     const auto* const kind = type->contract->find_event(event.ordinal);
     if (!kind)
       return failure(error_kind::unavailable, "event_unknown", "a newer version wrote this event; upgrade the node",

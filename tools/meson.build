@@ -1,5 +1,8 @@
 own_sources = []  # of what `bv` has and other programs on the platform do not
 
+if alone
+  subdir('connector_sim')
+endif
 subdir('server')
 subdir('repl')
 subdir('cli')
@@ -7,7 +10,6 @@ subdir('cli')
 if alone
   subdir('bench')
   subdir('chaos')
-  subdir('connector_sim')
   subdir('cli/devices')
   subdir('cli/new')
   subdir('cli/bv/own')

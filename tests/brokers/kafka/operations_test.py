@@ -1,4 +1,5 @@
 """`bv connectors` and the REPL's `connector()`, with Kafka connectors and a webhook endpoint."""
+# covers: tools/server/node/config/connector_checks.cpp
 import json
 import subprocess
 import unittest
@@ -63,6 +64,7 @@ class OperationsTest(KafkaCase):
         self.bv("connectors", "replay", "kafka.carts", "--from-beginning")
         self.assertIn("replay_running", self.bv("connectors", "replay", "kafka.carts", "--since", since, code=1))
         self.assertIn("paused, replaying", self.bv("connectors", "list"))
+        self.assertRegex(self.bv("connectors", "show", "kafka.carts"), r"replay +all events\n")
         self.bv("connectors", "cancel-replay", "kafka.carts")
         self.bv("connectors", "resume", "kafka.carts")
         self.wait_until("kafka.carts", delivered=3, lagEvents=0, status="active")
@@ -89,10 +91,28 @@ class OperationsTest(KafkaCase):
         self.kafka.produce(topic, [add_item_record("ada"), ("cart/ada", b"{")])
         self.wait_until("kafka.commands", direction="incoming", delivered=1, failed=1)
         self.assertRegex(self.bv("connectors", "show", "kafka.commands"), r"committed +1\ndead letters +1\n")
+        self.bv("repl", "-", script='for _, row in ipairs(connectors().items) do expect(row.lag_events == nil, row.id == "kafka.commands") end')
         self.kafka.set_up(False)
         problem = wait_for_problem(self.node, "carts", "kafka_unreachable")
         self.assertRegex(self.bv("connectors", "list"), r"kafka\.carts .* failing .* kafka_unreachable")
         self.assertIn(problem["message"], self.bv("connectors", "show", "kafka.carts"))
+
+    def test_a_config_check_compares_connectors_with_the_contracts(self) -> None:
+        valid = self.kafka.table() + CONNECTORS.format(events="events", commands="commands", dead="dead")
+        amqp = ('[amqp]\nbrokers = ["127.0.0.1:5672"]\nusername = "shop"\npassword = "env:AMQP_PASSWORD"\n'
+                '[amqp.out.shop]\nexchange = "shop"\nevents = ["order.payed"]\n')
+        config = self.folder / "checked.toml"
+        for text, code, message in ((valid, 0, ""),
+                                    (valid.replace('["cart"]', '["carts"]'), 2, "[kafka.out.carts]: "),
+                                    (valid + amqp, 2, "order.payed"),
+                                    (valid + 'type = "cart"\ncommand = "addIten"', 2, "cart has no public command 'addIten'"),
+                                    (valid.replace("cart:manage", "cart:read"), 2, "none of the connector's scopes"),
+                                    (valid.replace(':any"', ':any", "cart:wrte"'), 0, "no command has the scope cart:wrte")):
+            config.write_text(text)
+            done = subprocess.run([binary(), "node", "--check", "--config", config], capture_output=True, text=True, timeout=60,
+                                  env={"AMQP_PASSWORD": "unused"})
+            self.assertEqual((done.returncode, bool(done.stderr)), (code, bool(message)), done.stderr)
+            self.assertIn(message, done.stderr)
 
     def test_dead_letters_are_listed_retried_and_discarded(self) -> None:
         topic = self.kafka.create_topic("products", 1)

@@ -16,6 +16,7 @@
 #include "tools/cli/common/exit_codes.hpp"
 #include "tools/server/node/caretaker.hpp"
 #include "tools/server/node/config/config.hpp"
+#include "tools/server/node/config/connector_checks.hpp"
 #include "tools/server/node/config/own_environment.hpp"
 #include "tools/server/node/data_folder/exposure.hpp"
 #include "tools/server/node/open_files.hpp"
@@ -190,8 +191,10 @@ int run_node_command(const node_command_options& options) {
       if (note.level != runtime::note_level::info)
         std::fprintf(stderr, "warning: %s\n", std::string(note.message).c_str());
     };
-    if (const auto whole = with_loaded_domains(options.runs, *config, print_warning); !whole) {
-      std::fputs(to_text(config_problems{whole.error()}).c_str(), stderr);
+    const auto whole = with_loaded_domains(options.runs, *config, print_warning);
+    const auto problems = whole ? check_connectors(*config, *whole, print_warning) : config_problems{whole.error()};
+    if (!problems.empty()) {
+      std::fputs(to_text(problems).c_str(), stderr);
       return exit_usage;
     }
     std::printf("the config is valid: node %s, http %s, data in %s\n", config->node.id.c_str(),

@@ -121,6 +121,15 @@ json::object connector_table_row(const json::object& row) {
           {"problem", problem ? text_field(problem->as_object(), "code") : std::string_view()}};
 }
 
+std::string replay_text(const json::object& window) {
+  const auto is_set = [&](std::string_view flag) { return window.contains(flag) && window.at(flag).as_bool(); };
+  std::string text = is_set("onlyDeadLetters") || is_set("onlyMissed") ? "dead letters" : "all events";
+  for (const auto* const bound : {"after", "since", "before"})
+    if (const auto value = text_field(window, bound); !value.empty())
+      text.append(" ").append(bound).append(" ").append(value);
+  return text;
+}
+
 json::object connector_summary(const json::object& details) {
   json::object summary;
   const auto copy = [&summary](const json::object& from, std::string_view name, std::string_view label) {
@@ -144,7 +153,7 @@ json::object connector_summary(const json::object& details) {
   copy(details, "oldestPendingAt", "oldest pending");
   copy(details, "cursor", "cursor");
   copy(details, "lastLoss", "last loss");
-  copy(details, "replay", "replay");
+  if (const auto* const replay = details.if_contains("replay")) summary["replay"] = replay_text(replay->as_object());
   copy(details, "retries", "retries");
   return summary;
 }

@@ -6,7 +6,7 @@ server_sources += files(
   'caretaker.cpp', 'open_files.cpp', 'running_node.cpp', 'running_node_serve.cpp', 'running_node_start.cpp',
   'spoken.cpp',
   'cluster/cluster_progress.cpp', 'cluster/cluster_report.cpp', 'cluster/cluster_start.cpp',
-  'config/config.cpp', 'config/config_files.cpp', 'config/own_environment.cpp', 'config/program.cpp',
+  'config/config.cpp', 'config/config_files.cpp', 'config/connector_checks.cpp', 'config/own_environment.cpp', 'config/program.cpp',
   'config/settings.cpp',
   'data_folder/exposure.cpp', 'data_folder/identity.cpp', 'data_folder/run_marker.cpp', 'data_folder/sample_data.cpp',
   'data_folder/contract_rollback.cpp', 'data_folder/mock_payments.cpp', 'data_folder/stored_contracts.cpp',

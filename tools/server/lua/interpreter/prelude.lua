@@ -158,7 +158,10 @@ local function add_webhooks(items)
 end
 
 local function add_brokers(items)
-  for _, row in ipairs(bv.ask_query("ListBvConnectors").items) do insert(items, row) end
+  for _, row in ipairs(bv.ask_query("ListBvConnectors").items) do
+    if row.direction == "incoming" then row.lagEvents, row.deadLetters = nil, nil end  -- only the broker knows them
+    insert(items, row)
+  end
 end
 
 -- A caller who may read only one of the two kinds gets that one.

@@ -12,7 +12,7 @@
 
 namespace bv::card_provider {
 
-/// The current problems with a provider's secrets. Each has a subject, and lasts until that subject works again: a
+/// The current problems with a provider's secrets or responses. Each has a subject, and lasts until that subject works again: a
 /// restricted key that may read payments but not create them must not look repaired by every read. Threads: any.
 class key_status {
  public:

@@ -22,6 +22,7 @@ namespace {
 // The limits of the contracts that store these.
 constexpr std::size_t authorization_code_size_max = 100, entry_reference_size_max = 255;
 constexpr std::size_t refund_reference_size = 32;
+constexpr std::uint32_t failures_before_problem = 5;
 
 std::string amount_fields(const std::string& reference, const common::money& amount) {
   return write_field("Reference", reference) + write_field("AmountMinor", std::to_string(amount.minor)) +
@@ -168,11 +169,20 @@ result<xml_element> client::invoke(const std::string& operation, std::string_vie
     request.media_type += "; action=" + action;
 
   auto response = classify_response(uses_.send(std::move(request)), operation, config_, now);
-  if (response || is_decline(response.error()))
-    keys_.resolve("credentials");
-  else if (response.error().code == "provider_key_refused")
-    keys_.report("credentials", response.error());
+  update_problems(response);
   return response;
+}
+
+void client::update_problems(const result<xml_element>& response) const {
+  if (response || is_decline(response.error())) {
+    failures_in_a_row_ = 0;
+    keys_.resolve("credentials");
+    keys_.resolve("responses");
+  } else if (response.error().code == "provider_key_refused") {
+    keys_.report("credentials", response.error());
+  } else if (failures_in_a_row_.fetch_add(1) + 1 >= failures_before_problem) {
+    keys_.report("responses", {error_kind::unavailable, "provider_failing", response.error().message});
+  }
 }
 
 }  // namespace bv::soap

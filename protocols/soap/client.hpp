@@ -1,5 +1,7 @@
 #pragma once
 
+#include <atomic>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -49,11 +51,13 @@ class client {
   /// Sends one request, and returns what classify_response() makes of it.
   result<xml_element> invoke(const std::string& operation, std::string_view fields, timestamp deadline) const;
   result<std::string> read_password() const;
+  void update_problems(const result<xml_element>& response) const;
 
   const settings config_;
   const dependencies uses_;
   const runtime::clock& time_;
   card_provider::key_status& keys_;
+  mutable std::atomic<std::uint32_t> failures_in_a_row_{0};
 };
 
 }  // namespace bv::soap

@@ -59,6 +59,12 @@ result<std::string> convert_to_utf8(std::string input, const std::string& encodi
   return output;
 }
 
+/// XML forbids white space before the declaration, but servers whose templates begin with a line break send it.
+bytes_view from_declaration(bytes_view document) {
+  const auto rest = document.substr(std::min(document.find_first_not_of(" \t\r\n"), document.size()));
+  return rest.starts_with("<?xml") ? rest : document;
+}
+
 std::string declared_encoding(bytes_view document) {
   std::string head(document.substr(0, declaration_size_bytes_max));
   if (head.starts_with(ebcdic_signature)) head = convert_to_utf8(head, "IBM037").value_or("");
@@ -71,6 +77,7 @@ std::string declared_encoding(bytes_view document) {
 }  // namespace
 
 result<std::string> xml_to_utf8(bytes_view document, std::string_view charset) {
+  document = from_declaration(document);
   for (const auto& [signature, encoding] : encoding_signatures)
     if (document.starts_with(signature)) return convert_to_utf8(std::string(document), std::string(encoding));
   return convert_to_utf8(std::string(document), charset.empty() ? declared_encoding(document) : std::string(charset));

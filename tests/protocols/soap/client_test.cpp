@@ -156,6 +156,18 @@ TEST_CASE("soap client: a wrong password delays a capture, and is a problem unti
   CHECK(world.keys.codes().empty());
 }
 
+TEST_CASE("soap client: an outage is a problem until the gateway responds again") {
+  soap_shop world;
+  bool is_down = true;
+  world.network = [&](const std::string&) { return is_down ? fate::request_lost : fate::delivered; };
+  world.shop.check_out("ann", "O1", {{"MUG", 1}});
+  CHECK(world.money_after(1h) == "0 0 0");
+  CHECK(world.keys.codes() == std::vector<std::string>{"provider_failing"});
+  is_down = false;
+  CHECK(world.money_after(1h) == "0 0 0");
+  CHECK(world.keys.codes().empty());
+}
+
 TEST_CASE("soap client: tenants and purposes have separate payments, and a statement pages through a tenant's orders") {
   using processor::operation;
   soap_shop world;

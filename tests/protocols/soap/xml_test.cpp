@@ -61,6 +61,7 @@ TEST_CASE("xml: names are resolved, whatever their prefixes are") {
 TEST_CASE("xml: the byte order mark comes before the charset, and the charset before the declaration") {
   const std::string latin_1 = "<?xml version='1.0' encoding = 'ISO-8859-1'?>";
   CHECK(root_text(latin_1 + "<a>\xe9</a>") == "é");
+  CHECK(root_text("\r\n " + latin_1 + "<a>\xe9</a>") == "é");
   CHECK(root_text(latin_1 + "<a>é</a>", "UTF-8") == "é");
   CHECK(root_text("\xef\xbb\xbf" + latin_1 + "<a>é</a>", "windows-1252") == "é");
   CHECK(root_text("<a>\x80</a>", "windows-1252") == "€");

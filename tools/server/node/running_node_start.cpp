@@ -39,8 +39,10 @@ runtime::note_handler notes_to(logger& log, std::string component) {
 
 card_provider::key_status::listener key_problems_to(logger& log, const char* component) {
   return [&log, component](const error& problem, bool resolved) {
-    log.write(resolved ? log_level::info : log_level::error, component,
-              resolved ? "a key works again" : "a key is missing or was rejected",
+    const auto* message = resolved ? "a key works again" : "a key is missing or was rejected";
+    if (problem.code == "provider_failing")
+      message = resolved ? "the payment provider responds again" : "requests to the payment provider are failing";
+    log.write(resolved ? log_level::info : log_level::error, component, message,
               {{"code", problem.code}, {"reason", problem.message}});
   };
 }

@@ -1,12 +1,12 @@
 # What all connections to message brokers share. A broker's own folder adds a sink or a source.
-sources = files('protocol.cpp')
+sources = files('node/protocol.cpp')
 
 # Webhooks use these too.
 access_sources += files(
   'delivery/delivery_worker.cpp', 'delivery/event_source.cpp', 'delivery/lane.cpp', 'delivery/start_points.cpp',
 )
 connector_sources += files(
-  'headers.cpp', 'service.cpp', 'settings.cpp', 'task_thread.cpp',
+  'headers.cpp', 'settings.cpp', 'node/service.cpp', 'node/task_thread.cpp',
   'entity/entity_link.cpp', 'entity/incoming_status.cpp', 'entity/undeclared_watch.cpp',
   'outbound/envelopes.cpp', 'outbound/lag.cpp', 'outbound/outgoing_connector.cpp',
 )

@@ -94,6 +94,29 @@ void outgoing_connector::adopt(const model::state& state, timestamp now) {
     return link_.refresh(worker_retry_delay);
   }
   worker_ = *std::move(worker);
+  const auto& replay = state.replay;
+  starts_at_oldest_ = (state.live.cursor.empty() && state.start_at == timestamp{}) ||
+                      (replay && !replay->only_dead_letters && replay->after.empty() && replay->since == timestamp{});
+  if (replay && replay->only_dead_letters) warn_of_excluded_dead_letters(state);
+}
+
+void outgoing_connector::warn_of_excluded_dead_letters(const model::state& state) const {
+  const auto selection = model::selection_of(state.declaration);
+  const auto& ids = state.replay->ids;
+  const auto is_excluded = [&](const model::dead_letter& letter) {
+    const auto entity = entity_key::parse(letter.entity);
+    if (!entity || (!ids.empty() && std::ranges::find(ids, letter.id) == ids.end())) return false;
+    const auto* const contract = host_.store.contracts.find(entity->type());
+    if (!contract || (!selection.tenant.empty() && entity->tenant() != selection.tenant)) return true;
+    return std::ranges::none_of(contract->events(), [&](const schema::event_type& event) {
+      return event.type == letter.type && runtime::wanted(selection.interests, contract->name(), event.ordinal);
+    });
+  };
+  const auto first = std::ranges::find_if(state.dead_letters, is_excluded);
+  if (first == state.dead_letters.end()) return;
+  const error why{error_kind::invalid, "dead_letter_excluded",
+                  "`events` or `tenant` no longer selects " + first->id + "; select it again, or discard it"};
+  host_.log("a connector does not resend some dead letters", link_.id(), &why);
 }
 
 void outgoing_connector::stop_worker() {
@@ -189,6 +212,7 @@ void outgoing_connector::note_trouble(error why, timestamp now) {
 void outgoing_connector::report(timestamp now) {
   auto progress = worker_->report_due(now, ending_ && worker_->in_flight() == 0);
   if (!progress) return;
+  if (starts_at_oldest_) progress->loss.clear();
   auto on_receipt = [this, generation = worker_generation_, loss = progress->loss](const auto& receipt) {
     if (receipt && !loss.empty()) {
       ++figures_.losses;

@@ -31,6 +31,7 @@ class outgoing_connector final : public connector_task {
 
  private:
   void adopt(const model::state& state, timestamp now);
+  void warn_of_excluded_dead_letters(const model::state& state) const;
   void stop_worker();
   void drive_sink(timestamp now);
   void open_sink(timestamp now);
@@ -57,7 +58,8 @@ class outgoing_connector final : public connector_task {
 
   std::unique_ptr<delivery_worker> worker_;
   std::uint64_t worker_generation_ = 0;  ///< a response to an earlier worker's report is ignored
-  std::optional<error> trouble_;         ///< with reading the log
+  bool starts_at_oldest_ = false;  ///< the worker was asked for whatever is retained, so dropped events are no loss
+  std::optional<error> trouble_;   ///< with reading the log
   timestamp trouble_until_;
 
   std::unique_ptr<sink> sink_;  ///< after the worker, whose messages it may use until it is destroyed

@@ -1,6 +1,6 @@
 """Retention waits for a connector whose broker is down, and for one that has left the config file."""
-# covers: protocols/connector/protocol.cpp protocols/connector/service.cpp protocols/connector/settings.cpp
-# covers: protocols/connector/task_thread.cpp
+# covers: protocols/connector/node/protocol.cpp protocols/connector/node/service.cpp protocols/connector/settings.cpp
+# covers: protocols/connector/node/task_thread.cpp actors/domains/connectors/domain.cpp
 import json
 import unittest
 

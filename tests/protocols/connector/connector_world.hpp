@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <map>
+#include <set>
 
 #include "actors/domains/connectors/views/connector_list.hpp"
 #include "actors/domains/connectors_aggregates.hpp"
@@ -20,7 +21,11 @@
 namespace bv::connector::test {
 
 namespace note = webhook::test::note;
-using namespace std::chrono_literals;
+using std::chrono_literals::operator""h, std::chrono_literals::operator""min, std::chrono_literals::operator""s,
+    std::chrono_literals::operator""ms;
+
+using event_ids = std::multiset<std::string>;
+using text_list = std::vector<std::string>;
 
 /// One task between the real rules of its entity and a broker in memory, on a clock that jumps to whatever is next. The
 /// task gets a turn only when a node would give it one.

@@ -1,16 +1,11 @@
-// covers: protocols/connector/entity/entity_link.cpp protocols/connector/entity/incoming_status.cpp
-// covers: protocols/connector/entity/undeclared_watch.cpp protocols/connector/outbound/lag.cpp
+// covers: protocols/connector/outbound/lag.cpp
 #include "protocols/connector/outbound/outgoing_connector.hpp"
 
 #include "actors/runtime/log/retention.hpp"
-#include "protocols/connector/entity/incoming_status.hpp"
 #include "tests/protocols/connector/connector_world.hpp"
 
 namespace bv::connector::test {
 namespace {
-
-using event_ids = std::multiset<std::string>;
-using text_list = std::vector<std::string>;
 
 const sink_status refused{sink_state::failed, "broker_unreachable", "connection refused"};
 
@@ -337,60 +332,40 @@ TEST_CASE("outgoing connector: an event that keeps failing the sink does not rep
   CHECK(std::set(ids.begin(), ids.end()).size() == 1031);
 }
 
-TEST_CASE("outgoing connector: a leader without it in its config marks it, and the next one continues") {
+TEST_CASE("outgoing connector: dropped events are a loss, unless it was asked for the oldest retained ones") {
   connector_world world;
-  world.start();
+  world.declared.settings.start = start_position::beginning;
   world.commit(1);
-  world.pass(2s);
-  world.task = std::make_unique<undeclared_watch>(world.host, *world.list_query, std::set<std::string>{}, world.wake);
-  world.set_leader(false);
-  const auto meanwhile = world.commit(1);
-  world.pass(1min);
-  CHECK(world.state.undeclared_at == timestamp{});
-  world.set_leader(true);
-  world.pass(1min);
-  CHECK(world.log_lines == text_list{"connector_undeclared"});
-
-  world.host.started_at = world.now;
+  world.pass(1h);
+  world.log.kept_since = world.now;
   world.start();
   world.pass(2s);
-  CHECK(world.state.undeclared_at == timestamp{});
-  CHECK(world.ids(1) == event_ids{meanwhile});
+  world.tell(model::replay{.from_beginning = true});
+  world.pass(2s);
+  CHECK(world.state.last_loss.empty());
+
+  world.task.reset();
+  world.commit(1);
+  world.pass(1h);
+  world.log.kept_since = world.now;
+  world.start();
+  world.pass(2s);
+  CHECK(world.log_lines == text_list{"events_lost"});
 }
 
-TEST_CASE("incoming status: it passes on a pause, and stores counters and its own problem") {
+TEST_CASE("outgoing connector: it warns when a replay cannot send a dead letter that its filter now excludes") {
   connector_world world;
-  const auto channel = std::make_shared<incoming_channel>();
-  int consumer_wakes = 0;
-  world.task = std::make_unique<incoming_status>(
-      world.host, incoming_declaration{world.declared.id, "topic in", [&] { ++consumer_wakes; }}, channel, world.wake);
-  CHECK(channel->paused());
-  world.set_leader(false);
-  world.pass(1ms);
-  CHECK_FALSE(channel->paused());
-  for (std::uint64_t i = 1; i <= 300; ++i) {
-    channel->update({i, i / 100}, std::nullopt);
-    world.pass(10ms);
-  }
-  world.pass(1s);
-  CHECK(world.state.delivered == 300);
-  CHECK(world.state.failed == 3);
-  CHECK(world.stored_events <= 5);
-
-  world.tell(model::set_problem{model::bv_connector_problem{"timeout", "", "node-2"}});
-  channel->update({300, 3}, error{error_kind::unavailable, "topic_missing", "no topic \xff"});
-  world.pass(1min);
-  CHECK(world.row().problem.value().node == "node-2");
-  world.tell(model::resume{});
-  world.pass(1s);
-  CHECK(world.row().problem.value().message == "no topic ?");
-  channel->update({300, 3}, std::nullopt);
-  world.tell(model::pause{});
-  world.pass(1s);
-  CHECK_FALSE(world.state.problem.has_value());
-  CHECK(channel->paused());
-  CHECK(consumer_wakes == 2);
-  CHECK(world.is_idle());
+  world.judge = always(verdict::rejected);
+  world.commit(1);
+  world.start();
+  world.pass(2s);
+  world.declared.settings.events = {"note.folded"};
+  world.start();
+  world.pass(2s);
+  world.tell(model::replay_dead_letters{});
+  world.pass(2s);
+  CHECK(world.log_lines == text_list{"dead_letter_excluded"});
+  CHECK(world.row().dead_letters == 1);
 }
 
 }  // namespace bv::connector::test

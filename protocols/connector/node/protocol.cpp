@@ -1,7 +1,7 @@
 // Connectors have no config table of their own: each broker's protocol declares them (docs/api/connectors.md).
 #include "protocols/edge/protocol.hpp"
 
-#include "protocols/connector/service.hpp"
+#include "protocols/connector/node/service.hpp"
 
 namespace bv::connector {
 

@@ -1,4 +1,4 @@
-#include "protocols/connector/task_thread.hpp"
+#include "protocols/connector/node/task_thread.hpp"
 
 #include "protocols/connector/entity/entity_link.hpp"
 #include "protocols/edge/door/credentials.hpp"

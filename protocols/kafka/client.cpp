@@ -13,6 +13,13 @@ namespace {
 
 using error_text = std::array<char, 512>;
 
+/// Producers and consumers share `[kafka.properties]`, and each would warn about the properties of the other. The
+/// experimental property is not the operator's choice.
+bool is_needless_warning(std::string_view text) {
+  return text.find("property and will be ignored by this") != std::string_view::npos ||
+         text.find("enable.gapless.guarantee is experimental") != std::string_view::npos;
+}
+
 /// Exit handlers would free OpenSSL's state under the threads of a consumer that is still closing. So if there is one,
 /// the process ends without the handlers that were registered before this call.
 void skip_exit_handlers_while_closing(const std::shared_future<void>& closed) {
@@ -115,8 +122,7 @@ queue_ptr client::make_queue() {
 
 void client::on_log(const rd_kafka_t* handle, int level, const char* facility, const char* text) {
   constexpr int syslog_warning = 4;
-  // Producers and consumers share `[kafka.properties]`, and each would warn about the properties of the other.
-  if (!handle || std::string_view(text).find("property and will be ignored by this") != std::string_view::npos) return;
+  if (!handle || is_needless_warning(text)) return;
   auto& self = *static_cast<client*>(rd_kafka_opaque(handle));
   const std::lock_guard lock(self.options_guard_);
   if (self.options_.log) self.options_.log(level <= syslog_warning, facility, text);

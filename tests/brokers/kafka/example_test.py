@@ -36,6 +36,7 @@ class ExampleTest(KafkaCase):
         self.assertEqual(json.loads(event["payload"])["payload"]["quantity"], 50)
         eventually("both offsets are committed", lambda: self.kafka.committed_count("shop", commands) == 2)
         self.assertNotIn("hunter2", node.log)
+        self.assertNotIn("CONFWARN", node.log)
 
 
 if __name__ == "__main__":

@@ -85,7 +85,7 @@ TEST_CASE("reload: every live setting is taken up, and no other") {
        std::string("36h"), std::string("jwt"), std::string("https://other"), std::string("RS256"),
        std::string("smtp://other:1"), std::string("a@other.example"), std::string("env:OTHER"),
        std::string("http://other:1"), std::string("other.example"), std::string("127.0.0.2"), std::string("1.2"),
-       std::string("text")},
+       std::string("text"), std::string("plain"), std::string("gzip")},
       {std::int64_t{1}, std::int64_t{5}, std::int64_t{25}, std::int64_t{2000}, std::int64_t{5000}},
       {true, false},
       {std::vector<std::string>{"http://other:1"}, std::vector<std::string>{"other:1"},

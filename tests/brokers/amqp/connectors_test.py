@@ -218,10 +218,10 @@ class connectors_test(unittest.TestCase):
         self.send(json.dumps({"entity": "inventory/MUG-1", "command": "receive", "payload": {"quantity": 1}}).encode())
         self.send(b"")
         letters = {properties.headers["bv-error-code"]: (properties, body) for _, properties, body in take(self.broker, self.inbox + ".dead", 5)}
-        self.assertEqual(letters.keys(), {"bad_json", "record_too_large", "amqp_properties_invalid", "scope_missing", "empty_record"})
+        self.assertEqual(letters.keys(), {"not_utf8", "record_too_large", "amqp_properties_invalid", "scope_missing", "empty_record"})
         self.assertTrue(letters["record_too_large"][1] == large)
         self.assertEqual(letters["amqp_properties_invalid"][1], ADD_ITEM)
-        properties, body = letters["bad_json"]
+        properties, body = letters["not_utf8"]
         self.assertEqual((body, properties.message_id, properties.expiration), (b"\xff not JSON", "m-1", None))
         self.assertEqual([properties.headers[name] for name in ("attempt", "route", "bv-source-queue")], [3, ["a", {"b": True}], self.inbox])
         self.await_events(1)
@@ -277,8 +277,9 @@ class connectors_test(unittest.TestCase):
         self.await_consumers(1)
         self.assertTrue(node.request("POST", "/api/bv/connectors/amqp.in/pause", {}, "operator").ok)
         self.await_consumers(0)
-        self.send(b"invalid")
-        eventually("the message waits", lambda: message_count(self.broker, self.inbox) == 1)
+        for _ in range(5):  # their dead letters exceed the socket buffers, so a write blocks
+            self.send(b"x" * (3 << 20))
+        eventually("the messages wait", lambda: message_count(self.broker, self.inbox) == 5)
         commands = cart_commands()
         with self.broker.memory_alarm():
             self.assertTrue(node.request("POST", "/api/bv/connectors/amqp.in/resume", {}, "operator").ok)
@@ -292,7 +293,7 @@ class connectors_test(unittest.TestCase):
         missing = {event["eventId"] for event in cart_events(node)}
         while missing:
             missing -= {properties.message_id for _, properties, _ in take(self.broker, self.name, len(missing))}
-        take(self.broker, self.inbox + ".dead", 1)
+        take(self.broker, self.inbox + ".dead", 5)
 
     def test_the_benchmark_runs(self) -> None:
         done = subprocess.run([binary(), "bench", "amqp", "--seconds", "0.3", "--json"], env=self.broker.benchmark_environment(), cwd=self.folder,

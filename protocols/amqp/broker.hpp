@@ -18,7 +18,7 @@ struct broker {
 
   const settings config;
   access::secrets secrets;
-  std::atomic<std::size_t> next_address = 0;  ///< so that a reconnection starts with another host
+  std::atomic<std::size_t> working_address = 0;  ///< the index of the last one that accepted a login; tried first
 };
 
 }  // namespace bv::amqp

@@ -31,10 +31,11 @@ error with_address(error problem, const std::string& address) {
 result<std::unique_ptr<connection>> connection::open(broker& target, const std::string& name, const poller& waiter) {
   BV_ASSIGN(const auto password, target.secrets.read(target.config.password));
   const auto& addresses = target.config.brokers;
-  const auto first = target.next_address++;
+  const std::size_t first = target.working_address;
   error problem{error_kind::unavailable, "amqp_unreachable", "the connector is stopping"};
   for (std::size_t attempt = 0; attempt < addresses.size() && !waiter.stopping(); ++attempt) {
-    const auto& address = addresses[(first + attempt) % addresses.size()];
+    const auto index = (first + attempt) % addresses.size();
+    const auto& address = addresses[index];
     // The response of one broker says more than the silence of another.
     const auto keep = [&](error cause) {
       if (problem.code == "amqp_unreachable") problem = std::move(cause);
@@ -46,7 +47,10 @@ result<std::unique_ptr<connection>> connection::open(broker& target, const std::
     }
     auto opened = std::make_unique<connection>(target.config, to_text(address), std::move(*socket), waiter);
     const auto logged_in = opened->log_in(name, password);
-    if (logged_in) return opened;
+    if (logged_in) {
+      target.working_address = index;
+      return opened;
+    }
     keep(logged_in.error());
   }
   return failure(std::move(problem));
@@ -192,6 +196,11 @@ result<void> connection::pump() {
 
 result<void> connection::send() {
   if (const auto now = steady_now(); now >= next_heartbeat_) {
+    // The broker may have given the messages that this node still holds to another one.
+    if (now - next_heartbeat_ > 2 * config_.heartbeat) {
+      open_ = false;
+      return failure(error_kind::unavailable, "amqp_connection_lost", "this node has missed two heartbeats");
+    }
     if (output_.unsent().empty()) output_.heartbeat();
     next_heartbeat_ = now + duration{config_.heartbeat} / 2;
   }

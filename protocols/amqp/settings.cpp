@@ -117,7 +117,8 @@ config::problems check_brokers(const config::values& config) {
     return broker.host == "localhost" || broker.host == "127.0.0.1" || broker.host == "::1";
   });
   require_that(problems, !all.brokers.empty(), "", "it needs brokers, such as [\"rabbit.example.com:5671\"]");
-  require_that(problems, !all.username.empty() && !all.password.empty(), "", "it needs a username and a password");
+  require_that(problems, !all.username.empty() && !all.password.empty(), "brokers",
+               "they need a username and a password");
   require_that(problems, all.tls || all.insecure || local, "brokers",
                "set tls = true for another machine, or insecure = true on a trusted private network");
   require_that(problems, all.tls || all.authority.empty(), "authority", "it needs tls = true");
@@ -133,8 +134,8 @@ config::problems unreadable_tls_files(const settings& all) {
   if (!all.tls) return {};
   const auto session = tls_session(all, "example.com");
   if (session) return {};
-  const auto& code = session.error().code;
-  const char* const key = code == "tls_failed" ? "authority" : code.starts_with("key") ? "key" : "certificate";
+  const auto& file = session.error().context;
+  const char* const key = file.empty() ? "authority" : file == all.certificate ? "certificate" : "key";
   return {{error_kind::invalid, "config_value", session.error().message, key}};
 }
 

@@ -111,7 +111,8 @@ result<openssl::session> tls_session(const settings& config, const std::string& 
   SSL_CTX_get0_chain_certs(identity.get(), &chain);
   if (SSL_use_cert_and_key(session.get(), SSL_CTX_get0_certificate(identity.get()),
                            SSL_CTX_get0_privatekey(identity.get()), chain, 1) != 1)
-    return failure(error_kind::invalid, "certificate_unreadable", config.certificate + ": " + openssl::last_words());
+    return failure(error_kind::invalid, "certificate_unreadable", config.certificate + ": " + openssl::last_words(),
+                   config.certificate);
   return session;
 }
 

@@ -2,6 +2,8 @@
 # covers: protocols/amqp/connection.cpp protocols/amqp/protocol.cpp protocols/amqp/sink.cpp protocols/amqp/socket.cpp protocols/amqp/source.cpp
 import contextlib
 import json
+import signal
+import socket
 import subprocess
 import time
 import unittest
@@ -252,8 +254,9 @@ class connectors_test(unittest.TestCase):
         take(self.broker, self.name, 1)
 
     def test_a_connector_finds_the_broker_that_is_up_and_notices_its_silence(self) -> None:
-        down = [f"127.0.0.1:{port}" for port in free_ports(2)]
-        self.start(self.outgoing() + self.incoming(), brokers=[down[0], self.broker.address, down[1]], heartbeat_s=1, timeout_ms=3000)
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        refusing, unresponsive = f"127.0.0.1:{free_ports(1)[0]}", f"127.0.0.1:{silent.getsockname()[1]}"
+        self.start(self.outgoing() + self.incoming(), brokers=[refusing, unresponsive, self.broker.address], heartbeat_s=1, timeout_ms=4000)
         for interruption in ("none", "closed", "frozen"):
             if interruption == "closed":
                 self.broker.close_connections()
@@ -271,6 +274,17 @@ class connectors_test(unittest.TestCase):
         self.await_consumers(1)
         self.channel.connection.sleep(4)  # twice the time after which either side gives up
         self.assertIsNone(node.log_line("a connector is failing"))
+
+    def test_a_node_that_stood_still_consumes_again(self) -> None:
+        node = self.start(self.incoming(), heartbeat_s=1)
+        self.await_consumers(1)
+        node.process.send_signal(signal.SIGSTOP)
+        try:
+            self.send(ADD_ITEM)  # without an ID, so the copy in the node's socket must not be applied
+            self.await_consumers(0)
+        finally:
+            node.process.send_signal(signal.SIGCONT)
+        self.await_events(1)
 
     def test_a_blocked_connection_is_reported_and_delays_neither_commands_nor_a_stop(self) -> None:
         node = self.start(self.outgoing() + self.incoming(), heartbeat_s=1)

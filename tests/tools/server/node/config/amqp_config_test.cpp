@@ -27,7 +27,7 @@ std::string amqp_problem_place(const std::string& text) {
 TEST_CASE("config: AMQP has no default broker or login, and sends no password in plaintext to another machine") {
   CHECK(amqp_problem_place(amqp_login) == "none");
   CHECK(amqp_problem_place("[amqp.out.a]\nevents = ['cart']\nexchange = 'x'") != "none");
-  CHECK(amqp_problem_place("[amqp]\nbrokers = ['localhost:5672']") == "node.toml:1");
+  CHECK(amqp_problem_place("[amqp]\nbrokers = ['localhost:5672']") == "node.toml:2");
   const std::string login = "[amqp]\nusername = 'a'\npassword = 'env:P'\n";
   for (const std::string line : {"brokers = ['mq.example:5672']", "brokers = ['amqp://a:hunter2@mq.example:5672']",
                                  "brokers = ['localhost']", "brokers = ['localhost:0']"})

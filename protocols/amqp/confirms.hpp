@@ -15,6 +15,7 @@ template <class Message>
 class confirm_window {
  public:
   void add(Message published) { messages_.emplace_back(std::move(published)); }
+  [[nodiscard]] bool empty() const { return messages_.empty(); }
 
   /// Calls `confirmed` for each message that this confirm is the first to cover.
   template <class Handler>

@@ -1,5 +1,7 @@
 #include "protocols/amqp/messages.hpp"
 
+#include <charconv>
+#include <optional>
 #include <span>
 #include <utility>
 
@@ -14,6 +16,30 @@ constexpr std::size_t kept_properties = 0, kept_exchange = 1, kept_body = 2;
 std::span<const amqp_table_entry_t> header_entries(const amqp_basic_properties_t& properties) {
   if ((properties._flags & AMQP_BASIC_HEADERS_FLAG) == 0) return {};
   return {properties.headers.entries, static_cast<std::size_t>(properties.headers.num_entries)};
+}
+
+/// Texts, and numbers in decimal: an idempotency key is often a number.
+std::optional<std::string> header_text(const amqp_field_value_t& field) {
+  const auto decimal = [](auto number) {
+    char digits[32];
+    return std::string(digits, std::to_chars(digits, digits + sizeof digits, number).ptr);
+  };
+  switch (field.kind) {
+    case AMQP_FIELD_KIND_UTF8:
+    case AMQP_FIELD_KIND_BYTES: return std::string(as_view(field.value.bytes));
+    case AMQP_FIELD_KIND_I8: return decimal(field.value.i8);
+    case AMQP_FIELD_KIND_U8: return decimal(field.value.u8);
+    case AMQP_FIELD_KIND_I16: return decimal(field.value.i16);
+    case AMQP_FIELD_KIND_U16: return decimal(field.value.u16);
+    case AMQP_FIELD_KIND_I32: return decimal(field.value.i32);
+    case AMQP_FIELD_KIND_U32: return decimal(field.value.u32);
+    case AMQP_FIELD_KIND_I64: return decimal(field.value.i64);
+    case AMQP_FIELD_KIND_U64:
+    case AMQP_FIELD_KIND_TIMESTAMP: return decimal(field.value.u64);
+    case AMQP_FIELD_KIND_F32: return decimal(field.value.f32);
+    case AMQP_FIELD_KIND_F64: return decimal(field.value.f64);
+    default: return std::nullopt;
+  }
 }
 
 /// `CC` and `BCC` would route a dead letter to further queues. The others are replaced.
@@ -68,8 +94,7 @@ connector::inbound::record record_codec::to_record(connector::inbound::partition
   if ((properties->_flags & AMQP_BASIC_CORRELATION_ID_FLAG) != 0)
     made.headers.emplace_back("correlation-id", as_view(properties->correlation_id));
   for (const auto& [name, field] : header_entries(*properties))
-    if (field.kind == AMQP_FIELD_KIND_UTF8 || field.kind == AMQP_FIELD_KIND_BYTES)
-      made.headers.emplace_back(as_view(name), as_view(field.value.bytes));
+    if (auto text = header_text(field)) made.headers.emplace_back(as_view(name), std::move(*text));
   return made;
 }
 

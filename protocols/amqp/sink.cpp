@@ -1,7 +1,9 @@
 #include "protocols/amqp/sink.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <mutex>
+#include <optional>
 #include <thread>
 #include <utility>
 
@@ -65,47 +67,64 @@ class publisher final : public connector::sink {
         const std::lock_guard lock(mutex_);
         batch.swap(queued_);
       }
-      for (const auto* const event : batch) {
-        if (const auto encoded = encoder_.publish(*event, link.output()))
-          window_.add({event});
-        else
-          outcomes_.push_back({event, connector::verdict::rejected, describe(encoded.error())});
-      }
+      if (!refusal_) publish(batch, link.output());
       const auto transferred = link.transfer(received);
-      for (const auto& method : received) BV_TRY(handle(method));
+      for (const auto& method : received) handle(method);
       BV_TRY(transferred);
+      if (refusal_ && (window_.empty() || steady_now() >= fail_at_)) return failure(*refusal_);
       const auto& blocked = link.blocked();
       report(blocked ? connector::sink_status{connector::sink_state::unavailable, blocked->code, blocked->message}
                      : connector::sink_status{});
-      waiter_.wait({link.interest()}, link.due());
+      waiter_.wait({link.interest()}, std::min(link.due(), fail_at_));
     }
     return {};
   }
 
-  result<void> handle(const broker_method& method) {
-    if (method.id == AMQP_BASIC_NACK_METHOD) return failure(publish_error(method, settings_.exchange));
-    if (method.id == AMQP_BASIC_RETURN_METHOD) return handle_return(method);
+  void publish(std::span<const connector::message* const> batch, frame_writer& output) {
+    for (const auto* const event : batch) {
+      if (const auto encoded = encoder_.publish(*event, output))
+        window_.add({event});
+      else
+        outcomes_.push_back({event, connector::verdict::rejected, describe(encoded.error())});
+    }
+  }
+
+  void handle(const broker_method& method) {
+    if (method.id == AMQP_BASIC_RETURN_METHOD) handle_return(method);
+    if (method.id == AMQP_BASIC_NACK_METHOD) {
+      note_refusal(publish_error(method, settings_.exchange));
+      window_.confirm(method.tag, method.multiple, [](const unconfirmed&) {});
+    }
     if (method.id == AMQP_BASIC_ACK_METHOD)
       window_.confirm(method.tag, method.multiple, [&](unconfirmed& message) {
-        const auto verdict = message.returned.empty() ? connector::verdict::delivered : connector::verdict::rejected;
-        outcomes_.push_back({message.event, verdict, std::move(message.returned)});
+        if (message.returned.empty())
+          outcomes_.push_back({message.event});
+        else if (settings_.unroutable == unroutable_policy::dead_letter)
+          outcomes_.push_back({message.event, connector::verdict::rejected, std::move(message.returned)});
       });
-    return {};
   }
 
   /// The broker returns an unroutable message without its tag, and then confirms it like any other.
-  result<void> handle_return(const broker_method& method) {
+  void handle_return(const broker_method& method) {
     auto problem = publish_error(method, settings_.exchange);
     const auto* const properties = pool_.properties(method.properties);
-    if (settings_.unroutable == unroutable_policy::wait || !properties ||
-        (properties->_flags & AMQP_BASIC_MESSAGE_ID_FLAG) == 0)
-      return failure(std::move(problem));
+    const bool has_id = properties && (properties->_flags & AMQP_BASIC_MESSAGE_ID_FLAG) != 0;
     auto* const message = window_.find([&](const unconfirmed& candidate) {
-      return candidate.returned.empty() && candidate.event->id == as_view(properties->message_id);
+      return has_id && candidate.returned.empty() && candidate.event->id == as_view(properties->message_id);
     });
-    if (!message) return failure(std::move(problem));
-    message->returned = describe(problem);
-    return {};
+    if (message)
+      message->returned = describe(problem);
+    else
+      window_ = {};  // any later confirm could be that of the returned message
+    if (!message || settings_.unroutable == unroutable_policy::wait) note_refusal(std::move(problem));
+  }
+
+  /// The sink fails only when its other messages are confirmed. A queue refuses at once but accepts after a disk write,
+  /// so failing earlier could send the same accepted messages again in every session.
+  void note_refusal(error problem) {
+    if (refusal_) return;
+    refusal_ = std::move(problem);
+    fail_at_ = steady_now() + broker_->config.timeout;
   }
 
   void report(connector::sink_status status) {
@@ -135,6 +154,8 @@ class publisher final : public connector::sink {
   decoding_pool pool_;
   confirm_window<unconfirmed> window_;
   std::vector<connector::outcome> outcomes_;
+  std::optional<error> refusal_;
+  instant fail_at_ = instant::max();
 
   std::thread thread_;
 };

@@ -41,10 +41,13 @@ topology topology_of(const sink_settings& sink) {
 topology topology_of(const source_settings& source) {
   const auto dead_letters = dead_letter_exchange(source), dead = source.queue + ".dead";
   if (!source.declare) return {.exchanges = {{dead_letters}}};
-  topology made{
-      .exchanges = {{dead_letters, "fanout"}},
-      .queues = {{.name = source.queue, .single_active_consumer = source.single_active_consumer}, {.name = dead}},
-      .bindings = {{dead_letters, "", dead}}};
+  // From version 4.0 on, RabbitMQ drops a message after 20 deliveries unless its queue has a dead-letter exchange.
+  topology made{.exchanges = {{dead_letters, "fanout"}},
+                .queues = {{.name = source.queue,
+                            .dead_letter_exchange = dead_letters,
+                            .single_active_consumer = source.single_active_consumer},
+                           {.name = dead}},
+                .bindings = {{dead_letters, "", dead}}};
   if (source.exchange.empty()) return made;
   made.exchanges.push_back({source.exchange, "topic"});
   for (const auto& key : source.binding_keys) made.bindings.push_back({source.exchange, key, source.queue});

@@ -158,14 +158,13 @@ class connectors_test(unittest.TestCase):
         eventually("the counts are reported", lambda: [self.state(name).get("deadLetters") for name in ("out", "small")] == [1, 3])
         self.assertRegex(self.node.request("GET", "/api/bv/connectors/amqp.out").body.decode(), "amqp_unroutable.*bob")
 
-    def test_a_full_queue_loses_nothing(self) -> None:
-        self.bind_queue(**{"x-max-length": 1, "x-overflow": "reject-publish"})
-        self.start(self.outgoing(""))
-        self.add_item()
-        eventually("the first event is confirmed", lambda: self.state("out").get("delivered") == 1)
-        self.add_item()
+    def test_a_backlog_passes_through_a_short_queue_without_repetitions(self) -> None:
+        self.bind_queue(**{"x-max-length": 10, "x-overflow": "reject-publish"})
+        node = self.start(self.outgoing(""))
+        make_events([node], cart_commands(), 30)
         self.await_problem("out", "amqp_publish_rejected")
-        self.assertEqual([json.loads(body)["version"] for _, _, body in take(self.broker, self.name, 2)], [1, 2])
+        received = [properties.message_id for _ in range(3) for _, properties, _ in take(self.broker, self.name, 10)]
+        self.assertCountEqual(received, [event["eventId"] for event in cart_events(node)])
 
     def test_wrong_credentials_are_reported_and_a_corrected_password_needs_no_restart(self) -> None:
         self.password_file.write_text("hunter2")
@@ -215,6 +214,8 @@ class connectors_test(unittest.TestCase):
         self.send(b"\xff not JSON", message_id="m-1", user_id=USER, expiration="60000", headers={"attempt": 3, "route": ["a", {"b": True}]})
         self.send(ADD_ITEM, message_id="m-2", correlation_id="visit-2")
         self.send(ADD_ITEM, message_id="m-2")
+        for key in (777, "777"):
+            self.send(ADD_ITEM, headers={"idempotency-key": key})
         self.send(large)
         self.send(ADD_ITEM, headers={"padding": "x" * 40_000})
         self.send(json.dumps({"entity": "inventory/MUG-1", "command": "receive", "payload": {"quantity": 1}}).encode())
@@ -226,7 +227,7 @@ class connectors_test(unittest.TestCase):
         properties, body = letters["not_utf8"]
         self.assertEqual((body, properties.message_id, properties.expiration), (b"\xff not JSON", "m-1", None))
         self.assertEqual([properties.headers[name] for name in ("attempt", "route", "bv-source-queue")], [3, ["a", {"b": True}], self.inbox])
-        self.await_events(1)
+        self.await_events(2)
         self.assertEqual(next(cart_events(self.node))["correlationId"], "visit-2")
 
     def test_a_paused_connector_leaves_its_messages_in_the_queue(self) -> None:

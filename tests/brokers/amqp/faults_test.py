@@ -8,7 +8,8 @@ from bv_node import temporary_folder
 from fault_rounds import FaultRounds, Record
 from rabbitmq import PASSWORD, USER, RabbitMq, message_count, take
 
-QUORUM = {"x-queue-type": "quorum"}
+QUEUE_ARGUMENTS = {"x-queue-type": "quorum", "x-single-active-consumer": True, "x-dead-letter-strategy": "at-least-once",
+                   "x-overflow": "reject-publish"}
 
 
 class Queues:
@@ -20,7 +21,7 @@ class Queues:
         self.login = f"[amqp]\nbrokers = ['{server.address}']\nusername = '{USER}'\npassword = 'file:{server.folder}/password'\n"
         self.restore()
         with server.channel() as channel:
-            channel.queue_declare(self.commands, durable=True, arguments=QUORUM | {"x-single-active-consumer": True})
+            channel.queue_declare(self.commands, durable=True, arguments=QUEUE_ARGUMENTS | {"x-dead-letter-exchange": self.commands + ".dead"})
 
     def outgoing_config(self) -> str:
         return f"{self.login}[amqp.out.events]\nevents = ['cart']\nexchange = '{self.events}'\nqueue = '{self.events}'\nretry_delays = []\n"

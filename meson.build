@@ -25,7 +25,7 @@ if get_option('mutants')
 endif
 
 # With -Dunity=on a library is one compilation unit, so there are few. The default build is -O1, and libraries that
-# no command passes through take `cpp_args: cold`. docs/start/building.md describes the kinds of build.
+# a checkout over HTTP does not pass through take `cpp_args: cold`. docs/start/building.md describes the kinds of build.
 level = not alone and get_option('optimization') == '0' ? '2' : get_option('optimization')
 instrumented = get_option('b_sanitize') != 'none' or get_option('b_coverage') or get_option('mutants')
 build_kind = instrumented ? 'instrumented' : {'1': 'default', '2': 'release', '3': 'release'}.get(level, 'debug')

@@ -78,13 +78,13 @@ caf_net_dep = declare_dependency(dependencies: caf_net_needs,
   link_with: static_library('caf_net', caf_net_sources, cpp_args: http_args, dependencies: caf_net_needs))
 
 links_dep = declare_dependency(dependencies: caf_net_dep,
-  link_with: static_library('links', links_sources, cpp_args: http_args + kj_args, dependencies: http_dep))
+  link_with: static_library('links', links_sources, cpp_args: http_args + kj_args + cold, dependencies: http_dep))
 
 caf_gateway_dep = declare_dependency(dependencies: caf_net_dep,
-  link_with: static_library('caf_gateway', caf_gateway_sources, cpp_args: http_args, dependencies: caf_net_dep))
+  link_with: static_library('caf_gateway', caf_gateway_sources, cpp_args: http_args + cold, dependencies: caf_net_dep))
 
 typed_dep = declare_dependency(dependencies: http_dep,
-  link_with: static_library('typed', typed_sources, dependencies: http_dep))
+  link_with: static_library('typed', typed_sources, cpp_args: cold, dependencies: http_dep))
 
 access_needs = [links_dep, identity_dep, devices_dep, notifications_dep, webhooks_dep, connectors_dep]
 access_dep = declare_dependency(dependencies: access_needs, link_with: static_library('access', access_sources,
@@ -92,11 +92,11 @@ access_dep = declare_dependency(dependencies: access_needs, link_with: static_li
 
 mqtt_needs = [access_dep, mqtt_dep, ingestion_dep]
 mqtt_protocol_dep = declare_dependency(dependencies: mqtt_needs,
-  link_with: static_library('mqtt_protocol', mqtt_sources, cpp_args: http_args, dependencies: mqtt_needs))
+  link_with: static_library('mqtt_protocol', mqtt_sources, cpp_args: http_args + cold, dependencies: mqtt_needs))
 
 connector_needs += access_dep
 connector_protocols_dep = declare_dependency(dependencies: connector_needs,
-  link_with: static_library('connectors', connector_sources, dependencies: connector_needs))
+  link_with: static_library('connectors', connector_sources, cpp_args: cold, dependencies: connector_needs))
 
 protocol_needs += [connector_protocols_dep, mqtt_protocol_dep, access_dep, caf_gateway_dep, typed_dep]
 protocols_dep = declare_dependency(dependencies: protocol_needs,

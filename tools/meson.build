@@ -18,5 +18,5 @@ if alone
   own_dep = declare_dependency(dependencies: own_needs,
     link_with: static_library('own', own_sources, cpp_args: cold, dependencies: own_needs))
   bench_dep = declare_dependency(dependencies: own_dep,
-    link_with: static_library('bench', bench_sources, cpp_args: http_args, dependencies: [own_dep, rocksdb_dep]))
+    link_with: static_library('bench', bench_sources, cpp_args: http_args + cold, dependencies: [own_dep, rocksdb_dep]))
 endif

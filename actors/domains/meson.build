@@ -109,7 +109,8 @@ foreach library, members : libraries
     continue
   endif
 
-  domain_lib = static_library(library, library_sources, library_contracts, cpp_args: whole_events, dependencies: library_needs)
+  domain_lib = static_library(library, library_sources, library_contracts, dependencies: library_needs,
+    cpp_args: whole_events + (library in ['notifications', 'social'] ? cold : []))
   domain_dep = declare_dependency(link_with: domain_lib, sources: library_contracts, dependencies: library_needs)
   foreach domain : built
     set_variable(domain + '_dep', domain_dep)

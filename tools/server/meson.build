@@ -15,4 +15,4 @@ lua_host_dep = declare_dependency(dependencies: lua_host_needs,
 
 server_needs = [lua_host_dep, protocols_dep, web_files_dep, spdlog_dep]
 server_dep = declare_dependency(dependencies: server_needs,
-  link_with: static_library('server', server_sources, dependencies: [server_needs, toml_dep, prometheus_dep]))
+  link_with: static_library('server', server_sources, cpp_args: cold, dependencies: [server_needs, toml_dep, prometheus_dep]))

@@ -53,6 +53,8 @@ LIBRARIES = [
 # Rules and views are pure functions: nothing in them may reach the machine, nor know who calls them. A story reaches no machine either.
 PURE = ["actors/common/*", "actors/domains/*/rules/*", "actors/domains/*/views/*"]
 NO_MACHINE = [*PURE, "actors/domains/*/sagas/*", "sagas/processor/*"]
+# Reads reference data that is constant while the process runs.
+REFERENCE_DATA = ["actors/common/zones/zone_database.cpp"]
 IMPURE = re.compile(r"^(thread|mutex|atomic|condition_variable|future|fstream|iostream|filesystem|random|ctime|"
                     r"unistd\.h|sys/.*|spdlog/.*|boost/.*|rocksdb/.*)$")
 CALLERS = re.compile(r"^(sagas|sim|protocols/(?!schema/)\w+|actors/domains/\w+/(sagas|sim))/")

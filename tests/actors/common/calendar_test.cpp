@@ -1,4 +1,5 @@
 // covers: actors/common/zones/zone_file.cpp
+// covers: actors/common/zones/zone_database.cpp
 #include "actors/common/calendar.hpp"
 
 #include <doctest/doctest.h>

@@ -63,7 +63,7 @@ class access_test(unittest.TestCase):
                 yield from ((name, wish, code) for wish, code in zip(wishes, told, strict=True) if code is not None)
 
     def test_each_protocol_is_walked(self) -> None:
-        listed = re.findall(r"^  '(\w+)',$", (Path(__file__).parents[2] / "protocols/meson.build").read_text(), re.M)
+        listed = re.findall(r"^  '(\w+)',", (Path(__file__).parents[2] / "protocols/meson.build").read_text(), re.M)
         self.assertEqual(set(listed), set(WAYS), "a protocol's ways in are named in wires.py")
         self.assertEqual(self.node.log.count("have no $Bv.scope"), 0)
 

@@ -116,10 +116,11 @@ class entities_test(with_a_node):
         recent = self.get(f"/api/traces/{TRACE}")
         self.assertEqual((recent["items"], recent["complete"], "searchedUntil" in recent), ([], False, False))
         further, seen = recent, set()
-        for _ in range(20):
-            if "searchedFrom" in further:
-                further = self.get(f"/api/traces/{TRACE}?near={further['searchedFrom']}")
-                seen |= {one["event"]["eventId"] for one in further["items"]}
+        while "searchedFrom" in further:  # how far a search gets depends on the pauses between the commands
+            near = further["searchedFrom"]
+            further = self.get(f"/api/traces/{TRACE}?near={near}")
+            self.assertLess(further.get("searchedFrom", ""), near)
+            seen |= {one["event"]["eventId"] for one in further["items"]}
         self.assertEqual((seen, "searchedFrom" in further), ({one["event"]["eventId"] for one in found["items"]}, False))
         self.assertEqual([self.get(path)["path"] for path in ("/api/traces/4bf9", f"/api/traces/{TRACE}?near=noon")], ["id", "near"])
 

@@ -29,7 +29,7 @@ saga("ride", {
 saga("many-steps", {
   input = {},
   run = function(run)
-    for step = 1, 40 do run:sleep("1ms") end
+    for step = 1, 40 do run:sleep(0.001) end
   end})
 """
 

@@ -327,6 +327,7 @@ WAYS: dict[str, dict[str, Way]] = {
     "kafka": {},  # its principal comes from the config; tests/brokers/kafka checks its authorization
     "amqp": {},  # likewise, tests/brokers/amqp
     "connector": {},
+    "web": {},  # serves only pages
     "webhook": {},
     "smtp": {},
     "notifications": {},

@@ -133,8 +133,9 @@ std::optional<std::vector<storage::log_index>> sim_node::level() const {
     if (one.taken_in != one.committed) return std::nullopt;
     all.push_back(one.committed);
   }
-  // A status can be one tick old, so equal statuses do not show that every node knows of the latest commit.
-  for (const auto& [shard, seen] : seen_) all.push_back(seen);
+  // A status can be one tick old, so equal statuses alone do not show that every node knows of the latest commit.
+  for (const auto& [shard, seen] : seen_)
+    if (shard < all.size() && all[shard] < seen) return std::nullopt;
   return all;
 }
 

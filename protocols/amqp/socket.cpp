@@ -108,7 +108,7 @@ result<openssl::session> tls_session(const settings& config, const std::string& 
   BV_ASSERT(identity != nullptr, "OpenSSL has memory");
   BV_TRY(openssl::use_certificate(*identity, config.certificate, config.key));
   STACK_OF(X509)* chain = nullptr;
-  SSL_CTX_get0_chain_certs(identity.get(), &chain);
+  SSL_CTX_get0_chain_certs(identity.get(), static_cast<void*>(&chain));
   if (SSL_use_cert_and_key(session.get(), SSL_CTX_get0_certificate(identity.get()),
                            SSL_CTX_get0_privatekey(identity.get()), chain, 1) != 1)
     return failure(error_kind::invalid, "certificate_unreadable", config.certificate + ": " + openssl::last_words(),

@@ -43,7 +43,8 @@ rd_kafka_resp_err_t producer::send(std::string_view key, std::string_view body,
                                    std::span<const connector::header> headers, const void* tag) {
   auto* const list = rd_kafka_headers_new(headers.size());
   for (const auto& [name, value] : headers)
-    rd_kafka_header_add(list, name.data(), std::ssize(name), value.data(), std::ssize(value));
+    rd_kafka_header_add(list, name.data(), static_cast<ssize_t>(name.size()), value.data(),
+                        static_cast<ssize_t>(value.size()));
   const auto code =
       rd_kafka_producev(client_->handle(), RD_KAFKA_VTYPE_RKT, topics_.front().get(), RD_KAFKA_VTYPE_KEY,
                         key.empty() ? nullptr : key.data(), key.size(), RD_KAFKA_VTYPE_VALUE, body.data(), body.size(),

@@ -12,7 +12,7 @@
 namespace bv::connector {
 namespace {
 
-constexpr std::size_t log_page_bytes = 64 * 1024;
+constexpr std::size_t log_page_bytes = std::size_t{64} << 10;
 constexpr std::size_t expected_message_bytes = 512;
 
 bool is_dropped(const auto& read) { return !read && read.error().code == "offset_dropped"; }
@@ -160,7 +160,7 @@ result<bool> event_source::is_older(storage::shard_id shard, std::uint64_t offse
 /// Most moments are recent, so it searches back from the end in steps that double, and then bisects.
 result<runtime::log_cursor> event_source::cursor_at(timestamp moment, dropped_as dropped) const {
   runtime::log_cursor found{runtime::ends_of(log()).offsets};
-  for (std::uint16_t shard = 0; shard < found.offsets.size(); ++shard) {
+  for (std::uint16_t shard = 0; shard < static_cast<std::uint16_t>(found.offsets.size()); ++shard) {
     std::uint64_t older = 0, newer = found.offsets[shard].value + 1;
     for (std::uint64_t step = 1; newer - older > 1;) {
       step = std::min(step, (newer - older) / 2);

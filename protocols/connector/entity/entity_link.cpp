@@ -50,7 +50,7 @@ void entity_link::receive(timestamp now) {
 }
 
 void entity_link::follow_log() {
-  constexpr std::size_t page_bytes = 64 * 1024, pages_max = 16;
+  constexpr std::size_t page_bytes = std::size_t{64} << 10, pages_max = 16;
   auto& log = host_.store.log;
   const auto end = log.end(shard_);
   for (std::size_t pages = 0; followed_ < end && !stale_; ++pages) {

@@ -19,7 +19,7 @@ undeclared_watch::undeclared_watch(const connector_host& host, const runtime::qu
     : host_(host), list_(list), declared_(std::move(declared)), responses_(std::make_shared<inbox>(std::move(wake))) {}
 
 std::optional<timestamp> undeclared_watch::turn(timestamp now) {
-  constexpr std::size_t page_bytes = 64 * 1024;
+  constexpr std::size_t page_bytes = std::size_t{64} << 10;
   now_ = now;
   responses_->work_off();
   if (!followed_ && now < restart_at_) return restart_at_;

@@ -62,7 +62,7 @@ class connector_service final : public edge::service, public registry {
 
   result<std::shared_ptr<incoming_control>> add_incoming(incoming_declaration declared) override {
     BV_TRY(check_new(declared.id));
-    const auto channel = std::make_shared<incoming_channel>();
+    auto channel = std::make_shared<incoming_channel>();
     makers_[declared.id] = [this, declared, channel](const std::function<void()>& wake) {
       return std::make_unique<incoming_status>(*host_, declared, channel, wake);
     };

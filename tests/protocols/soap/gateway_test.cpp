@@ -22,7 +22,7 @@ struct gateway_fixture : runtime::clock {
   /// The status, then the response element or the fault's codes.
   std::string post(const std::string& document, std::string_view content_type = "text/xml") {
     last = gateway.handle(content_type, document, "p<&>é");
-    const auto status = std::to_string(last.response.status);
+    auto status = std::to_string(last.response.status);
     const auto message = read_envelope(last.response.body, last.response.content_type, 100'000);
     if (!message) return status;
     return status + " " + (message->is_fault() ? join(codes_of_fault(message->payload), " ") : message->payload.name);

@@ -20,8 +20,8 @@ void evolve(state& current, const event& change);
 inline runtime::event_position position_of(std::string_view event_id) {
   runtime::event_position position{storage::shard_id{0}, storage::event_offset{1}};
   const auto* const end = event_id.data() + event_id.size();
-  if (const auto* const dash = std::from_chars(event_id.data(), end, position.shard.value).ptr; dash != end)
-    std::from_chars(dash + 1, end, position.offset.value);
+  const auto shard = std::from_chars(event_id.data(), event_id.data() + event_id.size(), position.shard.value);
+  if (shard.ptr != end) std::from_chars(shard.ptr + 1, end, position.offset.value);
   return position;
 }
 

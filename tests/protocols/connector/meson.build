@@ -6,4 +6,4 @@ connectors_test = executable('connectors_test', note_contract,
   '../soap/client_test.cpp', '../soap/faults_test.cpp', '../soap/gateway_test.cpp', '../soap/xml_test.cpp',
   '../../../actors/domains/commerce/tests/sagas/shop_world.cpp',
   dependencies: [test_dep, connector_protocols_dep, commerce_dep, saga_world_dep])
-test('connectors', connectors_test, suite: 'protocols/connector', timeout: 240)
+test('connector_protocols', connectors_test, suite: 'protocols/connector', timeout: 240)

@@ -42,7 +42,8 @@ saga("loop", {
   input = {left = "integer"},
   run = function(run, input)
     if input.left == 0 then run:wait("go") end
-    run:call(to("counter", run.id, {"add", amount = 1}))
+    -- A separate counter after the wait, so that loading a busy counter is not part of the measured time.
+    run:call(to("counter", run.id .. (input.left == 0 and "" or "-before"), {"add", amount = 1}))
     return run:continue_with{left = math.max(input.left - 1, 0)}
   end,
 })
@@ -92,12 +93,14 @@ result<processes::process_cluster> start_workflow_node(const bench_options& opti
 /// Polls the counter of a `loop` run until it has reached `total`.
 result<void> await_iterations(std::uint16_t port, const std::string& run, std::uint64_t total) {
   constexpr double seconds_max = 1800;
+  constexpr std::uint64_t distant = 1000;
   std::uint64_t seen = 0;
   auto form = plain_http();
   form.on_response = [&](std::uint32_t, std::string_view response, float) {
     seen = number_after(response, R"("total":)");
   };
   const auto read = [&](std::uint32_t, std::uint64_t) {
+    if (seen + distant < total) let_pass(between_looks);
     return seen < total ? http_request("GET /api/actors/counter/" + run, "boss") : "";
   };
   BV_TRY(run_http_load({port}, 1, seconds_max, read, form));
@@ -108,7 +111,7 @@ result<void> await_iterations(std::uint16_t port, const std::string& run, std::u
 result<void> run_loop(std::uint16_t port, const std::string& run, std::uint64_t iterations) {
   const auto body = fmt::format(R"({{"definition":"loop","input":"{{\"left\":{}}}"}})", iterations);
   BV_TRY(ask_once(port, http_request("POST /api/bv/sagas/" + run + "/start", "boss", body)));
-  return await_iterations(port, run, iterations);
+  return await_iterations(port, run + "-before", iterations);
 }
 
 /// From the signal until the run's next call has taken effect.
@@ -169,9 +172,9 @@ result<bench_result> run_workflow_resume(const bench_options& options) {
     node.kill();
     BV_TRY(node.start());
     BV_TRY(node.wait_until_ready(std::chrono::minutes{1}));
-    BV_TRY(resume_ms(port, warm_up, 2));
-    BV_ASSIGN(old_ms.emplace_back(), resume_ms(port, "loop-old", iterations + round));
-    BV_ASSIGN(new_ms.emplace_back(), resume_ms(port, fresh, 2));
+    BV_TRY(resume_ms(port, warm_up, 1));
+    BV_ASSIGN(old_ms.emplace_back(), resume_ms(port, "loop-old", round));
+    BV_ASSIGN(new_ms.emplace_back(), resume_ms(port, fresh, 1));
   }
   std::ranges::sort(old_ms);
   std::ranges::sort(new_ms);

@@ -99,6 +99,9 @@ annotation sealedCopyOf @0xb1e7c0a1d5f04031 (field) :Text;
 annotation about @0xb1e7c0a1d5f04032 (struct) :Text;
 # On State: the entity describes the entity of the given type with the same ID, as notes describe an order.
 # Its $personal fields are erased and exported with the data of that entity's $owner. It grants no access.
+annotation secret @0xb1e7c0a1d5f04070 (field) :Void;
+# A Text that must not reach a message broker, such as a card token. Connectors always send it empty.
+# It is stored as it is, and other protocols, including webhooks and /api/events, show it to authorized callers.
 annotation ownerScope @0xb1e7c0a1d5f04030 (enumerant) :Text;
 # A command that contains this value is accepted only from the entity's owner, who must also have the given scope.
 # No command that needs this scope can be sent on behalf of another user.

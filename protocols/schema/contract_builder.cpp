@@ -229,6 +229,7 @@ class builder {
     made.internal = noted(notes, vocabulary::internal).has_value();
     made.withheld = noted_text(notes, vocabulary::withheld);
     made.personal = noted(notes, vocabulary::personal).has_value();
+    made.secret = noted(notes, vocabulary::secret).has_value();
     made.sealed_copy_of = noted_text(notes, vocabulary::sealed_copy_of);
     made.owner = noted(notes, vocabulary::owner).has_value();
     made.owner_of = noted_text(notes, vocabulary::owner_of);

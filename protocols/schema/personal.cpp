@@ -10,10 +10,14 @@
 namespace bv::schema {
 namespace {
 
-void change_texts(const struct_type& type, capnp::AnyStruct::Builder in, const text_change& change);
+bool is_marked(const field& candidate, marked selection) {
+  return (candidate.personal && selection != marked::secret) || (candidate.secret && selection != marked::personal);
+}
 
-void change_field(const field& of, capnp::AnyPointer::Builder at, const text_change& change) {
-  if (of.personal && !(of.optional && at.isNull())) {
+void change_texts(const struct_type& type, capnp::AnyStruct::Builder in, marked selection, const text_change& change);
+
+void change_field(const field& of, capnp::AnyPointer::Builder at, marked selection, const text_change& change) {
+  if (is_marked(of, selection) && !(of.optional && at.isNull())) {
     const auto said = at.asReader().getAs<capnp::Text>();
     const auto changed = change(of, {said.begin(), said.size()});
     if (!changed) throw contract_breach{changed.error()};
@@ -21,10 +25,10 @@ void change_field(const field& of, capnp::AnyPointer::Builder at, const text_cha
   } else if (at.isNull() || !of.structure) {
     return;
   } else if (of.of == kind::structure) {
-    change_texts(*of.structure, at.getAs<capnp::AnyStruct>(), change);
+    change_texts(*of.structure, at.getAs<capnp::AnyStruct>(), selection, change);
   } else {
     for (auto element : at.getAs<capnp::AnyList>().as<capnp::List<capnp::AnyStruct>>())
-      change_texts(*of.structure, element, change);
+      change_texts(*of.structure, element, selection, change);
   }
 }
 
@@ -57,7 +61,7 @@ struct copied_text {
   std::string original;
 };
 
-void change_texts(const struct_type& type, capnp::AnyStruct::Builder in, const text_change& change) {
+void change_texts(const struct_type& type, capnp::AnyStruct::Builder in, marked selection, const text_change& change) {
   auto pointers = in.getPointerSection();
   std::vector<copied_text> copies;
   for (const auto& one : type.fields()) {
@@ -70,7 +74,7 @@ void change_texts(const struct_type& type, capnp::AnyStruct::Builder in, const t
   const auto member = read_discriminant(in.getDataSection(), type);
   for (const auto& one : type.fields())
     if (!is_inline(one.of) && one.slot < pointers.size() && (!type.is_union() || one.ordinal == member))
-      change_field(one, pointers[one.slot], change);
+      change_field(one, pointers[one.slot], selection, change);
   for (auto& [copy, source, original] : copies) {
     if (const auto changed = text_at_pointer(source); copy && changed != original) put_text_at_pointer(*copy, changed);
     put_text_at_pointer(source, original);
@@ -93,17 +97,18 @@ void visit_personal_texts(const struct_type& type, capnp::AnyStruct::Reader in, 
 
 }  // namespace
 
-bool has_personal(const struct_type& type) {
-  return std::ranges::any_of(
-      type.fields(), [](const field& one) { return one.personal || (one.structure && has_personal(*one.structure)); });
+bool has_marked(const struct_type& type, marked selection) {
+  return std::ranges::any_of(type.fields(), [selection](const field& member) {
+    return is_marked(member, selection) || (member.structure && has_marked(*member.structure, selection));
+  });
 }
 
-result<bytes> change_personal(const struct_type& type, bytes_view message, const text_change& change) {
+result<bytes> change_marked(const struct_type& type, bytes_view message, marked selection, const text_change& change) {
   bytes changed;
   BV_TRY(read_message(message, [&](capnp::MessageReader& reader) {
     capnp::MallocMessageBuilder draft, packed;
     draft.setRoot(reader.getRoot<capnp::AnyPointer>());
-    change_texts(type, draft.getRoot<capnp::AnyStruct>(), change);
+    change_texts(type, draft.getRoot<capnp::AnyStruct>(), selection, change);
     packed.setRoot(draft.getRoot<capnp::AnyPointer>().asReader());  // without the gaps that the old texts have left
     changed = to_bytes(packed);
   }));

@@ -91,6 +91,7 @@ struct field {
   bool leaves = false;       ///< of an event: names the principal whose membership ends
   bool for_anyone = false;   ///< of an event: whether non-members can read the entity from now on
   bool for_members = false;  ///< of a query: the caller must be able to read the entity that it refers to
+  bool secret = false;       ///< a text that connectors send empty
 };
 
 /// A struct, or a struct that is just one unnamed union: then exactly one of the fields is there.

@@ -51,6 +51,7 @@ inline constexpr std::uint64_t for_anyone = 0xb1e7c0a1d5f04053;
 inline constexpr std::uint64_t signal = 0xb1e7c0a1d5f04054;
 inline constexpr std::uint64_t replaced_by = 0xb1e7c0a1d5f04060;
 inline constexpr std::uint64_t deletes = 0xb1e7c0a1d5f04061;
+inline constexpr std::uint64_t secret = 0xb1e7c0a1d5f04070;
 
 /// Behind a scope: it is granted for everybody's entities, not only the caller's own.
 inline constexpr const char* for_anybodys = ":any";

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/mutation.hpp"
-#include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/schema/json/envelope.hpp"
 #include "protocols/schema/personal.hpp"
 
@@ -44,20 +43,23 @@ void point_into_text(message_page& page, const std::vector<text_sizes>& sizes) {
 
 }  // namespace
 
-event_source::event_source(event_store store, runtime::event_selection selection, bool personal_fields,
+event_source::event_source(event_store store, runtime::event_selection selection, emptied_fields emptied,
                            body_writer write_body, bool holds_retention)
     : store_(std::move(store)),
       interests_(std::move(selection.interests)),
       tenant_(std::move(selection.tenant)),
-      personal_fields_(personal_fields),
+      emptied_(emptied),
       holds_retention_(holds_retention),
       write_body_(std::move(write_body)) {
+  const bool changes_personal = store_.keys || emptied_ == emptied_fields::secret_and_personal;
+  const bool changes_secrets = emptied_ != emptied_fields::none;
   for (const auto* const contract : store_.contracts.all()) {
     if (interests_.empty() || !runtime::wanted(interests_, contract->name())) continue;
     auto& type = types_.emplace_back(selected_type{contract, {}, {}});
     for (const auto& event : contract->events()) {
       type.is_selected.push_back(runtime::wanted(interests_, contract->name(), event.ordinal));
-      type.has_personal.push_back(schema::has_personal(*event.payload));
+      type.needs_change.push_back((changes_personal && schema::has_personal(*event.payload)) ||
+                                  (changes_secrets && schema::has_marked(*event.payload, schema::marked::secret)));
     }
   }
   if (holds_retention_)
@@ -65,11 +67,16 @@ event_source::event_source(event_store store, runtime::event_selection selection
 }
 
 result<void> event_source::append_body(std::string& out, const selected_type& type, outgoing_event event) const {
-  if (!type.has_personal[event.logged.ordinal] || (personal_fields_ && !store_.keys)) return write_body_(out, event);
-  const auto& root = event.contract.event_root();
-  const auto emptied = [](const schema::field&, std::string_view) -> result<std::string> { return std::string(); };
-  BV_ASSIGN(const auto payload, personal_fields_ ? edge::opened(root, event.payload, *store_.keys)
-                                                 : schema::change_personal(root, event.payload, emptied));
+  if (!type.needs_change[event.logged.ordinal]) return write_body_(out, event);
+  const auto outgoing_text = [this](const schema::field& field, std::string_view text) -> result<std::string> {
+    if (emptied_ == emptied_fields::secret_and_personal || (emptied_ == emptied_fields::secret && field.secret))
+      return std::string();
+    return store_.keys && !field.internal ? store_.keys->open(text) : std::string(text);
+  };
+  const auto selection =
+      emptied_ == emptied_fields::none ? schema::marked::personal : schema::marked::personal_or_secret;
+  BV_ASSIGN(const auto payload,
+            schema::change_marked(event.contract.event_root(), event.payload, selection, outgoing_text));
   event.payload = payload;
   return write_body_(out, event);
 }

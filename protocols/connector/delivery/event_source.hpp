@@ -54,7 +54,7 @@ struct outgoing_event {
   const runtime::logged_event& logged;
   const schema::aggregate_contract& contract;
   std::string_view id, type;
-  bytes_view payload;  ///< with personal fields decrypted or emptied
+  bytes_view payload;  ///< with its fields decrypted or emptied
 };
 /// Appends a message's body.
 using body_writer = std::function<result<void>(std::string& out, const outgoing_event& event)>;
@@ -63,15 +63,18 @@ using body_writer = std::function<result<void>(std::string& out, const outgoing_
 /// reports.
 inline bool may_be_sent(const schema::aggregate_contract& contract) { return !contract.name().starts_with("bv_"); }
 
+/// The fields that a receiver gets empty: `$Bv.secret` and `$Bv.personal` ones. Other personal fields are decrypted.
+enum class emptied_fields : std::uint8_t { none, secret, secret_and_personal };
+
 /// Turns the events that one receiver has selected into messages. Every call may read the disk.
 class event_source {
  public:
   /// By event ID. Null accepts all.
   using filter = std::function<bool(std::string_view)>;
 
-  /// A selection without interests selects nothing. Without `personal_fields`, those fields are empty.
+  /// A selection without interests selects nothing.
   /// With `holds_retention`, it also reads the unselected events of the selected types.
-  event_source(event_store store, runtime::event_selection selection, bool personal_fields, body_writer write_body,
+  event_source(event_store store, runtime::event_selection selection, emptied_fields emptied, body_writer write_body,
                bool holds_retention = false);
 
   [[nodiscard]] runtime::event_log& log() const { return store_.log; }
@@ -92,7 +95,7 @@ class event_source {
  private:
   struct selected_type {
     const schema::aggregate_contract* contract = nullptr;
-    std::vector<bool> is_selected, has_personal;  ///< by ordinal
+    std::vector<bool> is_selected, needs_change;  ///< by ordinal
   };
 
   [[nodiscard]] result<std::unique_ptr<message_page>> render(const std::vector<runtime::logged_event>& events,
@@ -104,7 +107,8 @@ class event_source {
   event_store store_;
   std::vector<runtime::event_interest> interests_;
   std::string tenant_;
-  bool personal_fields_, holds_retention_;
+  emptied_fields emptied_;
+  bool holds_retention_;
   body_writer write_body_;
   std::vector<selected_type> types_;
 };

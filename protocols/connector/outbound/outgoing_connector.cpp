@@ -84,9 +84,10 @@ void outgoing_connector::adopt(const model::state& state, timestamp now) {
   if (worker_ && worker_->follow(state)) return;
   stop_worker();
   const auto& settings = declared_.settings;
+  const auto emptied = settings.personal_fields ? emptied_fields::secret : emptied_fields::secret_and_personal;
   auto worker = delivery_worker::make(
-      {host_.store, model::selection_of(state.declaration), settings.personal_fields,
-       envelope_writer(settings, host_.node_name), /*holds_retention=*/true},
+      {host_.store, model::selection_of(state.declaration), emptied, envelope_writer(settings, host_.node_name),
+       /*holds_retention=*/true},
       state,
       {.limits = declared_.limits, .dead_letters_max = dead_letters_max, .tracks_epoch = true, .seed = random_.next()});
   if (!worker) {

@@ -152,10 +152,14 @@ class rules {
   }
 
   static void check_personal(const cs::Node::Reader& node) {
-    for (auto member : node.getStruct().getFields())
-      if (has(member.getAnnotations(), words::personal) &&
-          (!member.isSlot() || !member.getSlot().getType().isText() || has(member.getAnnotations(), words::owner)))
+    for (auto member : node.getStruct().getFields()) {
+      const auto notes = member.getAnnotations();
+      const bool is_text = member.isSlot() && member.getSlot().getType().isText();
+      if (has(notes, words::personal) && (!is_text || has(notes, words::owner)))
         refuse(node, member.getName().cStr(), "$personal applies only to a Text that is not the $owner");
+      if (has(notes, words::secret) && !is_text)
+        refuse(node, member.getName().cStr(), "$secret applies only to a Text");
+    }
   }
 
   /// A successor comes later in the union, so that every chain of replacements ends.

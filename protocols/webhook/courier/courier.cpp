@@ -94,9 +94,9 @@ result<std::unique_ptr<courier>> courier::make(connector::event_store from, std:
                                           .failing_since = state.failing_since,
                                           .last_failure_at = state.last_failure_at,
                                           .seed = seed};
-  BV_ASSIGN(made->worker_,
-            connector::delivery_worker::make({std::move(from), std::move(selection), true, write_webhook_body},
-                                             worker_state(state, made->tenant_), options));
+  BV_ASSIGN(made->worker_, connector::delivery_worker::make({std::move(from), std::move(selection),
+                                                             connector::emptied_fields::none, write_webhook_body},
+                                                            worker_state(state, made->tenant_), options));
   static_cast<void>(made->follow(state));
   return made;
 }

@@ -14,7 +14,7 @@ enum Provider {
 
 struct Means {
   provider @0 :Provider;
-  token @1 :Text $Bv.maxLength(255) $Bv.pattern("[A-Za-z0-9_-]*") $Bv.doc("The card token that the payment provider issued to the browser.") $Bv.example("\"pm_card_visa\"");
+  token @1 :Text $Bv.secret $Bv.maxLength(255) $Bv.pattern("[A-Za-z0-9_-]*") $Bv.doc("The card token that the payment provider issued to the browser.") $Bv.example("\"pm_card_visa\"");
   hosted @2 :Bool $Bv.doc("For a card without a token: the customer pays on the provider's page, at the payment's `redirectUrl`.") $Bv.example("false");
 }
 

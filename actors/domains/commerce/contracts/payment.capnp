@@ -257,7 +257,7 @@ struct Authorized { authorizationCode @0 :Text; at @1 :Int64 $Bv.instant; }
 struct Declined { reason @0 :Text; at @1 :Int64 $Bv.instant; cause @2 :Text; }
 struct CustomerAwaited {
   payBy @0 :Int64 $Bv.instant;
-  redirectUrl @1 :Text;
+  redirectUrl @1 :Text $Bv.secret;
   account @2 :BankAccount $Bv.optional;
   reference @3 :Text;
   at @4 :Int64 $Bv.instant;

@@ -163,7 +163,7 @@ struct Asked {
   at @8 :Int64 $Bv.instant;
   payBy @9 :Int64 $Bv.instant $Bv.doc("Set for a top-up on the provider's page.");
 }
-struct CustomerAwaited { redirectUrl @0 :Text; at @1 :Int64 $Bv.instant; }
+struct CustomerAwaited { redirectUrl @0 :Text $Bv.secret; at @1 :Int64 $Bv.instant; }
 struct Approved { by @0 :Text; at @1 :Int64 $Bv.instant; }
 struct Declined { by @0 :Text; reason @1 :Text; at @2 :Int64 $Bv.instant; }
 struct Settled { at @0 :Int64 $Bv.instant; }

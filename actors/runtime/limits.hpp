@@ -34,7 +34,7 @@ struct limits {
   int overloaded_retry_after_ms = 100;
   std::size_t command_size_bytes_max = std::size_t{1} << 20;
   std::size_t command_id_size_bytes_max = 256;
-  /// An entity that leaves the memory with so many events since its last snapshot gets another.
+  /// An entity that leaves the memory, or a saga that waits, with so many events since its last snapshot gets another.
   std::uint32_t events_before_passivation_snapshot = 16;
   /// An entity whose records since its last snapshot lie in so many batches gets the next one early.
   std::uint32_t batches_before_early_snapshot = 512;

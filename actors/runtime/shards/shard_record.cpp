@@ -9,12 +9,18 @@
 namespace bv::runtime {
 namespace {
 
+/// A process that waits gets its snapshot as early as an entity that is passivated, because a crash may come first.
+bool has_enough_events(const entity& who, const limits& bounds) {
+  if (who.events_since_snapshot >= who.type->contract().snapshot_every()) return true;
+  return who.events_since_snapshot >= bounds.events_before_passivation_snapshot && who.type->in_progress(*who.state) &&
+         !who.type->active(*who.state);
+}
+
 /// The records since the last one have to weigh as much as that did, so that a large state is not written over and over;
 /// an eighth of it if they lie in many batches, for a recovery pays for each batch, however little it has to say.
 bool snapshot_is_due(const entity& who, const limits& bounds) {
   const std::uint64_t weight = who.batches_since_snapshot >= bounds.batches_before_early_snapshot ? 8 : 1;
-  return who.events_since_snapshot >= who.type->contract().snapshot_every() &&
-         who.bytes_since_snapshot * weight >= who.snapshot_size_bytes;
+  return has_enough_events(who, bounds) && who.bytes_since_snapshot * weight >= who.snapshot_size_bytes;
 }
 
 }  // namespace

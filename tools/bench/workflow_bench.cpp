@@ -5,6 +5,7 @@
 #include <charconv>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <limits>
 
 #include "tools/bench/benches.hpp"
@@ -42,8 +43,8 @@ saga("loop", {
   input = {left = "integer"},
   run = function(run, input)
     if input.left == 0 then run:wait("go") end
-    -- A separate counter after the wait, so that loading a busy counter is not part of the measured time.
-    run:call(to("counter", run.id .. (input.left == 0 and "" or "-before"), {"add", amount = 1}))
+    -- After the wait all runs call the same counter, so that only the runs differ.
+    run:call(to("counter", input.left == 0 and "resumed" or run.id, {"add", amount = 1}))
     return run:continue_with{left = math.max(input.left - 1, 0)}
   end,
 })
@@ -77,55 +78,83 @@ result<void> check_counters(std::uint16_t port, std::uint64_t runs, std::uint64_
                                   runs, sum_of_outputs, additions, sum_of_results));
 }
 
-result<processes::process_cluster> start_workflow_node(const bench_options& options) {
+result<processes::process_cluster> start_workflow_node(const bench_options& options, const std::string& durability) {
   const auto script = std::filesystem::absolute(options.folder + "/workflows.lua").string();
   std::ofstream(script) << workflow_script;
-  BV_ASSIGN(auto nodes,
-            processes::process_cluster::make({.folder = options.folder,
-                                              .names = {"a"},
-                                              .replicas = 1,
-                                              .log_level = "warning",
-                                              .variables = {{"BV_LUA_FILES", script}, {"BV_AUTH_OPERATORS", "boss"}}}));
+  const processes::variable_list variables{
+      {"BV_LUA_FILES", script}, {"BV_AUTH_OPERATORS", "boss"}, {"BV_STORAGE_DURABILITY", durability}};
+  BV_ASSIGN(
+      auto nodes,
+      processes::process_cluster::make(
+          {.folder = options.folder, .names = {"a"}, .replicas = 1, .log_level = "warning", .variables = variables}));
   BV_TRY(nodes.start(std::chrono::minutes{1}));
   return nodes;
 }
 
-/// Polls the counter of a `loop` run until it has reached `total`.
-result<void> await_iterations(std::uint16_t port, const std::string& run, std::uint64_t total) {
+/// Requests `path` until `is_done` accepts the response, with `pause` between two requests.
+result<void> poll_until(std::uint16_t port, const std::string& path, std::chrono::milliseconds pause,
+                        const std::function<bool(std::string_view)>& is_done) {
   constexpr double seconds_max = 1800;
-  constexpr std::uint64_t distant = 1000;
-  std::uint64_t seen = 0;
+  bool done = false;
   auto form = plain_http();
   form.on_response = [&](std::uint32_t, std::string_view response, float) {
-    seen = number_after(response, R"("total":)");
+    done = is_done(response);
+    if (!done && pause.count() > 0) let_pass(pause);
   };
-  const auto read = [&](std::uint32_t, std::uint64_t) {
-    if (seen + distant < total) let_pass(between_looks);
-    return seen < total ? http_request("GET /api/actors/counter/" + run, "boss") : "";
-  };
+  const auto read = [&](std::uint32_t, std::uint64_t) { return done ? "" : http_request("GET " + path, "boss"); };
   BV_TRY(run_http_load({port}, 1, seconds_max, read, form));
+  if (done) return {};
+  return check_failed(path + " did not reach the expected state");
+}
+
+/// Fails if the counter goes past `total`.
+result<void> await_total(std::uint16_t port, const std::string& counter, std::uint64_t total) {
+  std::uint64_t seen = 0;
+  BV_TRY(poll_until(port, "/api/actors/counter/" + counter, {}, [&](std::string_view response) {
+    seen = number_after(response, R"("total":)");
+    return seen >= total;
+  }));
   if (seen == total) return {};
-  return check_failed(fmt::format("{} made {} calls instead of {}", run, seen, total));
+  return check_failed(fmt::format("the counter {} got {} calls instead of {}", counter, seen, total));
+}
+
+/// Until the run's wait is committed. A run that is still active would be loaded at startup, before it is measured.
+result<void> await_wait(std::uint16_t port, const std::string& run) {
+  return poll_until(port, "/api/sagas/" + run, between_looks, [](std::string_view response) {
+    return response.find(R"("awaitedSignals":["go"])") != response.npos;
+  });
 }
 
 result<void> run_loop(std::uint16_t port, const std::string& run, std::uint64_t iterations) {
   const auto body = fmt::format(R"({{"definition":"loop","input":"{{\"left\":{}}}"}})", iterations);
   BV_TRY(ask_once(port, http_request("POST /api/bv/sagas/" + run + "/start", "boss", body)));
-  return await_iterations(port, run + "-before", iterations);
+  BV_TRY(await_wait(port, run));
+  return await_total(port, run, iterations);
 }
 
-/// From the signal until the run's next call has taken effect.
+/// Not measured, and therefore without fsync: an iteration is three consecutive commits.
+result<void> prepare_old_run(const bench_options& options, std::uint64_t iterations) {
+  BV_ASSIGN(auto nodes, start_workflow_node(options, "os"));
+  BV_TRY(run_loop(nodes[0].place().http_port, "loop-old", iterations));
+  return nodes.stop(std::chrono::minutes{1});
+}
+
+/// From the signal until the run's next call has taken effect. Returns once the run waits again, so that its remaining
+/// commits do not delay the next measurement. `total` counts the resumes of all runs, including this one.
 result<double> resume_ms(std::uint16_t port, const std::string& run, std::uint64_t total) {
   const auto began = std::chrono::steady_clock::now();
   BV_TRY(ask_once(port, http_request("POST /api/sagas/" + run + "/signals/go", "boss", "{}")));
-  BV_TRY(await_iterations(port, run, total));
-  return std::chrono::duration<double, std::milli>(std::chrono::steady_clock::now() - began).count();
+  BV_TRY(await_total(port, "resumed", total));
+  const std::chrono::duration<double, std::milli> elapsed = std::chrono::steady_clock::now() - began;
+  let_pass(between_looks);
+  BV_TRY(await_wait(port, run));
+  return elapsed.count();
 }
 
 }  // namespace
 
 result<bench_result> run_workflow(const bench_options& options) {
-  BV_ASSIGN(auto nodes, start_workflow_node(options));
+  BV_ASSIGN(auto nodes, start_workflow_node(options, "fsync"));
   const auto port = nodes[0].place().http_port;
 
   std::uint64_t started = 0, sum_of_outputs = 0;
@@ -158,24 +187,30 @@ result<bench_result> run_workflow(const bench_options& options) {
 }
 
 result<bench_result> run_workflow_resume(const bench_options& options) {
-  BV_ASSIGN(auto nodes, start_workflow_node(options));
-  auto& node = nodes[0];
-  const auto port = node.place().http_port;
   const auto iterations = std::max<std::uint64_t>(1, options.scale / 10);
   const auto restarts = std::max<std::uint64_t>(1, static_cast<std::uint64_t>(options.seconds));
-  BV_TRY(run_loop(port, "loop-old", iterations));
+  BV_TRY(prepare_old_run(options, iterations));
+  BV_ASSIGN(auto nodes, start_workflow_node(options, "fsync"));
+  auto& node = nodes[0];
+  const auto port = node.place().http_port;
+  BV_TRY(run_loop(port, "loop-warm-up", 1));
   std::vector<double> old_ms, new_ms;
+  std::uint64_t resumes = 0;
   for (std::uint64_t round = 1; round <= restarts; ++round) {
-    const auto warm_up = fmt::format("loop-warm-{}", round), fresh = fmt::format("loop-new-{}", round);
-    BV_TRY(run_loop(port, warm_up, 1));
+    const auto fresh = fmt::format("loop-new-{}", round);
     BV_TRY(run_loop(port, fresh, 1));
     node.kill();
     BV_TRY(node.start());
     BV_TRY(node.wait_until_ready(std::chrono::minutes{1}));
-    BV_TRY(resume_ms(port, warm_up, 1));
-    BV_ASSIGN(old_ms.emplace_back(), resume_ms(port, "loop-old", round));
-    BV_ASSIGN(new_ms.emplace_back(), resume_ms(port, fresh, 1));
+    BV_TRY(ask_once(port, http_request("GET /api/sagas?limit=1", "boss")));  // waits for the read models
+    BV_TRY(resume_ms(port, "loop-warm-up", ++resumes));
+    const bool old_first = round % 2 == 1;
+    for (const bool is_old : {old_first, !old_first}) {
+      BV_ASSIGN(const auto elapsed_ms, resume_ms(port, is_old ? "loop-old" : fresh, ++resumes));
+      (is_old ? old_ms : new_ms).push_back(elapsed_ms);
+    }
   }
+  BV_TRY(await_total(port, "resumed", resumes));
   std::ranges::sort(old_ms);
   std::ranges::sort(new_ms);
   bench_result report{.name = "workflow-resume",

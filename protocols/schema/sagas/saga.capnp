@@ -252,6 +252,7 @@ const sagaDefinitionUnknown :Bv.Rejection = (code = "saga_definition_unknown", w
 const sagaExists :Bv.Rejection = (code = "saga_exists", why = "Another saga already has this ID.");
 const sagaInputInvalid :Bv.Rejection = (code = "saga_input_invalid", why = "The input is not valid for this saga.");
 const sagaTooManyFollowers :Bv.Rejection = (code = "saga_too_many_followers", why = "The maximum number of sagas have joined this saga.");
+const sagaAwaitsItself :Bv.Rejection = (code = "saga_awaits_itself", why = "This saga already waits for the saga that would wait for it.");
 const sagaUnknown :Bv.Rejection = (code = "saga_unknown", why = "There is no such saga.");
 const sagaOver :Bv.Rejection = (code = "saga_over", why = "The saga has ended.");
 const sagaTooManySignals :Bv.Rejection = (code = "saga_too_many_signals", why = "The saga has the maximum number of pending signals.");
@@ -266,7 +267,7 @@ struct Command {
   union {
     start @0 :Start $Bv.internal
         $Bv.doc("Starts the saga. Idempotent.")
-        $Bv.rejects([.sagaDefinitionUnknown, .sagaExists, .sagaInputInvalid, .sagaTooManyFollowers]);
+        $Bv.rejects([.sagaDefinitionUnknown, .sagaExists, .sagaInputInvalid, .sagaTooManyFollowers, .sagaAwaitsItself]);
     advance @1 :Advance $Bv.internal $Bv.doc("Records progress reported by the supervisor.");
     receive @2 :Receive $Bv.scope("saga:manage") $Bv.sender(operator)
         $Bv.doc("Sends the saga a signal, which is kept until a step awaits it. A run's owner can also send its owner signals, with the scope saga:signal.")
@@ -281,13 +282,13 @@ struct Command {
         $Bv.rejects([.sagaUnknown, .sagaNotParked])
         $Bv.route(method = "POST", path = "/api/sagas/{id}/redrive", success = 202);
     discard @5 :Discard $Bv.scope("saga:manage") $Bv.sender(operator)
-        $Bv.doc("Discards a parked saga after the problem has been resolved manually.")
+        $Bv.doc("Discards a parked saga after the problem has been resolved manually. Also discards a workflow whose compensation waits for another saga.")
         $Bv.rejects([.sagaUnknown, .sagaNotParked])
         $Bv.route(method = "POST", path = "/api/sagas/{id}/discard");
     wake @6 :Wake $Bv.internal $Bv.doc("Sent by the saga's timers; no effect before they are due.");
     join @7 :Join $Bv.internal
         $Bv.doc("Subscribes another saga to this saga's outcome, and cancels this saga if that is still possible.")
-        $Bv.rejects([.sagaUnknown, .sagaTooManyFollowers]);
+        $Bv.rejects([.sagaUnknown, .sagaTooManyFollowers, .sagaAwaitsItself]);
     memberEnds @8 :MemberEnds $Bv.internal $Bv.doc("A saga that a step waits for has ended.");
     followersTold @9 :FollowersTold $Bv.internal;
     startRun @10 :StartRun $Bv.scope("saga:manage") $Bv.sender(operator)

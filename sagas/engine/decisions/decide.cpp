@@ -123,6 +123,12 @@ bool continues_state(const run::state& now, const run::advance& found) {
   return now.is_workflow && !undoing && within_step == std::holds_alternative<run::await_sagas>(*found.proposal);
 }
 
+/// Such a wait has no time limit and never parks the run, so only an operator can end a cycle of them.
+bool compensation_awaits_saga(const run::state& now) {
+  return now.is_workflow && now.status == run::status::compensating &&
+         std::ranges::any_of(workflow_branches(now), awaits_saga, &branch::asked);
+}
+
 }  // namespace
 
 decision on(const definitions& known, run::state& now, const run::advance& found, const runtime::context& about) {
@@ -175,8 +181,11 @@ decision on(const definitions&, run::state& now, const run::redrive&, const runt
 
 decision on(const definitions&, run::state& now, const run::discard& wish, const runtime::context& about) {
   if (now.status == run::status::unstarted) return unknown_saga();
-  if (now.status != run::status::parked) return rejected("saga_not_parked", "only a parked saga can be discarded");
   unfolding out(now);
+  if (compensation_awaits_saga(now))
+    out.happened(
+        run::parked{fault_of(error_kind::conflict, "cancelled", wish.reason, name_of_step(now)), {}, about.now});
+  if (now.status != run::status::parked) return rejected("saga_not_parked", "only a parked saga can be discarded");
   out.happened(run::discarded{wish.reason, about.now});
   return out.take();
 }
@@ -209,6 +218,7 @@ decision on(const definitions& known, run::state& now, const run::join& wish, co
   if (now.status == run::status::unstarted) return unknown_saga();
   unfolding out(now);
   if (!follows(now, wish.follower)) {
+    if (!wish.cancel) BV_TRY(check_not_awaiting(now, wish.follower));
     BV_TRY(check_room_for(now, wish.follower));
     out.happened(run::joined{wish.follower});
   }

@@ -62,6 +62,8 @@ const definition* newest_version(const definitions& known, const std::string& na
 result<void> check_cluster_upgraded(const runtime::facts& facts);
 bool follows(const run::state& now, const run::follower& follower);
 result<void> check_room_for(const run::state& now, const run::follower& follower);
+/// Error `saga_awaits_itself` if this is a workflow whose current step waits for the follower, so neither could end.
+result<void> check_not_awaiting(const run::state& now, const run::follower& follower);
 
 // signals.cpp
 

@@ -8,6 +8,7 @@
 #include "actors/runtime/upgrading.hpp"
 #include "base/sha256.hpp"
 #include "sagas/engine/decisions/decisions.hpp"
+#include "sagas/engine/workflow/plan.hpp"
 
 namespace bv::sagas::decisions {
 namespace {
@@ -54,7 +55,10 @@ decision start_again(const definitions& known, run::state& now, const run::start
   if (!same_saga || (!signal && !has_same_input(known, now, start, is_json)))
     return run::rejected("saga_exists", "another saga already has this id");
   if (signal) BV_TRY(check_signal(now, signal->name, signals_max, at));
-  if (start.follower) BV_TRY(check_room_for(now, *start.follower));
+  if (start.follower) {
+    BV_TRY(check_not_awaiting(now, *start.follower));
+    BV_TRY(check_room_for(now, *start.follower));
+  }
   unfolding out(now);
   if (start.follower) out.happened(run::joined{*start.follower});
   if (signal) deliver_signal(known, now, out, {signal->name, signal->payload, at});
@@ -137,6 +141,18 @@ result<void> check_room_for(const run::state& now, const run::follower& follower
       std::ranges::count_if(now.followers, [&](const auto& known) { return !is_superseded(known, follower); });
   if (std::cmp_less(staying, followers_max)) return {};
   return run::rejected("saga_too_many_followers", "the maximum number of sagas have joined this saga");
+}
+
+result<void> check_not_awaiting(const run::state& now, const run::follower& follower) {
+  if (!now.is_workflow || now.status != run::status::running || now.current == now.history.size()) return {};
+  // The function gets this step's timeout and can go on to end the run.
+  if (now.history[now.current].plan.returns_faults && now.step_timeout_at != timestamp{}) return {};
+  const auto awaits_follower = [&](const branch& one) {
+    const bool is_open = now.awaited_calls.empty() || std::ranges::binary_search(now.awaited_calls, one.number);
+    return is_open && awaits_saga(one.asked) && saga_id(one.asked.name, one.asked.id) == follower.saga;
+  };
+  if (std::ranges::none_of(workflow_branches(now), awaits_follower)) return {};
+  return run::rejected("saga_awaits_itself", follower.saga + " cannot wait for a run that waits for it");
 }
 
 decision on(const definitions& known, run::state& now, const run::start& cmd, const runtime::context& ctx) {

@@ -9,7 +9,7 @@ sagas_engine_test = executable('sagas_engine_test',
   'http/http_call_test.cpp',
   'schedules/rule_test.cpp',
   'released_runs_test.cpp', 'signals_test.cpp', 'workflow_crash_test.cpp', 'workflow_loop_test.cpp', 'workflow_test.cpp',
-  'workflow_faults_test.cpp', 'workflow_timeout_test.cpp',
+  'workflow_children_test.cpp', 'workflow_faults_test.cpp', 'workflow_timeout_test.cpp',
   include_directories: root_inc,
   dependencies: [test_dep, saga_world_dep, schema_compatibility_dep])
 test('sagas_engine', sagas_engine_test, suite: 'sagas/engine', timeout: 120)

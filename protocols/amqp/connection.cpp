@@ -21,6 +21,10 @@ error close_error(const broker_method& close) {
   return reason;
 }
 
+tl::unexpected<error> method_too_large(amqp_method_number_t method) {
+  return failure(error_kind::invalid, "amqp_protocol_error", std::string(amqp_method_name(method)) + " is too large");
+}
+
 error with_address(error problem, const std::string& address) {
   problem.message = address + ": " + problem.message;
   return problem;
@@ -78,8 +82,7 @@ connection::~connection() {
 
 template <class Fields>
 result<broker_method> connection::call(amqp_method_number_t method, Fields fields, amqp_method_number_t response) {
-  if (!output_.method(method, &fields))
-    return failure(error_kind::invalid, "amqp_protocol_error", std::string(amqp_method_name(method)) + " is too large");
+  if (!output_.method(method, &fields)) return method_too_large(method);
   return await(response);
 }
 
@@ -127,7 +130,14 @@ result<void> connection::log_in(const std::string& name, const std::string& pass
   return {};
 }
 
-result<void> connection::declare(const topology& wanted) {
+template <class Fields>
+result<void> connection::send_declaration(amqp_method_number_t method, Fields fields, amqp_method_number_t response) {
+  if (fields.nowait == 0) return call(method, fields, response).map([](const auto&) {});
+  if (!output_.method(method, &fields)) return method_too_large(method);
+  return {};
+}
+
+result<void> connection::create(const topology& wanted, bool nowait) {
   for (const auto& exchange : wanted.exchanges) {
     field_table arguments;
     if (!exchange.alternate.empty()) arguments.text("alternate-exchange", exchange.alternate);
@@ -135,14 +145,22 @@ result<void> connection::declare(const topology& wanted) {
                                          .type = as_amqp(exchange.type),
                                          .passive = exchange.type.empty(),
                                          .durable = 1,
+                                         .nowait = nowait,
                                          .arguments = arguments.view()};
-    BV_TRY(call(AMQP_EXCHANGE_DECLARE_METHOD, fields, AMQP_EXCHANGE_DECLARE_OK_METHOD));
+    BV_TRY(send_declaration(AMQP_EXCHANGE_DECLARE_METHOD, fields, AMQP_EXCHANGE_DECLARE_OK_METHOD));
   }
-  for (const auto& queue : wanted.queues) BV_TRY(declare_queue(queue));
+  for (const auto& queue : wanted.queues) BV_TRY(declare_queue(queue, nowait));
   for (const auto& [exchange, key, queue] : wanted.bindings) {
-    const amqp_queue_bind_t fields{0, as_amqp(queue), as_amqp(exchange), as_amqp(key)};
-    BV_TRY(call(AMQP_QUEUE_BIND_METHOD, fields, AMQP_QUEUE_BIND_OK_METHOD));
+    const amqp_queue_bind_t fields{0, as_amqp(queue), as_amqp(exchange), as_amqp(key), nowait};
+    BV_TRY(send_declaration(AMQP_QUEUE_BIND_METHOD, fields, AMQP_QUEUE_BIND_OK_METHOD));
   }
+  return {};
+}
+
+result<void> connection::redeclare(const topology& wanted) { return create(wanted, /*nowait=*/true); }
+
+result<void> connection::declare(const topology& wanted) {
+  BV_TRY(create(wanted, /*nowait=*/false));
   // RabbitMQ accepts this also if the binding or its queue does not exist.
   for (const auto& [exchange, key, queue] : wanted.stale_bindings) {
     const amqp_queue_unbind_t fields{0, as_amqp(queue), as_amqp(exchange), as_amqp(key)};
@@ -151,7 +169,7 @@ result<void> connection::declare(const topology& wanted) {
   return {};
 }
 
-result<void> connection::declare_queue(const queue_declaration& queue) {
+result<void> connection::declare_queue(const queue_declaration& queue, bool nowait) {
   field_table arguments;
   arguments.text("x-queue-type", "quorum");
   // With the default overflow behaviour, RabbitMQ silently falls back to at-most-once.
@@ -162,9 +180,9 @@ result<void> connection::declare_queue(const queue_declaration& queue) {
   if (!queue.dead_letter_key.empty()) arguments.text("x-dead-letter-routing-key", queue.dead_letter_key);
   if (queue.message_ttl_ms != 0) arguments.number("x-message-ttl", queue.message_ttl_ms);
   if (queue.single_active_consumer) arguments.flag("x-single-active-consumer");
-  const amqp_queue_declare_t fields{.queue = as_amqp(queue.name), .durable = 1, .arguments = arguments.view()};
-  BV_TRY(call(AMQP_QUEUE_DECLARE_METHOD, fields, AMQP_QUEUE_DECLARE_OK_METHOD));
-  return {};
+  const amqp_queue_declare_t fields{
+      .queue = as_amqp(queue.name), .durable = 1, .nowait = nowait, .arguments = arguments.view()};
+  return send_declaration(AMQP_QUEUE_DECLARE_METHOD, fields, AMQP_QUEUE_DECLARE_OK_METHOD);
 }
 
 result<void> connection::enable_confirms() {
@@ -186,6 +204,11 @@ result<void> connection::transfer(std::vector<broker_method>& received) {
 }
 
 result<void> connection::pump() {
+  // The process was suspended. Nothing is read, because the broker may have given the same messages to another node.
+  if (steady_now() - 2 * config_.heartbeat > next_heartbeat_) {
+    open_ = false;
+    return failure(error_kind::unavailable, "amqp_connection_lost", address_ + ": this node has missed two heartbeats");
+  }
   auto outcome = send();
   // The broker's reason for closing says more than the write that failed because of it.
   if (reading_ || !outcome)
@@ -196,11 +219,6 @@ result<void> connection::pump() {
 
 result<void> connection::send() {
   if (const auto now = steady_now(); now >= next_heartbeat_) {
-    // The broker may have given the messages that this node still holds to another one.
-    if (now - next_heartbeat_ > 2 * config_.heartbeat) {
-      open_ = false;
-      return failure(error_kind::unavailable, "amqp_connection_lost", "this node has missed two heartbeats");
-    }
     if (output_.unsent().empty()) output_.heartbeat();
     next_heartbeat_ = now + duration{config_.heartbeat} / 2;
   }

@@ -28,6 +28,8 @@ class connection {
   result<void> enable_confirms();
   result<void> consume(const std::string& queue, std::uint16_t prefetch);
 
+  /// Repeats a declaration without waiting, which creates what has been deleted since. transfer() reports a rejection.
+  result<void> redeclare(const topology& wanted);
   /// What is added here is sent by transfer().
   frame_writer& output() { return output_; }
   /// Sends and receives what it can without blocking, including heartbeats. It replaces the contents of `received`
@@ -44,7 +46,11 @@ class connection {
 
  private:
   result<void> log_in(const std::string& name, const std::string& password);
-  result<void> declare_queue(const queue_declaration& queue);
+  /// With `nowait`, the broker does not respond to these three.
+  result<void> create(const topology& wanted, bool nowait);
+  result<void> declare_queue(const queue_declaration& queue, bool nowait);
+  template <class Fields>
+  result<void> send_declaration(amqp_method_number_t method, Fields fields, amqp_method_number_t response);
   template <class Fields>
   result<broker_method> call(amqp_method_number_t method, Fields fields, amqp_method_number_t response);
   result<broker_method> await(amqp_method_number_t response);

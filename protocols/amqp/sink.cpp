@@ -57,8 +57,9 @@ class publisher final : public connector::sink {
   }
 
   result<void> publish_until_stopped(connection& link) {
-    BV_TRY(link.declare(topology_of(settings_)));
+    BV_TRY(link.declare(topology_));
     BV_TRY(link.enable_confirms());
+    if (!settings_.queue.empty()) redeclare_at_ = steady_now() + broker_->config.heartbeat;
     std::vector<const connector::message*> batch;
     std::vector<broker_method> received;
     while (!waiter_.stopping()) {
@@ -68,6 +69,7 @@ class publisher final : public connector::sink {
         batch.swap(queued_);
       }
       if (!refusal_) publish(batch, link.output());
+      BV_TRY(restore_queues(link));
       const auto transferred = link.transfer(received);
       for (const auto& method : received) handle(method);
       BV_TRY(transferred);
@@ -75,9 +77,19 @@ class publisher final : public connector::sink {
       const auto& blocked = link.blocked();
       report(blocked ? connector::sink_status{connector::sink_state::unavailable, blocked->code, blocked->message}
                      : connector::sink_status{});
-      waiter_.wait({link.interest()}, std::min(link.due(), fail_at_));
+      waiter_.wait({link.interest()}, std::min({link.due(), fail_at_, redeclare_at_}));
     }
     return {};
+  }
+
+  /// The broker tells no client that a retry queue or the dead-letter queue has been deleted. It silently holds the
+  /// messages that the partner rejects.
+  result<void> restore_queues(connection& link) {
+    const auto now = steady_now();
+    if (now < redeclare_at_) return {};
+    redeclare_at_ = now + broker_->config.heartbeat;
+    if (link.blocked()) return {};  // the declarations would accumulate
+    return link.redeclare(topology_);
   }
 
   void publish(std::span<const connector::message* const> batch, frame_writer& output) {
@@ -150,12 +162,13 @@ class publisher final : public connector::sink {
   connector::sink_status status_{connector::sink_state::connecting};
 
   // Used only by the thread.
+  const topology topology_ = topology_of(settings_);
   event_encoder encoder_;
   decoding_pool pool_;
   confirm_window<unconfirmed> window_;
   std::vector<connector::outcome> outcomes_;
   std::optional<error> refusal_;
-  instant fail_at_ = instant::max();
+  instant fail_at_ = instant::max(), redeclare_at_ = instant::max();
 
   std::thread thread_;
 };

@@ -7,6 +7,7 @@ import socket
 import subprocess
 import time
 import unittest
+from itertools import islice
 from pathlib import Path
 from typing import Any
 
@@ -130,6 +131,20 @@ class connectors_test(unittest.TestCase):
         self.assertEqual([properties.headers["x-death"][0][key] for key in ("queue", "reason", "count")], [self.name, "rejected", 3])
         self.assertGreater(times[1] - times[0], 0.9)
         self.assertGreater(times[2] - times[1], 1.9)
+
+    def test_deleted_retry_and_dead_letter_queues_are_declared_again(self) -> None:
+        node = self.start(self.outgoing(f"queue = '{self.name}'\nretry_delays = ['1s']"), heartbeat_s=1)
+        self.add_item()
+        eventually("the event has arrived", lambda: message_count(self.broker, self.name))
+        for queue in (self.name + ".retry.1", self.name + ".dead"):
+            self.channel.queue_delete(queue)
+        bindings = f'length(rabbit_binding:list_for_source(rabbit_misc:r(<<"/">>, exchange, <<"{self.name}.rejected">>)))'
+        for source in (bindings, bindings.replace(".rejected", ".rejected.first")):
+            eventually("the queue is bound again", lambda: self.broker.evaluate(source) == "{ok, 1}")
+        for delivery, _, _ in islice(self.channel.consume(self.name, inactivity_timeout=30), 2):
+            self.channel.basic_reject(delivery.delivery_tag, requeue=False)
+        take(self.broker, self.name + ".dead", 1)
+        self.assertIsNone(node.log_line("a connector is failing"))
 
     def test_binary_cloudevents_with_a_routing_key_of_the_entity(self) -> None:
         self.bind_queue("default.cart.ada")
@@ -280,12 +295,15 @@ class connectors_test(unittest.TestCase):
         node = self.start(self.incoming(), heartbeat_s=1)
         self.await_consumers(1)
         node.process.send_signal(signal.SIGSTOP)
+        stopped_at = time.monotonic()
         try:
             self.send(ADD_ITEM)  # without an ID, so the copy in the node's socket must not be applied
             self.await_consumers(0)
+            eventually("the node's own limit has passed too", lambda: time.monotonic() > stopped_at + 3)
         finally:
             node.process.send_signal(signal.SIGCONT)
         self.await_events(1)
+        eventually("the node has logged the reason", lambda: "this node has missed two heartbeats" in node.log)
 
     def test_a_blocked_connection_is_reported_and_delays_neither_commands_nor_a_stop(self) -> None:
         node = self.start(self.outgoing() + self.incoming(), heartbeat_s=1)

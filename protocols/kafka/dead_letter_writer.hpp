@@ -7,7 +7,8 @@
 
 namespace bv::kafka {
 
-/// Writes records that could not be applied to a dead-letter topic. The consumer's window bounds how many it holds.
+/// Writes records that could not be applied to a dead-letter topic. It holds those of the consumer's window, and
+/// those of revoked partitions that are still in flight. The producer's queue bounds both.
 class dead_letter_writer {
  public:
   explicit dead_letter_writer(std::unique_ptr<producer> made) : producer_(std::move(made)) {}

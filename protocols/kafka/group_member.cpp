@@ -1,6 +1,8 @@
 #include "protocols/kafka/group_member.hpp"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 
 #include "protocols/kafka/properties.hpp"
 
@@ -28,6 +30,15 @@ connector::inbound::header_list headers_of(const rd_kafka_message_t& message) {
   return headers;
 }
 
+duration session_timeout_of(const client& consumer) {
+  std::array<char, 16> digits{};
+  auto size = digits.size();
+  rd_kafka_conf_get(rd_kafka_conf(consumer.handle()), "session.timeout.ms", digits.data(), &size);
+  std::int64_t timeout_ms = 0;
+  std::from_chars(digits.data(), digits.data() + digits.size(), timeout_ms);
+  return std::chrono::milliseconds{timeout_ms};
+}
+
 result<void> require_success(rd_kafka_resp_err_t code) {
   if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return {};
   return failure(problem_of(code, rd_kafka_err2str(code)));
@@ -49,6 +60,7 @@ result<std::unique_ptr<group_member>> group_member::make(const settings& kafka, 
 group_member::group_member(const incoming_settings& incoming, connector::inbound::consumer& commands,
                            std::unique_ptr<client> made, std::unique_ptr<producer> dead_letters)
     : incoming_(incoming),
+      session_timeout_(session_timeout_of(*made)),
       commands_(commands),
       client_(std::move(made)),
       records_(client_->make_queue()),
@@ -62,6 +74,11 @@ group_member::~group_member() {
 }
 
 result<timestamp> group_member::turn(timestamp now) {
+  // The process was suspended, and librdkafka may not have noticed yet that the partitions have a new owner. That node
+  // can be so far ahead that entities no longer recognize the records that are held here.
+  if (const auto previous = std::exchange(last_turn_at_, now); !assigned_.empty() && now > previous + session_timeout_)
+    return failure(error_kind::unavailable, "kafka_group_stalled",
+                   "this node was suspended for longer than session.timeout.ms, and joins the group again");
   BV_TRY(follow_topics(now));
   while (const event_ptr event{rd_kafka_queue_poll(client_->events(), 0)}) BV_TRY(handle(event.get(), now));
   while (!release_deadline_ && commands_.room() > 0) {

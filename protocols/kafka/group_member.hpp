@@ -56,6 +56,7 @@ class group_member {
   result<void> finish_commit(rd_kafka_event_t* event, timestamp now);
 
   const incoming_settings incoming_;
+  const duration session_timeout_;
   connector::inbound::consumer& commands_;
   std::unique_ptr<client> client_;
   queue_ptr records_;
@@ -65,7 +66,7 @@ class group_member {
   std::map<std::pair<std::string_view, std::int32_t>, connector::inbound::partition_id> ids_;  ///< into `assigned_`
   connector::inbound::partition_id next_id_ = 0;
   std::vector<connector::inbound::position> committing_;
-  timestamp next_commit_at_;
+  timestamp next_commit_at_, last_turn_at_;
   std::optional<timestamp> joined_at_, joining_since_, release_deadline_, commit_waiting_since_;
   bool is_revoked_ = false;  ///< librdkafka waits for unassign()
   bool is_subscribed_ = false, is_leaving_ = false;

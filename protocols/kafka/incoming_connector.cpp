@@ -67,9 +67,9 @@ void incoming_connector::run(std::uint64_t seed) {
     if (member) member->reset();
     const auto rejoin_at =
         steady_time() + duration(std::uniform_int_distribution(delay.count() / 2, delay.count())(random));
-    do {
+    if (wait_until(steady_time())) return;  // serve() may already have consumed the wake-up of a stop
+    while (steady_time() < rejoin_at)
       if (wait_until(rejoin_at)) return;
-    } while (steady_time() < rejoin_at);
   }
 }
 

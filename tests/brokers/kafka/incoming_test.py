@@ -1,4 +1,5 @@
 """Records of other Kafka clients as commands: dead letters, offsets, pausing and the group's problems."""
+import signal
 import time
 import unittest
 
@@ -90,6 +91,22 @@ class IncomingTest(KafkaCase):
         self.assertNotIn("MAXPOLL", node.log)
         self.assertTrue(node.request("POST", "/api/bv/connectors/kafka.partner/resume", {}, "admin").ok)
         self.wait_for_version(node, 2)
+
+    @needs_mock
+    def test_a_node_that_was_suspended_drops_its_records_and_joins_again(self) -> None:
+        node = self.start_consumer()
+        self.kafka.produce(self.topic, [add_item_record("ada")])
+        self.wait_for_commit(1)
+        node.process.send_signal(signal.SIGSTOP)
+        try:
+            suspended_at = time.monotonic()
+            self.kafka.produce(self.topic, [add_item_record("ada")])
+            eventually("the session has timed out", lambda: time.monotonic() > suspended_at + 3.5)
+        finally:
+            node.process.send_signal(signal.SIGCONT)
+        self.assertIn("suspended", wait_for_problem(node, "partner", "kafka_group_stalled")["message"])
+        self.wait_for_commit(2)
+        self.assertEqual(cart_version(node, "ada"), 2)
 
     @needs_mock
     def test_problems_are_reported_until_they_end(self) -> None:

@@ -4,11 +4,12 @@ sources = files('node/protocol.cpp')
 # Webhooks use these too.
 access_sources += files(
   'delivery/delivery_worker.cpp', 'delivery/event_source.cpp', 'delivery/lane.cpp', 'delivery/start_points.cpp',
+  'node/task_thread.cpp', 'outbound/lag.cpp',
 )
 connector_sources += files(
-  'headers.cpp', 'settings.cpp', 'node/service.cpp', 'node/task_thread.cpp',
+  'headers.cpp', 'settings.cpp', 'node/service.cpp',
   'entity/entity_link.cpp', 'entity/incoming_status.cpp', 'entity/undeclared_watch.cpp',
-  'outbound/envelopes.cpp', 'outbound/lag.cpp', 'outbound/outgoing_connector.cpp',
+  'outbound/envelopes.cpp', 'outbound/outgoing_connector.cpp',
 )
 connector_sources += files(
   'inbound/command_sender.cpp', 'inbound/consumer.cpp', 'inbound/offset_tracker.cpp', 'inbound/record.cpp',

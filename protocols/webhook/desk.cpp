@@ -1,6 +1,7 @@
 #include "protocols/webhook/desk.hpp"
 
 #include "base/hash.hpp"
+#include "protocols/connector/delivery/retry_schedule.hpp"
 #include "protocols/edge/door/credentials.hpp"
 
 namespace bv::webhook {
@@ -34,10 +35,9 @@ std::optional<timestamp> desk::work(timestamp now, std::size_t under_way_max) {
   // While nothing may be sent, the courier's due events must not keep the thread awake.
   if (courier_due && (maker_.unauthorized || delivery_due))
     courier_due = std::max(*courier_due, now + after_failed_look);
-  std::optional<timestamp> first;
-  for (const auto& due : {look_due, delivery_due, courier_due})
-    if (due) first = std::min(*due, first.value_or(*due));
-  return first;
+  connector::keep_earliest(courier_due, look_due);
+  connector::keep_earliest(courier_due, delivery_due);
+  return courier_due;
 }
 
 std::optional<timestamp> desk::deliver(timestamp now, std::size_t under_way_max) {

@@ -3,63 +3,42 @@
 #include <algorithm>
 
 #include "actors/runtime/shard_of.hpp"
-#include "protocols/edge/door/credentials.hpp"
+#include "protocols/connector/delivery/retry_schedule.hpp"
 
 namespace bv::webhook {
 namespace {
 
 /// Requests under way. Each endpoint has its share for itself, and one at least: so none waits for another's receiver.
 constexpr std::size_t of_a_node_max = 512, of_an_endpoint_max = 32;
-constexpr std::chrono::seconds winding_up_max{2};
-
-runtime::event_kinds kinds_of(const runtime::event_interest& one) { return runtime::event_kinds::of({&one, 1}); }
 
 }  // namespace
 
-office::office(connector::event_store from, runtime::gateway& entities, const runtime::query_handler& list,
-               maker_check check_maker, const edge::environment& around)
-    : answers_(std::make_shared<connector::inbox>([this] { thread_.wake(); })),
-      client_(around.config.of<http_client::outbound_settings>()),
-      place_{from, entities, client_, *answers_, around.warn, std::move(check_maker)},
-      roster_(entities, from.log, list, *answers_),
-      wakes_for_(kinds_of(roster::interest(false))),
-      thread_(
-          from.log,
-          [this](const runtime::event_kinds& grown) {
-            const std::lock_guard lock(guard_);
-            return wakes_for_.may_share(grown);
-          },
-          [this] { return turn(); }) {
-  thread_.wake();
-}
+office::office(const office_host& host, std::function<void()> wake)
+    : answers_(std::make_shared<connector::inbox>(std::move(wake))),
+      client_(host.environment.config.of<http_client::outbound_settings>()),
+      place_{host.store, host.entities, client_, *answers_, host.environment.warn, host.check_maker},
+      roster_(host.entities, host.store.log, host.list, *answers_),
+      metrics_(host.metrics) {}
 
-void office::stop() {
-  answers_->close();
-  thread_.stop();
-}
-
-std::optional<duration> office::turn() {
+std::optional<timestamp> office::turn(timestamp now) {
   answers_->work_off();
-  const auto now = edge::machine_time();
   staff_desks(now);
-  listen_for_desks();
 
   const auto here = std::ranges::count_if(endpoints_, [](const auto& one) { return one.second.here != nullptr; });
   const auto share = std::clamp<std::size_t>(of_a_node_max / std::max<std::size_t>(here, 1), 1, of_an_endpoint_max);
-  const bool ending = winds_up_;
-  auto first = roster_.wakes_at();
-  bool all_rest = true;
-  for (const auto& [name, one] : endpoints_) {
-    if (!one.here) continue;
-    if (const auto due = one.here->work(now, ending ? 0 : share)) first = std::min(*due, first.value_or(*due));
-    all_rest = all_rest && (!ending || !one.here->at_work() || one.here->at_work()->rests());
-  }
-  if (ending && all_rest && wound_up_) std::exchange(wound_up_, {})->set_value();
+  auto due = roster_.wakes_at();
+  for (const auto& [name, one] : endpoints_)
+    if (one.here) connector::keep_earliest(due, one.here->work(now, ending_ ? 0 : share));
+  collect_interests();
+  metrics_.update(count());
+  return ending_ ? std::nullopt : due;
+}
 
-  auto counted = count();
-  const std::lock_guard lock(guard_);
-  figures_ = std::move(counted);
-  return first && !ending ? std::optional(std::max(*first - now, duration{})) : std::nullopt;
+bool office::rests() const {
+  return std::ranges::all_of(endpoints_, [](const auto& entry) {
+    const auto& here = entry.second.here;
+    return !here || !here->at_work() || here->at_work()->rests();
+  });
 }
 
 void office::staff_desks(timestamp now) {
@@ -79,20 +58,16 @@ void office::staff_desks(timestamp now) {
   }
 }
 
-/// Before the desks read: what is committed after that wakes the thread.
-void office::listen_for_desks() {
-  auto kinds = kinds_of(roster::interest(!endpoints_.empty()));
-  if (!endpoints_.empty())
-    for (const auto& interest : roster::rights_interests()) kinds.add(kinds_of(interest));
+void office::collect_interests() {
+  interests_.clear();
+  if (!endpoints_.empty()) interests_ = roster::rights_interests();
   for (const auto& [name, one] : endpoints_)
     if (const auto* const working = one.here ? one.here->at_work() : nullptr; working && working->sends())
-      for (const auto& interest : working->interests()) kinds.add(kinds_of(interest));
-  const std::lock_guard lock(guard_);
-  wakes_for_ = kinds;
+      interests_.insert(interests_.end(), working->interests().begin(), working->interests().end());
 }
 
-office::figures office::count() const {
-  figures made{place_.counted};
+delivery_metrics::figures office::count() const {
+  delivery_metrics::figures made{place_.counted};
   for (const auto& [name, one] : endpoints_) {
     if (!one.here || !one.here->at_work()) continue;
     ++made.endpoints[one.here->state().status];
@@ -102,9 +77,14 @@ office::figures office::count() const {
   return made;
 }
 
-void office::measure(edge::metrics& page) const {
+void delivery_metrics::update(figures latest) {
+  const std::lock_guard lock(mutex_);
+  figures_ = std::move(latest);
+}
+
+void delivery_metrics::measure(edge::metrics& page) const {
   using enum endpoint::webhook_status;
-  std::unique_lock lock(guard_);
+  std::unique_lock lock(mutex_);
   auto now = figures_;
   lock.unlock();
   const auto number = [](std::uint64_t count) { return static_cast<double>(count); };
@@ -119,12 +99,6 @@ void office::measure(edge::metrics& page) const {
       {{"active", now.endpoints[active]}, {"paused", now.endpoints[paused]}, {"disabled", now.endpoints[disabled]}});
   page.gauge("webhook_retrying", "Entities whose events are queued behind a failed delivery.", number(now.retrying));
   page.gauge("webhook_events_behind", "Lag of the slowest active endpoint, in log events.", number(now.behind_max));
-}
-
-void office::wind_up() {
-  if (winds_up_.exchange(true)) return;
-  thread_.wake();
-  end_.wait_for(winding_up_max);
 }
 
 }  // namespace bv::webhook

@@ -4,12 +4,16 @@
 
 #include <algorithm>
 
+#include "protocols/connector/node/task_thread.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
+#include "protocols/webhook/lag.hpp"
 #include "protocols/webhook/office.hpp"
 #include "protocols/webhook/vetting.hpp"
 
 namespace bv::webhook {
 namespace {
+
+constexpr std::chrono::seconds winding_up_max{2};
 
 class service final : public edge::service {
  public:
@@ -21,6 +25,7 @@ class service final : public edge::service {
     if (list == node.queries.end()) return {};  // the program does not host the domain
     auto& checks = how.guarded.with;
     list_ = *list;
+    *list = with_lag(list_, node.events, contracts_.emplace(node.aggregates));
     log_ = &node.events;
     keys_ = checks.keys;
     current_rights_ = checks.current_rights;
@@ -36,33 +41,35 @@ class service final : public edge::service {
 
   result<void> serve(edge::door& in) override {
     door_ = &in;
-    if (list_)
-      office_.emplace(connector::event_store{*log_, in.contracts(), keys_}, *opened_, *list_,
-                      make_maker_check(in, current_rights_), around_);
+    if (!list_) return {};
+    const office_host host{{*log_, in.contracts(), keys_},        *opened_, *list_,
+                           make_maker_check(in, current_rights_), around_,  metrics_};
+    thread_.emplace(*log_, roster::interest(),
+                    [&host](std::function<void()> wake) { return std::make_unique<office>(host, std::move(wake)); });
     return {};
   }
 
   void measure(edge::metrics& page) const override {
-    if (office_) office_->measure(page);
+    if (thread_) metrics_.measure(page);
   }
 
   void drain() override {
-    if (office_) office_->wind_up();
-  }
-
-  void stop() override {
-    if (office_) office_->stop();
+    if (!thread_) return;
+    thread_->wind_up();
+    thread_->stop(std::chrono::steady_clock::now() + winding_up_max);
   }
 
  private:
   const edge::environment around_;
-  std::shared_ptr<const runtime::query_handler> list_;
+  std::shared_ptr<const runtime::query_handler> list_;  ///< without the lag
+  std::optional<edge::contract_book> contracts_;
   runtime::event_log* log_ = nullptr;
   std::shared_ptr<edge::personal_keys> keys_;
   edge::rights_lookup current_rights_;
   std::unique_ptr<runtime::gateway> opened_;
   edge::door* door_ = nullptr;
-  std::optional<office> office_;
+  delivery_metrics metrics_;
+  std::optional<connector::task_thread> thread_;
 };
 
 }  // namespace

@@ -11,13 +11,13 @@ namespace bv::webhook {
 roster::roster(runtime::gateway& entities, runtime::event_log& log, const runtime::query_handler& list,
                connector::inbox& answers)
     : entities_(entities), log_(log), list_(list), answers_(answers), followed_(rights_interests()) {
-  followed_.insert(followed_.begin(), interest(true));
+  followed_.insert(followed_.begin(), interest());
 }
 
-runtime::event_interest roster::interest(bool there_are_some) {
+runtime::event_interest roster::interest() {
   using namespace webhooks::endpoint;
-  if (!there_are_some) return runtime::interest_in<contract, created>();
-  return runtime::interest_in<contract, created, aimed, rotated, paused, resumed, replay_asked, removed>();
+  return runtime::interest_in<contract, created, aimed, rotated, paused, resumed, replay_asked, replay_cancelled,
+                              dead_letters_discarded, removed>();
 }
 
 std::vector<runtime::event_interest> roster::rights_interests() {
@@ -56,7 +56,7 @@ std::vector<entity_key> roster::touched(timestamp now) {
 void roster::ask_for_all() {
   at_ = ends_of(log_);
   entities_.when_current({}, answers_.handler([this](const result<void>& current) {
-    has_failed_ |= !current.and_then([this] { return list_all(); });
+    if (!current.and_then([this] { return list_all(); })) has_failed_ = true;
   }));
 }
 
@@ -68,6 +68,7 @@ result<void> roster::list_all() {
     BV_TRY(decode(answer, page));
     for (const auto& row : page.items)
       found_.push_back(entity_key::trusted(row.tenant, followed_.front().type, row.id));
+    has_failed_ |= page.rebuilding;  // the listed endpoints start now, and the list is read again for the others
     query.cursor = page.next_cursor;
   } while (query.cursor);
   return {};

@@ -26,8 +26,8 @@ class roster {
   /// When it wants to be asked although the log has not grown.
   [[nodiscard]] std::optional<timestamp> wakes_at() const { return wakes_at_; }
 
-  /// The events that it follows; while there is no endpoint, only one can come.
-  static runtime::event_interest interest(bool there_are_some);
+  /// The events of endpoints that it follows.
+  static runtime::event_interest interest();
   /// The events that take_rights_changed() reports.
   static std::vector<runtime::event_interest> rights_interests();
 

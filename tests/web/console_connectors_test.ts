@@ -80,4 +80,12 @@ test("a connector and a webhook endpoint are listed and operated", async () => {
   await act("Pause");
   await page.getByRole("button", { name: "Resume" }).waitFor();
   assert.equal((await api(node, "dev", "GET", `/api/webhooks/${endpoint}`))["status"], "paused");
+  await api(node, "dev", "PUT", `/api/webhooks/${endpoint}`, { url: `http://${node.address}/hook`, events: ["product.created"] });
+  await createProduct("small-3", "");
+  await page.getByText(/^\d+ events?, from /).waitFor();
+  await press(page, "Replay");
+  await page.getByLabel("From the beginning of the log").check();
+  await confirm("Replay");
+  await act("Cancel replay");
+  await page.getByRole("button", { name: "Replay", exact: true }).waitFor();
 });

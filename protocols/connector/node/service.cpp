@@ -75,9 +75,9 @@ class connector_service final : public edge::service, public registry {
     std::set<std::string> declared;
     for (const auto& [id, make] : makers_) {
       declared.insert(id);
-      threads_[id] = std::make_unique<task_thread>(host_->store.log, make);
+      threads_[id] = std::make_unique<task_thread>(host_->store.log, control_events(), make);
     }
-    watch_.emplace(host_->store.log, [&](std::function<void()> wake) {
+    watch_.emplace(host_->store.log, control_events(), [&](std::function<void()> wake) {
       return std::make_unique<undeclared_watch>(*host_, *list_, declared, std::move(wake));
     });
     return {};

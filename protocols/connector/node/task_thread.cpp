@@ -1,6 +1,7 @@
 #include "protocols/connector/node/task_thread.hpp"
 
-#include "protocols/connector/entity/entity_link.hpp"
+#include <algorithm>
+
 #include "protocols/edge/door/credentials.hpp"
 
 namespace bv::connector {
@@ -9,15 +10,14 @@ namespace {
 /// A connector's cursor also has to pass the events that it does not send, or each search for its lag gets longer.
 constexpr std::size_t ignored_batches_max = 1024;
 
-runtime::event_kinds control_kinds() {
-  const auto interest = control_events();
-  return runtime::event_kinds::of({&interest, 1});
+bool is_same_interest(const runtime::event_interest& left, const runtime::event_interest& right) {
+  return left.type == right.type && left.ordinals == right.ordinals;
 }
 
 }  // namespace
 
-task_thread::task_thread(runtime::event_log& log, const task_maker& make)
-    : control_kinds_(control_kinds()),
+task_thread::task_thread(runtime::event_log& log, const runtime::event_interest& control, const task_maker& make)
+    : control_kinds_(runtime::event_kinds::of({&control, 1})),
       thread_(
           log, [this](const runtime::event_kinds& grown) { return wakes_for(grown); }, [this] { return turn(); }) {
   auto task = make([this] { thread_.wake(); });
@@ -44,7 +44,8 @@ std::optional<duration> task_thread::turn() {
   const auto due = task_->turn(edge::machine_time());
   const auto figures = task_->figures();
   const auto sent = task_->sent_events();
-  const auto sent_kinds = sent.empty() ? std::nullopt : std::optional(runtime::event_kinds::of(sent));
+  const bool sent_changed = !std::ranges::equal(sent, sent_, is_same_interest);
+  if (sent_changed) sent_.assign(sent.begin(), sent.end());
   if (ending && task_->rests()) task_.reset();
 
   const std::lock_guard lock(mutex_);
@@ -52,8 +53,10 @@ std::optional<duration> task_thread::turn() {
   ignored_batches_ = 0;
   has_ended_ = !task_;
   if (has_ended_) ended_.notify_all();
-  // An event that was committed during this turn has not woken the thread if it was not listening yet.
-  if (!std::exchange(sent_kinds_, sent_kinds) && sent_kinds) return duration{};
+  if (sent_changed) {
+    sent_kinds_ = sent_.empty() ? std::nullopt : std::optional(runtime::event_kinds::of(sent_));
+    return duration{};  // an event of a new kind that was committed during this turn has not woken the thread
+  }
   return due ? std::optional(std::max(*due - edge::machine_time(), duration{})) : std::nullopt;
 }
 

@@ -5,6 +5,7 @@
 #include <condition_variable>
 #include <memory>
 #include <mutex>
+#include <vector>
 
 #include "actors/runtime/log/log_thread.hpp"
 #include "protocols/connector/entity/connector_task.hpp"
@@ -17,8 +18,8 @@ class task_thread {
  public:
   using task_maker = std::function<std::unique_ptr<connector_task>(std::function<void()> wake)>;
 
-  /// `log` must outlive it.
-  task_thread(runtime::event_log& log, const task_maker& make);
+  /// `log` must outlive it. The events of `control` always cause a turn.
+  task_thread(runtime::event_log& log, const runtime::event_interest& control, const task_maker& make);
   ~task_thread() { thread_.stop(); }
 
   [[nodiscard]] connector_figures figures() const;
@@ -39,6 +40,7 @@ class task_thread {
   std::size_t ignored_batches_ = 0;
   connector_figures figures_;
   bool started_ = false, has_ended_ = false;
+  std::vector<runtime::event_interest> sent_;  ///< the source of `sent_kinds_`; used only by the thread
   runtime::log_thread thread_;
   std::unique_ptr<connector_task> task_;  ///< last, because it wakes the thread until it is destroyed
 };

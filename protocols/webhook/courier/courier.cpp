@@ -35,23 +35,6 @@ result<void> write_webhook_body(std::string& out, const connector::outgoing_even
   return {};
 }
 
-/// The events that the endpoint names, of the types that its maker was permitted to read.
-std::vector<runtime::event_interest> interests_of(const endpoint::state& state, const edge::contract_book& contracts) {
-  auto heard = contracts.all();
-  std::erase_if(heard, [&](const auto* contract) {
-    return !connector::may_be_sent(*contract) || !std::ranges::count(state.hears, contract->name());
-  });
-  std::vector<runtime::event_interest> interests;
-  // One by one: a name that means nothing in this version takes nothing from the others.
-  for (const auto& name : state.events)
-    if (const auto found = schema::find_events(heard, {name}))
-      for (const auto& [contract, events] : *found) {
-        auto& interest = interests.emplace_back(runtime::event_interest{contract->name()});
-        for (const auto* event : events) interest.ordinals.push_back(event->ordinal);
-      }
-  return interests;
-}
-
 std::string without_tenant(const std::string& entity) { return entity.substr(entity.find('/') + 1); }
 
 model::progress worker_progress(const endpoint::progress& stored, const std::string& tenant) {
@@ -79,17 +62,36 @@ model::state worker_state(const endpoint::state& stored, const std::string& tena
                      .replayed = worker_progress(stored.replayed, tenant),
                      .round = stored.round};
   if (const auto& replay = stored.replay)
-    state.replay = model::replay_window{replay->after.value_or(""), replay->since, replay->before, replay->only_missed};
+    state.replay = model::replay_window{replay->after.value_or(""), replay->since, replay->before, replay->only_missed,
+                                        replay->ids};
   for (const auto& missed : stored.missed) state.dead_letters.put({missed.id});
   return state;
 }
 
 }  // namespace
 
+std::vector<runtime::event_interest> interests_of(const std::vector<std::string>& filters,
+                                                  const std::vector<std::string>& readable_types,
+                                                  const edge::contract_book& contracts) {
+  auto heard = contracts.all();
+  std::erase_if(heard, [&](const auto* contract) {
+    return !connector::may_be_sent(*contract) || !std::ranges::count(readable_types, contract->name());
+  });
+  std::vector<runtime::event_interest> interests;
+  // One by one: a name that means nothing in this version takes nothing from the others.
+  for (const auto& name : filters)
+    if (const auto found = schema::find_events(heard, {name}))
+      for (const auto& [contract, events] : *found) {
+        auto& interest = interests.emplace_back(runtime::event_interest{contract->name()});
+        for (const auto* event : events) interest.ordinals.push_back(event->ordinal);
+      }
+  return interests;
+}
+
 result<std::unique_ptr<courier>> courier::make(connector::event_store from, std::string tenant,
                                                const endpoint::state& state, std::uint64_t seed) {
   std::unique_ptr<courier> made(new courier(std::move(tenant), state.quiet_until));
-  runtime::event_selection selection{interests_of(state, from.contracts), made->tenant_};
+  runtime::event_selection selection{interests_of(state.events, state.hears, from.contracts), made->tenant_};
   const connector::worker_options options{.limits = {.keeps_order = false, .window_bytes = SIZE_MAX},
                                           .failing_since = state.failing_since,
                                           .last_failure_at = state.last_failure_at,

@@ -25,6 +25,11 @@ struct outcome {
   std::string problem = {};  ///< why none came
 };
 
+/// The events that an endpoint's filters select, of the types that its maker was permitted to read.
+std::vector<runtime::event_interest> interests_of(const std::vector<std::string>& filters,
+                                                  const std::vector<std::string>& readable_types,
+                                                  const edge::contract_book& contracts);
+
 /// The delivery worker of one endpoint. It adds what only webhooks have: their body, the meaning of HTTP responses, the
 /// list of attempts, and the format of their stored state. It has no socket, no thread and no clock.
 class courier {

@@ -151,7 +151,7 @@ class OperationsTest(KafkaCase):
         self.node = self.start_node(self.kafka.table() + f'[kafka.out.carts]\nevents = ["cart"]\ntopic = "{topic}"\n', **AT_HOME)
         webhook = "webhook." + Endpoint(self.node, receiver.url, ["cart"]).id
         self.add_item(self.node, "ada")
-        self.wait_until(webhook, delivered=1, target=receiver.url, deadLetters=0)
+        self.wait_until(webhook, delivered=1, target=receiver.url, deadLetters=0, lagEvents=0)
         self.bv("connectors", "replay", webhook, "--from-beginning")
         self.wait_until(webhook, delivered=2, replaying=False)
         self.wait_until("kafka.carts", delivered=1)
@@ -178,13 +178,21 @@ class OperationsTest(KafkaCase):
         receiver.answers = lambda _: answer(410)
         self.bv("connectors", "resume", webhook)
         self.add_item(self.node, "ada")
-        self.wait_until(webhook, status="disabled", problem={"code": "gone"})
+        disabled = self.wait_until(webhook, status="disabled")
+        self.assertEqual(disabled["problem"]["code"], "gone")
+        self.assertGreater(disabled["lagEvents"], 0)
+        self.assertRegex(self.bv("connectors", "list"), r"disabled +[1-9]\d* +2 +1 +0 +gone")
+        script = "local row = connectors().items[2] print(row.problem.code, row.lagEvents > 0, row.oldestPendingAt ~= nil, row.deadLetters)"
+        self.assertEqual(self.bv("repl", "-", script=script).split(), ["gone", "true", "true", "0"])
         self.assertEqual(self.rows("deadletters", "list", webhook), [])
         self.bv("connectors", "deadletters", "retry", webhook)
-        history = self.node.request("GET", f"/api/actors/bv_webhook/{webhook.removeprefix('webhook.')}/events").json["items"]
-        self.assertEqual([event["payload"]["replay"]["onlyMissed"] for event in history if "replay_asked" in event["eventType"]], [False, True])
-        for arguments in ["deadletters", "retry", webhook, "0-1"], ["deadletters", "discard", webhook, "--all"], ["cancel-replay", webhook]:
-            self.assertIn("webhook_unsupported", self.bv("connectors", *arguments, code=2))
+        self.bv("connectors", "deadletters", "discard", webhook, "--all")
+        for action in "retry", "discard":
+            self.assertIn("dead_letter_unknown", self.bv("connectors", "deadletters", action, webhook, "0-1", code=1))
+        self.bv("repl", "-", script=f'connector("{webhook}"):replay{{from_beginning = true}}')
+        self.wait_until(webhook, replaying=True)
+        self.bv("connectors", "cancel-replay", webhook)
+        self.wait_until(webhook, replaying=False)
         self.bv("connectors", "delete", webhook)
         self.assertIn("webhook_unknown", self.bv("connectors", "show", webhook, code=1))
 

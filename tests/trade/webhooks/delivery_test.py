@@ -1,5 +1,6 @@
 """What a partner gets of a real node, judged by the standard's own library."""
 # covers: protocols/webhook/signer.cpp, protocols/webhook/vetting.cpp, actors/domains/webhooks/views/endpoints.cpp, actors/domains/webhooks/domain.cpp
+# covers: protocols/webhook/lag.cpp
 import json
 import os
 import subprocess
@@ -111,6 +112,33 @@ class delivery_test(with_receivers):
         self.assertEqual({one.body for one in came[:50]}, {one.body for one in came[50:]})
         release.set()
         slow.wait_for(50)
+
+    def test_the_list_shows_the_lag_of_a_paused_and_of_a_failing_endpoint(self) -> None:
+        (far, endpoint), (_, idle) = self.endpoint("cart"), self.endpoint("payment")
+
+        def listed(webhook: Endpoint) -> dict[str, object]:
+            [row] = self.node.request("GET", f"/api/webhooks?webhook={webhook.id}").json["items"]
+            return dict(row)
+
+        eventually("delivery has started", lambda: endpoint.get()["live"]["cursor"] and idle.get()["live"]["cursor"])
+        far.answers = lambda _: answer(500, "Retry-After: 3600")
+        add_item(self.node, "late")
+        [event] = self.node.request("GET", "/api/events?entity=cart/late").json["items"]
+        endpoint.wait_until(failed=1)
+        row = listed(endpoint)
+        self.assertEqual((row["problem"], row["retrying"], row["oldestPendingAt"]), ("failing", 1, event["occurredAt"]))
+        self.assertNotEqual(row["lagEvents"], 0)
+        self.assertEqual(row.keys() & {"hears", "live", "tenant"}, set())
+        self.assertEqual(listed(idle)["lagEvents"], 0)
+
+        far.answers = lambda _: TAKEN
+        endpoint.tell("/resume")
+        eventually("it has caught up", lambda: (listed(endpoint)["lagEvents"], listed(endpoint)["problem"]) == (0, ""))
+        endpoint.tell("/pause")
+        eventually("the node has paused it", lambda: b'bv_webhook_endpoints{status="paused"} 1' in self.node.request("GET", "/metrics").body)
+        add_item(self.node, "late")
+        self.assertNotEqual(listed(endpoint)["lagEvents"], 0)
+        self.assertEqual(self.node.request("GET", "/api/webhooks?webhook=other").json["items"], [])
 
     def test_what_is_wrong_is_said_at_once(self) -> None:
         sound = {"url": "https://partner.invalid/", "events": ["cart"], "secret": new_secret()}

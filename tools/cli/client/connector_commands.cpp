@@ -14,8 +14,6 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::string_view webhook_id_prefix = "webhook.";
-/// An endpoint's replay has no `fromBeginning`, and the time 0 counts as absent.
-constexpr std::string_view before_all_events = "1970-01-01T00:00:01Z";
 
 bool names_webhook(const connector_options& options) { return options.id.starts_with(webhook_id_prefix); }
 
@@ -28,10 +26,6 @@ result<void> ask_connector(rpc::node_client& node, const connector_options& opti
                            const json::object& fields, const client_manner& how) {
   return run_ask(node, {.entity = connector_entity(options), .command = command, .fields = json::serialize(fields)},
                  how);
-}
-
-tl::unexpected<error> not_for_webhooks(std::string message) {
-  return failure(error_kind::invalid, "webhook_unsupported", std::move(message));
 }
 
 tl::unexpected<error> no_such_connector(const connector_options& options) {
@@ -52,26 +46,20 @@ std::string_view text_field(const json::object& object, std::string_view name) {
   return member && member->is_string() ? std::string_view(member->get_string()) : std::string_view();
 }
 
-/// `endpoint` is a row of ListWebhooks or an endpoint's state.
-json::object row_of_webhook(const std::string& id, const json::object& endpoint) {
-  json::object row{{"id", id}, {"direction", "outgoing"}, {"target", endpoint.at("url")}};
-  for (const auto* const name : {"events", "status", "delivered", "failed", "retrying"})
+/// `endpoint` is a row of ListWebhooks.
+json::object row_of_webhook(const json::object& endpoint) {
+  json::object row{{"id", std::string(webhook_id_prefix).append(text_field(endpoint, "id"))},
+                   {"direction", "outgoing"},
+                   {"target", endpoint.at("url")}};
+  for (const auto* const name : {"events", "status", "delivered", "failed", "retrying", "deadLetters", "replaying",
+                                 "lagEvents", "oldestPendingAt"})
     if (const auto* const member = endpoint.if_contains(name)) row[name] = *member;
+  const auto code = text_field(endpoint, "problem");
+  if (code.empty()) return row;
+  json::object problem{{"code", code}};
+  if (const auto* const since = endpoint.if_contains("failingSince")) problem["since"] = *since;
+  row["problem"] = std::move(problem);
   return row;
-}
-
-/// What only an endpoint's state has.
-void add_webhook_details(json::object& row, const json::object& state) {
-  const auto reason = text_field(state, text_field(state, "status") == "disabled" ? "disabledFor" : "pausedFor");
-  if (!reason.empty())
-    row["problem"] = json::object{{"code", reason}};
-  else if (const auto* const since = state.if_contains("failingSince"))
-    row["problem"] = json::object{{"code", "failing"}, {"since", *since}};
-  row["retrying"] =
-      state.at("live").at("retries").as_array().size() + state.at("replayed").at("retries").as_array().size();
-  row["deadLetters"] = state.at("missed").as_array().size();
-  row["replaying"] = state.contains("replay");
-  row["cursor"] = state.at("live").at("cursor");
 }
 
 /// The connector's row, with its replay, retries and last loss.
@@ -80,8 +68,11 @@ result<json::object> connector_details(rpc::node_client& node, const connector_o
   BV_ASSIGN(const auto state, read_connector(node, options, how));
   json::object details;
   if (names_webhook(options)) {
-    details = row_of_webhook(options.id, state);
-    add_webhook_details(details, state);
+    const json::object parameters{{"webhook", options.id.substr(webhook_id_prefix.size())}};
+    BV_ASSIGN(const auto rows, query_rows(node, "ListWebhooks", parameters, 1, how));
+    if (rows.empty()) return no_such_connector(options);
+    details = row_of_webhook(rows.front().as_object());
+    details["cursor"] = state.at("live").at("cursor");
   } else {
     BV_ASSIGN(const auto rows, query_rows(node, "ListBvConnectors", {}, options.count_max, how));
     const auto row = std::ranges::find(rows, std::string_view(options.id),
@@ -104,7 +95,7 @@ std::string connector_status_text(const json::object& row) {
 
 bool is_incoming_row(const json::object& row) { return text_field(row, "direction") == "incoming"; }
 
-/// The broker has an incoming connector's lag and dead letters, and an endpoint's row has neither.
+/// The broker has an incoming connector's lag and dead letters.
 json::object connector_table_row(const json::object& row) {
   const auto outgoing_count = [&](std::string_view name) {
     const auto* const count = row.if_contains(name);
@@ -175,10 +166,7 @@ result<void> run_connectors_list(rpc::node_client& node, const connector_options
   if (!endpoints) how.remark("webhook endpoints are not listed: " + describe(endpoints.error()));
 
   auto rows = connectors.value_or(json::array());
-  for (const auto& endpoint : endpoints.value_or(json::array())) {
-    const auto id = std::string(webhook_id_prefix).append(text_field(endpoint.as_object(), "id"));
-    rows.push_back(row_of_webhook(id, endpoint.as_object()));
-  }
+  for (const auto& endpoint : endpoints.value_or(json::array())) rows.push_back(row_of_webhook(endpoint.as_object()));
   rows.resize(std::min(rows.size(), options.count_max));
   if (!how.on.json)
     for (auto& row : rows) row = connector_table_row(row.as_object());
@@ -205,8 +193,7 @@ result<void> run_connectors_replay(rpc::node_client& node, const connector_optio
   if (!options.after.empty()) fields["after"] = options.after;
   if (!options.since.empty()) fields["since"] = options.since;
   if (!options.before.empty()) fields["before"] = options.before;
-  if (options.from_beginning && names_webhook(options)) fields["since"] = before_all_events;
-  if (options.from_beginning && !names_webhook(options)) fields["fromBeginning"] = true;
+  if (options.from_beginning) fields["fromBeginning"] = true;
   if (options.after.empty() && options.since.empty() && !options.from_beginning)
     return failure(error_kind::invalid, "replay_unbounded",
                    "specify where the replay starts: --after, --since or --from-beginning");
@@ -215,8 +202,6 @@ result<void> run_connectors_replay(rpc::node_client& node, const connector_optio
 
 result<void> run_connectors_cancel_replay(rpc::node_client& node, const connector_options& options,
                                           const client_manner& how) {
-  if (names_webhook(options))
-    return not_for_webhooks("a webhook endpoint's replay cannot be cancelled; a new replay replaces it");
   return ask_connector(node, options, "cancelReplay", {}, how);
 }
 
@@ -235,17 +220,11 @@ result<void> run_connectors_dead_letters(rpc::node_client& node, const connector
 }
 
 result<void> run_connectors_retry(rpc::node_client& node, const connector_options& options, const client_manner& how) {
-  if (!names_webhook(options))
-    return ask_connector(node, options, "replayDeadLetters", selected_dead_letters(options), how);
-  if (!options.event_ids.empty())
-    return not_for_webhooks("a webhook endpoint retries all its dead letters together; omit the event IDs");
-  return ask_connector(node, options, "replay", {{"onlyMissed", true}}, how);
+  return ask_connector(node, options, "replayDeadLetters", selected_dead_letters(options), how);
 }
 
 result<void> run_connectors_discard(rpc::node_client& node, const connector_options& options,
                                     const client_manner& how) {
-  if (names_webhook(options))
-    return not_for_webhooks("a webhook endpoint's dead letters cannot be discarded; it keeps the last 1,000");
   if (options.event_ids.empty() && !options.all)
     return failure(error_kind::invalid, "missing_field", "name the events to discard, or pass --all");
   return ask_connector(node, options, "discardDeadLetters", selected_dead_letters(options), how);

@@ -22,8 +22,7 @@ struct connector_options {
 /// Lists connectors, then webhook endpoints. If the caller may read only one of the two kinds, it lists that one.
 result<void> run_connectors_list(rpc::node_client& node, const connector_options& options, const client_manner& how);
 
-// Errors of the following: `connector_unknown`, `webhook_unknown`, the contracts' rejections, and
-// `webhook_unsupported` for what the contract of webhook endpoints does not offer.
+// Errors of the following: `connector_unknown`, `webhook_unknown` and the contracts' rejections.
 
 result<void> run_connectors_show(rpc::node_client& node, const connector_options& options, const client_manner& how);
 result<void> run_connectors_pause(rpc::node_client& node, const connector_options& options, const client_manner& how);

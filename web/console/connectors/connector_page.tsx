@@ -26,9 +26,9 @@ interface ControlProps {
 const windowOf = (typed: Typed): ReplayWindow =>
   ({ after: typed.maybe("after"), since: typed.instant("since"), before: typed.instant("before"), fromBeginning: typed.checked("fromBeginning") });
 
-function ReplayButton({ connector: { id, replaying }, commands: { replay, cancelReplay }, onDone }: ControlProps): JSX.Element {
-  return replaying && cancelReplay ? (
-    <CommandButton key="cancel" label="Cancel replay" title={`Cancel the replay of ${id}`} says="The replay is cancelled." onDone={onDone} send={(_, how) => cancelReplay(how)}>
+function ReplayButton({ connector: { id, replaying }, commands: { replay, send }, onDone }: ControlProps): JSX.Element {
+  return replaying ? (
+    <CommandButton key="cancel" label="Cancel replay" title={`Cancel the replay of ${id}`} says="The replay is cancelled." onDone={onDone} send={(_, how) => send("cancelReplay", how)}>
       <p>New events are still delivered.</p>
     </CommandButton>
   ) : (
@@ -122,39 +122,38 @@ const Retries = ({ connector: { retries } }: { connector: Details }): JSX.Elemen
 );
 
 /** For one dead letter, or for all of them. */
-function DeadLetterButtons({ event, commands: { retry, retryAll, discard }, onDone }: Omit<ControlProps, "connector"> & { event?: string }): JSX.Element {
+function DeadLetterButtons({ event, commands: { resolve }, onDone }: Omit<ControlProps, "connector"> & { event?: string }): JSX.Element {
   const which = event === undefined ? "all dead letters" : `event ${event}`, look = event === undefined ? {} : { of: event, class: "small" };
   return (
     <div class="row end">
       <CommandButton {...look} label={event === undefined ? "Retry all" : "Retry"} title={`Retry ${which}`} says="The retry has started." onDone={onDone}
-        send={(_, how) => (event !== undefined && retry ? retry(event, how) : retryAll(how))}>
+        send={(_, how) => resolve("replayDeadLetters", event, how)}>
         <p>An event leaves the list when it is delivered. It can arrive after later events of its entity.</p>
       </CommandButton>
-      {discard && (
-        <CommandButton {...look} label={event === undefined ? "Discard all" : "Discard"} title={`Discard ${which}?`} danger says="Discarded." onDone={onDone} send={(_, how) => discard(event, how)}>
-          <p>A discarded event is not sent, and retention may delete it.</p>
-        </CommandButton>
-      )}
+      <CommandButton {...look} label={event === undefined ? "Discard all" : "Discard"} title={`Discard ${which}?`} danger says="Discarded." onDone={onDone}
+        send={(_, how) => resolve("discardDeadLetters", event, how)}>
+        <p>A discarded event is not sent, and retention may delete it.</p>
+      </CommandButton>
     </div>
   );
 }
 
 function DeadLetters({ connector: { deadLetters }, ...control }: ControlProps): JSX.Element {
-  const { permitted, retry } = control.commands, perEvent = permitted && retry !== undefined;
+  const { permitted } = control.commands;
   return (
     <section class="stack">
       <div class="row apart"><h2>Dead letters</h2>{permitted && deadLetters.length > 0 && <DeadLetterButtons {...control} />}</div>
       {deadLetters.length === 0 ? <Empty>There are no dead letters.</Empty> : (
         <div class="list">
           <Table label="Dead letters, oldest first">
-            <thead><tr><th>Event</th><th>Entity</th><th>Reason</th>{perEvent && <th class="number">Actions</th>}</tr></thead>
+            <thead><tr><th>Event</th><th>Entity</th><th>Reason</th>{permitted && <th class="number">Actions</th>}</tr></thead>
             <tbody>
               {deadLetters.slice(0, shownDeadLettersMax).map(({ id, type, entity, reason, at }) => (
                 <tr key={id}>
                   <td class="unbroken"><code>{id}</code> {type}</td>
                   <td class="prose anywhere">{entity}</td>
                   <td class="prose anywhere">{reason ?? "The last attempt failed"} <span class="muted"><When at={at} /></span></td>
-                  {perEvent && <td class="number"><DeadLetterButtons event={id} {...control} /></td>}
+                  {permitted && <td class="number"><DeadLetterButtons event={id} {...control} /></td>}
                 </tr>
               ))}
             </tbody>

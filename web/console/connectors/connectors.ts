@@ -5,8 +5,6 @@ import type { Outcome } from "../../shared/use_answer";
 import { may } from "../../shared/who";
 
 const webhookPrefix = "webhook.", webhookPageSize = 200, webhookPagesMax = 5;
-/** An endpoint's replay has no `fromBeginning`, and the time 0 counts as absent. */
-const beforeAllEvents = "1970-01-01T00:00:01Z";
 
 export const connectorAddress = (id: string): string => `/console/connectors/${encodeURIComponent(id)}`;
 /** The endpoint's own ID, or undefined for a connector to a broker. */
@@ -22,7 +20,7 @@ export interface Summary {
   failed: number;
   problem?: { code: string; message?: string; node?: string; since?: string | undefined } | undefined;
   replaying?: boolean;
-  /** Absent where the node does not know it. */
+  /** Absent for an incoming connector. */
   lagEvents?: number | undefined;
   oldestPendingAt?: string | undefined;
   deadLetterCount?: number | undefined;
@@ -39,8 +37,8 @@ function summaryOfConnector({ direction, lagEvents, deadLetters, ...row }: BvCon
   return direction === "incoming" ? { ...row, incoming: true } : { ...row, incoming: false, lagEvents, deadLetterCount: deadLetters };
 }
 
-function summaryOfEndpoint(id: string, { url, events, status, delivered, failed }: Pick<Endpoints.WebhookRow, "url" | "events" | "status" | "delivered" | "failed">): Summary {
-  return { id: webhookPrefix + id, incoming: false, target: url, events, status, delivered, failed };
+function summaryOfEndpoint({ id, url, problem, failingSince, deadLetters, ...row }: Endpoints.WebhookRow): Summary {
+  return { ...row, id: webhookPrefix + id, incoming: false, target: url, deadLetterCount: deadLetters, problem: problem ? { code: problem, since: failingSince } : undefined };
 }
 
 async function listBrokerConnectors(signal: AbortSignal): Promise<Outcome<Summary[]>> {
@@ -56,20 +54,21 @@ export async function listConnectors(signal: AbortSignal): Promise<Outcome<Summa
   for (let pages = 0, cursor: string | undefined; pages === 0 || (cursor && pages < webhookPagesMax); ++pages) {
     const page = await node.query("ListWebhooks", { limit: webhookPageSize, cursor }, { signal });
     if (!page.ok) return page;
-    list.value.push(...page.value.items.map((row) => summaryOfEndpoint(row.id, row)));
+    list.value.push(...page.value.items.map(summaryOfEndpoint));
     cursor = page.value.nextCursor;
   }
   return list;
 }
 
+const unknownConnector = { ok: false, code: "connector_unknown", status: 404, detail: "there is no such connector" } as const;
+
 async function readEndpoint(id: string, signal: AbortSignal): Promise<Outcome<Details>> {
-  const state = await node.state(`bv_webhook/${id}`, { signal });
+  const [state, page] = await Promise.all([node.state(`bv_webhook/${id}`, { signal }), node.query("ListWebhooks", { webhook: id }, { signal })]);
   if (!state.ok) return state;
-  const { status, disabledFor, pausedFor, failingSince, live, replay, replayed, missed, lastLoss } = state.value;
-  const code = status === "disabled" ? disabledFor : pausedFor;
-  const problem = code ? { code } : failingSince ? { code: "failing", since: failingSince } : undefined;
-  const retries = [...live.retries, ...replayed.retries];
-  return { ok: true, value: { ...summaryOfEndpoint(id, state.value), problem, replaying: !!replay, cursor: live.cursor, lastLoss, retries, deadLetters: missed } };
+  if (!page.ok) return page;
+  const [row] = page.value.items, { live, replayed, missed, lastLoss } = state.value;
+  if (!row) return unknownConnector;
+  return { ok: true, value: { ...summaryOfEndpoint(row), cursor: live.cursor, lastLoss, retries: [...live.retries, ...replayed.retries], deadLetters: missed } };
 }
 
 export async function readConnector(id: string, signal: AbortSignal): Promise<Outcome<Details>> {
@@ -79,7 +78,7 @@ export async function readConnector(id: string, signal: AbortSignal): Promise<Ou
   if (!state.ok) return state;
   if (!list.ok) return list;
   const summary = list.value.find((row) => row.id === id), { live, replayed, lastLoss, deadLetters } = state.value;
-  if (!summary) return { ok: false, code: "connector_unknown", status: 404, detail: "there is no such connector" };
+  if (!summary) return unknownConnector;
   return { ok: true, value: { ...summary, cursor: live.cursor, lastLoss, retries: [...live.retries, ...replayed.retries], deadLetters } };
 }
 
@@ -94,35 +93,20 @@ type Sent = Promise<Outcome<unknown>>;
 
 export interface Commands {
   permitted: boolean;
-  send: (command: "pause" | "resume" | "remove", how: AskOptions) => Sent;
+  send: (command: "pause" | "resume" | "remove" | "cancelReplay", how: AskOptions) => Sent;
   replay: (window: ReplayWindow, how: AskOptions) => Sent;
-  retryAll: (how: AskOptions) => Sent;
-  /** An endpoint has none of these three. */
-  cancelReplay?: (how: AskOptions) => Sent;
-  retry?: (event: string, how: AskOptions) => Sent;
-  /** Undefined selects all. */
-  discard?: (event: string | undefined, how: AskOptions) => Sent;
+  /** Undefined selects all dead letters. */
+  resolve: (command: "replayDeadLetters" | "discardDeadLetters", event: string | undefined, how: AskOptions) => Sent;
 }
 
 export function commandsOf(id: string): Commands {
   const endpoint = endpointOf(id);
-  if (endpoint !== undefined) {
-    const entity = `bv_webhook/${endpoint}` as const;
-    return {
-      permitted: may("webhook:manage"),
-      send: (command, how) => node.ask(entity, command, {}, how),
-      replay: ({ fromBeginning, since, ...rest }, how) => node.ask(entity, "replay", { ...rest, since: since ?? (fromBeginning ? beforeAllEvents : undefined) }, how),
-      retryAll: (how) => node.ask(entity, "replay", { onlyMissed: true }, how),
-    };
-  }
-  const entity = `bv_connector/${id}` as const;
+  // Both contracts have these commands, with the same fields.
+  const entity = (endpoint === undefined ? `bv_connector/${id}` : `bv_webhook/${endpoint}`) as `bv_connector/${string}`;
   return {
-    permitted: may("bv_connector:manage"),
+    permitted: may(endpoint === undefined ? "bv_connector:manage" : "webhook:manage"),
     send: (command, how) => node.ask(entity, command, {}, how),
     replay: (window, how) => node.ask(entity, "replay", window, how),
-    retryAll: (how) => node.ask(entity, "replayDeadLetters", {}, how),
-    cancelReplay: (how) => node.ask(entity, "cancelReplay", {}, how),
-    retry: (event, how) => node.ask(entity, "replayDeadLetters", { ids: [event] }, how),
-    discard: (event, how) => node.ask(entity, "discardDeadLetters", event === undefined ? {} : { ids: [event] }, how),
+    resolve: (command, event, how) => node.ask(entity, command, event === undefined ? {} : { ids: [event] }, how),
   };
 }

@@ -44,6 +44,8 @@ struct Replay {
   since @1 :Int64 $Bv.instant $Bv.doc("Only events at or after this time.");
   before @2 :Int64 $Bv.instant $Bv.doc("Only events before this time.");
   onlyMissed @3 :Bool $Bv.doc("Only events whose delivery was abandoned.");
+  fromBeginning @4 :Bool $Bv.doc("Starts with the oldest retained event, unless after or since is given.");
+  ids @5 :List(Text) $Bv.internal;  # the missed events that replayDeadLetters has selected; empty for all
 }
 
 struct State $Bv.doc("A webhook endpoint and its delivery progress, without its secrets.")
@@ -109,6 +111,13 @@ struct Resume {
 }
 struct PauseUnauthorized { maker @0 :Text; makerKey @1 :Text; }
 struct Remove {}
+struct CancelReplay {}
+struct ReplayDeadLetters {
+  ids @0 :List(Text) $Bv.optional $Bv.ifAbsent("all missed events") $Bv.minLength(1) $Bv.maxLength(1000) $Bv.example("[\"3-1041\"]");
+}
+struct DiscardDeadLetters {
+  ids @0 :List(Text) $Bv.optional $Bv.ifAbsent("all missed events") $Bv.minLength(1) $Bv.maxLength(1000) $Bv.example("[\"3-1041\"]");
+}
 
 struct Report $Bv.doc("The delivery worker's progress since its last report.") {
   round @0 :UInt64 $Bv.doc("The round of the state that this report is based on.");
@@ -133,7 +142,9 @@ const insecureAddress :Bv.Rejection = (code = "insecure_address", why = "HTTPS i
 const unknownEvent :Bv.Rejection = (code = "unknown_event", why = "An event filter matches no deliverable event.");
 const badSecret :Bv.Rejection = (code = "bad_secret", why = "The secret must be whsec_ followed by 24 to 64 bytes in base64.");
 const badCursor :Bv.Rejection = (code = "bad_cursor", why = "The cursor does not belong to this event log.");
-const replayUnbounded :Bv.Rejection = (code = "replay_unbounded", why = "A replay requires one of after, since and onlyMissed.");
+const replayUnbounded :Bv.Rejection = (code = "replay_unbounded", why = "A replay requires one of after, since, fromBeginning and onlyMissed.");
+const replayRunning :Bv.Rejection = (code = "replay_running", why = "Another replay is running. Wait for it, or cancel it.");
+const deadLetterUnknown :Bv.Rejection = (code = "dead_letter_unknown", why = "The endpoint has no missed event with this ID.");
 const windowEmpty :Bv.Rejection = (code = "window_empty", why = "The window ends before it begins.");
 const takeoverDenied :Bv.Rejection = (code = "takeover_denied", why = "The endpoint needs a new maker, and the caller may not read all its events.");
 const reportStale :Bv.Rejection = (code = "report_stale", why = "Another delivery worker has reported, or delivery was restarted.");
@@ -162,6 +173,13 @@ struct Command {
     report @7 :Report $Bv.internal $Bv.doc("Sent by the node that delivers.") $Bv.rejects([.webhookUnknown, .reportStale]);
     pauseUnauthorized @8 :PauseUnauthorized $Bv.internal $Bv.rejects([.webhookUnknown])
         $Bv.doc("Sent by the node that delivers when the maker no longer has the required permissions.");
+    cancelReplay @9 :CancelReplay $Bv.scope("webhook:manage") $Bv.doc("Stops the running replay, if there is one.")
+        $Bv.rejects([.webhookUnknown]) $Bv.route(method = "DELETE", path = "/api/webhooks/{id}/replays");
+    replayDeadLetters @10 :ReplayDeadLetters $Bv.scope("webhook:manage") $Bv.doc("Resends missed events. Those that are delivered leave the list.")
+        $Bv.rejects([.webhookUnknown, .deadLetterUnknown, .replayRunning])
+        $Bv.route(method = "POST", path = "/api/webhooks/{id}/dead-letters/replay", success = 202);
+    discardDeadLetters @11 :DiscardDeadLetters $Bv.scope("webhook:manage") $Bv.doc("Removes missed events from the list without sending them.")
+        $Bv.rejects([.webhookUnknown, .deadLetterUnknown]) $Bv.route(method = "POST", path = "/api/webhooks/{id}/dead-letters/discard");
   }
 }
 
@@ -179,6 +197,8 @@ struct Rotated { secret @0 :Text $Bv.personal $Bv.internal; formerUntil @1 :Int6
 struct Paused { reason @0 :Text $Bv.doc("maker_unauthorized, or empty if a user paused the endpoint."); }
 struct Resumed {}
 struct ReplayAsked { replay @0 :Replay; }
+struct ReplayCancelled {}
+struct DeadLettersDiscarded { ids @0 :List(Text); }
 struct Removed {}
 struct Progressed { report @0 :Report; }
 struct Disabled {
@@ -209,5 +229,7 @@ struct Event {
     disabled @8 :Disabled;
     recovered @9 :Recovered;
     eventsLost @10 :EventsLost;
+    replayCancelled @11 :ReplayCancelled;
+    deadLettersDiscarded @12 :DeadLettersDiscarded;
   }
 }

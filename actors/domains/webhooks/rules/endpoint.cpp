@@ -14,6 +14,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "actors/common/rolling_upgrade.hpp"
 #include "actors/domains/webhooks/contracts/attempt.hpp"
 #include "actors/domains/webhooks_aggregates.hpp"
 
@@ -105,11 +106,44 @@ decision on(const state& now, const resume& cmd, const runtime::context& about) 
 }
 
 decision on(const state&, const replay& wish, const runtime::context&) {
-  if (wish.after.value_or("").empty() && wish.since == timestamp{} && !wish.only_missed)
-    return malformed("replay_unbounded", "specify where the replay starts: after, since or onlyMissed");
+  if (wish.after.value_or("").empty() && wish.since == timestamp{} && !wish.only_missed && !wish.from_beginning)
+    return malformed("replay_unbounded", "specify where the replay starts: after, since, fromBeginning or onlyMissed");
   if (wish.before != timestamp{} && wish.before <= wish.since)
     return malformed("window_empty", "`before` has to be later than `since`", "before");
-  return std::vector<event>{replay_asked{wish}};
+  auto window = wish;
+  window.ids.clear();
+  return std::vector<event>{replay_asked{std::move(window)}};
+}
+
+decision on(const state& now, const cancel_replay&, const runtime::context& ctx) {
+  if (!now.replay) return std::vector<event>{};
+  BV_TRY(common::require_no_nodes_of_0_2(ctx));
+  return std::vector<event>{replay_cancelled{}};
+}
+
+result<void> require_missed(const state& now, const std::vector<std::string>& ids) {
+  const auto absent = std::ranges::find_if(ids, [&](const auto& id) { return !now.missed.find(id); });
+  if (absent == ids.end()) return {};
+  return unknown("dead_letter_unknown", "there is no missed event '" + *absent + "'", "ids");
+}
+
+decision on(const state& now, const replay_dead_letters& cmd, const runtime::context& ctx) {
+  const auto ids = cmd.ids.value_or(std::vector<std::string>{});
+  BV_TRY(require_missed(now, ids));
+  if (now.replay) return rejected("replay_running", "another replay is running; wait for it to end, or cancel it");
+  if (now.missed.empty()) return std::vector<event>{};
+  if (!ids.empty()) BV_TRY(common::require_no_nodes_of_0_2(ctx));  // such a node would send all missed events
+  return std::vector<event>{replay_asked{{.only_missed = true, .ids = ids}}};
+}
+
+decision on(const state& now, const discard_dead_letters& cmd, const runtime::context& ctx) {
+  auto ids = cmd.ids.value_or(std::vector<std::string>{});
+  BV_TRY(require_missed(now, ids));
+  if (!cmd.ids)
+    for (const auto& missed : now.missed) ids.push_back(missed.id);
+  if (ids.empty()) return std::vector<event>{};
+  BV_TRY(common::require_no_nodes_of_0_2(ctx));
+  return std::vector<event>{dead_letters_discarded{std::move(ids)}};
 }
 
 decision on(const state&, const remove&, const runtime::context&) { return std::vector<event>{removed{}}; }
@@ -171,6 +205,14 @@ void apply(state& now, const replay_asked& fact) {
   now.replay = fact.replay;
   now.replayed = {};
   ++now.round;
+}
+void apply(state& now, const replay_cancelled&) {
+  now.replay.reset();
+  now.replayed = {};
+  ++now.round;
+}
+void apply(state& now, const dead_letters_discarded& fact) {
+  for (const auto& id : fact.ids) now.missed.erase(id);
 }
 void apply(state& now, const removed&) { now = {.removed = true}; }
 void apply(state& now, const progressed& fact) {

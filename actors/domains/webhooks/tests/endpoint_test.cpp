@@ -1,6 +1,7 @@
 #include "actors/domains/webhooks/contracts/endpoint.hpp"
 
 #include "actors/domains/webhooks_aggregates.hpp"
+#include "actors/runtime/upgrading.hpp"
 #include "include/bitvelocity/testing.hpp"
 
 namespace bv::webhooks::endpoint {
@@ -115,6 +116,35 @@ TEST_CASE("webhook: a replay says where it begins, and runs until a report has n
   CHECK(story.now_held().replay.has_value());
   story.reports({});
   CHECK_FALSE(story.now_held().replay.has_value());
+}
+
+TEST_CASE("webhook: missed events are replayed or discarded by ID, and a replay can be cancelled") {
+  using ids = std::vector<std::string>;
+  endpoint_story story;
+  story.made().when(replay_dead_letters{}).without_effect();
+  story.when(discard_dead_letters{}).without_effect();
+  story.when(cancel_replay{}).without_effect();
+  story.reports({.given_up = {{"0-1"}, {"0-2"}, {"0-3"}}});
+  story.when(replay_dead_letters{ids{"0-9"}}).rejected("dead_letter_unknown", error_kind::not_found);
+  story.when(discard_dead_letters{ids{"0-1", "0-9"}}).rejected("dead_letter_unknown", error_kind::not_found);
+  story.when(replay_dead_letters{ids{"0-2"}}).then({replay_asked{{.only_missed = true, .ids = {"0-2"}}}});
+  story.when(replay_dead_letters{}).rejected("replay_running");
+  const report outdated{.round = story.now_held().round, .replayed = progress{}};
+  story.when(cancel_replay{}).then({replay_cancelled{}});
+  story.when(outdated).rejected("report_stale");
+  story.when(discard_dead_letters{ids{"0-1"}}).then({dead_letters_discarded{{"0-1"}}});
+  story.when(discard_dead_letters{}).then({dead_letters_discarded{ids{"0-2", "0-3"}}});
+}
+
+TEST_CASE("webhook: nothing that a node of 0.2.0 would misread is stored during an upgrade") {
+  endpoint_story story;
+  story.facts().put(std::string(runtime::settings_name), std::string(runtime::feature_level_row), "5");
+  story.made().reports({.given_up = {{"0-1"}}});
+  story.when(replay_dead_letters{std::vector<std::string>{"0-1"}})
+      .rejected("cluster_upgrading", error_kind::unavailable);
+  story.when(discard_dead_letters{}).rejected("cluster_upgrading", error_kind::unavailable);
+  story.when(replay_dead_letters{}).then({replay_asked{{.only_missed = true}}});
+  story.when(cancel_replay{}).rejected("cluster_upgrading", error_kind::unavailable);
 }
 
 TEST_CASE("webhook: after its maker has lost the permissions, it resumes only under a new maker") {

@@ -250,6 +250,25 @@ TEST_CASE("courier: what retention has dropped is told, and what is kept is sent
   }
 }
 
+TEST_CASE("courier: a replay of dead letters sends only those that are selected and not discarded") {
+  courier_world world;
+  world.create();
+  world.receiver = answering(500);
+  const std::vector missed{world.happen(1), world.happen(2), world.happen(3)};
+  world.pass(2 * day);
+  REQUIRE(world.state.missed.size() == 3);
+  world.receiver = answering(200);
+  const auto attempts = world.requests.size();
+  world.tell(endpoint::replay_dead_letters{std::vector{missed[1]}});
+  world.pass(1min);
+  CHECK(world.ids(attempts) == id_set{missed[1]});
+  world.tell(endpoint::discard_dead_letters{std::vector{missed[0]}});
+  world.tell(endpoint::replay_dead_letters{});
+  world.pass(1min);
+  CHECK(world.ids(attempts + 1) == id_set{missed[2]});
+  CHECK(world.state.missed.empty());
+}
+
 TEST_CASE("courier: a new endpoint is not told of what was dropped before it was made") {
   courier_world world;
   world.happen(1);

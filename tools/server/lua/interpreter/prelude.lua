@@ -151,7 +151,9 @@ local function add_webhooks(items)
     local page = bv.ask_query("ListWebhooks", {limit = 200, cursor = cursor})
     for _, row in ipairs(page.items) do
       insert(items, {id = "webhook." .. row.id, direction = "outgoing", target = row.url, events = row.events, status = row.status,
-        delivered = row.delivered, failed = row.failed, retrying = row.retrying})
+        delivered = row.delivered, failed = row.failed, retrying = row.retrying, deadLetters = row.deadLetters, replaying = row.replaying,
+        lagEvents = row.lagEvents, oldestPendingAt = row.oldestPendingAt,
+        problem = row.problem ~= "" and {code = row.problem, since = row.failingSince} or nil})
     end
     cursor = page.next_cursor
   until cursor == nil or #items >= connectors_max

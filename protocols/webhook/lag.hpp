@@ -1,0 +1,15 @@
+#pragma once
+
+#include <memory>
+
+#include "actors/runtime/log/event_log.hpp"
+#include "actors/runtime/query.hpp"
+#include "protocols/edge/contract_book.hpp"
+
+namespace bv::webhook {
+
+/// The query ListWebhooks, with the lag of each endpoint. `log` and `contracts` must outlive it.
+std::shared_ptr<const runtime::query_handler> with_lag(std::shared_ptr<const runtime::query_handler> list,
+                                                       runtime::event_log& log, const edge::contract_book& contracts);
+
+}  // namespace bv::webhook

@@ -44,7 +44,7 @@ struct tree_builder {
   std::vector<xml_element> open = std::vector<xml_element>(1);  ///< the first stands for the document
   std::size_t nodes = 0;
   std::optional<error> rejection;
-  int error_line = 0;
+  std::optional<int> error_line;  ///< of the first error
 
   void reject(error reason) {
     rejection = std::move(reason);
@@ -103,9 +103,11 @@ xmlSAXHandler tree_callbacks() {
   };
   callbacks.cdataBlock = callbacks.characters;
   callbacks.ignorableWhitespace = callbacks.characters;
+  // A namespace name that is not a URI, such as "Payment Service", is an error to libxml2, but parsers need not check
+  // this (Namespaces in XML 1.0, section 8), and most do not.
   callbacks.serror = [](void* builder, auto* problem) {
     auto& line = static_cast<tree_builder*>(builder)->error_line;
-    if (line == 0 && problem->level != XML_ERR_WARNING) line = problem->line;
+    if (!line && problem->level != XML_ERR_WARNING && problem->code != XML_WAR_NS_URI) line = problem->line;
   };
   return callbacks;
 }
@@ -149,9 +151,9 @@ result<xml_element> parse_xml(bytes_view document, std::string_view charset, std
 
   if (builder.rejection) return failure(*builder.rejection);
   auto& roots = builder.open.front().children;
-  if (parser->wellFormed == 0 || parser->nsWellFormed == 0 || roots.size() != 1)
+  if (parser->wellFormed == 0 || builder.error_line || roots.size() != 1)
     return failure(error_kind::invalid, "xml_invalid",
-                   "the document is not well-formed XML at line " + std::to_string(std::max(1, builder.error_line)));
+                   "the document is not well-formed XML at line " + std::to_string(builder.error_line.value_or(1)));
   return std::move(roots.front());
 }
 

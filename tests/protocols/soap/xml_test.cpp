@@ -58,6 +58,12 @@ TEST_CASE("xml: names are resolved, whatever their prefixes are") {
   CHECK(root_text("<a>1<![CDATA[<!DOCTYPE html>]]><!-- c -->&#x32;</a>") == "1<!DOCTYPE html>2");
 }
 
+TEST_CASE("xml: a namespace name need not be a URI") {
+  CHECK(root_text("<a xmlns:x='Payment Service'><x:b/>t</a>") == "t");
+  CHECK(root_text("<a xmlns='http://bücher.example/'>t</a>") == "t");
+  CHECK(root_text("<a xmlns:x='Payment Service'>\n<y:b/></a>").ends_with("not well-formed XML at line 2"));
+}
+
 TEST_CASE("xml: the byte order mark comes before the charset, and the charset before the declaration") {
   const std::string latin_1 = "<?xml version='1.0' encoding = 'ISO-8859-1'?>";
   CHECK(root_text(latin_1 + "<a>\xe9</a>") == "é");

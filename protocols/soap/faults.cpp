@@ -1,6 +1,7 @@
 #include "protocols/soap/faults.hpp"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
@@ -56,8 +57,9 @@ error fault_failure(const http_client::answer& response, const xml_element& faul
   message += " and the fault";
   for (std::size_t index = 0; index < std::min(codes.size(), codes_shown_max); ++index)
     message.append(" ").append(codes[index]);
-  // A general code such as `Client` may be listed as a decline, which wrong credentials are not.
-  if (response.status == 401) return credentials_rejected(message);
+  // Proxies send these with a general code such as `Client`, which the config may list as a decline.
+  constexpr std::array<unsigned, 6> proxy_statuses{401, 403, 429, 502, 503, 504};
+  if (std::ranges::count(proxy_statuses, response.status) > 0) return status_failure(response, message, now);
   return listed_fault(codes, message, config).value_or(status_failure(response, message, now));
 }
 
@@ -70,6 +72,8 @@ result<xml_element> classify_response(const result<http_client::answer>& respons
   if (!response) return failure(transport_failure(response.error()));
   const auto summary =
       "the SOAP gateway responded to " + operation + " with status " + std::to_string(response->status);
+  if (response->body_error)
+    return failure(status_failure(*response, summary + ", but " + response->body_error->message, now));
   auto message = read_envelope(response->body, content_type_in(*response), response_size_bytes_max);
   if (!message) return failure(status_failure(*response, summary + ", and " + message.error().message, now));
   if (message->not_understood())

@@ -19,6 +19,7 @@ inline constexpr std::size_t response_size_bytes_max = std::size_t{256} * 1024;
 ///   provider_unreachable       unavailable   no connection
 ///   provider_outcome_unknown   timeout       anything else: the gateway may have acted
 ///
+/// The statuses 401, 403, 429 and 502 to 504 take precedence over a fault's codes.
 /// Messages have fault codes but not fault strings, which may quote credentials or card data.
 result<xml_element> classify_response(const result<http_client::answer>& response, const std::string& operation,
                                       const settings& config, timestamp now);

@@ -52,11 +52,31 @@ TEST_CASE("soap faults: the most specific listed code decides, and the fault str
   const settings broad{.decline_faults = {"Client"}, .retry_faults = {"91"}};
   CHECK(meaning_of(fault_response(500, "soap:Client", "<E><Code>91</Code></E>"), broad) == "provider_failed");
   CHECK(meaning_of(fault_response(500, "soap:Client.FailedAuthentication"), broad) == "provider_key_refused");
-  CHECK(meaning_of(fault_response(401, "soap:Client"), broad) == "provider_key_refused");
   const auto decline =
       classify_response(fault_response(500, "soap:Client", "<E><Code>05</Code></E>"), "Capture", broad, {});
   CHECK(describe(decline.error()) ==
         "provider_refused: the SOAP gateway responded to Capture with status 500 and the fault Client E 05 (05)");
+}
+
+TEST_CASE("soap faults: a proxy's status is not a decline, even with a listed code") {
+  const auto meaning = [](unsigned status) {
+    return meaning_of(fault_response(status, "soap:Client"), {.decline_faults = {"Client"}});
+  };
+  CHECK(meaning(400) == "provider_refused");
+  CHECK(meaning(401) == "provider_key_refused");
+  CHECK(meaning(403) == "provider_key_refused");
+  CHECK(meaning(429) == "provider_busy");
+  CHECK(meaning(502) == "provider_outcome_unknown");
+  CHECK(meaning(503) == "provider_failed");
+  CHECK(meaning(504) == "provider_outcome_unknown");
+}
+
+TEST_CASE("soap faults: a body that could not be read is an unknown outcome, with its cause") {
+  const http_client::answer oversized{
+      .status = 200, .body_error = error{error_kind::unavailable, "no_answer", "the body has more than 9 bytes"}};
+  CHECK(describe(classify_response(oversized, "Statement", {}, {}).error()) ==
+        "provider_outcome_unknown: the SOAP gateway responded to Statement with status 200, but the body has more "
+        "than 9 bytes");
 }
 
 }  // namespace

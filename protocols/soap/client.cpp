@@ -168,20 +168,27 @@ result<xml_element> client::invoke(const std::string& operation, std::string_vie
   else
     request.media_type += "; action=" + action;
 
-  auto response = classify_response(uses_.send(std::move(request)), operation, config_, now);
-  update_problems(response);
+  const auto received = uses_.send(std::move(request));
+  auto response = classify_response(received, operation, config_, now);
+  update_problems(operation, received ? received->status : 0, response);
   return response;
 }
 
-void client::update_problems(const result<xml_element>& response) const {
+// A gateway can accept checkouts and fail every refund, so the success of one operation must not hide the failures of
+// another. Only operations that sagas repeat until they succeed are counted separately: their warning ends by itself.
+void client::update_problems(const std::string& operation, unsigned status, const result<xml_element>& response) const {
+  const bool is_repeated = operation == "Capture" || operation == "Reverse" || operation == "Refund";
+  const std::string gateway = "gateway", subject = is_repeated ? operation : gateway;
+  const auto permission = "permission for " + operation;
   if (response || is_decline(response.error())) {
-    failures_in_a_row_ = 0;
-    keys_.resolve("credentials");
-    keys_.resolve("responses");
+    failures_in_a_row_.with([&](auto& failures) { failures[gateway] = failures[subject] = 0; });
+    for (const auto& resolved : {std::string("credentials"), permission, gateway, subject}) keys_.resolve(resolved);
   } else if (response.error().code == "provider_key_refused") {
-    keys_.report("credentials", response.error());
-  } else if (failures_in_a_row_.fetch_add(1) + 1 >= failures_before_problem) {
-    keys_.report("responses", {error_kind::unavailable, "provider_failing", response.error().message});
+    keys_.report(status == 403 ? permission : "credentials", response.error());
+  } else {
+    const auto count = failures_in_a_row_.with([&](auto& failures) { return failures[subject] += 1; });
+    if (count >= failures_before_problem)
+      keys_.report(subject, {error_kind::unavailable, "provider_failing", response.error().message});
   }
 }
 

@@ -1,8 +1,8 @@
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -11,10 +11,12 @@
 #include "protocols/schema/sagas/payment_processor.hpp"
 #include "protocols/soap/settings.hpp"
 #include "sagas/engine/resilience/downstream.hpp"
+#include "sagas/engine/resilience/guarded.hpp"
 
 namespace bv::soap {
 
-/// Carries out the instructions of sagas at a gateway. It has no state, socket or thread. Threads: any that may block.
+/// Carries out the instructions of sagas at a gateway. It stores no payments, and has no socket or thread.
+/// Threads: any that may block.
 class client {
  public:
   /// Each may block.
@@ -51,13 +53,13 @@ class client {
   /// Sends one request, and returns what classify_response() makes of it.
   result<xml_element> invoke(const std::string& operation, std::string_view fields, timestamp deadline) const;
   result<std::string> read_password() const;
-  void update_problems(const result<xml_element>& response) const;
+  void update_problems(const std::string& operation, unsigned status, const result<xml_element>& response) const;
 
   const settings config_;
   const dependencies uses_;
   const runtime::clock& time_;
   card_provider::key_status& keys_;
-  mutable std::atomic<std::uint32_t> failures_in_a_row_{0};
+  mutable sagas::guarded<std::map<std::string, std::uint32_t>> failures_in_a_row_;  ///< by the problem's subject
 };
 
 }  // namespace bv::soap

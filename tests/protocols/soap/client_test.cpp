@@ -22,6 +22,7 @@ enum class fate : std::uint8_t {
   unlisted_fault,    ///< the gateway acts, and responds with a fault
   request_delayed,   ///< it arrives after the client has given up
   declined_at_once,  ///< without a look at earlier requests
+  forbidden,         ///< the account lacks the permission
 };
 
 class soap_shop {
@@ -92,6 +93,7 @@ class soap_shop {
       case fate::request_delayed: shop.sagas.after(2min, deliver); break;
       case fate::declined_at_once:
         return received(write_fault(message.soap, {fault::kind::sender, "pay:Declined", ""}));
+      case fate::forbidden: return http_client::answer{.status = 403};
     }
     return failure(error_kind::timeout, "timeout", "no response");
   }
@@ -166,6 +168,23 @@ TEST_CASE("soap client: an outage is a problem until the gateway responds again"
   is_down = false;
   CHECK(world.money_after(1h) == "0 0 0");
   CHECK(world.keys.codes().empty());
+}
+
+TEST_CASE("soap client: a refund that keeps failing is a problem although checkouts succeed") {
+  using processor::operation;
+  for (const auto refund_fate : {fate::unlisted_fault, fate::forbidden}) {
+    soap_shop world;
+    world.script("Refund", std::vector(5, refund_fate));
+    const processor::instruction refund{operation::refund, "O1", {}, {1, "USD"}, "R1"};
+    for (int attempt = 0; attempt < 5; ++attempt) {
+      REQUIRE(!world.perform(refund).has_value());
+      REQUIRE(world.perform({operation::authorize, "O2", {}, {1, "USD"}}).has_value());
+    }
+    CHECK(world.keys.codes() ==
+          std::vector<std::string>{refund_fate == fate::forbidden ? "provider_key_refused" : "provider_failing"});
+    REQUIRE(world.perform(refund).has_value());
+    CHECK(world.keys.codes().empty());
+  }
 }
 
 TEST_CASE("soap client: tenants and purposes have separate payments, and a statement pages through a tenant's orders") {

@@ -12,9 +12,13 @@ struct wsdl_operation {
 
 constexpr std::array<wsdl_operation, 6> wsdl_operations{{
     {"Authorize", "Holds the amount, once for each Reference. Declined after Reverse."},
-    {"Capture", "Captures the amount and releases the rest of the hold, once for each Reference."},
-    {"Reverse", "Releases the hold and returns captured money. Succeeds for an unknown Reference, and closes it."},
-    {"Refund", "Returns the amount, once for each RefundReference."},
+    {"Capture",
+     "Captures the amount and releases the rest of the hold, once for each Reference. "
+     "A first Capture after Reverse is declined."},
+    {"Reverse",
+     "Releases the hold, returns captured money that is not refunded yet, and closes the Reference. "
+     "Succeeds for an unknown Reference."},
+    {"Refund", "Returns the amount, once for each RefundReference. After Reverse, it succeeds and pays nothing."},
     {"Statement",
      "Lists up to 100 payments with held or captured money whose Reference is Account, a slash and an ID."},
     {"Ping", "Checks the credentials, and has no effect."},

@@ -3,6 +3,7 @@
 //   node npm_gateway.mjs NODE_MODULES 1.1|1.2 PASSWORD      prints its port
 //   PUT /wsdl     starts the service at /payments
 //   PUT /faults   {"Capture": ["reset", "hang"]}: the next such requests are carried out, and their responses are lost
+//                 "unavailable" instead sends that fault, without effect
 //   GET /ledger   the payments, and the requests that were authenticated
 import { createHash } from "node:crypto";
 import { createServer } from "node:http";
@@ -53,7 +54,7 @@ const operations = {
   },
   Refund({ Reference, AmountMinor, RefundReference }) {
     const payment = paymentOf(Reference);
-    if (payment.refunds.includes(RefundReference)) return {};
+    if (payment.closed || payment.refunds.includes(RefundReference)) return {};
     if (payment.refunded + Number(AmountMinor) > payment.captured) throw fault("InvalidRequest");
     payment.refunds.push(RefundReference);
     payment.refunded += Number(AmountMinor);
@@ -66,7 +67,9 @@ const operations = {
 
 const port = Object.fromEntries(Object.entries(operations).map(([name, operation]) => [name, (fields, _callback, _headers, request) => {
   requests.push({ name, passwordType, contentType: request.headers["content-type"], soapAction: request.headers.soapaction });
-  const result = operation(fields), loss = faults[name]?.shift();
+  const loss = faults[name]?.shift();
+  if (loss === "unavailable") throw fault("Unavailable");
+  const result = operation(fields);
   if (loss === "reset") request.socket.destroy();
   return loss ? undefined : result;
 }]));

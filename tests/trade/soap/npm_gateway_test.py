@@ -103,6 +103,20 @@ class slow_test(NpmGatewayTest):
         self.wait_for_refunds("o-1", 1)
         self.assertEqual(self.money_of("o-1"), (0, PRICE, 500))
 
+    def test_a_refund_that_arrives_after_a_cancellation_is_not_paid_again(self) -> None:
+        self.start_both("1.2", "digest")
+        self.lose_responses(Refund=["unavailable"] * 1000)
+        self.order("o-1")
+        self.wait_for("/api/orders/o-1", "status", "paid")
+        self.refund("o-1", 500)
+        self.post("/api/orders/o-1/cancel", {}, "buyer-o-1")
+        self.wait_for("/api/orders/o-1", "status", "cancelled")
+        self.wait_for("/readyz", "warnings", ["provider_failing"])
+        self.assertIn('bv_warning{code="provider_failing"} 1', self.node.request("GET", "/metrics").body.decode())
+        self.lose_responses()
+        self.wait_for_refunds("o-1", 2)
+        self.assertEqual(self.money_of("o-1"), (0, PRICE, PRICE))
+
     def test_a_wrong_password_is_reported_before_the_first_order(self) -> None:
         self.start_both("1.1", "digest", password="not-the-password")
         self.wait_for("/readyz", "warnings", ["provider_key_refused"])

@@ -99,7 +99,7 @@ std::vector<mutant_hint> shop_mutant_hints() {
       {"processor-given-up-early", {"payment_hangs"}},
       {"step-asked-from-the-start", {"impatient_crowd", "swarm"}},
       {"unknown-outcome-under-new-id", {"crash_at_every_write", "slow_disk", "swarm"}},
-      {"unknown-outcome-is-refusal", {"payment_hangs", "slow_disk", "swarm"}},
+      {"unknown-outcome-is-refusal", {"payment_responses_lost", "slow_disk", "swarm"}},
       {"undo-from-journaled-step", {"cancel_while_paying", "crash_at_every_write", "payment_hangs", "swarm"}},
       {"deadline-not-persisted", {"order_timeout", "waiting_payments"}},
       {"deadline-past-point-of-no-return", {"outages_up_to_a_week"}},

@@ -5,6 +5,7 @@ import unittest
 from pathlib import Path
 
 from bv_node import Node, binary, temporary_folder
+from checked import Checked
 from screen import Screen
 
 
@@ -22,6 +23,7 @@ class terminal_test(unittest.TestCase):
 
     def test_what_is_typed_is_completed_answered_and_cancelled(self):
         screen = self.repl("--embedded")
+        screen.wait_for(", as dev. Type :help")
 
         # Completion: a type, an id that was seen, a command, its fields with what the contract says of them.
         screen.enter('cart("alice"):add_item{sku = "MUG-1", quantity = 2}')
@@ -94,6 +96,13 @@ class terminal_test(unittest.TestCase):
         self.assertNotIn("omitted from the expectations", screen.text())
         replay = subprocess.run([binary(), "sim", "run", scenario, "--out", self.folder], capture_output=True, text=True, timeout=60)
         self.assertEqual(replay.returncode, 0, replay.stdout + replay.stderr)
+
+    def test_the_banner_names_no_principal_that_a_token_overrides(self):
+        node = Checked.at(Path(self.folder))
+        self.addCleanup(node.close)
+        node.start()
+        address = f"{self.folder}/data/rpc.sock"
+        self.repl("--connect", address, "--token", node.key("adm"), width=200).wait_for(", as the token's principal. Type :help")
 
     def test_a_node_that_goes_and_comes_back_is_told_and_the_session_goes_on(self):
         node = Node(self.folder)

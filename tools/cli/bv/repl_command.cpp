@@ -156,7 +156,8 @@ int run_at_terminal(const repl_command_options& asked) {
   if (!place) return complain(place.error(), exit_failed);
   const auto done = repl::run_terminal({.address = address_of(asked, *place),
                                         .connect = connector_of(asked, *place),
-                                        .session = session_of(asked, *place)});
+                                        .session = session_of(asked, *place),
+                                        .uses_token = place->name().empty() && uses_token(asked.where)});
   return done ? exit_done : complain(done.error(), exit_failed);
 }
 

@@ -55,6 +55,10 @@ std::string usual_tenant(const connection_options& where) {
   return login ? login->tenant : std::string(entity_key::default_tenant);
 }
 
+bool uses_token(const connection_options& where) {
+  return !where.token.empty() || login_of(where).value_or(std::nullopt).has_value();
+}
+
 result<std::unique_ptr<rpc::node_client>> connect_to(const connection_options& where,
                                                      std::function<void(std::string_view)> tell) {
   if (where.address.empty()) BV_TRY(check_environment(where.of));

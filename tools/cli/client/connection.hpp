@@ -27,6 +27,9 @@ std::string usual_address(const program& of);
 /// That of `bv login` if that is for this node, and nobody else is named; else the default one.
 std::string usual_tenant(const connection_options& where);
 
+/// Whether the connection uses a token, given or from `bv login`. The node then ignores `principal`.
+bool uses_token(const connection_options& where);
+
 /// Connects, likewise with the login. `tell` hears, in words for people, when the connection is lost and
 /// when it is back, on a thread of the client's. Errors: as rpc::remote_client's.
 result<std::unique_ptr<rpc::node_client>> connect_to(const connection_options& where,

@@ -25,7 +25,7 @@ result<void> run_terminal(const terminal_options& options) {
       options.session);
   BV_TRY(talk.connect(options.address));
   std::printf("%s, as %s. Type :help for help; TAB completes, Ctrl-D exits.\n", options.address.c_str(),
-              options.session.principal.c_str());
+              options.uses_token ? "the token's principal" : options.session.principal.c_str());
   talk.run();
   return {};
 }

@@ -11,6 +11,7 @@ struct terminal_options {
   std::string address;  ///< of the node; connect() knows its forms
   node_connector connect;
   session_options session;  ///< without `print`
+  bool uses_token = false;  ///< the node derives the principal from it, and does not report which one it is
 };
 
 /// `bv repl` for people: standard input and output are a terminal. Returns

@@ -5,6 +5,7 @@
 
 #include "protocols/amqp/sink.hpp"
 #include "protocols/amqp/source.hpp"
+#include "protocols/connector/node/declared_tables.hpp"
 #include "protocols/edge/door/door.hpp"
 
 namespace bv::amqp {
@@ -42,11 +43,18 @@ class amqp_service final : public edge::service {
   std::list<source> sources_;
 };
 
+void add_connector_tables(const config::values& config, connector::declared_tables& tables) {
+  const auto& own = config.of<settings>();
+  for (const auto& [name, declared] : own.sinks) tables.outgoing["amqp.out." + name] = declared.common;
+  for (const auto& [name, declared] : own.sources) tables.incoming["amqp.in." + name] = declared.common;
+}
+
 }  // namespace
 
 edge::protocol protocol() {
   return {.name = "amqp",
           .settings = table(),
+          .connectors = add_connector_tables,
           .make = [](const edge::environment& environment) -> std::unique_ptr<edge::service> {
             const auto& own = environment.config.of<settings>();
             if (own.sinks.empty() && own.sources.empty()) return nullptr;

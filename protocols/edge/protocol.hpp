@@ -10,6 +10,10 @@
 #include "protocols/edge/environment.hpp"
 #include "protocols/edge/service.hpp"
 
+namespace bv::connector {
+struct declared_tables;
+}
+
 namespace bv::edge {
 
 /// A way into the node: all that a node has to know of it, said in one place (docs/internals/adding-a-protocol.md).
@@ -25,6 +29,8 @@ struct protocol {
   std::function<std::size_t(const config::values&)> files = {};
   /// The certificate that it shows to clients, a PEM file: operators see in time when it ends. Empty: none.
   std::function<std::string(const config::values&)> certificate = {};
+  /// Adds the connectors that its table declares; null if it is not a message broker's protocol.
+  std::function<void(const config::values&, connector::declared_tables&)> connectors = {};
   /// Null if it is switched off.
   std::function<std::unique_ptr<service>(const environment&)> make;
 };

@@ -4,6 +4,7 @@
 #include <list>
 
 #include "protocols/access/config/secrets.hpp"
+#include "protocols/connector/node/declared_tables.hpp"
 #include "protocols/edge/door/door.hpp"
 #include "protocols/kafka/event_sink.hpp"
 #include "protocols/kafka/incoming_connector.hpp"
@@ -60,11 +61,18 @@ class kafka_service final : public edge::service {
   std::list<incoming_connector> incoming_;
 };
 
+void add_connector_tables(const config::values& config, connector::declared_tables& tables) {
+  const auto& own = config.of<settings>();
+  for (const auto& [name, declared] : own.outgoing) tables.outgoing["kafka.out." + name] = declared.common;
+  for (const auto& [name, declared] : own.incoming) tables.incoming["kafka.in." + name] = declared.common;
+}
+
 }  // namespace
 
 edge::protocol protocol() {
   return {.name = "kafka",
           .settings = table(),
+          .connectors = add_connector_tables,
           .make = [](const edge::environment& environment) -> std::unique_ptr<edge::service> {
             const auto& kafka = environment.config.of<settings>();
             if (kafka.outgoing.empty() && kafka.incoming.empty()) return nullptr;

@@ -4,9 +4,7 @@
 #include <map>
 #include <mutex>
 
-#include "actors/domains/connectors/contracts/positions.hpp"
 #include "base/hash.hpp"
-#include "protocols/access/config/settings.hpp"
 #include "protocols/connector/entity/incoming_status.hpp"
 #include "protocols/connector/entity/undeclared_watch.hpp"
 #include "protocols/connector/node/task_thread.hpp"
@@ -34,7 +32,6 @@ class connector_service final : public edge::service, public registry {
     if (list == node.queries.end()) return {};  // the program does not host the domain
     *list = with_lag(*list, node.events);
     list_ = *list;
-    authenticates_ = options.guarded.with.verifies != nullptr;
     contracts_.emplace(node.aggregates);
     host_.emplace(connector_host{node.entities,
                                  {node.events, *contracts_, options.guarded.with.keys},
@@ -46,10 +43,6 @@ class connector_service final : public edge::service, public registry {
 
   result<void> add_outgoing(outgoing_declaration declared) override {
     BV_TRY(check_new(declared.id));
-    const auto& tenant = declared.settings.tenant;
-    if (authenticates_ && tenant != model::all_tenants && !env_.config.of<access::settings>().has_tenant(tenant))
-      return config::refused("the connector " + declared.id + " has the tenant " + config::quoted(tenant) +
-                             ", which is not in [access] tenants");
     auto resolved = declaration_of(declared, *contracts_);
     if (!resolved)
       return config::refused("the events of the connector " + declared.id + ": " + resolved.error().message);
@@ -167,7 +160,6 @@ class connector_service final : public edge::service, public registry {
   const edge::environment env_;
   const timestamp started_at_ = edge::machine_time();
   std::shared_ptr<const runtime::query_handler> list_;
-  bool authenticates_ = false;  ///< only then is there a list of tenants
   std::optional<edge::contract_book> contracts_;
   std::optional<connector_host> host_;
   std::map<std::string, task_thread::task_maker> makers_;

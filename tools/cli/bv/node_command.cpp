@@ -178,10 +178,11 @@ int run_node_command(const node_command_options& options) {
     std::fputs(to_text(config.error()).c_str(), stderr);
     return exit_usage;
   }
-  if (const auto problems = check_exposure(*config, options.runs); !problems.empty()) {
-    std::fputs(to_text(problems).c_str(), stderr);
-    return exit_usage;
-  }
+  for (const auto check : {check_exposure, check_connector_tenants})
+    if (const auto problems = check(*config, options.runs); !problems.empty()) {
+      std::fputs(to_text(problems).c_str(), stderr);
+      return exit_usage;
+    }
   if (options.check_only) {
     if (const auto problems = check_files(*config, options.runs); !problems.empty()) {
       std::fputs(to_text(problems).c_str(), stderr);

@@ -1,11 +1,11 @@
 #include "tools/server/node/config/connector_checks.hpp"
 
+#include "actors/domains/connectors/contracts/positions.hpp"
 #include "protocols/access/config/settings.hpp"
-#include "protocols/amqp/settings.hpp"
 #include "protocols/connector/inbound/consumer.hpp"
+#include "protocols/connector/node/declared_tables.hpp"
 #include "protocols/connector/outbound/outgoing_connector.hpp"
 #include "protocols/edge/door/guard.hpp"
-#include "protocols/kafka/settings.hpp"
 #include "sagas/engine/domain.hpp"
 
 namespace bv::tools {
@@ -30,7 +30,33 @@ bool is_scope_of_a_command(std::string_view scope, const edge::contract_book& co
   return false;
 }
 
+connector::declared_tables connector_tables_of(const node_config& config, const program& hosted) {
+  connector::declared_tables tables;
+  for (const auto& protocol : *hosted.protocols)
+    if (protocol.connectors) protocol.connectors(config.others, tables);
+  return tables;
+}
+
+error connector_table_problem(const node_config& config, const std::string& table, const error& why) {
+  return {why.kind, why.code, "[" + table + "]: " + why.message, config.file};
+}
+
 }  // namespace
+
+config_problems check_connector_tenants(const node_config& config, const program& hosted) {
+  config_problems problems;
+  if (config.auth.believes()) return problems;
+  const auto check_tenant = [&](const std::string& table, const std::string& tenant) {
+    if (config.of<access::settings>().has_tenant(tenant)) return;
+    problems.push_back(connector_table_problem(
+        config, table, {error_kind::invalid, "config_value", "[access] tenants does not include " + tenant}));
+  };
+  const auto tables = connector_tables_of(config, hosted);
+  for (const auto& [table, settings] : tables.outgoing)
+    if (settings.tenant != connector::model::all_tenants) check_tenant(table, settings.tenant);
+  for (const auto& [table, settings] : tables.incoming) check_tenant(table, settings.tenant);
+  return problems;
+}
 
 config_problems check_connectors(const node_config& config, const program& loaded, const runtime::note_handler& warn) {
   stopped_gateway no_node;
@@ -38,29 +64,19 @@ config_problems check_connectors(const node_config& config, const program& loade
   // A policy can permit what no scope does, and only a running node loads policies.
   const bool has_policies = !config.of<access::settings>().policies.empty();
   config_problems problems;
-  const auto add_problem = [&](const std::string& table, const error& why) {
-    problems.push_back({why.kind, why.code, "[" + table + "]: " + why.message, config.file});
-  };
-  const auto check_outgoing = [&](const std::string& prefix, const auto& tables) {
-    for (const auto& [name, table] : tables)
-      if (const auto resolved = connector::declaration_of({.settings = table.common}, entities.contracts()); !resolved)
-        add_problem(prefix + name, resolved.error());
-  };
-  const auto check_incoming = [&](const std::string& prefix, const auto& tables) {
-    for (const auto& [name, table] : tables) {
-      const auto made = connector::inbound::consumer::make(entities, table.common, {});
-      if (!made && !(has_policies && made.error().kind == error_kind::forbidden))
-        add_problem(prefix + name, made.error());
-      for (const auto& scope : table.common.scopes)
-        if (!is_scope_of_a_command(scope, entities.contracts()))
-          warn({runtime::note_level::warning,
-                std::string("[").append(prefix).append(name).append("]: no command has the scope ").append(scope)});
-    }
-  };
-  check_outgoing("kafka.out.", config.of<kafka::settings>().outgoing);
-  check_incoming("kafka.in.", config.of<kafka::settings>().incoming);
-  check_outgoing("amqp.out.", config.of<amqp::settings>().sinks);
-  check_incoming("amqp.in.", config.of<amqp::settings>().sources);
+  const auto tables = connector_tables_of(config, loaded);
+  for (const auto& [table, settings] : tables.outgoing)
+    if (const auto resolved = connector::declaration_of({.settings = settings}, entities.contracts()); !resolved)
+      problems.push_back(connector_table_problem(config, table, resolved.error()));
+  for (const auto& [table, settings] : tables.incoming) {
+    const auto made = connector::inbound::consumer::make(entities, settings, {});
+    if (!made && !(has_policies && made.error().kind == error_kind::forbidden))
+      problems.push_back(connector_table_problem(config, table, made.error()));
+    for (const auto& scope : settings.scopes)
+      if (!is_scope_of_a_command(scope, entities.contracts()))
+        warn({runtime::note_level::warning,
+              std::string("[").append(table).append("]: no command has the scope ").append(scope)});
+  }
   return problems;
 }
 

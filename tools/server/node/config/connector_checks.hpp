@@ -5,6 +5,9 @@
 
 namespace bv::tools {
 
+/// With authentication, a connector's tenant must be in `[access] tenants`: nobody could reach another tenant's entities.
+config_problems check_connector_tenants(const node_config& config, const program& hosted);
+
 /// Checks the connectors against the contracts, as a node does when it starts. `loaded` has all its domains. `warn` is
 /// told of scopes that no command requires.
 config_problems check_connectors(const node_config& config, const program& loaded, const runtime::note_handler& warn);

@@ -28,7 +28,12 @@ struct incoming_declaration {
 /// What a node has consumed since it started.
 struct incoming_totals {
   std::uint64_t committed = 0, dead_letters = 0;
-  friend bool operator==(const incoming_totals&, const incoming_totals&) = default;
+  std::string dead_letter_code = {};  ///< the error code of the record that was rejected last
+
+  /// Compares only the counts.
+  friend bool operator==(const incoming_totals& left, const incoming_totals& right) {
+    return left.committed == right.committed && left.dead_letters == right.dead_letters;
+  }
 };
 
 /// Links a consumer to its `bv_connector` entity, and to the node's log, health and metrics. Threads: any.

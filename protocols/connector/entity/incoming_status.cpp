@@ -1,11 +1,17 @@
 #include "protocols/connector/entity/incoming_status.hpp"
 
+#include <algorithm>
+
 #include "protocols/connector/delivery/retry_schedule.hpp"
 
 namespace bv::connector {
 namespace {
 
 constexpr duration count_interval = std::chrono::seconds{1};
+/// The delay between two warnings about dead letters doubles within these limits.
+constexpr duration warning_delay_min = std::chrono::seconds{1}, warning_delay_max = std::chrono::hours{1};
+/// If a warning has been possible but unnecessary for this long, the delay starts again at its minimum.
+constexpr duration warning_delay_resets_after = std::chrono::minutes{1};
 
 }  // namespace
 
@@ -21,7 +27,8 @@ void incoming_channel::update(const incoming_totals& totals, const std::optional
 
 incoming_status::incoming_status(const connector_host& host, incoming_declaration declared,
                                  std::shared_ptr<incoming_channel> channel, const std::function<void()>& wake)
-    : declared_(std::move(declared)),
+    : host_(host),
+      declared_(std::move(declared)),
       channel_(std::move(channel)),
       link_(host, declared_.id,
             {.declaration = {.direction = model::bv_connector_direction::incoming, .target = declared_.target}}, wake) {
@@ -47,6 +54,7 @@ std::optional<timestamp> incoming_status::turn(timestamp now) {
     link_.set_problem(channel_->problem_);
   }
   auto due = link_.advance();
+  keep_earliest(due, warn_of_dead_letters(now));
   if (totals_ == counted_ || !link_.can_send()) return due;
   if (now < counted_at_ + count_interval && !ending_) {
     keep_earliest(due, counted_at_ + count_interval);
@@ -58,6 +66,21 @@ std::optional<timestamp> incoming_status::turn(timestamp now) {
                if (receipt) counted_ = sent;
              });
   return due;
+}
+
+std::optional<timestamp> incoming_status::warn_of_dead_letters(timestamp now) {
+  const auto count = totals_.dead_letters - logged_dead_letters_;
+  if (count == 0) return std::nullopt;
+  if (now < next_warning_at_ && !ending_) return next_warning_at_;
+  if (now >= next_warning_at_ + warning_delay_resets_after) warning_delay_ = {};
+  warning_delay_ = std::clamp(2 * warning_delay_, warning_delay_min, warning_delay_max);
+  next_warning_at_ = now + warning_delay_;
+  logged_dead_letters_ = totals_.dead_letters;
+  // The error's message is not logged, because it can quote the record.
+  const error why{error_kind::invalid, totals_.dead_letter_code,
+                  std::to_string(count) + " new; the header bv-error-message of each has its reason"};
+  host_.log("a connector has stored dead letters", link_.id(), &why);
+  return std::nullopt;
 }
 
 connector_figures incoming_status::figures() const {

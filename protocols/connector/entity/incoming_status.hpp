@@ -26,7 +26,7 @@ class incoming_channel final : public incoming_control {
 };
 
 /// Tells a node's consumer whether its connector is paused, and stores the consumer's counters and problem. A count
-/// whose response is lost is sent again, so the stored counters can be too high.
+/// whose response is lost is sent again, and a crash loses the latest counts, so the stored counters are approximate.
 class incoming_status final : public connector_task {
  public:
   incoming_status(const connector_host& host, incoming_declaration declared, std::shared_ptr<incoming_channel> channel,
@@ -39,11 +39,18 @@ class incoming_status final : public connector_task {
   [[nodiscard]] bool rests() const override { return totals_ == counted_; }
 
  private:
+  /// Returns when the next warning is due, if one is waiting.
+  std::optional<timestamp> warn_of_dead_letters(timestamp now);
+
+  const connector_host& host_;
   const incoming_declaration declared_;
   const std::shared_ptr<incoming_channel> channel_;
   entity_link link_;
   incoming_totals totals_, counted_;  ///< the second are stored
   timestamp counted_at_;
+  std::uint64_t logged_dead_letters_ = 0;
+  timestamp next_warning_at_;
+  duration warning_delay_{};
   bool ending_ = false;
 };
 

@@ -68,6 +68,7 @@ struct consumer::state {
 
   void reject(record original, error reason) {
     unstored_size_bytes[{original.at.partition, original.at.offset}] = size_bytes_of(original);
+    dead_letter_code = reason.code;
     new_dead_letters.push_back({std::move(original), std::move(reason)});
   }
 
@@ -78,6 +79,7 @@ struct consumer::state {
   command_sender sender;
   offset_tracker offsets;
   std::vector<dead_letter> new_dead_letters;
+  std::string dead_letter_code;  ///< of the latest one
   /// Of the dead letters that the adapter has not stored yet, by partition and offset.
   std::map<std::pair<partition_id, std::int64_t>, std::size_t> unstored_size_bytes;
   std::size_t held_size_bytes = 0;
@@ -165,7 +167,9 @@ std::optional<error> consumer::problem() const { return state_->sender.problem()
 void consumer::synchronize(incoming_control& control, const std::optional<error>& broker_problem) {
   set_paused(control.paused());
   const auto& counted = state_->totals;
-  control.update({.committed = counted.applied + counted.duplicates, .dead_letters = counted.dead_letters},
+  control.update({.committed = counted.applied + counted.duplicates,
+                  .dead_letters = counted.dead_letters,
+                  .dead_letter_code = state_->dead_letter_code},
                  broker_problem ? broker_problem : problem());
 }
 

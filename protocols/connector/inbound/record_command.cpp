@@ -120,10 +120,19 @@ runtime::caller trace_of(const record_content& content, runtime::random_source& 
   return from;
 }
 
+/// A zero byte and a big-endian 32-bit ID. Its first byte is zero in practice, unlike the second byte of UTF-16 text.
+bool has_schema_registry_prefix(std::string_view body) {
+  constexpr std::size_t prefix_size_bytes = 5;
+  return body.size() >= prefix_size_bytes && body[0] == '\0' && body[1] == '\0';
+}
+
 }  // namespace
 
 result<record_command> command_of(const record& received, const settings& connector,
                                   const edge::contract_book& contracts, runtime::random_source& random) {
+  if (has_schema_registry_prefix(received.body))
+    return failure(error_kind::invalid, "malformed_json",
+                   "the body starts with a schema ID, as in Confluent's wire format; send plain JSON");
   std::optional<schema::json_tape> body;
   if (without_mark(received.body).find_first_not_of(" \t\r\n") != std::string_view::npos) {
     BV_ASSIGN(body, schema::json_tape::parse(received.body));

@@ -91,6 +91,17 @@ result<void> read_target(std::string_view name, const settings& connector, recor
   return {};
 }
 
+/// The last part of a CloudEvent's type, before any version: "com.example.receive.v1" gives "receive".
+std::string_view command_in_type(std::string_view type) {
+  const auto dot = type.rfind('.');
+  const auto last = type.substr(dot + 1);
+  const bool is_version = dot != std::string_view::npos && last.size() > 1 && last.front() == 'v' &&
+                          last.find_first_not_of("0123456789", 1) == std::string_view::npos;
+  if (!is_version) return last;
+  type = type.substr(0, dot);
+  return type.substr(type.rfind('.') + 1);
+}
+
 /// `attribute` returns the text of one, or an empty text.
 template <class Attribute>
 result<void> read_cloudevent(const Attribute& attribute, const record& received, const settings& connector,
@@ -102,8 +113,8 @@ result<void> read_cloudevent(const Attribute& attribute, const record& received,
   content.event_id.append(attribute("source")).append(1, '\0').append(attribute("id"));
   if (content.traceparent.empty()) content.traceparent = attribute("traceparent");
   if (content.correlation.empty()) content.correlation = attribute("correlationid");
-  const auto type = attribute("type"), subject = attribute("subject");
-  content.command = type.substr(type.rfind('.') + 1);
+  const auto subject = attribute("subject");
+  content.command = command_in_type(attribute("type"));
   return read_target(subject.empty() ? std::string_view(received.key) : subject, connector, content);
 }
 

@@ -62,4 +62,30 @@ TEST_CASE("incoming status: it passes on a pause, and stores counters and its ow
   CHECK(world.is_idle());
 }
 
+TEST_CASE("incoming status: it logs the first dead letter at once, and later ones ever more rarely") {
+  connector_world world;
+  const auto channel = std::make_shared<incoming_channel>();
+  world.task = std::make_unique<incoming_status>(world.host, incoming_declaration{world.declared.id, "topic in", {}},
+                                                 channel, world.wake);
+  std::uint64_t stored = 0, logged = 0;
+  world.host.log = [&](std::string_view, const std::string&, const error* why) {
+    world.log_lines.push_back(why->code);
+    logged += std::stoull(why->message);
+  };
+  const auto store = [&](const char* code, duration then_pass) {
+    channel->update({0, ++stored, code}, std::nullopt);
+    world.pass(then_pass);
+  };
+  store("missing_field", 1ms);
+  CHECK(world.log_lines == text_list{"missing_field"});
+  for (int i = 0; i < 600; ++i) store("out_of_stock", 1s);
+  world.pass(1h);
+  CHECK(world.log_lines.size() == 11);
+  CHECK(logged == stored);
+  CHECK(world.is_idle());
+
+  for (int i = 0; i < 2; ++i) store("wrong_type", 2s);
+  CHECK(logged == stored);
+}
+
 }  // namespace bv::connector::test

@@ -46,6 +46,8 @@ TEST_CASE_FIXTURE(record_parser, "record: every format gives the same command") 
   CHECK(summary(R"({"quantity":5})", "inventory/MUG-1",
                 {{"CE_specversion", "1.0"}, {"ce_id", "1"}, {"ce_source", "/wms"}, {"ce_type", "receive"}}) ==
         mug_summary);
+  CHECK(summary(R"({"specversion":"1.0","id":"1","source":"/wms","type":"com.example.receive.v12",)"
+                R"("subject":"inventory/MUG-1","data":{"quantity":5}})") == mug_summary);
   connector.type = "inventory";
   CHECK(summary(R"({"entity":"MUG-1","command":{"receive":{"quantity":5}}})") == mug_summary);
   connector.command = "receive";
@@ -98,6 +100,8 @@ TEST_CASE_FIXTURE(record_parser, "record: each kind of invalid record has its co
     CAPTURE(std::string(invalid.first));
     CHECK(summary(invalid.first) == invalid.second);
   }
+  const auto framed = parse({.body = std::string("\0\0\0\0\7", 5) + mug_receipt});
+  CHECK(framed.error().message.find("schema ID") != std::string::npos);
   connector.type = "inventory";
   CHECK(summary(R"({"entity":"cart/a","command":"clear"})") == "bad_address");
   CHECK(summary(R"({"saga":"rental-1","signal":"ok"})") == "conflicting_field");

@@ -7,6 +7,7 @@ from datetime import datetime, timezone
 from typing import Any
 
 from bv_node import Node, binary, eventually
+from checked import Checked
 from kafka_case import KafkaCase, add_item_record, wait_for_problem
 from kafka_cluster import needs_mock
 from receiver import AT_HOME, Endpoint, Receiver, answer
@@ -22,6 +23,7 @@ dead_letter_topic = "{dead}"
 principal = "warehouse"
 scopes = ["cart:manage:any"]
 """
+AMQP = '[amqp]\nbrokers = ["127.0.0.1:5672"]\nusername = "shop"\npassword = "env:AMQP_PASSWORD"\n'
 
 
 class OperationsTest(KafkaCase):
@@ -90,6 +92,7 @@ class OperationsTest(KafkaCase):
         topic = self.start_with_connectors()["commands"]
         self.kafka.produce(topic, [add_item_record("ada"), ("cart/ada", b"{")])
         self.wait_until("kafka.commands", direction="incoming", delivered=1, failed=1)
+        self.assertRegex(self.node.log, r"a connector has stored dead letters.*malformed_json")
         self.assertRegex(self.bv("connectors", "show", "kafka.commands"), r"committed +1\ndead letters +1\n")
         self.bv("repl", "-", script='for _, row in ipairs(connectors().items) do expect(row.lag_events == nil, row.id == "kafka.commands") end')
         self.kafka.set_up(False)
@@ -99,8 +102,7 @@ class OperationsTest(KafkaCase):
 
     def test_a_config_check_compares_connectors_with_the_contracts(self) -> None:
         valid = self.kafka.table() + CONNECTORS.format(events="events", commands="commands", dead="dead")
-        amqp = ('[amqp]\nbrokers = ["127.0.0.1:5672"]\nusername = "shop"\npassword = "env:AMQP_PASSWORD"\n'
-                '[amqp.out.shop]\nexchange = "shop"\nevents = ["order.payed"]\n')
+        amqp = AMQP + '[amqp.out.shop]\nexchange = "shop"\nevents = ["order.payed"]\n'
         config = self.folder / "checked.toml"
         for text, code, message in ((valid, 0, ""),
                                     (valid.replace('["cart"]', '["carts"]'), 2, "[kafka.out.carts]: "),
@@ -113,6 +115,29 @@ class OperationsTest(KafkaCase):
                                   env={"AMQP_PASSWORD": "unused"})
             self.assertEqual((done.returncode, bool(done.stderr)), (code, bool(message)), done.stderr)
             self.assertIn(message, done.stderr)
+
+    def test_an_undeclared_tenant_fails_the_check_and_the_start(self) -> None:
+        config = self.folder / "tenants.toml"
+        node = Checked.at(self.folder / "node")
+        amqp = AMQP.replace("127.0.0.1:5672", self.kafka.brokers)  # never contacted
+        tables = {"kafka.out.carts": self.kafka.table() + '[kafka.out.carts]\nevents = ["cart"]\ntopic = "events"\n',
+                  "kafka.in.commands": self.kafka.table() + CONNECTORS.format(events="events", commands="commands", dead="dead"),
+                  "amqp.out.shop": amqp + '[amqp.out.shop]\nexchange = "shop"\nevents = ["order"]\n',
+                  "amqp.in.stock": amqp + '[amqp.in.stock]\nqueue = "stock"\nprincipal = "warehouse"\nscopes = ["inventory:write"]\n'}
+
+        def run(table: str, tenant: str, *arguments: str) -> tuple[int, str]:
+            config.write_text(f'{tables[table]}tenant = "{tenant}"\n')
+            done = subprocess.run([binary(), "node", "--config", config, *arguments], capture_output=True, text=True, timeout=20,
+                                  env=node.environment() | {"AMQP_PASSWORD": "unused"})
+            return done.returncode, done.stderr
+
+        for table in tables:
+            self.assertEqual(run(table, "acme", "--check"), (0, ""))
+            for arguments in (["--check"], []):
+                code, message = run(table, "acmee", *arguments)
+                self.assertEqual(code, 2, message)
+                self.assertIn(f"[{table}]: [access] tenants does not include acmee", message)
+        self.assertEqual(run("kafka.out.carts", "*", "--check"), (0, ""))
 
     def test_dead_letters_are_listed_retried_and_discarded(self) -> None:
         topic = self.kafka.create_topic("products", 1)

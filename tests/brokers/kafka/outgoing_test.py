@@ -45,6 +45,20 @@ class OutgoingTest(KafkaCase):
                          [logged["eventId"]] * 3)
         self.assertEqual(json.loads(binary["payload"]), logged["payload"])
 
+    def test_card_tokens_do_not_reach_the_broker(self) -> None:
+        topics = {value: self.kafka.create_topic(f"personal-{value}") for value in ("false", "true")}
+        events = ["cart.checkout_started", "order.placed", "payment.requested"]
+        node = self.start_node(self.kafka.table() + "".join(
+            outgoing(f"personal-{value}", topic, f"personal_fields = {value}").replace('["cart"]', json.dumps(events))
+            for value, topic in topics.items()))
+        self.add_item(node, "ada")
+        self.assertTrue(node.request("POST", "/api/orders", {"payWith": {"token": "tok_approve"}}, "ada").ok)
+        for topic in topics.values():
+            for record in self.wait_for_records(topic, len(events)):
+                self.assertIn('"means":{"provider":"card","token":""', record["payload"])
+                self.assertNotIn("tok_approve", record["payload"])
+        self.assertEqual(node.request("GET", "/api/events?type=" + ",".join(events)).body.count(b"tok_approve"), len(events))
+
     def test_an_oversized_event_is_a_dead_letter_and_later_events_follow(self) -> None:
         topic = self.kafka.create_topic("products")
         node = self.start_node(self.kafka.table(properties="message.max.bytes = 1500") + outgoing("all", topic).replace('"cart"', '"product"'))

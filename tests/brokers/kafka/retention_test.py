@@ -1,8 +1,9 @@
-"""Retention waits for a connector whose broker is down, and for one that has left the config file."""
+"""Retention and erasure wait for a connector whose broker is down, and for one that has left the config file."""
 # covers: protocols/connector/node/protocol.cpp protocols/connector/node/service.cpp protocols/connector/settings.cpp
 # covers: protocols/connector/node/task_thread.cpp actors/domains/connectors/domain.cpp
 import json
 import unittest
+from hashlib import sha256
 
 from bv_node import Node, eventually
 from kafka_case import PATIENCE_S, KafkaCase, connector, wait_for_problem
@@ -11,6 +12,20 @@ from kafka_cluster import needs_mock
 RETENTION = '[retention]\nkeep = ["cart 1s"]\nway_back = "1s"\n'
 STATE = "/api/bv/connectors/kafka.removals"
 OLD_CARTS = [f"old-{number}" for number in range(12)]
+DELETABLE_TYPES = """
+for _, name in ipairs{"diary", "memo"} do
+  aggregate(name, {
+    state = {text = "text"},
+    commands = {write = {text = "text"}, close = {}},
+    events = {wrote = {text = "text"}, closed = {deletes = true}},
+    decide = function(state, command)
+      if command[1] == "close" then return {"closed"} end
+      return {"wrote", text = command.text}
+    end,
+    evolve = function(state, event) state.text = event.text or "" end,
+  })
+end
+"""
 
 
 def is_dropped(node: Node, cart: str) -> bool:
@@ -66,6 +81,36 @@ class RetentionTest(KafkaCase):
         self.assertEqual(connector(node, "removals")["status"], "undeclared")
         self.assertTrue(node.request("DELETE", STATE).ok)
         eventually("they are dropped", lambda: is_dropped(node, "ada"), PATIENCE_S)
+
+
+@needs_mock
+class ErasureTest(KafkaCase):
+    broker_count = 1
+
+    def test_a_deleted_entity_is_erased_after_the_connector_has_sent_its_events(self) -> None:
+        topic = self.kafka.create_topic("diaries", 1)
+        (self.folder / "types.lua").write_text(DELETABLE_TYPES)
+        self.kafka.set_up(False)
+        node = self.start_node(self.kafka.table() + f'[kafka.out.diaries]\nevents = ["diary"]\ntopic = "{topic}"\n',
+                               BV_LUA_FILES=self.folder / "types.lua", BV_NODE_SAMPLE_DATA="false", BV_RETENTION_WAY_BACK="1s")
+        wait_for_problem(node, "diaries", "kafka_unreachable")
+        texts = {name: sha256(name.encode()).hexdigest() for name in ("diary", "memo")}
+
+        def is_stored(name: str) -> bool:
+            return texts[name].encode() in node.request("GET", f"/api/events?type={name}").body
+
+        for name, text in texts.items():
+            self.assertTrue(node.request("POST", f"/api/actors/{name}/a/write", {"text": text}, "ada").ok)
+            self.assertTrue(is_stored(name))
+            self.assertTrue(node.request("POST", f"/api/actors/{name}/a/close", {}, "ada").ok)
+        # The memo was deleted later, so the diary would have been erased with it.
+        eventually("the memo is erased", lambda: not is_stored("memo") and "have been erased" in node.log, PATIENCE_S)
+        self.assertTrue(is_stored("diary"))
+
+        self.kafka.set_up(True)
+        self.assertIn(texts["diary"], self.wait_for_records(topic, 2)[0]["payload"])
+        eventually("the diary is erased", lambda: not is_stored("diary"), PATIENCE_S)
+        self.assertEqual(node.request("GET", "/api/bv/connectors/kafka.diaries").json["lastLoss"], "")
 
 
 if __name__ == "__main__":

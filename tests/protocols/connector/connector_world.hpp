@@ -78,7 +78,7 @@ class connector_world final : public runtime::gateway {
 
   /// Commits an event, and returns its ID.
   std::string commit(std::size_t entity, bool selected = true, std::string_view tenant = "default") {
-    const auto event = selected ? note::event{note::written{"Ada", "hidden"}} : note::event{note::folded{}};
+    const auto event = selected ? note::event{note::written{"Ada", "hidden", "tok"}} : note::event{note::folded{}};
     const auto& logged = append(entity_key::trusted(tenant, "note", std::to_string(entity)), event.index(),
                                 note::contract::encode(event));
     if (task && !task->sent_events().empty()) woken_ |= runtime::wanted(task->sent_events(), "note", logged.ordinal);

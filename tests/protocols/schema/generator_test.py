@@ -41,6 +41,7 @@ REFUSED = [
     (PLAIN + 'struct A { x @0 :Text $Bv.example("MUG-1"); }', "A.x: $example is not a JSON value"),
     (PLAIN + "struct A { x @0 :Int32 $Bv.instant; }", "an $instant must be an Int64"),
     (PLAIN + "struct A { x @0 :Int32 $Bv.optional; }", "$optional applies only to"),
+    (PLAIN + "struct A { x @0 :Data $Bv.secret; }", "A.x: $secret applies only to a Text"),
     (PLAIN + "struct A { x @0 :Int32 $Bv.generated; }", "$generated applies only to a Text"),
     (PLAIN + "struct A { x @0 :Text $Bv.drawn; }", "$drawn requires $generated"),
     (aggregate("$Bv.deletes"), "Command.one: $replacedBy and $deletes apply only to the members of an aggregate's Event"),

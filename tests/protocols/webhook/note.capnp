@@ -18,7 +18,7 @@ struct Command {
   }
 }
 
-struct Written { text @0 :Text $Bv.personal; hidden @1 :Text $Bv.internal; }
+struct Written { text @0 :Text $Bv.personal; hidden @1 :Text $Bv.internal; token @2 :Text $Bv.secret; }
 struct Folded {}
 struct Event {
   union {

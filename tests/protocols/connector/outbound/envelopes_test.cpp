@@ -8,7 +8,7 @@
 
 namespace bv::connector::test {
 
-TEST_CASE("outgoing connector: each envelope has the event's ID, and personal fields only on request") {
+TEST_CASE("outgoing connector: each envelope has the event's ID, personal fields only on request, and no secret") {
   const auto body = [](envelope_format envelope, bool personal_fields) {
     connector_world world;
     world.declared.settings = {{"note"}, envelope, "/shop", personal_fields};
@@ -22,12 +22,12 @@ TEST_CASE("outgoing connector: each envelope has the event's ID, and personal fi
   CHECK(body(envelope_format::bitvelocity, false) ==
         R"({"eventId":"ID","eventType":"test.note.written.v1","occurredAt":"2026-11-21T08:00:00.000Z",)"
         R"("producer":"node-1","traceId":"","correlationId":"","schemaVersion":1,"tenantId":"default",)"
-        R"("partitionKey":"note/7","payload":{"text":""},"version":1})");
+        R"("partitionKey":"note/7","payload":{"text":"","token":""},"version":1})");
   CHECK(body(envelope_format::cloudevents, true) ==
         R"({"specversion":"1.0","id":"ID","source":"/shop","type":"test.note.written.v1","subject":"note/7",)"
         R"("time":"2026-11-21T08:00:00.000Z","tenantid":"default","partitionkey":"note/7","entityversion":"1",)"
-        R"("datacontenttype":"application/json","data":{"text":"Ada"}})");
-  CHECK(body(envelope_format::cloudevents_binary, false) == R"({"text":""})");
+        R"("datacontenttype":"application/json","data":{"text":"Ada","token":""}})");
+  CHECK(body(envelope_format::cloudevents_binary, false) == R"({"text":"","token":""})");
 
   header_builder builder({.envelope = envelope_format::cloudevents_binary}, "ce_");
   std::map<std::string_view, std::string_view> headers;
@@ -37,6 +37,20 @@ TEST_CASE("outgoing connector: each envelope has the event's ID, and personal fi
   CHECK(headers.at("ce_entityversion") == "4");
   CHECK(headers.at("correlation-id") == "c");
   CHECK_FALSE(headers.contains("traceparent"));
+}
+
+TEST_CASE("outgoing connector: a secret is empty also where personal fields are decrypted") {
+  struct marking_keys final : edge::personal_keys {
+    result<std::string> seal(std::string_view, std::string_view, std::string_view) override { return std::string(); }
+    std::string open(std::string_view sealed) override { return "opened " + std::string(sealed); }
+  };
+  connector_world world;
+  world.host.store.keys = std::make_shared<marking_keys>();
+  world.declared.settings = {{"note"}, envelope_format::cloudevents_binary, "/shop", true};
+  world.commit(7);
+  world.start();
+  world.pass(1s);
+  CHECK(world.received.at(0).body == R"({"text":"opened Ada","token":""})");
 }
 
 TEST_CASE("outgoing connector: its own envelope is that of /api/events, with the version") {

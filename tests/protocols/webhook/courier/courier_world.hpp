@@ -56,7 +56,7 @@ class courier_world {
   /// Gives the id that it would be sent with.
   std::string happen(std::size_t entity, bool wanted = true, std::string_view tenant = "default") {
     const auto key = entity_key::trusted(tenant, "note", std::to_string(entity));
-    const auto event = wanted ? note::event{note::written{"sealed", "hidden"}} : note::event{note::folded{}};
+    const auto event = wanted ? note::event{note::written{"sealed", "hidden", "tok"}} : note::event{note::folded{}};
     const auto& logged = log.append({.shard = storage::shard_id{static_cast<std::uint16_t>(entity % log.shard_count())},
                                      .entity = key,
                                      .version = ++versions_[key.text()],

@@ -1,5 +1,7 @@
 #include "base/time.hpp"
 
+#include <span>
+
 namespace bv {
 namespace {
 
@@ -22,7 +24,7 @@ int number_at(std::string_view text, std::size_t at, std::size_t digits) {
 }
 
 /// Writes `value` with leading zeros; every year that 64 bits of ns reach has four digits.
-void put_number(std::string& text, std::size_t at, std::size_t digits, std::uint64_t value) {
+void put_number(std::span<char> text, std::size_t at, std::size_t digits, std::uint64_t value) {
   for (auto i = at + digits; i-- > at; value /= 10) text[i] = static_cast<char>('0' + value % 10);
 }
 
@@ -35,18 +37,16 @@ std::string to_rfc3339(timestamp moment) {
   const year_month_day date{day};
   const hh_mm_ss clock{t - day};
   // Digit by digit: every event that leaves carries times, and formatting would be half of its cost.
-  std::string text = "0000-00-00T00:00:00";
+  std::string text = "0000-00-00T00:00:00.000000000Z";
   put_number(text, 0, 4, static_cast<std::uint64_t>(static_cast<int>(date.year())));
   put_number(text, 5, 2, static_cast<unsigned>(date.month()));
   put_number(text, 8, 2, static_cast<unsigned>(date.day()));
   put_number(text, 11, 2, static_cast<std::uint64_t>(clock.hours().count()));
   put_number(text, 14, 2, static_cast<std::uint64_t>(clock.minutes().count()));
   put_number(text, 17, 2, static_cast<std::uint64_t>(clock.seconds().count()));
-  if (const auto ns = clock.subseconds().count(); ns != 0) {
-    text += ".000000000";
-    put_number(text, 20, 9, static_cast<std::uint64_t>(ns));
-    text.erase(text.find_last_not_of('0') + 1);
-  }
+  put_number(text, 20, 9, static_cast<std::uint64_t>(clock.subseconds().count()));
+  const auto last = text.find_last_not_of('0', text.size() - 2);
+  text.erase(text[last] == '.' ? last : last + 1);
   text += 'Z';
   return text;
 }

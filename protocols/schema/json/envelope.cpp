@@ -1,7 +1,10 @@
 // https://www.w3.org/TR/trace-context/#traceparent-header for the trace id.
 #include "protocols/schema/json/envelope.hpp"
 
+#include <algorithm>
+
 #include "base/signature.hpp"
+#include "protocols/schema/json/text_writer.hpp"
 
 namespace bv::schema {
 namespace {
@@ -11,11 +14,21 @@ void append_member(std::string& out, std::string_view name, std::string_view tex
   append_json_string(out, text);
 }
 
+/// It counts rather than searches, because a branch for each random digit would often be mispredicted.
+bool is_lowercase_hex(std::string_view text) {
+  const auto digits = std::ranges::count_if(text, [](char c) { return c >= '0' && c <= '9'; });
+  const auto letters = std::ranges::count_if(text, [](char c) { return c >= 'a' && c <= 'f'; });
+  return digits + letters == std::ssize(text);
+}
+
 }  // namespace
 
 std::string event_id(std::uint16_t shard, std::uint64_t offset, std::uint64_t epoch) {
-  auto id = std::to_string(shard) + "-" + std::to_string(offset);
-  if (epoch != 0) id.append("-").append(std::to_string(epoch));
+  std::string id;
+  text_writer writer(id);
+  (writer.number(shard) << '-').number(offset);
+  if (epoch != 0) (writer << '-').number(epoch);
+  writer.flush();
   return id;
 }
 
@@ -24,7 +37,7 @@ std::string_view trace_id_of(std::string_view traceparent) {
   constexpr std::size_t size = 55;
   if (traceparent.size() < size || traceparent[2] != '-' || traceparent[35] != '-' || traceparent[52] != '-') return {};
   const auto id = traceparent.substr(3, 32);
-  if (id.find_first_not_of("0123456789abcdef") != id.npos || id.find_first_not_of('0') == id.npos) return {};
+  if (!is_lowercase_hex(id) || id.find_first_not_of('0') == id.npos) return {};
   return id;
 }
 

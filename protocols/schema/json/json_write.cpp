@@ -1,14 +1,16 @@
 // A message as JSON: one walk over the reflection data, straight into the text.
 #include <capnp/any.h>
 
-#include <array>
-#include <charconv>
+#include <algorithm>
 #include <cmath>
+#include <functional>
+#include <utility>
 
 #include "base/assert.hpp"
 #include "base/time.hpp"
 #include "protocols/schema/json/base64.hpp"
 #include "protocols/schema/json/json_field.hpp"
+#include "protocols/schema/json/text_writer.hpp"
 #include "protocols/schema/message.hpp"
 #include "protocols/schema/validation.hpp"
 #include "protocols/schema/wire_layout.hpp"
@@ -16,38 +18,25 @@
 namespace bv::schema {
 namespace {
 
-template <class Number>
-void append_number(std::string& out, Number number) {
-  std::array<char, 32> text;
-  const auto end = std::to_chars(text.data(), text.data() + text.size(), number).ptr;
-  out.append(text.data(), end);
-}
-
-void append_real(std::string& out, double number) {
+template <class Real>
+void append_real(text_writer& out, Real number) {
   // JSON has no infinities; contracts that hold one say nothing that a reader could use.
-  if (std::isfinite(number)) return append_number(out, number);
-  out += "null";
+  std::isfinite(number) ? out.number(number) : out << "null";
 }
 
-void append_instant(std::string& out, std::int64_t ns, instants how) {
-  out.append(1, '"').append(instant_text({ns}, how)).append(1, '"');
-}
-
-void append_enum(std::string& out, const enum_type& of, std::uint64_t value) {
+void append_enum(text_writer& out, const enum_type& of, std::uint64_t value) {
   if (value >= of.values.size()) throw contract_breach{unknown_member(of.name)};
   append_json_string(out, of.values[value]);
 }
 
-void append_inline(std::string& out, const field& of, std::uint64_t bits, instants how) {
+void append_inline(text_writer& out, const field& of, std::uint64_t bits, instants how) {
   switch (of.of) {
-    case kind::boolean: out += bits != 0 ? "true" : "false"; return;
+    case kind::boolean: out << (bits != 0 ? "true" : "false"); return;
     case kind::enumeration: return append_enum(out, *of.enumeration, bits);
     case kind::float32: {
       float number = 0;
       std::memcpy(&number, &bits, sizeof(number));
-      if (std::isfinite(number)) return append_number(out, number);
-      out += "null";
-      return;
+      return append_real(out, number);
     }
     case kind::float64: {
       double number = 0;
@@ -56,33 +45,36 @@ void append_inline(std::string& out, const field& of, std::uint64_t bits, instan
     }
     default: break;
   }
-  if (of.instant) return append_instant(out, static_cast<std::int64_t>(bits), how);
-  if (is_unsigned(of.of)) return append_number(out, bits);
-  append_number(out, as_signed(of.of, bits));
+  if (of.instant)
+    out << '"' << instant_text({static_cast<std::int64_t>(bits)}, how) << '"';
+  else if (is_unsigned(of.of))
+    out.number(bits);
+  else
+    out.number(as_signed(of.of, bits));
 }
 
 std::string_view view_of(capnp::Text::Reader text) { return {text.begin(), text.size()}; }
 
 bytes_view view_of(capnp::Data::Reader data) { return {reinterpret_cast<const char*>(data.begin()), data.size()}; }
 
-void append_struct(std::string& out, const struct_type& type, capnp::AnyStruct::Reader from, instants how);
+void append_struct(text_writer& out, const struct_type& type, capnp::AnyStruct::Reader from, instants how);
 
 template <class List, class Append>
-void append_elements(std::string& out, List list, Append append) {
-  out.push_back('[');
+void append_elements(text_writer& out, List list, Append append) {
+  out << '[';
   for (unsigned i = 0; i < list.size(); ++i) {
-    if (i > 0) out.push_back(',');
+    if (i > 0) out << ',';
     append(list[i]);
   }
-  out.push_back(']');
+  out << ']';
 }
 
 template <class Number>
-void append_numbers(std::string& out, capnp::AnyPointer::Reader from) {
-  append_elements(out, from.getAs<capnp::List<Number>>(), [&](Number n) { append_number(out, n); });
+void append_numbers(text_writer& out, capnp::AnyPointer::Reader from) {
+  append_elements(out, from.getAs<capnp::List<Number>>(), [&](Number n) { out.number(n); });
 }
 
-void append_list(std::string& out, const field& of, capnp::AnyPointer::Reader from, instants how) {
+void append_list(text_writer& out, const field& of, capnp::AnyPointer::Reader from, instants how) {
   switch (of.element) {
     case kind::structure:
       return append_elements(out, structs_of(from),
@@ -94,12 +86,12 @@ void append_list(std::string& out, const field& of, capnp::AnyPointer::Reader fr
       return append_elements(out, from.getAs<capnp::List<capnp::Data>>(),
                              [&](capnp::Data::Reader one) { append_json_string(out, to_base64(view_of(one))); });
     case kind::boolean:
-      return append_elements(out, from.getAs<capnp::List<bool>>(), [&](bool one) { out += one ? "true" : "false"; });
+      return append_elements(out, from.getAs<capnp::List<bool>>(), [&](bool one) { out << (one ? "true" : "false"); });
     case kind::enumeration:
       return append_elements(out, from.getAs<capnp::List<std::uint16_t>>(),
                              [&](std::uint16_t one) { append_enum(out, *of.enumeration, one); });
     case kind::float32:
-      return append_elements(out, from.getAs<capnp::List<float>>(), [&](float one) { append_real(out, one); });
+      return append_elements(out, from.getAs<capnp::List<float>>(), [&](double one) { append_real(out, one); });
     case kind::float64:
       return append_elements(out, from.getAs<capnp::List<double>>(), [&](double one) { append_real(out, one); });
     case kind::int8: return append_numbers<std::int8_t>(out, from);
@@ -115,7 +107,7 @@ void append_list(std::string& out, const field& of, capnp::AnyPointer::Reader fr
   BV_ASSERT(false, "the generator refuses lists of lists");
 }
 
-void append_pointer(std::string& out, const field& of, capnp::AnyPointer::Reader from, instants how) {
+void append_pointer(text_writer& out, const field& of, capnp::AnyPointer::Reader from, instants how) {
   switch (of.of) {
     case kind::text: return append_json_string(out, view_of(from.getAs<capnp::Text>()));
     case kind::data: return append_json_string(out, to_base64(view_of(from.getAs<capnp::Data>())));
@@ -124,23 +116,25 @@ void append_pointer(std::string& out, const field& of, capnp::AnyPointer::Reader
   }
 }
 
-void append_name(std::string& out, std::string_view name) {
-  if (out.back() != '{') out.push_back(',');
-  out.append(1, '"').append(name).append("\":");
+void append_field(text_writer& out, const field& of, capnp::AnyStruct::Reader in, instants how) {
+  is_inline(of.of) ? append_inline(out, of, read_bits(in.getDataSection(), of), how)
+                   : append_pointer(out, of, pointer_of(in, of), how);
 }
 
-void append_struct(std::string& out, const struct_type& type, capnp::AnyStruct::Reader from, instants how) {
+void append_struct(text_writer& out, const struct_type& type, capnp::AnyStruct::Reader from, instants how) {
+  bool is_first = true;
   const auto append = [&](const field& member) {
-    append_name(out, member.name);
-    append_field_json(out, member, from, how);
+    if (!std::exchange(is_first, false)) out << ',';
+    out << '"' << member.name << "\":";
+    append_field(out, member, from, how);
   };
-  out.push_back('{');
+  out << '{';
   if (type.is_union())
     append(member_of(type, from));
   else
     for (const auto& member : type.fields())
       if (!member.internal && !is_absent(member, from)) append(member);
-  out.push_back('}');
+  out << '}';
 }
 
 /// The character as a JSON string writes it; empty if it stands for itself.
@@ -158,6 +152,46 @@ std::string escaped(char c) {
   return std::string("\\u00") + digits[static_cast<unsigned char>(c) >> 4] + digits[c & 15];
 }
 
+void append_escaped(std::string& out, std::string_view text) {
+  const bool sound = is_utf8(text);
+  std::size_t done = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const auto c = static_cast<unsigned char>(text[i]);
+    const bool replaced = c >= 0x80 && !sound;
+    if (c >= 0x20 && c != '"' && c != '\\' && !replaced) continue;
+    out.append(text, done, i - done);
+    out += replaced ? "\xef\xbf\xbd" : escaped(text[i]);
+    done = i + 1;
+  }
+  out.append(text, done);
+}
+
+/// Whether the text is ASCII and needs no escape. It tests eight bytes at a time: subtracting N from an ASCII byte sets
+/// its high bit only if the byte is below N.
+bool is_plain_ascii(std::string_view text) {
+  constexpr std::uint64_t ones = 0x0101010101010101;
+  for (std::uint64_t word = 0; text.size() >= sizeof(word); text.remove_prefix(sizeof(word))) {
+    std::memcpy(&word, text.data(), sizeof(word));
+    const auto flags = word | (word - ones * ' ') | ((word ^ (ones * '"')) - ones) | ((word ^ (ones * '\\')) - ones);
+    if ((flags & (ones * 0x80)) != 0) return false;
+  }
+  return std::ranges::all_of(text, [](unsigned char c) { return c >= ' ' && c < 0x80 && c != '"' && c != '\\'; });
+}
+
+/// Calls `write` with a writer and the root of the message. After an error, `out` is unchanged.
+template <class Write>
+result<void> append_message(std::string& out, bytes_view message, Write write) {
+  const auto size_before = out.size();
+  const auto read = [&](capnp::MessageReader& reader) {
+    text_writer writer(out);
+    write(writer, reader.getRoot<capnp::AnyStruct>());
+    writer.flush();
+  };
+  auto written = read_message(message, std::cref(read));
+  if (!written) out.resize(size_before);
+  return written;
+}
+
 }  // namespace
 
 bool is_absent(const field& of, capnp::AnyStruct::Reader in) {
@@ -166,8 +200,9 @@ bool is_absent(const field& of, capnp::AnyStruct::Reader in) {
 }
 
 void append_field_json(std::string& out, const field& of, capnp::AnyStruct::Reader in, instants how) {
-  is_inline(of.of) ? append_inline(out, of, read_bits(in.getDataSection(), of), how)
-                   : append_pointer(out, of, pointer_of(in, of), how);
+  text_writer writer(out);
+  append_field(writer, of, in, how);
+  writer.flush();
 }
 
 std::string instant_text(timestamp moment, instants how) {
@@ -180,43 +215,35 @@ std::string instant_text(timestamp moment, instants how) {
   return text += 'Z';
 }
 
+void append_json_string(text_writer& out, std::string_view text) {
+  out << '"';
+  if (is_plain_ascii(text))
+    out << text;
+  else
+    append_escaped(out.flush(), text);
+  out << '"';
+}
+
 void append_json_string(std::string& out, std::string_view text) {
-  const bool sound = is_utf8(text);
-  out.push_back('"');
-  std::size_t done = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const auto c = static_cast<unsigned char>(text[i]);
-    const bool replaced = c >= 0x80 && !sound;
-    if (c >= 0x20 && c != '"' && c != '\\' && !replaced) continue;
-    out.append(text, done, i - done);
-    out += replaced ? "\xef\xbf\xbd" : escaped(text[i]);
-    done = i + 1;
-  }
-  out.append(text, done);
-  out.push_back('"');
+  text_writer writer(out);
+  append_json_string(writer, text);
+  writer.flush();
 }
 
 result<void> append_json(std::string& out, const struct_type& type, bytes_view message, instants how) {
-  const auto size_before = out.size();
-  auto written = read_message(message, [&](capnp::MessageReader& reader) {
-    append_struct(out, type, reader.getRoot<capnp::AnyStruct>(), how);
+  return append_message(out, message, [&](text_writer& writer, capnp::AnyStruct::Reader from) {
+    append_struct(writer, type, from, how);
   });
-  if (!written) out.resize(size_before);
-  return written;
 }
 
 result<void> append_member_json(std::string& out, const struct_type& root, std::uint16_t ordinal, bytes_view message,
                                 instants how) {
-  const auto size_before = out.size();
-  auto written = read_message(message, [&](capnp::MessageReader& reader) {
-    const auto from = reader.getRoot<capnp::AnyStruct>();
+  return append_message(out, message, [&](text_writer& writer, capnp::AnyStruct::Reader from) {
     if (ordinal >= root.fields().size() || read_discriminant(from.getDataSection(), root) != ordinal)
       throw contract_breach{unknown_member(root.name())};
     const auto& member = root.fields()[ordinal];
-    append_struct(out, *member.structure, pointer_of(from, member).getAs<capnp::AnyStruct>(), how);
+    append_struct(writer, *member.structure, pointer_of(from, member).getAs<capnp::AnyStruct>(), how);
   });
-  if (!written) out.resize(size_before);
-  return written;
 }
 
 result<std::string> to_json(const struct_type& type, bytes_view message, instants how) {

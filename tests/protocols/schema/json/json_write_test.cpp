@@ -4,6 +4,7 @@
 
 #include "protocols/schema/json/base64.hpp"
 #include "protocols/schema/json/json.hpp"
+#include "protocols/schema/json/text_writer.hpp"
 #include "tests/protocols/schema/fixtures/sample.hpp"
 #include "tests/protocols/schema/property.hpp"
 
@@ -61,6 +62,35 @@ TEST_CASE("json out: bytes that are not UTF-8 never reach a reader") {
   std::string out;
   schema::append_json_string(out, "a\xff\"z");
   CHECK(out == "\"a\xef\xbf\xbd\\\"z\"");
+}
+
+TEST_CASE("json out: a character is escaped at every position of a string") {
+  const auto json_of = [](std::string_view text) {
+    std::string json;
+    schema::append_json_string(json, text);
+    return json;
+  };
+  CHECK(json_of("\x1f \x7f\x80\"\\") == "\"\\u001f \x7f\xef\xbf\xbd\\\"\\\\\"");
+  constexpr std::size_t size = 19;  // two words and a rest
+  for (int code = 0; code < 256; ++code) {
+    const std::string character(1, static_cast<char>(code));
+    const auto alone = json_of(character);
+    REQUIRE((alone.size() == 3) == (code >= 0x20 && code < 0x80 && code != '"' && code != '\\'));
+    for (std::size_t at = 0; at < size; ++at) {
+      const auto expected = json_of(std::string(size - 1, 'a')).insert(at + 1, alone, 1, alone.size() - 2);
+      REQUIRE(json_of(std::string(size - 1, 'a').insert(at, character)) == expected);
+    }
+  }
+}
+
+TEST_CASE("text writer: pieces and numbers keep their order wherever its buffer ends") {
+  for (std::size_t size = 0; size < 1100; ++size) {
+    const std::string piece(size, 'a');
+    std::string text = "[";
+    schema::text_writer writer(text);
+    (writer << piece).number(INT64_MIN) << ',' << piece << ']';
+    REQUIRE(writer.flush() == std::string("[").append(piece).append("-9223372036854775808,").append(piece) + ']');
+  }
 }
 
 TEST_CASE("base64: as RFC 4648 has it") {

@@ -43,6 +43,12 @@ result<void> check_part(std::string_view name, std::string_view part, const alph
   return {};
 }
 
+result<void> check_parts(std::string_view tenant, std::string_view type, std::string_view id) {
+  BV_TRY(check_part("tenant", tenant, of_names));
+  BV_TRY(check_part("type", type, of_names));
+  return check_part("id", id, of_ids);
+}
+
 std::string join(std::string_view tenant, std::string_view type, std::string_view id) {
   std::string text;
   text.reserve(tenant.size() + type.size() + id.size() + 2);
@@ -53,9 +59,7 @@ std::string join(std::string_view tenant, std::string_view type, std::string_vie
 }  // namespace
 
 result<entity_key> entity_key::make(std::string_view tenant, std::string_view type, std::string_view id) {
-  BV_TRY(check_part("tenant", tenant, of_names));
-  BV_TRY(check_part("type", type, of_names));
-  BV_TRY(check_part("id", id, of_ids));
+  BV_TRY(check_parts(tenant, type, id));
   return entity_key(join(tenant, type, id));
 }
 
@@ -71,8 +75,9 @@ result<entity_key> entity_key::parse(std::string_view canonical) {
   if (second == canonical.npos)
     return failure(error_kind::invalid, "bad_address",
                    "'" + std::string(canonical) + "' is not of the form tenant/type/id");
-  return make(canonical.substr(0, first), canonical.substr(first + 1, second - first - 1),
-              canonical.substr(second + 1));
+  BV_TRY(check_parts(canonical.substr(0, first), canonical.substr(first + 1, second - first - 1),
+                     canonical.substr(second + 1)));
+  return entity_key(std::string(canonical));
 }
 
 std::string_view entity_key::tenant() const { return std::string_view(text_).substr(0, text_.find('/')); }

@@ -34,13 +34,11 @@ std::optional<std::vector<committed_batch>> recent_batches::read(storage::event_
                                                                  const event_kinds& wanted) const {
   const std::lock_guard lock(mutex_);
   if (batches_.empty() || after.next() < batches_.front().first_offset) return std::nullopt;
-  auto at = std::ranges::upper_bound(batches_, after, {}, &committed_batch::last_offset);
-  std::vector<committed_batch> found;
-  for (std::size_t size_bytes = 0; at != batches_.end() && size_bytes < size_bytes_max; ++at) {
-    if (at->kinds.may_share(wanted)) size_bytes += at->data->size();
-    found.push_back(*at);
-  }
-  return found;
+  const auto first = std::ranges::upper_bound(batches_, after, {}, &committed_batch::last_offset);
+  auto last = first;
+  for (std::size_t size_bytes = 0; last != batches_.end() && size_bytes < size_bytes_max; ++last)
+    if (last->kinds.may_share(wanted)) size_bytes += last->data->size();
+  return std::vector(first, last);
 }
 
 }  // namespace bv::runtime

@@ -30,15 +30,13 @@ result<void> append_events(std::vector<logged_event>& to, storage::shard_id shar
                            timestamp stamp, const storage::record_view& record,
                            const std::vector<storage::event_view>& events, std::span<const event_interest> by,
                            storage::term_number term) {
-  std::optional<entity_key> entity;
+  const auto type = type_of(record.entity);
   for (std::size_t i = 0; i < events.size(); ++i) {
-    if (!wanted(by, type_of(record.entity), events[i].ordinal)) continue;
-    if (!entity) {
-      BV_ASSIGN(entity, entity_key::parse(record.entity));
-    }
+    if (!wanted(by, type, events[i].ordinal)) continue;
+    BV_ASSIGN(auto entity, entity_key::parse(record.entity));
     to.push_back({.shard = shard,
                   .offset = storage::event_offset{first.value + i},
-                  .entity = *entity,
+                  .entity = std::move(entity),
                   .version = record.version - (events.size() - 1 - i),
                   .ordinal = events[i].ordinal,
                   .payload = bytes(events[i].payload),
@@ -50,6 +48,20 @@ result<void> append_events(std::vector<logged_event>& to, storage::shard_id shar
                   .epoch = storage::epoch_of(term)});
   }
   return {};
+}
+
+/// Makes room for the events of the batches that may be wanted, and starts to load these batches into the processor's
+/// cache. They are scattered over the heap, so a reader that is catching up would otherwise wait for each in turn.
+void prepare_to_read(event_page& page, const std::vector<committed_batch>& batches, const event_kinds& kinds) {
+  constexpr std::size_t cache_line_bytes = 64, prefetch_bytes_max = 1024;
+  std::size_t count = 0;
+  for (const auto& batch : batches) {
+    if (!batch.kinds.may_share(kinds)) continue;
+    count += batch.last_offset.value - batch.first_offset.value + 1;
+    for (std::size_t at = 0; at < std::min(batch.data->size(), prefetch_bytes_max); at += cache_line_bytes)
+      __builtin_prefetch(batch.data->data() + at);
+  }
+  page.events.reserve(count);
 }
 
 error kept_from(const entity_key& entity, std::uint64_t version) {
@@ -194,6 +206,7 @@ result<event_page> committed_log::read(storage::shard_id shard, storage::event_o
   page.at_end = after >= end(shard);
   if (page.at_end) return page;
   if (const auto recent = shards_[shard.value]->recent.read(after, size_bytes_max, kinds)) {
+    prepare_to_read(page, *recent, kinds);
     for (const auto& batch : *recent)
       if (batch.kinds.may_share(kinds))
         BV_TRY(append_batch(page, *batch.data, shard, of));

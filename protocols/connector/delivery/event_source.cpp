@@ -12,7 +12,7 @@ namespace bv::connector {
 namespace {
 
 constexpr std::size_t log_page_bytes = std::size_t{64} << 10;
-constexpr std::size_t expected_message_bytes = 512;
+constexpr std::size_t expected_message_bytes = 768;
 
 bool is_dropped(const auto& read) { return !read && read.error().code == "offset_dropped"; }
 

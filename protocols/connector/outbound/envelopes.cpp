@@ -5,11 +5,12 @@
 #include "protocols/connector/outbound/envelopes.hpp"
 
 #include "protocols/schema/json/envelope.hpp"
+#include "protocols/schema/json/text_writer.hpp"
 
 namespace bv::connector {
 namespace {
 
-using std::string_view_literals::operator""sv;
+using schema::text_writer;
 
 constexpr auto instant_format = schema::instants::milliseconds;
 
@@ -18,10 +19,11 @@ result<void> write_payload(std::string& out, const outgoing_event& event) {
                                     instant_format);
 }
 
-/// Appends times as instant_text() does. Consecutive events mostly share their second, so its text is kept.
-class time_writer {
+/// Formats times as instant_text() does. Consecutive events mostly share their second, so its text is kept.
+class time_formatter {
  public:
-  void append(std::string& out, timestamp time) {
+  /// Valid until the next call.
+  std::string_view text_of(timestamp time) {
     constexpr std::int64_t ns_per_ms = 1'000'000, ms_per_second = 1000;
     constexpr std::size_t fraction_start = 20;  // 2026-11-21T08:00:00.250Z
     const auto ms = time.ns / ns_per_ms;
@@ -32,7 +34,7 @@ class time_writer {
     text_[fraction_start] = static_cast<char>('0' + ms / 100 % 10);
     text_[fraction_start + 1] = static_cast<char>('0' + ms / 10 % 10);
     text_[fraction_start + 2] = static_cast<char>('0' + ms % 10);
-    out += text_;
+    return text_;
   }
 
  private:
@@ -46,52 +48,52 @@ std::string json_string_of(std::string_view text) {
   return json;
 }
 
-void append_if_present(std::string& out, std::string_view name, std::string_view text) {
-  if (!text.empty()) schema::append_json_string(out += name, text);
+void append_if_present(text_writer& out, std::string_view name, std::string_view text) {
+  if (!text.empty()) schema::append_json_string(out << name, text);
 }
 
 /// What schema::event_json() returns, and the entity's version, by which a consumer can detect duplicates.
 struct own_envelope_writer {
   std::string producer_json;
-  time_writer times = {};
+  time_formatter times = {};
 
-  result<void> operator()(std::string& out, const outgoing_event& event) {
+  result<void> operator()(std::string& body, const outgoing_event& event) {
     const auto& logged = event.logged;
-    schema::append_json_string(out.append(R"({"eventId":")"sv).append(event.id).append(R"(","eventType":)"sv),
-                               event.type);
-    times.append(out += R"(,"occurredAt":")"sv, logged.at);
-    out.append(R"(","producer":)"sv).append(producer_json);
-    out.append(R"(,"traceId":")"sv).append(schema::trace_id_of(logged.trace));
-    schema::append_json_string(out += R"(","correlationId":)"sv, logged.correlation);
-    out.append(R"(,"schemaVersion":)"sv).append(std::to_string(event.contract.events()[logged.ordinal].version));
-    out.append(R"(,"tenantId":")"sv).append(logged.entity.tenant());
-    out.append(R"(","partitionKey":")"sv).append(logged.entity.type_and_id()) += '"';
+    text_writer out(body);
+    schema::append_json_string(out << R"({"eventId":")" << event.id << R"(","eventType":)", event.type);
+    out << R"(,"occurredAt":")" << times.text_of(logged.at) << R"(","producer":)" << producer_json;
+    out << R"(,"traceId":")" << schema::trace_id_of(logged.trace);
+    schema::append_json_string(out << R"(","correlationId":)", logged.correlation);
+    (out << R"(,"schemaVersion":)").number(event.contract.events()[logged.ordinal].version);
+    out << R"(,"tenantId":")" << logged.entity.tenant();
+    out << R"(","partitionKey":")" << logged.entity.type_and_id() << '"';
     const auto cause = schema::cause_of(event.contract, logged.principal);
     append_if_present(out, R"(,"actor":)", cause.actor);
     append_if_present(out, R"(,"onBehalfOf":)", cause.on_behalf_of);
-    BV_TRY(write_payload(out += R"(,"payload":)"sv, event));
-    out.append(R"(,"version":)"sv).append(std::to_string(logged.version)) += '}';
+    BV_TRY(write_payload((out << R"(,"payload":)").flush(), event));
+    (out << R"(,"version":)").number(logged.version).flush() += '}';
     return {};
   }
 };
 
 struct cloud_event_writer {
   std::string source_json;
-  time_writer times = {};
+  time_formatter times = {};
 
-  result<void> operator()(std::string& out, const outgoing_event& event) {
+  result<void> operator()(std::string& body, const outgoing_event& event) {
     const auto& logged = event.logged;
     const auto key = logged.entity.type_and_id();
-    out.append(R"({"specversion":"1.0","id":")"sv).append(event.id).append(R"(","source":)"sv).append(source_json);
-    schema::append_json_string(out += R"(,"type":)"sv, event.type);
-    times.append(out.append(R"(,"subject":")"sv).append(key).append(R"(","time":")"sv), logged.at);
-    out.append(R"(","tenantid":")"sv).append(logged.entity.tenant()).append(R"(","partitionkey":")"sv).append(key);
+    text_writer out(body);
+    out << R"({"specversion":"1.0","id":")" << event.id << R"(","source":)" << source_json;
+    schema::append_json_string(out << R"(,"type":)", event.type);
+    out << R"(,"subject":")" << key << R"(","time":")" << times.text_of(logged.at);
+    out << R"(","tenantid":")" << logged.entity.tenant() << R"(","partitionkey":")" << key;
     // A string, because the integers of CloudEvents have 32 bits.
-    out.append(R"(","entityversion":")"sv).append(std::to_string(logged.version)) += '"';
+    (out << R"(","entityversion":")").number(logged.version) << '"';
     append_if_present(out, R"(,"traceparent":)", logged.trace);
     append_if_present(out, R"(,"correlationid":)", logged.correlation);
-    BV_TRY(write_payload(out += R"(,"datacontenttype":"application/json","data":)"sv, event));
-    out += '}';
+    BV_TRY(write_payload((out << R"(,"datacontenttype":"application/json","data":)").flush(), event));
+    body += '}';
     return {};
   }
 };

@@ -102,7 +102,7 @@ class terminal_test(unittest.TestCase):
         self.addCleanup(node.close)
         node.start()
         address = f"{self.folder}/data/rpc.sock"
-        self.repl("--connect", address, "--token", node.key("adm"), width=200).wait_for(", as the token's principal. Type :help")
+        self.repl("--connect", address, "--token", node.key("adm", "--role", "admin"), width=200).wait_for(", as the token's principal. Type :help")
 
     def test_a_node_that_goes_and_comes_back_is_told_and_the_session_goes_on(self):
         node = Node(self.folder)

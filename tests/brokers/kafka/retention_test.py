@@ -22,7 +22,7 @@ for _, name in ipairs{"diary", "memo"} do
       if command[1] == "close" then return {"closed"} end
       return {"wrote", text = command.text}
     end,
-    evolve = function(state, event) state.text = event.text or "" end,
+    evolve = function(state, event) if event[1] == "wrote" then state.text = event.text end end,
   })
 end
 """

@@ -14,7 +14,12 @@ FAULTS = {
     "tests/unused_test.py": ("import os\n", "F401"),
     "storage/null.cpp": ("int* nothing() { return 0; }\n", "modernize-use-nullptr"),
     "storage/null.hpp": ("#pragma once\ninline int* none() { return 0; }\n", "modernize-use-nullptr"),
-    "tests/storage/null_test.cpp": ("int* nothing() { return 0; }\n", "modernize-use-nullptr"),
+    "storage/unused_template.hpp": ("template <class Value>\nint* none(Value) { return 0; }\n", "modernize-use-nullptr"),
+    # This fault exists only in the instantiation, which only a system header requests.
+    "storage/instantiated.cpp": ("#include <algorithm>\n#include <string>\n"
+                                 "bool any(std::string* words) { return std::any_of(words, words + 2, [](auto word) {\n"
+                                 "  const auto taken = std::move(word);\n  return word == taken; }); }\n", "bugprone-use-after-move"),
+    "tests/storage/null_test.cpp": ('#include <doctest/doctest.h>\nTEST_CASE("null") { int* nothing = 0; }\n', "modernize-use-nullptr"),
 }
 
 

@@ -65,7 +65,7 @@ caf::behavior requester(caf::event_based_actor* self, const caf::actor& gateway)
 
 }  // namespace
 
-int main(int argc, char** argv) {
+int main(int argc, char** argv) try {
   caf::actor_system_config config;
   config.set("scheduler.max-threads", 1).set("scheduler.policy", caf::atom("sharing"));
   config.load<caf::io::middleman>();
@@ -88,4 +88,7 @@ int main(int argc, char** argv) {
     caf::anon_send(client, line);
   }
   caf::anon_send_exit(client, caf::exit_reason::user_shutdown);
+} catch (const std::exception& fault) {
+  std::cerr << fault.what() << '\n';
+  return 1;
 }

@@ -2,10 +2,11 @@
 import json
 import re
 import unittest
+import zlib
 from collections.abc import Iterator
 from pathlib import Path
 
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import IS_SHORT, Node, binary, eventually, temporary_folder
 from caf_clients import gateway_settings
 from web_socket import WebSocket
 from wires import WAYS, Wish, elements_of, names_its_entity, run, socket_of
@@ -18,6 +19,9 @@ FOR_ALL_USERS = ("GetBvChatPresence",  # a display name and whether the user is 
 OWNER = "ann-of-the-walk"
 AT_THE_DOOR = {"scope_missing", "not_yours"}
 USD = {"minor": 5_00, "currency": "USD"}
+# Their clients start many processes, and reach the node as RPC, gRPC-Web or the generic route does. A short run gives them a fixed sample.
+SAMPLED_WAYS = ("HTTP/2", "gRPC", "bv", "REPL")
+SAMPLE_ONE_IN = 12
 
 
 def token(user: str, *scopes: str) -> str:
@@ -57,10 +61,12 @@ class access_test(unittest.TestCase):
         return {kind: name for kind, name in named} | {"account": OWNER}
 
     def walk(self, wishes: list[Wish], with_token: str) -> Iterator[tuple[str, Wish, str]]:
+        sample = [one for one in wishes if not IS_SHORT or zlib.crc32(one["grpc"].encode()) % SAMPLE_ONE_IN == 0]
         for ways in WAYS.values():
             for name, way in ways.items():
-                told = way(self.node, wishes, with_token)
-                yield from ((name, wish, code) for wish, code in zip(wishes, told, strict=True) if code is not None)
+                chosen = sample if name in SAMPLED_WAYS else wishes
+                told = way(self.node, chosen, with_token) if chosen else []
+                yield from ((name, wish, code) for wish, code in zip(chosen, told, strict=True) if code is not None)
 
     def test_each_protocol_is_walked(self) -> None:
         listed = re.findall(r"^  '(\w+)',", (Path(__file__).parents[2] / "protocols/meson.build").read_text(), re.M)
@@ -92,10 +98,10 @@ class access_test(unittest.TestCase):
             if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_support_requester", "bv_person", "bv_recipient",
                                                                                     "bv_chat_user", "bv_feed_user")):
                 self.assertEqual(code, "not_yours", (way, wish))
-        for query in (one for one in self.wishes if one["kind"] == "query" and names_its_entity(one["routes"][0]) and one["name"] not in FOR_ALL_USERS):
-            about_hers = [{**query, "body": {name: value for name in query["body"]}} for value in self.ids.values()]
-            for way, wish, code in self.walk(about_hers, stranger):
-                self.assertRegex(code, "^not_yours$" if query["name"] in OF_EVERYBODY else "not_owner|^not_a_member$|_unknown$", (way, wish))
+        queries = [one for one in self.wishes if one["kind"] == "query" and names_its_entity(one["routes"][0]) and one["name"] not in FOR_ALL_USERS]
+        about_hers = [{**query, "body": dict.fromkeys(query["body"], value)} for query in queries for value in self.ids.values()]
+        for way, wish, code in self.walk(about_hers, stranger):
+            self.assertRegex(code, "^not_yours$" if wish["name"] in OF_EVERYBODY else "not_owner|^not_a_member$|_unknown$", (way, wish))
         self.assertEqual(self.events(), before)
 
     def test_what_a_stranger_may_list_and_follow_has_nothing_of_hers(self) -> None:

@@ -5,10 +5,11 @@ import os
 import subprocess
 import tempfile
 import unittest
+from itertools import groupby
 from pathlib import Path
 from xml.etree import ElementTree
 
-from bv_node import binary
+from bv_node import IS_SHORT, binary
 
 NAMES = ["journal", "encryption", "commands", "hot", "http", "access-http", "access-token", "access-policy", "live",
          "websocket-commands", "websocket-fan-out", "websocket-memory", "websocket-tls-memory",
@@ -19,6 +20,7 @@ NAMES = ["journal", "encryption", "commands", "hot", "http", "access-http", "acc
          "telemetry", "telemetry-cluster", "telemetry-storage", "telemetry-chart",
          "workflow", "workflow-resume", "chat", "chat-saturation", "chat-history", "feed", "feed-fan-out",
          "growth-entities", "growth-shards", "growth-state", "growth-journal", "growth-history", "growth-rare", "cluster-throughput", "cluster-latency", "cluster-failover", "cluster-idle", "cluster-transfer", "sim"]
+FIRST_OF_EACH_FAMILY = [next(names) for _, names in groupby(NAMES, lambda name: name.partition("-")[0])]
 KEYS = {"name", "value", "unit", "reference", "reference_value", "ratio", "p50_ms", "p99_ms", "cpu_us_per_op", "in_flight",
         "durability", "seed", "build", "checks", "curves"}
 CURVES = Path(__file__).resolve().parents[2] / "tools" / "curves"
@@ -33,7 +35,7 @@ def bench(*arguments):
 
 class bench_test(unittest.TestCase):
     def test_each_says_one_object_and_what_it_checked(self):
-        for name in NAMES:
+        for name in FIRST_OF_EACH_FAMILY if IS_SHORT else NAMES:
             with self.subTest(name):
                 done = bench(name, "--json", "--seconds", "0.2", "--scale", "2000", "--seed", "7")
                 self.assertEqual(done.returncode, 0, done.stdout + done.stderr)

@@ -16,6 +16,8 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[2]
 # Many nodes run on this machine at a time, some started by scripts: none of them takes the port that is RPC's by default.
 os.environ["BV_RPC_LISTEN"] = "127.0.0.1:0"
+# The groups that CI runs set this. A long sweep then runs a sample, and a slow group of tests/groups.toml runs all of it.
+IS_SHORT = bool(os.environ.get("BV_SHORT"))
 START_TIMEOUT_S = 60
 STOP_TIMEOUT_S = 60
 REQUEST_TIMEOUT_S = 30
@@ -248,6 +250,11 @@ def eventually(what, look, timeout_s=30):
         if time.monotonic() > deadline:
             raise AssertionError(f"{what}: not within {timeout_s} s")
         pause(0.02)
+
+
+def long_only(test):
+    """Omits a test case from short runs."""
+    return None if IS_SHORT else test
 
 
 def temporary_folder():

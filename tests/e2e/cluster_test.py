@@ -1,17 +1,16 @@
-"""Three nodes as one system: killed, stopped for a while, cut down to a minority, restarted one by one."""
+"""Three nodes as one system: killed, and cut down to a minority."""
 import random
-import signal
 import subprocess
 import time
 import unittest
 
-from bv_node import Unreachable, binary, eventually, pause, temporary_folder
+from bv_node import IS_SHORT, binary, eventually, pause, temporary_folder
 from cluster import NAMES, Cluster, Shoppers, at_rest
 
-ROUNDS = 6
+ROUNDS = 2 if IS_SHORT else 6
 
 
-class cluster_test(unittest.TestCase):
+class ClusterCase(unittest.TestCase):
     def setUp(self):
         folder = temporary_folder()
         self.addCleanup(folder.cleanup)
@@ -27,6 +26,8 @@ class cluster_test(unittest.TestCase):
             shoppers.check(node)
         print(f"{self.id()}: {shoppers.answered()} answers, on the way {shoppers.refusals()}", flush=True)
 
+
+class cluster_test(ClusterCase):
     def test_any_node_takes_any_command_and_all_know_the_same(self):
         for number, node in enumerate(self.nodes.values()):
             put = node.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, "ada", f"k{number}")
@@ -47,17 +48,6 @@ class cluster_test(unittest.TestCase):
             eventually("the others go on", lambda: shoppers.answered() > before + 20)
             self.cluster.revive(name)
             pause(chance.uniform(0.1, 1.0))
-        self.finish(shoppers)
-
-    def test_a_node_that_stands_still_is_passed_over_and_comes_back(self):
-        shoppers = Shoppers(self.cluster).start()
-        for name in ("a", "b"):
-            self.nodes[name].process.send_signal(signal.SIGSTOP)
-            try:
-                eventually("its shards have other leaders", lambda: name not in self.cluster.leaders("c"))
-            finally:
-                self.nodes[name].process.send_signal(signal.SIGCONT)
-            eventually("it leads again", lambda: name in self.cluster.leaders("c"))
         self.finish(shoppers)
 
     def test_a_minority_says_503_quickly_and_serves_again_when_it_is_none(self):
@@ -96,35 +86,6 @@ class cluster_test(unittest.TestCase):
         self.cluster.revive("b")
         _, complaint = operator.communicate(timeout=60)
         self.assertEqual(operator.returncode, 0, complaint)
-
-    def test_a_log_that_rots_while_its_node_is_down_is_mended_by_the_others(self):
-        shoppers = Shoppers(self.cluster).start()
-        eventually("there is something that can rot", lambda: shoppers.answered() > 300)
-        self.assertEqual(self.nodes["c"].stop(), 0)
-        log = self.nodes["c"].folder / "data" / "log"
-        blobs = sorted(log.glob("*.blob"), key=lambda path: path.stat().st_size)
-        data = bytearray(blobs[-1].read_bytes())
-        for part in range(1, 6):  # in the middle, and in the last batch of a shard
-            data[len(data) * part // 6] ^= 1
-        data[-60] ^= 1
-        blobs[-1].write_bytes(data)
-        self.cluster.revive("c")
-        eventually("its logs are whole", lambda: "has rejoined its group" in self.nodes["c"].log)
-        self.finish(shoppers)
-        self.assertIn("bv_shards_mending 0", self.nodes["c"].request("GET", "/metrics").body.decode())
-        backup = [binary(), "admin", "--data-dir", self.nodes["c"].folder / "data", "backup", "--to", self.nodes["c"].folder / "backup"]
-        eventually("a backup, which reads every batch, finds them sound",
-                   lambda: subprocess.run(backup, capture_output=True, timeout=120).returncode == 0)
-
-    def test_restarted_one_by_one_no_shopper_fails(self):
-        shoppers = Shoppers(self.cluster).start()
-        for name in NAMES:
-            before = shoppers.answered()
-            self.assertEqual(self.nodes[name].stop(), 0)
-            eventually("the others go on", lambda: shoppers.answered() > before + 20)
-            self.cluster.revive(name)
-        self.finish(shoppers)
-        self.assertNotIn("link_lost", shoppers.refusals())
 
 
 if __name__ == "__main__":

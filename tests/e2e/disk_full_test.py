@@ -6,7 +6,7 @@ import threading
 import unittest
 from pathlib import Path
 
-from bv_node import Node, Unreachable, eventually, temporary_folder
+from bv_node import Node, Unreachable, eventually, long_only, temporary_folder
 from node_test import FAILURE, run_bv
 
 
@@ -84,6 +84,7 @@ class disk_full_test(unittest.TestCase):
         self.check_products(self.acknowledged.items())
         self.assertTrue(self.node.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, "after").ok)
 
+    @long_only
     def test_a_disk_that_others_fill_is_told_and_loses_nothing(self):
         """RocksDB has reserved room for its write-ahead log: what fails first is a flush of what is derived."""
         self.node.start()
@@ -124,9 +125,11 @@ class disk_full_test(unittest.TestCase):
     def test_a_disk_that_the_node_fills_is_told_and_loses_nothing(self):
         self.fill_by_the_node()
 
+    @long_only
     def test_without_a_sync_for_each_write_it_is_the_same(self):
         self.fill_by_the_node(BV_STORAGE_DURABILITY="os")
 
+    @long_only
     def test_an_encrypted_folder_is_no_different(self):
         keys = self.folder / "keys"
         keys.write_text("5" * 64 + "\n")

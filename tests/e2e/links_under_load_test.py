@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
 from backup_cut_rounds import FUNDS, RECEIVER, SETTINGS, SHARDS, WALLETS, balances, fund_wallets, ledger
-from bv_node import Unreachable, binary, earlier_binary, eventually, temporary_folder
+from bv_node import Unreachable, binary, earlier_binary, eventually, long_only, temporary_folder
 from cluster import NAMES, Cluster, admin
 from shop import UNDECIDED
 
@@ -105,6 +105,7 @@ class LinksUnderLoad(unittest.TestCase):
         if program == binary():
             self.wait_for_transports(name, {peer: transport_of(self.nodes[peer].program) for peer in NAMES if peer != name})
 
+    @long_only
     def test_nodes_are_upgraded_rolled_back_and_upgraded_again(self):
         earlier = earlier_binary()
         with self.transfers(earlier) as load:

@@ -23,6 +23,7 @@ foreach name, seconds : {
   'chat_test': 120,
   'client_test': 120,
   'cluster_backup_test': 600,
+  'cluster_restart_test': 600,
   'cluster_test': 600,
   'contracts_test': 120,
   'crash_rounds': 600,

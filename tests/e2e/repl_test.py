@@ -6,7 +6,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from bv_node import ROOT, Node, binary, temporary_folder
+from bv_node import ROOT, Node, binary, pause, temporary_folder
 
 TIMEOUT_S = 120
 BLOCK = re.compile(r"^```lua\n(.*?)^```\n(?:```text\n(.*?)^```$)?", re.M | re.S)
@@ -101,6 +101,7 @@ class repl_test(unittest.TestCase):
                 while script.poll() is None:
                     self.assertTrue(node.request("GET", "/api/inventory/MUG-1").ok)
                     served += 1
+                    pause(0.01)
                 self.assertIn(told, script.stderr.read(), text)
             self.assertEqual(script.returncode, 1, text)
             self.assertGreater(served, 0)
@@ -139,6 +140,7 @@ class repl_test(unittest.TestCase):
         while hostile.poll() is None:
             self.assertTrue(node.request("GET", "/api/cart", user="ann").ok)
             served += 1
+            pause(0.01)
         self.assertEqual(hostile.returncode, 1)
         self.assertIn("script_limit", hostile.stderr.read())
         self.assertGreater(served, 10)

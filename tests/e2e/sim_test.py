@@ -16,12 +16,15 @@ import time
 import unittest
 from pathlib import Path
 
-from bv_node import binary
+from bv_node import IS_SHORT, binary
 
 KNOWN = Path(__file__).parent.parent / "sim" / "known_hashes.json"
 REGRESSIONS = KNOWN.parent / "regressions"
 KNOWN_SEEDS = "1..2"
 FRESH_SEEDS = 20
+# These take several seconds each. A short run omits the scenarios, and runs one seed of the regressions.
+SLOW_SCENARIOS = ("barcode_at_every_write", "long_processor_outage", "refunds_outlast_outage")
+SLOW_REGRESSIONS = ("authorization_gone", "timer_strikes_while_judged")
 
 WRONG_EXPECTATION = """
 name = "wrong"
@@ -91,9 +94,11 @@ class sim_test(unittest.TestCase):
         known = json.loads(KNOWN.read_text())
         self.assertEqual(sorted(known), sorted(shipped()))
         self.assertGreaterEqual(len(known), 12)
+        if IS_SHORT:
+            known = {scenario: {"1": by_seed["1"]} for scenario, by_seed in known.items() if scenario not in SLOW_SCENARIOS}
         for scenario in known:
             with self.subTest(scenario):
-                self.assertEqual(hashes(scenario, KNOWN_SEEDS), known[scenario],
+                self.assertEqual(hashes(scenario, "1" if IS_SHORT else KNOWN_SEEDS), known[scenario],
                                  "another run than the one that is known; see the head of this file")
 
     def test_two_processes_see_the_same_run(self):
@@ -118,7 +123,8 @@ class sim_test(unittest.TestCase):
         for scenario in found:
             with self.subTest(scenario.stem):
                 lua = scenario.with_suffix(".lua")
-                sim("run", str(scenario), "--no-shrink", *(["--lua", str(lua)] if lua.exists() else []))
+                seeds = ["--seeds", "1"] if IS_SHORT and scenario.stem in SLOW_REGRESSIONS else []
+                sim("run", str(scenario), "--no-shrink", *seeds, *(["--lua", str(lua)] if lua.exists() else []))
 
     def run_dock(self, rules):
         with tempfile.TemporaryDirectory(prefix="bv-sim-") as folder:

@@ -123,6 +123,14 @@ class groups_test(unittest.TestCase):
             self.assertEqual(groups[name].with_long_rounds().select(chaos), chaos, name)
             self.assertNotIn("BV_E2E_KILLS", groups[name].with_long_rounds().environment)
 
+    def test_a_slow_group_runs_all_of_each_shortened_test(self):
+        groups = read_groups(TOOLS.parent / "tests/groups.toml").values()
+        complete = {name for group in groups if "BV_SHORT" not in group.environment for name in group.tests}
+        shortened = {f"e2e {path.stem}" for path in (TOOLS.parent / "tests/e2e").glob("*_test.py")
+                     if any(word in path.read_text() for word in ("IS_SHORT", "@long_only"))}
+        self.assertIn("e2e sim_test", shortened)
+        self.assertEqual(shortened - complete, set())
+
     def test_a_table_may_have_a_bom_and_its_mistakes_are_named(self):
         valid = '\ufeff[quick]\r\nabout = ""\r\nbuild = "asan"\r\ntests = []\r\n'
         with tempfile.TemporaryDirectory() as folder:

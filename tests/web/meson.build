@@ -4,7 +4,7 @@ web_tools = meson.current_build_dir() / 'node_modules'
 test('web lint', python, args: [files('lint.py'), web_files.full_path() + '.p/web', web_tools], depends: [web_files, web_test_modules], suite: 'tidy', timeout: 400)
 
 # tests/groups.toml runs these by default, and the suite `browser` on request.
-by_default = ['console', 'desk_amounts', 'desk_orders', 'devices_geometry', 'shop', 'shop_build', 'shop_payment', 'social/chat_model', 'storefront_settings', 'wallet']
+by_default = ['console', 'desk_amounts', 'desk_orders', 'devices_geometry', 'shop', 'shop_build', 'social/chat_model', 'wallet']
 foreach name : ['console', 'console_cluster', 'console_entities', 'console_sagas', 'console_simulator', 'desk_amounts', 'desk_goods', 'desk_orders', 'desk_refunds', 'desk_rights',
                 'desk_transfers', 'devices', 'devices_geometry', 'shop', 'shop_build', 'shop_login', 'shop_offline', 'shop_payment', 'showroom',
                 'social/chat', 'social/chat_connection', 'social/chat_model', 'social/feed', 'social/feed_text',

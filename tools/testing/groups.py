@@ -9,7 +9,7 @@ from builds import BUILDS
 
 SUITE = "suite:"
 ROUNDS = [SUITE + "long-rounds", SUITE + "rounds"]
-SHORTENING = ("BV_E2E_TRANSFERS", "BV_E2E_KILLS", "BV_OWN_WRITES")  # variables that shorten the kill rounds
+SHORTENING = ("BV_E2E_TRANSFERS", "BV_E2E_KILLS", "BV_OWN_WRITES", "BV_SHORT")  # variables that shorten rounds and sweeps
 
 
 @dataclass(frozen=True)

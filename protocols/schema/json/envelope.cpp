@@ -2,6 +2,7 @@
 #include "protocols/schema/json/envelope.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "base/signature.hpp"
 #include "protocols/schema/json/text_writer.hpp"
@@ -14,11 +15,14 @@ void append_member(std::string& out, std::string_view name, std::string_view tex
   append_json_string(out, text);
 }
 
-/// It counts rather than searches, because a branch for each random digit would often be mispredicted.
+/// It uses a table, because the processor cannot predict whether a random digit is a letter.
 bool is_lowercase_hex(std::string_view text) {
-  const auto digits = std::ranges::count_if(text, [](char c) { return c >= '0' && c <= '9'; });
-  const auto letters = std::ranges::count_if(text, [](char c) { return c >= 'a' && c <= 'f'; });
-  return digits + letters == std::ssize(text);
+  static constexpr auto is_digit = [] {
+    std::array<bool, 256> table{};
+    for (const unsigned char c : std::string_view("0123456789abcdef")) table[c] = true;
+    return table;
+  }();
+  return std::ranges::all_of(text, [](unsigned char c) { return is_digit[c]; });
 }
 
 }  // namespace

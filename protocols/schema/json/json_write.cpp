@@ -170,12 +170,14 @@ void append_escaped(std::string& out, std::string_view text) {
 /// its high bit only if the byte is below N.
 bool is_plain_ascii(std::string_view text) {
   constexpr std::uint64_t ones = 0x0101010101010101;
-  for (std::uint64_t word = 0; text.size() >= sizeof(word); text.remove_prefix(sizeof(word))) {
-    std::memcpy(&word, text.data(), sizeof(word));
-    const auto flags = word | (word - ones * ' ') | ((word ^ (ones * '"')) - ones) | ((word ^ (ones * '\\')) - ones);
-    if ((flags & (ones * 0x80)) != 0) return false;
+  std::uint64_t word = 0, flags = 0;
+  if (text.size() < sizeof(word))
+    return std::ranges::all_of(text, [](unsigned char c) { return c >= ' ' && c < 0x80 && c != '"' && c != '\\'; });
+  for (std::size_t at = 0; at < text.size(); at += sizeof(word)) {
+    std::memcpy(&word, text.data() + std::min(at, text.size() - sizeof(word)), sizeof(word));
+    flags |= word | (word - ones * ' ') | ((word ^ (ones * '"')) - ones) | ((word ^ (ones * '\\')) - ones);
   }
-  return std::ranges::all_of(text, [](unsigned char c) { return c >= ' ' && c < 0x80 && c != '"' && c != '\\'; });
+  return (flags & (ones * 0x80)) == 0;
 }
 
 /// Calls `write` with a writer and the root of the message. After an error, `out` is unchanged.

@@ -15,16 +15,15 @@ class text_writer {
  public:
   explicit text_writer(std::string& out) : out_(out) {}
 
-  text_writer& operator<<(std::string_view piece) {
-    if (piece.size() > buffer_.size() - size_) {
-      flush().append(piece);
-    } else if (!piece.empty()) {
-      std::memcpy(buffer_.data() + size_, piece.data(), piece.size());
-      size_ += piece.size();
-    }
+  /// Inlined, a literal is copied without a call. GCC stops inlining by itself in units as large as ours.
+  [[gnu::always_inline]] text_writer& operator<<(std::string_view piece) {
+    if (piece.size() > buffer_.size() - size_) [[unlikely]]
+      return write_directly(piece);
+    if (!piece.empty()) std::memcpy(buffer_.data() + size_, piece.data(), piece.size());
+    size_ += piece.size();
     return *this;
   }
-  text_writer& operator<<(char c) { return *this << std::string_view(&c, 1); }
+  [[gnu::always_inline]] text_writer& operator<<(char c) { return *this << std::string_view(&c, 1); }
 
   /// As std::to_chars writes it.
   template <class Number>
@@ -44,6 +43,11 @@ class text_writer {
 
  private:
   static constexpr std::size_t number_size_max = 32;
+
+  [[gnu::noinline]] text_writer& write_directly(std::string_view piece) {
+    flush().append(piece);
+    return *this;
+  }
 
   std::string& out_;
   std::size_t size_ = 0;

@@ -105,7 +105,6 @@ class rabbitmq_broker final : public bench_broker {
     return queue->message_count;
   }
 
-  /// Also replaces the queue, so that the baseline starts as the connector did.
   result<void> read_sample() override {
     BV_ASSIGN(const auto available, message_count());
     amqp_basic_qos(control_.get(), channel_number, 0, amqp_sample_size, 0);
@@ -126,6 +125,10 @@ class rabbitmq_broker final : public bench_broker {
       previous = version;
     }
     if (sample_.empty()) return check_failed("the queue is empty");
+    return {};
+  }
+
+  result<void> prepare_measurement() override {
     amqp_queue_delete(control_.get(), channel_number, as_amqp(name_), 0, 0);
     BV_TRY(check_amqp_reply(control_, "delete the queue"));
     return declare();
@@ -184,7 +187,7 @@ result<bench_result> run_amqp(const bench_options& options) {
   if (unwritable || !(file << password << std::flush)) return check_failed("cannot write " + password_file.string());
   rabbitmq_broker broker(login, password_file, std::move(control));
   BV_TRY(broker.declare());
-  return run_connector_bench(options, "amqp", "a bare librabbitmq producer", broker);
+  return run_connector_bench(options, "amqp", "a bare librabbitmq producer", broker, /*round_count=*/3);
 }
 
 }  // namespace bv::bench

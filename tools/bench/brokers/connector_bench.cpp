@@ -1,5 +1,6 @@
 #include "tools/bench/brokers/connector_bench.hpp"
 
+#include <algorithm>
 #include <future>
 
 #include "tools/bench/harness/bench_nodes.hpp"
@@ -11,9 +12,10 @@ namespace {
 constexpr double broker_patience_s = 30;
 constexpr std::chrono::milliseconds broker_poll_interval{5};
 
-/// Retries, because the node declares its connectors in the background.
-result<void> control_connector(bench_nodes& world, const std::string& protocol, const std::string& action) {
-  const auto request = http_request("POST /api/bv/connectors/" + protocol + ".bench/" + action, "bench", "{}");
+/// Retries, because the node declares its connectors and ends their replays in the background.
+result<void> control_connector(bench_nodes& world, const std::string& protocol, const std::string& action,
+                               const std::string& body = "{}") {
+  const auto request = http_request("POST /api/bv/connectors/" + protocol + ".bench/" + action, "bench", body);
   for (const auto deadline = wall_seconds() + broker_patience_s;; let_pass(between_looks))
     if (auto sent = ask_once(world.ports().front(), request); sent || wall_seconds() > deadline) return sent;
 }
@@ -34,10 +36,25 @@ result<double> arrival_rate(bench_broker& broker, std::uint64_t first, std::uint
   }
 }
 
+/// The arrival rate of the `count` messages that `send` causes.
+result<double> rate_of(bench_broker& broker, std::uint64_t count, const std::function<result<void>()>& send) {
+  BV_TRY(broker.prepare_measurement());
+  BV_ASSIGN(const auto before, broker.message_count());
+  auto sending = std::async(std::launch::async, send);
+  auto rate = arrival_rate(broker, before, before + count);
+  BV_TRY(sending.get());
+  return rate;
+}
+
+struct round_rates {
+  double connector = 0, baseline = 0;
+  [[nodiscard]] double ratio() const { return connector / baseline; }
+};
+
 }  // namespace
 
 result<bench_result> run_connector_bench(const bench_options& options, const std::string& protocol,
-                                         const std::string& reference, bench_broker& broker) {
+                                         const std::string& reference, bench_broker& broker, unsigned round_count) {
   BV_ASSIGN(const auto world, bench_nodes::start(options.folder + "/node", 1, 16, {}, broker.node_config()));
   BV_TRY(control_connector(*world, protocol, "pause"));
   BV_TRY(world->events_at_rest());
@@ -51,28 +68,32 @@ result<bench_result> run_connector_bench(const bench_options& options, const std
   BV_ASSIGN(const auto while_paused, broker.message_count());
   if (while_paused > 0) return check_failed("the connector sent events while it was paused");
 
+  // The first delivery is not measured: it would pay for all the memory that the broker allocates.
+  BV_TRY(rate_of(broker, events, [&] { return control_connector(*world, protocol, "resume"); }));
+  BV_TRY(broker.read_sample());
+
+  const auto replay = [&] { return control_connector(*world, protocol, "replay", R"({"fromBeginning":true})"); };
+  std::vector<round_rates> rounds(round_count);
   BV_ASSIGN(const auto cpu_before, world->cpu_seconds());
-  BV_TRY(control_connector(*world, protocol, "resume"));
-  BV_ASSIGN(const auto rate, arrival_rate(broker, 0, events));
+  for (auto& round : rounds) {
+    BV_ASSIGN(round.baseline, rate_of(broker, events, [&] { return broker.produce(events); }));
+    BV_ASSIGN(round.connector, rate_of(broker, events, replay));
+  }
   BV_ASSIGN(const auto cpu_after, world->cpu_seconds());
   BV_TRY(world->stop());
   BV_ASSIGN(const auto received, broker.message_count());
-  if (received != events) return check_failed("the broker has more messages than the log has events");
-  BV_TRY(broker.read_sample());
+  if (received % events != 0) return check_failed("the broker has more messages than the log has events");
 
-  BV_ASSIGN(const auto before_baseline, broker.message_count());
-  auto baseline = std::async(std::launch::async, [&] { return broker.produce(events); });
-  const auto baseline_rate = arrival_rate(broker, before_baseline, before_baseline + events);
-  BV_TRY(baseline.get());
-  BV_TRY(baseline_rate);
+  std::ranges::sort(rounds, {}, &round_rates::ratio);
+  const auto& median = rounds[rounds.size() / 2];
   return bench_result{
       .name = protocol,
-      .value = rate,
+      .value = median.connector,
       .unit = "events/s",
       .reference = reference,
-      .reference_value = *baseline_rate,
-      .ratio = rate / *baseline_rate,
-      .cpu_us_per_op = (cpu_after[0] - cpu_before[0]) * 1e6 / static_cast<double>(events),
+      .reference_value = median.baseline,
+      .ratio = median.ratio(),
+      .cpu_us_per_op = (cpu_after[0] - cpu_before[0]) * 1e6 / static_cast<double>(round_count * events),
       .durability = "fsync",
       .seed = options.seed,
       .checks = {"the broker has one message for each event", "the events of each cart are in order in a sample"}};

@@ -18,14 +18,17 @@ class bench_broker {
   virtual result<std::uint64_t> message_count() = 0;
   /// Reads messages that the connector has sent, checks their order, and keeps them for produce().
   virtual result<void> read_sample() = 0;
+  /// Removes earlier messages if they would affect the next measurement.
+  virtual result<void> prepare_measurement() { return {}; }
   /// The baseline: sends `count` messages of the sample with the connector's library and settings, and waits for their
   /// confirmation. Runs on a thread of its own.
   virtual result<void> produce(std::uint64_t count) = 0;
 };
 
-/// Fills a node's log while its connector is paused, resumes it, and measures the rate at which the broker receives the
-/// events. Then it measures the baseline in the same way. `protocol` is also the name of the benchmark.
+/// Fills a node's log and delivers it once. Each round then replays the log and runs the baseline, and measures the
+/// rates at which the broker receives them. Reports the round with the median ratio. `protocol` is also the name of the
+/// benchmark.
 result<bench_result> run_connector_bench(const bench_options& options, const std::string& protocol,
-                                         const std::string& reference, bench_broker& broker);
+                                         const std::string& reference, bench_broker& broker, unsigned round_count);
 
 }  // namespace bv::bench

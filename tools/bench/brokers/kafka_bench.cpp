@@ -143,7 +143,8 @@ class mock_kafka final : public bench_broker {
 result<bench_result> run_kafka(const bench_options& options) {
   mock_kafka broker;
   BV_TRY(broker.start());
-  return run_connector_bench(options, "kafka", "a bare librdkafka producer with the same records and settings", broker);
+  return run_connector_bench(options, "kafka", "a bare librdkafka producer with the same records and settings", broker,
+                             /*round_count=*/9);
 }
 
 }  // namespace bv::bench

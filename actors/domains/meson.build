@@ -110,7 +110,7 @@ foreach library, members : libraries
   endif
 
   domain_lib = static_library(library, library_sources, library_contracts, dependencies: library_needs,
-    cpp_args: whole_events + (library in ['notifications', 'social'] ? cold : []))
+    cpp_args: whole_events + (library in ['commerce', 'payments'] ? [] : cold))
   domain_dep = declare_dependency(link_with: domain_lib, sources: library_contracts, dependencies: library_needs)
   foreach domain : built
     set_variable(domain + '_dep', domain_dep)

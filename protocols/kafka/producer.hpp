@@ -16,7 +16,7 @@ namespace bv::kafka {
 ///
 /// librdkafka reports a missing topic only through records that have waited for 30 s, and never reports a recovery. So
 /// a thread asks for the topics' metadata every few seconds, with the blocking call that is the only one for this.
-/// Threads: one at a time, except that send() may run on another.
+/// Threads: one at a time.
 class producer {
  public:
   /// `tag` is that of send().

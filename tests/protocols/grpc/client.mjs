@@ -25,7 +25,7 @@ export const packagesOf = (from, files = readdirSync(from, { recursive: true }).
 
 export function clientOf(Service, server, credentials = grpc.credentials.createInsecure(), options = {}) {
   const client = new Service(server.address, credentials, { "grpc.enable_http_proxy": 0, "grpc.initial_reconnect_backoff_ms": 50, "grpc.max_reconnect_backoff_ms": 100, ...options });
-  after(() => grpc.closeClient(client));  // a method named Close replaces client.close
+  after(() => grpc.Client.prototype.close.call(client));  // a method named Close replaces client.close
   return client;
 }
 

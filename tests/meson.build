@@ -54,6 +54,7 @@ subdir('brokers')
 subdir('web')
 subdir('outside')
 subdir('deploy')
+subdir('observability')
 if get_option('b_sanitize').contains('address')
   subdir('fuzz')
 endif

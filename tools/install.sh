@@ -45,7 +45,7 @@ unpack_promtool() {
   if command -v promtool >/dev/null || [ -x build-promtool/promtool ]; then return 0; fi
   local folder
   folder=$(mktemp -d)
-  if (cd "$folder" && { download_prometheus || { update_lists && download_prometheus; }; } && dpkg-deb -x prometheus_*.deb .) >/dev/null 2>&1; then
+  if unpack_packages "$folder" prometheus; then
     mkdir -p build-promtool
     mv "$folder/usr/bin/promtool" build-promtool/
   else
@@ -53,7 +53,27 @@ unpack_promtool() {
   fi
   rm -rf "$folder"
 }
-download_prometheus() { apt-get download -qq -o APT::Sandbox::User=root prometheus; }
+
+# unpack_prometheus: the servers of the group `observability`, in build-prometheus.
+unpack_prometheus() {
+  [ -x build-prometheus/prometheus ] && [ -x build-prometheus/prometheus-alertmanager ] && return 0
+  local folder
+  folder=$(mktemp -d)
+  if unpack_packages "$folder" prometheus prometheus-alertmanager; then
+    mkdir -p build-prometheus
+    mv "$folder"/usr/bin/prometheus{,-alertmanager} build-prometheus/
+  else
+    echo "Prometheus could not be fetched: the dashboards are not tested against it" >&2
+  fi
+  rm -rf "$folder"
+}
+
+# unpack_packages FOLDER PACKAGE...: downloads Debian packages and extracts them into the folder.
+unpack_packages() (
+  cd "$1" && shift && { download_packages "$@" || { update_lists && download_packages "$@"; }; } &&
+    for package in *.deb; do dpkg-deb -x "$package" . || exit 1; done
+) >/dev/null 2>&1
+download_packages() { apt-get download -qq -o APT::Sandbox::User=root "$@"; }
 update_lists() { if [ "$(id -u)" -eq 0 ]; then apt-get update -qq; else sudo -n apt-get update -qq; fi; }
 
 # unpack_rabbitmq: the broker of the group `brokers` and its Erlang runtime, in build-rabbitmq. Their packages are not installed,

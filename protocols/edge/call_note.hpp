@@ -19,6 +19,7 @@ struct call_note {
   std::string_view method;  ///< a literal
   std::string path;         ///< the entity, or the query's name
   std::string correlation = {};
+  std::string trace = {};  ///< W3C traceparent, or empty
   std::chrono::steady_clock::time_point begun = std::chrono::steady_clock::now();
 
   template <class T>
@@ -28,7 +29,8 @@ struct call_note {
                     .code = got ? std::string_view() : got.error().code,
                     .correlation = correlation,
                     .took = std::chrono::steady_clock::now() - begun,
-                    .failed = !got && is_failure(got.error())});
+                    .failed = !got && is_failure(got.error()),
+                    .trace = trace});
   }
 };
 

@@ -14,7 +14,8 @@ struct answered_request {
   std::string_view code;    ///< of the error; empty if there was none
   std::string_view correlation;
   std::chrono::steady_clock::duration took{};
-  bool failed = false;  ///< for the node's reasons, or for want of time: not because of what was asked
+  bool failed = false;          ///< for the node's reasons, or for want of time: not because of what was asked
+  std::string_view trace = {};  ///< W3C traceparent, or empty
 };
 
 /// What a server tells whoever runs it. Threads: any; it must not block.

@@ -117,7 +117,7 @@ std::optional<response> front::refusal_for(std::string_view content_type, const 
 void front::on_request(const request& asked, responder to) {
   auto about = std::make_shared<reply_context>();
   const auto traced = read_trace(asked, about->from);
-  to.known_as(about->from.correlation);
+  to.known_as(about->from.correlation, about->from.trace);
   const auto found = find_way(asked);
   const auto* const endpoint = endpoint_at(found.there, asked);
   const auto is_for = endpoint ? endpoint->is_for() : visitors::callers;

@@ -25,7 +25,7 @@ class responder {
   void send(std::function<response()> make) const;
   /// By what the client can ask about this request: answers that the server makes itself tell it as well.
   /// While on_request() runs, before the answer.
-  void known_as(std::string_view correlation) const;
+  void known_as(std::string_view correlation, std::string_view trace) const;
 
  private:
   std::shared_ptr<exchange> about_;

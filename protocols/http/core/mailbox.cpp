@@ -42,9 +42,14 @@ void exchange::send(std::function<response()> make) {
   box_->push({std::move(who_), sequence_, std::move(make)});
 }
 
-void exchange::known_as(std::string_view correlation) { who_->asked.correlation = correlation; }
+void exchange::known_as(std::string_view correlation, std::string_view trace) {
+  who_->asked.correlation = correlation;
+  who_->asked.trace = trace;
+}
 
-void responder::known_as(std::string_view correlation) const { about_->known_as(correlation); }
+void responder::known_as(std::string_view correlation, std::string_view trace) const {
+  about_->known_as(correlation, trace);
+}
 
 void responder::send(response answer) const {
   // std::function wants a copyable callable; it is called once, so the answer can be moved out.

@@ -11,6 +11,7 @@ namespace bv::http {
 void request_note::begin(const request& asked, bool probe, time_point now) {
   const auto sent = asked.headers.get("X-Correlation-Id");
   correlation = edge::is_correlation(sent) ? sent : std::string_view();
+  trace.clear();
   method_ = asked.method_name;
   path_ = asked.where.path();
   probe_ = probe;
@@ -19,6 +20,7 @@ void request_note::begin(const request& asked, bool probe, time_point now) {
 
 void request_note::clear() {
   correlation.clear();
+  trace.clear();
   method_.clear();
   path_.clear();
   probe_ = false;
@@ -40,7 +42,8 @@ void request_note::tell(edge::server_watch& watch, const response& answer, time_
                   .code = answer.code,
                   .correlation = correlation,
                   .took = method_.empty() ? std::chrono::steady_clock::duration{} : now - begun_,
-                  .failed = failed && !probe_});
+                  .failed = failed && !probe_,
+                  .trace = trace});
 }
 
 error too_many_connections() {

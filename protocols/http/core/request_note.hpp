@@ -16,6 +16,7 @@ class request_note {
 
   /// By which the client can ask about it: what it sent, or what the handler says (responder::known_as).
   std::string correlation;
+  std::string trace;  ///< the traceparent that the handler has given it, or empty
 
   /// `probe`: that the node can't serve is what it asks, no failure.
   void begin(const request& asked, bool probe, time_point now);

@@ -39,7 +39,7 @@ void request_log::answered(const edge::answered_request& what) {
               {what.status == 0 ? "" : "status", std::to_string(what.status)},
               {what.code.empty() ? "" : "code", std::string(what.code)},
               {"took_ms", milliseconds_of(what.took)}},
-             {{}, what.correlation});
+             {what.trace, what.correlation});
 }
 
 /// Tells first how many were left out before.

@@ -68,3 +68,11 @@ TEST_CASE("request log: a long path is cut between two characters") {
   request_log(kept.log(), "caf", test_clock).answered({.method = "read", .path = path});
   CHECK(kept.text() == "debug caf: request method=read path=" + start + "... took_ms=0.0\n");
 }
+
+TEST_CASE("request log: a line has the request's trace ID") {
+  kept_log kept;
+  auto request = timed_out;
+  request.trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+  request_log(kept.log(), "http", test_clock).answered(request);
+  CHECK(kept.text().ends_with(" trace_id=4bf92f3577b34da6a3ce929d0e0e4736 correlation_id=c-17\n"));
+}

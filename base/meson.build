@@ -1,6 +1,6 @@
 base_sources = files(
   'assert.cpp', 'base64url.cpp', 'ean13.cpp', 'entity_key.cpp', 'hash.cpp', 'mutation.cpp', 'result.cpp',
-  'sha256.cpp', 'time.cpp',
+  'sha256.cpp', 'time.cpp', 'trace_context.cpp',
   'config/form.cpp', 'config/listen_address.cpp', 'config/texts.cpp',
   'text/csv.cpp', 'text/html.cpp', 'text/text_file.cpp',
 )

@@ -38,6 +38,9 @@ node::parts::parts(caf::actor_system& actors, storage::store& disk, const clock&
       options(std::move(chosen)),
       types(types_of(options)),
       flight(options.flight ? options.flight : std::make_shared<flight_recorder>(time)),
+      tracing(options.tracing
+                  ? options.tracing
+                  : std::make_shared<tracer>(time, tracer_options{.seed = derive_seed(options.seed, "tracer")})),
       ways(time, types, options.bounds, *store.log),
       log(store, options.shards, options.cluster.has_value()) {
   load_stamps(log.stamps(), store);
@@ -105,6 +108,7 @@ result<void> node::health() const { return parts_->health(); }
 gateway& node::entities() { return parts_->ways; }
 event_log& node::events() { return parts_->log; }
 flight_recorder& node::flight() { return *parts_->flight; }
+tracer& node::tracing() { return *parts_->tracing; }
 const inspector& node::inside() const { return parts_->inside; }
 const read_model_control& node::read_models() const { return parts_->read_models; }
 

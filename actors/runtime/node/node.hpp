@@ -39,6 +39,7 @@ namespace bv::runtime {
 class ephemeral_channel;
 class inspector;
 class read_model_control;
+class tracer;
 
 /// CAF's scheduler as production runs it. The simulator brings an actor_system of its own instead.
 class scheduler {
@@ -85,6 +86,8 @@ struct node_options {
   /// For who has more to tell it, as of the store. Null: the node makes its own.
   std::shared_ptr<flight_recorder> flight = {};
   startup_task startup = {};  ///< may be empty
+  /// Null: the node makes one that records nothing.
+  std::shared_ptr<tracer> tracing = {};
 };
 
 /// The runtime of one node over a store: its shards, followers of the log, and the way to them. Everything that is
@@ -111,6 +114,7 @@ class node {
   gateway& entities();
   event_log& events();
   flight_recorder& flight();
+  tracer& tracing();
   [[nodiscard]] const inspector& inside() const;
   /// Null if there is no projection of that name.
   std::shared_ptr<const projection_view> projection_of(std::string_view name) const;

@@ -24,6 +24,7 @@
 #include "actors/runtime/read_models/page_cache.hpp"
 #include "actors/runtime/replicas/shard_actor.hpp"
 #include "actors/runtime/stored_data/upcasting_log.hpp"
+#include "actors/runtime/tracing/tracer.hpp"
 
 namespace bv::runtime {
 
@@ -37,6 +38,7 @@ struct node::parts {
   const node_options options;
   const aggregate_types types;
   const std::shared_ptr<flight_recorder> flight;
+  const std::shared_ptr<tracer> tracing;
   router ways;
   committed_log log;
   storage::cursor_writer cursors{*store.log, [this] { return std::max(log.stamps().clock().latest(), time.now()); }};

@@ -4,11 +4,27 @@
 #include <bit>
 
 namespace bv::runtime {
+namespace {
+
+std::size_t histogram_bucket_of(std::uint64_t value) {
+  const auto bucket = value <= 1 ? 0 : static_cast<std::size_t>(std::bit_width(value - 1));
+  return std::min(bucket, histogram::bucket_count - 1);
+}
+
+}  // namespace
 
 void histogram::observe(std::uint64_t value) {
-  const auto bucket = value <= 1 ? 0 : static_cast<std::size_t>(std::bit_width(value - 1));
-  buckets_[std::min(bucket, bucket_count - 1)].fetch_add(1, std::memory_order_relaxed);
+  buckets_[histogram_bucket_of(value)].fetch_add(1, std::memory_order_relaxed);
   sum_.fetch_add(value, std::memory_order_relaxed);
+}
+
+void histogram::set_exemplar(std::uint64_t value, std::string_view traceparent, timestamp at) {
+  constexpr std::size_t version_size = 3;  // "00-"
+  exemplar latest{.value = value, .at = at};
+  if (traceparent.size() < version_size + latest.trace_id.size()) return;
+  traceparent.copy(latest.trace_id.data(), latest.trace_id.size(), version_size);
+  if (const std::unique_lock lock(exemplars_mutex_, std::try_to_lock); lock)
+    exemplars_[histogram_bucket_of(value)] = latest;
 }
 
 histogram::view histogram::read() const {
@@ -18,11 +34,16 @@ histogram::view histogram::read() const {
     seen.count += seen.buckets[i];
   }
   seen.sum = sum_.load(std::memory_order_relaxed);
+  const std::lock_guard lock(exemplars_mutex_);
+  seen.exemplars = exemplars_;
   return seen;
 }
 
 void histogram::view::add(const view& other) {
-  for (std::size_t i = 0; i < bucket_count; ++i) buckets[i] += other.buckets[i];
+  for (std::size_t i = 0; i < bucket_count; ++i) {
+    buckets[i] += other.buckets[i];
+    if (other.exemplars[i].at > exemplars[i].at) exemplars[i] = other.exemplars[i];
+  }
   sum += other.sum;
   count += other.count;
 }

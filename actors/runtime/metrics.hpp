@@ -4,7 +4,11 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <mutex>
 #include <span>
+#include <string_view>
+
+#include "base/time.hpp"
 
 namespace bv::runtime {
 
@@ -30,6 +34,13 @@ class gauge {
   std::atomic<std::int64_t> value_{0};
 };
 
+/// One observation of a histogram, with the trace in which it was made.
+struct exemplar {
+  std::array<char, 32> trace_id{};  ///< hexadecimal digits
+  std::uint64_t value = 0;
+  timestamp at;  ///< 0 if there is no exemplar
+};
+
 /// Counts observations in buckets that double from 1 up to 2^25: microseconds reach 33 s, sizes 33 million.
 /// A reader may see an observation in the sum and not yet in its bucket.
 class histogram {
@@ -37,6 +48,9 @@ class histogram {
   static constexpr std::size_t bucket_count = 27;  ///< the last one has no upper bound
 
   void observe(std::uint64_t value);
+  /// Makes an observed value the exemplar of its bucket. `traceparent` must belong to a trace that is being recorded. It
+  /// never waits: if another thread is using the exemplars, the bucket keeps its previous one.
+  void set_exemplar(std::uint64_t value, std::string_view traceparent, timestamp at);
   /// Inclusive upper bound of a bucket but the last.
   static std::uint64_t upper_bound(std::size_t bucket) { return std::uint64_t{1} << bucket; }
 
@@ -44,6 +58,7 @@ class histogram {
     std::array<std::uint64_t, bucket_count> buckets{};  ///< not cumulative
     std::uint64_t sum = 0;
     std::uint64_t count = 0;
+    std::array<exemplar, bucket_count> exemplars{};  ///< the latest of each bucket
     void add(const view& other);
   };
   [[nodiscard]] view read() const;
@@ -51,6 +66,8 @@ class histogram {
  private:
   std::array<std::atomic<std::uint64_t>, bucket_count> buckets_{};
   std::atomic<std::uint64_t> sum_{0};
+  mutable std::mutex exemplars_mutex_;
+  std::array<exemplar, bucket_count> exemplars_{};
 };
 
 /// What one shard tells about itself. Written by the shard's actor and its router, read by the exporter.

@@ -21,6 +21,8 @@ struct places;
 
 namespace bv::edge {
 
+enum class metrics_format { prometheus, openmetrics };
+
 using log_fields = std::initializer_list<std::pair<std::string_view, std::string>>;
 
 /// What a protocol is given from outside, for as long as it lives. The node itself it gets when that serves.
@@ -30,8 +32,8 @@ struct environment {
   std::string version = "0.1.0";  ///< of the program
   /// Nothing, or why the node can't serve. May block.
   std::function<result<void>()> ready = {};
-  /// All that the node measures: the text of Prometheus' exposition format. May block.
-  std::function<std::string()> metrics = {};
+  /// All that the node measures, as the body of /metrics. May block.
+  std::function<std::string(metrics_format)> metrics = {};
   /// Writes a line into the node's log, under the protocol's name.
   std::function<void(std::string_view message, log_fields)> log = [](std::string_view, log_fields) {};
   /// The same, of what an operator should look into.

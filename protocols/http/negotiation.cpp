@@ -14,6 +14,7 @@ constexpr std::string_view gzip_suffix = "-gzip";
 struct weighted {
   std::string_view name;
   bool wanted = true;  // q is not 0
+  double weight = 1;
 };
 
 weighted parse_weighted(std::string_view part) {
@@ -23,6 +24,7 @@ weighted parse_weighted(std::string_view part) {
   any_of(part.substr(semicolon + 1), ';', [&](std::string_view parameter) {
     if (parameter.size() < 2 || (parameter[0] != 'q' && parameter[0] != 'Q') || parameter[1] != '=') return false;
     parsed.wanted = parameter.substr(2).find_first_not_of("0.") != parameter.npos;
+    std::from_chars(parameter.data() + 2, parameter.data() + parameter.size(), parsed.weight);
     return true;
   });
   return parsed;
@@ -64,6 +66,16 @@ bool accepts(std::string_view accept, std::string_view media_type) {
     return false;
   });
   return wanted;
+}
+
+double named_weight(std::string_view accept, std::string_view media_type) {
+  double highest = 0;
+  any_of(accept, ',', [&](std::string_view part) {
+    if (const auto range = parse_weighted(part); same_token(range.name, media_type))
+      highest = std::max(highest, range.weight);
+    return false;
+  });
+  return highest;
 }
 
 bool accepts_gzip(std::string_view accept_encoding) {

@@ -14,6 +14,8 @@ namespace bv::http {
 
 /// Whether an Accept field allows the media type. No field allows everything.
 bool accepts(std::string_view accept, std::string_view media_type);
+/// The highest weight with which an Accept field names the media type itself; 0 if only a wildcard covers it.
+double named_weight(std::string_view accept, std::string_view media_type);
 /// Whether an Accept-Encoding field names gzip (or everything) with a weight above 0.
 bool accepts_gzip(std::string_view accept_encoding);
 /// application/json, with or without parameters.

@@ -9,6 +9,7 @@
 #include "protocols/http/core/core.hpp"
 #include "protocols/http/early_server.hpp"
 #include "protocols/http/front.hpp"
+#include "protocols/http/negotiation.hpp"
 #include "protocols/http/places.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/http/static_endpoint.hpp"
@@ -41,21 +42,35 @@ result<core_options> sockets_of(const edge::environment& around) {
                       .certificate = std::move(certificate)};
 }
 
-/// Where callers are checked, metrics are not everybody's.
-class guarded_endpoint final : public endpoint {
+/// Where callers are checked, metrics are not everybody's. The format is OpenMetrics only if the client prefers it by name.
+class metrics_endpoint final : public endpoint {
  public:
-  guarded_endpoint(const edge::guard& door, std::unique_ptr<endpoint> behind)
-      : door_(door), behind_(std::move(behind)) {}
-  std::string_view media_type() const override { return behind_->media_type(); }
+  metrics_endpoint(const edge::guard& door, const edge::environment& environment, edge::worker_pool& workers)
+      : door_(door), environment_(environment), workers_(workers) {}
+  std::string_view media_type() const override { return {}; }
   void serve(const call& asked) const override {
     const auto allowed =
         door_.callers().believes() ? result<void>() : door_.allow(asked.answer.who(), edge::element::metrics());
-    allowed ? behind_->serve(asked) : asked.answer.fail(allowed.error());
+    if (!allowed) return asked.answer.fail(allowed.error());
+    const auto accept = asked.asked.headers.joined("Accept");
+    const auto weight = named_weight(accept, "application/openmetrics-text");
+    const bool is_openmetrics = weight > 0 && weight >= named_weight(accept, "text/plain");
+    answer_from_worker(workers_, asked.answer, [this, is_openmetrics]() -> result<response> {
+      response page;
+      if (environment_.metrics)
+        page.body =
+            environment_.metrics(is_openmetrics ? edge::metrics_format::openmetrics : edge::metrics_format::prometheus);
+      page.add("Content-Type", is_openmetrics ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
+                                              : "text/plain; version=0.0.4; charset=utf-8");
+      page.add("Cache-Control", "no-store");
+      return page;
+    });
   }
 
  private:
   const edge::guard& door_;
-  const std::unique_ptr<endpoint> behind_;
+  const edge::environment& environment_;
+  edge::worker_pool& workers_;
 };
 
 }  // namespace
@@ -96,10 +111,7 @@ result<void> server::parts::add_own_routes() {
   BV_TRY(routes.add(method::get, "/healthz", make_alive_endpoint()));
   BV_TRY(routes.add(method::get, "/readyz",
                     make_asking_endpoint(probes, "application/json", [this] { return readiness(); })));
-  auto measured = make_asking_endpoint(
-      probes, "text/plain; version=0.0.4; charset=utf-8",
-      [this]() -> result<std::string> { return around.metrics ? around.metrics() : std::string(); });
-  return routes.add(method::get, "/metrics", std::make_unique<guarded_endpoint>(door->entities(), std::move(measured)));
+  return routes.add(method::get, "/metrics", std::make_unique<metrics_endpoint>(door->entities(), around, probes));
 }
 
 server::server(edge::environment around) : parts_(std::make_unique<parts>(std::move(around))) {}

@@ -56,3 +56,20 @@ TEST_CASE("node's metrics: the shards' numbers add up") {
   CHECK(sum.entities_live == 8);
   CHECK(sum.command_us.count == 2);
 }
+
+TEST_CASE("histogram: each bucket keeps its latest exemplar, also when views are added") {
+  const auto traceparent = [](char digit) { return "00-" + std::string(32, digit) + "-00f067aa0ba902b7-01"; };
+  bv::runtime::histogram first, second;
+  first.set_exemplar(3, traceparent('a'), {10});
+  first.set_exemplar(4, traceparent('b'), {30});
+  first.set_exemplar(100, traceparent('c'), {10});
+  second.set_exemplar(3, traceparent('d'), {20});
+  second.set_exemplar(128, traceparent('e'), {20});
+  second.set_exemplar(1, "", {20});
+  auto sum = first.read();
+  sum.add(second.read());
+  CHECK(sum.exemplars[2].trace_id.back() == 'b');
+  CHECK(sum.exemplars[2].value == 4);
+  CHECK(sum.exemplars[7].trace_id.front() == 'e');
+  CHECK(sum.exemplars[0].at.ns == 0);
+}

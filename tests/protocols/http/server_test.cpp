@@ -27,6 +27,24 @@ TEST_CASE("server: health, readiness and metrics") {
   CHECK(holds(answer, "up 1\n"));
 }
 
+TEST_CASE("server: /metrics is OpenMetrics only for a client that prefers it by name") {
+  coupon_server server;
+  const auto is_openmetrics = [&](const std::string& accept) {
+    const auto response = server.ask("GET", "/metrics", accept.empty() ? "" : "Accept: " + accept + "\r\n");
+    const bool has_end = holds(response, "# EOF\n");
+    CHECK(response.field("Content-Type") == (has_end ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
+                                                     : "text/plain; version=0.0.4; charset=utf-8"));
+    return has_end;
+  };
+  CHECK(is_openmetrics("application/openmetrics-text"));
+  CHECK(is_openmetrics("application/openmetrics-text;version=1.0.0;q=0.5,text/plain;version=0.0.4;q=0.3,*/*;q=0.2"));
+  CHECK_FALSE(is_openmetrics(""));
+  CHECK_FALSE(is_openmetrics("*/*"));
+  CHECK_FALSE(is_openmetrics("application/json"));
+  CHECK_FALSE(is_openmetrics("application/openmetrics-text;q=0"));
+  CHECK_FALSE(is_openmetrics("application/openmetrics-text;q=0.3, text/plain"));
+}
+
 TEST_CASE("server: stops twice, and with answers still to come") {
   coupon_server s;
   auto client = s.connect();

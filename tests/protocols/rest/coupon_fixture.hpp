@@ -39,7 +39,10 @@ struct coupon_server {
     around.config.of<http::settings>() = std::move(how);
     around.config.of<websocket::settings>() = sockets;
     around.ready = std::move(ready);
-    around.metrics = [] { return std::string("# HELP up Whether it is.\nup 1\n"); };
+    around.metrics = [](edge::metrics_format format) {
+      return std::string("# HELP up Whether it is.\nup 1\n") +
+             (format == edge::metrics_format::openmetrics ? "# EOF\n" : "");
+    };
     http = std::make_unique<http::server>(around);
     around.http = http->places();
     rest = std::make_unique<service>(around);

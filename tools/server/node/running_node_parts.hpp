@@ -74,7 +74,7 @@ struct running_node::parts {
   void become_level();
   void expel(const error& why);
   void make_readiness();
-  std::string metrics();
+  std::string metrics(edge::metrics_format format);
   [[nodiscard]] std::vector<std::string> warnings() const;
 };
 

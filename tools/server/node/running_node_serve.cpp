@@ -64,7 +64,7 @@ edge::environment running_node::parts::surroundings() {
   around.data_dir = config.node.data_dir;
   around.version = BV_VERSION;
   around.ready = [this] { return ready->check(); };
-  around.metrics = [this] { return metrics(); };
+  around.metrics = [this](edge::metrics_format format) { return metrics(format); };
   around.operations = [this] { return operations(); };
   around.warnings = [this] { return warnings(); };
   if (!simulates_payments(config)) around.payment_provider = cards->name();
@@ -93,7 +93,7 @@ std::vector<std::unique_ptr<admin::operation>> running_node::parts::operations()
   return all;
 }
 
-std::string running_node::parts::metrics() {
+std::string running_node::parts::metrics(edge::metrics_format format) {
   const auto seen = node->metrics();
   const auto cluster = node->cluster();
   const auto serves = ready->check();
@@ -108,7 +108,8 @@ std::string running_node::parts::metrics() {
                          .dropped_log_lines = log.dropped_lines(),
                          .process = read_process(),
                          .background = measured->read(),
-                         .schedules = &hosted.schedules()});
+                         .schedules = &hosted.schedules(),
+                         .format = format});
 }
 
 }  // namespace bv::tools

@@ -199,7 +199,7 @@ std::string render_metrics(const measured_parts& parts) {
                number(parts.dropped_log_lines));
   if (parts.background) add_disk(page, *parts.background);
   add_process(page, parts);
-  return page.text();
+  return parts.format == edge::metrics_format::openmetrics ? page.openmetrics_text() : page.text();
 }
 
 }  // namespace bv::tools

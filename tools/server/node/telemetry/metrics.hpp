@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "actors/runtime/node/node.hpp"
+#include "protocols/edge/environment.hpp"
 #include "protocols/edge/metrics.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/schedules/schedules.hpp"
@@ -28,6 +29,7 @@ struct measured_parts {
   process_readings process;
   std::optional<background_readings> background;  ///< none: not yet
   const bv::sagas::schedule::environment* schedules = nullptr;
+  edge::metrics_format format = edge::metrics_format::prometheus;
 };
 
 std::string render_metrics(const measured_parts& parts);

@@ -30,6 +30,8 @@ class metrics_page final : public edge::metrics {
   void histogram(std::string name, std::string help, const runtime::histogram::view& seen, double unit = 1);
 
   [[nodiscard]] std::string text() const;
+  /// The same samples in OpenMetrics 1.0, with the exemplars of histograms.
+  [[nodiscard]] std::string openmetrics_text() const;
 
  private:
   struct parts;

@@ -50,3 +50,28 @@ TEST_CASE("metrics: a histogram's buckets are cumulative and in its base unit") 
   CHECK(has_line(text, "bv_command_seconds_bucket{le=\"+Inf\"} 4"));
   CHECK(text.find("bv_command_seconds_sum 1073.74183") != std::string::npos);
 }
+
+TEST_CASE("metrics: OpenMetrics names a counter's family without its suffix, escapes help and has an end") {
+  metrics_page page;
+  page.counter("events_total", R"(Events that are "committed".)", 12);
+  page.gauges("lag_events", "By projection.", "projection", {{"carts", 2}});
+  CHECK(page.openmetrics_text() ==
+        "# HELP bv_events Events that are \\\"committed\\\".\n# TYPE bv_events counter\nbv_events_total 12\n"
+        "# HELP bv_lag_events By projection.\n# TYPE bv_lag_events gauge\nbv_lag_events{projection=\"carts\"} 2\n# "
+        "EOF\n");
+}
+
+TEST_CASE("metrics: only OpenMetrics shows exemplars, each at its bucket") {
+  bv::runtime::histogram latency;
+  latency.observe(3);
+  latency.set_exemplar(3, "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01", {1'700'000'000'025'000'000});
+  metrics_page page;
+  page.histogram("command_seconds", "Latency.", latency.read(), 1e-6);
+  const auto text = page.openmetrics_text();
+  CHECK(has_line(text, R"(bv_command_seconds_bucket{le="2e-06"} 0)"));
+  CHECK(has_line(
+      text,
+      R"(bv_command_seconds_bucket{le="4e-06"} 1 # {trace_id="4bf92f3577b34da6a3ce929d0e0e4736"} 3e-06 1700000000.025)"));
+  CHECK(has_line(text, R"(bv_command_seconds_bucket{le="8e-06"} 1)"));
+  CHECK(has_line(page.text(), R"(bv_command_seconds_bucket{le="4e-06"} 1)"));
+}

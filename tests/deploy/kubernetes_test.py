@@ -184,6 +184,34 @@ class kubernetes_test(unittest.TestCase):
         self.assertNotIn("BV_CLUSTER_BIND", rendered)
 
     @needs_helm
+    def test_only_the_first_pod_restores_a_backup_and_only_into_an_empty_volume(self) -> None:
+        folder = folder_for(self)
+        source = Node(folder / "source", {"BV_NODE_SAMPLE_DATA": "false"})
+        self.addCleanup(source.close)
+        source.start()
+        product = {"sku": "MUG-1", "name": "Mug", "category": "Kitchen", "price": {"minor": 1250, "currency": "EUR"}, "initialStock": 20}
+        self.assertTrue(source.request("POST", "/api/catalog/products", product, user="ada").ok)
+        admin("--data-dir", source.folder / "data", "backup", "--to", folder / "a backup")
+        rendered = output_of(*RENDER, "--set", f"auth.mode=dev,restore.from={folder}/a backup,restore.options[0]=--json")
+        (container,) = self.checked(rendered)["StatefulSet/bv"]["spec"]["template"]["spec"]["initContainers"]
+        (variable,) = container["env"]
+        self.assertEqual(variable["valueFrom"], {"fieldRef": {"fieldPath": "metadata.name"}})
+
+        def initialize(pod: str) -> str:
+            (folder / pod).mkdir(exist_ok=True)
+            command = [moved(word, {"/var/lib/bitvelocity": str(folder / pod), "exec bv": f"exec {binary()}"}) for word in container["command"]]
+            return output_of(*command, environment={variable["name"]: pod})
+
+        initialize("bv-1")
+        self.assertEqual(list((folder / "bv-1").iterdir()), [])
+        self.assertGreater(json.loads(initialize("bv-0"))["events"], 0)
+        self.assertIn("nothing is restored", initialize("bv-0"))
+        restored = Node(folder / "bv-0", {"BV_NODE_SAMPLE_DATA": "false"})
+        self.addCleanup(restored.close)
+        restored.start()
+        self.assertEqual([item["sku"] for item in restored.request("GET", "/api/catalog/products", user="ada").json["items"]], ["MUG-1"])
+
+    @needs_helm
     def test_a_release_name_that_kubernetes_would_reject_is_rejected_when_rendering(self) -> None:
         for name in ("1shop", "shop.eu", "s" * 53):
             done = subprocess.run([*RENDER[:2], name, *RENDER[3:]], capture_output=True, text=True, timeout=120)
@@ -196,7 +224,8 @@ class kubernetes_test(unittest.TestCase):
     def test_values_that_cannot_work_are_refused_by_name(self) -> None:
         for wrong, named in {"image=": "image", "auth.url=": "auth.url", "nodes=2": "nodes", "auth.mod=dev": "mod", "storage.size=40GB": "size",
                              "env[0].name=BV_NODE_THREADS,env[0].value=30": "value", "extraVolumeMounts[0].name=push": "mountPath",
-                             "extraVolumes[0].name=data": "extraVolumes"}.items():
+                             "extraVolumes[0].name=data": "extraVolumes", "ingress.enabled=true,auth.mode=dev": "ingress.enabled",
+                             "ingress.enabled=true,auth.url=shop.example": "auth.url", "restore.form=x": "form"}.items():
             done = subprocess.run([*RENDER, "--set", wrong], capture_output=True, text=True, timeout=120)
             self.assertNotEqual(done.returncode, 0, wrong)
             self.assertIn(named, done.stderr)

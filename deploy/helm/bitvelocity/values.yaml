@@ -44,6 +44,24 @@ resources:
 
 # Pod anti-affinity: true requires separate hosts, and false only prefers them.
 apart: true
+# Prefer a different availability zone for each pod.
+spreadZones: false
+
+# An Ingress for the host of auth.url. It needs auth mode jwt.
+ingress:
+  enabled: false
+  # Empty selects the default ingress class.
+  className: ""
+  annotations: {}
+  # Name of the secret with the host's certificate. Leave it empty if an annotation names the certificate.
+  tlsSecret: ""
+
+# Starts a new release from a backup. Clear it once the pods are ready.
+restore:
+  # s3://BUCKET/PREFIX/latest, or a directory in extraVolumeMounts.
+  from: ""
+  # Further arguments of `bv admin restore`: [--until, "2026-11-21T08:00:00Z"].
+  options: []
 
 # Additional environment variables. Any config key can be set this way: {name: BV_LOG_LEVEL, value: debug}.
 # Values are strings: quote numbers and booleans, or use --set-string.

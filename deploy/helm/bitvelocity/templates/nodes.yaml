@@ -1,4 +1,5 @@
 {{- $jwt := eq .Values.auth.mode "jwt" -}}
+{{- $restore := (.Values.restore).from -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -50,8 +51,18 @@ spec:
                 labelSelector:
                   matchLabels: {{- include "bitvelocity.labels" . | nindent 20 }}
           {{- end }}
-      {{- if $jwt }}
+      {{- if .Values.spreadZones }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{- include "bitvelocity.labels" . | nindent 14 }}
+      {{- end }}
+      {{- if or $jwt $restore }}
       initContainers:
+      {{- end }}
+      {{- if $jwt }}
         # Never overwrite the node's key file: that would restore the keys of erased users.
         - name: keys
           {{- include "bitvelocity.container" . | nindent 10 }}
@@ -67,6 +78,36 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/bitvelocity}
             - {name: access, mountPath: /run/secrets/access, readOnly: true}
+      {{- end }}
+      {{- if $restore }}
+        # Exactly one seed restores. The others wait for it, and then copy its log.
+        - name: restore
+          {{- include "bitvelocity.container" . | nindent 10 }}
+          command:
+            - sh
+            - -ec
+            - |
+              test "$POD_NAME" = {{ .Release.Name }}-0 || exit 0
+              test -e /var/lib/bitvelocity/data && echo "the volume has data; nothing is restored" && exit
+              exec bv admin restore --data-dir /var/lib/bitvelocity/data "$@"
+            - restore
+            - --from
+            - {{ $restore | quote }}
+            {{- range .Values.restore.options }}
+            - {{ . | quote }}
+            {{- end }}
+          env:
+            - name: POD_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            {{- with .Values.env }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/bitvelocity}
+            - {name: tmp, mountPath: /tmp}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       {{- end }}
       containers:
         - name: node

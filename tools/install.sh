@@ -1,7 +1,7 @@
 # Sourced by tools/quickstart, tools/package and tools/test: installs what tools/packages lists, if anything of it is missing.
 # With everything there it needs neither root nor a network.
 
-# install_packages [package|test]: with `package`, what makes Debian packages as well; with `test`, all.
+# install_packages [package|test|container]: with an argument, also the lines that begin with it or with `package:`.
 install_packages() {
   local listed missing=() package
   listed=$(sed -n -e "${1:+s/^package: *//; s/^$1: *//}" -e 's/[[:space:]]*#.*//' -e '/^[a-z0-9][a-z0-9.+-]*$/p' tools/packages)
@@ -37,6 +37,14 @@ fetch_conda_programs() {
   elif ! timeout 600 micromamba create -y -q -p "$PWD/build-conda" -c conda-forge kubernetes-helm actionlint >/dev/null; then
     echo "micromamba could not install helm and actionlint: the tests that need them are skipped" >&2
   fi
+}
+
+# fetch_kubernetes_programs: the control plane and OpenTofu for the group `conda`, in build-kubernetes.
+fetch_kubernetes_programs() {
+  [ -x build-kubernetes/bin/kube-apiserver ] && [ -x build-kubernetes/bin/tofu ] && return 0
+  command -v micromamba >/dev/null && timeout 1200 micromamba create -y -q -p "$PWD/build-kubernetes" -c conda-forge \
+    kubernetes-server etcd opentofu 'terraform-provider-helm>=3.1,<4' >/dev/null && return 0
+  echo "micromamba is missing or could not install Kubernetes and OpenTofu: the tests that need them are skipped" >&2
 }
 
 # unpack_promtool: the program that checks deploy/alerts.yml, as build-promtool/promtool. Its package is not installed, because a

@@ -33,6 +33,7 @@ protocols = [
   'admin',
   'smtp',
   'access',
+  'tracing',
   'connector',  # those behind it declare their connectors
   'kafka',
   'amqp',

@@ -15,6 +15,14 @@ form<std::int64_t> integer(std::int64_t low, std::int64_t high, std::string acce
           }};
 }
 
+form<double> ratio() {
+  return {kind::number, "0 to 1, such as 0.01", [](const value& given) -> result<double> {
+            const auto number = std::get<double>(given);
+            if (number >= 0 && number <= 1) return number;
+            return refused("it must be from 0 to 1, such as 0.01 for 1%");
+          }};
+}
+
 form<listen_address> address() { return text("HOST:PORT; port 0 selects a free port", parse_address); }
 
 form<std::string> file(std::string accepts) {

@@ -24,6 +24,8 @@ struct form {
 form<bool> boolean();
 /// `accepts`: "1 to 4096" unless it is given.
 form<std::int64_t> integer(std::int64_t low, std::int64_t high, std::string accepts = {});
+/// A number from 0 to 1.
+form<double> ratio();
 form<listen_address> address();
 /// The name of a file.
 form<std::string> file(std::string accepts = "a PEM file");

@@ -26,6 +26,9 @@ struct key {
 /// What is wrong with a table. An error's context may be the key that it is about: whoever reads the file tells its line.
 using problems = std::vector<error>;
 
+/// Environment variables as `{name, value}`.
+using variable_list = std::vector<std::pair<std::string, std::string>>;
+
 /// A table of a config file, `[NAME]`: its keys are all there are. The reader of the file, the environment, suggestions,
 /// reloading and the operators' reference live on it.
 struct table {
@@ -40,6 +43,8 @@ struct table {
   /// Makes a key whose name the operator chooses, for a value of that kind; null if there are none. The name can have
   /// dots, with or without quotes, so such a table has no subtables.
   std::function<key(const std::string& name, kind written)> free_key = {};
+  /// Applies variables whose names a standard defines, after the file and before those of `BV_`; null if there are none.
+  std::function<void(values&, const variable_list&)> read_standard_variables = {};
 };
 
 /// Makes the table of `Options`, whose members have the defaults.

@@ -19,6 +19,10 @@ namespace bv::http {
 struct places;
 }
 
+namespace bv::runtime {
+class tracer;
+}
+
 namespace bv::edge {
 
 enum class metrics_format { prometheus, openmetrics };
@@ -46,6 +50,7 @@ struct environment {
   /// The codes of conditions that the operator should correct although the node serves. They are public. Threads: any.
   std::function<std::vector<std::string>()> warnings = {};
   std::string payment_provider = "mock";  ///< the provider of card payments: "mock", "stripe" or "soap"
+  runtime::tracer* tracer = nullptr;      ///< the node's; null in some tests
 };
 
 }  // namespace bv::edge

@@ -88,7 +88,8 @@ class Node:
                     **({"BV_MQTT_LISTEN": "127.0.0.1:0"} if "BV_MQTT_ENABLED" in self.settings else {}),
                     **self.settings}
         kept = {name: value for name, value in os.environ.items()
-                if not name.startswith(("BV_NODE_", "BV_HTTP_", "BV_LOG_", "BV_STORAGE_", "BV_RUNTIME_", "BV_RETENTION_", "BV_CLUSTER_", "BV_MQTT_"))}
+                if not name.startswith(("BV_NODE_", "BV_HTTP_", "BV_LOG_", "BV_STORAGE_", "BV_RUNTIME_", "BV_RETENTION_", "BV_CLUSTER_", "BV_MQTT_",
+                                        "BV_TRACING_", "OTEL_"))}
         return {**kept, **{name: str(value) for name, value in settings.items()}}
 
     def spawn(self):

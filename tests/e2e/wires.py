@@ -333,5 +333,6 @@ WAYS: dict[str, dict[str, Way]] = {
     "notifications": {},
     "card_provider": {},
     "stripe": {},
+    "tracing": {},
     "soap": {},  # the simulated gateway reaches no entity
 }

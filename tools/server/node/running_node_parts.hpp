@@ -10,6 +10,7 @@
 #include "protocols/edge/door/door.hpp"
 #include "protocols/edge/worker_pool.hpp"
 #include "protocols/services/http_services.hpp"
+#include "protocols/tracing/settings.hpp"
 #include "sagas/engine/application.hpp"
 #include "sagas/engine/resilience/timer.hpp"
 #include "storage/store.hpp"
@@ -39,6 +40,8 @@ struct running_node::parts {
   std::optional<run_marker> run;  ///< goes after the store
   runtime::system_clock time;
   const std::shared_ptr<runtime::flight_recorder> flight = std::make_shared<runtime::flight_recorder>(time);
+  const std::shared_ptr<runtime::tracer> tracer = std::make_shared<runtime::tracer>(
+      time, tracing::tracer_options_of(config.of<tracing::settings>(), fresh_number()));
   commit_meter commits{*flight};
   storage::store store;
   runtime::scheduler actors;

@@ -63,6 +63,7 @@ edge::environment running_node::parts::surroundings() {
   around.config = values_of(config);
   around.data_dir = config.node.data_dir;
   around.version = BV_VERSION;
+  around.tracer = tracer.get();
   around.ready = [this] { return ready->check(); };
   around.metrics = [this](edge::metrics_format format) { return metrics(format); };
   around.operations = [this] { return operations(); };

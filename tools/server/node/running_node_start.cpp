@@ -129,6 +129,7 @@ result<void> running_node::parts::make_node() {
                                 .retention = config.retention,
                                 .cluster = {},
                                 .flight = flight};
+  options.tracing = tracer;
   BV_ASSIGN(options.settings, domain_settings(config, whole));
   if (seat.links) {
     seat.options.readiness = [this] { return ready->check().and_then([this] { return check_health(whole); }); };

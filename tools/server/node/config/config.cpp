@@ -57,7 +57,8 @@ error problem(std::string code, std::string message, std::string where) {
   return {error_kind::invalid, std::move(code), std::move(message), std::move(where)};
 }
 
-std::optional<config::value> from_toml(const toml::node& node) {
+std::optional<config::value> from_toml(const toml::node& node, config::kind expected) {
+  if (expected == config::kind::number && node.is_number()) return node.value<double>();
   if (const auto* text = node.as_string()) return config::value{text->get()};
   if (const auto* number = node.as_integer()) return config::value{number->get()};
   if (const auto* flag = node.as_boolean()) return config::value{flag->get()};
@@ -72,6 +73,15 @@ std::optional<config::value> from_toml(const toml::node& node) {
   return std::nullopt;
 }
 
+template <class Number>
+std::optional<config::value> number_from_text(const std::string& text) {
+  Number number = 0;
+  const char* end = text.data() + text.size();
+  const auto [stopped, fault] = std::from_chars(text.data(), end, number);
+  if (fault != std::errc{} || stopped != end) return std::nullopt;
+  return config::value{number};
+}
+
 /// The environment has texts only, so the setting's kind says how to read one. A list's members stand between commas.
 std::optional<config::value> from_text(config::kind kind, const std::string& text) {
   switch (kind) {
@@ -79,13 +89,8 @@ std::optional<config::value> from_text(config::kind kind, const std::string& tex
     case config::kind::boolean:
       if (text != "true" && text != "false") return std::nullopt;
       return config::value{text == "true"};
-    case config::kind::integer: {
-      std::int64_t number = 0;
-      const char* end = text.data() + text.size();
-      const auto [stopped, fault] = std::from_chars(text.data(), end, number);
-      if (fault != std::errc{} || stopped != end) return std::nullopt;
-      return config::value{number};
-    }
+    case config::kind::integer: return number_from_text<std::int64_t>(text);
+    case config::kind::number: return number_from_text<double>(text);
     case config::kind::list: {
       std::vector<std::string> members;
       std::istringstream rest(text);
@@ -112,6 +117,7 @@ std::string_view kind_name(config::kind written) {
   switch (written) {
     case config::kind::text: return "a quoted string";
     case config::kind::integer: return "an integer";
+    case config::kind::number: return "a number";
     case config::kind::boolean: return "true or false";
     case config::kind::list: return "a list of strings";
   }
@@ -230,7 +236,7 @@ void reader::read_free_keys(const config::table& known, const toml::table& given
       read_free_keys(known, *value.as_table(), name + ".");
       continue;
     }
-    const auto said = from_toml(value);
+    const auto said = from_toml(value, config::kind::text);
     const auto written = said ? static_cast<config::kind>(said->index()) : config::kind::text;
     store(known, known.free_key(name, written), said, place(key.source()));
   }
@@ -241,7 +247,7 @@ void reader::read_keys(const config::table& known, const toml::table& given) {
   for (const auto& [key, value] : given) {
     const auto where = place(key.source());
     if (const auto* const what = find_key(known, key.str())) {
-      store(known, *what, from_toml(value), where);
+      store(known, *what, from_toml(value, what->written), where);
     } else if (const auto* const nested = find(known.name + "." + std::string(key.str())); nested && value.is_table()) {
       places_["[" + nested->name + "]"] = where;
       read_keys(*nested, *value.as_table());
@@ -270,6 +276,8 @@ std::string lower(std::string_view text) {
 }
 
 void reader::read_environment(const environment& variables) {
+  for (const auto& table : tables_)
+    if (table.read_standard_variables) table.read_standard_variables(values, variables);
   for (const auto& [name, value] : variables) {
     if (!name.starts_with("BV_")) continue;
     bool known = false;

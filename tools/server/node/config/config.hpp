@@ -82,7 +82,7 @@ struct node_config {
   }
 };
 
-/// Environment variables as `{name, value}`; those that do not begin with `BV_` are passed over.
+/// Environment variables as `{name, value}`; those that no table knows are ignored.
 using environment = std::vector<std::pair<std::string, std::string>>;
 
 /// Everything that is wrong with a config, in the order of its lines; each error's context is `file:line` or the

@@ -4,7 +4,7 @@
 
 namespace bv::tools {
 
-/// This process's variables that begin with `BV_`.
+/// This process's variables that begin with `BV_` or `OTEL_`.
 environment own_environment();
 
 }  // namespace bv::tools

@@ -93,7 +93,8 @@ TEST_CASE("reload: every live setting is taken up, and no other") {
        std::vector<std::string>{"10.0.0.0/8"}, std::vector<std::string>{"other https://other audience=a"},
        std::vector<std::string>{"other role=staff"}, std::vector<std::string>{"staff 5"},
        std::vector<std::string>{"other.capnp unix:other"}, std::vector<std::string>{"other.example"},
-       std::vector<std::string>{"tasmota"}}};
+       std::vector<std::string>{"tasmota"}},
+      {0.5}};
   for (const auto& table : tables_of(whole_program())) {
     for (const auto& key : table.keys) {
       CAPTURE(table.name);

@@ -1,0 +1,14 @@
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "actors/runtime/tracing/span.hpp"
+#include "protocols/tracing/settings.hpp"
+
+namespace bv::tracing {
+
+/// The JSON body of Zipkin's `POST /api/v2/spans`. `resource` must have `service.name`.
+std::string encode_zipkin(const text_map& resource, std::span<const runtime::finished_span> spans);
+
+}  // namespace bv::tracing

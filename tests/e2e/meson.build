@@ -55,6 +55,7 @@ foreach name, seconds : {
   'people_test': 300,
   'privacy_shared_test': 180,
   'privacy_test': 300,
+  'probe_test': 120,
   'public_traffic_test': 180,
   'read_models_test': 300,
   'record_test': 300,

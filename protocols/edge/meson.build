@@ -9,6 +9,7 @@ http_sources += files(
   'door/inspection.cpp', 'door/owners.cpp', 'door/places.cpp', 'door/read_gate.cpp', 'door/sealed_node.cpp',
   'door/throttle.cpp', 'door/weigh.cpp',
   'receipts/saga_end.cpp', 'sagas/owner_signals.cpp',
+  'spans/span_exchange.cpp',
   'policy/owner_scopes.cpp',
   'personal/fingerprints.cpp',
   'live/audience.cpp', 'live/event_page.cpp', 'live/hub.cpp', 'live/log_merge.cpp',

@@ -1,5 +1,6 @@
 #include "protocols/rest/inspection_endpoints.hpp"
 
+#include <chrono>
 #include <utility>
 
 #include "protocols/edge/door/inspection.hpp"
@@ -141,11 +142,16 @@ result<void> serve_trial(const inspecting& now, const call& asked) {
   return {};
 }
 
-result<void> serve_trace(const inspecting& now, const call& asked) {
+result<std::string> trace_id_in(const call& asked) {
   constexpr std::size_t trace_id_size = 32;
   const auto id = asked.values[0];
   if (id.size() != trace_id_size || id.find_first_not_of("0123456789abcdef") != id.npos)
     return failure(error_kind::invalid, "bad_parameter", "a trace id must be 32 lowercase hexadecimal digits", "id");
+  return std::string(id);
+}
+
+result<void> serve_trace(const inspecting& now, const call& asked) {
+  BV_ASSIGN(auto id, trace_id_in(asked));
   BV_ASSIGN(const auto given, asked.asked.where.one("near"));
   const auto near = given ? parse_rfc3339(*given) : edge::machine_time();
   if (!near || near->ns < 0)
@@ -158,8 +164,30 @@ result<void> serve_trace(const inspecting& now, const call& asked) {
     if (found.until) out.text("searchedUntil", schema::instant_text(*found.until, schema::instants::exact));
     return it.write_events(found.events, out);
   };
-  now.inside.trace(now.answer.who(), std::move(cleared), std::string(id), *near,
+  now.inside.trace(now.answer.who(), std::move(cleared), std::move(id), *near,
                    now.showing<runtime::trace_found>(write));
+  return {};
+}
+
+result<void> serve_spans(const inspecting& now, const call& asked) {
+  BV_ASSIGN(auto id, trace_id_in(asked));
+  BV_ASSIGN(auto cleared, now.door.clear(now.answer.who(), {}));
+  const auto write = [](const inspecting&, const edge::gathered_spans& found, json_text& out) -> result<void> {
+    out.flag("recording", found.recording).flag("truncated", found.truncated).open('[', "missingNodes");
+    for (const auto& node : found.missing_nodes) out.text({}, node);
+    out.close(']').open('[', "items");
+    for (const auto& span : found.spans) {
+      out.open('{').text("spanId", span.id).text("node", span.node);
+      out.text("startedAt", schema::instant_text(span.start, schema::instants::exact));
+      out.number("durationUs", static_cast<std::uint64_t>((span.end - span.start) / std::chrono::microseconds(1)));
+      if (!span.entity_id.empty()) out.text("entity", span.entity_type + "/" + span.entity_id);
+      if (!span.user.empty()) out.text("user", span.user);
+      out.raw({}, span.json).close('}');
+    }
+    out.close(']');
+    return {};
+  };
+  now.inside.spans(now.answer.who(), std::move(cleared), std::move(id), now.showing<edge::gathered_spans>(write));
   return {};
 }
 
@@ -194,6 +222,7 @@ result<void> add_inspection_routes(http::route_table& routes, const environment&
   BV_TRY(add(method::get, "/api/actors/{type}/{id}/events/newest", serve_newest));
   BV_TRY(add(method::get, "/api/actors/{type}/{id}/versions/{version}", serve_version));
   BV_TRY(add(method::post, "/api/actors/{type}/{id}/{command}/try", serve_trial));
+  BV_TRY(add(method::get, "/api/bv/traces/{id}/spans", serve_spans));
   return add(method::get, "/api/traces/{id}", serve_trace);
 }
 

@@ -12,6 +12,7 @@ namespace bv::rest {
 ///   GET  /api/actors/{type}/{id}/versions/{version}
 ///   POST /api/actors/{type}/{id}/{command}/try
 ///   GET  /api/traces/{id}?near=
+///   GET  /api/bv/traces/{id}/spans
 result<void> add_inspection_routes(http::route_table& routes, const environment& around);
 
 }  // namespace bv::rest

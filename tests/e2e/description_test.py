@@ -101,6 +101,7 @@ class description_test(unittest.TestCase):
                 self.ask("GET", path)
             for newest in self.ask("GET", f"/api/actors/{entity}/events/newest?limit=1").json["items"]:
                 self.ask("GET", f"/api/traces/{newest['event']['traceId'] or 'none'}")
+                self.ask("GET", f"/api/bv/traces/{newest['event']['traceId'] or 'none'}/spans")
             for path, operations in described["paths"].items():
                 if re.fullmatch(r"/api/[^{]*/\{id\}", path) and kind in operations.get("get", {}).get("tags", []):
                     self.ask("GET", path.replace("{id}", name) + "?consistency=stale")

@@ -31,6 +31,13 @@ guard_options completed_for(const node_behind& node, guard_options how) {
   return how;
 }
 
+std::shared_ptr<span_exchange> connect_spans(const node_behind& node) {
+  if (!node.recent_spans || !node.ephemeral) return nullptr;
+  auto exchange = std::make_shared<span_exchange>(node.name, *node.recent_spans, *node.ephemeral);
+  exchange->connect();
+  return exchange;
+}
+
 result<events_read> collect(const event_source& from, event_filter filter, runtime::log_cursor after, log_horizon until,
                             std::size_t count_max) {
   const auto members = filter.track_membership();
@@ -123,7 +130,9 @@ struct door::parts {
         room(std::make_shared<reading_room>(reading_threads, how.readings_waiting_max, how.guarded.each)),
         live(source, usual_listeners_max, how.heartbeat) {
     for (const auto& one : node.queries) queries.push_back(&one->contract());
-    if (node.inside) inspected.emplace(inspection::environment{*node.inside, entities, source, keys, how.guarded.each});
+    if (node.inside)
+      inspected.emplace(
+          inspection::environment{*node.inside, entities, source, keys, how.guarded.each, connect_spans(node)});
   }
 
   const node_behind node;

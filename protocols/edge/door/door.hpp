@@ -19,6 +19,7 @@ class ephemeral_channel;
 class inspector;
 class projection_view;
 class read_model_control;
+class tracer;
 struct event_position;
 }  // namespace bv::runtime
 
@@ -39,7 +40,8 @@ struct node_behind {
   const runtime::read_model_control* read_models = nullptr;      ///< null: there are none
   runtime::ephemeral_channel* ephemeral = nullptr;               ///< checks no authorization; null in tests only
   std::shared_ptr<const runtime::projection_view> members = {};  ///< `bv_members`; null if the node does not host it
-  connector::registry* connectors = nullptr;  ///< set by the protocol `connector`, for those behind it
+  connector::registry* connectors = nullptr;      ///< set by the protocol `connector`, for those behind it
+  const runtime::tracer* recent_spans = nullptr;  ///< null: the node cannot be asked for spans
 };
 
 struct door_options {

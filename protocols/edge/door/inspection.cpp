@@ -1,6 +1,7 @@
 #include "protocols/edge/door/inspection.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "protocols/edge/door/read_gate.hpp"
@@ -19,6 +20,8 @@ constexpr unsigned inspecting_threads = 2;
 constexpr std::size_t inspections_waiting_max = 256;
 /// Of the states in one list; the rows after that have none.
 constexpr std::size_t listed_states_bytes_max = std::size_t{1} << 20;
+/// From the request on, so that queued requests do not each wait for a silent node.
+constexpr std::chrono::seconds spans_timeout{2};
 
 /// As many of the `count` events up to `version` as retention has left.
 result<newest_events> kept_up_to(runtime::event_log& log, const entity_key& entity, std::uint64_t version,
@@ -33,6 +36,20 @@ result<newest_events> kept_up_to(runtime::event_log& log, const entity_key& enti
   }
   found.older_dropped = found.events.size() < count;
   return found;
+}
+
+/// The user is shown under the same condition as the sender of an event.
+void restrict_spans(std::vector<gathered_span>& spans, const caller& who, const event_filter& filter,
+                    const contract_book& contracts) {
+  std::erase_if(spans, [&](const gathered_span& span) {
+    if (filter.shows_all_in(span.tenant)) return false;
+    const auto entity = entity_key::make(span.tenant, span.entity_type, span.entity_id);
+    return !entity || !contracts.find(entity->type()) || !filter.shows_all_of(*entity);
+  });
+  for (auto& span : spans)
+    if (const auto* const contract = contracts.find(span.entity_type);
+        contract && !contract->owned() && who.reach_of(contract->events_scope()) != reach::any)
+      span.user.clear();
 }
 
 }  // namespace
@@ -232,6 +249,26 @@ void inspection::trace(const caller& who, clearance of, std::string trace_id, ti
     return found;
   };
   parts_->read<runtime::trace_found>(who, make, std::move(answer));
+}
+
+void inspection::spans(const caller& who, clearance of, std::string trace_id,
+                       door::handler<gathered_spans> answer) const {
+  if (!parts_->exchange)
+    return answer(failure(error_kind::not_found, "not_inspectable", "this backend does not keep spans"));
+  const auto deadline = std::chrono::steady_clock::now() + spans_timeout;
+  auto make = [p = parts_, who, of = std::move(of), trace_id = std::move(trace_id),
+               deadline]() -> result<gathered_spans> {
+    const auto cluster = p->source.cluster ? p->source.cluster() : runtime::cluster_status{};
+    std::vector<std::string> reachable, unreachable;
+    for (const auto& peer : cluster.nodes)
+      if (!peer.self) (peer.reached ? reachable : unreachable).push_back(peer.name);
+    auto found = p->exchange->gather(trace_id, reachable, deadline);
+    found.missing_nodes.insert(found.missing_nodes.end(), unreachable.begin(), unreachable.end());
+    restrict_spans(found.spans, who, of.filter(), p->source.contracts);
+    return found;
+  };
+  parts_->room->read<gathered_spans>(
+      who, [](const door::handler<void>& then) { then({}); }, std::move(make), std::move(answer));
 }
 
 }  // namespace bv::edge

@@ -7,6 +7,7 @@
 
 #include "actors/runtime/inspection/inspector.hpp"
 #include "protocols/edge/door/door.hpp"
+#include "protocols/edge/spans/span_exchange.hpp"
 
 namespace bv::edge {
 
@@ -48,6 +49,7 @@ class inspection {
     const event_source& source;
     std::shared_ptr<personal_keys> keys;
     shares each;
+    std::shared_ptr<span_exchange> exchange = {};  ///< null: spans() fails with `not_inspectable`
   };
   explicit inspection(const environment& around);
   /// stop()
@@ -71,6 +73,10 @@ class inspection {
   /// Those of its events that he may hear of.
   void trace(const caller& who, clearance of, std::string trace_id, timestamp near,
              door::handler<runtime::trace_found> answer) const;
+
+  /// The recent spans of all nodes that the caller may see: those of an entity whose events it may all read, and other
+  /// spans if it may read everything of their tenant. It needs no leader, and does not wait for unreachable nodes.
+  void spans(const caller& who, clearance of, std::string trace_id, door::handler<gathered_spans> answer) const;
 
   /// Answers what waits, and ends its threads. Idempotent; not from a handler.
   void stop();

@@ -77,6 +77,18 @@ bool event_filter::shows_signals_of(const entity_key& entity) const {
   return shows(entity) && (!members_ || members_->shows_now(entity));
 }
 
+bool event_filter::shows_all_of(const entity_key& entity) const {
+  if (!shows(entity) || withholding(entity.type()) || (entity_ && entity != *entity_)) return false;
+  if (members_ && members_->restricts(entity)) return false;
+  return interests_.empty() || std::ranges::any_of(interests_, [&](const runtime::event_interest& interest) {
+           return interest.type == entity.type() && interest.ordinals.empty();
+         });
+}
+
+bool event_filter::shows_all_in(std::string_view tenant) const {
+  return interests_.empty() && withholding_.empty() && !members_ && (tenant_.empty() || tenant_ == tenant);
+}
+
 bool event_filter::shows(const entity_key& entity) const {
   if (!tenant_.empty() && entity.tenant() != tenant_) return false;
   const auto own = std::ranges::find(own_, entity.type(), &entity_key::type);

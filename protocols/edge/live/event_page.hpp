@@ -48,6 +48,10 @@ class event_filter {
   [[nodiscard]] bool shows(const runtime::logged_event& event) const;
   /// For an entity that is found under one of its topics.
   [[nodiscard]] bool shows_signals_of(const entity_key& entity) const;
+  /// Whether it shows the events of the entity's type, and all of the entity's, whatever their payloads and offsets.
+  [[nodiscard]] bool shows_all_of(const entity_key& entity) const;
+  /// Whether it shows every event of the tenant or, if `tenant` is empty, of all tenants.
+  [[nodiscard]] bool shows_all_in(std::string_view tenant) const;
 
   [[nodiscard]] bool wants(const shown_event& event) const;
   /// What the log has to be read for; empty for all.

@@ -69,6 +69,24 @@ std::string_view inspection_schemas() {
       "searchedUntil": {"type": "string", "format": "date-time", "description": "Newer events were not fully searched. Repeat the request with this value as `near`."}
     },
     "required": ["items", "complete"]
+  },
+  "BvTraceSpans": {
+    "type": "object",
+    "properties": {
+      "items": {"type": "array", "items": {"type": "object",
+        "properties": {"spanId": {"type": "string"}, "parentId": {"type": "string", "description": "Absent for a root. The parent may not be in the list."},
+          "name": {"type": "string"}, "kind": {"type": "string", "enum": ["internal", "server", "client", "producer", "consumer"]},
+          "node": {"type": "string"}, "startedAt": {"type": "string", "format": "date-time", "description": "By that node's clock."},
+          "durationUs": {"type": "integer", "format": "int64", "minimum": 0}, "failed": {"type": "boolean"},
+          "entity": {"type": "string", "description": "Such as `cart/alice`."},
+          "user": {"type": "string", "description": "For types without owners, shown only to callers that may read all users' events."},
+          "attributes": {"type": "object", "additionalProperties": true}},
+        "required": ["spanId", "name", "kind", "node", "startedAt", "durationUs", "failed", "attributes"]}},
+      "recording": {"type": "boolean", "description": "At least one node that responded has tracing enabled."},
+      "truncated": {"type": "boolean", "description": "A node sent only its earliest spans of this trace."},
+      "missingNodes": {"type": "array", "items": {"type": "string"}, "description": "Nodes that are unreachable or did not respond in time."}
+    },
+    "required": ["items", "recording", "truncated", "missingNodes"]
   }
 })json";
 }
@@ -120,6 +138,14 @@ std::string_view inspection_paths() {
       "400": {"$ref": "#/components/responses/Invalid"}, "401": {"$ref": "#/components/responses/Unauthenticated"}, "403": {"$ref": "#/components/responses/Forbidden"},
       "404": {"$ref": "#/components/responses/NotFound"}, "429": {"$ref": "#/components/responses/Overloaded"}, "503": {"$ref": "#/components/responses/Unavailable"},
       "413": {"$ref": "#/components/responses/TooLarge"}, "415": {"$ref": "#/components/responses/UnsupportedMediaType"},
+      "default": {"$ref": "#/components/responses/Failed"}}}},
+  "/api/bv/traces/{traceId}/spans": {"get": {
+    "operationId": "getBvTraceSpans", "tags": ["inspection"], "summary": "The recent spans of one trace that the caller may read, from all nodes, earliest first.",
+    "parameters": [{"name": "traceId", "in": "path", "required": true, "schema": {"type": "string", "pattern": "^[0-9a-f]{32}$"}}],
+    "responses": {
+      "200": {"description": "The spans that the nodes still have in memory.", "content": {"application/json": {"schema": {"$ref": "#/components/schemas/BvTraceSpans"}}}},
+      "400": {"$ref": "#/components/responses/Invalid"}, "401": {"$ref": "#/components/responses/Unauthenticated"}, "403": {"$ref": "#/components/responses/Forbidden"},
+      "404": {"$ref": "#/components/responses/NotFound"}, "429": {"$ref": "#/components/responses/Overloaded"}, "503": {"$ref": "#/components/responses/Unavailable"},
       "default": {"$ref": "#/components/responses/Failed"}}}},
   "/api/traces/{traceId}": {"get": {
     "operationId": "getTrace", "tags": ["inspection"], "summary": "The events of one trace that the caller may read, across all entities, oldest first.",

@@ -39,6 +39,7 @@ result<void> running_node::parts::open_door() {
       node->entities(), node->events(), contracts(),     queries(),           [this] { return node->cluster(); },
       config.node.id,   node->others(), &node->inside(), &node->read_models()};
   behind.ephemeral = &node->ephemeral();
+  behind.recent_spans = &node->tracing();
   behind.members = node->projection_of(runtime::members_projection::table_name);
   edge::door_options how{.guarded = {.operators = config.auth.operators,
                                      .in_flight_per_shard_max = config.runtime.in_flight_per_shard_max,

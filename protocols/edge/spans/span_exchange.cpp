@@ -2,7 +2,7 @@
 //
 //   spans/1/request         request ID, requesting node, trace ID
 //   spans/1/response/NODE   request ID, responding node, number of parts, recording, truncated,
-//                           and for each span: ID, start, end, tenant, entity type, entity ID, user, JSON
+//                           and for each span: ID, start, end, tenant, user, entity type, entity ID, JSON
 //
 // Ephemeral messages may be lost, and a node of an earlier version does not respond. Both are reported as a missing node.
 #include "protocols/edge/spans/span_exchange.hpp"
@@ -85,13 +85,22 @@ std::string span_details_json(const runtime::span& span) {
   return out.close('}').take();
 }
 
+/// OpenTelemetry's own attributes describe requests, brokers and other servers, which an entity's readers may not see.
+bool describes_only_entity(const runtime::span& span) {
+  return std::ranges::all_of(span.attributes, [](const runtime::span_attribute& attribute) {
+    return attribute.key.starts_with("bv.") || attribute.key == runtime::span_key::user_id ||
+           attribute.key == runtime::span_key::error_type;
+  });
+}
+
 bytes encode_span(const runtime::span& span) {
   namespace key = runtime::span_key;
-  const bool of_saga = span.text(key::entity_type).empty() && !span.text(key::saga_id).empty();
-  return encode_span_fields(
-      {span_id_text(span.context.span_id), std::to_string(span.start.ns), std::to_string(span.end.ns),
-       span.text(key::tenant), of_saga ? std::string_view("saga") : span.text(key::entity_type),
-       span.text(of_saga ? key::saga_id : key::entity_id), span.text(key::user_id), span_details_json(span)});
+  const auto entity_part = [&](std::string_view name) {
+    return describes_only_entity(span) ? span.text(name) : std::string_view();
+  };
+  return encode_span_fields({span_id_text(span.context.span_id), std::to_string(span.start.ns),
+                             std::to_string(span.end.ns), span.text(key::tenant), span.text(key::user_id),
+                             entity_part(key::entity_type), entity_part(key::entity_id), span_details_json(span)});
 }
 
 gathered_span decode_span(span_field_reader& fields, const std::string& node) {
@@ -101,9 +110,9 @@ gathered_span decode_span(span_field_reader& fields, const std::string& node) {
           .start = {fields.number()},
           .end = {fields.number()},
           .tenant = fields.text(),
+          .user = fields.text(),
           .entity_type = fields.text(),
           .entity_id = fields.text(),
-          .user = fields.text(),
           .json = fields.text()};
 }
 

@@ -24,8 +24,9 @@ namespace bv::edge {
 struct gathered_span {
   std::string node, id;
   timestamp start, end;
-  std::string tenant, entity_type, entity_id, user;  ///< each is empty if the span does not have it
-  std::string json;                                  ///< the other fields, as JSON members without braces
+  std::string tenant, user;            ///< empty if the span has none
+  std::string entity_type, entity_id;  ///< empty also if the span describes a request, a broker or another server
+  std::string json;                    ///< the other fields, as JSON members without braces
 };
 
 struct gathered_spans {

@@ -73,24 +73,37 @@ TEST_CASE("span exchange: reports a node that does not respond, and that tracing
   CHECK_FALSE(found.recording);
 }
 
-TEST_CASE("span exchange: keeps the user out of the JSON, and attributes a saga's span to its entity") {
+TEST_CASE("span exchange: keeps the user out of the JSON") {
   runtime::ephemeral_channel channel;
   traced_node node("a", channel);
   const auto span = node.start(1, 10, 20);
   span->parent_id = 15;
-  span->set_text(runtime::span_key::saga_id, "3:\"x");
+  span->set_text(runtime::span_key::entity_id, "3:\"x");
   span->set_text(runtime::span_key::user_id, "ann");
-  span->set_number("n", -1);
-  span->set_flag("f", true);
+  span->set_number("bv.n", -1);
+  span->set_flag("bv.f", true);
   node.tracer.finish(span);
 
   const auto found = node.gather().spans.at(0);
   CHECK(found.user == "ann");
-  CHECK(found.entity_type == "saga");
   CHECK(found.entity_id == "3:\"x");
   const std::string expected = R"("name":"work","kind":"internal","failed":false,"parentId":"000000000000000f",)"
-                               R"("attributes":{"bv.saga.id":"3:\"x","n":-1,"f":true})";
+                               R"("attributes":{"bv.entity.id":"3:\"x","bv.n":-1,"bv.f":true})";
   CHECK(found.json == expected);
+}
+
+TEST_CASE("span exchange: a span that names another server does not count as its entity's") {
+  runtime::ephemeral_channel channel;
+  traced_node node("a", channel);
+  const auto span = node.start(1, 10, 20);
+  span->set_text(runtime::span_key::tenant, "acme");
+  span->set_text(runtime::span_key::entity_id, "ann");
+  span->set_text("server.address", "partner.example");
+  node.tracer.finish(span);
+
+  const auto found = node.gather().spans.at(0);
+  CHECK(found.tenant == "acme");
+  CHECK(found.entity_id.empty());
 }
 
 TEST_CASE("span exchange: a large trace comes in several parts, and is truncated to its earliest spans") {

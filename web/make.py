@@ -13,6 +13,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent
 NOT_SOURCES = ["node_modules", "dist", "client.ts"]
+TARGETS = "deploy/sli-targets.yaml"  # the console imports it
 
 
 def sources(folder: Path) -> list[Path]:
@@ -26,12 +27,15 @@ def main() -> None:
     copy = Path(work).resolve() / "web"
     shutil.rmtree(copy, ignore_errors=True)
     shutil.copytree(HERE, copy, ignore=shutil.ignore_patterns(*NOT_SOURCES))
+    (copy.parent / TARGETS).parent.mkdir(exist_ok=True)
+    shutil.copy(ROOT / TARGETS, copy.parent / TARGETS)
     (copy / "node_modules").symlink_to(Path(modules).resolve())
     (copy / "shared/client.ts").write_bytes(subprocess.check_output([Path(client_of_tree).resolve(), ROOT]))
     subprocess.run(["node", "node_modules/vite/bin/vite.js", "build"], cwd=copy, check=True)
     subprocess.run([sys.executable, ROOT / "protocols/http/embed/embed.py", output, "bv::web::built_in_files", work, copy / "dist"], check=True)
     contracts = [path for folder in ["protocols/schema", "actors"] for path in sorted((ROOT / folder).rglob("*.capnp"))]
-    Path(depfile).write_text(f"{output}: " + " ".join(str(path).replace(" ", "\\ ") for path in sources(HERE) + contracts) + "\n")
+    inputs = [*sources(HERE), *contracts, ROOT / TARGETS]
+    Path(depfile).write_text(f"{output}: " + " ".join(str(path).replace(" ", "\\ ") for path in inputs) + "\n")
 
 
 try:

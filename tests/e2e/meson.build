@@ -74,6 +74,7 @@ foreach name, seconds : {
   'telemetry_test': 180,
   'terminal_test': 120,
   'tls_test': 180,
+  'trace_spans_test': 240,
   'trade_test': 300,
   'transfer_rounds': 600,
   'upcasting_and_deletion_test': 120,

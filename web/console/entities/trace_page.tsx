@@ -13,6 +13,8 @@ import { Shown } from "../contracts/shown";
 import { exactly } from "../contracts/value";
 import { changeAddress, useAddressPart } from "./address_part";
 import { Happened, senderOf, type Versioned } from "./happened";
+import { millisecondsOf } from "./span_tree";
+import { type TraceSpans, Waterfall } from "./waterfall";
 
 const lanesMax = 30, eventsShown = 200;
 
@@ -22,8 +24,6 @@ interface Trace {
   searchedUntil?: string | undefined;
 }
 
-/** With the fraction that a Date would cut off. */
-const millisecondsOf = (at: string): number => Date.parse(at.replace(/\.\d+/, "")) + 1000 * Number(/\.\d+/.exec(at)?.[0] ?? 0);
 const timeOf = ({ event }: Versioned): number => millisecondsOf(event.occurredAt);
 
 function span(ms: number): string {
@@ -106,9 +106,16 @@ export function TracePage({ id, contracts }: { id: string; contracts: Contracts 
     const told = await call<Trace>(request, { signal });
     return told.ok ? { ok: true, value: (known.current = joined(known.current, told.value)) } : told;
   }, [request], true);
+  const spansRequest = { path: `/api/bv/traces/${encodeURIComponent(id)}/spans` };
+  const spans = useAnswer<TraceSpans>((signal) => call<TraceSpans>(spansRequest, { signal }), [spansRequest]);
+  function searchAgain(): void {
+    trace.again();
+    spans.again();
+  }
   return (
-    <Page title="Trace" about={<code class="trace-id">{id}</code>} acts={<button type="button" onClick={trace.again}>Search again</button>}>
+    <Page title="Trace" about={<code class="trace-id">{id}</code>} acts={<button type="button" onClick={searchAgain}>Search again</button>}>
       <div class="stack">
+        {(!trace.problem || spans.value) && <Waterfall from={spans} />}
         <Loaded from={trace}>
           {(found) => (
             <>
@@ -119,6 +126,7 @@ export function TracePage({ id, contracts }: { id: string; contracts: Contracts 
           )}
         </Loaded>
         <Shown request={request} />
+        <Shown request={spansRequest} label="Spans from a terminal" />
       </div>
     </Page>
   );

@@ -9,7 +9,7 @@ export class Metrics {
   readonly at = performance.now();
   readonly #values = new Map<string, Map<string, number>>();
 
-  constructor(text: string) {
+  constructor(readonly text: string) {
     for (const [, name = "", label = "", value] of text.matchAll(/^(\w+)(?:\{\w+="([^"]*)".*\})? (\S+)$/gm))
       this.#values.set(name, (this.#values.get(name) ?? new Map<string, number>()).set(label, Number(value)));
   }

@@ -112,7 +112,7 @@ function Opener(): JSX.Element {
       <section class="card stack">
         <h2>Open a run</h2>
         <Field label="Trace file" hint="The file is read in this browser and is not uploaded.">
-          <input class="run-file" type="file" accept=".json,application/json" onChange={(chosen) => void open(chosen.currentTarget)} />
+          <input class="file-input" type="file" accept=".json,application/json" onChange={(chosen) => void open(chosen.currentTarget)} />
         </Field>
         {wrong && <p class="notice bad anywhere" role="alert">{wrong}</p>}
       </section>

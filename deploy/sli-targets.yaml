@@ -36,3 +36,5 @@ load:
   smoke:
     p95_ms: 200
     error_ratio: 0.01
+  soak:
+    memory_growth_ratio: 0.05

@@ -47,6 +47,13 @@ fetch_kubernetes_programs() {
   echo "micromamba is missing or could not install Kubernetes and OpenTofu: the tests that need them are skipped" >&2
 }
 
+# fetch_k6: the load generator of tools/load, in build-k6.
+fetch_k6() {
+  if command -v k6 >/dev/null || [ -x build-k6/bin/k6 ]; then return 0; fi
+  command -v micromamba >/dev/null && timeout 600 micromamba create -y -q -p "$PWD/build-k6" -c conda-forge k6=1.2.3 >/dev/null && return 0
+  echo "micromamba is missing or could not install k6: the load tests are skipped" >&2
+}
+
 # unpack_promtool: the program that checks deploy/alerts.yml, as build-promtool/promtool. Its package is not installed, because a
 # Prometheus server would run on this machine from then on.
 unpack_promtool() {

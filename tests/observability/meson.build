@@ -1,3 +1,9 @@
 # Tests against Prometheus and other real tools. The suite `observability` is a slow group.
 observability_environment = {'BV_BINARY': bv.full_path(), 'PYTHONDONTWRITEBYTECODE': '1',
   'PYTHONPATH': (meson.project_source_root() / 'tests/e2e') + ':' + meson.current_source_dir()}
+
+foreach name : ['k6_test', 'burn_rate_test']
+  test('load ' + name, python, args: files(name + '.py'), suite: 'observability', env: observability_environment, depends: bv, timeout: 900)
+endforeach
+# No timeout here: the test derives its own from BV_SOAK_MINUTES.
+test('load soak_test', python, args: files('soak_test.py'), suite: 'soak', env: observability_environment, depends: bv, timeout: 0)

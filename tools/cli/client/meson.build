@@ -5,5 +5,5 @@ cli_sources += files(
 )
 cli_sources += files('connector_commands.cpp', 'schedule_commands.cpp')
 
-# `bv ledger`, `bv catalog` and `bv probe` know a domain, so only `bv` has them.
-own_sources += files('ledger_sample.cpp', 'ledger_verify.cpp', 'catalog_commands.cpp', 'probe.cpp')
+# `bv ledger` and `bv catalog` know a domain, so only `bv` has them.
+own_sources += files('ledger_sample.cpp', 'ledger_verify.cpp', 'catalog_commands.cpp')

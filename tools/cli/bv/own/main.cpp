@@ -11,9 +11,9 @@
 #include "tools/cli/bv/own/chaos_command.hpp"
 #include "tools/cli/bv/own/devices_command.hpp"
 #include "tools/cli/bv/own/new_command.hpp"
+#include "tools/cli/bv/own/probe.hpp"
 #include "tools/cli/bv/own/trace_command.hpp"
 #include "tools/cli/client/ledger_commands.hpp"
-#include "tools/cli/client/probe.hpp"
 #include "tools/cli/common/exit_codes.hpp"
 #include "tools/server/program/whole_program.hpp"
 

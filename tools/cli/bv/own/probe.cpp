@@ -1,6 +1,6 @@
 // A cart reserves nothing, and a dry run stores nothing, so a probe changes neither stock nor sales figures even if it
 // is killed halfway. It never retries: a failure that a customer would see must fail the probe.
-#include "tools/cli/client/probe.hpp"
+#include "tools/cli/bv/own/probe.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -191,6 +191,10 @@ void server::measure(edge::metrics& page) const {
                number(seen->requests_timed_out));
   page.counter("http_clients_cut_off_total", "Clients disconnected for reading too slowly.",
                number(seen->clients_cut_off));
+  page.histogram("http_request_seconds", "Request latency, without health checks and scrapes.",
+                 seen->request_latency.read(), std::chrono::duration<double>(latency_ticks{1}).count());
+  page.counter("http_requests_failed_total", "Requests that failed with a server error or a timeout.",
+               static_cast<double>(seen->requests_failed.value()));
   edge::metrics::labelled classes;
   for (std::size_t i = 1; i < seen->answers_by_class.size(); ++i)
     classes.emplace_back(std::to_string(i) + "xx", number(seen->answers_by_class[i]));

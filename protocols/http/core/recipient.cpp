@@ -46,6 +46,7 @@ time_point recipient::send_off(response& answer) {
   home_.counts().answers_by_class[static_cast<std::size_t>(std::clamp(answer.status / 100, 0, 5))].fetch_add(
       1, std::memory_order_relaxed);
   const auto now = std::chrono::steady_clock::now();
+  asked.measure(home_.counts(), answer, now);
   if (home_.watch()) asked.tell(*home_.watch(), answer, now);
   return now + bounds.write_timeout + std::chrono::seconds(answer.content().size() / bounds.write_rate_bytes_per_s_min);
 }

@@ -7,6 +7,15 @@
 #include "protocols/http/core/problem.hpp"
 
 namespace bv::http {
+namespace {
+
+bool is_failed_response(const response& answer) {
+  // Of those from 500 on, 501 and 505 are about what was asked.
+  constexpr std::array failures{408, 500, 502, 503, 504, 507};
+  return answer.failed || std::ranges::find(failures, answer.status) != failures.end();
+}
+
+}  // namespace
 
 void request_note::begin(const request& asked, bool probe, time_point now) {
   const auto sent = asked.headers.get("X-Correlation-Id");
@@ -33,17 +42,21 @@ response request_note::problem_of(const error& why) const {
 }
 
 void request_note::tell(edge::server_watch& watch, const response& answer, time_point now) const {
-  // Of those from 500 on, 501 and 505 are about what was asked.
-  constexpr std::array failures{408, 500, 502, 503, 504, 507};
-  const bool failed = answer.failed || std::ranges::find(failures, answer.status) != failures.end();
   watch.answered({.method = method_,
                   .path = path_,
                   .status = answer.status,
                   .code = answer.code,
                   .correlation = correlation,
                   .took = method_.empty() ? std::chrono::steady_clock::duration{} : now - begun_,
-                  .failed = failed && !probe_,
+                  .failed = is_failed_response(answer) && !probe_,
                   .trace = trace});
+}
+
+void request_note::measure(counters& counts, const response& answer, time_point now) const {
+  if (probe_ || method_.empty()) return;
+  const auto latency = std::chrono::ceil<latency_ticks>(now - begun_);
+  counts.request_latency.observe(static_cast<std::uint64_t>(latency.count()));
+  if (is_failed_response(answer)) counts.requests_failed.add();
 }
 
 error too_many_connections() {

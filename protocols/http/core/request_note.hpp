@@ -4,6 +4,7 @@
 #include <string>
 
 #include "protocols/edge/server_watch.hpp"
+#include "protocols/http/core/counters.hpp"
 #include "protocols/http/core/message.hpp"
 
 namespace bv::http {
@@ -25,6 +26,8 @@ class request_note {
 
   [[nodiscard]] response problem_of(const error& why) const;
   void tell(edge::server_watch& watch, const response& answer, time_point now) const;
+  /// Records the request's latency and whether it failed.
+  void measure(counters& counts, const response& answer, time_point now) const;
 
  private:
   std::string method_, path_;

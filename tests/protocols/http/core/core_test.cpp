@@ -129,6 +129,7 @@ TEST_CASE("core: a slow request is cut off while others are served by the same t
   CHECK(answer.status == 408);
   CHECK(answer.has("Connection: close"));
   CHECK(f.server->counts().requests_timed_out == 1);
+  CHECK(f.server->counts().requests_failed.value() == 0);
 }
 
 TEST_CASE("core: dripping bytes does not extend a request's time") {
@@ -297,4 +298,14 @@ TEST_CASE("core: what it can't listen on is named") {
   REQUIRE_FALSE(taken);
   CHECK(taken.error().code == "listen_failed");
   CHECK(core::start({"[::1]:0", 1, {}}, app).has_value());
+}
+
+TEST_CASE("core: latency and failures are measured for all requests but probes") {
+  fixture f;
+  auto client = f.connect();
+  CHECK(client.ask(get("/probe")).status == 200);
+  CHECK(client.ask(get("/fine")).status == 200);
+  CHECK(client.ask(get("/throw")).status == 500);
+  CHECK(f.server->counts().request_latency.read().count == 2);
+  CHECK(f.server->counts().requests_failed.value() == 1);
 }

@@ -38,8 +38,8 @@ void add_runtime(metrics_page& page, const runtime::node_metrics& seen) {
   page.counter("entities_passivated_total", "Entities evicted from memory.", number(seen.entities_passivated));
   page.counter("snapshots_total", "Snapshots taken.", number(seen.snapshots_taken));
   page.counter("wake_ups_total", "Durable timers that fired.", number(seen.wake_ups));
-  page.histogram("batch_records", "Records in a shard's batch.", seen.batch_records);
-  page.histogram("batch_bytes", "Size of a shard's batch.", seen.batch_bytes);
+  page.histogram("batch_records", "Records in a shard's batch.", seen.batch_records, 1);
+  page.histogram("batch_bytes", "Size of a shard's batch.", seen.batch_bytes, 1);
   page.counters("ephemeral_messages_total", "Ephemeral messages by outcome.", "outcome",
                 {{"published", number(seen.ephemeral.published)},
                  {"sent", number(seen.ephemeral.sent)},
@@ -68,8 +68,8 @@ void add_runtime(metrics_page& page, const runtime::node_metrics& seen) {
 }
 
 void add_journal(metrics_page& page, const commit_meter& seen) {
-  page.histogram("commit_batches", "Shards' batches in one commit.", seen.batches.read());
-  page.histogram("commit_records", "Records in one commit.", seen.records.read());
+  page.histogram("commit_batches", "Shards' batches in one commit.", seen.batches.read(), 1);
+  page.histogram("commit_records", "Records in one commit.", seen.records.read(), 1);
   page.histogram("commit_seconds", "Duration of a journal write, including its fsync.", seen.write_us.read(),
                  microsecond);
   page.counter("journal_bytes_total", "Bytes written to the journal.", number(seen.size_bytes.value()));

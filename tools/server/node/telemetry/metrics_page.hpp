@@ -26,8 +26,7 @@ class metrics_page final : public edge::metrics {
   void gauges(std::string name, std::string help, const std::string& label, const labelled& values) override;
   /// A 1 whose labels say something.
   void info(std::string name, std::string help, const std::vector<std::pair<std::string, std::string>>& labels);
-  /// `unit` is what an observation of 1 is in the base unit: 1e-6 for microseconds shown in seconds.
-  void histogram(std::string name, std::string help, const runtime::histogram::view& seen, double unit = 1);
+  void histogram(std::string name, std::string help, const runtime::histogram::view& seen, double unit) override;
 
   [[nodiscard]] std::string text() const;
   /// The same samples in OpenMetrics 1.0, with the exemplars of histograms.

@@ -48,4 +48,17 @@ void histogram::view::add(const view& other) {
   count += other.count;
 }
 
+void event_counters::add_type(const aggregate_type& type, std::size_t event_count) {
+  by_type_.try_emplace(&type, event_count);
+}
+
+void event_counters::add(const aggregate_type& type, std::uint16_t ordinal) {
+  const auto found = by_type_.find(&type);
+  if (found != by_type_.end() && ordinal < found->second.size()) found->second[ordinal].add();
+}
+
+std::uint64_t event_counters::value(const aggregate_type& type, std::uint16_t ordinal) const {
+  return by_type_.at(&type).at(ordinal).value();
+}
+
 }  // namespace bv::runtime

@@ -7,6 +7,8 @@
 #include <mutex>
 #include <span>
 #include <string_view>
+#include <unordered_map>
+#include <vector>
 
 #include "base/time.hpp"
 
@@ -70,6 +72,21 @@ class histogram {
   std::array<exemplar, bucket_count> exemplars_{};
 };
 
+class aggregate_type;
+
+/// A counter for each event of each aggregate type. Threads: any, after the last add_type().
+class event_counters {
+ public:
+  void add_type(const aggregate_type& type, std::size_t event_count);
+  /// Ignores unknown types and ordinals.
+  void add(const aggregate_type& type, std::uint16_t ordinal);
+  /// The type and the ordinal must be known.
+  [[nodiscard]] std::uint64_t value(const aggregate_type& type, std::uint16_t ordinal) const;
+
+ private:
+  std::unordered_map<const aggregate_type*, std::vector<counter>> by_type_;
+};
+
 /// What one shard tells about itself. Written by the shard's actor and its router, read by the exporter.
 struct shard_metrics {
   counter commands_accepted, commands_rejected, commands_repeated;
@@ -77,6 +94,7 @@ struct shard_metrics {
   counter commands_timed_out;
   counter views;
   counter events;
+  event_counters events_by_type;
   counter entities_loaded, entities_passivated, snapshots_taken, wake_ups;
   gauge entities_live;
   gauge in_flight;       ///< admitted and not answered

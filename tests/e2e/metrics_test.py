@@ -44,6 +44,9 @@ class metrics_test(unittest.TestCase):
         for name in sorted(names):
             self.assertIn(f"`{name}`", guide, "docs/operating/monitoring.md lists every metric")
         self.assertIn('bv_commands_total{outcome="accepted"}', text)
+        samples = metrics_of(node)
+        self.assertEqual([samples[f'bv_domain_events_total{{type="{name}"}}'] for name in ("cart.itemAdded", "order.placed")], [1, 0])
+        self.assertIn('bv_http_request_seconds_bucket{le="0.5"}', samples, "deploy/sli-targets.yaml selects this bucket")
         for name in ("bv_command_seconds", "bv_commit_batches", "bv_commit_seconds", "bv_entities_live", "bv_sagas_total",
                      "bv_service_queue_depth"):
             self.assertIn(name, names)

@@ -146,6 +146,18 @@ node_metrics node::metrics() const {
   return sum;
 }
 
+std::vector<std::pair<std::string, std::uint64_t>> node::event_counts() const {
+  std::vector<std::pair<std::string, std::uint64_t>> counts;
+  for (const auto& [name, type] : parts_->types) {
+    for (const auto& event : type->contract().events()) {
+      std::uint64_t count = 0;
+      for (const auto& shard : parts_->measured) count += shard->events_by_type.value(*type, event.ordinal);
+      counts.emplace_back(name + "." + event.name, count);
+    }
+  }
+  return counts;
+}
+
 const membership* node::members() const { return parts_->who ? &*parts_->who : nullptr; }
 
 gossip* node::others() { return parts_->links ? &*parts_->links : nullptr; }

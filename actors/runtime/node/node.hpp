@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "actors/replication/options.hpp"
@@ -122,6 +123,8 @@ class node {
   bool rebuild(std::string_view projection);
   [[nodiscard]] const read_model_control& read_models() const;
   [[nodiscard]] node_metrics metrics() const;
+  /// The events decided on this node since its start, for each "AGGREGATE.EVENT" that it hosts.
+  [[nodiscard]] std::vector<std::pair<std::string, std::uint64_t>> event_counts() const;
   /// Nothing in it if the node is alone.
   [[nodiscard]] cluster_status cluster() const;
   /// The same, after all nodes that are reached were asked how they stand: each shard as its leader sees it.

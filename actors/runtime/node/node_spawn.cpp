@@ -16,6 +16,7 @@
 #include "actors/runtime/replicas/cursor_announcer.hpp"
 #include "actors/runtime/replicas/facts_watch.hpp"
 #include "base/mutation.hpp"
+#include "protocols/schema/contract.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -77,6 +78,8 @@ void node::parts::spawn_shards() {
   std::vector<shard_metrics*> metrics_of;
   for (std::uint16_t i = 0; i < options.shards; ++i) {
     measured.push_back(std::make_unique<shard_metrics>());
+    for (const auto& [name, type] : types)
+      measured.back()->events_by_type.add_type(*type, type->contract().events().size());
     metrics_of.push_back(measured.back().get());
     if (options.cluster) standings.push_back(std::make_unique<shard_standing>());
     const storage::shard_id id{i};

@@ -35,6 +35,7 @@ void shard::record(entity& who, const admitted_command& command, hash128_value i
   views.reserve(events.size());
   for (const auto& event : events) {
     views.push_back({event.ordinal, event.payload});
+    around_.measured.events_by_type.add(*who.type, event.ordinal);
     who.bytes_since_snapshot += event.payload.size();
   }
   who.version += events.size();

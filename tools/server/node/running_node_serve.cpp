@@ -111,6 +111,7 @@ std::string running_node::parts::metrics(edge::metrics_format format) {
                          .process = read_process(),
                          .background = measured->read(),
                          .schedules = &hosted.schedules(),
+                         .event_counts = node->event_counts(),
                          .format = format});
 }
 

@@ -177,3 +177,18 @@ TEST_CASE("shard: a stop answers what was accepted and refuses what comes after"
   CHECK(receipt_of(before).version == 1);
   CHECK(stopped);
 }
+
+TEST_CASE("shard: events are counted by type, and a repeated or rejected command adds none") {
+  const auto type = make_counter();
+  shard_world world({}, type);
+  world.measured.events_by_type.add_type(*type, 3);
+  world.send("a", counter::add{5}, "first");
+  world.send("b", counter::add{5});
+  world.settle();
+  world.send("a", counter::add{5}, "first");
+  world.send("a", counter::add{-6});
+  world.settle();
+  const auto& counts = world.measured.events_by_type;
+  CHECK(counts.value(*type, schema::ordinal_of<counter::event, counter::added>()) == 2);
+  CHECK(counts.value(*type, schema::ordinal_of<counter::event, counter::reminded>()) == 0);
+}

@@ -191,6 +191,9 @@ std::string render_metrics(const measured_parts& parts) {
   page.gauges("warning", "1 while /readyz reports this warning.", "code", warnings);
   add_cluster(page, parts.events, parts.cluster);
   add_runtime(page, parts.runtime);
+  // Types without events are listed too, because increase() overlooks the first sample of a new series.
+  page.counters("domain_events_total", "Events by aggregate and event name.", "type",
+                {parts.event_counts.begin(), parts.event_counts.end()});
   add_journal(page, parts.commits);
   add_sagas(page, parts.sagas);
   if (parts.schedules) add_schedules(page, *parts.schedules);

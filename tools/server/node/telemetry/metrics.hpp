@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "actors/runtime/node/node.hpp"
@@ -29,6 +30,7 @@ struct measured_parts {
   process_readings process;
   std::optional<background_readings> background;  ///< none: not yet
   const bv::sagas::schedule::environment* schedules = nullptr;
+  std::vector<std::pair<std::string, std::uint64_t>> event_counts = {};
   edge::metrics_format format = edge::metrics_format::prometheus;
 };
 

@@ -7,3 +7,10 @@ foreach name : ['k6_test', 'burn_rate_test']
 endforeach
 # No timeout here: the test derives its own from BV_SOAK_MINUTES.
 test('load soak_test', python, args: files('soak_test.py'), suite: 'soak', env: observability_environment, depends: bv, timeout: 0)
+grafana_modules = custom_target('grafana_modules', kwargs: npm_modules,
+  input: ['../../deploy/grafana/package.json', '../../deploy/grafana/package-lock.json'])
+dashboards_path = [observability_environment['PYTHONPATH'], meson.project_source_root() / 'tests/brokers/kafka',
+  meson.project_source_root() / 'tests/trade/webhooks']
+test('observability dashboards_test', python, env: observability_environment + {'PYTHONPATH': ':'.join(dashboards_path)},
+  args: [files('dashboards_test.py'), node.full_path(), meson.current_build_dir() / 'node_modules'],
+  depends: [bv, grafana_modules], suite: 'observability', timeout: 600)

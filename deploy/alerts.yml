@@ -1,5 +1,6 @@
 # Prometheus alert rules. They expect a scrape job named `bitvelocity`; see docs/operating/monitoring.md.
 # Severity `critical` needs immediate action, and `warning` needs action within days.
+# The external label `bitvelocity_docs` is the start of each runbook's URL.
 groups:
   - name: bitvelocity
     rules:
@@ -8,6 +9,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitynotwatched"
           summary: Prometheus scrapes no BitVelocity node
           description: No node alert can fire. Name the scrape job "bitvelocity". See docs/operating/monitoring.md.
 
@@ -16,6 +18,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitynodedown"
           summary: "{{ $labels.instance }} cannot be scraped"
           description: >-
             The node is down, hung, unreachable or waiting for its cluster.
@@ -26,6 +29,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitynodenotready"
           summary: "{{ $labels.instance }} is running but not ready"
           description: Request /readyz for the reason. See docs/operating/monitoring.md.
 
@@ -33,6 +37,7 @@ groups:
         expr: changes(process_start_time_seconds[1h]) > 3 and on (job, instance) bv_build_info
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitynoderestarts"
           summary: "{{ $labels.instance }} restarted {{ $value }} times in the last hour"
           description: Check the log before each restart. See docs/operating/troubleshooting.md.
 
@@ -41,6 +46,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityshardwithoutleader"
           summary: "{{ $labels.instance }} sees no leader for {{ $value }} shards"
           description: >-
             Requests to these shards fail. The quorum is lost, or this node is partitioned.
@@ -51,6 +57,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitymembernotreached"
           summary: Cluster member {{ $labels.member }} is unreachable
           description: >-
             Run `bv admin nodes` on each node. Check the process, network and certificates.
@@ -61,6 +68,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityfollowerbehind"
           summary: "{{ $labels.member }} lags by {{ $value | humanize }} log batches"
           description: >-
             Fault tolerance is reduced until it catches up. Check its process, disk and network.
@@ -71,6 +79,7 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitydiskfullsoon"
           summary: The disk of {{ $labels.instance }} will be full within a day
           description: >-
             Predicted from the last six hours. A node with a full disk rejects all writes.
@@ -81,6 +90,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitydisknearlyfull"
           summary: Only {{ $value | humanizePercentage }} of the disk of {{ $labels.instance }} is free
           description: A node with a full disk rejects all writes. See docs/operating/running.md.
 
@@ -89,6 +99,7 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitycertificateendssoon"
           summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
           description: Renew it; no restart is needed. See docs/operating/certificates.md.
 
@@ -97,6 +108,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitycertificateends"
           summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
           description: >-
             New connections will fail after it expires. Renew it; no restart is needed.
@@ -106,6 +118,7 @@ groups:
         expr: increase(bv_sagas_total{outcome="parked"}[1h]) > 0
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitysagaparked"
           summary: A saga is parked and needs an operator
           description: >-
             Run `bv deadletters list`, fix the cause, then redrive or discard the saga.
@@ -118,6 +131,7 @@ groups:
           or (bv_schedule_times_total{outcome!="started"} > 0 and on (job, instance) time() - process_start_time_seconds < 3600)
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityschedulenotrun"
           summary: A scheduled time started no saga ({{ $labels.outcome }})
           description: >-
             Run `bv schedules list`, then `bv schedules show NAME` for the reason.
@@ -128,16 +142,29 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitypaymentkeyfailed"
           summary: A payment provider key of {{ $labels.instance }} is missing or was rejected ({{ $labels.code }})
           description: >-
             Card payments fail or are delayed. The node's log names the key.
             See docs/apps/payment-providers.md.
+
+      - alert: BitVelocityPaymentProviderFailing
+        expr: bv_warning{code="provider_failing"} == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitypaymentproviderfailing"
+          summary: Requests from {{ $labels.instance }} to the payment provider keep failing
+          description: >-
+            Payments or refunds are delayed. The node's log has the cause.
+            See docs/apps/soap-gateway.md.
 
       - alert: BitVelocityServiceFailing
         expr: bv_service_breaker_state > 0 and increase(bv_service_failures_total[10m]) > 0
         for: 5m
         labels: {severity: critical}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityservicefailing"
           summary: The service {{ $labels.service }} fails for {{ $labels.instance }}
           description: >-
             Its circuit breaker is open, so sagas wait or are compensated. Check the service and the network.
@@ -148,6 +175,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityconnectorfailing"
           summary: The connector {{ $labels.connector }} is failing
           description: >-
             Run `bv connectors show {{ $labels.connector }}` for the reason. Nothing is lost while it waits.
@@ -158,6 +186,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityconnectorlagging"
           summary: The connector {{ $labels.connector }} is {{ $value | humanizeDuration }} behind
           description: >-
             It is paused, failing, slow or no longer in the config. Retention and erasure wait for it.
@@ -168,6 +197,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityconnectordeadletters"
           summary: The connector {{ $labels.connector }} has {{ $value }} dead letters
           description: >-
             Run `bv connectors deadletters list {{ $labels.connector }}`, then retry or discard them. Delivery stops at 1,000.
@@ -180,6 +210,7 @@ groups:
           unless max by (job, connector) (bv_connector_dead_letters) > 0
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityconnectorrejections"
           summary: Messages of the connector {{ $labels.connector }} were rejected in the last hour
           description: >-
             If it is an incoming connector, read its dead letters from the broker.
@@ -190,6 +221,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityhandlerunavailable"
           summary: A remote handler of {{ $labels.instance }} does not respond
           description: >-
             Its commands fail on the shards that this node leads. Restart the handler, or drain the node.
@@ -200,6 +232,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityreadmodelfailed"
           summary: The read model {{ $labels.projection }} on {{ $labels.instance }} has stopped
           description: >-
             Its queries fail. Run `bv admin read-models` to see the error and the event.
@@ -212,6 +245,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityoverloaded"
           summary: "{{ $labels.instance }} is overloaded and rejects {{ $value | humanizePercentage }} of commands"
           description: Clients receive 429. Check CPU and disk load. See docs/operating/troubleshooting.md.
 
@@ -220,6 +254,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitycommitsslow"
           summary: The p99 commit latency of {{ $labels.instance }} is {{ $value | humanizeDuration }}
           description: Slow disk writes delay every command. See docs/operating/troubleshooting.md.
 
@@ -228,6 +263,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityopenfilesnearlimit"
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
           description: New connections are rejected at the limit. Raise LimitNOFILE. See docs/operating/running.md.
 
@@ -236,5 +272,6 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitylogdamaged"
           summary: "{{ $value }} shards on {{ $labels.instance }} have unrepaired log corruption"
           description: Start any nodes that are down, then replace this node's disk. See docs/operating/running.md.

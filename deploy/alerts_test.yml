@@ -57,6 +57,8 @@ tests:
       - {series: 'bv_schedule_times_total{instance="schedule", outcome="skipped"}', values: 5x120}
       - {series: 'bv_schedule_times_total{instance="schedule", outcome="started"}', values: 0+1x120}
       - {series: 'bv_warning{instance="wrong key", code="provider_key_refused"}', values: 1x120}
+      - {series: 'bv_warning{instance="gateway", code="provider_failing"}', values: 1x120}
+      - {series: 'bv_warning{instance="gateway, briefly", code="provider_failing"}', values: 0x116 1x3}
       - {series: 'bv_service_breaker_state{instance="outage", service="payment-processor"}', values: 1x120}
       - {series: 'bv_service_failures_total{instance="outage", service="payment-processor"}', values: 0+5x120}
       - {series: 'bv_warning{instance="handler", code="handler_unavailable"}', values: 1x120}
@@ -91,6 +93,7 @@ tests:
           - {labels: '{alertname="BitVelocityScheduleNotRun", instance="schedule"}', value: 1}
           - {labels: '{alertname="BitVelocityScheduleNotRun", instance="restarted"}', value: 1}
           - {labels: '{alertname="BitVelocityPaymentKeyFailed", instance="wrong key"}', value: 1}
+          - {labels: '{alertname="BitVelocityPaymentProviderFailing", instance="gateway"}', value: 1}
           - {labels: '{alertname="BitVelocityServiceFailing", instance="outage"}', value: 1}
           - {labels: '{alertname="BitVelocityHandlerUnavailable", instance="handler"}', value: 1}
           - {labels: '{alertname="BitVelocityReadModelFailed", instance="read model"}', value: 1}
@@ -157,3 +160,4 @@ tests:
             exp_annotations:
               summary: The rpc certificate of a expires in 11d 0h 0m 0s
               description: Renew it; no restart is needed. See docs/operating/certificates.md.
+              runbook_url: docs/operating/runbooks.md#bitvelocitycertificateendssoon

@@ -7,6 +7,7 @@ foreach name : ['k6_test', 'burn_rate_test']
 endforeach
 # No timeout here: the test derives its own from BV_SOAK_MINUTES.
 test('load soak_test', python, args: files('soak_test.py'), suite: 'soak', env: observability_environment, depends: bv, timeout: 0)
+
 grafana_modules = custom_target('grafana_modules', kwargs: npm_modules,
   input: ['../../deploy/grafana/package.json', '../../deploy/grafana/package-lock.json'])
 dashboards_path = [observability_environment['PYTHONPATH'], meson.project_source_root() / 'tests/brokers/kafka',

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "base/trace_context.hpp"
 #include "storage/backup/moments.hpp"
 #include "storage/log_rules.hpp"
 
@@ -58,7 +59,7 @@ class orphan_search {
     const auto last = std::min(log_.bounds(shard).last, log_index{end.value + missing_batches_max});
     const auto collect = [&](const batch_reader& batch, const record_view& record, const auto&) -> result<bool> {
       if (record.trace.empty() || record.event_count == 0) return true;
-      const auto [entry, is_new] = missing_.try_emplace(std::string(record.trace));
+      const auto [entry, is_new] = missing_.try_emplace(std::string(request_prefix_of(record.trace)));
       if (is_new || batch.written_at() < entry->second.written_at)
         entry->second = {batch.written_at(), std::string(record.entity)};
       return true;
@@ -80,7 +81,7 @@ class orphan_search {
   /// Empty if no cause is known to be missing.
   result<std::string> missing_cause(const batch_reader& batch, const record_view& record,
                                     const std::vector<event_view>& events) const {
-    if (const auto earlier = missing_.find(record.trace);
+    if (const auto earlier = missing_.find(request_prefix_of(record.trace));
         earlier != missing_.end() && record.principal.empty() &&
         earlier->second.written_at < std::min(record.at, batch.written_at()))
       return " continues a request whose earlier change of " + earlier->second.entity + " is missing";
@@ -98,7 +99,7 @@ class orphan_search {
   log_db& log_;
   const std::vector<restored_shard>& ends_;
   const restore_options& options_;
-  std::map<std::string, missing_record, std::less<>> missing_;  ///< the earliest of each trace
+  std::map<std::string, missing_record, std::less<>> missing_;  ///< the earliest of each request
   std::vector<orphaned_effect> orphans_;
 };
 

@@ -70,6 +70,17 @@ TEST_CASE("backup causes: a saga's record after a missing record of its request 
   }
 }
 
+TEST_CASE("backup causes: the spans of one request belong together, other requests of its trace do not") {
+  const std::string trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-";
+  for (const bool same_request : {true, false}) {
+    linked_log log;
+    log.add(node::shard, 2, {}, trace + "aaaaaa0000000001-01");
+    log.add(node::other, 3, {}, trace + (same_request ? "aaaaaa0000000002-01" : "aaaaab0000000001-01"));
+    log.must_back_up(linked_log::ending_with(0, 1));
+    CHECK(log.plan(cut_policy::check) == (same_request ? "backup_inconsistent" : "0 1"));
+  }
+}
+
 TEST_CASE("backup causes: a backup that goes beyond its cut is checked, and offers that cut") {
   linked_log log;
   log.add(node::shard, 1);

@@ -8,6 +8,8 @@
 
 namespace bv::runtime {
 
+class tracer;
+
 /// What a companion may use. All callbacks come on the shard's actor, and never after the companion is
 /// destroyed (passivation, loss of leadership, stop).
 class companion_services {
@@ -15,6 +17,8 @@ class companion_services {
   virtual ~companion_services() = default;
   virtual timestamp now() const = 0;
   virtual random_source& random() = 0;
+  /// Null if nothing is traced.
+  virtual tracer* tracing() { return nullptr; }
   /// Sends a command to any entity; to the companion's own entity too.
   virtual void ask(command_request request, receipt_handler answer) = 0;
   /// Reads the state of any entity.

@@ -75,13 +75,18 @@ result<void> replay_record(recovered_entity& into, const entity_key& key, storag
 
 }  // namespace
 
-std::string describe_command(const schema::aggregate_contract& contract, const entity_key& key, bytes_view command) {
+std::string_view command_name(const schema::aggregate_contract& contract, bytes_view command) {
   std::size_t ordinal = 0;
   const auto read = schema::read_message(command, [&](capnp::MessageReader& message) {
     ordinal = schema::read_discriminant(message.getRoot<capnp::AnyStruct>().getDataSection(), contract.command_root());
   });
   const bool known = read && ordinal < contract.commands().size();
-  return (known ? "command " + contract.commands()[ordinal].name : "a command") + " of " + key.text();
+  return known ? std::string_view(contract.commands()[ordinal].name) : std::string_view();
+}
+
+std::string describe_command(const schema::aggregate_contract& contract, const entity_key& key, bytes_view command) {
+  const auto name = command_name(contract, command);
+  return (name.empty() ? std::string("a command") : "command " + std::string(name)) + " of " + key.text();
 }
 
 result<void> replay_event(const aggregate_type& type, const entity_key& key, std::uint64_t version, entity_state& state,

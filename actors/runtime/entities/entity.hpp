@@ -59,6 +59,8 @@ bytes encode_snapshot(const entity& of);
 /// What readers see of an entity.
 entity_view view_of_entity(const entity& of);
 
+/// "addItem"; empty if `command` is malformed. It lives as long as the contract.
+std::string_view command_name(const schema::aggregate_contract& contract, bytes_view command);
 /// "command addItem of default/cart/ada", for logs and errors. `command` may be malformed.
 std::string describe_command(const schema::aggregate_contract& contract, const entity_key& key, bytes_view command);
 

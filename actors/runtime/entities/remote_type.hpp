@@ -11,6 +11,8 @@
 
 namespace bv::runtime {
 
+class tracer;
+
 /// What a handler has made of a question, already held against the contract.
 struct remote_outcome {
   std::vector<encoded_event> events;  ///< of a decision. If there are none, the rest means nothing
@@ -35,6 +37,8 @@ class remote_type : public aggregate_type {
     std::string principal, command_id;
     std::uint64_t random = 0;
     bool by_operator = false;
+    std::string trace = {};     ///< the traceparent of the command, or empty
+    tracer* tracing = nullptr;  ///< the node's; may be null
   };
   struct evolution {
     entity_key self;

@@ -8,6 +8,7 @@
 #include "actors/runtime/node/node_parts.hpp"
 #include "actors/runtime/node/time_closer.hpp"
 #include "actors/runtime/order/stored_stamps.hpp"
+#include "actors/runtime/random.hpp"
 #include "actors/runtime/read_models/projection_runner.hpp"
 #include "actors/runtime/read_models/resumptions.hpp"
 #include "actors/runtime/replicas/cluster_survey.hpp"

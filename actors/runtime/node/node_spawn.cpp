@@ -37,7 +37,8 @@ shard_actor::environment node::parts::environment_of(storage::shard_id shard) {
                                   .bounds = options.bounds,
                                   .notes = options.notes,
                                   .flight = *flight,
-                                  .recoverers = recoverers};
+                                  .recoverers = recoverers,
+                                  .tracing = tracing->options().enabled ? tracing.get() : nullptr};
   if (!options.cluster) return around;
   const auto& cluster = *options.cluster;
   around.cluster.emplace(cluster_place{cluster.self.node, *links, cluster.group, permits, log.stamps()});

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/runtime/refusal.hpp"
+#include "actors/runtime/tracing/command_spans.hpp"
 #include "base/mutation.hpp"
 
 namespace bv::runtime {
@@ -57,6 +58,11 @@ bool request_forwarder::repeatable(const request& what) {
 }
 
 void request_forwarder::deliver(request what) {
+  if (auto* const command = std::get_if<admitted_command>(&what)) {
+    command->forwarded = true;
+    if (is_traced(around_.tracing, command->request))
+      trace_forwarding(*around_.tracing, command->request, command->answer);
+  }
   const auto now = around_.time.now();
   const auto number = next_number_++;
   const auto at = waiting_.emplace(number, waiting_request{std::move(what), {}, now, first_pause}).first;

@@ -36,6 +36,7 @@ class request_forwarder {
     std::function<timestamp(node_id to, timestamp moment)> by_clock_of;
     /// Deals with a request here: this node leads now.
     std::function<void(request)> serve_here;
+    tracer* tracing = nullptr;  ///< null: nothing is traced
   };
   /// `first_number`: whatever an earlier process of this node may have used must not come again.
   request_forwarder(node_id self, std::uint64_t first_number, environment around);

@@ -28,7 +28,8 @@ shard_actor::shard_actor(caf::actor_config& config, storage::shard_id id, std::u
                                               .entities = around.entities,
                                               .bounds = around.bounds,
                                               .notes = around.notes,
-                                              .flight = around.flight});
+                                              .flight = around.flight,
+                                              .tracing = around.tracing});
   } else {
     alone_.emplace(*around.store.log, id);
   }
@@ -44,7 +45,8 @@ shard_actor::shard_actor(caf::actor_config& config, storage::shard_id id, std::u
                                     .measured = around.measured,
                                     .bounds = around.bounds,
                                     .notes = around.notes,
-                                    .flight = around.flight});
+                                    .flight = around.flight,
+                                    .tracing = around.tracing});
   if (member_) member_->attach(*shard_);
 }
 

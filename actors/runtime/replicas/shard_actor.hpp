@@ -85,6 +85,7 @@ class shard_actor final : public mailed_actor, private shard_host, private repli
     const note_handler& notes;
     flight_recorder& flight;
     std::vector<caf::actor> recoverers;
+    tracer* tracing = nullptr;  ///< null: nothing is traced
     /// Nothing: the node is alone.
     std::optional<cluster_place> cluster = {};
     shard_standing* standing = nullptr;             ///< in a cluster

@@ -73,7 +73,8 @@ shard_member::shard_member(storage::shard_id shard, std::uint64_t seed, const cl
            .flight = around_.flight,
            .send = [this](node_id to, const frames::content& what) { return place_.links.send(to, shard_, what); },
            .by_clock_of = [this](node_id to, timestamp moment) { return place_.links.by_clock_of(to, moment); },
-           .serve_here = [this](request_forwarder::request what) { serve(std::move(what)); }}),
+           .serve_here = [this](request_forwarder::request what) { serve(std::move(what)); },
+           .tracing = around_.tracing}),
       level_(shard, random_source(seed).next(), {.ask = [this](std::uint64_t number) { ask_for_end(number); }}) {}
 
 void shard_member::attach(shard& served) {
@@ -224,8 +225,11 @@ void shard_member::on_content(node_id from, frames::ask what) {
   const auto admitted = asked ? admit(asked->entity) : failure(asked.error());
   if (!admitted) return answer(from, number, to_frame(result<receipt>(failure(admitted.error()))));
   serve(admitted_command{
-      *std::move(asked),
-      [this, from, number](result<receipt> said) { answer(from, number, to_frame(std::move(said))); }, now, taken_in});
+      .request = *std::move(asked),
+      .answer = [this, from, number](result<receipt> said) { answer(from, number, to_frame(std::move(said))); },
+      .admitted = now,
+      .taken_in = taken_in,
+      .forwarded = true});
 }
 
 void shard_member::on_content(node_id from, frames::look what) {

@@ -37,6 +37,7 @@ class shard_member final : private replication::transport {
     const limits& bounds;
     const note_handler& notes;
     flight_recorder& flight;
+    tracer* tracing = nullptr;  ///< null: nothing is traced
   };
   /// `seed`: of the numbers that requests bear, another one for each process.
   shard_member(storage::shard_id shard, std::uint64_t seed, const cluster_place& place, environment around);

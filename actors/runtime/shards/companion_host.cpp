@@ -7,8 +7,14 @@
 namespace bv::runtime {
 
 companion_host::companion_host(const clock& time, random_source& random, gateway& entities, shard_host& host,
-                               flight_recorder& flight)
-    : time_(time), random_(random), entities_(entities), host_(host), flight_(flight), door_(host.door()) {}
+                               flight_recorder& flight, tracer* tracing)
+    : time_(time),
+      random_(random),
+      entities_(entities),
+      host_(host),
+      flight_(flight),
+      tracing_(tracing),
+      door_(host.door()) {}
 
 template <class Answer>
 std::function<void(result<Answer>)> companion_host::guarded(std::function<void(result<Answer>)> handler) {
@@ -45,7 +51,8 @@ std::function<void(result<bytes>)> companion_host::on_shard(std::function<void(r
 }
 
 std::unique_ptr<companion_services> shard::make_services() {
-  return std::make_unique<companion_host>(around_.time, random_, around_.entities, around_.host, around_.flight);
+  return std::make_unique<companion_host>(around_.time, random_, around_.entities, around_.host, around_.flight,
+                                          around_.tracing);
 }
 
 }  // namespace bv::runtime

@@ -17,11 +17,12 @@ class shard_host;
 /// the next companion of the entity asks again, with the same ids.
 class companion_host final : public companion_services {
  public:
-  companion_host(const clock& time, random_source& random, gateway& entities, shard_host& host,
-                 flight_recorder& flight);
+  companion_host(const clock& time, random_source& random, gateway& entities, shard_host& host, flight_recorder& flight,
+                 tracer* tracing);
 
   timestamp now() const override { return time_.now(); }
   random_source& random() override { return random_; }
+  tracer* tracing() override { return tracing_; }
   void ask(command_request request, receipt_handler answer) override;
   void view(view_request request, view_handler answer) override;
   void after(duration delay, std::function<void()> action) override;
@@ -36,6 +37,7 @@ class companion_host final : public companion_services {
   gateway& entities_;
   shard_host& host_;
   flight_recorder& flight_;
+  tracer* const tracing_;
   const std::shared_ptr<const shard_door> door_;
   std::shared_ptr<const bool> alive_ = std::make_shared<const bool>(true);
 };

@@ -6,6 +6,7 @@
 #include "actors/runtime/entities/deletion.hpp"
 #include "actors/runtime/entities/noted_facts.hpp"
 #include "actors/runtime/refusal.hpp"
+#include "actors/runtime/tracing/command_spans.hpp"
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
 #include "base/signature.hpp"
@@ -68,6 +69,9 @@ void shard::deliver(admitted_command command) {
   const auto& request = command.request;
   const auto now = around_.time.now();
   note_hand_over(command, now);
+  if (!command.facts_current && is_traced(around_.tracing, request))
+    trace_command(*around_.tracing, type_of(request.entity)->contract(), {command.admitted, id_, command.forwarded},
+                  command.request, command.answer);
   if (stopping_) return reply(command.answer, failure(stopping_error()), command.admitted);
   if (mutated("served-while-starting") && not_serving_ && around_.log.alone())
     command.facts_current = true;
@@ -319,6 +323,7 @@ void shard::accept(entity& who, admitted_command& command, hash128_value id, std
 void shard::answer_when_committed(const entity& who, admitted_command& command, result<receipt> answer) {
   if (pipeline_.committed(who.last) || mutated("acknowledge-before-fsync"))
     return reply(command.answer, std::move(answer), command.admitted);
+  if (is_traced(around_.tracing, command.request)) trace_commit(*around_.tracing, command.request, command.answer);
   pipeline_.withhold(who.last, withheld_receipt{std::move(command.answer), std::move(answer), command.admitted,
                                                 command.request.deadline});
 }

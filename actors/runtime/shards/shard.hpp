@@ -83,6 +83,7 @@ struct admitted_command {
   timestamp taken_in = admitted;
   /// Read models have had all that was committed when it came: what they don't show isn't there.
   bool facts_current = false;
+  bool forwarded = false;  ///< it has passed a request_forwarder
 };
 
 struct admitted_view {
@@ -115,6 +116,7 @@ class shard {
     const limits& bounds;
     const note_handler& notes;
     flight_recorder& flight;
+    tracer* tracing = nullptr;  ///< null: nothing is traced
   };
 
   shard(storage::shard_id id, std::uint64_t seed, environment around);

@@ -79,7 +79,9 @@ void shard::ask_to_decide(entity& who, const remote_type& type, admitted_command
                                  .principal = std::string(signature::of(request.from.principal).principal),
                                  .command_id = request.command_id,
                                  .random = random_.next(),
-                                 .by_operator = request.from.is_operator};
+                                 .by_operator = request.from.is_operator,
+                                 .trace = request.from.trace,
+                                 .tracing = around_.tracing};
   remote_line line;
   line.waiting.emplace_back(std::move(command));
   type.ask(std::move(question), open_line(who.key, std::move(line)));

@@ -67,6 +67,12 @@ void span::set_number(std::string_view key, std::int64_t value) { store_attribut
 
 void span::set_flag(std::string_view key, bool value) { store_attribute(attributes, {key, value}); }
 
+void span::set_entity(const entity_key& entity) {
+  set_text(span_key::tenant, entity.tenant());
+  set_text(span_key::entity_type, entity.type());
+  set_text(span_key::entity_id, entity.id());
+}
+
 void span::fail(std::string_view error_type) {
   failed = true;
   set_text(span_key::error_type, error_type);

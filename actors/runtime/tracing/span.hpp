@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/entity_key.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "base/trace_context.hpp"
@@ -43,6 +44,8 @@ struct span {
   void set_text(std::string_view key, std::string_view value);
   void set_number(std::string_view key, std::int64_t value);
   void set_flag(std::string_view key, bool value);
+  /// Sets the tenant, type and ID of the entity that the span is about.
+  void set_entity(const entity_key& entity);
   /// Sets the status and `error.type`.
   void fail(std::string_view error_type);
   /// An overload, outage, timeout or internal error fails the span. A rejection only sets `bv.rejection`.
@@ -72,6 +75,8 @@ inline constexpr std::string_view command = "bv.command";
 inline constexpr std::string_view saga_name = "bv.saga.name";
 inline constexpr std::string_view saga_id = "bv.saga.id";
 inline constexpr std::string_view saga_step = "bv.saga.step";
+inline constexpr std::string_view saga_step_index = "bv.saga.step_index";
+inline constexpr std::string_view saga_iteration = "bv.saga.iteration";
 }  // namespace span_key
 
 }  // namespace bv::runtime

@@ -50,7 +50,8 @@ void shard_world::open() {
                                                                         .measured = measured,
                                                                         .bounds = bounds_,
                                                                         .notes = notes_,
-                                                                        .flight = flight});
+                                                                        .flight = flight,
+                                                                        .tracing = &tracing});
   REQUIRE(shard_->start().has_value());
   run_mail();
 }

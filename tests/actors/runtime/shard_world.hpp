@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/runtime/shards/shard.hpp"
+#include "actors/runtime/tracing/tracer.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "storage/memory_store.hpp"
 #include "tests/actors/runtime/counter_type.hpp"
@@ -60,6 +61,7 @@ class shard_world final : public runtime::shard_host, public runtime::commit_lis
   storage::memory_disk disk{1, storage::completion::by_hand};
   hand_clock time;
   runtime::flight_recorder flight{time};
+  runtime::tracer tracing{time, {.enabled = true}};
   std::string principal;  ///< who sends; empty: the system
   known_facts facts;
   bool facts_trail = false;  ///< they are current when the test says so, not at once

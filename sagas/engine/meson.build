@@ -3,7 +3,7 @@ engine_sources = files(
   'evolve.cpp', 'reaction.cpp', 'saga_list.cpp', 'step_run.cpp',
   'decisions/decide.cpp', 'decisions/signals.cpp', 'decisions/starts.cpp', 'decisions/workflow_steps.cpp',
   'supervisor/engine.cpp', 'supervisor/supervisor.cpp', 'supervisor/supervisor_calls.cpp',
-  'supervisor/supervisor_workflow.cpp',
+  'supervisor/saga_trace.cpp', 'supervisor/supervisor_workflow.cpp',
   'workflow/plan.cpp', 'workflow/replay.cpp',
   'linking/contract_directory.cpp', 'linking/link_domains.cpp',
   'http/callback.cpp', 'http/request.cpp', 'http/response.cpp',

@@ -15,6 +15,10 @@
 #include "sagas/engine/resilience/guarded.hpp"
 #include "sagas/engine/resilience/timer.hpp"
 
+namespace bv::runtime {
+class tracer;
+}
+
 namespace bv::sagas {
 
 struct service_request {
@@ -28,6 +32,8 @@ struct service_request {
   /// The service may still be working on an earlier attempt: one ended with an error of kind `timeout`, or the saga was
   /// recovered during this step.
   bool earlier_outcome_unknown = false;
+  /// The node's tracer, for spans below `trace`. Null unless the trace is recorded.
+  runtime::tracer* tracing = nullptr;
 };
 
 using service_handler = std::function<void(result<bytes>)>;

@@ -63,6 +63,7 @@ void supervisor::committed(const runtime::entity_state& state, std::uint64_t ver
     recovered_ = true;
     uncertain_ = position{latest_.iteration, latest_.current, latest_.status};
   }
+  trace_committed(entity.value, latest_version_ == 0 && entity.loaded);
   latest_version_ = version;
   if (status_before != run::status::unstarted && status_before != latest_.status) count_status();
   settle();
@@ -79,6 +80,7 @@ void supervisor::settle() {
 void supervisor::adopt() {
   if (working_.is_workflow) leave_workflow_state();
   update_state(working_, latest_, 1);
+  if (trace_) trace_->on_working(working_);
   known_version_ = latest_version_;
   known_progress_ = latest_.progress;
   reread_ = false;
@@ -221,6 +223,7 @@ bool supervisor::finish_step() {
   open_.reset();
   if (pending_.empty()) pending_since_ = services_.now();
   on_finished(definition_, working_, done, services_.now());
+  if (trace_) trace_->on_working(working_);
   pending_.push_back(std::move(done));
   return true;
 }

@@ -10,6 +10,7 @@
 #include "actors/runtime/entities/companion.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/step_run.hpp"
+#include "sagas/engine/supervisor/saga_trace.hpp"
 #include "sagas/engine/workflow/workflow.hpp"
 
 namespace bv::sagas {
@@ -107,6 +108,7 @@ class supervisor final : public runtime::companion {
   void send_advance(bytes command, bool reread);
   void advanced(const runtime::receipt& done, bool reread);
   void count_status();
+  void trace_committed(const run::state& state, bool recovered);
 
   // Time and others.
   void arm();
@@ -120,6 +122,7 @@ class supervisor final : public runtime::companion {
   const std::shared_ptr<engine_parts> engine_;
   const definition* definition_ = nullptr;
   saga_input input_;
+  std::unique_ptr<saga_trace> trace_;  ///< null unless the run is traced
 
   run::state latest_;
   std::uint64_t latest_version_ = 0;

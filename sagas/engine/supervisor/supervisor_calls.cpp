@@ -39,6 +39,17 @@ call_result result_of_response(result<bytes> response, std::size_t size_bytes_ma
 
 }  // namespace
 
+void supervisor::trace_committed(const run::state& state, bool recovered) {
+  if (!trace_) {
+    auto* const tracing = services_.tracing();
+    if (!tracing || !tracing->records(state.trace)) return;
+    const auto origin = parse_traceparent(state.trace);
+    if (!origin) return;
+    trace_ = std::make_unique<saga_trace>(*tracing, self_, *origin, state, recovered);
+  }
+  trace_->on_committed(state);
+}
+
 std::uint16_t supervisor::place_of(const branch& one) const {
   return working_.status == run::status::compensating ? static_cast<std::uint16_t>(one.number | undo_place)
                                                       : one.number;
@@ -116,6 +127,7 @@ runtime::command_request supervisor::request_for(const branch& one, const entity
     request.voids =
         command_id({static_cast<std::uint16_t>(one.number & ~cancel_branch), one.asked}, run::status::running);
   request.deadline = attempt_deadline();
+  if (trace_) request.from.trace = trace_->attempt_traceparent();
   return request;
 }
 
@@ -129,7 +141,7 @@ runtime::command_request supervisor::request_to(const entity_key& who, bytes com
           .command = std::move(command),
           .command_id = std::move(id),
           .from = {.principal = {},
-                   .trace = latest_.trace,
+                   .trace = trace_ ? trace_->run_traceparent() : latest_.trace,
                    .correlation = latest_.correlation,
                    .source = runtime::origin::saga},
           .deadline = {},
@@ -189,12 +201,17 @@ error supervisor::unknown_service(const call& asked, error_kind kind) {
 void supervisor::ask_service(const branch& one) {
   const bool is_http = one.asked.to == call::target::http;
   const auto at = current_position();
+  const auto traced = trace_ ? trace_->start_call(one.asked.name, one.number) : nullptr;
   auto deliver = services_.on_shard(
-      [this, epoch = epoch_, number = one.number, name = one.asked.name, is_http, at](result<bytes> response) {
+      [this, epoch = epoch_, number = one.number, name = one.asked.name, is_http, at, traced](result<bytes> response) {
         if (!response && response.error().kind == error_kind::timeout && epoch >= abandoned_before_) uncertain_ = at;
         auto answer =
             result_of_response(std::move(response), is_http ? http_response_size_bytes_max : answer_size_bytes_max);
         if (is_http && !answer.fault) answer.fault = rejection_of(name, answer.outcome.body);
+        if (traced) {
+          if (answer.fault) traced->set_error(*answer.fault);
+          services_.tracing()->finish(traced);
+        }
         answered(epoch, number, std::move(answer));
       });
   const auto service = engine_->services.find(one.asked.name);
@@ -203,11 +220,12 @@ void supervisor::ask_service(const branch& one) {
       recovered_ && !working_.is_workflow && definition_->journaled == progress::checkpoints;
   service->second->call({.body = one.asked.body,
                          .idempotency_key = command_id(one, working_.status),
-                         .trace = latest_.trace,
+                         .trace = traced ? traced->traceparent() : latest_.trace,
                          .deadline = service->second->policy().backpressure ? wake_at(working_) : attempt_deadline(),
                          .tenant = std::string(self_.tenant()),
                          .attempt_timeout = is_http ? options().answer_within : duration{},
-                         .earlier_outcome_unknown = uncertain_ == at || may_have_run_ahead},
+                         .earlier_outcome_unknown = uncertain_ == at || may_have_run_ahead,
+                         .tracing = traced ? services_.tracing() : nullptr},
                         std::move(deliver));
 }
 
@@ -249,7 +267,7 @@ void supervisor::ask_saga(const branch& one) {
   const bool starts = one.asked.to == call::target::saga;
   const auto wish =
       starts ? start_command(one.asked, {.follower = me,
-                                         .trace = latest_.trace,
+                                         .trace = trace_ ? trace_->step_traceparent() : latest_.trace,
                                          .correlation = latest_.correlation,
                                          .owner = working_.owner.value_or("")})
              : run::command(run::join{me, one.asked.to == call::target::saga_cancel, truncated_reason(one.asked.body)});

@@ -25,6 +25,7 @@ class saga_world::services_of final : public runtime::companion_services {
 
   timestamp now() const override { return world_.now_; }
   runtime::random_source& random() override { return random_; }
+  runtime::tracer* tracing() override { return &world_.tracing; }
   void ask(runtime::command_request request, runtime::receipt_handler answer) override {
     world_.ask(std::move(request), guarded<runtime::receipt>(std::move(answer)));
   }

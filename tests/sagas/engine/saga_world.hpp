@@ -14,6 +14,7 @@
 #include "actors/runtime/entities/companion.hpp"
 #include "actors/runtime/gateway.hpp"
 #include "actors/runtime/random.hpp"
+#include "actors/runtime/tracing/tracer.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/resilience/timer.hpp"
 #include "sagas/engine/saga_entity.hpp"
@@ -90,6 +91,7 @@ class saga_world final : public runtime::clock, public timer {
   void crash();
 
   // --- What can be seen ---
+  runtime::tracer tracing{*this, {.enabled = true}};  ///< keeps its spans in a crash
   const run::state& saga(const std::string& id) const;
   run::status status(const std::string& id) const { return saga(id).status; }
   std::uint32_t records(const std::string& id) const;

@@ -13,10 +13,10 @@ namespace {
 /// Those of every run, then the domains' own.
 std::vector<invariant> invariants(const domain_list& hosted) {
   std::vector<invariant> all{
-      money_conserved(),     acknowledged_once(),     log_sound(),          sagas_end(),         timers_fire(),
-      linearizable(),        last_state_is_the_log(), read_models_follow(), bounded_memory(),    replicas_agree(),
-      commits_are_safe(),    promises_kept(),         one_leader_a_term(),  served_when_level(), stale_is_committed(),
-      one_state_a_version(), rejections_declared(),   schedules_fire_once()};
+      money_conserved(),     acknowledged_once(),     log_sound(),           sagas_end(),         timers_fire(),
+      linearizable(),        last_state_is_the_log(), read_models_follow(),  bounded_memory(),    replicas_agree(),
+      commits_are_safe(),    promises_kept(),         one_leader_a_term(),   served_when_level(), stale_is_committed(),
+      one_state_a_version(), rejections_declared(),   schedules_fire_once(), traces_connected()};
   for (const auto* book : playbooks_of(hosted)) std::ranges::copy(book->invariants, std::back_inserter(all));
   return all;
 }

@@ -53,5 +53,6 @@ invariant commits_are_safe();
 invariant promises_kept();
 invariant one_leader_a_term();
 invariant served_when_level();
+invariant traces_connected();
 
 }  // namespace bv::sim

@@ -25,6 +25,8 @@ std::vector<mutant> saga_mutants() {
        "sagas_end"},
       {"breaker-never-half-opens", "A circuit breaker that has opened stays open.", "sagas_end"},
       {"service-without-deadline", "Calls to a hanging service never time out.", "sagas_end"},
+      {"saga-span-per-leader", "Each leader gives a saga's span a new ID, so earlier steps lose their parent.",
+       "traces_connected"},
   };
 }
 

@@ -13,6 +13,7 @@
 #include "base/hash.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
+#include "sim/observe/spans.hpp"
 #include "storage/types.hpp"
 
 /// What can be seen of a run from outside of the code under test: what clients sent and
@@ -121,6 +122,7 @@ struct observations {
     read_model_rows kept, rebuilt;
   };
   std::vector<read_model> read_models;
+  observed_traces traces = {};
 };
 
 }  // namespace bv::sim

@@ -366,6 +366,7 @@ struct plan {
   bool reactions = true;   ///< false: no reactions, deliveries or schedules run
   std::vector<stored_events> history = {};
   std::vector<query_result> query_results = {};
+  std::uint32_t trace_percent = 0;  ///< of the clients' commands; 0: they have no traceparent
   friend bool operator==(const plan&, const plan&) = default;
 };
 

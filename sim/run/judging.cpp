@@ -26,6 +26,19 @@ void runner::come_to_rest(const std::string& when) {
   if (restless_) broken("settles", "not settled " + when + ": " + restless());
 }
 
+/// Before the final restart, which would count as an interruption of every trace.
+void runner::read_spans() {
+  if (what_.trace_percent == 0) return;
+  come_to_rest("when the spans are read");
+  auto& all = seen_.traces;
+  all.collected_at = now();
+  for (const auto& node : world_.nodes()) {
+    const auto& traced = node->traces();
+    all.spans.insert(all.spans.end(), traced.spans.begin(), traced.spans.end());
+    all.last_interruption = std::max(all.last_interruption, traced.last_interruption);
+  }
+}
+
 void runner::restart_all() {
   for (const auto& node : world_.nodes()) {
     if (node->up()) node->crash(unsynced::lost);

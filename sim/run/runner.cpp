@@ -235,6 +235,7 @@ run_outcome runner::end() {
     if (settle()) {
       audit_timers(std::max(healthy_since, faults_.outages_end()));
       audit_read_models();
+      read_spans();
     }
     restart_all();
     look_at_all();

@@ -57,6 +57,7 @@ class runner {
   /// Reports a violation if the plan checks that invariant.
   void breached(std::string_view invariant, const std::string& what);
   void come_to_rest(const std::string& when);
+  void read_spans();
   void restart_all();
   /// Who answers for a system: its node, or any member of the cluster.
   [[nodiscard]] sim_node& speaker_of(std::uint16_t number) {

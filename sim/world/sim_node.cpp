@@ -105,7 +105,8 @@ result<void> sim_node::start() {
                                 .notes = notes_of_process(),
                                 .settings = what.settings,
                                 .retention = {},
-                                .cluster = place_in_cluster()};
+                                .cluster = place_in_cluster(),
+                                .tracing = make_tracer(seed)};
   if (options.cluster) {
     starting->links = std::make_unique<sim_links>(name_, starts_, around_.time, *around_.net, *around_.board);
     starting->links->watch([this](runtime::node_id to, bytes_view frame) { see_frame(to, frame); });
@@ -160,6 +161,7 @@ runtime::membership::view_ptr sim_node::members() const {
 void sim_node::crash(unsynced what) {
   if (!process_) return;
   around_.log.add(around_.time.now(), trace_kind::node, name_, "crashes");
+  collect_spans(true);
   disk_.crash(what);
   // Nothing that happens from here on leaves the node: its store is dead, and nobody listens to it.
   ++starts_;
@@ -209,6 +211,7 @@ void sim_node::stop(std::function<void()> stopped) {
 }
 
 result<void> sim_node::close() {
+  collect_spans(true);
   disk_.release();
   stopping_ = false;
   auto closed = process_->store.close();
@@ -245,6 +248,7 @@ void sim_node::pause_until(timestamp until) {
 }
 
 void sim_node::ask(runtime::command_request request, runtime::receipt_handler answer) {
+  trace_request(request, answer);
   const auto number = ++process_->asked;
   process_->unanswered[number] = {around_.time.now(), request.command_id + " to " + request.entity.text()};
   when_read(number, [this, mine = starts_, number, request = std::move(request), answer = std::move(answer)] {

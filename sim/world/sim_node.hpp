@@ -114,6 +114,8 @@ class sim_node {
   [[nodiscard]] std::optional<std::vector<storage::log_index>> level() const;
   /// Every committed record of the disk, in the order of each shard's log.
   result<std::vector<observed_record>> read_disk();
+  /// The spans of all its processes so far.
+  const observed_traces& traces();
 
  private:
   struct process;
@@ -121,6 +123,10 @@ class sim_node {
   [[nodiscard]] runtime::node_id id_of(std::uint16_t number) const;
   /// `history`: the node that has a restored log, if any.
   void take_founding_seat(runtime::node_id history);
+  /// Null unless the plan traces.
+  [[nodiscard]] std::shared_ptr<runtime::tracer> make_tracer(std::uint64_t seed) const;
+  void trace_request(runtime::command_request& request, runtime::receipt_handler& answer);
+  void collect_spans(bool process_ends);
   void note(const runtime::note& said);
   /// For the process that is being started: once it is dead it says nothing.
   runtime::note_handler notes_of_process();
@@ -157,6 +163,7 @@ class sim_node {
   std::unique_ptr<process> process_;
   std::unique_ptr<newcomer> newcomer_;
   std::optional<runtime::found_cluster> seat_;  ///< kept beside the disk
+  observed_traces traced_;
   std::int64_t live_max_ = 0, in_flight_max_ = 0;
 };
 

@@ -49,6 +49,7 @@ void describe_world(Fields& f, plan& p) {
   f.number("steps_max", p.steps_max, 1, std::numeric_limits<std::int64_t>::max());
   f.text("start", p.start);
   f.flag("reactions", p.reactions);
+  describe_percent(f, "trace_percent", p.trace_percent);
 }
 
 /// [limits]

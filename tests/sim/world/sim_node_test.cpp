@@ -1,4 +1,4 @@
-// covers: sim/world/sim_node_sight.cpp
+// covers: sim/world/sim_node_sight.cpp, sim/world/tracing/sim_node_spans.cpp
 #include "sim/world/sim_node.hpp"
 
 #include <doctest/doctest.h>
@@ -346,4 +346,23 @@ TEST_CASE("node: a journal in which a bit rots does not open, or is not recovere
     CHECK_FALSE(here.node().serving());
     CHECK((!started || here.node().up()));
   }
+}
+
+TEST_CASE("node: the spans of a traced command outlast a crash, which counts as an interruption") {
+  auto traced = in_tier(storage_tier::memory);
+  traced.trace_percent = 100;
+  shop_in_world here(traced);
+  here.serve();
+  const auto response = here.fill("MUG-1", 10);
+  here.pass(1s);
+  REQUIRE(accepted(response));
+  CHECK(here.node().traces().last_interruption.ns == 0);
+  here.node().crash(unsynced::lost);
+  const auto& traces = here.node().traces();
+  CHECK(traces.last_interruption.ns == here.world.time().now().ns);
+  REQUIRE(traces.spans.size() >= 3);
+  CHECK(traces.spans[0].name == "commit");
+  CHECK(traces.spans[1].name == "inventory initialise");
+  CHECK(traces.spans[1].parent_id == traces.spans[2].id);
+  CHECK(traces.spans[2].name == "request");
 }

@@ -111,6 +111,7 @@ std::vector<mutant_hint> shop_mutant_hints() {
       {"restart-taken-for-deployment", {"crash_at_every_write", "swarm"}},
       {"follower-not-told-again", {"cancel_under_overload", "impatient_crowd", "swarm"}},
       {"breaker-never-half-opens", {"payment_hangs", "swarm"}},
+      {"saga-span-per-leader", {"traced_failover"}},
       {"service-without-deadline", {"payment_hangs", "swarm"}},
       {"acknowledge-before-fsync", {"crash_at_every_write", "swarm"}},
       {"acknowledge-all-in-flight", {"flash_sale", "slow_disk", "swarm"}},

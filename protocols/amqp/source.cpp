@@ -118,8 +118,12 @@ result<void> source::declare(connector::registry& connectors) {
 
 result<void> source::start(const edge::guard& entities) {
   seed_ = std::random_device{}();
-  auto made = connector::inbound::consumer::make(
-      entities, settings_.common, {.protocol = "amqp", .seed = seed_, .wake = [waiter = waiter_] { waiter->wake(); }});
+  auto made = connector::inbound::consumer::make(entities, settings_.common,
+                                                 {.protocol = "amqp",
+                                                  .seed = seed_,
+                                                  .wake = [waiter = waiter_] { waiter->wake(); },
+                                                  .messaging_system = "rabbitmq",
+                                                  .destination = settings_.queue});
   if (!made) return failure(made.error().kind, made.error().code, "[amqp.in." + name_ + "]: " + made.error().message);
   consumer_ = std::move(*made);
   thread_ = std::thread([this] { run(); });

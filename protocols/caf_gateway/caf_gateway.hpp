@@ -53,6 +53,18 @@ using gateway_actor = caf::typed_actor<
     // (subscription) -> whether it existed
     caf::replies_to<cancel_atom, std::uint64_t>::with<bool>>;
 
+/// The same actor, with requests that end in a W3C traceparent. Nodes of earlier releases do not have this interface.
+using traced_gateway_actor = gateway_actor::extend<
+    // (entity, command, fields, key, traceparent)
+    caf::replies_to<command_atom, std::string, std::string, std::string, std::string, std::string>::with<std::string>,
+    // (entity, command, fields, key, version, traceparent)
+    caf::replies_to<command_atom, std::string, std::string, std::string, std::string, std::uint64_t,
+                    std::string>::with<std::string>,
+    // (entity, traceparent)
+    caf::replies_to<read_atom, std::string, std::string>::with<std::uint64_t, std::string>,
+    // (query, parameters, traceparent)
+    caf::replies_to<query_atom, std::string, std::string, std::string>::with<std::string>>;
+
 /// The category of the node's errors. Their context holds the members of error_details, in order.
 inline constexpr caf::atom_value error_category = caf::atom("bv");
 

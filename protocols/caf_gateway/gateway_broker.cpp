@@ -33,8 +33,8 @@ caf::typed_response_promise<Values...> respond_later(caf::local_actor* self, Sta
   return promise;
 }
 
-gateway_actor::behavior_type gateway_behavior(gateway_actor::broker_pointer self,
-                                              std::shared_ptr<request_handler> requests) {
+traced_gateway_actor::behavior_type gateway_behavior(traced_gateway_actor::broker_pointer self,
+                                                     std::shared_ptr<request_handler> requests) {
   // CAF's default handler would print the message, which can contain a token.
   self->set_default_handler([requests](caf::scheduled_actor*, caf::message_view&) -> caf::result<caf::message> {
     return to_caf_error(requests->reject_unknown());
@@ -44,6 +44,13 @@ gateway_actor::behavior_type gateway_behavior(gateway_actor::broker_pointer self
   };
   const auto command = [=](const command_message& message) {
     return respond_later<text>(self, [&](auto respond) { requests->command(message, respond); });
+  };
+  const auto read = [=](const text& entity, const text& traceparent) {
+    return respond_later<std::uint64_t, text>(self,
+                                              [&](auto respond) { requests->read(entity, traceparent, respond); });
+  };
+  const auto query = [=](const text& name, const text& parameters, const text& traceparent) {
+    return respond_later<text>(self, [&](auto respond) { requests->query(name, parameters, traceparent, respond); });
   };
   const auto subscribe = [=](const text& types, const text& entity, const std::optional<text>& after) {
     return respond_later<std::uint64_t, text>(
@@ -59,12 +66,8 @@ gateway_actor::behavior_type gateway_behavior(gateway_actor::broker_pointer self
           std::uint64_t version) {
         return command({entity, name, fields, key, version});
       },
-      [=](read_atom, const text& entity) {
-        return respond_later<std::uint64_t, text>(self, [&](auto respond) { requests->read(entity, respond); });
-      },
-      [=](query_atom, const text& name, const text& parameters) {
-        return respond_later<text>(self, [&](auto respond) { requests->query(name, parameters, respond); });
-      },
+      [=](read_atom, const text& entity) { return read(entity, ""); },
+      [=](query_atom, const text& name, const text& parameters) { return query(name, parameters, ""); },
       [=](subscribe_atom, const text& types, const text& entity) { return subscribe(types, entity, std::nullopt); },
       [=](subscribe_atom, const text& types, const text& entity, const text& after) {
         return subscribe(types, entity, after);
@@ -74,6 +77,18 @@ gateway_actor::behavior_type gateway_behavior(gateway_actor::broker_pointer self
       },
       [=](cancel_atom, std::uint64_t id) {
         return respond_later<bool>(self, [&](auto respond) { requests->cancel(id, respond); });
+      },
+      [=](command_atom, const text& entity, const text& name, const text& fields, const text& key,
+          const text& traceparent) {
+        return command({entity, name, fields, key, std::nullopt, traceparent});
+      },
+      [=](command_atom, const text& entity, const text& name, const text& fields, const text& key,
+          std::uint64_t version, const text& traceparent) {
+        return command({entity, name, fields, key, version, traceparent});
+      },
+      [=](read_atom, const text& entity, const text& traceparent) { return read(entity, traceparent); },
+      [=](query_atom, const text& name, const text& parameters, const text& traceparent) {
+        return query(name, parameters, traceparent);
       }};
 }
 

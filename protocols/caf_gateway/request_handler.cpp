@@ -5,6 +5,7 @@
 #include "protocols/caf_gateway/limits.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/edge/principal.hpp"
+#include "protocols/edge/tracing/request_span.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/schema/json/envelope.hpp"
 #include "protocols/schema/json/json_tape.hpp"
@@ -38,15 +39,22 @@ result<void> request_handler::admit(bool is_login) const {
 }
 
 template <class Responder, class Start>
-void request_handler::serve(edge::call_note note, Responder respond, Start start) {
+void request_handler::serve(edge::call_note note, std::string_view traceparent, Responder respond, Start start) {
   ++context_.counts.requests;
   const auto admitted = admit(note.method == login_method);
-  const Responder finish = [this, note = std::move(note), respond = std::move(respond)](auto outcome) {
+  runtime::caller from;
+  const edge::request_span span(context_.door.entities().tracing(), traceparent, from);
+  span.describe_call("caf", "gateway_actor", note.method);
+  if (caller_) span.set_caller(*caller_);
+  note.trace = from.trace;
+  const Responder finish = [this, span, note = std::move(note), respond = std::move(respond)](auto outcome) {
     if (!outcome) ++context_.counts.requests_refused;
+    span.end(outcome);
     if (context_.watch) note.tell(*context_.watch, outcome);
     respond(std::move(outcome));
   };
-  if (const result<void> started = admitted ? start(finish) : admitted; !started) finish(failure(started.error()));
+  if (const result<void> started = admitted ? start(finish, from) : admitted; !started)
+    finish(failure(started.error()));
 }
 
 template <class Value, class Responder, class Convert>
@@ -68,7 +76,7 @@ std::function<void(result<Value>)> request_handler::respond_with(Responder respo
 
 void request_handler::login(const std::string& token, const std::string& user, const std::string& tenant,
                             responder<std::string> respond) {
-  serve({login_method, {}}, std::move(respond), [&](const auto& finish) -> result<void> {
+  serve({login_method, {}}, {}, std::move(respond), [&](const auto& finish, const runtime::caller&) -> result<void> {
     if (!user.empty()) BV_TRY(edge::believed_principal(user, "user"));
     const edge::credential credential{.wire = wire_name,
                                       .user = user,
@@ -108,60 +116,67 @@ result<std::tuple<std::string>> request_handler::accept_login(edge::caller calle
 }
 
 void request_handler::command(const command_message& message, responder<std::string> respond) {
-  serve({"command", message.entity}, std::move(respond), [&](const auto& finish) -> result<void> {
-    BV_ASSIGN(const auto fields,
-              schema::json_tape::parse(message.fields.empty() ? std::string_view("{}") : message.fields));
-    edge::named_command named{message.entity, message.name, &fields.root(), {}, caller_->tenant()};
-    if (!message.key.empty()) {
-      BV_ASSIGN(named.command_id, http::command_id_for(message.key, caller_->principal(), "key"));
-    }
-    BV_ASSIGN(auto taken, edge::take_in(std::move(named), context_.door.contracts(), caller_->principal()));
-    taken.request.expected_version = message.expected_version;
-    http::start_trace(taken.request.from);
-    const auto render = [contract = taken.contract, entity = taken.entity,
-                         made = taken.made](const runtime::receipt& receipt) {
-      auto json = schema::receipt_json(*contract, entity, receipt.version, receipt.events, made, receipt.location);
-      if (receipt.repeated) json.insert(json.size() - 1, R"(,"repeated":true)");
-      return one_value(std::move(json));
-    };
-    context_.door.entities().ask(*caller_, std::move(taken.request), respond_with<runtime::receipt>(finish, render));
-    return {};
-  });
+  serve({"command", message.entity}, message.traceparent, std::move(respond),
+        [&](const auto& finish, const runtime::caller& from) -> result<void> {
+          BV_ASSIGN(const auto fields,
+                    schema::json_tape::parse(message.fields.empty() ? std::string_view("{}") : message.fields));
+          edge::named_command named{message.entity, message.name, &fields.root(), {}, caller_->tenant()};
+          if (!message.key.empty()) {
+            BV_ASSIGN(named.command_id, http::command_id_for(message.key, caller_->principal(), "key"));
+          }
+          BV_ASSIGN(auto taken, edge::take_in(std::move(named), context_.door.contracts(), caller_->principal()));
+          taken.request.expected_version = message.expected_version;
+          taken.request.from = from;
+          const auto render = [contract = taken.contract, entity = taken.entity,
+                               made = taken.made](const runtime::receipt& receipt) {
+            auto json =
+                schema::receipt_json(*contract, entity, receipt.version, receipt.events, made, receipt.location);
+            if (receipt.repeated) json.insert(json.size() - 1, R"(,"repeated":true)");
+            return one_value(std::move(json));
+          };
+          context_.door.entities().ask(*caller_, std::move(taken.request),
+                                       respond_with<runtime::receipt>(finish, render));
+          return {};
+        });
 }
 
-void request_handler::read(const std::string& entity, responder<std::uint64_t, std::string> respond) {
-  serve({"read", entity}, std::move(respond), [&](const auto& finish) -> result<void> {
-    BV_ASSIGN(const auto key, context_.door.contracts().entity(entity, caller_->tenant()));
-    const auto render = [contract = context_.door.contracts().find(key.type()),
-                         key](const runtime::entity_view& view) -> result<std::tuple<std::uint64_t, std::string>> {
-      if (!edge::exists(*contract, view)) return failure(edge::no_such_entity(key));
-      BV_ASSIGN(auto json, schema::to_json(contract->state(), view.state, time_format));
-      return std::tuple(view.version, std::move(json));
-    };
-    context_.door.entities().view(*caller_, {.entity = key}, respond_with<runtime::entity_view>(finish, render));
-    return {};
-  });
+void request_handler::read(const std::string& entity, const std::string& traceparent,
+                           responder<std::uint64_t, std::string> respond) {
+  serve({"read", entity}, traceparent, std::move(respond),
+        [&](const auto& finish, const runtime::caller&) -> result<void> {
+          BV_ASSIGN(const auto key, context_.door.contracts().entity(entity, caller_->tenant()));
+          const auto render = [contract = context_.door.contracts().find(key.type()), key](
+                                  const runtime::entity_view& view) -> result<std::tuple<std::uint64_t, std::string>> {
+            if (!edge::exists(*contract, view)) return failure(edge::no_such_entity(key));
+            BV_ASSIGN(auto json, schema::to_json(contract->state(), view.state, time_format));
+            return std::tuple(view.version, std::move(json));
+          };
+          context_.door.entities().view(*caller_, {.entity = key}, respond_with<runtime::entity_view>(finish, render));
+          return {};
+        });
 }
 
-void request_handler::query(const std::string& name, const std::string& parameters, responder<std::string> respond) {
-  serve({"query", name}, std::move(respond), [&](const auto& finish) -> result<void> {
-    BV_ASSIGN(const auto* const contract, context_.door.find_query(name));
-    schema::message_draft draft(contract->parameters());
-    draft.set_body(parameters);
-    BV_ASSIGN(auto encoded, draft.finish());
-    const auto render = [contract](const bytes& found) {
-      return schema::to_json(contract->answer(), found, time_format).map(one_value);
-    };
-    context_.door.query(*caller_, *contract, std::move(encoded), runtime::consistency::linearizable,
-                        respond_with<bytes>(finish, render));
-    return {};
-  });
+void request_handler::query(const std::string& name, const std::string& parameters, const std::string& traceparent,
+                            responder<std::string> respond) {
+  serve({"query", name}, traceparent, std::move(respond),
+        [&](const auto& finish, const runtime::caller&) -> result<void> {
+          BV_ASSIGN(const auto* const contract, context_.door.find_query(name));
+          schema::message_draft draft(contract->parameters());
+          draft.set_body(parameters);
+          BV_ASSIGN(auto encoded, draft.finish());
+          const auto render = [contract](const bytes& found) {
+            return schema::to_json(contract->answer(), found, time_format).map(one_value);
+          };
+          context_.door.query(*caller_, *contract, std::move(encoded), runtime::consistency::linearizable,
+                              respond_with<bytes>(finish, render));
+          return {};
+        });
 }
 
 void request_handler::subscribe(const std::string& types, const std::string& entity,
                                 const std::optional<std::string>& after,
                                 responder<std::uint64_t, std::string> respond) {
-  serve({"subscribe", entity}, std::move(respond), [&](const auto& finish) -> result<void> {
+  serve({"subscribe", entity}, {}, std::move(respond), [&](const auto& finish, const runtime::caller&) -> result<void> {
     auto& door = context_.door;
     BV_ASSIGN(auto filter, edge::event_filter::parse(types, entity, door.contracts(), caller_->tenant()));
     BV_ASSIGN(const auto cursor, after ? door.cursor(*after, "after") : ends_of(door.log().events));

@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <tuple>
 
 #include "protocols/caf_gateway/server_context.hpp"
@@ -29,6 +30,7 @@ struct client_identity {
 struct command_message {
   std::string entity, name, fields, key;
   std::optional<std::uint64_t> expected_version = {};
+  std::string traceparent = {};
 };
 
 /// Serves the requests of one connection; caf_gateway.hpp describes them. Responders hold CAF's actor handles, so they
@@ -41,8 +43,9 @@ class request_handler : public std::enable_shared_from_this<request_handler> {
   void login(const std::string& token, const std::string& user, const std::string& tenant,
              responder<std::string> respond);
   void command(const command_message& message, responder<std::string> respond);
-  void read(const std::string& entity, responder<std::uint64_t, std::string> respond);
-  void query(const std::string& name, const std::string& parameters, responder<std::string> respond);
+  void read(const std::string& entity, const std::string& traceparent, responder<std::uint64_t, std::string> respond);
+  void query(const std::string& name, const std::string& parameters, const std::string& traceparent,
+             responder<std::string> respond);
   void subscribe(const std::string& types, const std::string& entity, const std::optional<std::string>& after,
                  responder<std::uint64_t, std::string> respond);
   void next(std::uint64_t id, responder<std::vector<std::string>, std::string> respond);
@@ -68,9 +71,10 @@ class request_handler : public std::enable_shared_from_this<request_handler> {
     std::function<void(result<event_batch>)> waiting = {};
   };
 
-  /// Admits and counts a request. `start` gets the responder, and must arrange a call of it unless it fails.
+  /// Admits and counts a request. `start` gets the responder and the trace. It must arrange a call of the responder
+  /// unless it fails.
   template <class Responder, class Start>
-  void serve(edge::call_note note, Responder respond, Start start);
+  void serve(edge::call_note note, std::string_view traceparent, Responder respond, Start start);
   /// A handler that any thread may call. It responds on the event loop, with the error or with `convert(value)`.
   template <class Value, class Responder, class Convert>
   std::function<void(result<Value>)> respond_with(Responder respond, Convert convert);

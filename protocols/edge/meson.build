@@ -11,6 +11,7 @@ http_sources += files(
   'receipts/saga_end.cpp', 'sagas/owner_signals.cpp',
   'spans/span_exchange.cpp',
   'policy/owner_scopes.cpp',
+  'tracing/request_span.cpp',
   'personal/fingerprints.cpp',
   'live/audience.cpp', 'live/event_page.cpp', 'live/hub.cpp', 'live/log_merge.cpp',
   'live/signal_exchange.cpp', 'live/signal_table.cpp',

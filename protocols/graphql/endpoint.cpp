@@ -100,6 +100,7 @@ class graphql_endpoint final : public http::endpoint {
 
   void run(const http::call& call, form as, const std::shared_ptr<const plan>& whole, asker by) const {
     const auto& asked = call.asked;
+    if (auto* const span = call.answer.span().get()) span->set_text("graphql.operation.type", operation_type(*whole));
     if (whole->is == purpose::mutation && asked.verb != http::method::post)
       return refuse(call, as, 405, "method_not_allowed", "a mutation must be sent with POST");
     if (whole->is != purpose::subscription)

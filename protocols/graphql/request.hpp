@@ -16,6 +16,7 @@ struct request {
   std::string_view hash = {};                                        ///< extensions.persistedQuery.sha256Hash
   runtime::consistency wanted = runtime::consistency::linearizable;  ///< extensions.consistency
   operation_wish operation = {};
+  std::string_view traceparent = {};  ///< extensions.traceparent; used only over a WebSocket
 };
 
 /// `said` lies on `tape`. Error `bad_request`.

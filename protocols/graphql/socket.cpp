@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocols/edge/call_note.hpp"
+#include "protocols/edge/tracing/request_span.hpp"
 #include "protocols/graphql/run/errors.hpp"
 #include "protocols/graphql/run/execution.hpp"
 #include "protocols/http/identity.hpp"
@@ -128,6 +129,7 @@ class socket final : public websocket::conversation {
   struct waiting_result {
     std::shared_ptr<operation> of;
     edge::call_note note;
+    edge::request_span span;
     std::function<written_answer()> write;
     std::string text = {};
   };
@@ -173,15 +175,23 @@ class socket final : public websocket::conversation {
     operations_.emplace(id, made);
     ++under_way_;
     const asker by{node_.door, *he_.who, he_.traced_by, asked->wanted};
-    (*whole)->is == purpose::subscription ? follow(made, *whole, by) : run(made, *whole, by);
+    (*whole)->is == purpose::subscription ? follow(made, *whole, by) : run(made, *whole, by, asked->traceparent);
   }
 
-  void run(const std::shared_ptr<operation>& one, const std::shared_ptr<const plan>& whole, const asker& by) {
-    const edge::call_note note{whole->is == purpose::query ? "query" : "mutation", "/api/graphql",
-                               by.traced_by.correlation};
-    execute(whole, by, [this, one, note](const std::function<written_answer()>& write) {
-      one->to->post([this, one, note, write] {
-        results_.push_back({one, note, write});
+  void run(const std::shared_ptr<operation>& one, const std::shared_ptr<const plan>& whole, asker by,
+           std::string_view traceparent) {
+    const auto type = operation_type(*whole);
+    const auto parent = parse_traceparent(traceparent) ? traceparent : std::string_view(he_.traced_by.trace);
+    const edge::request_span span(node_.door.entities().tracing(), parent, by.traced_by);
+    span.set_caller(by.who);
+    if (auto* const recorded = span.get()) {
+      recorded->name = type;
+      recorded->set_text("graphql.operation.type", type);
+    }
+    const edge::call_note note{type, "/api/graphql", by.traced_by.correlation, by.traced_by.trace};
+    execute(whole, std::move(by), [this, one, note, span](const std::function<written_answer()>& write) {
+      one->to->post([this, one, note, span, write] {
+        results_.push_back({one, note, span, write});
         send_results();
       });
     });
@@ -193,6 +203,7 @@ class socket final : public websocket::conversation {
       auto& next = results_.front();
       if (next.text.empty()) {
         auto answer = next.write();
+        next.span.end(answer.first_error ? &*answer.first_error : nullptr);
         if (watch_) next.note.tell(*watch_, answer.first_error ? failure(*answer.first_error) : result<void>());
         next.text = std::move(answer.json += '}');
       }

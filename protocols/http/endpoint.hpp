@@ -40,6 +40,8 @@ class endpoint {
   virtual bool changes(const request& asked) const { return asked.routed_verb() != method::get; }
   /// What somebody is told whose request does not reach it; problem+json, unless its protocol has a form of its own.
   virtual response refusal(std::string_view content_type, const error& why, std::string_view correlation) const;
+  /// Lets a protocol on top of HTTP rename the span of a recorded request. `route` is empty for a fallback.
+  virtual void describe_span(const edge::request_span& /*span*/, std::string_view /*route*/) const {}
   /// Runs on an io thread, or on one that has looked the caller up: must not block.
   virtual void serve(const call& asked) const = 0;
 };

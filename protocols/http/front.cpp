@@ -40,6 +40,20 @@ void turn_away(const route_table::node* there, const request& asked, const reply
            : answer.fail(why);
 }
 
+/// The span has the route's pattern but not the URL, which can contain a search text, a link token or a callback secret.
+void describe_server_span(const edge::request_span& traced, const request& asked, const route_table::node* there) {
+  auto* const span = traced.get();
+  if (!span) return;
+  const bool is_known = asked.verb != method::other;
+  const auto route = there ? std::string_view(there->pattern) : std::string_view();
+  span->name = is_known ? to_string(asked.verb) : std::string_view("HTTP");
+  if (!route.empty()) span->name.append(" ").append(route);
+  span->set_text("http.request.method", is_known ? to_string(asked.verb) : std::string_view("_OTHER"));
+  span->set_text("http.route", route);
+  if (asked.by_http2 || asked.upgradable) span->set_text("network.protocol.version", asked.by_http2 ? "2" : "1.1");
+  if (const auto* const endpoint = there ? there->find(asked.verb) : nullptr) endpoint->describe_span(traced, route);
+}
+
 }  // namespace
 
 front::front(const route_table& routes, const settings& chosen, const edge::guard& door,
@@ -116,10 +130,14 @@ std::optional<response> front::refusal_for(std::string_view content_type, const 
 
 void front::on_request(const request& asked, responder to) {
   auto about = std::make_shared<reply_context>();
-  const auto traced = read_trace(asked, about->from);
+  const auto traced = read_correlation(asked, about->from);
+  about->span = edge::request_span(door_.tracing(), asked.headers.get("traceparent"), about->from);
+  if (about->span.get() && is_probe(asked)) about->span = {};  // they would displace the spans of real requests
+  if (about->span.get()) about->span_guard = end_when_released(about->span);
   to.known_as(about->from.correlation, about->from.trace);
   const auto found = find_way(asked);
   const auto* const endpoint = endpoint_at(found.there, asked);
+  describe_server_span(about->span, asked, found.there);
   const auto is_for = endpoint ? endpoint->is_for() : visitors::callers;
   about->accepts_gzip = accepts_gzip(asked.headers.get("Accept-Encoding"));
   about->allowed_origin = is_for == visitors::all_pages ? "*"

@@ -4,26 +4,15 @@
 
 #include "protocols/edge/ids.hpp"
 #include "protocols/http/origin.hpp"
-#include "protocols/schema/json/envelope.hpp"
 
 namespace bv::http {
 namespace {
 
 constexpr std::size_t idempotency_key_size_max = 200;
 constexpr std::size_t key_kept_size_max = 120;  // with prefix and principal it fits a command id
-constexpr std::size_t span_start = 36, span_size = 16;
 
 bool is_visible_ascii(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) { return c > 0x20 && c < 0x7f; });
-}
-
-/// The caller's trace goes on under a span of our own.
-std::string continue_trace(std::string_view given) {
-  if (given.size() != 55 || !given.starts_with("00-") || schema::trace_id_of(given).empty())
-    return "00-" + edge::random_hex(16) + "-" + edge::random_hex(8) + "-01";
-  std::string ours(given);
-  ours.replace(span_start, span_size, edge::random_hex(span_size / 2));
-  return ours;
 }
 
 /// The text of a structured field's string (RFC 9651 section 4.2.5), parameters left out; anything else as it is.
@@ -51,17 +40,12 @@ std::string_view address_in_entry(std::string_view entry) {
 
 }  // namespace
 
-result<void> read_trace(const request& asked, runtime::caller& from) {
-  from.trace = continue_trace(asked.headers.get("traceparent"));
+result<void> read_correlation(const request& asked, runtime::caller& from) {
   const auto correlation = asked.headers.find("X-Correlation-Id");
-  const bool usable = correlation && edge::is_correlation(*correlation);
-  from.correlation = usable ? *correlation : schema::trace_id_of(from.trace);
-  return correlation ? edge::check_correlation(*correlation, "X-Correlation-Id") : result<void>();
-}
-
-void start_trace(runtime::caller& from) {
-  from.trace = continue_trace({});
-  from.correlation = schema::trace_id_of(from.trace);
+  if (!correlation) return {};
+  BV_TRY(edge::check_correlation(*correlation, "X-Correlation-Id"));
+  from.correlation = *correlation;
+  return {};
 }
 
 forwarded_address client_address(const request& asked, const std::vector<edge::network>& trusted) {

@@ -12,11 +12,8 @@
 
 namespace bv::http {
 
-/// What a request can be traced by: X-Correlation-Id, traceparent. What is not given is made up; a traceparent that is
-/// malformed counts as not given, as its specification wants. Error `bad_correlation_id`; `from` is filled all the same.
-result<void> read_trace(const request& asked, runtime::caller& from);
-/// A new trace and correlation ID, for a protocol whose requests carry neither.
-void start_trace(runtime::caller& from);
+/// Takes X-Correlation-Id, if the request has it. Error `bad_correlation_id`.
+result<void> read_correlation(const request& asked, runtime::caller& from);
 
 /// Both are views into the request.
 struct forwarded_address {

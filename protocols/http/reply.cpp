@@ -22,9 +22,23 @@ void tell_allowance(response& answer, const edge::allowance& his) {
                               ";t=" + std::to_string(std::chrono::ceil<std::chrono::seconds>(his.until_more).count()));
 }
 
+void end_server_span(const response& answer, const reply_context& about) {
+  auto* const span = about.span.get();
+  if (!span) return;
+  if (about.who) about.span.set_caller(*about.who);
+  span->set_number("http.response.status_code", answer.status);
+  if (answer.grpc_status) span->set_number("rpc.grpc.status_code", *answer.grpc_status);
+  if (answer.failed || answer.status >= 500)
+    span->fail(answer.code.empty() ? std::to_string(answer.status) : answer.code);
+  else
+    span->set_text(runtime::span_key::rejection, answer.code);
+  about.span.end();
+}
+
 }  // namespace
 
 void decorate(response& answer, const reply_context& about) {
+  end_server_span(answer, about);
   answer.add("X-Correlation-Id", about.from.correlation);
   answer.add("traceparent", about.from.trace);
   // What has trailers is for no browser and no cache.
@@ -44,6 +58,13 @@ void decorate(response& answer, const reply_context& about) {
   answer.body = gzip(answer.body);
   answer.add("Content-Encoding", "gzip");
   if (!answer.etag.empty()) answer.etag = gzip_tag(answer.etag);
+}
+
+std::shared_ptr<void> end_when_released(edge::request_span span) {
+  return {nullptr, [span = std::move(span)](void*) {
+            if (auto* const open = span.get()) open->fail("response_not_sent");
+            span.end();
+          }};
 }
 
 reply reply::as_command() const {

@@ -6,15 +6,18 @@
 #include <string>
 
 #include "protocols/edge/door/throttle.hpp"
+#include "protocols/edge/tracing/request_span.hpp"
 #include "protocols/http/core/handler.hpp"
 
 namespace bv::http {
 
 /// What must be known of a request when its answer is made.
 struct reply_context {
-  runtime::caller from;             ///< by what the answer can be traced
-  std::optional<edge::caller> who;  ///< there before an endpoint sees the request
-  std::string address;              ///< of the client
+  runtime::caller from;              ///< by what the answer can be traced
+  edge::request_span span;           ///< ends when the response is ready
+  std::shared_ptr<void> span_guard;  ///< see end_when_released()
+  std::optional<edge::caller> who;   ///< there before an endpoint sees the request
+  std::string address;               ///< of the client
   const edge::throttle* limits = nullptr;
   bool is_command = false, accepts_gzip = false;
   std::string allowed_origin;  ///< for CORS: the origin that may read the answer; empty for none
@@ -26,6 +29,8 @@ class reply {
   reply(responder to, std::shared_ptr<const reply_context> about) : to_(std::move(to)), about_(std::move(about)) {}
 
   [[nodiscard]] const runtime::caller& from() const { return about_->from; }
+  /// An endpoint may add attributes until it sends the response.
+  [[nodiscard]] const edge::request_span& span() const { return about_->span; }
   [[nodiscard]] const edge::caller& who() const { return *about_->who; }
   [[nodiscard]] const std::string& address() const { return about_->address; }
   /// Whether the request is from a page of another origin, which the config allows.
@@ -49,8 +54,11 @@ class reply {
   std::shared_ptr<const reply_context> about_;
 };
 
-/// Adds to the answer what all answers have.
+/// Adds to the answer what all answers have, and ends the request's span.
 void decorate(response& answer, const reply_context& about);
+
+/// Ends the span when the result is released, if it is still open: the client has gone, or the server has timed out.
+std::shared_ptr<void> end_when_released(edge::request_span span);
 
 /// `{…}` with its content type.
 response json_response(int status, std::string body);

@@ -71,6 +71,7 @@ result<void> route_table::add(method verb, std::string_view path, std::unique_pt
     return failure(error_kind::conflict, "route_taken",
                    "two contracts claim " + std::string(to_string(verb)) + " " + std::string(path), std::string(path));
   place = std::move(what);
+  if (at->pattern.empty()) at->pattern = path;
   return {};
 }
 

@@ -21,6 +21,7 @@ class route_table {
     std::vector<std::pair<std::string, std::unique_ptr<node>>> literals;
     std::unique_ptr<node> parameter;
     std::array<std::unique_ptr<endpoint>, 8> by_method;
+    std::string pattern;  ///< as it was first added: "/api/orders/{id}". Empty for a fallback
 
     /// Null if the path does not have the method. HEAD finds GET.
     [[nodiscard]] const endpoint* find(method verb) const;

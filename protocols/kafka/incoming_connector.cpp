@@ -40,7 +40,13 @@ result<void> incoming_connector::declare(connector::registry& connectors) {
 
 result<void> incoming_connector::start(const edge::guard& entities) {
   const std::uint64_t seed = std::random_device{}();
-  auto made = connector::inbound::consumer::make(entities, incoming_.common, {"kafka", seed, options_.wake});
+  auto made = connector::inbound::consumer::make(
+      entities, incoming_.common,
+      {.protocol = "kafka",
+       .seed = seed,
+       .wake = options_.wake,
+       .messaging_system = "kafka",
+       .destination = incoming_.topics.size() == 1 ? incoming_.topics.front() : std::string()});
   if (!made) return failure(made.error().kind, made.error().code, "[kafka.in." + name_ + "]: " + made.error().message);
   commands_ = *std::move(made);
   thread_ = std::thread(&incoming_connector::run, this, seed);

@@ -3,16 +3,19 @@
 #include "actors/domains/mqtt/rules/session_store.hpp"
 #include "protocols/mqtt/contract_topics.hpp"
 
+#include "base/trace_context.hpp"
+
 namespace bv::mqtt {
 namespace {
 
-/// Topic, cursor and envelope, separated by line feeds.
+/// Topic, cursor, traceparent and envelope, separated by line feeds.
 std::string render_event(const edge::told_event& event) {
   const auto& entity = event.logged.entity;
   // Acknowledging one of the broker's own events would cause the next.
   if (entity.type() == broker_type) return {};
   return "$bv/events/" + std::string(entity.type()) + '/' + escape_level(entity.id()) + '/' +
          event.of.events()[event.logged.ordinal].name + '\n' + to_text(event.after) + '\n' +
+         (parse_traceparent(event.logged.trace) ? event.logged.trace : std::string()) + '\n' +
          std::string(event.envelope);
 }
 
@@ -27,9 +30,13 @@ class event_listener final : public edge::listener {
     if (!matches(filter_, topic)) return true;
     event.remove_prefix(topic.size() + 1);
     const auto cursor = event.substr(0, event.find('\n'));
-    broker::message message{.topic = std::string(topic), .payload = bytes(event.substr(cursor.size() + 1)), .qos = 1};
+    event.remove_prefix(cursor.size() + 1);
+    const auto traceparent = event.substr(0, event.find('\n'));
+    broker::message message{
+        .topic = std::string(topic), .payload = bytes(event.substr(traceparent.size() + 1)), .qos = 1};
     append_property(message.properties, property::content_type, "application/json");
     append_user_property(message.properties, "cursor", cursor);
+    if (!traceparent.empty()) append_user_property(message.properties, "traceparent", traceparent);
     return to_->offer(std::move(message), std::string(cursor));
   }
 

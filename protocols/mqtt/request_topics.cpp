@@ -25,6 +25,12 @@ result<schema::json_tape> parse_body(bytes_view payload) {
   return schema::json_tape::parse(payload.empty() ? "{}" : payload);
 }
 
+std::string_view request_pattern(std::string_view kind) {
+  if (kind == "commands") return "$bv/commands/#";
+  if (kind == "state") return "$bv/state/#";
+  return kind == "queries" ? "$bv/queries/#" : "$bv/#";
+}
+
 class request_topics final : public topic_service {
  public:
   request_topics(edge::door& door, edge::server_watch* watch) : door_(door), watch_(watch) {}
@@ -38,11 +44,11 @@ class request_topics final : public topic_service {
   }
 
   void handle(const topic_request& request, completion done) override {
-    runtime::caller trace;
-    http::start_trace(trace);
-    const auto respond = responder_for(request, trace.correlation, std::move(done));
     topic_levels levels(request.message.topic.substr(request_prefix.size()));
     const auto kind = levels.next();
+    runtime::caller trace;
+    const auto span = start_span(door_.entities().tracing(), request, request_pattern(kind), trace);
+    const auto respond = responder_for(request, trace, span, std::move(done));
     result<void> started = failure(error_kind::not_found, "unknown_topic",
                                    "publish to $bv/commands/TYPE/ID/COMMAND, $bv/state/TYPE/ID or $bv/queries/NAME");
     if (kind == "commands")
@@ -55,7 +61,8 @@ class request_topics final : public topic_service {
   }
 
  private:
-  responder responder_for(const topic_request& request, const std::string& correlation, completion done) const {
+  responder responder_for(const topic_request& request, const runtime::caller& trace, const edge::request_span& span,
+                          completion done) const {
     const auto& message = request.message;
     broker::message response{.topic = std::string(find_property(message.properties, property::response_topic)),
                              .qos = message.qos};
@@ -64,9 +71,11 @@ class request_topics final : public topic_service {
     append_property(response.properties, property::content_type, "application/json");
     if (const auto data = find_property(message.properties, property::correlation_data); !data.empty())
       append_property(response.properties, property::correlation_data, data);
-    return [response = std::move(response), client = request.client, done = std::move(done), watch = watch_,
-            note = edge::call_note{"publish", std::string(message.topic), correlation}](
+    if (!traceparent_of(request).empty()) append_user_property(response.properties, "traceparent", trace.trace);
+    return [response = std::move(response), span, client = request.client, done = std::move(done), watch = watch_,
+            note = edge::call_note{"publish", std::string(message.topic), trace.correlation, trace.trace}](
                const result<std::string>& outcome) {
+      span.end(outcome);
       if (watch) note.tell(*watch, outcome);
       auto sent = response;
       sent.payload = (outcome ? R"({"result":)" + *outcome

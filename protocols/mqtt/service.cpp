@@ -26,7 +26,7 @@ std::vector<std::unique_ptr<topic_service>> make_topic_services(edge::door& door
     services.push_back(make_twin_patches(door));
     services.push_back(make_twin_deltas(door));
   }
-  services.push_back(make_telemetry_topics(points));
+  services.push_back(make_telemetry_topics(points, door.entities().tracing()));
   return services;
 }
 

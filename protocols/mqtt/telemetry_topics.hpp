@@ -8,6 +8,6 @@
 namespace bv::mqtt {
 
 /// Stores the messages of telemetry topics as points. They also reach subscribers.
-std::unique_ptr<topic_service> make_telemetry_topics(telemetry::ingestor store);
+std::unique_ptr<topic_service> make_telemetry_topics(telemetry::ingestor store, runtime::tracer& tracer);
 
 }  // namespace bv::mqtt

@@ -64,6 +64,18 @@ std::string command_id_of(const topic_request& request) {
   return edge::own_command_id(request.who.principal(), "mqtt/" + std::string(request.key));
 }
 
+std::string_view traceparent_of(const topic_request& request) {
+  return find_user_property(request.message.properties, "traceparent");
+}
+
+edge::request_span start_span(runtime::tracer& tracer, const topic_request& request, std::string_view pattern,
+                              runtime::caller& from) {
+  edge::request_span span(tracer, traceparent_of(request), from, runtime::span_kind::consumer);
+  span.describe_message("mqtt", pattern);
+  span.set_caller(request.who);
+  return span;
+}
+
 verdict verdict_of(const error& why) {
   auto detail = describe(why);
   switch (why.kind) {

@@ -9,6 +9,7 @@
 
 #include "actors/domains/mqtt/server/client_access.hpp"
 #include "protocols/edge/rights/caller.hpp"
+#include "protocols/edge/tracing/request_span.hpp"
 
 namespace bv::mqtt {
 
@@ -54,6 +55,12 @@ struct topic_request {
 /// The command ID for the request's key; empty without a key. A rejection is not remembered under it, because the
 /// client's next equal message has the same key.
 std::string command_id_of(const topic_request& request);
+
+/// The user property `traceparent`; empty if the message has none.
+std::string_view traceparent_of(const topic_request& request);
+/// Starts the consumer span of a message, and fills `from`. `pattern` is its topic without IDs.
+edge::request_span start_span(runtime::tracer& tracer, const topic_request& request, std::string_view pattern,
+                              runtime::caller& from);
 
 /// An application behind some topics. It is called on the server's thread, must not block, and passes its caller to
 /// the API gateway for authorization.

@@ -5,7 +5,6 @@
 
 #include "actors/domains/devices/contracts/device.hpp"
 #include "actors/domains/mqtt/packets/topics.hpp"
-#include "protocols/http/identity.hpp"
 #include "protocols/mqtt/twin_topics.hpp"
 
 namespace bv::mqtt {
@@ -19,6 +18,7 @@ class patch_queues : public std::enable_shared_from_this<patch_queues> {
     edge::caller who;
     runtime::command_request request;
     completion done;
+    edge::request_span span;
   };
 
   explicit patch_queues(const edge::guard& entities) : entities_(entities) {}
@@ -29,7 +29,9 @@ class patch_queues : public std::enable_shared_from_this<patch_queues> {
     auto& queue = queues_[name];
     if (queue.size() >= patches_waiting_max) {
       lock.unlock();
-      return next.done(verdict_of({error_kind::overloaded, "overloaded", "too many patches wait for this twin"}));
+      const error cause{error_kind::overloaded, "overloaded", "too many patches wait for this twin"};
+      next.span.end(&cause);
+      return next.done(verdict_of(cause));
     }
     queue.push_back(std::move(next));
     if (queue.size() == 1) send_first(name, std::move(lock));
@@ -44,24 +46,28 @@ class patch_queues : public std::enable_shared_from_this<patch_queues> {
     auto request = std::move(first.request);
     lock.unlock();
     entities_.ask(who, std::move(request), [self = shared_from_this(), name](const result<runtime::receipt>& outcome) {
-      self->on_response(name, verdict_of(outcome));
+      self->on_response(name, outcome);
     });
   }
 
   /// After a temporary failure the client resends its patches, so the later ones must not take effect first.
-  void on_response(const queue_name& name, const verdict& outcome) {
-    std::vector<completion> finished;
+  void on_response(const queue_name& name, const result<runtime::receipt>& receipt) {
+    const auto outcome = verdict_of(receipt);
+    std::vector<patch> finished;
     std::unique_lock lock(guard_);
     auto& queue = queues_.at(name);
     for (; !queue.empty() && (finished.empty() || outcome.temporary); queue.pop_front())
-      finished.push_back(std::move(queue.front().done));
+      finished.push_back(std::move(queue.front()));
     if (queue.empty()) {
       queues_.erase(name);
       lock.unlock();
     } else {
       send_first(name, std::move(lock));
     }
-    for (const auto& done : finished) done(outcome);
+    for (const auto& ended : finished) {
+      ended.span.end(receipt);
+      ended.done(outcome);
+    }
   }
 
   const edge::guard& entities_;
@@ -71,7 +77,8 @@ class patch_queues : public std::enable_shared_from_this<patch_queues> {
 
 class twin_patches final : public topic_service {
  public:
-  explicit twin_patches(edge::door& door) : queues_(std::make_shared<patch_queues>(door.entities())) {}
+  explicit twin_patches(edge::door& door)
+      : tracer_(door.entities().tracing()), queues_(std::make_shared<patch_queues>(door.entities())) {}
 
   route route_of(std::string_view topic) const override {
     const bool is_twin = topic.starts_with("devices/") &&
@@ -80,9 +87,15 @@ class twin_patches final : public topic_service {
   }
 
   void handle(const topic_request& request, completion done) override {
+    runtime::caller from;
+    const auto span = start_span(tracer_, request, "devices/+/twin/+", from);
     auto command = command_of(request);
-    if (!command) return done(verdict_of(command));
-    queues_->add({request.who, *std::move(command), std::move(done)});
+    if (!command) {
+      span.end(command);
+      return done(verdict_of(command));
+    }
+    command->from = std::move(from);
+    queues_->add({request.who, *std::move(command), std::move(done), span});
   }
 
  private:
@@ -99,10 +112,10 @@ class twin_patches final : public topic_service {
     BV_TRY(device::contract::validate(command));
     made.command = device::contract::encode(command);
     made.command_id = command_id_of(request);
-    http::start_trace(made.from);
     return made;
   }
 
+  runtime::tracer& tracer_;
   const std::shared_ptr<patch_queues> queues_;
 };
 

@@ -83,6 +83,10 @@ class json_client {
   /// As ask(), always under a key, and tells more of how it ended.
   tl::expected<json_receipt, json_problem> send(std::string_view entity, std::string_view command,
                                                 std::string_view parameters, const json_send_options& how = {});
+  /// The same, as a part of the trace that a W3C traceparent names.
+  tl::expected<json_receipt, json_problem> send(std::string_view entity, std::string_view command,
+                                                std::string_view parameters, const json_send_options& how,
+                                                std::string_view traceparent);
   /// The state; error `not_found` if the entity has had no event.
   result<std::string> state(std::string_view entity);
   /// The same, with its version.

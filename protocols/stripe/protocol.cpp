@@ -50,6 +50,7 @@ class service final : public edge::service {
     auto heard = hear(stripe_, signature, body, time_.now());
     if (!heard) return answer.fail(heard.error());
     if (!*heard) return answer.send(http::json_response(200, "{}"));
+    (*heard)->from.trace = answer.from().trace;
     const bool is_signal = (*heard)->entity.type() == "saga";
     entities_->ask(**std::move(heard), [answer, is_signal](const result<runtime::receipt>& noted) {
       // A saga rejects a late or duplicate signal, and would reject it again.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/trace_context.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/http/origin.hpp"
 
@@ -38,11 +39,14 @@ void open(const http::call& call, const edge::credentials& callers, const settin
   const auto shown = shown_in(call, callers, spoken, shaken->subprotocols, cookies);
   if (!shown) return call.answer.fail(shown.error());
   if (!shaken->subprotocols.empty()) shaken->accepted.add("Sec-WebSocket-Protocol", spoken.name);
-  const auto accept = [how, make = std::move(make), to = call.answer, accepted = shaken->accepted,
+  // A connection can last for hours, so its messages share a trace only if the client has asked for that.
+  auto traced_by = call.answer.from();
+  if (!parse_traceparent(call.asked.headers.get("traceparent"))) traced_by.trace.clear();
+  const auto accept = [how, traced_by, make = std::move(make), to = call.answer, accepted = shaken->accepted,
                        agreed = shaken->agreed](const std::optional<edge::caller>& who) {
     auto answer = accepted;
     answer.goes_on_as =
-        as_websocket(how, agreed, [make, he = visitor{who, to.from(), to.address()}](std::shared_ptr<outlet> out) {
+        as_websocket(how, agreed, [make, he = visitor{who, traced_by, to.address()}](std::shared_ptr<outlet> out) {
           return make(std::move(out), he);
         });
     to.send(std::move(answer));

@@ -5,7 +5,9 @@
 
 #include "base/hash.hpp"
 #include "protocols/edge/call_note.hpp"
+#include "protocols/edge/ids.hpp"
 #include "protocols/edge/intake.hpp"
+#include "protocols/edge/tracing/request_span.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/schema/json/envelope.hpp"
 #include "protocols/websocket/messages.hpp"
@@ -19,6 +21,12 @@ constexpr std::size_t under_way_max = 128, subscriptions_max = 256, notice_size_
 runtime::consistency consistency_of(const client_message& said) {
   return said.stale ? runtime::consistency::stale : runtime::consistency::linearizable;
 }
+
+/// A message and its trace. Only commands, reads and queries have one.
+struct traced_message : client_message {
+  runtime::caller from;
+  edge::request_span span;
+};
 
 class session final : public conversation {
  public:
@@ -39,11 +47,14 @@ class session final : public conversation {
   void on_message(std::string_view message, opcode of) override {
     if (of != opcode::text) return to_->close(close_code::unsupported_data, "bv.v1 messages must be text");
     node_.counted.messages.fetch_add(1, std::memory_order_relaxed);
-    client_message said;
+    traced_message said;
     const auto tape = schema::json_tape::parse(message);
     auto done = tape ? read_message(tape->root(), said) : failure(tape.error());
+    if (done) start_trace(said);
     if (done) done = act_on(said);
-    if (!done) refuse(said.id, done.error());
+    if (done) return;
+    said.span.end(done);
+    refuse(said.id, done.error());
   }
 
   bool busy() const override { return greeting_ || under_way_ >= under_way_max; }
@@ -63,12 +74,25 @@ class session final : public conversation {
     if (under_way_ > 0) return;
     const auto within = static_cast<std::uint64_t>(node_.how.return_within.count());
     to_->send(message_head("bye", {}) + R"(,"returnAfterMs":)" +
-              std::to_string(hash64(traced_by_.trace) % (within + 1)) + '}');
+              std::to_string(hash64(edge::random_bytes(sizeof(std::uint64_t))) % (within + 1)) + '}');
     to_->close(close_code::going_away, "the node is stopping");
   }
 
  private:
-  result<void> act_on(const client_message& said) {
+  void start_trace(traced_message& said) const {
+    using kind = client_message::kind;
+    if (said.is != kind::command && said.is != kind::get && said.is != kind::query) return;
+    const bool has_parent = parse_traceparent(said.traceparent).has_value();
+    said.from.correlation = traced_by_.correlation;
+    said.span = edge::request_span(door_.entities().tracing(),
+                                   has_parent ? said.traceparent : std::string_view(traced_by_.trace), said.from);
+    said.span.describe_call("websocket", "bv.v1", said.type);
+    if (who_) said.span.set_caller(*who_);
+    // Every response starts with the JSON of the ID, so this member follows it in results and in errors.
+    if (has_parent && !said.id.empty()) schema::append_json_string(said.id += R"(,"traceparent":)", said.from.trace);
+  }
+
+  result<void> act_on(const traced_message& said) {
     using kind = client_message::kind;
     if (leaving_) return failure(error_kind::unavailable, "stopping", "the node is stopping; nothing was done");
     if (!who_ && said.is != kind::hello && said.is != kind::ping)
@@ -97,11 +121,14 @@ class session final : public conversation {
 
   /// A handler for the door, which any thread may call: `then(id, T)` runs on the connection's, if that is still there.
   template <class T, class Then>
-  std::function<void(result<T>)> answered_by(const client_message& said, Then then) {
+  std::function<void(result<T>)> answered_by(const traced_message& said, Then then) {
     ++under_way_;
     edge::call_note note{said.type, std::string(said.entity.empty() ? said.name : said.entity),
-                         said.correlation.empty() ? traced_by_.correlation : std::string(said.correlation)};
-    return [this, to = to_, id = said.id, note = std::move(note), then = std::move(then)](result<T> outcome) mutable {
+                         said.correlation.empty() ? traced_by_.correlation : std::string(said.correlation),
+                         said.from.trace};
+    return [this, to = to_, id = said.id, span = said.span, note = std::move(note),
+            then = std::move(then)](result<T> outcome) mutable {
+      span.end(outcome);
       to->post(
           [this, id = std::move(id), note = std::move(note), then = std::move(then), outcome = std::move(outcome)] {
             const result<void> told = then(id, outcome);
@@ -125,7 +152,7 @@ class session final : public conversation {
     to_->send(text += "}}");
   }
 
-  result<void> hello(const client_message& said) {
+  result<void> hello(const traced_message& said) {
     if (!said.user.empty()) BV_TRY(edge::believed_principal(said.user, "user"));
     const edge::credential shown{.wire = wire_name, .user = said.user, .token = said.token, .address = address_};
     if (const auto known = door_.callers().identify(shown); !edge::credentials::takes_time(known))
@@ -153,7 +180,7 @@ class session final : public conversation {
     return {};
   }
 
-  result<void> command(const client_message& said) {
+  result<void> command(const traced_message& said) {
     const auto& member = *schema::first_child(*said.command);
     edge::named_command named{
         said.entity, member.key, member.of == schema::json_node::type::null ? nullptr : &member, {}, who_->tenant()};
@@ -164,7 +191,7 @@ class session final : public conversation {
     BV_ASSIGN(auto taken, edge::take_in(std::move(named), door_.contracts(), who_->principal()));
     auto request = std::move(taken.request);
     request.expected_version = said.version;
-    request.from = traced_by_;
+    request.from = said.from;
     if (!said.correlation.empty()) request.from.correlation = said.correlation;
     auto tell = [this, of = taken.contract, entity = std::move(taken.entity), made = std::move(taken.made)](
                     std::string_view id, const result<runtime::receipt>& told) -> result<void> {
@@ -180,7 +207,7 @@ class session final : public conversation {
     return {};
   }
 
-  result<void> get(const client_message& said) {
+  result<void> get(const traced_message& said) {
     BV_ASSIGN(const auto entity, door_.contracts().entity(said.entity, who_->tenant()));
     const auto tell = [this, entity](std::string_view id, const result<runtime::entity_view>& seen) -> result<void> {
       if (!seen) return failure(seen.error());
@@ -196,7 +223,7 @@ class session final : public conversation {
     return {};
   }
 
-  result<void> query(const client_message& said) {
+  result<void> query(const traced_message& said) {
     BV_ASSIGN(const auto* const which, door_.find_query(said.name));
     schema::message_draft draft(which->parameters());
     if (said.parameters) draft.set_body(*said.parameters);
@@ -212,7 +239,7 @@ class session final : public conversation {
     return {};
   }
 
-  result<void> subscribe(const client_message& said) {
+  result<void> subscribe(const traced_message& said) {
     std::erase_if(subscriptions_, [](const auto& one) { return one.second->ended(); });
     if (subscriptions_.contains(said.id))
       return failure(error_kind::conflict, "id_in_use",
@@ -236,7 +263,7 @@ class session final : public conversation {
     return {};
   }
 
-  result<void> notify(const client_message& said) {
+  result<void> notify(const traced_message& said) {
     BV_ASSIGN(const auto entity, door_.contracts().entity(said.entity, who_->tenant()));
     if (said.name.size() + said.data.size() > notice_size_bytes_max)
       return failure(error_kind::too_large, "notice_too_large", "name and data must not exceed 1,024 bytes");

@@ -106,6 +106,7 @@ void command_sender::settle(entity_queue& queue, timestamp now, std::vector<sett
     const bool is_duplicate =
         outcome ? outcome->repeated
                 : first.command.id_from != id_source::sender && outcome.error().code == "command_id_reused";
+    first.command.span.end(outcome || is_duplicate ? nullptr : &outcome.error());
     if (!first.revoked)
       settled.push_back({std::move(first.original),
                          outcome || is_duplicate ? std::nullopt : std::optional(outcome.error()), is_duplicate});

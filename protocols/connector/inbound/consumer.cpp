@@ -7,6 +7,7 @@
 #include "base/mutation.hpp"
 #include "protocols/connector/inbound/command_sender.hpp"
 #include "protocols/connector/inbound/offset_tracker.hpp"
+#include "protocols/connector/inbound/record_format.hpp"
 #include "protocols/connector/registry.hpp"
 
 namespace bv::connector::inbound {
@@ -63,7 +64,23 @@ struct consumer::state {
     if (received.body.size() > options.body_size_bytes_max)
       return failure(error_kind::too_large, "record_too_large",
                      "a record's body has at most " + std::to_string(options.body_size_bytes_max) + " bytes");
-    return command_of(received, connector, entities.contracts(), random);
+    return command_of(received, connector, entities.contracts(), random, entities.tracing());
+  }
+
+  void describe_span(const edge::request_span& traced) const {
+    auto* const span = traced.get();
+    if (!span) return;
+    traced.describe_message(options.messaging_system, options.destination);
+    span->set_text(runtime::span_key::tenant, connector.tenant);
+    span->set_text(runtime::span_key::user_id, connector.principal);
+  }
+
+  /// A record that is no command still shows in its producer's trace.
+  void trace_invalid(const record& received, const error& reason) const {
+    runtime::caller from;
+    const edge::request_span span(entities.tracing(), traceparent_header(received), from, runtime::span_kind::consumer);
+    describe_span(span);
+    span.end(&reason);
   }
 
   void reject(record original, error reason) {
@@ -114,7 +131,11 @@ void consumer::add(record received) {
   state_->held_size_bytes += size_bytes_of(received);
   ++state_->totals.received;
   auto command = state_->parse(received);
-  if (!command) return state_->reject(std::move(received), std::move(command).error());
+  if (!command) {
+    state_->trace_invalid(received, command.error());
+    return state_->reject(std::move(received), std::move(command).error());
+  }
+  state_->describe_span(command->span);
   if (command->id_from == id_source::random) ++state_->totals.without_id;
   state_->sender.add(std::move(received), *std::move(command));
 }

@@ -34,6 +34,7 @@ struct consumer_options {
   /// Asks for a turn(). It is called on any thread, at most once between two turns and never after the consumer has
   /// been destroyed. It must not block or call the consumer.
   std::function<void()> wake = {};
+  std::string messaging_system = {}, destination = {};  ///< for spans: "kafka", and the topic if there is only one
 
   std::size_t held_size_bytes_max = std::size_t{32} << 20;  ///< of records that are neither committed nor stored
   std::size_t body_size_bytes_max = std::size_t{1} << 20;   ///< a larger record is a dead letter

@@ -11,7 +11,7 @@
 #include "protocols/edge/intake.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/schema/foreign/tape_builder.hpp"
-#include "protocols/schema/json/envelope.hpp"
+#include "protocols/schema/json/json.hpp"
 #include "protocols/schema/personal.hpp"
 
 namespace bv::connector::inbound {
@@ -106,20 +106,6 @@ result<std::pair<std::string, id_source>> command_id_of(const record& received, 
   return std::pair(prefix + id_of_record(received, content), id_source::record);
 }
 
-/// Continues the producer's trace in a new span. Headers that are malformed count as absent.
-runtime::caller trace_of(const record_content& content, runtime::random_source& random) {
-  constexpr std::size_t traceparent_size = 55, span_start = 36, span_size = 16;
-  runtime::caller from;
-  const auto given = content.traceparent;
-  if (given.size() == traceparent_size && given.starts_with("00-") && !schema::trace_id_of(given).empty())
-    from.trace = given;
-  else
-    from.trace.append("00-").append(random_hex_digits(random)).append("-0000000000000000-01");
-  from.trace.replace(span_start, span_size, random_hex_digits(random), 0, span_size);
-  from.correlation = edge::is_correlation(content.correlation) ? content.correlation : schema::trace_id_of(from.trace);
-  return from;
-}
-
 /// A zero byte and a big-endian 32-bit ID. Its first byte is zero in practice, unlike the second byte of UTF-16 text.
 bool has_schema_registry_prefix(std::string_view body) {
   constexpr std::size_t prefix_size_bytes = 5;
@@ -129,7 +115,8 @@ bool has_schema_registry_prefix(std::string_view body) {
 }  // namespace
 
 result<record_command> command_of(const record& received, const settings& connector,
-                                  const edge::contract_book& contracts, runtime::random_source& random) {
+                                  const edge::contract_book& contracts, runtime::random_source& random,
+                                  runtime::tracer& tracer) {
   if (has_schema_registry_prefix(received.body))
     return failure(error_kind::invalid, "malformed_json",
                    "the body starts with a schema ID, as in Confluent's wire format; send plain JSON");
@@ -152,11 +139,13 @@ result<record_command> command_of(const record& received, const settings& connec
   const auto* const payload = fields.size() > 0 ? &fields.root() : nullptr;
   BV_ASSIGN(auto taken,
             edge::take_in({content.entity, name, payload, id.first, connector.tenant}, contracts, connector.principal));
-  taken.request.from = trace_of(content, random);
+  if (edge::is_correlation(content.correlation)) taken.request.from.correlation = content.correlation;
+  edge::request_span span(tracer, content.traceparent, taken.request.from, runtime::span_kind::consumer);
   taken.request.expected_version = content.expected_version;
   taken.request.rejection_is_final = true;
   const auto id_from = taken.request.command_id == id.first ? id.second : id_source::sender;
-  return record_command{std::move(taken.request), id_from, command && schema::has_personal(*command->parameters)};
+  return record_command{std::move(taken.request), id_from, command && schema::has_personal(*command->parameters),
+                        std::move(span)};
 }
 
 }  // namespace bv::connector::inbound

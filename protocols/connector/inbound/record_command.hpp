@@ -7,6 +7,7 @@
 #include "protocols/connector/inbound/record.hpp"
 #include "protocols/connector/inbound/settings.hpp"
 #include "protocols/edge/contract_book.hpp"
+#include "protocols/edge/tracing/request_span.hpp"
 
 namespace bv::connector::inbound {
 
@@ -22,10 +23,12 @@ struct record_command {
   id_source id_from = id_source::record;
   /// The gateway chooses the key for personal fields by the entity's owner, which an earlier command may set.
   bool has_personal_fields = false;
+  edge::request_span span = {};  ///< continues the producer's trace; it has no name yet
 };
 
 /// Errors: those of json_tape::parse(), read_content() and edge::take_in(); `bad_idempotency_key`.
 result<record_command> command_of(const record& received, const settings& connector,
-                                  const edge::contract_book& contracts, runtime::random_source& random);
+                                  const edge::contract_book& contracts, runtime::random_source& random,
+                                  runtime::tracer& tracer);
 
 }  // namespace bv::connector::inbound

@@ -208,11 +208,15 @@ result<void> read_body(const record& received, const json_node* body, const sett
 result<record_content> read_content(const record& received, const json_node* body, const settings& connector) {
   record_content content;
   content.idempotency_key = find_header(received, "idempotency-key");
-  content.traceparent = find_header(received, "traceparent").value_or("");
+  content.traceparent = traceparent_header(received);
   content.correlation =
       find_header(received, "correlation-id").value_or(find_header(received, "x-correlation-id").value_or(""));
   BV_TRY(read_body(received, body, connector, content));
   return content;
+}
+
+std::string_view traceparent_header(const record& received) {
+  return find_header(received, "traceparent").value_or("");
 }
 
 }  // namespace bv::connector::inbound

@@ -27,4 +27,7 @@ struct record_content {
 /// `bad_correlation_id`, `wrong_type`, `missing_field`, `unknown_field`, `duplicate_field`, `conflicting_field`.
 result<record_content> read_content(const record& received, const schema::json_node* body, const settings& connector);
 
+/// Empty if the record has none.
+std::string_view traceparent_header(const record& received);
+
 }  // namespace bv::connector::inbound

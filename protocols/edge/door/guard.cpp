@@ -41,7 +41,8 @@ guard::parts::parts(runtime::gateway& to, std::vector<const schema::aggregate_co
       now(how.now),
       with(how.with),
       members(std::move(how.members)),
-      signals(std::move(how.signals)) {
+      signals(std::move(how.signals)),
+      tracing(how.tracer ? *how.tracer : disabled_tracer) {
   for (const auto* contract : contracts.all()) {
     auto& type = types.emplace_back(known_type{contract});
     for (const auto& command : contract->commands()) {
@@ -238,6 +239,7 @@ guard::guard(runtime::gateway& behind, std::vector<const schema::aggregate_contr
 
 const credentials& guard::callers() const { return parts_->callers; }
 const contract_book& guard::contracts() const { return parts_->contracts; }
+runtime::tracer& guard::tracing() const { return parts_->tracing; }
 const throttle* guard::limits() const { return parts_->with.limits.get(); }
 
 result<verdict> guard::allows(const caller& who, const element& what, const entity_key* entity,

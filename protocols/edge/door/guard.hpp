@@ -12,6 +12,10 @@
 #include "protocols/edge/door/shares.hpp"
 #include "protocols/edge/rights/authorize.hpp"
 
+namespace bv::runtime {
+class tracer;
+}
+
 namespace bv::edge {
 
 class member_index;
@@ -27,6 +31,7 @@ struct guard_options {
   checks with = {};
   std::shared_ptr<const member_index> members = {};  ///< null: nobody is a member of anything
   std::shared_ptr<signal_exchange> signals = {};     ///< null: signals are checked, then dropped
+  runtime::tracer* tracer = nullptr;  ///< the node's; null: nothing is recorded, and trace IDs repeat in every process
 };
 
 /// Whether somebody may do something, and why.
@@ -59,6 +64,8 @@ class guard {
 
   [[nodiscard]] const credentials& callers() const;
   [[nodiscard]] const contract_book& contracts() const;
+  /// Protocols start the span of each request with it.
+  [[nodiscard]] runtime::tracer& tracing() const;
 
   /// Of `request.from` only trace and correlation count. The receipt says where that can be read which the command has
   /// made, and is told when it can be, if a saga makes it. Errors also: `malformed_message`, `unknown_member`; `bad_id`,

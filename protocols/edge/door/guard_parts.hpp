@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/runtime/shard_of.hpp"
+#include "actors/runtime/tracing/tracer.hpp"
 #include "protocols/edge/door/bulkhead.hpp"
 #include "protocols/edge/door/guard.hpp"
 #include "protocols/edge/door/places.hpp"
@@ -43,6 +44,9 @@ struct guard::parts : std::enable_shared_from_this<parts> {
   const checks with;
   const std::shared_ptr<const member_index> members;
   const std::shared_ptr<signal_exchange> signals;
+  const runtime::system_clock system_time{};
+  runtime::tracer disabled_tracer{system_time};
+  runtime::tracer& tracing;
   std::vector<known_type> types;
   std::deque<bulkhead> shards;
 

@@ -39,6 +39,11 @@ struct plan {
   inputs values = {};
 };
 
+/// "query", "mutation" or "subscription".
+inline std::string_view operation_type(const plan& whole) {
+  return whole.is == purpose::query ? "query" : whole.is == purpose::mutation ? "mutation" : "subscription";
+}
+
 /// Which operation of a document, with what.
 struct operation_wish {
   std::string_view name = {};

@@ -79,7 +79,9 @@ class dialog_reader {
 
 http::response refusal_in(form as, const error& why) {
   auto answer = head_for(as, true);
-  auto last = ending(as, status::of(why));
+  const auto outcome = status::of(why);
+  answer.grpc_status = static_cast<std::uint8_t>(outcome.is);
+  auto last = ending(as, outcome);
   answer.body = std::move(last.body);
   add_lines(answer, last.trailers);  // "Trailers-Only"
   if (runtime::is_repeated(why)) answer.add("idempotent-replayed", "true");
@@ -113,6 +115,7 @@ void call::send(std::function<result<outcome>()> make) const {
     if (packed) whole.add("grpc-encoding", "gzip");
     if (made->how.is == code::ok)
       whole.body = packed ? frame(as, http::gzip(made->message), true) : frame(as, made->message);
+    whole.grpc_status = static_cast<std::uint8_t>(made->how.is);
     auto last = ending(as, made->how);
     whole.body += last.body;
     whole.trailers = std::move(last.trailers);

@@ -40,6 +40,13 @@ class method_endpoint final : public http::endpoint {
     return as ? refusal_in(*as, why) : endpoint::refusal(content_type, why, correlation);
   }
 
+  /// A route is "/SERVICE/METHOD".
+  void describe_span(const edge::request_span& span, std::string_view route) const override {
+    if (route.empty()) return span.describe_call("grpc", "_OTHER", "_OTHER");
+    const auto slash = route.rfind('/');
+    span.describe_call("grpc", route.substr(1, slash - 1), route.substr(slash + 1));
+  }
+
   void serve(const http::call& whole) const override {
     const auto as = form_of(whole.asked.headers.get("Content-Type"));
     if (!as)

@@ -72,11 +72,12 @@ struct response {
   std::shared_ptr<const std::string> shared_body;
   /// Instead of a body: an answer that goes on until its writer ends it.
   std::shared_ptr<stream> streamed;
-  upgrade goes_on_as;   ///< with status 101, to a request that is `upgradable`
-  bool close = false;   ///< close a connection of HTTP/1 after this answer
-  std::string etag;     ///< with its quotes, or empty
-  std::string code;     ///< of the error that it tells, or empty: for the log
-  bool failed = false;  ///< for the node's reasons, although its status does not say so
+  upgrade goes_on_as;                            ///< with status 101, to a request that is `upgradable`
+  bool close = false;                            ///< close a connection of HTTP/1 after this answer
+  std::string etag;                              ///< with its quotes, or empty
+  std::string code;                              ///< of the error that it tells, or empty: for the log
+  bool failed = false;                           ///< for the node's reasons, although its status does not say so
+  std::optional<std::uint8_t> grpc_status = {};  ///< of a gRPC call that ends with this response; for its span
   /// Fields behind the body, "name: value\r\n" each. HTTP/2 only.
   std::string trailers;
   /// Beside `streamed`: is given a body that follows, on the connection's thread. It must bound what it keeps.

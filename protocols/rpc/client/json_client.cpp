@@ -80,7 +80,7 @@ struct json_client::parts {
 
   /// Under `how.key`, also if that is empty. If it fails, `told` has all but the error.
   result<json_receipt> send(std::string_view entity, std::string_view command, std::string_view parameters,
-                            const json_send_options& how, json_problem& told) const;
+                            const json_send_options& how, json_problem& told, std::string_view traceparent = {}) const;
 };
 
 json_client::json_client(std::unique_ptr<parts> made) : parts_(std::move(made)) {}
@@ -105,7 +105,7 @@ result<std::unique_ptr<json_client>> json_client::connect(const std::string& add
 
 result<json_receipt> json_client::parts::send(std::string_view entity, std::string_view command,
                                               std::string_view parameters, const json_send_options& how,
-                                              json_problem& told) const {
+                                              json_problem& told, std::string_view traceparent) const {
   BV_ASSIGN(const auto to, find(entity));
   BV_ASSIGN(const auto* known, find_command(*to.contract, command));
   schema::message_draft draft(*to.contract, *known);
@@ -116,6 +116,7 @@ result<json_receipt> json_client::parts::send(std::string_view entity, std::stri
                                    .from = {},
                                    .deadline = {},
                                    .expected_version = how.if_version};
+  request.from.trace = traceparent;
   const auto names = edge::naming_of_client([&](std::string_view field) { return made_id(how.key, to.key, field); });
   BV_ASSIGN(const auto ids, edge::take_in(draft, *to.contract, *known, names, request));
   attempts tries(retry_for, how.stop);
@@ -131,9 +132,15 @@ result<json_receipt> json_client::parts::send(std::string_view entity, std::stri
 
 tl::expected<json_receipt, json_problem> json_client::send(std::string_view entity, std::string_view command,
                                                            std::string_view parameters, const json_send_options& how) {
+  return send(entity, command, parameters, how, {});
+}
+
+tl::expected<json_receipt, json_problem> json_client::send(std::string_view entity, std::string_view command,
+                                                           std::string_view parameters, const json_send_options& how,
+                                                           std::string_view traceparent) {
   json_problem told;
   told.key = how.key.empty() ? fresh_key() : how.key;
-  auto done = parts_->send(entity, command, parameters, {told.key, how.if_version, how.stop}, told);
+  auto done = parts_->send(entity, command, parameters, {told.key, how.if_version, how.stop}, told, traceparent);
   if (done) return *std::move(done);
   static_cast<error&>(told) = std::move(done).error();
   return tl::unexpected<json_problem>(std::move(told));

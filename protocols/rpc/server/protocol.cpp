@@ -19,6 +19,7 @@ class service final : public edge::service {
   result<void> serve(edge::door& in) override {
     const auto& chosen = around_.config.of<settings>();
     server_options how{.places = {}, .node_name = in.node_name(), .bounds = {}, .watch = around_.watch};
+    how.tracer = &in.entities().tracing();
     const auto shown = chosen.certificate.empty() && !chosen.insecure ? around_.config.of<tls::settings>()
                                                                       : tls::settings{chosen.certificate, chosen.key};
     if (chosen.enabled) how.places.push_back({to_text(chosen.listen), shown.certificate, shown.key, chosen.insecure});

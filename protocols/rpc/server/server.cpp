@@ -231,7 +231,8 @@ result<std::unique_ptr<server>> server::start(server_options how, node_client& c
   }
   write(contracts.aggregates(), contracts.queries(), made->contracts.initRoot<wire::Contracts>());
   made->node.emplace(served_node{made->loop, made->client_for, made->how.bounds, made->counted, made->how.node_name,
-                                 made->contracts.getRoot<wire::Contracts>().asReader(), made->how.watch});
+                                 made->contracts.getRoot<wire::Contracts>().asReader(), made->how.watch,
+                                 made->how.tracer});
   made->loop.run([&] { made->on_loop = std::make_unique<parts::inside>(*made); });
   return std::unique_ptr<server>(new server(std::move(made)));
 }

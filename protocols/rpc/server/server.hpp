@@ -13,6 +13,10 @@
 #include "protocols/rpc/server/counters.hpp"
 #include "protocols/rpc/server/limits.hpp"
 
+namespace bv::runtime {
+class tracer;
+}
+
 namespace bv::rpc {
 
 /// A place where the server listens.
@@ -28,6 +32,7 @@ struct server_options {
   std::string node_name = "node";
   limits bounds;
   edge::server_watch* watch = nullptr;  ///< null: nobody is told; else it must outlive the server
+  runtime::tracer* tracer = nullptr;    ///< null: a client's traceparent is passed on unchanged
 };
 
 /// Serves a node to programs, as rpc.capnp says. One thread of its own.

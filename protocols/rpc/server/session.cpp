@@ -1,13 +1,15 @@
 #include "protocols/rpc/server/session.hpp"
 
 #include <algorithm>
+#include <type_traits>
 
+#include "actors/runtime/tracing/tracer.hpp"
 #include "protocols/edge/call_note.hpp"
 #include "protocols/edge/principal.hpp"
+#include "protocols/edge/tracing/request_span.hpp"
 #include "protocols/rpc/server/event_sender.hpp"
 #include "protocols/rpc/wall_clock.hpp"
 #include "protocols/rpc/wire_values.hpp"
-#include "protocols/schema/json/envelope.hpp"
 
 namespace bv::rpc {
 namespace {
@@ -18,8 +20,7 @@ result<runtime::command_request> with_sound_caller(runtime::command_request requ
   if (!from.principal.empty()) BV_TRY(edge::believed_principal(from.principal, "principal"));
   if (!from.correlation.empty()) BV_TRY(edge::check_correlation(from.correlation, "correlation"));
   // One that is malformed counts as not given, as its specification wants.
-  constexpr std::size_t traceparent_size = 55;
-  if (from.trace.size() != traceparent_size || schema::trace_id_of(from.trace).empty()) from.trace.clear();
+  if (!parse_traceparent(from.trace)) from.trace.clear();
   return request;
 }
 
@@ -56,7 +57,6 @@ class session final : public wire::Node::Server {
     auto request = read(context.getParams().getCommand(), wall_clock()).and_then(with_sound_caller);
     context.releaseParams();
     edge::call_note note{"ask", request ? request->entity.text() : ""};
-    if (request) note.correlation = request->from.correlation;
     return answer<runtime::receipt>(
         context, std::move(note), std::move(request),
         [this](auto& asked, auto handler) { client_->entities().ask(std::move(asked), std::move(handler)); },
@@ -144,6 +144,26 @@ class session final : public wire::Node::Server {
         [](Context& to, const auto& got) { write(got, to.getResults().initAnswer()); });
   }
 
+  /// Without tracing, a command that has no traceparent gets none. Only commands carry one in rpc.capnp.
+  template <class Request>
+  edge::request_span start_span(edge::call_note& note, result<Request>& request) const {
+    runtime::caller untraced;
+    auto* from = &untraced;
+    std::string_view tenant;
+    if constexpr (std::is_same_v<Request, runtime::command_request>) {
+      if (request) from = &request->from;
+      if (request) tenant = request->entity.tenant();
+    }
+    edge::request_span span;
+    if (node_.tracer && (node_.tracer->options().enabled || !from->trace.empty()))
+      span = edge::request_span(*node_.tracer, from->trace, *from);
+    span.describe_call("capnp", "Node", note.method);
+    if (auto* const recorded = span.get()) recorded->set_text(runtime::span_key::tenant, tenant);
+    note.correlation = from->correlation;
+    note.trace = from->trace;
+    return span;
+  }
+
   static error stopping() { return {error_kind::unavailable, "stopping", "the node is stopping", {}}; }
 
   [[nodiscard]] result<void> admit() const {
@@ -161,10 +181,12 @@ class session final : public wire::Node::Server {
   /// Admits, asks, and writes the answer when it has come. `request` is no value: the note beside it may be made of it.
   template <class T, class Context, class Request, class Ask, class Write>
   kj::Promise<void> answer(Context context, edge::call_note note, result<Request>&& request, Ask ask, Write write_to) {
+    const auto span = start_span(note, request);
     if (const auto admitted = admit(); request && !admitted) request = failure(admitted.error());
     if (!request) {
       ++node_.counted.calls_refused;
       const result<T> refused = failure(request.error());
+      span.end(refused);
       if (node_.watch) note.tell(*node_.watch, refused);
       write_to(context, refused);
       return kj::READY_NOW;
@@ -173,9 +195,10 @@ class session final : public wire::Node::Server {
     ++load_->calls;
     ++node_.calls_in_flight;
     return node_.loop.answer_of<T>([&](auto handler) { ask(*request, std::move(handler)); })
-        .then([this, context, write_to, note = std::move(note)](result<T> got) mutable {
+        .then([this, context, write_to, span, note = std::move(note)](result<T> got) mutable {
           --load_->calls;
           --node_.calls_in_flight;
+          span.end(got);
           if (node_.watch) note.tell(*node_.watch, got);
           write_to(context, got);
         });

@@ -21,6 +21,7 @@ struct served_node {
   std::string name;
   wire::Contracts::Reader contracts;
   edge::server_watch* watch = nullptr;  ///< null: nobody is told
+  runtime::tracer* tracer = nullptr;    ///< may be null
   bool stopping = false;                ///< new calls are refused
   std::size_t calls_in_flight = 0;
 };

@@ -44,6 +44,7 @@ result<void> running_node::parts::open_door() {
   edge::door_options how{.guarded = {.operators = config.auth.operators,
                                      .in_flight_per_shard_max = config.runtime.in_flight_per_shard_max,
                                      .each = config.door}};
+  how.guarded.tracer = &node->tracing();
   BV_TRY(protocols->equip(behind, how));
   door.emplace(std::move(behind), std::move(how));
   std::string forgotten;

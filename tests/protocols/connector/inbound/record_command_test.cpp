@@ -8,6 +8,7 @@
 
 #include "actors/domains/commerce/contracts/cart.hpp"
 #include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/runtime/tracing/tracer.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "protocols/schema/json/json_tape.hpp"
 #include "protocols/schema/sagas/saga.hpp"
@@ -23,8 +24,12 @@ struct record_parser {
   edge::contract_book contracts{{&commerce::inventory::contract::reflection(), &commerce::cart::contract::reflection(),
                                  &sagas::run::contract::reflection()}};
   runtime::random_source random{1};
+  runtime::system_clock time;
+  runtime::tracer tracer{time};
 
-  result<record_command> parse(const record& received) { return command_of(received, connector, contracts, random); }
+  result<record_command> parse(const record& received) {
+    return command_of(received, connector, contracts, random, tracer);
+  }
   std::string id_of(const record& received) { return parse(received).value().request.command_id; }
 
   /// The entity and the command, or the error's code.

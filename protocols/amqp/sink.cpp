@@ -183,7 +183,9 @@ connector::outgoing_declaration outgoing_connector(std::shared_ptr<broker> targe
           .limits = {.window_messages = unconfirmed_messages_max},
           .make_sink = [target, name](std::function<void()> wake) -> result<std::unique_ptr<connector::sink>> {
             return std::make_unique<publisher>(target, name, std::move(wake));
-          }};
+          },
+          .messaging_system = "rabbitmq",
+          .destination = sink.exchange};
 }
 
 }  // namespace bv::amqp

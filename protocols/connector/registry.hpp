@@ -17,6 +17,7 @@ struct outgoing_declaration {
   outgoing_settings settings;
   sink_limits limits;
   sink_factory make_sink;
+  std::string messaging_system = {}, destination = {};  ///< for spans: "kafka" and the topic
 };
 
 struct incoming_declaration {

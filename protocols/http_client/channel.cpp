@@ -21,6 +21,7 @@
 #include <utility>
 
 #include "protocols/http_client/answer_reader.hpp"
+#include "protocols/http_client/client_span.hpp"
 #include "protocols/http_client/connector.hpp"
 #include "protocols/local/socket_path.hpp"
 
@@ -53,7 +54,7 @@ std::vector<std::string> tunnel_targets_of(const address& server) {
 }
 
 /// Error `bad_request` if a text could end its line, and so add to the request.
-result<std::string> bytes_of(const request& what, const address& to) {
+result<std::string> bytes_of(const request& what, const address& to, const std::string& traceparent) {
   constexpr std::string_view line_ends{"\r\n\0", 3};
   bool sound = (what.method + what.target).find(' ') == std::string::npos;
   std::string text;
@@ -64,8 +65,12 @@ result<std::string> bytes_of(const request& what, const address& to) {
   add_line(what.method + " " + what.target + " HTTP/1.1");
   add_line("Host: " + host_field_of(to));
   for (const auto& [name, value] : what.headers) add_line(name + ": " + value);
-  const auto is_user_agent = [](const auto& header) { return ::strcasecmp(header.first.c_str(), "User-Agent") == 0; };
-  if (std::ranges::none_of(what.headers, is_user_agent)) add_line("User-Agent: " + user_agent());
+  const auto lacks = [&](const char* name) {
+    return std::ranges::none_of(what.headers,
+                                [&](const auto& header) { return ::strcasecmp(header.first.c_str(), name) == 0; });
+  };
+  if (lacks("User-Agent")) add_line("User-Agent: " + user_agent());
+  if (!traceparent.empty() && lacks("traceparent")) add_line("traceparent: " + traceparent);
   if (!what.json.empty() && !what.media_type.empty()) add_line("Content-Type: " + what.media_type);
   if (!what.json.empty() || what.method.starts_with('P'))
     add_line("Content-Length: " + std::to_string(what.json.size()));
@@ -108,7 +113,7 @@ class asio_channel final : public channel, public std::enable_shared_from_this<a
 
   void ask(const request& what, std::function<void(std::string_view)> on_line,
            std::function<void(result<answer>)> done) override {
-    auto text = bytes_of(what, to_);
+    auto text = bytes_of(what, to_, start_client_span(what, to_, done));
     if (!text) return asio::post(loop_, [done = std::move(done), why = text.error()] { done(failure(why)); });
     target_ = what.target;
     on_line_ = std::move(on_line);

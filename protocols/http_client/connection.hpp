@@ -7,7 +7,19 @@
 
 #include "protocols/http_client/client.hpp"
 
+namespace bv::runtime {
+class tracer;
+}
+
 namespace bv::http_client {
+
+/// The trace that a request belongs to. It becomes the header `traceparent`, unless the request has one of its own.
+struct trace_parent {
+  std::string traceparent = {};       ///< empty: the request is not traced
+  runtime::tracer* tracer = nullptr;  ///< records the client span, and must outlive the request; may be null
+  std::string tenant = {};
+  std::string event_id = {};  ///< of the event that the request delivers, if any
+};
 
 struct request {
   std::string method, target;  ///< "POST", a path with its query, already escaped
@@ -15,6 +27,7 @@ struct request {
   std::string json = {};                        ///< the body; empty: none
   std::string media_type = "application/json";  ///< if it is something else after all; empty: `headers` has it
   std::chrono::milliseconds within{};           ///< if not 0, it replaces both time limits of the options
+  trace_parent trace = {};
 };
 
 /// Requests one after the other over one connection. It is made when it is

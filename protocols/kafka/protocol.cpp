@@ -29,7 +29,9 @@ class kafka_service final : public edge::service {
                                             .target = "topic " + outgoing.topic,
                                             .settings = outgoing.common,
                                             .limits = {},
-                                            .make_sink = event_sinks(kafka, outgoing, options_for(name))}));
+                                            .make_sink = event_sinks(kafka, outgoing, options_for(name)),
+                                            .messaging_system = "kafka",
+                                            .destination = outgoing.topic}));
     for (const auto& entry : kafka.incoming)
       BV_TRY(incoming_.emplace_back(kafka, entry.first, options_for(entry.first)).declare(*node.connectors));
     return {};

@@ -56,14 +56,14 @@ http_client::request wire_request(const service_settings& service, const std::st
   std::ranges::for_each(service.headers, add);
   add({service.idempotency_header, sagas::http_idempotency_key(call.tenant, call.idempotency_key)});
   add({"Accept", "application/json, */*;q=0.8"});
-  if (!call.trace.empty()) add({"traceparent", call.trace});
   if (!request.body.empty()) add({"Content-Type", "application/json"});
 
   http_client::request wire{.method = request.method,
                             .target = base_path + request.path,
                             .json = request.body,
                             .media_type = {},
-                            .within = std::chrono::ceil<std::chrono::milliseconds>(call.attempt_timeout)};
+                            .within = std::chrono::ceil<std::chrono::milliseconds>(call.attempt_timeout),
+                            .trace = {call.trace, call.tracing, call.tenant}};
   wire.headers.reserve(headers.size());
   for (auto& header : headers) wire.headers.emplace_back(std::move(header.name), std::move(header.value));
   return wire;

@@ -61,7 +61,11 @@ result<bytes> client::perform(const sagas::service_request& call) const {
   BV_TRY(decode(call.body, instruction));
   BV_TRY(validate(instruction));
   const auto account = config_.shop + "/" + call.tenant + "/" + std::string(to_string(instruction.purpose));
-  const task work{instruction, account, account + "/" + instruction.payment_id, call.deadline};
+  const task work{instruction,
+                  account,
+                  account + "/" + instruction.payment_id,
+                  call.deadline,
+                  {call.trace, call.tracing, call.tenant}};
   if (!is_xml_text(work.reference) || !is_xml_text(instruction.token) || !is_xml_text(instruction.cursor))
     return failure(error_kind::conflict, "provider_refused", "XML cannot represent the payment's ID or token");
   switch (instruction.operation) {
@@ -77,14 +81,14 @@ result<bytes> client::perform(const sagas::service_request& call) const {
 }
 
 bool client::ping() const {
-  const auto response = invoke("Ping", {}, time_.now() + std::chrono::minutes{1});
+  const auto response = invoke("Ping", {}, time_.now() + std::chrono::minutes{1}, {});
   return response || is_decline(response.error());
 }
 
 result<bytes> client::authorize(const task& payment) const {
   auto fields = amount_fields(payment.reference, payment.instruction.amount);
   if (!payment.instruction.token.empty()) fields += write_field("CardToken", payment.instruction.token);
-  const auto response = invoke("Authorize", fields, payment.deadline);
+  const auto response = invoke("Authorize", fields, payment.deadline, payment.trace);
   if (response) {
     const auto code = common::beginning_of(response->value_of("AuthorizationCode"), authorization_code_size_max);
     if (code.empty()) return failure(unknown_outcome("the SOAP gateway's response has no AuthorizationCode"));
@@ -99,14 +103,15 @@ result<bytes> client::authorize(const task& payment) const {
 
 result<bytes> client::capture(const task& payment) const {
   const auto response =
-      invoke("Capture", amount_fields(payment.reference, payment.instruction.amount), payment.deadline);
+      invoke("Capture", amount_fields(payment.reference, payment.instruction.amount), payment.deadline, payment.trace);
   if (!response && is_decline(response.error()))
     return failure(error_kind::conflict, "authorization_gone", response.error().message);
   return response.map(empty_acknowledgement);
 }
 
 result<bytes> client::reverse(const task& payment) const {
-  return invoke("Reverse", write_field("Reference", payment.reference), payment.deadline).map(empty_acknowledgement);
+  return invoke("Reverse", write_field("Reference", payment.reference), payment.deadline, payment.trace)
+      .map(empty_acknowledgement);
 }
 
 result<bytes> client::refund(const task& payment) const {
@@ -118,7 +123,7 @@ result<bytes> client::refund(const task& payment) const {
   // It omits `attempt`: if staff retry a refund that was paid although it was reported as failed, it is not paid again.
   const auto key = to_hex(sha256(payment.reference + '\0' + instruction.reference)).substr(0, refund_reference_size);
   const auto fields = amount_fields(payment.reference, instruction.amount) + write_field("RefundReference", key);
-  if (const auto response = invoke("Refund", fields, payment.deadline); !response) {
+  if (const auto response = invoke("Refund", fields, payment.deadline, payment.trace); !response) {
     if (!is_decline(response.error())) return failure(response.error());
     acknowledgement.refund = processor::refund_outcome{processor::refund_status::failed, {}, response.error().context};
   }
@@ -128,7 +133,7 @@ result<bytes> client::refund(const task& payment) const {
 result<bytes> client::read_statement(const task& query) const {
   auto fields = write_field("Account", query.account) + write_field("Since", to_rfc3339(query.instruction.since));
   if (!query.instruction.cursor.empty()) fields += write_field("Cursor", query.instruction.cursor);
-  BV_ASSIGN(const auto response, invoke("Statement", fields, query.deadline));
+  BV_ASSIGN(const auto response, invoke("Statement", fields, query.deadline, query.trace));
   processor::statement page;
   page.next = response.value_of("NextCursor");
   const auto reference_prefix = query.account + "/";
@@ -151,7 +156,8 @@ result<std::string> client::read_password() const {
   return password;
 }
 
-result<xml_element> client::invoke(const std::string& operation, std::string_view fields, timestamp deadline) const {
+result<xml_element> client::invoke(const std::string& operation, std::string_view fields, timestamp deadline,
+                                   const http_client::trace_parent& trace) const {
   BV_ASSIGN(auto password, read_password());
   const auto now = time_.now();
   if (now >= deadline)
@@ -161,7 +167,8 @@ result<xml_element> client::invoke(const std::string& operation, std::string_vie
   http_client::request request{.method = "POST",
                                .target = {},
                                .json = write_envelope(config_.soap, token, write_group(operation, fields)),
-                               .media_type = content_type_of(config_.soap)};
+                               .media_type = content_type_of(config_.soap),
+                               .trace = trace};
   const auto action = '"' + action_of(operation) + '"';
   if (config_.soap == version::soap_1_1)
     request.headers.emplace_back("SOAPAction", action);

@@ -43,6 +43,7 @@ class client {
     const processor::instruction& instruction;
     std::string account, reference;
     timestamp deadline;
+    http_client::trace_parent trace;
   };
   result<bytes> authorize(const task& payment) const;
   result<bytes> capture(const task& payment) const;
@@ -51,7 +52,8 @@ class client {
   result<bytes> read_statement(const task& query) const;
 
   /// Sends one request, and returns what classify_response() makes of it.
-  result<xml_element> invoke(const std::string& operation, std::string_view fields, timestamp deadline) const;
+  result<xml_element> invoke(const std::string& operation, std::string_view fields, timestamp deadline,
+                             const http_client::trace_parent& trace) const;
   result<std::string> read_password() const;
   void update_problems(const std::string& operation, unsigned status, const result<xml_element>& response) const;
 

@@ -98,14 +98,16 @@ api::api(const config::values& chosen, key_status::listener on_key_problem)
       proxy_(chosen.of<http_client::outbound_settings>().proxy),
       pacer_(chosen_.requests_per_second) {}
 
-result<object> api::get(const std::string& path, const fields& query, const deadline_check& is_late) {
-  return ask({"GET", query.empty() ? path : path + "?" + encoded(query)}, is_late);
+result<object> api::get(const std::string& path, const fields& query, const deadline_check& is_late,
+                        const http_client::trace_parent& trace) {
+  return ask({.method = "GET", .target = query.empty() ? path : path + "?" + encoded(query), .trace = trace}, is_late);
 }
 
 result<object> api::post(const std::string& path, const fields& form, const std::string& idempotency_key,
-                         const deadline_check& is_late) {
+                         const deadline_check& is_late, const http_client::trace_parent& trace) {
   http_client::request what{"POST", path, {}, encoded(form), "application/x-www-form-urlencoded"};
   if (!idempotency_key.empty()) what.headers.emplace_back("Idempotency-Key", idempotency_key);
+  what.trace = trace;
   return ask(std::move(what), is_late);
 }
 
@@ -181,10 +183,12 @@ result<object> api::ask(http_client::request what, const deadline_check& is_late
   return outcome;
 }
 
-result<object> session::get(const std::string& path, const fields& query) { return api_.get(path, query, is_late_); }
+result<object> session::get(const std::string& path, const fields& query) {
+  return api_.get(path, query, is_late_, trace_);
+}
 
 result<object> session::post(const std::string& path, const fields& form, const std::string& idempotency_key) {
-  return api_.post(path, form, idempotency_key, is_late_);
+  return api_.post(path, form, idempotency_key, is_late_, trace_);
 }
 
 result<bool> session::walk(const std::string& path, fields query, int pages_max,

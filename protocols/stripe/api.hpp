@@ -34,9 +34,10 @@ class api {
   explicit api(const config::values& chosen, key_status::listener on_key_problem = {});
 
   /// Requests wait for the pacer. With `is_late`, one that gets a 429 is repeated until then (error `provider_slow`).
-  result<object> get(const std::string& path, const fields& query = {}, const deadline_check& is_late = {});
+  result<object> get(const std::string& path, const fields& query = {}, const deadline_check& is_late = {},
+                     const http_client::trace_parent& trace = {});
   result<object> post(const std::string& path, const fields& form = {}, const std::string& idempotency_key = {},
-                      const deadline_check& is_late = {});
+                      const deadline_check& is_late = {}, const http_client::trace_parent& trace = {});
 
   [[nodiscard]] const settings& chosen() const { return chosen_; }
   result<std::string> webhook_secret() { return read_secret(chosen_.webhook_secret); }
@@ -69,7 +70,8 @@ inline bool is_refusal(const error& why) { return why.kind == error_kind::confli
 /// One conversation with Stripe. No request begins once it is late: by then its saga may have taken it all back.
 class session {
  public:
-  session(api& with, std::function<bool()> is_late) : api_(with), is_late_(std::move(is_late)) {}
+  session(api& with, std::function<bool()> is_late, http_client::trace_parent trace = {})
+      : api_(with), is_late_(std::move(is_late)), trace_(std::move(trace)) {}
 
   result<object> get(const std::string& path, const fields& query = {});
   result<object> post(const std::string& path, const fields& form = {}, const std::string& idempotency_key = {});
@@ -82,6 +84,7 @@ class session {
  private:
   api& api_;
   std::function<bool()> is_late_;
+  http_client::trace_parent trace_;
 };
 
 /// "/v1/KIND/ID".

@@ -48,7 +48,8 @@ struct provider::parts {
     BV_TRY(validate(asked));
     // The last request must end before the call times out.
     const auto last_start = request.deadline - stripe.chosen().answer_within;
-    session talk(stripe, [&] { return stopping || time.now() >= last_start; });
+    session talk(stripe, [&] { return stopping || time.now() >= last_start; },
+                 {request.trace, request.tracing, request.tenant});
     const payment_name name{stripe.chosen().shop, request.tenant, std::string(to_string(asked.purpose)),
                             asked.payment_id};
     return carry_out({talk, intents, name, asked, return_origin(configured, request.tenant)});

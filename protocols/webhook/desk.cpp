@@ -124,8 +124,10 @@ result<void> desk::take_up(const runtime::entity_view& seen) {
 }
 
 void desk::send(const parcel& one) {
-  at_.client.send(url_, signer_.request(std::string(one.sent->id), std::string(one.sent->body), one.at),
-                  answer_to_courier([this, one](const result<http_client::answer>& came) {
+  const auto& event = *one.sent;
+  auto request = signer_.request(std::string(event.id), std::string(event.body), one.at);
+  request.trace = {std::string(event.traceparent), &at_.tracer, std::string(event.tenant), std::string(event.id)};
+  at_.client.send(url_, std::move(request), answer_to_courier([this, one](const result<http_client::answer>& came) {
                     const auto now = edge::machine_time();
                     ++(came && came->status / 100 == 2 ? at_.counted.delivered : at_.counted.failed);
                     if (courier_->answered(one, outcome_of(came, now), now)) ++at_.counted.given_up;

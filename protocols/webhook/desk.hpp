@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "actors/runtime/tracing/tracer.hpp"
 #include "protocols/connector/delivery/inbox.hpp"
 #include "protocols/edge/environment.hpp"
 #include "protocols/http_client/guarded_client.hpp"
@@ -26,6 +27,7 @@ struct workplace {
   connector::inbox& answers;
   decltype(edge::environment::warn) warn;
   maker_check check_maker;  ///< null: callers are not authenticated
+  runtime::tracer& tracer;
   tally counted = {};
 };
 

@@ -16,7 +16,7 @@ constexpr std::size_t of_a_node_max = 512, of_an_endpoint_max = 32;
 office::office(const office_host& host, std::function<void()> wake)
     : answers_(std::make_shared<connector::inbox>(std::move(wake))),
       client_(host.environment.config.of<http_client::outbound_settings>()),
-      place_{host.store, host.entities, client_, *answers_, host.environment.warn, host.check_maker},
+      place_{host.store, host.entities, client_, *answers_, host.environment.warn, host.check_maker, host.tracer},
       roster_(host.entities, host.store.log, host.list, *answers_),
       metrics_(host.metrics) {}
 

@@ -35,6 +35,7 @@ struct office_host {
   maker_check check_maker;
   const edge::environment& environment;
   delivery_metrics& metrics;
+  runtime::tracer& tracer;
 };
 
 /// A node's deliveries, with a desk for each endpoint whose shard it leads. All endpoints share one task, because

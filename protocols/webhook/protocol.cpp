@@ -42,8 +42,9 @@ class service final : public edge::service {
   result<void> serve(edge::door& in) override {
     door_ = &in;
     if (!list_) return {};
-    const office_host host{{*log_, in.contracts(), keys_},        *opened_, *list_,
-                           make_maker_check(in, current_rights_), around_,  metrics_};
+    const office_host host{
+        {*log_, in.contracts(), keys_}, *opened_, *list_, make_maker_check(in, current_rights_), around_, metrics_,
+        in.entities().tracing()};
     thread_.emplace(*log_, roster::interest(),
                     [&host](std::function<void()> wake) { return std::make_unique<office>(host, std::move(wake)); });
     return {};

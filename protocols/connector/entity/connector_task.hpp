@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "actors/runtime/gateway.hpp"
+#include "actors/runtime/tracing/tracer.hpp"
 #include "protocols/connector/delivery/event_source.hpp"
 
 namespace bv::connector {
@@ -19,6 +20,7 @@ struct connector_host {
   timestamp started_at;  ///< before the node accepted its first command
   /// Writes a line to the node's log. `problem` is null if it is not a warning.
   std::function<void(std::string_view message, const std::string& connector, const error* problem)> log;
+  runtime::tracer* tracer = nullptr;  ///< may be null
 };
 
 /// What a node has done for one connector since it started.

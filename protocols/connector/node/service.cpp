@@ -37,7 +37,8 @@ class connector_service final : public edge::service, public registry {
                                  {node.events, *contracts_, options.guarded.with.keys},
                                  node.name,
                                  started_at_,
-                                 std::bind_front(&connector_service::write_log, this)});
+                                 std::bind_front(&connector_service::write_log, this),
+                                 options.guarded.tracer});
     return {};
   }
 

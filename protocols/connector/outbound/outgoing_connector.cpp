@@ -152,10 +152,11 @@ void outgoing_connector::poll_sink(timestamp now) {
   auto status = sink_->poll(outcomes_);
   for (const auto& [sent, result, reason] : outcomes_) {
     ++(result == verdict::delivered ? figures_.delivered : figures_.failed);
+    const auto& event = spans_.finish(*sent, result);
     switch (result) {
-      case verdict::delivered: worker_->delivered(*sent); break;
-      case verdict::retry: worker_->failed(*sent, reason, now); break;
-      case verdict::rejected: worker_->rejected(*sent, reason, now); break;
+      case verdict::delivered: worker_->delivered(event); break;
+      case verdict::retry: worker_->failed(event, reason, now); break;
+      case verdict::rejected: worker_->rejected(event, reason, now); break;
     }
   }
   window_ = std::min(window_ + outcomes_.size(), declared_.limits.window_messages);
@@ -178,6 +179,7 @@ void outgoing_connector::send_batch(timestamp now) {
   if (worker_->in_flight() == 0) progress_at_ = now;
   batch_.clear();
   worker_->take(now, window_, batch_);
+  spans_.start(batch_);
   if (!batch_.empty()) sink_->send(batch_);
   const bool caught_up = worker_->in_flight() == 0 && worker_->sends_at(now) != now;
   if (caught_up || (recovering_since_ != timestamp{} && now >= recovering_since_ + recovered_after)) {
@@ -200,6 +202,7 @@ void outgoing_connector::fail_sink(error why, timestamp now) {
 void outgoing_connector::close_sink() {
   if (!sink_) return;
   sink_.reset();
+  spans_.abandon();
   recovering_since_ = {};
   worker_->rewind();
 }

@@ -5,6 +5,7 @@
 
 #include "protocols/connector/delivery/delivery_worker.hpp"
 #include "protocols/connector/entity/entity_link.hpp"
+#include "protocols/connector/outbound/producer_spans.hpp"
 #include "protocols/connector/registry.hpp"
 
 namespace bv::connector {
@@ -62,7 +63,8 @@ class outgoing_connector final : public connector_task {
   std::optional<error> trouble_;   ///< with reading the log
   timestamp trouble_until_;
 
-  std::unique_ptr<sink> sink_;  ///< after the worker, whose messages it may use until it is destroyed
+  producer_spans spans_{host_.tracer, declared_.messaging_system, declared_.destination};
+  std::unique_ptr<sink> sink_;  ///< after the worker and the spans, whose messages it may use until it is destroyed
   sink_state sink_state_ = sink_state::connecting;
   std::optional<error> sink_problem_;
   timestamp reconnect_at_, progress_at_, recovering_since_;

@@ -1,7 +1,7 @@
 # The delivery mechanism with both of its users, incoming records, and the parts of adapters that need no broker.
 connectors_test = executable('connectors_test', note_contract,
   'entity/entity_link_test.cpp', 'outbound/envelopes_test.cpp', 'outbound/outgoing_connector_test.cpp', '../webhook/courier/courier_test.cpp',
-  '../webhook/roster_test.cpp', 'inbound/consumer_test.cpp', 'inbound/record_command_test.cpp',
+  'outbound/producer_spans_test.cpp', '../webhook/roster_test.cpp', 'inbound/consumer_test.cpp', 'inbound/record_command_test.cpp',
   '../amqp/frames_test.cpp', '../amqp/topology_test.cpp',
   '../soap/client_test.cpp', '../soap/faults_test.cpp', '../soap/gateway_test.cpp', '../soap/xml_test.cpp',
   '../../../actors/domains/commerce/tests/sagas/shop_world.cpp',

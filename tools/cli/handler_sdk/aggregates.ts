@@ -13,6 +13,8 @@ export interface Context {
   commandId: string;
   /** A new integer below 2^53 for each call. */
   random: number;
+  /** The command's W3C trace context, if it has one. */
+  traceparent?: string;
 }
 
 type RemoteType = keyof RemoteAggregates;

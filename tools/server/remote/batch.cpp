@@ -264,6 +264,7 @@ result<void> batch::add(const handlers_contract& of, const runtime::remote_type:
   add_text(call, "now", to_rfc3339(question.now));
   add_text(call, "principal", question.principal);
   add_text(call, "commandId", question.command_id);
+  if (!question.trace.empty()) add_text(call, "traceparent", question.trace);
   end_call(call += '}', {&of, &of.whole->commands()[member.ordinal], wide});
   return {};
 }

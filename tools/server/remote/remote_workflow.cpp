@@ -298,6 +298,7 @@ class remote_session final : public sagas::workflow_session {
     out.open('{').text("op", "resume").text("tenant", run_.tenant()).text("saga", function_->saga);
     out.number("version", function_->version).text("run", run_.id()).number("iteration", state.iteration);
     if (state.owner) out.text("owner", *state.owner);
+    if (!state.trace.empty()) out.text("traceparent", state.trace);
     out.text("startedAt", to_rfc3339(sagas::workflow_time(state, 0)));
     out.raw("input", *static_cast<const std::string*>(input_.get())).raw("history", "[" + history_ + "]");
     const auto& context = function_->context;

@@ -116,8 +116,10 @@ result<void> send(rpc::node_client& node, const schema::aggregate_contract& cont
   for (const auto& one : command.parameters->fields())
     if (one.generated) draft.set_generated(one.name, "0123456789abcdef0123456789abcdef");
   BV_ASSIGN(const auto message, draft.finish());
-  return outcome_of(
-      [&](auto answer) { return node.entities().ask({.entity = entity, .command = message}, answer), nullptr; });
+  runtime::command_request request{.entity = entity, .command = message};
+  if (const auto* const traceparent = wish.if_contains("traceparent"))
+    request.from.trace = traceparent->as_string().c_str();
+  return outcome_of([&](auto answer) { return node.entities().ask(request, answer), nullptr; });
 }
 
 result<void> want(rpc::node_client& node, const json::object& wish) {

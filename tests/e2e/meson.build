@@ -91,7 +91,7 @@ subdir('mqtt')
 # What it walks, the node itself tells.
 contract_elements = executable('contract_elements', 'contract_elements.cpp', include_directories: root_inc, dependencies: [client_dep, typed_dep, boost_dep])
 foreach name, suites : {'door_test': ['e2e'], 'access_test': ['e2e', 'answers'], 'checked_walk_test': ['e2e', 'answers'],
-    'membership_test': ['e2e'], 'saga_signals_test': ['e2e', 'answers']}
+    'membership_test': ['e2e'], 'saga_signals_test': ['e2e', 'answers'], 'trace_propagation_test': ['e2e']}
   test('e2e ' + name, python, args: files(name + '.py'), suite: suites, depends: [bv, contract_elements],
     timeout: name == 'checked_walk_test' ? 1500 : 480,
     env: {'BV_BINARY': bv.full_path(), 'BV_CONTRACT_ELEMENTS': contract_elements.full_path(), 'PYTHONDONTWRITEBYTECODE': '1'})

@@ -16,6 +16,7 @@ from bv_node import ROOT, Node, binary, eventually, temporary_folder
 from fault_rounds import PRINCIPAL, cart_commands, cart_events, make_events
 from ports import free_ports
 from rabbitmq import PASSWORD, USER, RabbitMq, message_count, take
+from span_collector import SpanCollector, new_trace
 
 ADD_ITEM = json.dumps({"entity": "cart/ada", "command": "addItem", "payload": {"sku": "MUG-1"}}).encode()
 TRACE_ID = "4bf92f3577b34da6a3ce929d0e0e4736"
@@ -97,6 +98,17 @@ class connectors_test(unittest.TestCase):
         self.channel.exchange_declare(self.name, "topic", durable=True)
         self.channel.queue_declare(self.name, durable=True, arguments=arguments)
         self.channel.queue_bind(self.name, self.name, key)
+
+    def test_a_trace_passes_from_a_consumed_message_to_a_published_one(self) -> None:
+        collector, trace = self.enterContext(contextlib.closing(SpanCollector())), new_trace()
+        self.start(self.outgoing() + self.incoming() + collector.table)
+        self.await_consumers(1)
+        self.send(ADD_ITEM, message_id="traced", headers={"traceparent": trace.header})
+        (_, properties, _), = take(self.broker, self.name, 1)
+        consumer, producer = collector.entry_span(trace), collector.span_of(properties.headers["traceparent"])
+        self.assertEqual([(span["kind"], span["name"], span["tags"]["messaging.system"]) for span in (consumer, producer)],
+                         [("CONSUMER", f"process {self.inbox}", "rabbitmq"), ("PRODUCER", f"send {self.name}", "rabbitmq")])
+        collector.wait_for_path(producer, consumer)
 
     def test_the_example_pushes_events_and_takes_commands(self) -> None:
         example = (ROOT / "deploy/examples/amqp.toml").read_text()

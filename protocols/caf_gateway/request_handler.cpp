@@ -5,7 +5,7 @@
 #include "protocols/caf_gateway/limits.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/edge/principal.hpp"
-#include "protocols/edge/tracing/request_span.hpp"
+#include "protocols/edge/spans/request_span.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/schema/json/envelope.hpp"
 #include "protocols/schema/json/json_tape.hpp"

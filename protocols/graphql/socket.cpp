@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "protocols/edge/call_note.hpp"
-#include "protocols/edge/tracing/request_span.hpp"
+#include "protocols/edge/spans/request_span.hpp"
 #include "protocols/graphql/run/errors.hpp"
 #include "protocols/graphql/run/execution.hpp"
 #include "protocols/http/identity.hpp"

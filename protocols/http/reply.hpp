@@ -6,7 +6,7 @@
 #include <string>
 
 #include "protocols/edge/door/throttle.hpp"
-#include "protocols/edge/tracing/request_span.hpp"
+#include "protocols/edge/spans/request_span.hpp"
 #include "protocols/http/core/handler.hpp"
 
 namespace bv::http {

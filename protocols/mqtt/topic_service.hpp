@@ -9,7 +9,7 @@
 
 #include "actors/domains/mqtt/server/client_access.hpp"
 #include "protocols/edge/rights/caller.hpp"
-#include "protocols/edge/tracing/request_span.hpp"
+#include "protocols/edge/spans/request_span.hpp"
 
 namespace bv::mqtt {
 

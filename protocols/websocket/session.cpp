@@ -7,7 +7,7 @@
 #include "protocols/edge/call_note.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/edge/intake.hpp"
-#include "protocols/edge/tracing/request_span.hpp"
+#include "protocols/edge/spans/request_span.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/schema/json/envelope.hpp"
 #include "protocols/websocket/messages.hpp"

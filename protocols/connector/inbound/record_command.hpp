@@ -7,7 +7,7 @@
 #include "protocols/connector/inbound/record.hpp"
 #include "protocols/connector/inbound/settings.hpp"
 #include "protocols/edge/contract_book.hpp"
-#include "protocols/edge/tracing/request_span.hpp"
+#include "protocols/edge/spans/request_span.hpp"
 
 namespace bv::connector::inbound {
 

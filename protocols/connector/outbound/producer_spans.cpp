@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "protocols/edge/tracing/request_span.hpp"
+#include "protocols/edge/spans/request_span.hpp"
 
 namespace bv::connector {
 

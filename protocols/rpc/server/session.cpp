@@ -6,7 +6,7 @@
 #include "actors/runtime/tracing/tracer.hpp"
 #include "protocols/edge/call_note.hpp"
 #include "protocols/edge/principal.hpp"
-#include "protocols/edge/tracing/request_span.hpp"
+#include "protocols/edge/spans/request_span.hpp"
 #include "protocols/rpc/server/event_sender.hpp"
 #include "protocols/rpc/wall_clock.hpp"
 #include "protocols/rpc/wire_values.hpp"

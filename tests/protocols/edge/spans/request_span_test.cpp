@@ -1,4 +1,4 @@
-#include "protocols/edge/tracing/request_span.hpp"
+#include "protocols/edge/spans/request_span.hpp"
 
 #include <doctest/doctest.h>
 

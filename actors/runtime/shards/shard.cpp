@@ -70,8 +70,9 @@ void shard::deliver(admitted_command command) {
   const auto now = around_.time.now();
   note_hand_over(command, now);
   if (!command.facts_current && is_traced(around_.tracing, request))
-    trace_command(*around_.tracing, type_of(request.entity)->contract(), {command.admitted, id_, command.forwarded},
-                  command.request, command.answer);
+    trace_command(*around_.tracing, type_of(request.entity)->contract(),
+                  {command.admitted, id_, command.forwarded, &around_.measured.command_us}, command.request,
+                  command.answer);
   if (stopping_) return reply(command.answer, failure(stopping_error()), command.admitted);
   if (mutated("served-while-starting") && not_serving_ && around_.log.alone())
     command.facts_current = true;

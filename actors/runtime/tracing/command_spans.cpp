@@ -21,8 +21,8 @@ open_span start_command_span(tracer& tracing, const command_request& request, in
   return tracing.start_as(context, parent->span_id, std::move(name), kind);
 }
 
-void finish_with_answer(tracer& tracing, open_span started, receipt_handler& answer) {
-  answer = [&tracing, started = std::move(started), next = std::move(answer)](result<receipt> outcome) {
+void finish_with_answer(tracer& tracing, open_span started, receipt_handler& answer, histogram* latency_us = nullptr) {
+  answer = [&tracing, latency_us, started = std::move(started), next = std::move(answer)](result<receipt> outcome) {
     if (!outcome) {
       started->set_error(outcome.error());
     } else {
@@ -30,6 +30,10 @@ void finish_with_answer(tracer& tracing, open_span started, receipt_handler& ans
       if (outcome->repeated) started->set_flag("bv.command.repeated", true);
     }
     tracing.finish(started);
+    if (latency_us) {
+      const auto took = std::chrono::duration_cast<std::chrono::microseconds>(started->end - started->start);
+      latency_us->set_exemplar(static_cast<std::uint64_t>(took.count()), started->traceparent(), started->end);
+    }
     next(std::move(outcome));
   };
 }
@@ -58,7 +62,7 @@ void trace_command(tracer& tracing, const schema::aggregate_contract& contract, 
   started->set_text(span_key::user_id, signature::of(request.from.principal).principal);
   started->set_number("bv.shard", arrival.shard.value);
   request.from.trace = started->traceparent();
-  finish_with_answer(tracing, std::move(started), answer);
+  finish_with_answer(tracing, std::move(started), answer, arrival.latency_us);
 }
 
 void trace_commit(tracer& tracing, const command_request& request, receipt_handler& answer) {

@@ -10,6 +10,7 @@
 #pragma once
 
 #include "actors/runtime/gateway.hpp"
+#include "actors/runtime/metrics.hpp"
 #include "actors/runtime/tracing/tracer.hpp"
 
 namespace bv::schema {
@@ -27,7 +28,8 @@ inline bool is_traced(const tracer* tracing, const command_request& request) {
 struct command_arrival {
   timestamp admitted;
   storage::shard_id shard;
-  bool forwarded = false;  ///< it has passed trace_forwarding(), on this node or another
+  bool forwarded = false;           ///< it has passed trace_forwarding(), on this node or another
+  histogram* latency_us = nullptr;  ///< gets the span as an exemplar; may be null
 };
 
 /// `tracing` must outlive `answer`.

@@ -12,6 +12,7 @@ from xml.etree import ElementTree
 from bv_node import IS_SHORT, binary
 
 NAMES = ["journal", "encryption", "commands", "hot", "http", "access-http", "access-token", "access-policy", "live",
+         "tracing-all", "tracing-sampled",
          "websocket-commands", "websocket-fan-out", "websocket-memory", "websocket-tls-memory",
          "mqtt-qos0", "mqtt-qos1", "mqtt-memory", "mqtt-reconnect", "webhooks", "kafka",
          "graphql-catalogue", "graphql-product", "graphql-orders", "graphql-validate", "grpc-commands",

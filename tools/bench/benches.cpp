@@ -22,6 +22,8 @@ const std::vector<bench>& benches() {
       {"access-http", "add-to-cart over HTTP with a token on each request, rate limits and auditing", run_access_http},
       {"access-token", "tokens for a client, 32 connections", run_access_token},
       {"access-policy", "an authorization decision that evaluates 100 rules", run_access_policy},
+      {"tracing-sampled", "add-to-cart over HTTP, with 1% of the traces exported by OTLP", run_tracing_sampled},
+      {"tracing-all", "the same with every trace exported", run_tracing_all},
       {"live", "CPU of a node with 10,000 idle listeners and 100 events a second", run_live},
       {"websocket-commands", "add-to-cart over 64 WebSockets", run_websocket_commands},
       {"websocket-fan-out", "one event to 10,000 WebSockets", run_websocket_fan_out},

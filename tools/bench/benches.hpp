@@ -31,6 +31,8 @@ result<bench_result> run_http(const bench_options& options);
 result<bench_result> run_access_http(const bench_options& options);
 result<bench_result> run_access_token(const bench_options& options);
 result<bench_result> run_access_policy(const bench_options& options);
+result<bench_result> run_tracing_sampled(const bench_options& options);
+result<bench_result> run_tracing_all(const bench_options& options);
 result<bench_result> run_live(const bench_options& options);
 result<bench_result> run_websocket_commands(const bench_options& options);
 result<bench_result> run_websocket_fan_out(const bench_options& options);

@@ -11,7 +11,7 @@ bench_sources = files(
   'cluster_load_bench.cpp', 'cluster_transfer_bench.cpp', 'commands_bench.cpp', 'graphql_bench.cpp', 'hot_bench.cpp',
   'http_bench.cpp', 'journal_bench.cpp', 'latency_bench.cpp', 'live_bench.cpp', 'memory_bench.cpp',
   'recovery_bench.cpp', 'rpc_bench.cpp', 'script_bench.cpp', 'sim_bench.cpp', 'traces.cpp', 'transfers_bench.cpp',
-  'websocket_bench.cpp', 'workflow_bench.cpp',
+  'tracing_bench.cpp', 'websocket_bench.cpp', 'workflow_bench.cpp',
   'harness/bench_nodes.cpp', 'harness/bench_result.cpp', 'harness/client_pool.cpp', 'harness/closed_loop.cpp',
   'harness/failover_writers.cpp', 'harness/grpc_wire.cpp', 'harness/http_load.cpp', 'harness/log_tail.cpp',
   'harness/references.cpp', 'harness/web_socket.cpp',

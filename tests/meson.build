@@ -55,6 +55,7 @@ subdir('web')
 subdir('outside')
 subdir('deploy')
 subdir('observability')
+subdir('tracing')
 if get_option('b_sanitize').contains('address')
   subdir('fuzz')
 endif

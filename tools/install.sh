@@ -47,6 +47,14 @@ fetch_kubernetes_programs() {
   echo "micromamba is missing or could not install Kubernetes and OpenTofu: the tests that need them are skipped" >&2
 }
 
+# fetch_jaeger: the tracing system that tests/tracing exports to, in build-jaeger.
+fetch_jaeger() {
+  if command -v jaeger-all-in-one >/dev/null || [ -x build-jaeger/bin/jaeger-all-in-one ]; then return 0; fi
+  command -v micromamba >/dev/null &&
+    timeout 600 micromamba create -y -q -p "$PWD/build-jaeger" -c conda-forge jaeger-all-in-one=1.31.0 >/dev/null && return 0
+  echo "micromamba is missing or could not install Jaeger: the test that needs it is skipped" >&2
+}
+
 # fetch_k6: the load generator of tools/load, in build-k6.
 fetch_k6() {
   if command -v k6 >/dev/null || [ -x build-k6/bin/k6 ]; then return 0; fi

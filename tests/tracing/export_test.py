@@ -1,0 +1,134 @@
+"""How a node treats its collector, and the path from a latency bucket to a trace and to its log lines."""
+# covers: protocols/tracing/exporter.cpp
+import json
+import re
+import threading
+import unittest
+import uuid
+from pathlib import Path
+
+from bv_node import Node, eventually, temporary_folder
+from collector import Collector, Export, Response
+from ports import free_ports
+
+PARENT_ID = "00f067aa0ba902b7"
+OPENMETRICS = {"Accept": "application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5,*/*;q=0.1"}
+
+
+def metric(node: Node, name: str) -> float:
+    """The sum over the labels of `bv_tracing_NAME`."""
+    values = re.findall(rf"^bv_tracing_{name}(?:{{.*}})? (\S+)$", node.request("GET", "/metrics").body.decode(), re.M)
+    assert values, name
+    return sum(map(float, values))
+
+
+class ExportTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.folder = Path(self.enterContext(temporary_folder()))
+
+    def start_collector(self, port: int = 0) -> Collector:
+        collector = Collector(port)
+        self.addCleanup(collector.close)
+        return collector
+
+    def start_node(self, **settings: object) -> Node:
+        """It records only the traces that a test marks as sampled."""
+        node = Node(self.folder, {"BV_NODE_SAMPLE_DATA": "false", "BV_TRACING_INTERVAL_MS": 20, "BV_TRACING_SAMPLE_RATIO": 0, **settings})
+        self.addCleanup(node.close)
+        node.start()
+        return node
+
+    def send_command(self, node: Node, flags: str = "01") -> str:
+        """Returns the trace ID."""
+        trace_id = uuid.uuid4().hex
+        response = node.request("POST", "/api/wallets", {"currency": "USD"}, f"user-{trace_id}",
+                                headers={"traceparent": f"00-{trace_id}-{PARENT_ID}-{flags}", "X-Correlation-Id": "visit-1"})
+        self.assertTrue(response.ok, response.body)
+        return trace_id
+
+    def test_standard_variables_configure_otlp_and_rejected_spans_are_counted(self) -> None:
+        collector = self.start_collector()
+        collector.respond = lambda _: Response(body=b"\x0a\x07\x08\x01\x12\x03old" if len(collector.exports) == 1 else b"")
+        node = self.start_node(OTEL_EXPORTER_OTLP_ENDPOINT=collector.url + "/otel", OTEL_EXPORTER_OTLP_COMPRESSION="gzip",
+                               OTEL_EXPORTER_OTLP_HEADERS="authorization=Bearer%20hunter2,x-team=a", OTEL_SERVICE_NAME="gift-shop",
+                               OTEL_BSP_MAX_QUEUE_SIZE="many")
+        trace_id = self.send_command(node)
+        rejection = eventually("the rejection is logged", lambda: node.log_line("the collector rejected some spans"))
+        self.assertEqual((rejection["reason"], metric(node, "spans_failed_total")), ("old", 1))
+        export = collector.exports[0]
+        self.assertEqual(export.path, "/otel/v1/traces")
+        expected = {"content-type": "application/x-protobuf", "content-encoding": "gzip", "authorization": "Bearer hunter2", "x-team": "a"}
+        self.assertLessEqual(expected.items(), export.headers.items())
+        self.assertIn(bytes.fromhex(trace_id), export.body)
+        self.assertIn(b"gift-shop", export.body)
+        self.assertEqual(node.log_line("ignoring an environment variable")["variable"], "OTEL_BSP_MAX_QUEUE_SIZE")
+        self.assertNotIn("hunter2", node.log)
+
+    def test_a_batch_is_retried_after_503_but_not_after_400(self) -> None:
+        collector = self.start_collector()
+        responses = [Response(503, {"Retry-After": "1"}), Response(400)]
+        collector.respond = lambda _: responses.pop(0) if responses else Response(202)
+        node = self.start_node(BV_TRACING_ZIPKIN_ENDPOINT=collector.url, BV_TRACING_BATCH_SPANS_MAX=1)
+        self.send_command(node)
+        eventually("the next batch is accepted", lambda: metric(node, "spans_exported_total") > 0)
+        first, second, third = collector.exports[:3]
+        self.assertEqual((first.path, first.body), ("/api/v2/spans", second.body))
+        self.assertGreaterEqual(second.received_at - first.received_at, 1)
+        self.assertNotEqual(second.body, third.body)
+        self.assertEqual(metric(node, "spans_failed_total"), 1)
+
+    def test_an_absent_collector_costs_a_bounded_queue_and_gets_the_queue_when_it_starts(self) -> None:
+        [port] = free_ports(1)
+        node = self.start_node(BV_TRACING_ZIPKIN_ENDPOINT=f"http://127.0.0.1:{port}", BV_TRACING_QUEUE_SPANS_MAX=8)
+        trace_ids = [self.send_command(node) for _ in range(20)]
+        eventually("the failure is visible", lambda: metric(node, "export_failing") == 1 and node.log_line("cannot export spans"))
+        self.assertEqual(metric(node, "queue_spans"), 8)
+        self.assertGreater(metric(node, "spans_dropped_total"), 0)
+        self.assertTrue(node.request("GET", "/readyz").ok)
+        collector = self.start_collector(port)
+        eventually("the queue is exported", lambda: metric(node, "spans_exported_total") > 8, 60)
+        self.assertTrue(collector.zipkin_spans(trace_ids[0]))
+        self.assertEqual(metric(node, "export_failing"), 0)
+
+    def test_a_collector_that_never_responds_delays_neither_commands_nor_the_stop(self) -> None:
+        collector, released = self.start_collector(), threading.Event()
+        self.addCleanup(released.set)
+
+        def hang(_: Export) -> Response:
+            released.wait()
+            return Response()
+
+        collector.respond = hang
+        node = self.start_node(BV_TRACING_OTLP_ENDPOINT=collector.url, BV_TRACING_QUEUE_SPANS_MAX=8, BV_TRACING_TIMEOUT_MS=600_000)
+        self.send_command(node)
+        eventually("a request is in flight", lambda: collector.exports)
+        for _ in range(10):
+            self.send_command(node)
+        self.assertEqual((metric(node, "queue_spans"), len(collector.exports)), (8, 1))
+        self.assertGreater(metric(node, "spans_dropped_total"), 0)
+        self.assertEqual(node.stop(), 0)
+
+    def test_an_exemplar_leads_to_a_trace_and_its_log_lines_and_a_stop_sends_the_queue(self) -> None:
+        collector = self.start_collector()
+        node = self.start_node(BV_TRACING_ZIPKIN_ENDPOINT=collector.url, BV_TRACING_INTERVAL_MS=600_000, BV_LOG_LEVEL="debug")
+        sampled, unsampled = self.send_command(node), self.send_command(node, flags="00")
+        text, page = (node.request("GET", "/metrics", headers=headers).body.decode() for headers in ({}, OPENMETRICS))
+        self.assertNotIn("trace_id", text)
+        self.assertTrue(page.endswith("\n# EOF\n"))
+        self.assertEqual(set(re.findall(r'trace_id="(\w+)"', page)), {sampled})
+        self.assertRegex(page, rf'\nbv_command_seconds_bucket{{le="[^"]+"}} \d+ # {{trace_id="{sampled}"}} ')
+        series = re.compile(r"^(?:bv|process)_\w+(?:{.*?})?", re.M)
+        self.assertLessEqual(set(series.findall(text)), set(series.findall(page)))
+        families = re.findall(r"^# TYPE (\w+) (?:counter|gauge|histogram)$", page, re.M)
+        self.assertEqual(len(set(families)), page.count("# TYPE "), "families are unique, and counters end in _total")
+
+        self.assertEqual(collector.exports, [])
+        self.assertEqual(node.stop(), 0)
+        self.assertIn(PARENT_ID, [span.get("parentId") for span in collector.zipkin_spans(sampled)])
+        self.assertEqual(collector.zipkin_spans(unsampled), [])
+        lines = [json.loads(line) for line in node.log.splitlines() if f'"trace_id":"{sampled}"' in line]
+        self.assertIn(("/api/wallets", "visit-1"), [(line.get("path"), line.get("correlation_id")) for line in lines])
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

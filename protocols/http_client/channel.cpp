@@ -38,12 +38,6 @@ std::string name_of(const address& of) {
   return (of.host.find(':') == of.host.npos ? of.host : "[" + of.host + "]") + ":" + of.port;
 }
 
-std::string host_field_of(const address& of) {
-  if (!of.socket.empty()) return "localhost";
-  const auto name = name_of(of);
-  return of.port == (of.tls ? "443" : "80") ? name.substr(0, name.rfind(':')) : name;
-}
-
 /// Pinned addresses have passed the address rules. A proxy that was given the name could resolve it to others.
 std::vector<std::string> tunnel_targets_of(const address& server) {
   std::vector<std::string> targets;
@@ -279,6 +273,12 @@ class asio_channel final : public channel, public std::enable_shared_from_this<a
 };
 
 }  // namespace
+
+std::string host_field_of(const address& of) {
+  if (!of.socket.empty()) return "localhost";
+  const auto name = name_of(of);
+  return of.port == (of.tls ? "443" : "80") ? name.substr(0, name.rfind(':')) : name;
+}
 
 std::shared_ptr<channel> make_channel(asio::io_context& loop, address to, options how,
                                       std::shared_ptr<authorities> trusted) {

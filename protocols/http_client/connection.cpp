@@ -27,4 +27,16 @@ result<answer> connection::ask(const request& what, const std::function<void(std
   return *std::move(outcome);
 }
 
+result<answer> connection::ask_unless_stopped(const request& what, const std::stop_token& stop) {
+  constexpr std::chrono::milliseconds stop_poll_interval{100};
+  std::optional<result<answer>> outcome;
+  parts_->to->ask(what, {}, [&](result<answer> response) { outcome = std::move(response); });
+  parts_->loop.restart();
+  while (!outcome) {
+    parts_->loop.run_one_for(stop_poll_interval);
+    if (stop.stop_requested()) parts_->to->cancel();
+  }
+  return *std::move(outcome);
+}
+
 }  // namespace bv::http_client

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <stop_token>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,6 +31,9 @@ struct request {
   trace_parent trace = {};
 };
 
+/// The value of the Host header in requests to that server.
+std::string host_field_of(const address& of);
+
 /// Requests one after the other over one connection. It is made when it is
 /// first needed, and anew after it broke. No request is ever sent twice: whether
 /// one that failed was acted on, is for the caller to know. One thread at a time.
@@ -42,6 +46,8 @@ class connection {
   /// Blocks. Errors: as get()'s; after `connect_failed` and `tls_failed` surely nothing happened.
   /// With `on_line`: as post_for_lines().
   result<answer> ask(const request& what, const std::function<void(std::string_view)>& on_line = {});
+  /// As ask(), but fails with `cancelled` soon after a stop is requested.
+  result<answer> ask_unless_stopped(const request& what, const std::stop_token& stop);
 
  private:
   struct parts;

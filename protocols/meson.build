@@ -42,6 +42,7 @@ protocols = [
   'card_provider',
   'stripe',
   'soap',
+  's3',
   'services',
   'devices',
   'mqtt',

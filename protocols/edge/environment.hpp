@@ -51,6 +51,8 @@ struct environment {
   std::function<std::vector<std::string>()> warnings = {};
   std::string payment_provider = "mock";  ///< the provider of card payments: "mock", "stripe" or "soap"
   runtime::tracer* tracer = nullptr;      ///< the node's; null in some tests
+  /// Makes the operation `backup`, in a form that also accepts a target inside the data directory. Threads: any.
+  std::function<std::unique_ptr<admin::operation>()> staging_backup = {};
 };
 
 }  // namespace bv::edge

@@ -335,4 +335,5 @@ WAYS: dict[str, dict[str, Way]] = {
     "stripe": {},
     "tracing": {},
     "soap": {},  # the simulated gateway reaches no entity
+    "s3": {},  # it serves no client
 }

@@ -18,6 +18,7 @@
 #include "tools/server/node/data_folder/mock_payments.hpp"
 #include "tools/server/node/data_folder/run_marker.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
+#include "tools/server/node/operations/backup_operation.hpp"
 #include "tools/server/node/operations/config_reload.hpp"
 #include "tools/server/node/running_node.hpp"
 #include "tools/server/node/spoken.hpp"
@@ -71,6 +72,7 @@ struct running_node::parts {
   result<void> open_door();
   result<void> find_seat(const folder_history& history, const std::function<bool()>& cancelled);
   [[nodiscard]] edge::environment surroundings();
+  std::unique_ptr<admin::operation> backup(backup_target target);
   std::vector<std::unique_ptr<admin::operation>> operations();
   void take_up(const node_config& read_again);
   void recovered(result<void> outcome);

@@ -70,6 +70,7 @@ edge::environment running_node::parts::surroundings() {
   around.metrics = [this](edge::metrics_format format) { return metrics(format); };
   around.operations = [this] { return operations(); };
   around.warnings = [this] { return warnings(); };
+  around.staging_backup = [this] { return backup(backup_target::anywhere); };
   if (!simulates_payments(config)) around.payment_provider = cards->name();
   return around;
 }
@@ -82,13 +83,17 @@ std::vector<std::string> running_node::parts::warnings() const {
   return codes;
 }
 
-std::vector<std::unique_ptr<admin::operation>> running_node::parts::operations() {
-  std::vector<std::unique_ptr<admin::operation>> all;
+std::unique_ptr<admin::operation> running_node::parts::backup(backup_target target) {
   std::optional<replicated_log> replicated;
   if (seat.links) replicated = replicated_log_of(*node);
+  return make_backup_operation(store, config.node.data_dir, std::move(replicated), time, target);
+}
+
+std::vector<std::unique_ptr<admin::operation>> running_node::parts::operations() {
+  std::vector<std::unique_ptr<admin::operation>> all;
   all.push_back(make_reload_operation(reload));
   all.push_back(make_flight_operation(*flight));
-  all.push_back(make_backup_operation(store, config.node.data_dir, std::move(replicated), time));
+  all.push_back(backup(backup_target::outside_data_dir));
   if (seat.links)
     for (auto& one : make_cluster_operations(*node)) all.push_back(std::move(one));
   all.push_back(make_read_models_operation(node->read_models()));

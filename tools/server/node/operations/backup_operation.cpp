@@ -79,15 +79,19 @@ result<T> wait_unless_stopped(const std::stop_token& stop, const Start& start) {
 class backup_operation final : public admin::operation {
  public:
   backup_operation(const storage::store& store, std::string data_dir, std::optional<replicated_log> replicated,
-                   const runtime::clock& time)
-      : store_(store), data_dir_(std::move(data_dir)), replicated_(std::move(replicated)), time_(time) {}
+                   const runtime::clock& time, backup_target target)
+      : store_(store),
+        data_dir_(std::move(data_dir)),
+        replicated_(std::move(replicated)),
+        time_(time),
+        target_(target) {}
 
   std::string_view name() const override { return "backup"; }
   bool alone() const override { return true; }
 
   result<json::object> run(const json::object& arguments, const admin::running& now) override {
     BV_ASSIGN(const auto read, read_arguments(arguments));
-    BV_TRY(check_apart(read.to, data_dir_));
+    if (target_ == backup_target::outside_data_dir) BV_TRY(check_apart(read.to, data_dir_));
     storage::backup_options how;
     how.created_at = time_.now();
     how.program = BV_VERSION;
@@ -151,6 +155,7 @@ class backup_operation final : public admin::operation {
   const std::string data_dir_;
   const std::optional<replicated_log> replicated_;
   const runtime::clock& time_;
+  const backup_target target_;
 };
 
 }  // namespace
@@ -170,8 +175,8 @@ replicated_log replicated_log_of(runtime::node& node) {
 
 std::unique_ptr<admin::operation> make_backup_operation(const storage::store& store, std::string data_dir,
                                                         std::optional<replicated_log> replicated,
-                                                        const runtime::clock& time) {
-  return std::make_unique<backup_operation>(store, std::move(data_dir), std::move(replicated), time);
+                                                        const runtime::clock& time, backup_target target) {
+  return std::make_unique<backup_operation>(store, std::move(data_dir), std::move(replicated), time, target);
 }
 
 json::object summary_of(const storage::backup_manifest& backup) {

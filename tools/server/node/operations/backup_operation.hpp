@@ -1,6 +1,7 @@
 #pragma once
 
 #include <boost/json/fwd.hpp>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -36,6 +37,11 @@ replicated_log replicated_log_of(runtime::node& node);
 /// How long a backup waits until its node has everything that the cluster had committed when it was asked for.
 constexpr duration level_in = std::chrono::seconds{60};
 
+enum class backup_target : std::uint8_t {
+  outside_data_dir,
+  anywhere,  ///< for a backup that is uploaded and then deleted
+};
+
 /// `backup`: {"to": "/an/absolute/folder", "rate_mb": 50, "as_is": true}. The rate, in 10^6 bytes a second, may be left out. Progress:
 /// {"doing", "done_bytes", "total_bytes"}; the result is summary_of() with the folder. Everything must outlive it.
 ///
@@ -45,7 +51,8 @@ constexpr duration level_in = std::chrono::seconds{60};
 /// `backup_inside_data_dir` (invalid), `not_level` (unavailable), and those of storage::back_up().
 std::unique_ptr<admin::operation> make_backup_operation(const storage::store& store, std::string data_dir,
                                                         std::optional<replicated_log> replicated,
-                                                        const runtime::clock& time);
+                                                        const runtime::clock& time,
+                                                        backup_target target = backup_target::outside_data_dir);
 
 /// What people and scripts want to know of a backup: when it was
 /// made, by what, how much is in it, and the cursor of its end.

@@ -1,0 +1,251 @@
+#include "protocols/s3/archive.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <fstream>
+#include <map>
+#include <system_error>
+
+#include "protocols/schema/validation.hpp"
+#include "storage/backup/digest_stream.hpp"
+#include "storage/backup/files.hpp"
+#include "storage/backup/manifest.hpp"
+#include "storage/backup/pace.hpp"
+
+namespace bv::s3 {
+namespace {
+
+std::vector<storage::backup_file> files_in(const storage::backup_manifest& manifest) {
+  auto files = manifest.files;
+  files.insert(files.end(), manifest.beside.begin(), manifest.beside.end());
+  return files;
+}
+
+stored_backup complete_backup(const std::string& name, const storage::backup_manifest& manifest) {
+  stored_backup backup{name, backup_state::complete, manifest.created_at, storage::size_of(manifest)};
+  for (const auto& shard : manifest.shards) backup.events += shard.last_offset.value;
+  return backup;
+}
+
+tl::unexpected<error> damaged_backup_file(const char* reason, const std::string& file) {
+  return failure(error_kind::internal, "backup_damaged", std::string("a file of the backup ") + reason, file);
+}
+
+tl::unexpected<error> download_write_failure(const std::string& path) {
+  const int number = errno;
+  return failure(error_kind::unavailable, number == ENOSPC ? "disk_full" : "disk_failed",
+                 "cannot write the download: " + std::generic_category().message(number), path);
+}
+
+/// Reads a file piece by piece, and returns the last piece only if the whole file matches its checksum.
+class checked_file_reader {
+ public:
+  checked_file_reader(const std::string& path, const storage::backup_file& file, storage::pace& pace)
+      : input_(path, std::ios::binary), file_(file), pace_(pace), remaining_bytes_(file.size) {}
+
+  [[nodiscard]] bool is_at_end() const { return remaining_bytes_ == 0; }
+
+  result<bytes> next(std::uint64_t size_bytes_max) {
+    bytes piece(std::min(remaining_bytes_, size_bytes_max), '\0');
+    BV_TRY(pace_.take(piece.size()));
+    if (!input_.read(piece.data(), static_cast<std::streamsize>(piece.size())))
+      return failure(error_kind::unavailable, "disk_failed", "cannot read a file of the backup", file_.name);
+    digest_.add(piece);
+    remaining_bytes_ -= piece.size();
+    if (is_at_end() && digest_.value() != file_.digest)
+      return damaged_backup_file("does not match its checksum", file_.name);
+    return piece;
+  }
+
+ private:
+  std::ifstream input_;
+  const storage::backup_file& file_;
+  storage::pace& pace_;
+  storage::digest_stream digest_;
+  std::uint64_t remaining_bytes_;
+};
+
+result<void> upload_in_parts(bucket& target, const multipart_upload& upload, checked_file_reader& reader,
+                             std::uint64_t part_size_bytes) {
+  std::vector<std::string> etags;
+  while (!reader.is_at_end()) {
+    BV_ASSIGN(const auto part, reader.next(part_size_bytes));
+    BV_ASSIGN(auto etag, target.put_part(upload, etags.size() + 1, part));
+    etags.push_back(std::move(etag));
+  }
+  return target.complete_upload(upload, etags);
+}
+
+}  // namespace
+
+std::string backup_name(timestamp time, std::string_view suffix) {
+  auto name = to_basic_time(time);
+  const auto milliseconds = std::to_string(1000 + time.ns / 1'000'000 % 1000).substr(1);
+  return name.insert(name.size() - 1, "." + milliseconds).append("-").append(suffix);
+}
+
+bool is_backup_name(std::string_view name) {
+  static const schema::pattern valid(R"([0-9]{8}T[0-9]{6}\.[0-9]{3}Z-[0-9a-f]{8})");
+  return valid.matches(name);
+}
+
+archive::archive(bucket storage, const std::string& prefix, std::uint64_t part_size_bytes)
+    : bucket_(std::move(storage)), prefix_(prefix.empty() ? "" : prefix + "/"), part_size_bytes_(part_size_bytes) {}
+
+std::string archive::key_of(const std::string& name, const std::string& file) const {
+  return prefix_ + name + "/" + file;
+}
+
+result<std::vector<std::string>> archive::names() {
+  BV_ASSIGN(auto folders, bucket_.list_folders(prefix_));
+  std::erase_if(folders, [](const std::string& name) { return !is_backup_name(name); });
+  // Retention counts backups, so a name that two pages repeat must not count twice.
+  std::ranges::sort(folders);
+  folders.erase(std::unique(folders.begin(), folders.end()), folders.end());
+  return folders;
+}
+
+result<stored_backup> archive::read_summary(const std::string& name) {
+  const auto text = bucket_.get(key_of(name, storage::manifest_name));
+  if (!text && text.error().kind == error_kind::not_found) return stored_backup{name, backup_state::incomplete};
+  if (!text) return failure(text.error());
+  const auto manifest = storage::parse_manifest(*text);
+  return manifest ? complete_backup(name, *manifest) : stored_backup{name, backup_state::unreadable};
+}
+
+result<std::vector<stored_backup>> archive::list() {
+  BV_ASSIGN(const auto all_names, names());
+  std::vector<stored_backup> backups;
+  for (const auto& name : all_names) {
+    BV_ASSIGN(auto backup, read_summary(name));
+    if (backup.state != backup_state::complete) {
+      BV_ASSIGN(const auto objects, bucket_.list_objects(key_of(name, "")));
+      // Servers that store objects in directories still list a directory whose objects were deleted.
+      if (objects.empty()) continue;
+      for (const auto& object : objects) {
+        backup.size_bytes += object.size_bytes;
+        backup.time = std::max(backup.time, object.modified_at);
+      }
+    }
+    backups.push_back(std::move(backup));
+  }
+  return backups;
+}
+
+result<std::optional<stored_backup>> archive::newest() {
+  BV_ASSIGN(const auto all_names, names());
+  for (auto name = all_names.rbegin(); name != all_names.rend(); ++name) {
+    BV_ASSIGN(auto backup, read_summary(*name));
+    if (backup.state != backup_state::incomplete) return std::optional(std::move(backup));
+  }
+  return std::optional<stored_backup>();
+}
+
+result<void> archive::upload_file(const std::string& path, const std::string& key, const storage::backup_file& file,
+                                  storage::pace& pace) {
+  checked_file_reader reader(path, file, pace);
+  if (file.size <= part_size_bytes_) {
+    BV_ASSIGN(const auto content, reader.next(part_size_bytes_));
+    return bucket_.put(key, content);
+  }
+  BV_ASSIGN(const auto multipart, bucket_.start_upload(key));
+  auto outcome =
+      upload_in_parts(bucket_, multipart, reader, std::max(part_size_bytes_, file.size / upload_parts_max + 1));
+  if (!outcome) static_cast<void>(bucket_.abort_upload(multipart));  // if this fails too, prune() aborts it
+  return outcome;
+}
+
+result<void> archive::upload_files(const std::string& folder, const std::string& name,
+                                   const storage::backup_manifest& manifest, const storage::backup_task& task) {
+  const auto files = files_in(manifest);
+  const auto directory = folder + "/";
+  storage::pace pace(task);
+  pace.begin("upload", storage::size_of(manifest));
+  for (const auto& file : files) BV_TRY(upload_file(directory + file.name, key_of(name, file.name), file, pace));
+  pace.end();
+
+  // A lifecycle rule or an operator may have deleted an object during a long upload.
+  BV_ASSIGN(const auto objects, bucket_.list_objects(key_of(name, "")));
+  std::map<std::string, std::uint64_t> sizes;
+  for (const auto& object : objects) sizes[object.key] = object.size_bytes;
+  for (const auto& file : files)
+    if (const auto stored = sizes.find(key_of(name, file.name)); stored == sizes.end() || stored->second != file.size)
+      return damaged_backup_file("is missing from the bucket, or has another size there", file.name);
+  return {};
+}
+
+result<stored_backup> archive::upload(const std::string& folder, const std::string& name,
+                                      const storage::backup_task& task) {
+  BV_ASSIGN(const auto manifest, storage::read_manifest(folder));
+  if (const auto uploaded = upload_files(folder, name, manifest, task); !uploaded) {
+    static_cast<void>(remove(name));  // if this fails too, prune() deletes it
+    return failure(uploaded.error());
+  }
+  // The files stay if this fails: a request that timed out can still take effect, and its manifest needs them.
+  BV_TRY(bucket_.put(key_of(name, storage::manifest_name), storage::to_json(manifest)));
+  return complete_backup(name, manifest);
+}
+
+result<void> archive::download_file(const std::string& key, const std::string& path, std::uint64_t size_bytes,
+                                    storage::pace& pace) {
+  std::ofstream output(path, std::ios::binary);
+  if (!output) return download_write_failure(path);
+  for (std::uint64_t offset = 0; offset < size_bytes; offset += part_size_bytes_) {
+    const auto piece_size = std::min(part_size_bytes_, size_bytes - offset);
+    BV_TRY(pace.take(piece_size));
+    const auto piece = bucket_.get_range(key, offset, piece_size);
+    if (!piece && piece.error().kind == error_kind::not_found) return damaged_backup_file("is missing", key);
+    if (!piece) return failure(piece.error());
+    if (piece->size() != piece_size) return damaged_backup_file("is truncated", key);
+    if (!output.write(piece->data(), static_cast<std::streamsize>(piece_size)).flush())
+      return download_write_failure(path);
+  }
+  return {};
+}
+
+result<void> archive::download(const std::string& name, const std::string& folder, const storage::backup_task& task) {
+  const auto text = bucket_.get(key_of(name, storage::manifest_name));
+  if (!text && text.error().kind == error_kind::not_found)
+    return failure(error_kind::not_found, "not_a_backup",
+                   "there is no manifest.json: the backup does not exist, or its upload did not finish",
+                   key_of(name, ""));
+  if (!text) return failure(text.error());
+  // The parser rejects file names that lead out of the directory.
+  BV_ASSIGN(const auto manifest, storage::parse_manifest(*text));
+  const auto directory = folder + "/";
+  BV_TRY(storage::make_folder(folder));
+  BV_TRY(storage::make_folder(directory + "log"));
+  storage::pace pace(task);
+  pace.begin("download", storage::size_of(manifest));
+  for (const auto& file : files_in(manifest))
+    BV_TRY(download_file(key_of(name, file.name), directory + file.name, file.size, pace));
+  pace.end();
+  return storage::write_file(directory + storage::manifest_name, *text, nullptr);
+}
+
+result<void> archive::remove(const std::string& name) {
+  BV_TRY(bucket_.remove(key_of(name, storage::manifest_name)));
+  BV_ASSIGN(const auto objects, bucket_.list_objects(key_of(name, "")));
+  for (const auto& object : objects) BV_TRY(bucket_.remove(object.key));
+  return {};
+}
+
+result<std::vector<std::string>> archive::prune(const retention_policy& policy, timestamp now) {
+  if (policy.keep == 0) return std::vector<std::string>();
+  BV_ASSIGN(const auto backups, list());
+  auto expired = expired_backups(backups, policy, now);
+  for (const auto& name : expired) BV_TRY(remove(name));
+
+  BV_ASSIGN(const auto uploads, bucket_.list_uploads(prefix_));
+  for (const auto& multipart : uploads) {
+    const auto path = multipart.key.substr(prefix_.size());
+    const auto name = path.substr(0, path.find('/'));
+    // Not every server reports when an upload started, but the backup's name has that time too.
+    if (is_backup_name(name) && name < backup_name(now - upload_abandoned_after, "") &&
+        now - multipart.started_at > upload_abandoned_after)
+      BV_TRY(bucket_.abort_upload(multipart));
+  }
+  return expired;
+}
+
+}  // namespace bv::s3

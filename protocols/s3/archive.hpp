@@ -1,0 +1,70 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocols/s3/bucket.hpp"
+#include "protocols/s3/retention.hpp"
+#include "storage/backup/task.hpp"
+
+namespace bv::storage {
+class pace;
+struct backup_file;
+struct backup_manifest;
+}  // namespace bv::storage
+
+namespace bv::s3 {
+
+/// The limit of S3. A file that would need more parts gets larger ones.
+inline constexpr std::uint64_t upload_parts_max = 10'000;
+
+/// `20261121T080000.250Z-1a2b3c4d`. Names sort by time, and the eight hex digits of `suffix` keep them unique.
+std::string backup_name(timestamp time, std::string_view suffix);
+bool is_backup_name(std::string_view name);
+
+/// The backups under a prefix of a bucket. Each is the files of a backup directory under `PREFIX/NAME/`. Its manifest is
+/// written last and deleted first, so a backup that has one is complete. Objects with other names are never touched.
+///
+/// Blocks. One thread at a time. Errors: those of the bucket.
+class archive {
+ public:
+  /// `prefix` has no slash at either end, and may be empty. Files are transferred in pieces of `part_size_bytes`.
+  archive(bucket storage, const std::string& prefix, std::uint64_t part_size_bytes);
+
+  /// Oldest first.
+  result<std::vector<stored_backup>> list();
+  /// The newest backup that has a manifest, readable or not.
+  result<std::optional<stored_backup>> newest();
+
+  /// Uploads a backup directory. After a failure, it deletes what it has written if the storage allows that.
+  /// More errors: `backup_damaged`, `disk_failed`.
+  result<stored_backup> upload(const std::string& folder, const std::string& name, const storage::backup_task& task);
+  /// Creates `folder`. It checks only the sizes; storage::verify_backup() checks the rest.
+  /// More errors: `not_a_backup`, `backup_damaged`, `backup_format_unknown`, `disk_failed`, `disk_full`.
+  result<void> download(const std::string& name, const std::string& folder, const storage::backup_task& task);
+
+  /// Deletes expired backups and abandoned multipart uploads. Returns the names of those backups.
+  result<std::vector<std::string>> prune(const retention_policy& policy, timestamp now);
+
+ private:
+  [[nodiscard]] std::string key_of(const std::string& name, const std::string& file) const;
+  result<std::vector<std::string>> names();
+  /// Sets only the name of an incomplete backup.
+  result<stored_backup> read_summary(const std::string& name);
+  result<void> upload_files(const std::string& folder, const std::string& name,
+                            const storage::backup_manifest& manifest, const storage::backup_task& task);
+  result<void> upload_file(const std::string& path, const std::string& key, const storage::backup_file& file,
+                           storage::pace& pace);
+  result<void> download_file(const std::string& key, const std::string& path, std::uint64_t size_bytes,
+                             storage::pace& pace);
+  result<void> remove(const std::string& name);
+
+  bucket bucket_;
+  std::string prefix_;  ///< empty, or ends with a slash
+  std::uint64_t part_size_bytes_;
+};
+
+}  // namespace bv::s3

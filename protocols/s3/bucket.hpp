@@ -1,0 +1,85 @@
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <stop_token>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/result.hpp"
+#include "protocols/s3/signature.hpp"
+
+namespace bv::s3 {
+
+inline constexpr unsigned request_attempts_max = 5;
+/// A page with this many entries stays within the XML parser's limit on elements.
+inline constexpr std::size_t page_entries_max = 200;
+inline constexpr std::size_t list_pages_max = 5000;
+
+struct bucket_options {
+  std::string host;  ///< the value of the Host header
+  std::string path;  ///< "/BUCKET", or empty if the host names the bucket
+  std::string region;
+  std::function<result<credentials>()> read_credentials;  ///< called for each request, so that they can be rotated
+  std::function<result<http_client::answer>(const http_client::request&)> send;
+  std::function<timestamp()> now;
+  std::stop_token stop = {};
+  std::chrono::milliseconds first_retry_delay{200};  ///< doubles with each attempt
+};
+
+struct stored_object {
+  std::string key;
+  std::uint64_t size_bytes = 0;
+  timestamp modified_at;
+};
+
+/// The parts of a multipart upload become an object only when it is completed.
+struct multipart_upload {
+  std::string key, id;
+  timestamp started_at = {};  ///< set only in a list, and only if the server reports it
+};
+
+/// Blocking requests to one bucket. A request that fails temporarily is repeated. One thread at a time.
+///
+/// Errors: `s3_denied`, `s3_object_missing` (kind not_found), `s3_failed`, `cancelled`, and those of the credentials.
+class bucket {
+ public:
+  explicit bucket(bucket_options options) : options_(std::move(options)) {}
+
+  result<void> put(const std::string& key, bytes_view content);
+  result<bytes> get(const std::string& key);
+  /// Returns fewer bytes if the object ends earlier. `size_bytes` is at least 1.
+  result<bytes> get_range(const std::string& key, std::uint64_t offset, std::uint64_t size_bytes);
+  /// Succeeds if there is no such object.
+  result<void> remove(const std::string& key);
+
+  result<std::vector<stored_object>> list_objects(const std::string& prefix);
+  /// The distinct path segments that follow `prefix` and are followed by a slash.
+  result<std::vector<std::string>> list_folders(const std::string& prefix);
+
+  result<multipart_upload> start_upload(const std::string& key);
+  /// Parts are numbered from 1. Returns the part's ETag.
+  result<std::string> put_part(const multipart_upload& upload, std::size_t number, bytes_view content);
+  result<void> complete_upload(const multipart_upload& upload, const std::vector<std::string>& etags);
+  /// Succeeds if there is no such upload.
+  result<void> abort_upload(const multipart_upload& upload);
+  /// The first page of the uploads that are neither completed nor aborted.
+  result<std::vector<multipart_upload>> list_uploads(const std::string& prefix);
+
+ private:
+  struct listing {
+    std::vector<stored_object> objects;
+    std::vector<std::string> folders;
+  };
+
+  result<listing> list(std::map<std::string, std::string> query);
+  /// `request.path` is the object's key, or empty for the bucket itself.
+  result<http_client::answer> call(unsigned_request request);
+
+  bucket_options options_;
+};
+
+}  // namespace bv::s3

@@ -1,0 +1,254 @@
+// Opens no port. Every node checks the bucket, and the leader of shard 0 uploads the backups that are due.
+//
+// For a moment, two nodes can both take themselves for that leader. This costs at most a surplus backup, because each
+// upload has its own name.
+#include "protocols/edge/protocol.hpp"
+
+#include <boost/json.hpp>
+#include <condition_variable>
+#include <filesystem>
+#include <mutex>
+#include <thread>
+
+#include "actors/runtime/clock.hpp"
+#include "protocols/admin/operation.hpp"
+#include "protocols/edge/door/door.hpp"
+#include "protocols/edge/ids.hpp"
+#include "protocols/s3/schedule.hpp"
+#include "protocols/s3/settings.hpp"
+
+namespace bv::s3 {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::chrono::milliseconds backup_poll_interval{500};
+constexpr std::size_t backup_suffix_size_bytes = 4;
+
+std::optional<sagas::schedule::time_rule> backup_rule_of(const settings& chosen) {
+  if (chosen.schedule.empty()) return std::nullopt;
+  return sagas::schedule::time_rule::parse(chosen.schedule, chosen.zone).value();  // the config's reader has checked it
+}
+
+class backup_upload_service final : public edge::service {
+ public:
+  explicit backup_upload_service(edge::environment environment)
+      : environment_(std::move(environment)),
+        settings_(environment_.config.of<settings>()),
+        staging_folder_((std::filesystem::absolute(environment_.data_dir) / "backup-upload").string()),
+        schedule_(backup_rule_of(settings_), clock_.now()) {}
+
+  result<void> equip(edge::node_behind& node, edge::door_options&) override {
+    cluster_ = node.cluster;
+    if (is_enabled()) BV_TRY(open_archive(environment_.config, settings_.url));
+    return {};
+  }
+
+  result<void> serve(edge::door&) override {
+    remove_staging_folder();
+    if (is_enabled()) thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
+    return {};
+  }
+
+  void offer(std::vector<std::unique_ptr<admin::operation>>& operations) override {
+    operations.push_back(std::make_unique<upload_operation>(*this));
+  }
+
+  void measure(edge::metrics& page) const override {
+    const bool uploads = !settings_.schedule.empty() && is_uploader();
+    const std::lock_guard lock(state_mutex_);
+    const auto newest = schedule_.newest().value_or(stored_backup{});
+    page.gauge("backup_uploader", "1 if this node uploads the scheduled backups.", uploads ? 1 : 0);
+    page.gauge("backup_running", "1 while this node makes or uploads a backup.", is_running_ ? 1 : 0);
+    page.gauge("backup_failing", "1 after a failed backup or check of the bucket.", schedule_.is_failing() ? 1 : 0);
+    page.gauge("backup_overdue", "1 if a scheduled backup is over an hour late and is not running on this node.",
+               schedule_.is_overdue(clock_.now()) && !is_running_ ? 1 : 0);
+    page.gauge("backup_last_success_timestamp_seconds", "When the newest complete backup in the bucket was created.",
+               std::chrono::duration<double>(newest.time - timestamp{}).count());
+    page.gauge("backup_last_size_bytes", "The size of that backup.", static_cast<double>(newest.size_bytes));
+    page.counters("backup_attempts_total", "Uploads of backups by this node.", "outcome",
+                  {{"completed", completed_count_}, {"failed", failed_count_}});
+  }
+
+  void add_warnings(std::vector<std::string>& codes) const override {
+    const std::lock_guard lock(state_mutex_);
+    if (schedule_.is_failing()) codes.emplace_back("backup_failing");
+  }
+
+  void drain() override { thread_ = std::jthread(); }
+
+ private:
+  /// `upload-backup`: the arguments and the result of `backup`, with `to` and `folder` as URLs.
+  class upload_operation final : public admin::operation {
+   public:
+    explicit upload_operation(backup_upload_service& owner) : owner_(owner) {}
+    [[nodiscard]] std::string_view name() const override { return "upload-backup"; }
+    [[nodiscard]] bool alone() const override { return true; }
+
+    result<json::object> run(const json::object& arguments, const admin::running& context) override {
+      if (!owner_.is_enabled())
+        return failure(error_kind::invalid, "bad_arguments", "this node's config has no [backup] url", "to");
+      const auto* const to = arguments.if_contains("to");
+      if (!to || !to->is_string() || parse_location(std::string(to->get_string())) != owner_.settings_.url)
+        return failure(error_kind::invalid, "bad_arguments",
+                       "this node uploads backups only to its [backup] url, " + to_url(owner_.settings_.url), "to");
+      const std::unique_lock only_upload(owner_.upload_mutex_, std::try_to_lock);
+      if (!only_upload)
+        return failure(error_kind::conflict, "already_running", "a scheduled backup is in progress", "upload-backup");
+      return owner_.back_up(arguments, context);
+    }
+
+   private:
+    backup_upload_service& owner_;
+  };
+
+  [[nodiscard]] bool is_enabled() const { return !settings_.url.bucket_name.empty(); }
+
+  [[nodiscard]] bool is_uploader() const {
+    if (!cluster_) return true;
+    const auto status = cluster_();
+    return !status.members || (!status.shards.empty() && status.shards.front().serving);
+  }
+
+  [[nodiscard]] backup_schedule current_schedule() const {
+    const std::lock_guard lock(state_mutex_);
+    return schedule_;
+  }
+
+  void run(const std::stop_token& stop) {
+    std::condition_variable_any stopped;
+    while (!stop.stop_requested()) {
+      const auto schedule = current_schedule();
+      const bool is_due = schedule.is_due(clock_.now()) && is_uploader() && environment_.ready().has_value();
+      if (is_due)
+        back_up_if_still_due(stop);
+      else if (schedule.needs_check(clock_.now()))
+        check_bucket(stop);
+      std::unique_lock lock(state_mutex_);
+      stopped.wait_for(lock, stop, backup_poll_interval, [] { return false; });
+    }
+  }
+
+  void check_bucket(const std::stop_token& stop) {
+    auto backups = open_archive(environment_.config, settings_.url, stop);
+    const auto newest = backups.and_then([](archive& opened) { return opened.newest(); });
+    if (stop.stop_requested()) return;
+    if (!newest) log_failure("cannot check the backups in the bucket", newest.error());
+    const std::lock_guard lock(state_mutex_);
+    if (newest)
+      schedule_.on_newest(*newest, clock_.now());
+    else
+      schedule_.on_check_failed(clock_.now());
+  }
+
+  void back_up_if_still_due(const std::stop_token& stop) {
+    const std::unique_lock only_upload(upload_mutex_, std::try_to_lock);
+    if (!only_upload) return;
+    check_bucket(stop);  // the previous uploader may have made this backup
+    if (stop.stop_requested() || !current_schedule().is_due(clock_.now())) return;
+    std::stop_source attempt;
+    const std::stop_callback on_node_stop(stop, [&] { attempt.request_stop(); });
+    const auto cancel_unless_uploader = [&](const json::object&) {
+      if (!is_uploader()) attempt.request_stop();
+    };
+    static_cast<void>(back_up({}, {attempt.get_token(), cancel_unless_uploader}));
+  }
+
+  /// Makes a backup, uploads it, applies retention and records the outcome. The caller holds `upload_mutex_`.
+  result<json::object> back_up(json::object arguments, const admin::running& context) {
+    BV_ASSIGN(auto backups, open_archive(environment_.config, settings_.url, context.stop));
+    set_running(true);
+    auto summary = stage_and_upload(backups, std::move(arguments), context);
+    remove_staging_folder();
+    if (summary) {
+      if (const auto pruned = apply_retention(backups); !pruned && !context.stop.stop_requested()) {
+        record_failure("cannot delete old backups", pruned.error());
+        (*summary)["retention_error"] = describe(pruned.error());
+      }
+    } else if (context.stop.stop_requested()) {
+      environment_.log("the backup was cancelled", {});
+    } else if (summary.error().code != "bad_arguments") {
+      record_failure("the backup failed", summary.error());
+      const std::lock_guard lock(state_mutex_);
+      failed_count_ += 1;
+    }
+    set_running(false);
+    return summary;
+  }
+
+  result<json::object> stage_and_upload(archive& backups, json::object arguments, const admin::running& context) {
+    const auto name = backup_name(clock_.now(), edge::random_hex(backup_suffix_size_bytes));
+    arguments["to"] = staging_folder_;
+    if (settings_.rate_mb > 0) arguments.emplace("rate_mb", settings_.rate_mb);
+    remove_staging_folder();
+    BV_ASSIGN(auto summary, environment_.staging_backup()->run(arguments, context));
+
+    storage::backup_task task;
+    if (const auto* const rate = arguments.if_contains("rate_mb"))
+      task.bytes_per_s_max = rate->to_number<std::uint64_t>() * bytes_per_mb;
+    task.stop = context.stop;
+    task.on_progress = [&](const storage::backup_progress& step) {
+      context.progress({{"doing", step.doing}, {"done_bytes", step.done_bytes}, {"total_bytes", step.total_bytes}});
+    };
+    BV_ASSIGN(const auto uploaded, backups.upload(staging_folder_, name, task));
+    const auto url = to_url(settings_.url) + "/" + name;
+    environment_.log("uploaded a backup", {{"url", url}, {"size_bytes", std::to_string(uploaded.size_bytes)}});
+    summary["folder"] = url;
+    const std::lock_guard lock(state_mutex_);
+    schedule_.on_newest(uploaded, clock_.now());
+    completed_count_ += 1;
+    return summary;
+  }
+
+  result<void> apply_retention(archive& backups) const {
+    BV_ASSIGN(const auto names, backups.prune({settings_.keep, settings_.keep_days}, clock_.now()));
+    for (const auto& name : names) environment_.log("deleted an old backup", {{"name", name}});
+    return {};
+  }
+
+  void log_failure(std::string_view message, const error& reason) const {
+    environment_.warn(message, {{"code", reason.code}, {"reason", describe(reason)}});
+  }
+
+  void record_failure(std::string_view message, const error& reason) {
+    log_failure(message, reason);
+    const std::lock_guard lock(state_mutex_);
+    schedule_.on_attempt_failed(clock_.now());
+  }
+
+  void set_running(bool is_running) {
+    const std::lock_guard lock(state_mutex_);
+    is_running_ = is_running;
+  }
+
+  /// Its hard links keep deleted files of the log on the disk. If it stays, the next backup fails and names it.
+  void remove_staging_folder() const {
+    std::error_code ignored;
+    std::filesystem::remove_all(staging_folder_, ignored);
+  }
+
+  const edge::environment environment_;
+  const settings& settings_;
+  const std::string staging_folder_;
+  const runtime::system_clock clock_{};
+  std::function<runtime::cluster_status()> cluster_;
+  std::mutex upload_mutex_;
+  mutable std::mutex state_mutex_;  ///< for the members below; never held during I/O
+  backup_schedule schedule_;
+  bool is_running_ = false;
+  double completed_count_ = 0, failed_count_ = 0;
+  std::jthread thread_;
+};
+
+}  // namespace
+
+edge::protocol protocol() {
+  return {.name = "backup",
+          .settings = table(),
+          .make = [](const edge::environment& environment) -> std::unique_ptr<edge::service> {
+            if (!environment.staging_backup || environment.data_dir.empty()) return nullptr;
+            return std::make_unique<backup_upload_service>(environment);
+          }};
+}
+
+}  // namespace bv::s3

@@ -1,0 +1,22 @@
+#include "protocols/s3/retention.hpp"
+
+namespace bv::s3 {
+
+std::vector<std::string> expired_backups(const std::vector<stored_backup>& backups, const retention_policy& policy,
+                                         timestamp now) {
+  std::vector<std::string> names;
+  if (policy.keep == 0) return names;
+  std::size_t complete_count = 0;
+  std::uint64_t newest_events = 0;
+  for (auto backup = backups.rbegin(); backup != backups.rend(); ++backup) {
+    const auto age = now - backup->time;
+    if (backup->state == backup_state::incomplete && age > upload_abandoned_after) names.push_back(backup->name);
+    if (backup->state != backup_state::complete) continue;
+    if (++complete_count == 1) newest_events = backup->events;
+    if (complete_count > policy.keep && age >= policy.keep_days && backup->events <= newest_events)
+      names.push_back(backup->name);
+  }
+  return names;
+}
+
+}  // namespace bv::s3

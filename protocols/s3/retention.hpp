@@ -1,0 +1,42 @@
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/time.hpp"
+
+namespace bv::s3 {
+
+enum class backup_state : std::uint8_t {
+  complete,
+  incomplete,  ///< it has no manifest: its upload is in progress or was interrupted
+  unreadable,  ///< its manifest is damaged, or has the format of a later version
+};
+
+struct stored_backup {
+  std::string name;
+  backup_state state = backup_state::incomplete;
+  timestamp time = {};  ///< when a complete backup was created; when the last object of an incomplete one was written
+  std::uint64_t size_bytes = 0;
+  std::uint64_t events = 0;  ///< all that its log ever had, including those that retention has deleted
+};
+
+struct retention_policy {
+  std::size_t keep = 7;  ///< the newest complete backups; 0: nothing is ever deleted
+  std::chrono::days keep_days{0};
+};
+
+/// An upload that has written nothing for this long is not running on any node.
+inline constexpr duration upload_abandoned_after = std::chrono::hours{24};
+
+/// The names of the backups to delete. `backups` is ordered oldest first.
+///
+/// A backup with more events than the newest one is kept. Otherwise a node that starts with an empty data directory
+/// after a disk failure would replace the backups that are needed to restore it.
+std::vector<std::string> expired_backups(const std::vector<stored_backup>& backups, const retention_policy& policy,
+                                         timestamp now);
+
+}  // namespace bv::s3

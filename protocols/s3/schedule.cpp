@@ -1,0 +1,48 @@
+#include "protocols/s3/schedule.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace bv::s3 {
+
+backup_schedule::backup_schedule(std::optional<sagas::schedule::time_rule> rule, timestamp started_at)
+    : rule_(std::move(rule)) {
+  if (rule_) due_at_ = started_at;
+}
+
+void backup_schedule::on_newest(const std::optional<stored_backup>& backup, timestamp now) {
+  if (std::exchange(check_failed_, false) && !failed_at_) retry_at_ = {};
+  check_at_ = now + bucket_check_interval;
+  if (!backup || backup->state != backup_state::complete) {
+    newest_.reset();
+    if (rule_) due_at_ = std::min(due_at_.value_or(now), now);
+    return;
+  }
+  newest_ = backup;
+  if (rule_) {
+    const auto times = rule_->next_times(backup->time, 1);
+    due_at_ = times.empty() ? std::nullopt : std::optional(times.front());
+  }
+  if (failed_at_ && backup->time < *failed_at_) return;
+  failed_at_.reset();
+  retry_at_ = {};
+  retry_delay_ = backup_retry_delay_min;
+}
+
+void backup_schedule::on_check_failed(timestamp now) {
+  check_failed_ = true;
+  postpone(now);
+  check_at_ = retry_at_;
+}
+
+void backup_schedule::on_attempt_failed(timestamp now) {
+  failed_at_ = now;
+  postpone(now);
+}
+
+void backup_schedule::postpone(timestamp now) {
+  retry_at_ = now + retry_delay_;
+  retry_delay_ = std::min(2 * retry_delay_, backup_retry_delay_max);
+}
+
+}  // namespace bv::s3

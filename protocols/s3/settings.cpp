@@ -1,0 +1,195 @@
+#include "protocols/s3/settings.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <memory>
+
+#include "actors/runtime/clock.hpp"
+#include "base/text/split.hpp"
+#include "protocols/access/config/secrets.hpp"
+#include "protocols/http_client/authorities.hpp"
+#include "protocols/http_client/guard.hpp"
+#include "protocols/schema/validation.hpp"
+#include "sagas/engine/schedules/rule.hpp"
+
+namespace bv::s3 {
+namespace {
+
+/// Leaves room for the backup's name and a file's name within the 1,024 bytes of a key.
+constexpr std::size_t s3_url_size_max = 700;
+/// The largest manifest.
+constexpr std::uint64_t s3_response_size_bytes_min = std::uint64_t{64} << 20;
+
+result<location> parse_optional_location(std::string_view url) {
+  if (url.empty()) return location{};
+  return parse_location(url);
+}
+
+/// The error does not repeat the text, which may contain a password.
+result<std::string> parse_s3_endpoint(std::string_view text) {
+  const auto url = http_client::parse_foreign_url(text);
+  if (url && url->target == "/") return std::string(text);
+  return config::refused("the endpoint must be https://HOST[:PORT], without a user name, a bucket or a path");
+}
+
+result<std::string> parse_s3_region(std::string_view text) {
+  if (schema::pattern("[A-Za-z0-9_-]{1,64}").matches(text)) return std::string(text);
+  return config::refused("the region must be a name such as \"eu-central-1\"");
+}
+
+/// The rule and its zone are checked together.
+result<std::string> unchecked_schedule_text(std::string_view text) { return std::string(text); }
+
+std::string setting_or_variable(const std::string& setting, const variable_reader& variable, const char* name,
+                                const char* other_name) {
+  if (!setting.empty()) return setting;
+  const auto value = variable(name);
+  return value.empty() ? variable(other_name) : value;
+}
+
+result<std::string> signing_region(const settings& chosen, const variable_reader& variable) {
+  const auto region = setting_or_variable(chosen.region, variable, "AWS_REGION", "AWS_DEFAULT_REGION");
+  return parse_s3_region(region.empty() ? "us-east-1" : region);
+}
+
+result<credentials> read_s3_credentials(const settings& chosen, access::secrets& secrets,
+                                        const variable_reader& variable) {
+  credentials keys;
+  if (chosen.access_key_id.empty()) {
+    keys = {variable("AWS_ACCESS_KEY_ID"), variable("AWS_SECRET_ACCESS_KEY"), variable("AWS_SESSION_TOKEN")};
+    if (!keys.access_key_id.empty() && !keys.secret_access_key.empty()) return keys;
+    return failure(error_kind::unavailable, "secret_unavailable",
+                   "set [backup] access_key_id and secret_access_key, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+  }
+  BV_ASSIGN(keys.access_key_id, secrets.read(chosen.access_key_id));
+  BV_ASSIGN(keys.secret_access_key, secrets.read(chosen.secret_access_key));
+  if (chosen.session_token.empty()) return keys;
+  BV_ASSIGN(keys.session_token, secrets.read(chosen.session_token));
+  return keys;
+}
+
+config::problems check_backup_table(const config::values& all) {
+  const auto& chosen = all.of<settings>();
+  config::problems problems;
+  const auto require = [&](bool holds, const char* key, std::string message) {
+    if (!holds) problems.push_back({error_kind::invalid, "config_value", std::move(message), key});
+  };
+  const bool has_key = !chosen.access_key_id.empty();
+  require(!has_key || !chosen.secret_access_key.empty(), "access_key_id", "it needs secret_access_key");
+  require(has_key || chosen.secret_access_key.empty(), "secret_access_key", "it needs access_key_id");
+  require(has_key || chosen.session_token.empty(), "session_token", "it needs access_key_id");
+  const bool has_vault = !all.of<access::vault_settings>().url.empty();
+  require(has_vault || !chosen.access_key_id.starts_with("vault:"), "access_key_id", "the config has no [vault]");
+  require(has_vault || !chosen.secret_access_key.starts_with("vault:"), "secret_access_key",
+          "the config has no [vault]");
+  require(has_vault || !chosen.session_token.starts_with("vault:"), "session_token", "the config has no [vault]");
+  if (chosen.schedule.empty()) return problems;
+  require(!chosen.url.bucket_name.empty(), "schedule", "it needs url");
+  if (const auto rule = sagas::schedule::time_rule::parse(chosen.schedule, chosen.zone); !rule)
+    require(false, rule.error().code == "schedule_zone_unknown" ? "zone" : "schedule", rule.error().message);
+  return problems;
+}
+
+config::problems check_backup_connection(const settings& chosen) {
+  if (chosen.url.bucket_name.empty()) return {};
+  if (const auto server = server_of(chosen, chosen.url.bucket_name, process_variable); !server)
+    return {{error_kind::invalid, "config_value", server.error().message, "url"}};
+  if (const auto region = signing_region(chosen, process_variable); !region)
+    return {{error_kind::invalid, "config_value", region.error().message, "url"}};
+  if (chosen.authority.empty()) return {};
+  const auto session = http_client::authorities(chosen.authority).session_with("example.com");
+  if (session) return {};
+  return {{error_kind::invalid, "config_value", session.error().message, "authority"}};
+}
+
+}  // namespace
+
+result<location> parse_location(std::string_view url) {
+  const schema::pattern valid("s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*/?");
+  if (url.size() > s3_url_size_max || !valid.matches(url))
+    return config::refused(
+        "it must be s3://BUCKET[/PREFIX] with at most 700 characters; the prefix can have letters, digits, '.', '_', "
+        "'=', '-' and '/'");
+  auto segments = split(url.substr(url_scheme.size()), '/');
+  auto bucket_name = segments.front();
+  segments.erase(segments.begin());
+  return location{std::move(bucket_name), join(segments, "/")};
+}
+
+std::string to_url(const location& place) {
+  return std::string(url_scheme) + place.bucket_name + (place.prefix.empty() ? "" : "/") + place.prefix;
+}
+
+config::table table() {
+  const auto secret = config::text("file:PATH, env:NAME or vault:MOUNT/PATH#FIELD", access::parse_secret_place);
+  config::table made =
+      config::table_of<settings>("backup")
+          .key("url", config::text("s3://BUCKET[/PREFIX]", parse_optional_location), &settings::url)
+          .key("endpoint", config::text("https://HOST[:PORT]", parse_s3_endpoint), &settings::endpoint)
+          .key("region", config::text("a region", parse_s3_region), &settings::region)
+          .key(
+              "addressing",
+              config::choice<addressing_style>(R"("path" or "virtual")", {{"path", addressing_style::path},
+                                                                          {"virtual", addressing_style::virtual_host}}),
+              &settings::addressing)
+          .key("insecure", config::boolean(), &settings::insecure)
+          .key("authority", config::file(), &settings::authority)
+          .key("access_key_id", secret, &settings::access_key_id)
+          .key("secret_access_key", secret, &settings::secret_access_key)
+          .key("session_token", secret, &settings::session_token)
+          .key("schedule", config::text("a schedule rule", unchecked_schedule_text), &settings::schedule)
+          .key("zone", config::text("an IANA time zone", unchecked_schedule_text), &settings::zone)
+          .key("keep", config::integer(0, 1000), &settings::keep)
+          .key("keep_days", config::span<std::chrono::days>(0, 3650), &settings::keep_days)
+          .key("rate_mb", config::integer(0, 1'000'000), &settings::rate_mb)
+          .key("part_mb", config::integer(6, 256), &settings::part_mb)  // S3 requires 5 MiB
+          .key("timeout_ms", config::span<std::chrono::milliseconds>(100, 600'000), &settings::timeout)
+          .files(check_backup_connection);
+  made.check = check_backup_table;
+  return made;
+}
+
+std::string process_variable(const char* name) {
+  const char* const value = std::getenv(name);
+  return value ? value : "";
+}
+
+result<http_client::address> server_of(const settings& chosen, const std::string& bucket_name,
+                                       const variable_reader& variable) {
+  const auto endpoint = setting_or_variable(chosen.endpoint, variable, "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
+  if (endpoint.empty()) return config::refused("set [backup] endpoint or AWS_ENDPOINT_URL to the storage's URL");
+  BV_TRY(parse_s3_endpoint(endpoint));
+  if (!chosen.insecure && !http_client::parse_trusted_url(endpoint))
+    return config::refused("the endpoint must use https unless it is local or [backup] insecure is true");
+  BV_ASSIGN(auto url, http_client::parse_foreign_url(endpoint));
+  if (chosen.addressing == addressing_style::virtual_host) url.server.host.insert(0, bucket_name + ".");
+  return std::move(url.server);
+}
+
+result<archive> open_archive(const config::values& config, const location& place, const std::stop_token& stop,
+                             const variable_reader& variable) {
+  const auto& chosen = config.of<settings>();
+  BV_ASSIGN(const auto server, server_of(chosen, place.bucket_name, variable));
+  const auto part_size_bytes = chosen.part_mb * bytes_per_mb;
+  const auto connection = std::make_shared<http_client::connection>(
+      server, http_client::options{.within = chosen.timeout,
+                                   .body_size_bytes_max = std::max(part_size_bytes, s3_response_size_bytes_min),
+                                   .authority = chosen.authority,
+                                   .proxy = config.of<http_client::outbound_settings>().proxy});
+  // A secret that cannot be read fails the request, and the caller reports that.
+  const auto secrets = std::make_shared<access::secrets>(config.of<access::vault_settings>(),
+                                                         config.of<access::settings>().authority, [](const error&) {});
+  bucket_options options;
+  options.host = http_client::host_field_of(server);
+  if (chosen.addressing == addressing_style::path) options.path = "/" + place.bucket_name;
+  BV_ASSIGN(options.region, signing_region(chosen, variable));
+  options.read_credentials = [chosen, secrets, variable] { return read_s3_credentials(chosen, *secrets, variable); };
+  options.send = [connection, stop](const http_client::request& request) {
+    return connection->ask_unless_stopped(request, stop);
+  };
+  options.now = [] { return runtime::system_clock().now(); };
+  options.stop = stop;
+  return archive(bucket(std::move(options)), place.prefix, part_size_bytes);
+}
+
+}  // namespace bv::s3

@@ -1,0 +1,62 @@
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <stop_token>
+#include <string>
+#include <string_view>
+
+#include "base/config/table.hpp"
+#include "protocols/s3/archive.hpp"
+
+namespace bv::s3 {
+
+inline constexpr std::string_view url_scheme = "s3://";
+inline constexpr std::uint64_t bytes_per_mb = 1'000'000;
+
+struct location {
+  std::string bucket_name;  ///< empty: none
+  std::string prefix;       ///< without a slash at either end
+  friend bool operator==(const location&, const location&) = default;
+};
+
+/// `s3://BUCKET[/PREFIX]`. Error `config_value`.
+result<location> parse_location(std::string_view url);
+std::string to_url(const location& place);
+
+enum class addressing_style : std::uint8_t { path, virtual_host };
+
+/// The table `[backup]`.
+struct settings {
+  location url;
+  std::string endpoint, region;  ///< empty: from the environment
+  addressing_style addressing = addressing_style::path;
+  bool insecure = false;
+  std::string authority;
+  /// Their locations (access/config/secrets.hpp). Without an access key ID, all three come from the environment.
+  std::string access_key_id, secret_access_key, session_token;
+  std::string schedule, zone;
+  std::size_t keep = retention_policy{}.keep;
+  std::chrono::days keep_days{0};
+  std::int64_t rate_mb = 0;
+  std::uint64_t part_mb = 16;
+  std::chrono::milliseconds timeout{120'000};
+};
+
+config::table table();
+
+/// The value of an environment variable; empty if it is not set.
+using variable_reader = std::function<std::string(const char* name)>;
+std::string process_variable(const char* name);
+
+/// The server that has the bucket. There is no default. Error `config_value`.
+result<http_client::address> server_of(const settings& chosen, const std::string& bucket_name,
+                                       const variable_reader& variable);
+
+/// Connects at the first request. Credentials come from the config's secrets or from the AWS_* variables, and from
+/// nowhere else. Errors: those of server_of(); requests fail with `secret_unavailable` if there are no credentials.
+result<archive> open_archive(const config::values& config, const location& place, const std::stop_token& stop = {},
+                             const variable_reader& variable = process_variable);
+
+}  // namespace bv::s3

@@ -1,0 +1,252 @@
+#include "protocols/s3/archive.hpp"
+
+#include <doctest/doctest.h>
+
+#include <fstream>
+#include <limits>
+#include <map>
+
+#include "base/text/split.hpp"
+#include "storage/backup/files.hpp"
+#include "storage/backup/manifest.hpp"
+#include "tests/protocols/s3/test_bucket.hpp"
+#include "tests/storage/worlds.hpp"
+
+namespace bv::s3 {
+namespace {
+
+constexpr std::uint64_t test_part_size_bytes = 10;
+const std::string upload_time_text = "2026-11-21T08:00:00Z";
+
+/// As much of S3 as an archive uses. Keys must need no escapes other than that of the slash.
+struct memory_storage {
+  std::map<std::string, std::string> objects;
+  std::map<std::string, std::string> uploads;  ///< by key: the parts so far
+  std::size_t requests = 0;
+  std::size_t outage_from = std::numeric_limits<std::size_t>::max();  ///< this request and all later ones fail
+  bool loses_only_response = false;                                   ///< the first of them takes effect
+  std::function<void()> before_list = [] {};
+
+  result<http_client::answer> send(const http_client::request& request) {
+    const auto number = requests++;
+    if (number < outage_from) return respond(request);
+    if (number == outage_from && loses_only_response) respond(request);
+    return failure(error_kind::unavailable, "no_answer", "the connection was closed");
+  }
+
+  http_client::answer respond(const http_client::request& request) {
+    auto target = request.target;
+    for (auto at = target.find("%2F"); at != std::string::npos; at = target.find("%2F")) target.replace(at, 3, "/");
+    const auto sections = split(target, '?');
+    std::map<std::string, std::string> query;
+    for (const auto& pair : split(sections.size() > 1 ? sections[1] : "", '&'))
+      query[pair.substr(0, pair.find('='))] = pair.substr(pair.find('=') + 1);
+    if (sections[0] == "/shop") return query.contains("uploads") ? list_uploads() : list(query);
+    const auto key = sections[0].substr(std::string_view("/shop/").size());
+    if (!query.empty()) return respond_to_upload(request, key, query.contains("uploads"));
+    if (request.method == "PUT") objects[key] = request.json;
+    if (request.method == "DELETE") objects.erase(key);
+    if (request.method != "GET") return s3_response(200);
+    if (!objects.contains(key)) return s3_error_response(404, "NoSuchKey");
+    for (const auto& [name, value] : request.headers) {
+      if (name != "range") continue;
+      const auto first = std::stoull(value.substr(value.find('=') + 1));
+      const auto last = std::stoull(value.substr(value.find('-') + 1));
+      if (first >= objects[key].size()) return s3_error_response(416, "InvalidRange");
+      return s3_response(206, objects[key].substr(first, last - first + 1));
+    }
+    return s3_response(200, objects[key]);
+  }
+
+  http_client::answer respond_to_upload(const http_client::request& request, const std::string& key, bool starts) {
+    if (starts) {
+      uploads[key].clear();
+      return s3_response(200, "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>");
+    }
+    if (request.method == "PUT") {
+      CHECK(request.json.size() <= test_part_size_bytes);
+      uploads.at(key) += request.json;
+      return s3_response(200);
+    }
+    if (request.method == "POST") objects[key] = uploads.at(key);
+    uploads.erase(key);
+    return s3_response(200, "<CompleteMultipartUploadResult/>");
+  }
+
+  http_client::answer list(const std::map<std::string, std::string>& query) {
+    before_list();
+    const auto& prefix = query.at("prefix");
+    std::string page = "<ListBucketResult>";
+    for (const auto& [key, content] : objects) {
+      if (!key.starts_with(prefix)) continue;
+      const auto slash = key.find('/', prefix.size());
+      if (query.contains("delimiter") && slash != std::string::npos) {
+        page.append("<CommonPrefixes><Prefix>").append(key, 0, slash + 1).append("</Prefix></CommonPrefixes>");
+        continue;
+      }
+      page.append("<Contents><Key>").append(key).append("</Key><Size>").append(std::to_string(content.size()));
+      page.append("</Size><LastModified>").append(upload_time_text).append("</LastModified></Contents>");
+    }
+    return s3_response(200, page + "</ListBucketResult>");
+  }
+
+  [[nodiscard]] http_client::answer list_uploads() const {
+    std::string page = "<ListMultipartUploadsResult>";
+    for (const auto& entry : uploads)
+      page.append("<Upload><Key>").append(entry.first).append("</Key><UploadId>1</UploadId></Upload>");
+    return s3_response(200, page + "</ListMultipartUploadsResult>");
+  }
+};
+
+struct archive_fixture {
+  archive_fixture() {
+    REQUIRE(storage::make_folder(source).has_value());
+    REQUIRE(storage::make_folder(source + "/log").has_value());
+    storage::backup_manifest manifest;
+    manifest.created_at = start;
+    manifest.shards.resize(1);
+    for (const auto& [name, content] : files) {
+      REQUIRE(storage::write_file(source + "/" + name, content, nullptr).has_value());
+      (name.starts_with("log/") ? manifest.files : manifest.beside).push_back({name, content.size(), hash128(content)});
+    }
+    REQUIRE(storage::write_file(source + "/manifest.json", storage::to_json(manifest), nullptr).has_value());
+  }
+
+  [[nodiscard]] std::string name_at(int second) const {
+    return backup_name(start + std::chrono::seconds{second}, "0000abcd");
+  }
+
+  std::vector<std::string> complete_names() {
+    const auto listed = backups.list().value();
+    std::vector<std::string> names;
+    for (const auto& backup : listed)
+      if (backup.state == backup_state::complete) names.push_back(backup.name);
+    return names;
+  }
+
+  void check_download(const std::string& name) {
+    const storage::scratch_folder target;
+    REQUIRE(backups.download(name, target.path + "/copy", {}).has_value());
+    for (const auto& entry : files)
+      CHECK(storage::read_small_file(target.path + "/copy/" + entry.first, 100).value() == entry.second);
+    CHECK(storage::read_manifest(target.path + "/copy").has_value());
+  }
+
+  const timestamp start = parse_rfc3339(upload_time_text).value();
+  const std::map<std::string, std::string> files{{"contracts", "small"},
+                                                 {"log/empty", ""},
+                                                 {"log/exact", "exactly twenty bytes"},
+                                                 {"log/large", "three parts and a shorter last one"},
+                                                 {"log/one", "ten bytes."}};
+  storage::scratch_folder folder;
+  const std::string source = folder.path + "/source";
+  memory_storage server;
+  archive backups{test_bucket([this](const http_client::request& request) { return server.send(request); }), "prod",
+                  test_part_size_bytes};
+};
+
+TEST_CASE("s3 archive: names sort by time") {
+  const auto time = parse_rfc3339("2026-11-21T08:00:00.05Z").value();
+  CHECK(backup_name(time, "0123abcd") == "20261121T080000.050Z-0123abcd");
+  CHECK(backup_name(time, "ffffffff") < backup_name(time + std::chrono::milliseconds{1}, "00000000"));
+  CHECK(is_backup_name(backup_name(time, "0123abcd")));
+  CHECK_FALSE(is_backup_name("monday"));
+}
+
+TEST_CASE("s3 archive: files of any size are downloaded as they were uploaded") {
+  archive_fixture f;
+  CHECK_FALSE(f.backups.newest().value().has_value());
+  CHECK(f.backups.upload(f.source, f.name_at(0), {}).value().size_bytes == 69);
+  CHECK(f.backups.newest().value().value().name == f.name_at(0));
+  CHECK(f.server.uploads.empty());
+  f.check_download(f.name_at(0));
+}
+
+TEST_CASE("s3 archive: an upload that is interrupted at any request is whole or is not listed as complete") {
+  for (const bool loses_only_response : {false, true}) {
+    bool finished = false;
+    for (std::size_t request = 0; !finished; ++request) {
+      CAPTURE(request);
+      REQUIRE(request < 100);
+      archive_fixture f;
+      f.server.outage_from = request;
+      f.server.loses_only_response = loses_only_response;
+      finished = f.backups.upload(f.source, f.name_at(0), {}).has_value();
+      f.server.outage_from = std::numeric_limits<std::size_t>::max();
+      const bool is_listed = !f.complete_names().empty();
+      if (finished || !loses_only_response) CHECK(is_listed == finished);
+      CHECK(f.backups.newest().value().has_value() == is_listed);
+      if (is_listed)
+        f.check_download(f.name_at(0));
+      else
+        CHECK(f.backups.download(f.name_at(0), f.folder.path + "/copy", {}).error().code == "not_a_backup");
+    }
+  }
+}
+
+TEST_CASE("s3 archive: a deletion that is interrupted at any request leaves no complete backup without its files") {
+  bool finished = false;
+  for (std::size_t request = 0; !finished; ++request) {
+    CAPTURE(request);
+    REQUIRE(request < 100);
+    archive_fixture f;
+    for (const int second : {0, 1}) REQUIRE(f.backups.upload(f.source, f.name_at(second), {}).has_value());
+    f.server.outage_from = f.server.requests + request;
+    finished = f.backups.prune({.keep = 1}, f.start).has_value();
+    f.server.outage_from = std::numeric_limits<std::size_t>::max();
+    const auto names = f.complete_names();
+    REQUIRE_FALSE(names.empty());
+    CHECK(names.back() == f.name_at(1));
+    if (finished) CHECK(names.size() == 1);
+    for (const auto& name : names) f.check_download(name);
+  }
+}
+
+TEST_CASE("s3 archive: a file that is damaged or lost during the upload fails it, and nothing stays") {
+  archive_fixture f;
+  SUBCASE("on the disk") { std::ofstream(f.source + "/log/large") << "THREE parts and a shorter last one"; }
+  SUBCASE("in the bucket") {
+    f.server.before_list = [&] { f.server.objects.erase("prod/" + f.name_at(0) + "/log/one"); };
+  }
+  CHECK(f.backups.upload(f.source, f.name_at(0), {}).error().code == "backup_damaged");
+  CHECK(f.server.objects.empty());
+  CHECK(f.server.uploads.empty());
+}
+
+TEST_CASE("s3 archive: a missing or truncated object or a damaged manifest fails the download") {
+  archive_fixture f;
+  REQUIRE(f.backups.upload(f.source, f.name_at(0), {}).has_value());
+  const auto prefix = "prod/" + f.name_at(0);
+  SUBCASE("missing") { f.server.objects.erase(prefix + "/log/large"); }
+  SUBCASE("truncated within a piece") { f.server.objects[prefix + "/log/large"].resize(15); }
+  SUBCASE("truncated between pieces") { f.server.objects[prefix + "/log/large"].resize(20); }
+  SUBCASE("manifest") {
+    f.server.objects[prefix + "/manifest.json"].resize(20);
+    CHECK(f.backups.newest().value().value().state == backup_state::unreadable);
+  }
+  CHECK(f.backups.download(f.name_at(0), f.folder.path + "/copy", {}).error().code == "backup_damaged");
+}
+
+TEST_CASE("s3 archive: remains of uploads are deleted after a day, and other objects never") {
+  archive_fixture f;
+  f.server.objects["prod/" + f.name_at(0) + "/log/one"] = "abandoned";
+  f.server.uploads["prod/" + f.name_at(0) + "/log/large"] = "abandoned";
+  for (const auto* key : {"prod/notes.txt", "prod/monday/log/one"}) f.server.objects[key] = "foreign";
+  f.server.objects["production/" + f.name_at(0) + "/log/one"] = "foreign";
+  f.server.uploads["prod/video"] = "foreign";
+  const auto next_day = f.start + upload_abandoned_after + std::chrono::seconds{1};
+
+  REQUIRE(f.backups.prune({}, f.start + std::chrono::hours{23}).has_value());
+  REQUIRE(f.backups.prune({.keep = 0}, next_day).has_value());
+  CHECK(f.server.objects.size() == 4);
+  CHECK(f.server.uploads.size() == 2);
+
+  REQUIRE(f.backups.prune({}, next_day).has_value());
+  CHECK(f.server.objects.size() == 3);
+  CHECK(f.server.uploads.size() == 1);
+  for (const auto* stored : {&f.server.objects, &f.server.uploads})
+    for (const auto& entry : *stored) CHECK(entry.second == "foreign");
+}
+
+}  // namespace
+}  // namespace bv::s3

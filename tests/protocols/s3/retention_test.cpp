@@ -1,0 +1,56 @@
+#include "protocols/s3/retention.hpp"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+
+#include "actors/runtime/random.hpp"
+#include "tests/seeds.hpp"
+
+namespace bv::s3 {
+namespace {
+
+using backup_names = std::vector<std::string>;
+
+timestamp on_day(int day) { return timestamp{} + std::chrono::days{day}; }
+
+stored_backup backup_of_day(int day, std::uint64_t events, backup_state state = backup_state::complete) {
+  return {std::to_string(day), state, on_day(day), 0, events};
+}
+
+TEST_CASE("s3 retention: a backup stays if either its rank or its age keeps it") {
+  const std::vector backups{backup_of_day(1, 10), backup_of_day(2, 20), backup_of_day(3, 30), backup_of_day(4, 30)};
+  CHECK(expired_backups(backups, {.keep = 2}, on_day(4)) == backup_names{"2", "1"});
+  CHECK(expired_backups(backups, {.keep = 1, .keep_days = std::chrono::days{3}}, on_day(4)) == backup_names{"1"});
+  CHECK(expired_backups(backups, {.keep = 0}, on_day(400)).empty());
+}
+
+TEST_CASE("s3 retention: the backups of an emptied node do not replace those of its lost data") {
+  const std::vector backups{backup_of_day(1, 5000), backup_of_day(2, 3), backup_of_day(3, 4)};
+  CHECK(expired_backups(backups, {.keep = 1}, on_day(3)) == backup_names{"2"});
+}
+
+TEST_CASE("s3 retention: enough complete backups, running uploads and unreadable backups always stay") {
+  for (std::uint64_t seed = 0; seed < test::seed_count(200); ++seed) {
+    CAPTURE(seed);
+    runtime::random_source random(seed);
+    const auto days = static_cast<int>(random.below(12));
+    std::vector<stored_backup> backups;
+    for (int day = 0; day <= days; ++day) {
+      const auto state = static_cast<backup_state>(random.below(3));
+      backups.push_back(backup_of_day(day, random.below(5), state));
+    }
+    const retention_policy policy{1 + random.below(4), std::chrono::days{static_cast<int>(random.below(4))}};
+    const auto expired = expired_backups(backups, policy, on_day(days));
+    std::size_t newer_complete = 0;
+    for (auto backup = backups.rbegin(); backup != backups.rend(); ++backup) {
+      const bool is_deleted = std::ranges::count(expired, backup->name) != 0;
+      if (backup->state == backup_state::unreadable) CHECK_FALSE(is_deleted);
+      if (backup->state == backup_state::incomplete) CHECK(is_deleted == (backup->time < on_day(days - 1)));
+      if (backup->state == backup_state::complete && newer_complete++ < policy.keep) CHECK_FALSE(is_deleted);
+    }
+  }
+}
+
+}  // namespace
+}  // namespace bv::s3

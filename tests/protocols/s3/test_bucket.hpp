@@ -1,0 +1,33 @@
+#pragma once
+
+#include <utility>
+
+#include "protocols/s3/bucket.hpp"
+
+namespace bv::s3 {
+
+using test_transport = std::function<result<http_client::answer>(const http_client::request&)>;
+
+/// The bucket `shop`, without a socket and without delays.
+inline bucket test_bucket(test_transport send, std::stop_token stop = {}) {
+  return bucket(bucket_options{.host = "storage.invalid",
+                               .path = "/shop",
+                               .region = "local",
+                               .read_credentials = []() -> result<credentials> {
+                                 return credentials{"id", "secret"};
+                               },
+                               .send = std::move(send),
+                               .now = [] { return timestamp{}; },
+                               .stop = std::move(stop),
+                               .first_retry_delay = std::chrono::milliseconds{0}});
+}
+
+inline http_client::answer s3_response(unsigned status, std::string body = {}) {
+  return {.status = status, .etag = "\"tag\"", .body = std::move(body)};
+}
+
+inline http_client::answer s3_error_response(unsigned status, const std::string& code) {
+  return s3_response(status, "<Error><Code>" + code + "</Code><Message>details</Message></Error>");
+}
+
+}  // namespace bv::s3

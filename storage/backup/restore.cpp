@@ -262,13 +262,18 @@ result<restore_plan> plan_restore(const std::string& backup, const restore_optio
   return plan;
 }
 
-result<restore_plan> restore(const std::string& backup, const std::string& data_dir, const restore_options& options) {
+result<std::string> restore_target(const std::string& data_dir) {
   std::error_code code;
   auto target = fs::absolute(data_dir, code).lexically_normal();
   if (!target.has_filename()) target = target.parent_path();
   BV_TRY(check_target(target));
+  return target.string();
+}
+
+result<restore_plan> restore(const std::string& backup, const std::string& data_dir, const restore_options& options) {
+  BV_ASSIGN(const auto target, restore_target(data_dir));
   BV_ASSIGN(auto plan, plan_restore(backup, options));
-  const auto half_done = target.string() + ".restoring";
+  const auto half_done = target + ".restoring";
   BV_ASSIGN(const auto lock, folder_lock::take(half_done));
   BV_TRY(clear(half_done, plan.backup));
   BV_TRY(make_folder(half_done + "/log"));
@@ -276,7 +281,7 @@ result<restore_plan> restore(const std::string& backup, const std::string& data_
   BV_TRY(cut_log(half_done, plan, options));
   BV_TRY(sync_folder(half_done + "/log"));
   BV_TRY(sync_folder(half_done));
-  BV_TRY(rename_durably(half_done, target.string()));
+  BV_TRY(rename_durably(half_done, target));
   return plan;
 }
 

@@ -59,6 +59,9 @@ struct restore_plan {
 /// `backup_inconsistent` (kind conflict: an effect lacks its cause).
 result<restore_plan> plan_restore(const std::string& backup, const restore_options& options);
 
+/// The absolute path of `data_dir`, if restore() can create it. Errors: `data_dir_not_empty`, `data_dir_is_mount_point`.
+result<std::string> restore_target(const std::string& data_dir);
+
 /// Makes the data folder of a node from a backup, which stays as it is and shares nothing with it.
 /// `data_dir` must be empty or missing. The work is done in `<data_dir>.restoring` beside it, which gets
 /// its final name at the end: what is broken off is no data folder, and the next restore begins anew.

@@ -13,6 +13,7 @@
 #include "storage/backup/verify.hpp"
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/progress_line.hpp"
+#include "tools/cli/admin/remote_backups.hpp"
 #include "tools/cli/common/exit_codes.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
 #include "tools/server/node/operations/backup_operation.hpp"
@@ -37,6 +38,8 @@ std::string text_of(const json::object& summary) {
 
 /// The node tells a few times a second how far it is; but one of its steps may be a long one.
 constexpr std::chrono::minutes backup_silence_max{10};
+/// Covers all attempts of a request to S3 with the longest timeout.
+constexpr std::chrono::minutes upload_silence_max{60};
 
 result<storage::backup_task> task_shown_on(progress_line& line, bool silent, const std::string& encryption_key_file) {
   storage::backup_task task;
@@ -90,13 +93,15 @@ result<storage::restore_options> point_of(const restore_command_options& asked) 
     if (moment.ns % millisecond_ns == 0) moment.ns += millisecond_ns - 1;
     point.until = moment;
   }
-  if (!asked.through.empty()) {
-    BV_ASSIGN(const auto manifest, storage::read_manifest(asked.from));
-    BV_ASSIGN(auto cursor, runtime::parse_cursor(asked.through, manifest.shards.size()));
-    point.through_epoch = cursor.epoch;
-    point.through = std::move(cursor.offsets);
-  }
   return point;
+}
+
+result<void> end_at_cursor(storage::restore_options& point, const std::string& backup, const std::string& through) {
+  BV_ASSIGN(const auto manifest, storage::read_manifest(backup));
+  BV_ASSIGN(auto cursor, runtime::parse_cursor(through, manifest.shards.size()));
+  point.through_epoch = cursor.epoch;
+  point.through = std::move(cursor.offsets);
+  return {};
 }
 
 json::object plan_summary(const storage::restore_plan& plan) {
@@ -131,18 +136,20 @@ int run_backup_command(const backup_command_options& options) {
   const auto data_dir = data_dir_of(options.node);
   if (!data_dir) return give_up("backup", data_dir.error());
   std::error_code code;
-  json::object arguments{{"to", std::filesystem::absolute(options.to, code).lexically_normal().string()}};
+  const bool uploads = is_s3_url(options.to);
+  const auto to = uploads ? options.to : std::filesystem::absolute(options.to, code).lexically_normal().string();
+  json::object arguments{{"to", to}};
   if (options.rate_mb > 0) arguments["rate_mb"] = options.rate_mb;
   if (options.as_is) arguments["as_is"] = true;
   const auto said = [&] {
     progress_line line(stderr, ::isatty(STDERR_FILENO) != 0);
     return ask_node(
-        *data_dir, "backup", arguments,
+        *data_dir, uploads ? "upload-backup" : "backup", arguments,
         [&](const json::object& now) {
           if (!options.json)
             line.show(now.at("doing").as_string(), number(now, "done_bytes"), number(now, "total_bytes"));
         },
-        backup_silence_max);
+        uploads ? upload_silence_max : backup_silence_max);
   }();
   if (!said) return give_up("backup", said.error());
   if (options.json)
@@ -150,6 +157,8 @@ int run_backup_command(const backup_command_options& options) {
   else
     std::printf("backup in %s: %s%s\n", said->at("folder").as_string().c_str(), text_of(*said).c_str(),
                 options.as_is ? "; local data only, other nodes may have newer events" : "");
+  if (const auto* const reason = said->if_contains("retention_error"))
+    std::fprintf(stderr, "bv admin backup: cannot delete old backups: %s\n", reason->as_string().c_str());
   return exit_done;
 }
 
@@ -163,13 +172,16 @@ int run_restore_command(const restore_command_options& options) {
     progress_line line(stderr, ::isatty(STDERR_FILENO) != 0);
     auto how = *point;
     BV_ASSIGN(how.task, task_shown_on(line, options.json, options.encryption_key_file));
-    BV_TRY(check_readable(options.from, options.hosted));
-    return options.verify_only ? storage::plan_restore(options.from, how)
-                               : storage::restore(options.from, options.data_dir, how);
+    local_backup local;
+    BV_ASSIGN(const auto from,
+              local.open(options.from, options.node, options.verify_only ? "" : options.data_dir, how.task));
+    if (!options.through.empty()) BV_TRY(end_at_cursor(how, from, options.through));
+    BV_TRY(check_readable(from, options.hosted));
+    return options.verify_only ? storage::plan_restore(from, how) : storage::restore(from, options.data_dir, how);
   }();
   if (!made) return give_up("restore", made.error());
   print_restored(options, plan_summary(*made));
-  if (!options.json && point->policy == storage::cut_policy::check && !point->until && !point->through)
+  if (!options.json && point->policy == storage::cut_policy::check && !point->until && options.through.empty())
     print_cut_notice(*made);
   return exit_done;
 }
@@ -180,11 +192,13 @@ int run_verify_command(const verify_command_options& options) {
     storage::restore_options whole;
     whole.cause_of = delivery_causes(options.hosted);
     BV_ASSIGN(whole.task, task_shown_on(line, options.json, options.encryption_key_file));
-    if (const auto readable = check_readable(options.from, options.hosted); !readable) {
-      BV_TRY(storage::verify_backup(options.from, whole.task));  // damage may be the reason
+    local_backup local;
+    BV_ASSIGN(const auto from, local.open(options.from, options.node, "", whole.task));
+    if (const auto readable = check_readable(from, options.hosted); !readable) {
+      BV_TRY(storage::verify_backup(from, whole.task));  // damage may be the reason
       return failure(readable.error());
     }
-    return storage::plan_restore(options.from, whole);
+    return storage::plan_restore(from, whole);
   }();
   if (!seen) return give_up("verify", seen.error());
   if (options.json)

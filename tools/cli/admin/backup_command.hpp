@@ -9,7 +9,7 @@ namespace bv::tools {
 
 struct backup_command_options {
   node_place node;
-  std::string to;            ///< a folder, empty or new
+  std::string to;            ///< a folder, empty or new, or the node's `[backup] url`
   std::int64_t rate_mb = 0;  ///< 10^6 bytes a second; 0: as fast as the disk
   bool as_is = false;        ///< of a cluster: without asking the others
   bool json = false;
@@ -17,6 +17,7 @@ struct backup_command_options {
 
 struct restore_command_options {
   domain_list hosted;  ///< by the program that is to read it
+  node_place node;     ///< its config says how to reach S3
   std::string from, data_dir;
   std::string through;              ///< a cursor of the event log; empty: all
   std::string until;                ///< RFC 3339; empty: all
@@ -29,6 +30,7 @@ struct restore_command_options {
 
 struct verify_command_options {
   domain_list hosted;  ///< by the program that is to read it
+  node_place node;     ///< its config says how to reach S3
   std::string from;
   std::string encryption_key_file;  ///< of an encrypted backup
   bool json = false;

@@ -9,6 +9,7 @@
 #include "tools/cli/admin/flight_command.hpp"
 #include "tools/cli/admin/read_models_command.hpp"
 #include "tools/cli/admin/reload_command.hpp"
+#include "tools/cli/admin/remote_backups.hpp"
 #include "tools/server/node/operations/flight_operation.hpp"
 
 namespace bv::tools {
@@ -125,7 +126,7 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
   auto* backup =
       admin.add_subcommand("backup", "Back up a running node's log; select the node with --data-dir or --config")
           ->fallthrough();
-  backup->add_option("--to", wanted->to, "An empty or new directory")->required();
+  backup->add_option("--to", wanted->to, "An empty or new directory, or the node's [backup] url in S3")->required();
   backup->add_option("--rate-mb", wanted->rate_mb, "Maximum read rate in MB per second")
       ->check(CLI::Range(1, 1'000'000));
   backup->add_flag("--as-is", wanted->as_is,
@@ -138,10 +139,32 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
     };
   });
 
+  const auto listed = std::make_shared<list_backups_options>();
+  auto* backups = admin.add_subcommand("backups", "List the backups in S3, oldest first")->fallthrough();
+  backups->add_option("--from", listed->from, "s3://BUCKET/PREFIX; default: [backup] url of --config");
+  backups->add_flag("--json", listed->json, "Print the result as JSON");
+  backups->callback([listed, place, &call] {
+    call.run = [listed, place] {
+      listed->node = *place;
+      return run_list_backups_command(*listed);
+    };
+  });
+
+  // `admin --config` excludes --data-dir, and a restore from S3 needs both.
+  const auto add_source = [](CLI::App& command, std::string& from, node_place& node) {
+    command.add_option("--from", from, "The backup: a directory, s3://BUCKET/PREFIX/NAME or s3://BUCKET/PREFIX/latest")
+        ->required();
+    command.add_option("--config", node.config_file, "For S3: the config file with the [backup] table");
+  };
+  const auto complete_place = [place](node_place& node) {
+    node.of = place->of;
+    if (node.config_file.empty()) node.config_file = place->config_file;
+  };
+
   const auto back = std::make_shared<restore_command_options>();
   auto* restore =
       admin.add_subcommand("restore", "Restore a backup into a new data directory (--data-dir)")->fallthrough();
-  restore->add_option("--from", back->from, "The backup directory")->required();
+  add_source(*restore, back->from, back->node);
   // An unset shell variable must not select the whole backup.
   const auto not_empty = [](const std::string& value) -> std::string {
     return value.empty() ? "the value is empty" : "";
@@ -159,8 +182,9 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
   restore->add_option("--encryption-key-file", back->encryption_key_file,
                       "The key file of an encrypted backup, as in [storage] encryption_key_file");
   restore->add_flag("--json", back->json, "Print the result as JSON");
-  restore->callback([back, place, &call] {
-    call.run = [back, place] {
+  restore->callback([back, place, complete_place, &call] {
+    call.run = [back, place, complete_place] {
+      complete_place(back->node);
       back->data_dir = place->data_dir;
       back->hosted = place->of.domains;
       return run_restore_command(*back);
@@ -170,11 +194,16 @@ void add_backups(CLI::App& admin, const std::shared_ptr<const node_place>& place
   const auto seen = std::make_shared<verify_command_options>();
   seen->hosted = call.of.domains;
   auto* verify = admin.add_subcommand("verify", "Verify that a backup is complete and intact");
-  verify->add_option("--from", seen->from, "The backup directory")->required();
+  add_source(*verify, seen->from, seen->node);
   verify->add_option("--encryption-key-file", seen->encryption_key_file,
                      "The key file of an encrypted backup, as in [storage] encryption_key_file");
   verify->add_flag("--json", seen->json, "Print the result as JSON");
-  verify->callback([seen, &call] { call.run = [seen] { return run_verify_command(*seen); }; });
+  verify->callback([seen, complete_place, &call] {
+    call.run = [seen, complete_place] {
+      complete_place(seen->node);
+      return run_verify_command(*seen);
+    };
+  });
 }
 
 void add_cluster(CLI::App& admin, const std::shared_ptr<const node_place>& place, invocation& call) {

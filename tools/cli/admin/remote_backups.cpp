@@ -1,0 +1,134 @@
+#include "tools/cli/admin/remote_backups.hpp"
+
+#include <boost/json.hpp>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+
+#include "protocols/s3/settings.hpp"
+#include "storage/backup/restore.hpp"
+#include "tools/cli/admin/answers.hpp"
+#include "tools/cli/admin/progress_line.hpp"
+#include "tools/cli/common/exit_codes.hpp"
+#include "tools/server/node/config/own_environment.hpp"
+
+namespace bv::tools {
+namespace {
+
+struct remote_archive {
+  std::string url;
+  s3::archive backups;
+};
+
+/// An empty `url` is the config's.
+result<remote_archive> open_remote_archive(const node_place& node, const std::string& url) {
+  const auto loaded = load_config(node.config_file, own_environment(), node.of);
+  if (!loaded) return failure(loaded.error().front());
+  auto place = loaded->of<s3::settings>().url;
+  if (!url.empty()) {
+    const auto parsed = s3::parse_location(url);
+    if (!parsed) return failure(error_kind::invalid, "bad_arguments", parsed.error().message, "--from");
+    place = *parsed;
+  }
+  if (place.bucket_name.empty())
+    return failure(error_kind::invalid, "bad_arguments", "specify --from, or --config with a [backup] url");
+  BV_ASSIGN(auto backups, s3::open_archive(loaded->others, place));
+  return remote_archive{s3::to_url(place), std::move(backups)};
+}
+
+const char* backup_state_name(s3::backup_state state) {
+  switch (state) {
+    case s3::backup_state::complete: return "complete";
+    case s3::backup_state::incomplete: return "incomplete";
+    case s3::backup_state::unreadable: return "unreadable";
+  }
+  return "";
+}
+
+void print_backups(const std::string& url, const std::vector<s3::stored_backup>& backups) {
+  if (backups.empty()) std::printf("no backups in %s\n", url.c_str());
+  for (const auto& backup : backups) {
+    const auto events = backup.state == s3::backup_state::complete ? std::to_string(backup.events) + " events" : "";
+    std::printf("%s/%s  %-10s  %10s  %s\n", url.c_str(), backup.name.c_str(), backup_state_name(backup.state),
+                size_text(backup.size_bytes).c_str(), events.c_str());
+  }
+}
+
+boost::json::object backups_as_json(const std::string& url, const std::vector<s3::stored_backup>& backups) {
+  boost::json::array items;
+  for (const auto& backup : backups) {
+    boost::json::object item;
+    item["url"] = std::string(url).append("/").append(backup.name);
+    item["state"] = backup_state_name(backup.state);
+    item["size_bytes"] = backup.size_bytes;
+    if (backup.state == s3::backup_state::complete) {
+      item["created_at"] = to_rfc3339(backup.time);
+      item["events"] = backup.events;
+    }
+    items.push_back(std::move(item));
+  }
+  boost::json::object document;
+  document["backups"] = std::move(items);
+  return document;
+}
+
+}  // namespace
+
+bool is_s3_url(const std::string& location) { return location.starts_with(s3::url_scheme); }
+
+local_backup::~local_backup() {
+  std::error_code ignored;
+  if (!download_folder_.empty()) std::filesystem::remove_all(download_folder_, ignored);
+}
+
+result<void> local_backup::make_download_folder(const std::string& restore_to) {
+  std::error_code code;
+  if (restore_to.empty()) {
+    auto path = (std::filesystem::temp_directory_path(code) / "bv-download-XXXXXX").string();
+    if (code || !::mkdtemp(path.data()))
+      return failure(error_kind::unavailable, "disk_failed", "cannot create a temporary directory; check TMPDIR", path);
+    download_folder_ = path;
+    return {};
+  }
+  // The name is fixed, so that a repeated restore replaces the download of an interrupted one.
+  BV_ASSIGN(const auto target, storage::restore_target(restore_to));
+  BV_ASSIGN(lock_, storage::folder_lock::take(target + ".downloading"));
+  download_folder_ = target + ".downloading";
+  std::filesystem::remove_all(download_folder_ + "/backup", code);
+  return {};
+}
+
+result<std::string> local_backup::open(const std::string& from, const node_place& node, const std::string& restore_to,
+                                       const storage::backup_task& task) {
+  if (!is_s3_url(from)) return from;
+  const auto url = from.substr(0, from.find_last_not_of('/') + 1);
+  const auto last_slash = url.rfind('/');
+  auto name = url.substr(last_slash + 1);
+  if (name != "latest" && !s3::is_backup_name(name))
+    return failure(error_kind::invalid, "bad_arguments",
+                   "the URL must end with /latest, or with a name that `bv admin backups` lists", "--from");
+  BV_ASSIGN(auto remote, open_remote_archive(node, url.substr(0, last_slash)));
+  BV_TRY(make_download_folder(restore_to));
+  if (name == "latest") {
+    BV_ASSIGN(const auto newest, remote.backups.newest());
+    if (!newest) return failure(error_kind::not_found, "not_a_backup", "there is no complete backup", remote.url);
+    name = newest->name;
+  }
+  auto folder = download_folder_ + "/backup";
+  BV_TRY(remote.backups.download(name, folder, task));
+  return folder;
+}
+
+int run_list_backups_command(const list_backups_options& options) {
+  auto remote = open_remote_archive(options.node, options.from);
+  if (!remote) return give_up("backups", remote.error());
+  const auto backups = remote->backups.list();
+  if (!backups) return give_up("backups", backups.error());
+  if (options.json)
+    print_json(backups_as_json(remote->url, *backups));
+  else
+    print_backups(remote->url, *backups);
+  return exit_done;
+}
+
+}  // namespace bv::tools

@@ -39,6 +39,14 @@ fetch_conda_programs() {
   fi
 }
 
+# fetch_seaweedfs: the S3 server for the group `conda`, in build-seaweedfs.
+fetch_seaweedfs() {
+  if command -v weed >/dev/null || [ -x build-seaweedfs/bin/weed ]; then return 0; fi
+  command -v micromamba >/dev/null &&
+    timeout 600 micromamba create -y -q -p "$PWD/build-seaweedfs" -c conda-forge seaweedfs >/dev/null && return 0
+  echo "micromamba is missing or could not install SeaweedFS: the tests that need it are skipped" >&2
+}
+
 # fetch_kubernetes_programs: the control plane and OpenTofu for the group `conda`, in build-kubernetes.
 fetch_kubernetes_programs() {
   [ -x build-kubernetes/bin/kube-apiserver ] && [ -x build-kubernetes/bin/tofu ] && return 0

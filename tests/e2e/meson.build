@@ -9,7 +9,7 @@ extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], '
   'bench_test': ['bench'], 'sim_test': ['one-thread'], 'record_test': ['one-thread'],
   'backup_cut_rounds': ['rounds'], 'devices_simulate_test': ['answers'], 'manual_test': ['answers'], 'rest_guide_test': ['answers'], 'released_backups_test': ['answers'],
   'crash_rounds': ['rounds'], 'transfer_rounds': ['rounds'], 'chaos_test': ['rounds', 'long-rounds'],
-  'telemetry_kills_test': ['rounds', 'long-rounds'],
+  'telemetry_kills_test': ['rounds', 'long-rounds'], 's3_backup_test': ['rounds'],
   'cluster_backup_test': ['rounds', 'long-rounds'], 'year_of_a_cluster_test': ['rounds', 'long-rounds']}
 # With the seconds that each may take.
 foreach name, seconds : {
@@ -65,6 +65,7 @@ foreach name, seconds : {
   'rest_guide_test': 120,
   'retention_test': 180,
   'rules_test': 300,
+  's3_backup_test': 600,
   'saga_faults_test': 300,
   'services_test': 300,
   'saga_timeline_test': 300,
@@ -87,6 +88,7 @@ foreach name, seconds : {
   test('e2e ' + name, python, args: files(name + '.py'), suite: ['e2e'] + extra_suites.get(name, []), env: e2e_environment, depends: [bv, bv_earlier],
     is_parallel: name != 'bench_test', timeout: seconds)
 endforeach
+test('e2e s3_seaweedfs_test', python, args: files('s3_seaweedfs_test.py'), suite: 'conda', env: e2e_environment, depends: bv, timeout: 900)
 subdir('mqtt')
 # What it walks, the node itself tells.
 contract_elements = executable('contract_elements', 'contract_elements.cpp', include_directories: root_inc, dependencies: [client_dep, typed_dep, boost_dep])

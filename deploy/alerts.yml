@@ -267,6 +267,25 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
           description: New connections are rejected at the limit. Raise LimitNOFILE. See docs/operating/running.md.
 
+      - alert: BitVelocityBackupFailing
+        expr: max by (job) (bv_backup_failing) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitybackupfailing"
+          summary: Backups to S3 are failing
+          description: The log of the node with bv_backup_failing has the reason. See docs/operating/backup-s3.md.
+
+      # Only the uploading node knows that a long backup is still running, so all nodes must agree.
+      - alert: BitVelocityBackupOverdue
+        expr: min by (job) (bv_backup_overdue) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitybackupoverdue"
+          summary: A scheduled backup is more than an hour late
+          description: Newer events are in no backup. See docs/operating/backup-s3.md.
+
       - alert: BitVelocityLogDamaged
         expr: bv_shards_mending > 0
         for: 15m

@@ -140,6 +140,23 @@ tests:
           - {labels: '{alertname="BitVelocityConnectorDeadLetters", connector="outgoing"}', value: 1}
           - {labels: '{alertname="BitVelocityConnectorRejections", connector="incoming"}', value: 1}
 
+  - name: backups alert if they keep failing on any node, or are overdue on all nodes
+    interval: 1m
+    input_series:
+      - {series: 'bv_backup_failing{job="failover", instance="a"}', values: 1x20 0x9}
+      - {series: 'bv_backup_failing{job="failover", instance="b"}', values: 0x20 1x9}
+      - {series: 'bv_backup_failing{job="brief", instance="a"}', values: 0x20 1x9}
+      - {series: 'bv_backup_overdue{job="late", instance="a"}', values: 1x30}
+      - {series: 'bv_backup_overdue{job="late", instance="b"}', values: 1x30}
+      - {series: 'bv_backup_overdue{job="running", instance="a"}', values: 0x30}
+      - {series: 'bv_backup_overdue{job="running", instance="b"}', values: 1x30}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing", alertname=~"BitVelocityBackup.*"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="BitVelocityBackupFailing", job="failover"}', value: 1}
+          - {labels: '{alertname="BitVelocityBackupOverdue", job="late"}', value: 1}
+
   - name: without a node to watch there is an alert as well
     interval: 1m
     input_series:

@@ -134,7 +134,7 @@ void front::on_request(const request& asked, responder to) {
   about->span = edge::request_span(door_.tracing(), asked.headers.get("traceparent"), about->from);
   if (about->span.get() && is_probe(asked)) about->span = {};  // they would displace the spans of real requests
   if (about->span.get()) about->span_guard = end_when_released(about->span);
-  to.known_as(about->from.correlation, about->from.trace);
+  to.known_as(about->from.correlation, about->from.trace, about->span.get() != nullptr);
   const auto found = find_way(asked);
   const auto* const endpoint = endpoint_at(found.there, asked);
   describe_server_span(about->span, asked, found.there);

@@ -116,7 +116,8 @@ class ExportTest(unittest.TestCase):
         self.assertNotIn("trace_id", text)
         self.assertTrue(page.endswith("\n# EOF\n"))
         self.assertEqual(set(re.findall(r'trace_id="(\w+)"', page)), {sampled})
-        self.assertRegex(page, rf'\nbv_command_seconds_bucket{{le="[^"]+"}} \d+ # {{trace_id="{sampled}"}} ')
+        for histogram in ("bv_command_seconds", "bv_http_request_seconds"):
+            self.assertRegex(page, rf'\n{histogram}_bucket{{le="[^"]+"}} \d+ # {{trace_id="{sampled}"}} ')
         series = re.compile(r"^(?:bv|process)_\w+(?:{.*?})?", re.M)
         self.assertLessEqual(set(series.findall(text)), set(series.findall(page)))
         families = re.findall(r"^# TYPE (\w+) (?:counter|gauge|histogram)$", page, re.M)

@@ -24,8 +24,8 @@ class responder {
   /// result need not spend its time on rendering it.
   void send(std::function<response()> make) const;
   /// By what the client can ask about this request: answers that the server makes itself tell it as well.
-  /// While on_request() runs, before the answer.
-  void known_as(std::string_view correlation, std::string_view trace) const;
+  /// While on_request() runs, before the answer. `is_recorded`: the request has a span in the traceparent `trace`.
+  void known_as(std::string_view correlation, std::string_view trace, bool is_recorded) const;
 
  private:
   std::shared_ptr<exchange> about_;

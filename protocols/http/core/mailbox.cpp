@@ -42,13 +42,14 @@ void exchange::send(std::function<response()> make) {
   box_->push({std::move(who_), sequence_, std::move(make)});
 }
 
-void exchange::known_as(std::string_view correlation, std::string_view trace) {
+void exchange::known_as(std::string_view correlation, std::string_view trace, bool is_recorded) {
   who_->asked.correlation = correlation;
   who_->asked.trace = trace;
+  who_->asked.is_recorded = is_recorded;
 }
 
-void responder::known_as(std::string_view correlation, std::string_view trace) const {
-  about_->known_as(correlation, trace);
+void responder::known_as(std::string_view correlation, std::string_view trace, bool is_recorded) const {
+  about_->known_as(correlation, trace, is_recorded);
 }
 
 void responder::send(response answer) const {

@@ -52,7 +52,7 @@ class exchange {
 
   void send(std::function<response()> make);
   /// On the connection's thread.
-  void known_as(std::string_view correlation, std::string_view trace);
+  void known_as(std::string_view correlation, std::string_view trace, bool is_recorded);
 
  private:
   std::shared_ptr<mailbox> box_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "protocols/edge/door/credentials.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/http/core/problem.hpp"
 
@@ -21,6 +22,7 @@ void request_note::begin(const request& asked, bool probe, time_point now) {
   const auto sent = asked.headers.get("X-Correlation-Id");
   correlation = edge::is_correlation(sent) ? sent : std::string_view();
   trace.clear();
+  is_recorded = false;
   method_ = asked.method_name;
   path_ = asked.where.path();
   probe_ = probe;
@@ -30,6 +32,7 @@ void request_note::begin(const request& asked, bool probe, time_point now) {
 void request_note::clear() {
   correlation.clear();
   trace.clear();
+  is_recorded = false;
   method_.clear();
   path_.clear();
   probe_ = false;
@@ -54,8 +57,9 @@ void request_note::tell(edge::server_watch& watch, const response& answer, time_
 
 void request_note::measure(counters& counts, const response& answer, time_point now) const {
   if (probe_ || method_.empty()) return;
-  const auto latency = std::chrono::ceil<latency_ticks>(now - begun_);
-  counts.request_latency.observe(static_cast<std::uint64_t>(latency.count()));
+  const auto latency = static_cast<std::uint64_t>(std::chrono::ceil<latency_ticks>(now - begun_).count());
+  counts.request_latency.observe(latency);
+  if (is_recorded) counts.request_latency.set_exemplar(latency, trace, edge::machine_time());
   if (is_failed_response(answer)) counts.requests_failed.add();
 }
 

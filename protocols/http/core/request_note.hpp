@@ -17,7 +17,8 @@ class request_note {
 
   /// By which the client can ask about it: what it sent, or what the handler says (responder::known_as).
   std::string correlation;
-  std::string trace;  ///< the traceparent that the handler has given it, or empty
+  std::string trace;         ///< the traceparent that the handler has given it, or empty
+  bool is_recorded = false;  ///< it has a span, so its trace can be an exemplar
 
   /// `probe`: that the node can't serve is what it asks, no failure.
   void begin(const request& asked, bool probe, time_point now);

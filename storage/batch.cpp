@@ -180,13 +180,13 @@ bytes_view type_in_key(bytes_view entity) {
 }
 
 /// The body of the record at `at`, its checksum verified.
-result<bytes_view> record_at(bytes_view data, std::size_t at) {
+result<bytes_view> record_at(bytes_view data, std::size_t at, bool verifies = true) {
   decoder in(data.substr(at));
   const auto size = in.fixed<std::uint32_t>();
   const auto checksum = in.fixed<std::uint64_t>();
   if (!in.ok || size > in.rest.size()) return corrupt("a record at byte " + std::to_string(at) + " is truncated");
   const auto body = in.rest.substr(0, size);
-  if (hash64(body) != checksum)
+  if (verifies && hash64(body) != checksum)
     return corrupt("the checksum of the record at byte " + std::to_string(at) + " does not match");
   return body;
 }
@@ -281,7 +281,7 @@ result<bool> batch_reader::next(record_view& record, std::vector<event_view>& ev
     if (at_ != data_.size()) return corrupt("a batch has trailing data after its last record");
     return false;
   }
-  BV_ASSIGN(const auto body, record_at(data_, at_));
+  BV_ASSIGN(const auto body, record_at(data_, at_, verifies_));
   if (!take_record(body, events_, record, events))
     return corrupt("the record at byte " + std::to_string(at_) + " has a malformed field");
   at_ += record_head_size + body.size();

@@ -130,6 +130,9 @@ class batch_reader {
   /// The content of a control batch, its checksum verified. `journal_corrupt` if it is damaged or is no control batch.
   result<control_view> control() const;
 
+  /// For a batch that this process has built or verified, and kept in memory since: next() computes no checksums.
+  void skip_checksums() { verifies_ = false; }
+
   /// Moves to the next record and fills `record` and `events` (whose views live as long as the batch).
   /// False at the end; `journal_corrupt` with the byte position if a checksum or a length is wrong.
   result<bool> next(record_view& record, std::vector<event_view>& events);
@@ -142,7 +145,7 @@ class batch_reader {
   event_offset first_offset_;
   timestamp written_at_;
   std::uint32_t records_ = 0, events_ = 0, read_ = 0;
-  bool control_ = false, knows_retention_ = false;
+  bool control_ = false, knows_retention_ = false, verifies_ = true;
 };
 
 /// Checks every checksum of a batch without decoding it. Errors as batch_reader's.

@@ -11,6 +11,37 @@ std::uint64_t total_of(const log_cursor& cursor) {
                          [](std::uint64_t sum, storage::event_offset at) { return sum + at.value; });
 }
 
+borrowed_event borrowed_from(const logged_event& event) {
+  return {.shard = event.shard,
+          .offset = event.offset,
+          .entity = event.entity.text(),
+          .tenant = event.entity.tenant(),
+          .type = event.entity.type(),
+          .version = event.version,
+          .ordinal = event.ordinal,
+          .payload = event.payload,
+          .at = event.at,
+          .principal = event.principal,
+          .trace = event.trace,
+          .correlation = event.correlation,
+          .stamp = event.stamp,
+          .epoch = event.epoch};
+}
+
+borrowed_page borrowed_from(event_page page) {
+  const auto owner = std::make_shared<const std::vector<logged_event>>(std::move(page.events));
+  borrowed_page borrowed{.events = {}, .through = page.through, .at_end = page.at_end, .owners = {owner}};
+  borrowed.events.reserve(owner->size());
+  for (const auto& event : *owner) borrowed.events.push_back(borrowed_from(event));
+  return borrowed;
+}
+
+result<borrowed_page> event_log::borrow(storage::shard_id shard, storage::event_offset after,
+                                        std::size_t size_bytes_max, std::span<const event_interest> wanted) {
+  BV_ASSIGN(auto page, read(shard, after, size_bytes_max, wanted));
+  return borrowed_from(std::move(page));
+}
+
 log_cursor ends_of(const event_log& log) {
   log_cursor all{{}, log.epoch()};
   for (std::uint16_t i = 0; i < log.shard_count(); ++i) all.offsets.push_back(log.end(storage::shard_id{i}));

@@ -33,6 +33,24 @@ struct logged_event {
   std::shared_ptr<const error> upcast_fault = {};
 };
 
+/// A logged_event whose texts and payload belong to another object.
+struct borrowed_event {
+  storage::shard_id shard;
+  storage::event_offset offset;
+  std::string_view entity;        ///< "default/order/o-17"
+  std::string_view tenant, type;  ///< parts of `entity`
+  std::uint64_t version = 0;
+  std::uint16_t ordinal = 0;
+  bytes_view payload;
+  timestamp at;
+  std::string_view principal, trace, correlation;
+  timestamp stamp = {};
+  std::uint64_t epoch = 0;
+
+  [[nodiscard]] std::string_view type_and_id() const { return entity.substr(tenant.size() + 1); }
+};
+borrowed_event borrowed_from(const logged_event& event);
+
 /// A position in the logs of all shards: for each the offset of the last event dealt with. Its text form is
 /// opaque to clients and fits a header.
 struct log_cursor {
@@ -55,6 +73,15 @@ struct event_page {
   bool at_end = false;            ///< nothing more is committed now
 };
 
+/// An event_page whose events were not copied out of their batches.
+struct borrowed_page {
+  std::vector<borrowed_event> events;
+  storage::event_offset through;
+  bool at_end = false;
+  std::vector<std::shared_ptr<const void>> owners = {};  ///< of the memory that the events refer to
+};
+borrowed_page borrowed_from(event_page page);
+
 /// Committed events in order, for everything that follows the log. Threads: any; read() may touch the disk.
 class event_log {
  public:
@@ -73,6 +100,9 @@ class event_log {
                                        std::span<const event_interest> wanted) {
     return read(shard, after, size_bytes_max, wanted);
   }
+  /// As read(), for a reader that does not keep the events.
+  virtual result<borrowed_page> borrow(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
+                                       std::span<const event_interest> wanted);
   /// Offset of the last committed event.
   virtual storage::event_offset end(storage::shard_id shard) const = 0;
   /// The current restore epoch; 0 if the log was never restored.

@@ -7,7 +7,6 @@
 #include "actors/runtime/log/retention.hpp"
 #include "actors/runtime/shard_of.hpp"
 #include "base/assert.hpp"
-#include "storage/batch.hpp"
 
 namespace bv::runtime {
 
@@ -26,33 +25,59 @@ std::string_view type_of(bytes_view canonical) {
 }
 
 /// Those events of a record that are wanted, the first of which has `first` as its offset.
-result<void> append_events(std::vector<logged_event>& to, storage::shard_id shard, storage::event_offset first,
-                           timestamp stamp, const storage::record_view& record,
-                           const std::vector<storage::event_view>& events, std::span<const event_interest> by,
-                           storage::term_number term) {
+void append_events(std::vector<borrowed_event>& to, storage::shard_id shard, storage::event_offset first,
+                   const storage::batch_reader& batch, const storage::record_view& record,
+                   const std::vector<storage::event_view>& events, std::span<const event_interest> by) {
   const auto type = type_of(record.entity);
   for (std::size_t i = 0; i < events.size(); ++i) {
     if (!wanted(by, type, events[i].ordinal)) continue;
-    BV_ASSIGN(auto entity, entity_key::parse(record.entity));
     to.push_back({.shard = shard,
                   .offset = storage::event_offset{first.value + i},
-                  .entity = std::move(entity),
+                  .entity = record.entity,
+                  .tenant = record.entity.substr(0, record.entity.find('/')),
+                  .type = type,
                   .version = record.version - (events.size() - 1 - i),
                   .ordinal = events[i].ordinal,
-                  .payload = bytes(events[i].payload),
+                  .payload = events[i].payload,
                   .at = record.at,
-                  .principal = std::string(record.principal),
-                  .trace = std::string(record.trace),
-                  .correlation = std::string(record.correlation),
-                  .stamp = stamp,
-                  .epoch = storage::epoch_of(term)});
+                  .principal = record.principal,
+                  .trace = record.trace,
+                  .correlation = record.correlation,
+                  .stamp = batch.written_at(),
+                  .epoch = storage::epoch_of(batch.term())});
+  }
+}
+
+result<void> append_copies(std::vector<logged_event>& to, const std::vector<borrowed_event>& events) {
+  for (const auto& event : events) {
+    BV_ASSIGN(auto entity, entity_key::parse(event.entity));
+    to.push_back({.shard = event.shard,
+                  .offset = event.offset,
+                  .entity = std::move(entity),
+                  .version = event.version,
+                  .ordinal = event.ordinal,
+                  .payload = bytes(event.payload),
+                  .at = event.at,
+                  .principal = std::string(event.principal),
+                  .trace = std::string(event.trace),
+                  .correlation = std::string(event.correlation),
+                  .stamp = event.stamp,
+                  .epoch = event.epoch});
   }
   return {};
 }
 
+result<event_page> copy_of(const result<borrowed_page>& borrowed) {
+  if (!borrowed) return failure(borrowed.error());
+  event_page page{.events = {}, .through = borrowed->through, .at_end = borrowed->at_end};
+  page.events.reserve(borrowed->events.size());
+  BV_TRY(append_copies(page.events, borrowed->events));
+  return page;
+}
+
 /// Makes room for the events of the batches that may be wanted, and starts to load these batches into the processor's
 /// cache. They are scattered over the heap, so a reader that is catching up would otherwise wait for each in turn.
-void prepare_to_read(event_page& page, const std::vector<committed_batch>& batches, const event_kinds& kinds) {
+void prepare_to_read(borrowed_page& page, const std::vector<committed_batch>& batches, const event_kinds& kinds) {
   constexpr std::size_t cache_line_bytes = 64, prefetch_bytes_max = 1024;
   std::size_t count = 0;
   for (const auto& batch : batches) {
@@ -74,9 +99,8 @@ error kept_from(const entity_key& entity, std::uint64_t version) {
 }  // namespace
 
 /// Moves the page past a committed batch and takes what is wanted of it. `held` gets the kinds of all its events.
-result<void> committed_log::append_batch(event_page& page, bytes_view data, storage::shard_id shard,
+result<void> committed_log::append_batch(borrowed_page& page, storage::batch_reader reader, storage::shard_id shard,
                                          const selection& of, event_kinds* held) {
-  BV_ASSIGN(auto reader, storage::batch_reader::open(data));
   auto offset = reader.first_offset();
   storage::record_view record;
   std::vector<storage::event_view> events;
@@ -92,8 +116,7 @@ result<void> committed_log::append_batch(event_page& page, bytes_view data, stor
     const bool expired = record.dropped && record.entity != storage::erased_records;
     if (is_new && expired && !of.passes_dropped && wanted(of.wanted, record.entity))
       return failure(gone(shard, record.entity, storage::event_offset{behind.value - 1}));
-    if (is_new && !record.dropped)
-      BV_TRY(append_events(page.events, shard, offset, reader.written_at(), record, events, of.wanted, reader.term()));
+    if (is_new && !record.dropped) append_events(page.events, shard, offset, reader, record, events, of.wanted);
     offset = behind;
   }
   if (offset.value > 0) page.through = std::max(page.through, storage::event_offset{offset.value - 1});
@@ -187,42 +210,52 @@ void committed_log::remember(storage::shard_id shard, resume_hint hint) {
 
 result<event_page> committed_log::read(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
                                        std::span<const event_interest> wanted) {
-  return read(shard, after, size_bytes_max, selection{wanted});
+  return copy_of(borrow(shard, after, size_bytes_max, wanted));
 }
 
 result<event_page> committed_log::read_kept(storage::shard_id shard, storage::event_offset after,
                                             std::size_t size_bytes_max, std::span<const event_interest> wanted) {
-  return read(shard, after, size_bytes_max, selection{wanted, true});
+  return copy_of(borrow(shard, after, size_bytes_max, selection{wanted, true}));
 }
 
-result<event_page> committed_log::read(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
-                                       const selection& of) {
+result<borrowed_page> committed_log::borrow(storage::shard_id shard, storage::event_offset after,
+                                            std::size_t size_bytes_max, std::span<const event_interest> wanted) {
+  return borrow(shard, after, size_bytes_max, selection{wanted});
+}
+
+result<borrowed_page> committed_log::borrow(storage::shard_id shard, storage::event_offset after,
+                                            std::size_t size_bytes_max, const selection& of) {
   BV_ASSERT(shard.value < shards_.size(), "a reader asks for a shard that does not exist");
-  event_page page{.events = {}, .through = after, .at_end = after >= end(shard)};
+  borrowed_page page{.events = {}, .through = after, .at_end = after >= end(shard)};
   if (page.at_end) return page;
   const auto kinds = event_kinds::of(of.wanted);
   const auto from = shards_[shard.value]->kinds.skip(after, kinds);
   page.through = after = from.after;
   page.at_end = after >= end(shard);
   if (page.at_end) return page;
-  if (const auto recent = shards_[shard.value]->recent.read(after, size_bytes_max, kinds)) {
+  if (auto recent = shards_[shard.value]->recent.read(after, size_bytes_max, kinds)) {
     prepare_to_read(page, *recent, kinds);
-    for (const auto& batch : *recent)
-      if (batch.kinds.may_share(kinds))
-        BV_TRY(append_batch(page, *batch.data, shard, of));
-      else
+    for (const auto& batch : *recent) {
+      if (!batch.kinds.may_share(kinds)) {
         page.through = batch.last_offset;
+        continue;
+      }
+      BV_ASSIGN(auto reader, storage::batch_reader::open(*batch.data));
+      reader.skip_checksums();
+      BV_TRY(append_batch(page, reader, shard, of));
+    }
+    page.owners.push_back(std::make_shared<std::vector<committed_batch>>(*std::move(recent)));
   } else {
     BV_TRY(read_stored(page, shard, from.next, size_bytes_max, of));
   }
   // A cursor may stand inside a record.
-  std::erase_if(page.events, [&](const logged_event& e) { return e.offset <= after; });
+  std::erase_if(page.events, [&](const borrowed_event& e) { return e.offset <= after; });
   page.at_end = page.through >= end(shard);
   return page;
 }
 
 /// `next`: the batch that holds the event behind the page's end; 0 if that is not known.
-result<void> committed_log::read_stored(event_page& page, storage::shard_id shard, storage::log_index next,
+result<void> committed_log::read_stored(borrowed_page& page, storage::shard_id shard, storage::log_index next,
                                         std::size_t size_bytes_max, const selection& of) {
   const auto after = page.through;
   const auto committed = end(shard);
@@ -231,16 +264,19 @@ result<void> committed_log::read_stored(event_page& page, storage::shard_id shar
   }
   // Batches of remembered rejections hold no events: read on until the cursor moves.
   while (page.through == after) {
-    BV_ASSIGN(const auto entries, store_.log->read(shard, next, size_bytes_max));
-    BV_ASSERT(!entries.empty(), "committed events are missing from the journal");
-    for (const auto& entry : entries) {
+    BV_ASSIGN(auto stored, store_.log->read(shard, next, size_bytes_max));
+    BV_ASSERT(!stored.empty(), "committed events are missing from the journal");
+    const auto entries = std::make_shared<std::vector<storage::log_entry>>(std::move(stored));
+    page.owners.push_back(entries);
+    for (const auto& entry : *entries) {
       BV_ASSIGN(const auto batch, storage::batch_reader::open(entry.data));
       if (batch.first_offset() > committed) break;  // durable is not committed
       committed_batch seen{entry.index, batch.first_offset(), storage::event_offset{batch.next_offset().value - 1}};
-      BV_TRY(append_batch(page, entry.data, shard, of, &seen.kinds));
+      BV_TRY(append_batch(page, batch, shard, of, &seen.kinds));
       shards_[shard.value]->kinds.learn(seen);
       next = entry.index.next();
     }
+    if (page.events.empty()) page.owners.clear();
   }
   remember(shard, {page.through, next});
   return {};
@@ -278,6 +314,7 @@ result<std::optional<std::vector<logged_event>>> committed_log::walk_back(const 
     if (entries.empty()) break;
     BV_ASSIGN(auto reader, storage::batch_reader::open(entries.front().data));
     bool first = true;
+    std::vector<borrowed_event> own;
     for (auto offset = reader.first_offset();; offset.value += events.size()) {
       BV_ASSIGN(const bool more, reader.next(record, events));
       if (!more) break;
@@ -287,9 +324,9 @@ result<std::optional<std::vector<logged_event>>> committed_log::walk_back(const 
         from = record.previous;
         oldest = before;
       }
-      if (record.version > after && before < through)
-        BV_TRY(append_events(found, shard, offset, reader.written_at(), record, events, {}, reader.term()));
+      if (record.version > after && before < through) append_events(own, shard, offset, reader, record, events, {});
     }
+    BV_TRY(append_copies(found, own));
     if (!first || !reader.knows_retention()) continue;
     if (!oldest) return std::nullopt;
     return failure(kept_from(entity, *oldest + 1));

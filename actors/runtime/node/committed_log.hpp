@@ -14,6 +14,7 @@
 #include "actors/runtime/order/stamp_tracker.hpp"
 #include "actors/runtime/shards/shard.hpp"
 #include "storage/backup/epoch.hpp"
+#include "storage/batch.hpp"
 #include "storage/store.hpp"
 
 namespace bv::runtime {
@@ -33,6 +34,8 @@ class committed_log final : public event_log, public commit_listener, public sto
                           std::span<const event_interest> wanted) override;
   using event_log::read;
   result<event_page> read_kept(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
+                               std::span<const event_interest> wanted) override;
+  result<borrowed_page> borrow(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
                                std::span<const event_interest> wanted) override;
   storage::event_offset end(storage::shard_id shard) const override;
   std::uint64_t epoch() const override { return epochs_.current(); }
@@ -91,12 +94,12 @@ class committed_log final : public event_log, public commit_listener, public sto
     std::span<const event_interest> wanted;
     bool passes_dropped = false;
   };
-  result<event_page> read(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
-                          const selection& of);
-  result<void> read_stored(event_page& page, storage::shard_id shard, storage::log_index next,
+  result<borrowed_page> borrow(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
+                               const selection& of);
+  result<void> read_stored(borrowed_page& page, storage::shard_id shard, storage::log_index next,
                            std::size_t size_bytes_max, const selection& of);
-  result<void> append_batch(event_page& page, bytes_view data, storage::shard_id shard, const selection& of,
-                            event_kinds* held = nullptr);
+  result<void> append_batch(borrowed_page& page, storage::batch_reader reader, storage::shard_id shard,
+                            const selection& of, event_kinds* held = nullptr);
   /// Those of the entity's events whose version is behind `after` and not behind `through`, found by following its
   /// records back from the batch `from`. Nothing if that one has lost them to retention.
   result<std::optional<std::vector<logged_event>>> walk_back(const entity_key& entity, storage::log_index from,

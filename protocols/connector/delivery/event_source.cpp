@@ -81,7 +81,7 @@ result<void> event_source::append_body(std::string& out, const selected_type& ty
   return write_body_(out, event);
 }
 
-result<std::unique_ptr<message_page>> event_source::render(const std::vector<runtime::logged_event>& events,
+result<std::unique_ptr<message_page>> event_source::render(const std::vector<runtime::borrowed_event>& events,
                                                            std::uint64_t through, const filter& accepts) const {
   auto page = empty_page(through);
   std::vector<text_sizes> sizes;
@@ -90,8 +90,8 @@ result<std::unique_ptr<message_page>> event_source::render(const std::vector<run
   page->text.reserve(events.size() * expected_message_bytes);
   auto type = types_.end();
   for (const auto& event : events) {
-    if (const auto name = event.entity.type(); type == types_.end() || type->contract->name() != name)
-      type = std::ranges::find_if(types_, [&](const selected_type& known) { return known.contract->name() == name; });
+    const auto is_its_type = [&](const selected_type& known) { return known.contract->name() == event.type; };
+    if (type == types_.end() || !is_its_type(*type)) type = std::ranges::find_if(types_, is_its_type);
     if (type == types_.end()) continue;
     const auto epoch = mutated("connector-unstable-event-id") ? through : event.epoch;
     const auto id = schema::event_id(event.shard.value, event.offset.value, epoch);
@@ -99,16 +99,16 @@ result<std::unique_ptr<message_page>> event_source::render(const std::vector<run
     if (!kind)
       return failure(error_kind::unavailable, "event_unknown", "a newer version wrote this event; upgrade the node",
                      id);
-    if (!type->is_selected[event.ordinal] || (!tenant_.empty() && event.entity.tenant() != tenant_)) {
+    if (!type->is_selected[event.ordinal] || (!tenant_.empty() && event.tenant != tenant_)) {
       page->skips_held_events = holds_retention_;
       continue;
     }
     if (accepts && !accepts(id)) continue;
-    page->text.append(id).append(event.entity.text()).append(event.trace).append(event.correlation);
+    page->text.append(id).append(event.entity).append(event.trace).append(event.correlation);
     const auto body_start = page->text.size();
     BV_TRY(append_body(page->text, *type, {event, *type->contract, id, kind->type, event.payload}));
-    sizes.push_back({id.size(), event.entity.text().size(), event.trace.size(), event.correlation.size(),
-                     page->text.size() - body_start});
+    sizes.push_back(
+        {id.size(), event.entity.size(), event.trace.size(), event.correlation.size(), page->text.size() - body_start});
     auto& entry = page->messages.emplace_back();
     entry.entity_type = type->contract->name();
     entry.type = kind->type;
@@ -128,9 +128,12 @@ result<std::unique_ptr<message_page>> event_source::render(const std::vector<run
 result<std::unique_ptr<message_page>> event_source::page(storage::shard_id shard, storage::event_offset after,
                                                          const filter& accepts) const {
   if (types_.empty()) return empty_page(log().end(shard).value);
-  auto read = log().read(shard, after, log_page_bytes, interests());
+  auto read = log().borrow(shard, after, log_page_bytes, interests());
   auto loss = is_dropped(read) ? read.error().message : "";
-  if (!loss.empty()) read = log().read_kept(shard, after, log_page_bytes, interests());
+  if (!loss.empty()) {
+    BV_ASSIGN(auto kept, log().read_kept(shard, after, log_page_bytes, interests()));
+    read = runtime::borrowed_from(std::move(kept));
+  }
   if (!read) return failure(read.error());
   BV_ASSIGN(auto rendered, render(read->events, read->through.value, accepts));
   rendered->loss = std::move(loss);
@@ -149,7 +152,7 @@ result<std::unique_ptr<message_page>> event_source::history(std::string_view ent
                    "this node does not have version " + std::to_string(version) + " of " + name + " yet");
   const auto through = read->back().version;
   std::erase_if(*read, [&](const auto& event) { return !runtime::wanted(interests(), key.type(), event.ordinal); });
-  return render(*read, through, accepts);
+  return render(runtime::borrowed_from(runtime::event_page{.events = *std::move(read)}).events, through, accepts);
 }
 
 result<bool> event_source::is_older(storage::shard_id shard, std::uint64_t offset, timestamp than,

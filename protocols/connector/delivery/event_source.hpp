@@ -51,7 +51,7 @@ struct event_store {
 
 /// An event that is about to be rendered.
 struct outgoing_event {
-  const runtime::logged_event& logged;
+  const runtime::borrowed_event& logged;
   const schema::aggregate_contract& contract;
   std::string_view id, type;
   bytes_view payload;  ///< with its fields decrypted or emptied
@@ -98,7 +98,7 @@ class event_source {
     std::vector<bool> is_selected, needs_change;  ///< by ordinal
   };
 
-  [[nodiscard]] result<std::unique_ptr<message_page>> render(const std::vector<runtime::logged_event>& events,
+  [[nodiscard]] result<std::unique_ptr<message_page>> render(const std::vector<runtime::borrowed_event>& events,
                                                              std::uint64_t through, const filter& accepts) const;
   [[nodiscard]] result<void> append_body(std::string& out, const selected_type& type, outgoing_event event) const;
   [[nodiscard]] result<bool> is_older(storage::shard_id shard, std::uint64_t offset, timestamp than,

@@ -65,8 +65,8 @@ struct own_envelope_writer {
     out << R"(,"traceId":")" << schema::trace_id_of(logged.trace);
     schema::append_json_string(out << R"(","correlationId":)", logged.correlation);
     (out << R"(,"schemaVersion":)").number(event.contract.events()[logged.ordinal].version);
-    out << R"(,"tenantId":")" << logged.entity.tenant();
-    out << R"(","partitionKey":")" << logged.entity.type_and_id() << '"';
+    out << R"(,"tenantId":")" << logged.tenant;
+    out << R"(","partitionKey":")" << logged.type_and_id() << '"';
     const auto cause = schema::cause_of(event.contract, logged.principal);
     append_if_present(out, R"(,"actor":)", cause.actor);
     append_if_present(out, R"(,"onBehalfOf":)", cause.on_behalf_of);
@@ -82,12 +82,12 @@ struct cloud_event_writer {
 
   result<void> operator()(std::string& body, const outgoing_event& event) {
     const auto& logged = event.logged;
-    const auto key = logged.entity.type_and_id();
+    const auto key = logged.type_and_id();
     text_writer out(body);
     out << R"({"specversion":"1.0","id":")" << event.id << R"(","source":)" << source_json;
     schema::append_json_string(out << R"(,"type":)", event.type);
     out << R"(,"subject":")" << key << R"(","time":")" << times.text_of(logged.at);
-    out << R"(","tenantid":")" << logged.entity.tenant() << R"(","partitionkey":")" << key;
+    out << R"(","tenantid":")" << logged.tenant << R"(","partitionkey":")" << key;
     // A string, because the integers of CloudEvents have 32 bits.
     (out << R"(","entityversion":")").number(logged.version) << '"';
     append_if_present(out, R"(,"traceparent":)", logged.trace);

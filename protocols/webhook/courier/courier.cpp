@@ -26,8 +26,8 @@ result<void> write_webhook_body(std::string& out, const connector::outgoing_even
   add(R"({"type":)", event.type);
   add(R"(,"timestamp":)", schema::instant_text(logged.at, schema::instants::milliseconds));
   add(R"(,"id":)", event.id);
-  add(R"(,"tenant":)", logged.entity.tenant());
-  add(R"(,"entity":)", logged.entity.type_and_id());
+  add(R"(,"tenant":)", logged.tenant);
+  add(R"(,"entity":)", logged.type_and_id());
   out.append(",\"version\":").append(std::to_string(logged.version)).append(",\"data\":");
   BV_TRY(schema::append_member_json(out, event.contract.event_root(), logged.ordinal, event.payload,
                                     schema::instants::milliseconds));

@@ -80,7 +80,8 @@ TEST_CASE("outgoing connector: its own envelope is that of /api/events, with the
                                     logged.principal};
     auto expected = schema::event_json(contract, facts, logged.payload, schema::instants::milliseconds).value();
     std::string body;
-    REQUIRE(write(body, {logged, contract, "3-7", contract.find_event(logged.ordinal)->type, logged.payload}));
+    REQUIRE(write(body, {runtime::borrowed_from(logged), contract, "3-7", contract.find_event(logged.ordinal)->type,
+                         logged.payload}));
     REQUIRE(body == expected.insert(expected.size() - 1, R"(,"version":12)"));
   }
 }

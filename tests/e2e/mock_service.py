@@ -1,4 +1,5 @@
 """An HTTP service on 127.0.0.1 that records its requests and responds as a test says."""
+import gzip
 import ssl
 import threading
 import time
@@ -13,7 +14,7 @@ class Request:
     method: str
     path: str
     headers: Message
-    body: bytes
+    body: bytes  # decompressed
     client_port: int
     at: float
 
@@ -29,8 +30,8 @@ class MockService(ThreadingHTTPServer):
     """`respond` returns None to close the connection without a response."""
     request_queue_size = 128
 
-    def __init__(self, tls: ssl.SSLContext | None = None) -> None:
-        super().__init__(("127.0.0.1", 0), Handler)
+    def __init__(self, tls: ssl.SSLContext | None = None, port: int = 0) -> None:
+        super().__init__(("127.0.0.1", port), Handler)
         if tls:
             self.socket = tls.wrap_socket(self.socket, server_side=True)
         self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.server_port}"
@@ -53,6 +54,8 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        if self.headers["Content-Encoding"] == "gzip":
+            body = gzip.decompress(body)
         request = Request(self.command, self.path, self.headers, body, self.client_address[1], time.monotonic())
         self.server.requests.append(request)
         response = self.server.respond(request)

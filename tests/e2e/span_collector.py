@@ -1,4 +1,4 @@
-"""Receives a node's spans in Zipkin's format, and finds them by the traceparents that a test has sent or seen."""
+"""Receives a node's spans. Those in Zipkin's format can be found by the traceparents that a test has sent or seen."""
 import json
 import secrets
 from collections.abc import Callable
@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from bv_node import eventually
-from mock_service import MockService
+from mock_service import MockService, Response
 
 Span = dict[str, Any]
 
@@ -28,10 +28,14 @@ def new_trace(sampled: bool = True) -> Trace:
 
 
 class SpanCollector(MockService):
+    def __init__(self, port: int = 0) -> None:
+        super().__init__(port=port)
+        self.respond = lambda request: Response(body=b"")
+
     @property
     def table(self) -> str:
         """For the node's config file."""
-        return f'[tracing]\nzipkin_endpoint = "{self.url}/api/v2/spans"\ncompression = "none"\ninterval_ms = 10\n'
+        return f'[tracing]\nzipkin_endpoint = "{self.url}/api/v2/spans"\ninterval_ms = 10\n'
 
     def spans(self, trace_id: str = "") -> list[Span]:
         return [span for request in list(self.requests) for span in json.loads(request.body) if trace_id in ("", span["traceId"])]

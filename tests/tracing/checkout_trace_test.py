@@ -11,10 +11,10 @@ from typing import Any
 
 from bv_node import eventually, temporary_folder
 from cluster import Cluster
-from collector import Collector
 from jaeger import JAEGER, Jaeger
 from kafka_cluster import KafkaCluster
 from receiver import AT_HOME, Endpoint, Receiver
+from span_collector import SpanCollector
 
 ORDER, USER, CARD_TOKEN, PATIENCE_S = "traced-1", "ada", "tok_approve", 90
 
@@ -76,7 +76,7 @@ class CheckoutTraceTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         folder = Path(cls.enterClassContext(temporary_folder()))
-        collector, receiver, kafka = Collector(), Receiver(), KafkaCluster(1)
+        collector, receiver, kafka = SpanCollector(), Receiver(), KafkaCluster(1)
         for server in (collector, receiver, kafka):
             cls.addClassCleanup(server.close)
         settings = {**AT_HOME, "BV_PAYMENTS_FAIL_PERCENT": 100, "OTEL_EXPORTER_OTLP_ENDPOINT": collector.url, "OTEL_SERVICE_NAME": "shop"}
@@ -111,7 +111,7 @@ class CheckoutTraceTest(unittest.TestCase):
 
         def is_complete() -> bool:
             """The last spans end when the saga does, and when the receiver and the broker have responded."""
-            cls.bodies = [export.body for export in list(collector.exports)]
+            cls.bodies = [export.body for export in list(collector.requests)]
             cls.spans = decode_otlp(cls.bodies, cls.trace_id)
             delivered = {traceparent.split("-")[2] for traceparent in (cls.webhook_traceparent, cls.kafka_traceparent)}
             return (delivered <= cls.spans.keys() and any(span.name == "saga checkout" for span in cls.spans.values())

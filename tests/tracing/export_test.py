@@ -8,8 +8,9 @@ import uuid
 from pathlib import Path
 
 from bv_node import Node, eventually, temporary_folder
-from collector import Collector, Export, Response
+from mock_service import Request, Response
 from ports import free_ports
+from span_collector import SpanCollector
 
 PARENT_ID = "00f067aa0ba902b7"
 OPENMETRICS = {"Accept": "application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5,*/*;q=0.1"}
@@ -26,8 +27,8 @@ class ExportTest(unittest.TestCase):
     def setUp(self) -> None:
         self.folder = Path(self.enterContext(temporary_folder()))
 
-    def start_collector(self, port: int = 0) -> Collector:
-        collector = Collector(port)
+    def start_collector(self, port: int = 0) -> SpanCollector:
+        collector = SpanCollector(port)
         self.addCleanup(collector.close)
         return collector
 
@@ -48,17 +49,17 @@ class ExportTest(unittest.TestCase):
 
     def test_standard_variables_configure_otlp_and_rejected_spans_are_counted(self) -> None:
         collector = self.start_collector()
-        collector.respond = lambda _: Response(body=b"\x0a\x07\x08\x01\x12\x03old" if len(collector.exports) == 1 else b"")
+        collector.respond = lambda _: Response(body=b"\x0a\x07\x08\x01\x12\x03old" if len(collector.requests) == 1 else b"")
         node = self.start_node(OTEL_EXPORTER_OTLP_ENDPOINT=collector.url + "/otel", OTEL_EXPORTER_OTLP_COMPRESSION="gzip",
                                OTEL_EXPORTER_OTLP_HEADERS="authorization=Bearer%20hunter2,x-team=a", OTEL_SERVICE_NAME="gift-shop",
                                OTEL_BSP_MAX_QUEUE_SIZE="many")
         trace_id = self.send_command(node)
         rejection = eventually("the rejection is logged", lambda: node.log_line("the collector rejected some spans"))
         self.assertEqual((rejection["reason"], metric(node, "spans_failed_total")), ("old", 1))
-        export = collector.exports[0]
+        export = collector.requests[0]
         self.assertEqual(export.path, "/otel/v1/traces")
         expected = {"content-type": "application/x-protobuf", "content-encoding": "gzip", "authorization": "Bearer hunter2", "x-team": "a"}
-        self.assertLessEqual(expected.items(), export.headers.items())
+        self.assertEqual({name: export.headers[name] for name in expected}, expected)
         self.assertIn(bytes.fromhex(trace_id), export.body)
         self.assertIn(b"gift-shop", export.body)
         self.assertEqual(node.log_line("ignoring an environment variable")["variable"], "OTEL_BSP_MAX_QUEUE_SIZE")
@@ -66,14 +67,14 @@ class ExportTest(unittest.TestCase):
 
     def test_a_batch_is_retried_after_503_but_not_after_400(self) -> None:
         collector = self.start_collector()
-        responses = [Response(503, {"Retry-After": "1"}), Response(400)]
+        responses = [Response(503, headers={"Retry-After": "1"}), Response(400)]
         collector.respond = lambda _: responses.pop(0) if responses else Response(202)
         node = self.start_node(BV_TRACING_ZIPKIN_ENDPOINT=collector.url, BV_TRACING_BATCH_SPANS_MAX=1)
         self.send_command(node)
         eventually("the next batch is accepted", lambda: metric(node, "spans_exported_total") > 0)
-        first, second, third = collector.exports[:3]
+        first, second, third = collector.requests[:3]
         self.assertEqual((first.path, first.body), ("/api/v2/spans", second.body))
-        self.assertGreaterEqual(second.received_at - first.received_at, 1)
+        self.assertGreaterEqual(second.at - first.at, 1)
         self.assertNotEqual(second.body, third.body)
         self.assertEqual(metric(node, "spans_failed_total"), 1)
 
@@ -87,24 +88,24 @@ class ExportTest(unittest.TestCase):
         self.assertTrue(node.request("GET", "/readyz").ok)
         collector = self.start_collector(port)
         eventually("the queue is exported", lambda: metric(node, "spans_exported_total") > 8, 60)
-        self.assertTrue(collector.zipkin_spans(trace_ids[0]))
+        self.assertTrue(collector.spans(trace_ids[0]))
         self.assertEqual(metric(node, "export_failing"), 0)
 
     def test_a_collector_that_never_responds_delays_neither_commands_nor_the_stop(self) -> None:
         collector, released = self.start_collector(), threading.Event()
         self.addCleanup(released.set)
 
-        def hang(_: Export) -> Response:
+        def hang(_: Request) -> Response:
             released.wait()
             return Response()
 
         collector.respond = hang
         node = self.start_node(BV_TRACING_OTLP_ENDPOINT=collector.url, BV_TRACING_QUEUE_SPANS_MAX=8, BV_TRACING_TIMEOUT_MS=600_000)
         self.send_command(node)
-        eventually("a request is in flight", lambda: collector.exports)
+        eventually("a request is in flight", lambda: collector.requests)
         for _ in range(10):
             self.send_command(node)
-        self.assertEqual((metric(node, "queue_spans"), len(collector.exports)), (8, 1))
+        self.assertEqual((metric(node, "queue_spans"), len(collector.requests)), (8, 1))
         self.assertGreater(metric(node, "spans_dropped_total"), 0)
         self.assertEqual(node.stop(), 0)
 
@@ -123,10 +124,10 @@ class ExportTest(unittest.TestCase):
         families = re.findall(r"^# TYPE (\w+) (?:counter|gauge|histogram)$", page, re.M)
         self.assertEqual(len(set(families)), page.count("# TYPE "), "families are unique, and counters end in _total")
 
-        self.assertEqual(collector.exports, [])
+        self.assertEqual(collector.requests, [])
         self.assertEqual(node.stop(), 0)
-        self.assertIn(PARENT_ID, [span.get("parentId") for span in collector.zipkin_spans(sampled)])
-        self.assertEqual(collector.zipkin_spans(unsampled), [])
+        self.assertIn(PARENT_ID, [span.get("parentId") for span in collector.spans(sampled)])
+        self.assertEqual(collector.spans(unsampled), [])
         lines = [json.loads(line) for line in node.log.splitlines() if f'"trace_id":"{sampled}"' in line]
         self.assertIn(("/api/wallets", "visit-1"), [(line.get("path"), line.get("correlation_id")) for line in lines])
 

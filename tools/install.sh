@@ -85,14 +85,14 @@ unpack_promtool() {
   rm -rf "$folder"
 }
 
-# unpack_prometheus: the servers of the group `observability`, in build-prometheus.
+# unpack_prometheus: the servers of the group `observability`, and the templates that Alertmanager needs, in build-prometheus.
 unpack_prometheus() {
-  [ -x build-prometheus/prometheus ] && [ -x build-prometheus/prometheus-alertmanager ] && return 0
+  [ -d build-prometheus/share ] && return 0
   local folder
   folder=$(mktemp -d)
   if unpack_packages "$folder" prometheus prometheus-alertmanager; then
     mkdir -p build-prometheus
-    mv "$folder"/usr/bin/prometheus{,-alertmanager} build-prometheus/
+    mv "$folder"/usr/bin/prometheus{,-alertmanager} "$folder/usr/share" build-prometheus/
   else
     echo "Prometheus could not be fetched: the dashboards are not tested against it" >&2
   fi

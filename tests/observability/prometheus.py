@@ -1,6 +1,5 @@
 """A real Prometheus with the project's rules, and a real Alertmanager, on 127.0.0.1."""
 import json
-import shutil
 import subprocess
 from pathlib import Path
 from typing import Any, Self
@@ -11,29 +10,28 @@ from ports import free_ports
 
 JOB = "bitvelocity"
 RULE_FILES = [ROOT / "deploy/alerts.yml", ROOT / "deploy/slo-rules.yml"]
-
-
-def find_program(name: str) -> str | None:
-    return shutil.which(name, path=ROOT / "build-prometheus") or shutil.which(name)
-
-
-PROMETHEUS, ALERTMANAGER = find_program("prometheus"), find_program("prometheus-alertmanager")
-MISSING = "" if PROMETHEUS and ALERTMANAGER else "Prometheus or Alertmanager is missing: `tools/test --group observability` fetches them"
+PROGRAMS = ROOT / "build-prometheus"
+# Debian's Alertmanager reads its templates from /usr/share and has no option for another path. The package is unpacked, not
+# installed, so the server runs in a mount namespace of its own, where /usr/share is the folder from the package.
+WITH_TEMPLATES = ["unshare", "--map-root-user", "--mount", "sh", "-c", 'mount --bind "$0" /usr/share && exec "$@"', str(PROGRAMS / "share")]
+PROMETHEUS_MISSING = "" if (PROGRAMS / "share").is_dir() else "Prometheus is missing: `tools/test --group observability` fetches it"
+MISSING = PROMETHEUS_MISSING or ("Alertmanager needs a mount namespace, which this user cannot create"
+                                 if subprocess.run([*WITH_TEMPLATES, "true"], capture_output=True).returncode else "")
 
 
 class Server:
-    def __init__(self, folder: Path, program: str | None, config: dict[str, Any], *options: str) -> None:
+    def __init__(self, folder: Path, program: list[str], config: dict[str, Any], *options: str) -> None:
         self.folder = folder
         self.folder.mkdir(parents=True, exist_ok=True)
         (self.folder / "config.yml").write_text(json.dumps(config))  # JSON is valid YAML
         [self.port] = free_ports(1)
-        self.command = [str(program), "--config.file=config.yml", f"--web.listen-address=127.0.0.1:{self.port}", *options]
+        self.command = [*program, "--config.file=config.yml", f"--web.listen-address=127.0.0.1:{self.port}", *options]
         self.process: subprocess.Popen[bytes] | None = None
 
     def start(self) -> Self:
         with open(self.folder / "server.log", "wb") as log:
             self.process = subprocess.Popen(self.command, cwd=self.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-        eventually(f"{self.command[0]} is ready", self.is_ready, START_TIMEOUT_S)
+        eventually(f"{self.folder.name} is ready", self.is_ready, START_TIMEOUT_S)
         return self
 
     def is_ready(self) -> bool:
@@ -56,7 +54,8 @@ class Server:
 class Alertmanager(Server):
     def __init__(self, folder: Path) -> None:
         config = {"route": {"receiver": "nobody"}, "receivers": [{"name": "nobody"}]}
-        super().__init__(folder / "alertmanager", ALERTMANAGER, config, "--storage.path=data", "--cluster.listen-address=")
+        super().__init__(folder / "alertmanager", [*WITH_TEMPLATES, str(PROGRAMS / "prometheus-alertmanager")], config,
+                         "--storage.path=data", "--cluster.listen-address=")
 
     def alerts(self) -> list[dict[str, Any]]:
         return self.get("/api/v2/alerts").json
@@ -72,7 +71,8 @@ class Prometheus(Server):
             "scrape_configs": [{"job_name": JOB, "static_configs": [{"targets": [f"127.0.0.1:{port}" for port in ports]}]}]}
         if alertmanager:
             config["alerting"] = {"alertmanagers": [{"static_configs": [{"targets": [f"127.0.0.1:{alertmanager.port}"]}]}]}
-        super().__init__(folder / "prometheus", PROMETHEUS, config, "--storage.tsdb.path=data", "--enable-feature=exemplar-storage")
+        super().__init__(folder / "prometheus", [str(PROGRAMS / "prometheus")], config,
+                         "--storage.tsdb.path=data", "--enable-feature=exemplar-storage")
 
     def api(self, endpoint: str, **parameters: object) -> Any:
         response = self.get(f"/api/v1/{endpoint}", **parameters)

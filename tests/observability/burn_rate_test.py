@@ -5,10 +5,11 @@ from typing import Any
 
 from bv_node import eventually, temporary_folder
 from cluster import Cluster
-from load_run import K6_MISSING, LoadRun, completed_checkouts, missed
+from load_run import K6_MISSING, LoadRun, missed
 from prometheus import MISSING, Alertmanager, Prometheus
 
 ALERT = {"alertname": "BitVelocityErrorBudgetBurnFast", "slo": "api-availability"}
+LOAD = ("--rate", 5, "--users", 40, "--think", 0.1)
 
 
 @unittest.skipIf(MISSING or K6_MISSING, MISSING or K6_MISSING)
@@ -31,12 +32,14 @@ class burn_rate_test(unittest.TestCase):
     def test_a_lost_quorum_fails_the_gate_and_raises_the_alert(self) -> None:
         node = self.cluster.nodes["a"]
         eventually("all nodes are scraped", lambda: len(self.prometheus.query("up == 1")) == 3, 60)
-        LoadRun(self.folder / "healthy", "chat", node, "--seconds", 10, "--users", 3, "--think", 0.1).finish(0)
+        healthy = LoadRun(self.folder / "healthy", "orders", node, "--seconds", 5, *LOAD).finish(0)
         eventually("the error ratio is known to be 0", lambda: self.prometheus.query('bv_slo:error_ratio:rate5m{slo="api-availability"} == 0'))
         self.assertEqual(self.burn_alerts(), [])
 
-        with LoadRun(self.folder / "faulty", "orders", node, "--seconds", 40, "--rate", 5, "--users", 40, "--think", 0.1) as run:
-            eventually("the setup is over and orders arrive", lambda: completed_checkouts(node), 120)
+        # Polling a node's API instead would add successful requests, and lower the error ratio.
+        more_orders = f'sum(bv_domain_events_total{{type="order.paid"}}) > {healthy["counters"]["orders_paid"]}'
+        with LoadRun(self.folder / "faulty", "orders", node, "--seconds", 40, *LOAD) as run:
+            eventually("the setup is over and orders arrive", lambda: self.prometheus.query(more_orders), 120)
             self.cluster.nodes["b"].kill()
             self.cluster.nodes["c"].kill()
             report = run.finish(1)

@@ -50,9 +50,11 @@ class dev_mode_test(unittest.TestCase):
             self.assertGreater(counts["deliver message"], counts["post message"])
 
     def test_the_soak_reads_pictures_back_and_plots_memory(self) -> None:
-        for model in MODELS:
-            report = self.pass_in(model, "soak", "--seconds", 20, "--pictures", 120)
-            self.assertEqual(set(request_counts(report)), ORDER_REQUESTS | CHAT_REQUESTS | {"post picture", "get picture"})
+        for model, pictures, expected in (("closed", 105, {"post picture": 105, "get picture": 5}), ("open", 0, {})):
+            report = self.pass_in(model, "soak", "--seconds", 20, "--think", 0.2, "--pictures", pictures)
+            counts = request_counts(report)
+            self.assertEqual(set(counts), ORDER_REQUESTS | CHAT_REQUESTS | set(expected))
+            self.assertEqual({name: counts[name] for name in expected}, expected)
             self.assertIn("memory_growth", [check["metric"] for check in report["checks"]])
             self.assertIn("Memory of the node", (self.folder / model / "report/plots.svg").read_text())
 
@@ -63,7 +65,7 @@ class dev_mode_test(unittest.TestCase):
 
     def test_too_few_users_for_the_rate_fail(self) -> None:
         run = LoadRun(self.folder / "run", "smoke", self.node, *BRIEF, "--rate", 20, "--users", 1)
-        self.assertEqual(missed(run.finish(1)), {"dropped_iterations{scenario:users}"})
+        self.assertEqual(missed(run.finish(1)), {"dropped_iterations"})
 
     def test_a_stopped_run_fails_and_still_has_a_report(self) -> None:
         with LoadRun(self.folder / "run", "smoke", self.node, "--seconds", 600) as run:
@@ -104,7 +106,7 @@ class logins_test(unittest.TestCase):
 
     def test_without_credentials_the_message_says_what_to_set(self) -> None:
         run = LoadRun(self.folder / "run", "smoke", self.node, *BRIEF)
-        self.assertIn("k6_exit_code", missed(run.finish(1)))
+        self.assertLessEqual({"k6_exit_code", "request_duration", "request_failed"}, missed(run.finish(1)))
         self.assertIn("set STAFF_KEY", run.output)
 
 

@@ -28,8 +28,7 @@ class LoadRun:
             command += ["--targets", folder / "targets.yaml"]
         inherited = {key: value for key, value in os.environ.items() if key not in ("STAFF_KEY", "METRICS_KEY")}
         with self.log_file.open("wb") as log:
-            self.process = subprocess.Popen(list(map(str, command)), stdout=log, stderr=log, env=inherited | (environment or {}),
-                                            start_new_session=True)
+            self.process = subprocess.Popen(list(map(str, command)), stdout=log, stderr=log, env=inherited | (environment or {}), process_group=0)
 
     def __enter__(self) -> Self:
         return self

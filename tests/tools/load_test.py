@@ -85,7 +85,7 @@ class plan_test(unittest.TestCase):
     def test_the_spike_must_sell_but_not_oversell(self) -> None:
         self.assertEqual(thresholds(make_plan("spike", Limits(250, 0.02), model="open", rate=10, seconds=30)), {
             "request_duration": ["p(95)<250"], "request_failed": ["rate<0.02"], "script_errors": ["count==0"],
-            "orders_paid": ["count>0", "count<=63"], "dropped_iterations{scenario:users}": ["count==0"]})
+            "orders_paid": ["count>0", "count<=63"], "dropped_iterations": ["count==0"]})
 
     def test_each_test_has_a_script_that_imports_only_k6_and_local_files(self) -> None:
         self.assertEqual({path.stem for path in SCRIPTS.glob("*.js")}, set(PROFILES))
@@ -117,7 +117,8 @@ class report_test(FolderTest):
         self.assertEqual(percentiles([7], (99,)), [7])
 
     def test_thresholds_are_read_with_their_values(self) -> None:
-        metrics = {"vus": {"values": {"value": 1}}, "request_duration": {"values": {"p(95)": 612.5}, "thresholds": {"p(95)<500": {"ok": False}}}}
+        metrics = {"vus": {"type": "gauge", "values": {"value": 1}},
+                   "request_duration": {"type": "trend", "values": {"count": 9, "p(95)": 612.5}, "thresholds": {"p(95)<500": {"ok": False}}}}
         self.assertEqual(read_checks(self.file(json.dumps(metrics))), [Check("request_duration", "p(95)<500", 612.5, False)])
 
     def test_a_report_has_tables_and_plots(self) -> None:
@@ -131,6 +132,13 @@ class report_test(FolderTest):
         self.assertIn("<td>503 &lt;b&gt;</td>", page)
         self.assertIn('src="plots.svg"', page)
         self.assertIn("p95 limit", "".join(ElementTree.parse(self.folder / "plots.svg").getroot().itertext()))
+
+    def test_a_report_has_the_memory_of_each_third(self) -> None:
+        memory = [MemorySample(time, (100 + time) * MIB, 1) for time in range(0, 35, 5)]
+        outcome = Outcome([], read_samples(self.folder / "absent.gz", 30), memory)
+        report = write_report(self.folder, make_plan("soak", LIMITS, seconds=30), "http://shop.example", outcome)
+        self.assertEqual([row["mean_mib"] for row in report["memory"]], [102.5, 112.5, 122.5])
+        self.assertIn("<td>last</td><td>120</td><td>122.5</td><td>125</td>", (self.folder / "report.html").read_text())
 
     def test_a_run_without_samples_has_a_page_without_plots(self) -> None:
         outcome = Outcome([Check("k6_exit_code", "0, with results", 107, False)], read_samples(self.folder / "absent.gz", 30), [])
@@ -167,7 +175,9 @@ class command_test(FolderTest):
         environment = {name: value for name, value in os.environ.items() if name != "STAFF_KEY"}
         for arguments, message in ((["stress", self.url], "invalid choice"), (["smoke", self.url + "/api"], "without a path"),
                                    (["smoke", self.url, "--rate", "nan"], "expected 0.1 to"),
+                                   (["smoke", "http://127.0.0.1:65536", "--targets", self.folder / "absent"], "expected 1 to 65535"),
                                    (["smoke", self.url, "--checkout", "[]"], "JSON object"),
+                                   (["smoke", self.url, "--currency", "euro"], "three capital letters"),
                                    (["smoke", self.url, "--rate", "1", "--model", "closed"], "requires the open model"),
                                    (["smoke", self.url, "--logins", earlier], "both --logins and STAFF_KEY"),
                                    (["smoke", self.url, "--targets", self.folder / "absent"], "cannot read"),

@@ -2,6 +2,7 @@
 //
 // This load alone would take hours to fill the storage caches, and their growth would look like a leak. A second scenario
 // therefore posts and reads large pictures, which fills the caches and flushes the write buffers at little CPU cost.
+import { sleep } from "k6";
 import exec from "k6/execution";
 import { cleanUp, iteration, request, settings, staff } from "./lib/client.js";
 import { chatSession, closeRooms, createRooms, roomPath } from "./lib/rooms.js";
@@ -28,6 +29,8 @@ export function pictures({ pictureRooms }) {
   const messagesPath = (number) => `${roomPath(pictureRooms[number % pictureRooms.length])}/messages`;
   const number = exec.scenario.iterationInTest;
   const earlier = number - READ_DISTANCE;
+  const dueMs = exec.scenario.startTime + (number * settings.seconds * 1000) / settings.pictures;
+  sleep(Math.max(0, dueMs - Date.now()) / 1000);
   iteration(() => {
     const body = { messageId: `picture-${number}`, picture: { content: PNG + "A".repeat(PICTURE_CHARACTERS) } };
     request("post picture", "POST", messagesPath(number), { body, caller: staff });

@@ -41,9 +41,14 @@ def scrape(url: str, key: str, elapsed_s: float) -> MemorySample:
     return MemorySample(elapsed_s, float(resident[1]), float(start[1]))
 
 
+def thirds(samples: list[MemorySample], seconds: int) -> list[list[float]]:
+    """The resident bytes in each third of the run."""
+    return [[sample.resident_bytes for sample in samples if third <= 3 * sample.elapsed_s / seconds < third + 1] for third in range(3)]
+
+
 def check_memory(samples: list[MemorySample], seconds: int, growth_ratio_max: float) -> list[Check]:
     """Caches fill during the first third. Write buffers then fill and empty in cycles, so the other thirds are compared by their means."""
-    middle, last = ([sample.resident_bytes for sample in samples if third <= 3 * sample.elapsed_s / seconds < third + 1] for third in (1, 2))
+    _, middle, last = thirds(samples, seconds)
     growth = fmean(last) / fmean(middle) - 1 if min(len(middle), len(last)) >= SAMPLES_PER_THIRD_MIN else None
     processes = len({sample.process_start_s for sample in samples})
     return [Check("memory_growth", f"ratio<{growth_ratio_max:g}", growth, growth is not None and growth < growth_ratio_max),

@@ -13,7 +13,7 @@ SPIKE: Shape = ((0, 0.1), (0.3, 0.1), (0.35, 1), (0.65, 1), (0.7, 0.1), (1, 0.1)
 
 GRACEFUL_STOP = "90s"  # longer than any timeout of a request, so that a request that hangs at the end is counted
 RESPONSE_ALLOWANCE_S = 0.5  # assumed for all responses of one iteration
-PICTURE_USERS = 4
+PICTURES_DELAY_S_MAX = 60
 STOCK_MAX = 1_000_000
 
 
@@ -52,7 +52,7 @@ class Plan:
     @property
     def logins_needed(self) -> int:
         """k6 numbers the users of both scenarios together."""
-        return self.users + (PICTURE_USERS if self.pictures else 0)
+        return self.users + (1 if self.pictures else 0)
 
     @property
     def stock(self) -> int:
@@ -97,16 +97,16 @@ def thresholds(plan: Plan) -> dict[str, list[str]]:
         chosen["delivery_duration"] = [latency]
     if plan.name == "spike":
         chosen["orders_paid"].append(f"count<={plan.stock}")
-    if plan.model == "open":
-        chosen["dropped_iterations{scenario:users}"] = ["count==0"]
+    if plan.model == "open" or plan.pictures:
+        chosen["dropped_iterations"] = ["count==0"]
     return chosen
 
 
 def k6_options(plan: Plan) -> dict[str, Any]:
     scenarios = {"users": user_scenario(plan)}
     if plan.pictures:
-        duration = f"{plan.seconds}s"
-        scenarios["pictures"] = {"executor": "constant-arrival-rate", "exec": "pictures", "rate": plan.pictures, "timeUnit": duration,
-                                 "duration": duration, "preAllocatedVUs": PICTURE_USERS, "gracefulStop": GRACEFUL_STOP}
+        # The script keeps the pace. An arrival-rate executor would skip pictures after a slow response, and leave caches unfilled.
+        scenarios["pictures"] = {"executor": "shared-iterations", "exec": "pictures", "vus": 1, "iterations": plan.pictures,
+                                 "maxDuration": f"{plan.seconds + PICTURES_DELAY_S_MAX}s", "gracefulStop": GRACEFUL_STOP}
     return {"scenarios": scenarios, "thresholds": thresholds(plan), "systemTags": ["name", "scenario"], "noCookiesReset": True,
-            "maxRedirects": 0, "setupTimeout": "5m", "teardownTimeout": "5m"}
+            "summaryTrendStats": ["count", "p(95)"], "maxRedirects": 0, "setupTimeout": "5m", "teardownTimeout": "5m"}

@@ -5,14 +5,19 @@ import subprocess
 from collections.abc import Iterable, Sequence
 from dataclasses import asdict
 from pathlib import Path
+from statistics import fmean
 from typing import Any
 
+from .memory import thirds
 from .plan import Plan
 from .results import percentiles
 from .runner import Outcome
 
 RANKS = (50, 95, 99)
-PLOT_WIDTH, PANEL_HEIGHT = 880, 250
+MIB = 2**20
+THIRD_NAMES = ("first (warm-up)", "second", "last")
+PLOT_WIDTH, PANEL_HEIGHT = 880, 230
+LIMIT_STYLE = "dashtype 2 linecolor 'red'"
 STYLE = """body { font: 15px/1.5 sans-serif; max-width: 55rem; margin: 2rem auto; padding: 0 1rem; }
 table { border-collapse: collapse; }
 th, td { border-bottom: 1px solid #ccc; padding: .2rem .8rem; text-align: left; }
@@ -34,7 +39,7 @@ def panels(plan: Plan, outcome: Outcome) -> dict[str, Curves]:
                         "p95 limit": [(time, plan.limits.p95_ms) for time, _ in latencies]},
         "Failed requests, percent": {"failed": [(time, percent) for time, percent in errors],
                                      "limit": [(time, 100 * plan.limits.error_ratio) for time, _ in errors]},
-        "Memory of the node, MiB": {"resident": [(sample.elapsed_s, sample.resident_bytes / 2**20) for sample in outcome.memory]},
+        "Memory of the node, MiB": {"resident": [(sample.elapsed_s, sample.resident_bytes / MIB) for sample in outcome.memory]},
     }
     return {title: curves for title, curves in chosen.items() if all(curves.values())}
 
@@ -43,10 +48,10 @@ def gnuplot_script(chosen: dict[str, Curves]) -> str:
     end = max(time for curves in chosen.values() for points in curves.values() for time, _ in points)
     lines = [f"set terminal svg noenhanced size {PLOT_WIDTH},{len(chosen) * PANEL_HEIGHT} background 'white' font 'sans-serif,13'",
              f"set multiplot layout {len(chosen)},1", f"set xrange [0:{end or 1}]", "set xlabel 'seconds'", "set grid",
-             "set lmargin 9", "set rmargin 26", "set key rmargin top Left reverse"]
+             "set lmargin 9", "set rmargin 25", "set key at graph 1.01, 1 left top Left reverse samplen 2"]
     for title, curves in chosen.items():
         top = max(value for points in curves.values() for _, value in points)
-        plots = (f"'-' with lines linewidth 2 dashtype {2 if name.endswith('limit') else 1} title '{name}'" for name in curves)
+        plots = (f"'-' with lines linewidth 2 {LIMIT_STYLE if name.endswith('limit') else ''} title '{name}'" for name in curves)
         lines += [f"set title '{title}'", f"set yrange [0:{top * 1.1 or 1}]", "plot " + ", ".join(plots)]
         for points in curves.values():
             lines += [f"{time} {value}" for time, value in points] + ["e"]
@@ -57,8 +62,10 @@ def make_report(plan: Plan, url: str, outcome: Outcome) -> dict[str, Any]:
     samples = outcome.samples
     requests = [{"name": name, "count": len(durations), **{f"p{rank}_ms": value for rank, value in zip(RANKS, percentiles(durations, RANKS))}}
                 for name, durations in sorted(samples.durations_ms.items())]
+    memory = [{"third": name, "min_mib": min(sizes) / MIB, "mean_mib": fmean(sizes) / MIB, "max_mib": max(sizes) / MIB}
+              for name, sizes in zip(THIRD_NAMES, thirds(outcome.memory, plan.seconds)) if sizes]
     return {"passed": outcome.passed, "url": url, "plan": asdict(plan), "checks": [asdict(check) for check in outcome.checks],
-            "requests": requests, "counters": dict(sorted(samples.counters.items())),
+            "requests": requests, "counters": dict(sorted(samples.counters.items())), "memory": memory,
             "failures": [{"name": name, "cause": cause, "count": count} for (name, cause), count in samples.failures.most_common()]}
 
 
@@ -75,7 +82,7 @@ def headline(report: dict[str, Any]) -> str:
 
 
 def terminal_text(report: dict[str, Any]) -> str:
-    checks = [f"{cell_text(check['passed'])}  {check['metric']:<35} {check['limit']:<16} {cell_text(check['value'])}" for check in report["checks"]]
+    checks = [f"{cell_text(check['passed'])}  {check['metric']:<20} {check['limit']:<16} {cell_text(check['value'])}" for check in report["checks"]]
     failures = [f"{failure['count']:>6}  {failure['name']}: {failure['cause']}" for failure in report["failures"]]
     return "\n".join([*checks, *(["Failed requests:", *failures] if failures else []), headline(report)])
 
@@ -96,6 +103,7 @@ def page(report: dict[str, Any], has_plots: bool) -> str:
         table("Thresholds", ["Metric", "Limit", "Value", "Result"], (check.values() for check in report["checks"])),
         table("Failed requests", ["Request", "Cause", "Count"], (failure.values() for failure in report["failures"])),
         '<h2>Over time</h2>\n<img src="plots.svg" alt="Load, latency and failures over time">' if has_plots else "",
+        table("Memory of the node", ["Third of the run", "Minimum, MiB", "Mean, MiB", "Maximum, MiB"], (row.values() for row in report["memory"])),
         table("Requests", ["Request", "Count", *(f"p{rank}, ms" for rank in RANKS)], (request.values() for request in report["requests"])),
         table("Totals", ["Counter", "Count"], report["counters"].items()), "</html>\n"])
 

@@ -9,6 +9,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 INTERVALS_PER_RUN = 120
 DURATION_METRICS = ("request_duration", "login_duration", "delivery_duration")
@@ -47,11 +48,18 @@ def percentiles(values: Iterable[float], ranks: Sequence[int]) -> list[float]:
     return [ordered[int(position)] + (ordered[math.ceil(position)] - ordered[int(position)]) * (position % 1) for position in positions]
 
 
+def check_of(name: str, metric: dict[str, Any], limit: str) -> Check:
+    """k6 reports 0 for a percentile or a ratio without samples, and lets it pass."""
+    values = metric["values"]
+    if (metric["type"] == "trend" and not values["count"]) or (metric["type"] == "rate" and not values["passes"] + values["fails"]):
+        return Check(name, limit, None, False)
+    return Check(name, limit, values[re.split("[<>=]", limit)[0]], metric["thresholds"][limit]["ok"])
+
+
 def read_checks(summary_file: Path) -> list[Check]:
     """The file has the `metrics` that k6 passes to handleSummary. It is absent if k6 could not start the test."""
     metrics = json.loads(summary_file.read_text(encoding="utf-8")) if summary_file.exists() else {}
-    return [Check(name, limit, metric["values"].get(re.split("[<>=]", limit)[0]), outcome["ok"])
-            for name, metric in sorted(metrics.items()) for limit, outcome in sorted(metric.get("thresholds", {}).items())]
+    return [check_of(name, metric, limit) for name, metric in sorted(metrics.items()) for limit in sorted(metric.get("thresholds", {}))]
 
 
 def add_sample(samples: Samples, row: dict[str, str]) -> None:

@@ -67,11 +67,11 @@ def run_test(k6: str, plan: Plan, target: Target, folder: Path) -> Outcome:
         logins_file, summary_file = Path(private, "logins.json"), Path(private, "summary.json")
         logins_file.write_text(json.dumps(target.logins), encoding="utf-8")
         settings = {"url": target.url, "runId": secrets.token_hex(4), "users": plan.users, "thinkSeconds": plan.think_s, "stock": plan.stock,
-                    "pictures": plan.pictures, "currency": target.currency, "checkout": target.checkout,
+                    "seconds": plan.seconds, "pictures": plan.pictures, "currency": target.currency, "checkout": target.checkout,
                     "loginsFile": str(logins_file), "summaryFile": str(summary_file)}
         # The empty address disables k6's REST server. k6 splits the argument of --out at commas, so that path is relative.
-        command = [k6, "run", "--no-usage-report", "--address=", "--config", str(options_file), "--out", f"csv={samples_file.name}",
-                   *([] if os.isatty(1) else ["--quiet"]), str(SCRIPTS / f"{plan.name}.js")]
+        command = [k6, "run", "--no-usage-report", "--address=", "--log-format=raw", "--config", str(options_file),
+                   "--out", f"csv={samples_file.name}", *([] if os.isatty(1) else ["--quiet"]), str(SCRIPTS / f"{plan.name}.js")]
         with subprocess.Popen(command, cwd=folder, env=k6_environment(settings), stdin=subprocess.DEVNULL) as process:
             # The terminal sends Ctrl-C to k6 too. On either signal it runs the teardown and writes its results.
             signal.signal(signal.SIGINT, lambda *_: None)

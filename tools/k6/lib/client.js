@@ -66,7 +66,8 @@ export function asStaff(method, path, body) {
   const response = send("setup", method, path, { body, headers: staff });
   if (succeeded(response)) return response;
   const hint = [401, 403].includes(response.status) ? "; set STAFF_KEY to a staff API key, and pass --logins" : "";
-  throw new Error(`${method} ${path}: ${causeOf(response)}${hint}`);
+  const detail = codeOf(response) ? `: ${response.json().detail}` : "";
+  throw new Error(`${method} ${path}: ${causeOf(response)}${detail}${hint}`);
 }
 
 function logIn() {

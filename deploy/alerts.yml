@@ -134,7 +134,7 @@ groups:
           runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityschedulenotrun"
           summary: A scheduled time started no saga ({{ $labels.outcome }})
           description: >-
-            Run `bv schedules list`, then `bv schedules show NAME` for the reason.
+            Run `bv schedules list`, then `bv schedules show SCHEDULE` for the reason.
             See docs/concepts/schedules.md.
 
       - alert: BitVelocityPaymentKeyFailed
@@ -285,6 +285,18 @@ groups:
           runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocitybackupoverdue"
           summary: A scheduled backup is more than an hour late
           description: Newer events are in no backup. See docs/operating/backup-s3.md.
+
+      # The delay is longer than the range, so one burst raises no alert.
+      - alert: BitVelocitySpansDropped
+        expr: >-
+          increase(bv_tracing_spans_dropped_total[10m])
+          + sum without (format) (increase(bv_tracing_spans_failed_total[10m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityspansdropped"
+          summary: "{{ $labels.instance }} lost {{ $value | humanize }} spans in 10 minutes"
+          description: Traces are incomplete. Check the collector. See docs/operating/tracing.md.
 
       - alert: BitVelocityLogDamaged
         expr: bv_shards_mending > 0

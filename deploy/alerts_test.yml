@@ -157,6 +157,23 @@ tests:
           - {labels: '{alertname="BitVelocityBackupFailing", job="failover"}', value: 1}
           - {labels: '{alertname="BitVelocityBackupOverdue", job="late"}', value: 1}
 
+  - name: a node that keeps losing spans has one alert, and a single burst has none
+    interval: 1m
+    input_series:
+      - {series: 'bv_tracing_spans_dropped_total{instance="full queue"}', values: 0+100x20}
+      - {series: 'bv_tracing_spans_failed_total{instance="full queue", format="otlp"}', values: 0x20}
+      - {series: 'bv_tracing_spans_dropped_total{instance="rejected"}', values: 0x20}
+      - {series: 'bv_tracing_spans_failed_total{instance="rejected", format="otlp"}', values: 0+100x20}
+      - {series: 'bv_tracing_spans_failed_total{instance="rejected", format="zipkin"}', values: 0+100x20}
+      - {series: 'bv_tracing_spans_dropped_total{instance="burst"}', values: 0x11 5000x8}
+      - {series: 'bv_tracing_spans_failed_total{instance="burst", format="otlp"}', values: 7x20}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertstate="firing", alertname="BitVelocitySpansDropped"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{instance="full queue"}', value: 1}
+          - {labels: '{instance="rejected"}', value: 1}
+
   - name: without a node to watch there is an alert as well
     interval: 1m
     input_series:

@@ -31,6 +31,13 @@ class alerts_test(unittest.TestCase):
             page = re.search(r"See (docs/\S+\.md)\.$", rule, re.M)
             self.assertTrue(page and (ROOT / page[1]).is_file(), f"{name} names no page of the docs")
 
+    def test_the_runbooks_name_only_documented_metrics_and_config_keys(self):
+        runbooks = (ROOT / RUNBOOKS).read_text()
+        for pattern, page in ((r"`bv_\w+`", "docs/operating/monitoring.md"), (r"`\[\w+\] \w+`", "docs/reference/config.md")):
+            names, reference = re.findall(pattern, runbooks), (ROOT / page).read_text()
+            self.assertTrue(names)
+            self.assertEqual([name for name in names if name not in reference], [])
+
 
 if __name__ == "__main__":
     unittest.main(verbosity=2)

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from bv_node import ROOT, Node, eventually, temporary_folder
 from cluster import Cluster
+from span_collector import SpanCollector
 
 PROMTOOL = shutil.which("promtool") or shutil.which("promtool", path=str(ROOT / "build-promtool"))
 
@@ -33,7 +34,9 @@ class metrics_test(unittest.TestCase):
         return node.start()
 
     def test_every_metric_is_in_the_guide(self):
-        node = self.node()
+        collector = SpanCollector()
+        self.addCleanup(collector.close)
+        node = self.node(BV_TRACING_OTLP_ENDPOINT=collector.url)
         self.assertTrue(node.request("POST", "/api/cart/items", {"sku": "MUG-1", "quantity": 1}, "ann", "ann-1").ok)
         eventually("all has been looked at", lambda: "bv_disk_free_bytes" in text_of(node))
         answer = node.request("GET", "/metrics")
@@ -50,8 +53,9 @@ class metrics_test(unittest.TestCase):
         for name in ("bv_command_seconds", "bv_commit_batches", "bv_commit_seconds", "bv_entities_live", "bv_sagas_total",
                      "bv_service_queue_depth"):
             self.assertIn(name, names)
-        asked = re.findall(r"\b(?:bv|process)_[a-z_]+\b", (ROOT / "deploy" / "alerts.yml").read_text())
-        self.assertEqual({re.sub("_bucket$", "", name) for name in asked} - names, set(), "alerts ask for what is served")
+        rules = "".join((ROOT / "deploy" / name).read_text() for name in ("alerts.yml", "sli-targets.yaml"))
+        asked = re.findall(r"\b(?:bv|process)_[a-z_]+\b", rules)
+        self.assertEqual({re.sub("_(bucket|count)$", "", name) for name in asked} - names, set(), "rules ask for what is served")
         with self.subTest("promtool"):
             if not PROMTOOL:
                 self.skipTest("promtool is missing: Debian has it in the package prometheus")

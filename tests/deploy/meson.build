@@ -1,5 +1,5 @@
 test('alerts_test', python, args: files('alerts_test.py'), suite: 'tidy', env: {'PYTHONDONTWRITEBYTECODE': '1'}, timeout: 300)
-test('slo_rules_test', python, args: files('slo_rules_test.py'), suite: 'tidy')
+test('slo_rules_test', find_program('/usr/bin/python3'), args: files('slo_rules_test.py'), suite: 'tidy')
 test('workflow_test', python, args: files('workflow_test.py'), suite: 'conda')
 foreach name : ['helm_test.py', 'opentofu_test.py']
   test('deploy ' + name.split('.')[0], python, args: files(name), suite: 'conda', env: {'PYTHONDONTWRITEBYTECODE': '1'}, timeout: 1200)

@@ -1,10 +1,15 @@
 """tools/monitoring, which turns sli-targets.yaml into Prometheus rules."""
+import io
+import runpy
 import subprocess
 import tempfile
 import unittest
+from contextlib import redirect_stderr
 from pathlib import Path
+from unittest import mock
 
-ROOT = Path(__file__).resolve().parents[2]
+SCRIPT = Path(__file__).resolve().parents[2] / "tools/monitoring"
+MAIN = runpy.run_path(str(SCRIPT))["main"]
 TARGETS = """window_days: 28
 objectives:
   - name: webhooks
@@ -16,7 +21,9 @@ objectives:
 
 
 def generate(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
-    return subprocess.run([ROOT / "tools/monitoring", *arguments], capture_output=True, text=True, timeout=60)
+    """Runs the script in this process, which is much faster than starting it for each case."""
+    with mock.patch("sys.argv", [str(word) for word in (SCRIPT, *arguments)]), redirect_stderr(io.StringIO()) as errors:
+        return subprocess.CompletedProcess(arguments, MAIN(), stderr=errors.getvalue())
 
 
 class SloRulesTest(unittest.TestCase):
@@ -25,7 +32,7 @@ class SloRulesTest(unittest.TestCase):
         self.targets, self.rules = folder / "targets.yaml", folder / "slo-rules.yml"
 
     def test_the_committed_rules_are_up_to_date(self) -> None:
-        result = generate("--check")
+        result = subprocess.run([SCRIPT, "--check"], capture_output=True, text=True, timeout=60)
         self.assertEqual(result.returncode, 0, result.stderr)
 
     def test_rules_follow_the_targets_and_check_notices_a_change(self) -> None:

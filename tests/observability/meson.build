@@ -10,8 +10,13 @@ test('load soak_test', python, args: files('soak_test.py'), suite: 'soak', env: 
 
 grafana_modules = custom_target('grafana_modules', kwargs: npm_modules,
   input: ['../../deploy/grafana/package.json', '../../deploy/grafana/package-lock.json'])
-dashboards_path = [observability_environment['PYTHONPATH'], meson.project_source_root() / 'tests/brokers/kafka',
+grafana_packages = meson.current_build_dir() / 'node_modules'
+test('dashboard_files_test', python, args: [files('dashboard_files_test.py'), node.full_path(), grafana_packages], depends: grafana_modules,
+  suite: 'tidy', timeout: 300)
+
+full_cluster_path = [observability_environment['PYTHONPATH'], meson.project_source_root() / 'tests/brokers/kafka',
   meson.project_source_root() / 'tests/trade/webhooks']
-test('observability dashboards_test', python, env: observability_environment + {'PYTHONPATH': ':'.join(dashboards_path)},
-  args: [files('dashboards_test.py'), node.full_path(), meson.current_build_dir() / 'node_modules'],
-  depends: [bv, grafana_modules], suite: 'observability', timeout: 600)
+foreach name : ['dashboards_test', 'runbooks_test']
+  test('observability ' + name, python, args: files(name + '.py'), env: observability_environment + {'PYTHONPATH': ':'.join(full_cluster_path)},
+    depends: bv, suite: 'observability', timeout: 900)
+endforeach

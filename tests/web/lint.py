@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""lint.py BUILT_WEB NODE_MODULES: the type checker and the linter over the applications and their tests."""
+"""lint.py BUILT_WEB NODE_MODULES GRAFANA_MODULES: the type checker and the linter over the applications, their tests and the dashboards."""
 import shutil
 import subprocess
 import sys
@@ -8,10 +8,11 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 HARNESS = "tests/protocols/access/clients/node.mjs"
+DASHBOARDS = "deploy/grafana/src"  # part of the project tests/web, which saves a run of tsc
 
 
 def main() -> int:
-    built, modules = (Path(said).resolve() for said in sys.argv[1:])
+    built, modules, grafana_modules = (Path(said).resolve() for said in sys.argv[1:])
     # Both find packages beside the sources only.
     with tempfile.TemporaryDirectory() as folder:
         tree = Path(folder)
@@ -20,11 +21,16 @@ def main() -> int:
         (tree / HARNESS).parent.mkdir(parents=True)
         shutil.copy(ROOT / HARNESS, tree / HARNESS)
         (tree / "tests/node_modules").symlink_to(modules)
+        shutil.copytree(ROOT / DASHBOARDS, tree / DASHBOARDS)
+        (tree / "deploy/node_modules").symlink_to(grafana_modules)
+        for path in (ROOT / DASHBOARDS).glob("*.mjs"):
+            assert path.read_text().startswith("// @ts-check"), f"{path} must start with // @ts-check, or tsc ignores its errors"
         tools = modules / ".bin"
         commands: list[list[str | Path]] = [
             [tools / "tsc", "-p", "web"],
             [tools / "tsc", "-p", "tests/web"],
-            [tools / "oxlint", "--deny-warnings", "-c", "tests/web/.oxlintrc.json", "--ignore-pattern", "client.ts", "--ignore-pattern", "node_modules", "web", "tests/web"],
+            [tools / "oxlint", "--deny-warnings", "-c", "tests/web/.oxlintrc.json", "--ignore-pattern", "client.ts",
+             "--ignore-pattern", "node_modules", "web", "tests/web", DASHBOARDS],
         ]
         return max([subprocess.run(command, cwd=tree).returncode != 0 for command in commands])
 

@@ -3,6 +3,8 @@ import { JOB, NODES, RED_FROM_ONE, dashboard, graph, quantile, rate, stat } from
 
 const DAY_S = 86400;
 const expiryColors = [{ value: null, color: "red" }, { value: 2 * DAY_S, color: "orange" }, { value: 14 * DAY_S, color: "green" }];
+// The backup metrics are 0 while the bucket has no backup, or none is configured.
+const backupAge = `time() - max(bv_backup_last_success_timestamp_seconds{${JOB}} > 0)`;
 
 export default dashboard("Cluster", {
   "Overview": [
@@ -29,5 +31,15 @@ export default dashboard("Cluster", {
     graph("Shards under repair", "none", { "{{instance}}": `bv_shards_mending{${NODES}}` }),
     graph("Free disk space", "percentunit", { "{{instance}}": `bv_disk_free_bytes{${NODES}} / bv_disk_size_bytes{${NODES}}` }),
     graph("Data directory, largest node", "bytes", { "{{part}}": `max by (part) (bv_data_folder_bytes{${NODES}})` }),
+  ],
+  "Backups in S3": [
+    stat("Age of the newest backup", "s", backupAge).noValue("No backup"),
+    stat("Size of the newest backup", "bytes", `max(bv_backup_last_size_bytes{${JOB}} > 0)`).noValue("No backup"),
+    stat("Nodes with a backup failure", "none", `sum(bv_backup_failing{${JOB}})`, { colors: RED_FROM_ONE }),
+    stat("Backup overdue", "bool_yes_no", `min(bv_backup_overdue{${JOB}})`, { colors: RED_FROM_ONE }),
+    graph("Time since the last backup", "s", { "age": backupAge }),
+    graph("Backup uploads in the preceding hour", "none", {
+      "{{outcome}}": `round(sum by (outcome) (increase(bv_backup_attempts_total{${JOB}}[1h])))`,
+    }),
   ],
 }, { selectsNodes: true });

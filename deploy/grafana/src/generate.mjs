@@ -10,11 +10,11 @@ import sagas from "./sagas.mjs";
 import service from "./service.mjs";
 import slos from "./slos.mjs";
 
-if (process.argv.length !== 3) {
+const directory = process.argv[2];
+if (!directory || process.argv.length > 3) {
   console.error("usage: node generate.mjs DIRECTORY");
   process.exit(2);
 }
-const directory = process.argv[2];
 mkdirSync(directory, { recursive: true });
 for (const [name, dashboard] of Object.entries({ business, cluster, connectors, sagas, service, slos })) {
   const model = dashboard.uid(`bitvelocity-${name}`).build();

@@ -1,6 +1,9 @@
 // @ts-check
 // The layout, variables and panel types that all dashboards share.
 import {
+  ReduceDataOptionsBuilder, SortOrder, TooltipDisplayMode, VizLegendOptionsBuilder, VizTooltipOptionsBuilder,
+} from "@grafana/grafana-foundation-sdk/common";
+import {
   DashboardBuilder, DashboardCursorSync, DashboardLinkBuilder, DashboardLinkType, DatasourceVariableBuilder,
   QueryVariableBuilder, RowBuilder, ThresholdsConfigBuilder, ThresholdsMode, VariableRefresh,
 } from "@grafana/grafana-foundation-sdk/dashboard";
@@ -50,7 +53,9 @@ export function quantile(rank, histogram, by = "") {
  * @param {string} title @param {string} unit @param {Record<string, string>} queries
  */
 export function graph(title, unit, queries, { exemplars = false } = {}) {
-  const panel = new TimeSeriesBuilder().title(title).unit(unit).span(GRID_COLUMNS / 2).height(8);
+  const panel = new TimeSeriesBuilder().title(title).unit(unit).span(GRID_COLUMNS / 2).height(8).axisSoftMin(0)
+    .legend(new VizLegendOptionsBuilder().showLegend(true))
+    .tooltip(new VizTooltipOptionsBuilder().mode(TooltipDisplayMode.Multi).sort(SortOrder.Descending));
   Object.entries(queries).forEach(([legend, expression], index) => {
     const refId = String.fromCharCode("A".charCodeAt(0) + index);
     panel.withTarget(new DataqueryBuilder().refId(refId).expr(expression).legendFormat(legend).exemplar(exemplars));
@@ -70,6 +75,7 @@ export function latency(title, histogram) {
  */
 export function stat(title, unit, expression, { colors = NEUTRAL, legend = title, wide = false } = {}) {
   return new StatBuilder().title(title).unit(unit).span(wide ? GRID_COLUMNS : GRID_COLUMNS / 4).height(4)
+    .reduceOptions(new ReduceDataOptionsBuilder().calcs(["lastNotNull"]))
     .thresholds(new ThresholdsConfigBuilder().mode(ThresholdsMode.Absolute).steps(colors))
     .withTarget(new DataqueryBuilder().refId("A").expr(expression).legendFormat(legend).instant());
 }

@@ -41,4 +41,12 @@ export default dashboard("Service", {
     graph("File descriptors in use", "percentunit", { "{{instance}}": `process_open_fds{${NODES}} / process_max_fds{${NODES}}` }),
     graph("Active warnings", "none", { "{{code}}": `sum by (code) (bv_warning{${NODES}})` }),
   ],
+  "Trace export": [
+    graph("Spans", "ops", {
+      "{{format}}: exported": rate("bv_tracing_spans_exported_total", NODES, "format"),
+      "{{format}}: failed": rate("bv_tracing_spans_failed_total", NODES, "format"),
+      "dropped": rate("bv_tracing_spans_dropped_total", NODES),
+    }).noValue("No collector"),
+    graph("Spans in the export queue", "short", { "{{instance}}": `bv_tracing_queue_spans{${NODES}}` }).noValue("No collector"),
+  ],
 }, { selectsNodes: true });

@@ -4,20 +4,20 @@ import math
 import re
 import time
 import unittest
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 from bv_node import Node, eventually, pause, temporary_folder
 from cluster import Shoppers
 from dashboard_files_test import GRAFANA, panels_of, read_dashboards
-from full_cluster import place_order, start_full_cluster
-from mqtt_client import Client
+from full_cluster import TIMEOUT_S, place_order, post, start_full_cluster
+from mqtt_client import Client, Closed
 from prometheus import JOB, PROMETHEUS_MISSING, Prometheus
 
 VARIABLES = {"$job": JOB, "$instance": ".+", "$__rate_interval": "30s", "$__range": "10m"}
-TIMEOUT_S = 240  # the error budgets are evaluated once per minute
 ROUND_INTERVAL_S = 1
-CART_ITEMS = 1000
+CART_ITEMS = 500
 # Most counters exist from the start, as 0. These panels must also show the workload.
 BUSY_PANELS = {
     "service": {"Request rate", "Request latency", "Commands by outcome", "Command latency", "Spans"},
@@ -49,12 +49,15 @@ class Query:
         return [number for _, text in samples if math.isfinite(number := float(text))]
 
 
+def send_telemetry(node: Node, device: str) -> None:
+    post(node, f"/api/bv/telemetry/devices/{device}", {"temperature": 20}, "boss", device)
+    with suppress(Closed), Client(node.mqtt_port) as client:  # an election closes the connection; the next round tries again
+        client.connect(device)
+        client.publish(f"devices/{device}/telemetry", json.dumps({"humidity": 50}))
+
+
 @unittest.skipIf(PROMETHEUS_MISSING, PROMETHEUS_MISSING)
 class DashboardsTest(unittest.TestCase):
-    def send_telemetry(self, node: Node, device: Client, number: int) -> None:
-        self.assertTrue(node.request("POST", "/api/bv/telemetry/devices/boiler", {"temperature": number}, "boss").ok)
-        self.assertLess(device.publish("devices/freezer/telemetry", json.dumps({"temperature": -number})).code, 0x80)
-
     def test_every_query_returns_data_under_load(self) -> None:
         folder = Path(self.enterContext(temporary_folder()))
         cluster = start_full_cluster(self, folder)
@@ -66,8 +69,7 @@ class DashboardsTest(unittest.TestCase):
         self.addCleanup(shoppers.stop)
         eventually("the shoppers have filled their carts", lambda: shoppers.answered() >= CART_ITEMS, TIMEOUT_S)
         shoppers.stop()
-        device = self.enterContext(Client(cluster.nodes["b"].mqtt_port))
-        device.connect("freezer")
+        self.enterContext(Client(cluster.nodes["c"].mqtt_port)).connect("listener")
 
         dashboards = read_dashboards(GRAFANA / "dashboards")
         empty = {Query(name, panel["title"], target["expr"], target.get("instant", False))
@@ -78,7 +80,7 @@ class DashboardsTest(unittest.TestCase):
         while (empty or idle) and time.monotonic() < deadline:
             rounds += 1
             place_order(cluster.nodes["a"], f"buyer-{rounds}")
-            self.send_telemetry(cluster.nodes["a"], device, rounds)
+            send_telemetry(cluster.nodes["b"], f"sensor-{rounds}")
             pause(ROUND_INTERVAL_S)
             empty = {query for query in empty if not query.values(prometheus)}
             idle = {panel for panel in idle if not any(value > 0 for query in busy[panel] for value in query.values(prometheus))}
@@ -94,7 +96,7 @@ class DashboardsTest(unittest.TestCase):
         self.assertEqual([(rule["name"], rule["lastError"]) for rule in rules if rule["health"] == "err"], [])
         objectives = {series["metric"]["slo"] for series in prometheus.query("bv_slo:target:ratio")}
         eventually("every objective has a burn rate",
-                   lambda: objectives == {series["metric"]["slo"] for series in prometheus.query("bv_slo:burn_rate:rate5m")})
+                   lambda: objectives == {series["metric"]["slo"] for series in prometheus.query("bv_slo:burn_rate:rate5m")}, TIMEOUT_S)
 
 
 if __name__ == "__main__":

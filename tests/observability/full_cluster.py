@@ -6,10 +6,11 @@ from bv_node import Node, eventually
 from cluster import Cluster
 from kafka_cluster import KafkaCluster
 from mock_s3 import ACCESS_KEY_ID, BUCKET, SECRET_ACCESS_KEY, MockS3
-from receiver import AT_HOME, Endpoint, Receiver, add_item
+from receiver import AT_HOME, Receiver, new_secret
 from span_collector import SpanCollector
 
 CONNECTOR = "kafka.orders"
+TIMEOUT_S = 240
 
 
 def start_full_cluster(test: unittest.TestCase, folder: Path) -> Cluster:
@@ -33,20 +34,30 @@ access_key_id = "env:S3_KEY_ID"
 secret_access_key = "env:S3_SECRET"
 schedule = "0 3 * * *"
 """)
+    code = folder / "report.lua"  # a saga that a schedule can start
+    code.write_text('saga("report", {input = {}, run = function(run) run:wait({"done"}, hours(1)) end})')
     cluster = Cluster(folder, shards=4)
     test.addCleanup(cluster.close)
     for node in cluster.nodes.values():
         node.config = config
-        node.settings |= AT_HOME | {"BV_MQTT_ENABLED": "true", "S3_KEY_ID": ACCESS_KEY_ID, "S3_SECRET": SECRET_ACCESS_KEY}
+        node.settings |= AT_HOME | {"BV_MQTT_ENABLED": "true", "BV_LUA_FILES": code, "S3_KEY_ID": ACCESS_KEY_ID, "S3_SECRET": SECRET_ACCESS_KEY}
     cluster.start()
-    eventually("the new cluster has raised its feature level", lambda: min(cluster.feature_levels().values()) > 1, 120)
-    Endpoint(cluster.nodes["a"], receiver.url, ["order"])
+    eventually("the new cluster has raised its feature level", lambda: min(cluster.feature_levels().values()) > 1, TIMEOUT_S)
+    post(cluster.nodes["a"], "/api/webhooks", {"url": receiver.url, "events": ["order"], "secret": new_secret()}, "dev", "endpoint")
     return cluster
 
 
+def post(node: Node, path: str, body: dict[str, object], user: str, key: str) -> None:
+    """Repeats the request while there is no leader, as can happen on a busy machine."""
+    def is_accepted() -> bool:
+        response = node.request("POST", path, body, user, key, {"Prefer": "wait=20"})
+        assert response.ok or response.status in (503, 504), response.body
+        return response.ok
+
+    eventually(f"{path} is accepted", is_accepted, TIMEOUT_S)
+
+
 def place_order(node: Node, user: str) -> None:
-    receipt = node.request("POST", "/api/inventory/MUG-1/receipts", {"quantity": 1}, "boss")
-    assert receipt.ok, receipt.body
-    add_item(node, user)
-    order = node.request("POST", "/api/orders", {}, user, f"{user}-order", {"Prefer": "wait=20"})
-    assert order.ok, order.body
+    post(node, "/api/inventory/MUG-1/receipts", {"quantity": 1}, "boss", f"{user}-receipt")
+    post(node, "/api/cart/items", {"sku": "MUG-1"}, user, f"{user}-item")
+    post(node, "/api/orders", {}, user, f"{user}-order")

@@ -2,6 +2,7 @@
 # covers: tools/cli/bv/own/probe.cpp
 import json
 import socket
+import ssl
 import subprocess
 import threading
 import unittest
@@ -19,9 +20,12 @@ TERMS = {"seller": {"name": "Shop", "address": "Street 2", "country": "DE"},
          "shipping": [{"id": "parcel", "name": "Parcel", "rates": [{"price": {"minor": 490, "currency": "USD"}}]}]}
 
 
-def probe(port: int, *options: object) -> subprocess.CompletedProcess[str]:
-    command = [str(binary()), "probe", "--url", f"http://127.0.0.1:{port}/", *map(str, options)]
-    return subprocess.run(command, capture_output=True, text=True, timeout=100)
+def bv(*words: object) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([binary(), *map(str, words)], capture_output=True, text=True, timeout=100)
+
+
+def probe(port: int, *options: object, origin: str = "http://127.0.0.1") -> subprocess.CompletedProcess[str]:
+    return bv("probe", "--url", f"{origin}:{port}/", *options)
 
 
 def report(port: int, *options: object) -> dict[str, Any]:
@@ -53,16 +57,36 @@ class shop_test(unittest.TestCase):
         paths = ("/api/inventory?limit=200", "/api/orders", "/api/reports/sales")
         return [{**self.request("GET", path), "lag": 0} for path in paths]
 
-    def test_it_writes_only_to_its_cart_and_leaves_it_empty(self) -> None:
+    def test_it_changes_neither_stock_nor_sales_and_leaves_its_cart_empty(self) -> None:
         before = self.figures()
         result = report(self.node.port)
         self.assertEqual([(step["name"], step["ok"]) for step in result["steps"]], [(name, True) for name in STEPS])
         self.assertNotIn("note", result["steps"][STEPS.index("checkout")])
         self.assertEqual(result["durationUs"], sum(step["durationUs"] for step in result["steps"]))
         events = self.request("GET", f"/api/traces/{result['traceId']}")["items"]
-        self.assertEqual([item["event"]["partitionKey"] for item in events], ["cart/bv-probe"] * 2)
+        self.assertEqual([(item["event"]["partitionKey"], item["event"]["eventType"].split(".")[-2]) for item in events],
+                         [("cart/bv-probe", "item_added"), ("cart/bv-probe", "cleared")])
         self.assertEqual(self.request("GET", CART)["lines"], [])
         self.assertEqual(self.figures(), before)
+
+        # A real order changes each of the figures.
+        self.request("POST", "/api/cart/items", {"sku": "MUG-1"})
+        self.assertEqual(self.node.request("POST", "/api/orders", {}, "dev", headers={"Prefer": "wait=25"}).status, 200)
+        eventually("the order is in all figures", lambda: all(old != new for old, new in zip(before, self.figures())))
+
+    def test_it_prints_prometheus_metrics(self) -> None:
+        def samples(*options: object) -> tuple[int, dict[str, float]]:
+            done = probe(self.node.port, "--prometheus", "--timeout", 30, *options)
+            pairs = [line.split(" ") for line in done.stdout.splitlines() if not line.startswith("#")]
+            return done.returncode, {series: float(value) for series, value in pairs}
+
+        code, passed = samples()
+        self.assertEqual((code, passed["bv_probe_success"]), (0, 1))
+        self.assertGreater(passed["bv_probe_duration_seconds"], 0)
+        self.assertAlmostEqual(passed["bv_probe_duration_seconds"], sum(passed[f'bv_probe_step_duration_seconds{{step="{name}"}}'] for name in STEPS))
+        code, failed = samples("--sku", "ABSENT")
+        self.assertEqual((code, failed["bv_probe_success"]), (1, 0))
+        self.assertEqual([failed.get(f'bv_probe_step_success{{step="{name}"}}') for name in STEPS], [1, 1, 1, 0, None, None, 1])
 
     def test_it_removes_what_an_interrupted_probe_left(self) -> None:
         self.request("POST", f"{CART}/addItem", {"sku": "MUG-2"})
@@ -118,7 +142,7 @@ class login_test(unittest.TestCase):
 
 
 class failing_server_test(unittest.TestCase):
-    def serve(self, responses: dict[str, tuple[int, object]]) -> int:
+    def serve(self, responses: dict[str, tuple[int, object]], tls: ssl.SSLContext | None = None) -> int:
         """Paths that `responses` lacks get 200 and an empty object."""
         class Handler(BaseHTTPRequestHandler):
             protocol_version = "HTTP/1.1"
@@ -132,10 +156,15 @@ class failing_server_test(unittest.TestCase):
                 self.end_headers()
                 self.wfile.write(body)
 
+            def log_message(self, *_: Any) -> None:
+                pass
+
             do_GET = do_POST = respond
 
         server = self.enterContext(HTTPServer(("127.0.0.1", 0), Handler))
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        if tls:
+            server.socket = tls.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         self.addCleanup(server.shutdown)
         return server.server_port
 
@@ -153,6 +182,23 @@ class failing_server_test(unittest.TestCase):
         port = self.serve({"/readyz": (503, {"code": "no_majority", "detail": "\x1b[2Jtoo few nodes"})})
         self.assertEqual([(step["name"], step["error"]["code"]) for step in report(port)["steps"]], [("ready", "no_majority")])
         self.assertNotIn("\x1b", probe(port).stdout)
+
+    def test_a_token_needs_https_unless_the_host_is_known_to_be_local(self) -> None:
+        port, origin = self.serve({}), "http://127.1"  # 127.0.0.1, in a spelling that the probe does not know
+        self.assertRegex(probe(port, origin=origin).stdout, r"^ok +ready")
+        done = probe(port, "--token", "secret", origin=origin)
+        self.assertEqual((done.returncode, done.stdout), (2, ""))
+        self.assertRegex(done.stderr, "must use https.*--url")
+
+    def test_it_trusts_a_private_ca_only_if_that_is_named(self) -> None:
+        folder = Path(self.enterContext(temporary_folder()))
+        bv("admin", "ca", "init", "--folder", folder).check_returncode()
+        bv("admin", "ca", "issue", "--ca", folder, "--node", "node", "--host", "127.0.0.1", "--out", folder).check_returncode()
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(folder / "node.crt", folder / "node.key")
+        port, origin = self.serve({}, tls), "https://127.0.0.1"
+        self.assertRegex(probe(port, "--timeout", 30, origin=origin).stdout, r"^FAILED +ready .*tls_failed")
+        self.assertRegex(probe(port, "--timeout", 30, "--ca", folder / "ca.crt", origin=origin).stdout, r"^ok +ready")
 
     def test_wrong_responses_fail(self) -> None:
         self.assertEqual(failures(self.serve({"/readyz": (502, "Bad Gateway")})), {"ready": "bad_answer"})

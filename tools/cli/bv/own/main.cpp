@@ -84,7 +84,8 @@ void add_probe(CLI::App& app, invocation& call) {
   probe->add_option("--timeout", options->timeout_s, "Seconds to wait for each response")
       ->check(above_zero("a number of seconds, such as 5"))
       ->capture_default_str();
-  probe->add_flag("--json", *as_json, "Print the report as one JSON object");
+  auto* json = probe->add_flag("--json", *as_json, "Print the report as one JSON object");
+  probe->add_flag("--prometheus", options->prints_metrics, "Print the report as Prometheus metrics")->excludes(json);
   probe->callback(
       [options, as_json, &call] { call.run = [options, as_json] { return run_probe_command(*options, *as_json); }; });
 }

@@ -157,7 +157,7 @@ class probe_run {
       return failure(error_kind::unavailable, "bad_answer", "the response is not that of a dry run", target);
     auto cause = error_in_problem(*rejection, "POST " + target);
     if (!options_.checkout.empty() || !is_incomplete_checkout(cause.code)) return failure(std::move(cause));
-    return "stopped at " + cause.code + "; pass --checkout and --sku to test all of it";
+    return "stopped at " + cause.code + "; pass --checkout and --sku to test the remaining rules";
   }
 
   const probe_options options_;
@@ -190,8 +190,16 @@ result<probe_options> validate_probe_options(probe_options options) {
     return failure(error_kind::invalid, "bad_parameter", "a token must be one word of visible ASCII characters",
                    options.token_file.empty() ? "--token" : "--token-file");
   while (options.url.ends_with('/')) options.url.pop_back();
-  if (!options.token.empty()) BV_TRY(http_client::parse_trusted_url(options.url));
   return options;
+}
+
+/// A token is sent only over HTTPS or to this machine.
+result<http_client::address> probed_server(const probe_options& options) {
+  auto server = http_client::parse_address(options.url);
+  if (server && !options.token.empty())
+    server = http_client::parse_trusted_url(options.url).and_then([&](const auto&) { return server; });
+  if (!server) server.error().context = "--url";
+  return server;
 }
 
 std::string milliseconds_text(std::int64_t duration_us) {
@@ -221,15 +229,36 @@ std::string probe_json(const probe_report& report) {
   return boost::json::serialize(document) + "\n";
 }
 
+/// A step that did not run has no series.
+std::string probe_metrics(const probe_report& report) {
+  const auto header = [](const std::string& name, const char* help) {
+    return "# HELP " + name + " " + help + "\n# TYPE " + name + " gauge\n";
+  };
+  const auto sample = [](const char* name, const std::string& step, const std::string& value) {
+    return name + (step.empty() ? "" : "{step=\"" + step + "\"}") + " " + value + "\n";
+  };
+  const auto seconds = [](std::int64_t duration_us) { return std::to_string(static_cast<double>(duration_us) / 1e6); };
+  auto successes = header("bv_probe_step_success", "1 if the step passed, otherwise 0.");
+  auto durations = header("bv_probe_step_duration_seconds", "The duration of the step.");
+  for (const auto& step : report.steps) {
+    successes += sample("bv_probe_step_success", step.name, step.outcome ? "1" : "0");
+    durations += sample("bv_probe_step_duration_seconds", step.name, seconds(step.duration_us));
+  }
+  return header("bv_probe_success", "1 if every step passed, otherwise 0.") +
+         sample("bv_probe_success", {}, report.passed ? "1" : "0") +
+         header("bv_probe_duration_seconds", "The duration of all steps.") +
+         sample("bv_probe_duration_seconds", {}, seconds(report.duration_us)) + successes + durations;
+}
+
 std::string probe_text(const probe_report& report, const std::string& url) {
   constexpr std::size_t name_width = 10;
   std::string text;
   for (const auto& [name, duration_us, outcome] : report.steps) {
-    text += (outcome ? "ok      " : "FAILED  ") + name + std::string(name_width - name.size(), ' ') +
-            milliseconds_text(duration_us);
+    text.append(outcome ? "ok      " : "FAILED  ").append(name).append(name_width - name.size(), ' ');
+    text += milliseconds_text(duration_us);
     // The note comes from the server, and to_text() keeps control characters away from the terminal.
     if (const auto note = outcome ? *outcome : describe(outcome.error()); !note.empty())
-      text += "  " + repl::to_text(boost::json::value(note), {});
+      text.append("  ").append(repl::to_text(boost::json::value(note), {}));
     text += '\n';
   }
   return text + (report.passed ? "Passed in " : "Failed after ") + milliseconds_text(report.duration_us) +
@@ -240,14 +269,17 @@ std::string probe_text(const probe_report& report, const std::string& url) {
 
 result<bool> run_probe(const probe_options& options, const client_manner& how) {
   BV_ASSIGN(const auto valid, validate_probe_options(options));
-  BV_ASSIGN(const auto server, http_client::parse_address(valid.url));
+  BV_ASSIGN(const auto server, probed_server(valid));
   probe_report report{.steps = {}, .trace_id = how.fresh_id()};
   report.steps = probe_run(valid, server, report.trace_id).run();
   for (const auto& step : report.steps) {
     report.passed = report.passed && step.outcome.has_value();
     report.duration_us += step.duration_us;
   }
-  how.write(how.on.json ? probe_json(report) : probe_text(report, valid.url));
+  if (valid.prints_metrics)
+    how.write(probe_metrics(report));
+  else
+    how.write(how.on.json ? probe_json(report) : probe_text(report, valid.url));
   return report.passed;
 }
 

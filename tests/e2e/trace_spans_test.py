@@ -46,6 +46,20 @@ class permissions_test(unittest.TestCase):
         self.assertEqual({(span["entity"], span.get("user"), span["attributes"].get("enduser.id")) for span in self.spans("sam", path)},
                          {("inventory/MUG-1", None, None)})
 
+    def test_readers_of_only_some_events_see_no_spans(self) -> None:
+        """A room's member reads its events since joining, and a customer those of a product while it is published."""
+        product = self.node.request("GET", "/api/catalog/products?limit=1").json["items"][0]["id"]
+        for digit, sender, entity, method, path, body in (
+                ("2", "ann", "bv_room/tea", "PUT", "/api/bv/chat/rooms/tea", {"name": "Tea"}),
+                ("3", "ada", f"product/{product}", "PATCH", f"/api/catalog/products/{product}", {"name": "Cup"})):
+            trace_id = digit * 32
+            response = self.node.request(method, path, body, headers=self.keys[sender] | {"traceparent": f"00-{trace_id}-00f067aa0ba902b7-01"})
+            self.assertTrue(response.ok, response.body)
+            spans, events = f"/api/bv/traces/{trace_id}/spans", f"/api/traces/{trace_id}"
+            eventually(f"an admin sees {entity}", lambda: entity in {span.get("entity") for span in self.spans("ada", spans)})
+            self.assertIn(entity, {item["event"]["partitionKey"] for item in self.spans("ann", events)})
+            self.assertNotIn(entity, {span.get("entity") for span in self.spans("ann", spans)})
+
     def test_malformed_and_unknown_ids(self) -> None:
         self.assertEqual(code_of(self.node.request("GET", "/api/bv/traces/4bf9/spans", headers=self.keys["ada"])), "bad_parameter")
         for digit in "01":
@@ -66,7 +80,7 @@ class cluster_test(unittest.TestCase):
 
         def gathered(name: str) -> tuple[list[str], list[str]]:
             found = cluster.nodes[name].request("GET", SPANS, user="dev").json
-            return sorted(span["node"] for span in found["items"] if span["kind"] == "server"), sorted(found["missingNodes"])
+            return sorted(span["node"] for span in found["items"] if span["name"] == "POST /api/cart/items"), sorted(found["missingNodes"])
 
         for name in cluster.nodes:
             eventually(f"{name} has all requests", lambda: gathered(name) == (["a", "b", "c"], []))

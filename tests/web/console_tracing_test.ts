@@ -5,12 +5,14 @@ import { goTo, press } from "./console_domain";
 import { api, eventually, judge, startShop, visit } from "./harness/browser";
 
 const traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
+/** The trace page first parses the API description, which takes long on a busy machine. */
+const firstRender = { timeout: 60_000 };
 const [traced, untraced] = await Promise.all([
-  startShop("dev", { BV_TRACING_ENABLED: "true" }),
+  startShop("dev", { BV_TRACING_ENABLED: "true", BV_PAYMENTS_FAIL_PERCENT: "100" }),
   startShop("dev", { BV_TRACING_ENABLED: "false", BV_NODE_SAMPLE_DATA: "false" }),
 ]);
 
-test("the waterfall of a checkout has nested spans with their attributes", async () => {
+test("the waterfall of a checkout shows its retried payment, and each span's attributes", async () => {
   const headers = { "content-type": "application/json", "x-user-id": "ann" };
   await eventually("the mug is in the cart", async () => (await fetch(`${traced.url}/api/cart/items`, { method: "POST", headers, body: '{"sku":"MUG-1"}' })).ok);
   const order = await fetch(`${traced.url}/api/orders`, {
@@ -20,7 +22,8 @@ test("the waterfall of a checkout has nested spans with their attributes", async
 
   const page = await visit(traced, `/console/traces/${traceId}`);
   const rows = page.getByRole("list", { name: "Spans" }).getByRole("listitem");
-  await rows.filter({ hasText: "Level 3:" }).first().waitFor();
+  await rows.filter({ hasText: "call payment-processor failed: " }).first().waitFor(firstRender);
+  await rows.filter({ hasText: "retry authorize payment" }).first().waitFor();
   await rows.filter({ hasText: "Level 2:" }).first().locator("summary").click();
   await page.getByText("bv.entity.type", { exact: true }).waitFor();
   await judge(page, "console-waterfall");
@@ -31,8 +34,9 @@ test("the waterfall of a checkout has nested spans with their attributes", async
 
 test("the page says why a trace has no spans", async () => {
   const [off, unknown] = await Promise.all([visit(untraced, `/console/traces/${traceId}`), visit(traced, `/console/traces/${"1".repeat(32)}`)]);
-  await off.getByText("Tracing is off.").waitFor();
-  await unknown.getByText("It may not have been sampled").waitFor();
+  await off.getByText(/Tracing is off.*BV_TRACING_ENABLED=true/).waitFor(firstRender);
+  await judge(off, "console-waterfall-off");
+  await unknown.getByText("It may not have been sampled").waitFor(firstRender);
   await Promise.all([off, unknown].map((page) => page.context().close()));
 });
 
@@ -53,6 +57,7 @@ test("error budgets follow the node's counters, and accept other objectives", as
   const rejected = await fetch(`${untraced.url}/api/orders`, { method: "POST", headers: { "content-type": "application/json", "x-user-id": "ann" }, body: "{}" });
   assert.equal(rejected.status, 409);
   await card("accepted").getByText("exhausted").waitFor();
+  await judge(page, "console-budgets-exhausted");
   await page.reload();
   await card("accepted").getByText("exhausted").waitFor();
   await press(page, "Use the built-in objectives");

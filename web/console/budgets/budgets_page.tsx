@@ -42,13 +42,14 @@ function Budget({ objective, first, last }: Readings & { objective: Objective })
   return (
     <li class="card stack">
       <div class="row apart"><h2>{name}</h2><Badge tone={tone}>{status}</Badge></div>
-      <p class="small muted">{description}</p>
+      {description && <p class="small muted">{description}</p>}
       <div class={`budget-bar ${tone}`} aria-hidden="true"><b style={{ width: `${100 * Math.max(0, remaining)}%` }} /></div>
       <dl class="facts small">
-        <dt>Budget left</dt><dd>{percent(remaining, 1)}</dd>
+        <dt>Budget left</dt><dd>{percent(Math.max(0, remaining), 1)}{remaining < 0 && ` (used ${rounded(1 - remaining)}×)`}</dd>
         <dt>Target</dt><dd>{percent(target, 4)}</dd>
+        {counts.total > 0 && <><dt>Achieved</dt><dd>{percent(1 - counts.bad / counts.total, 4)}</dd></>}
         <dt>Bad events</dt><dd>{count(counts.bad)} of {count(counts.total)}</dd>
-        <dt>Burn rate</dt><dd>{recent.total > 0 ? `${rounded(recentRate)}× in the last ${lasting(last.at - first.at)}` : "no recent events"}</dd>
+        <dt>Burn rate</dt><dd>{recent.total > 0 ? `${rounded(recentRate)}× in the last ${lasting(last.at - first.at)}` : "waiting for new events"}</dd>
       </dl>
     </li>
   );
@@ -88,6 +89,7 @@ function TargetsFile({ isCustom, onChange }: { isCustom: boolean; onChange: (obj
         <input class="file-input" type="file" accept=".yaml,.yml" onChange={(event) => void open(event.currentTarget)} />
       </Field>
       {problem && <p class="notice bad anywhere" role="alert">{problem}</p>}
+      {isCustom && <p class="small">The objectives above are from your file.</p>}
       {isCustom && <div><button type="button" class="small" onClick={reset}>Use the built-in objectives</button></div>}
     </section>
   );
@@ -103,7 +105,7 @@ export function BudgetsPage(): JSX.Element {
     return { ok: true, value: { first: history.current[0]!, last } };
   });
   return (
-    <Page title="Error budgets" about="How many of the failures that each objective permits are left.">
+    <Page title="Error budgets" about="Each objective permits a share of bad events. This is how much of that budget is left.">
       <Loaded from={readings}>
         {(value) => (
           <>

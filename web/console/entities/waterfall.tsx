@@ -20,7 +20,7 @@ export interface TraceSpans {
 const durationText = (ms: number): string => (ms < 1 ? `${Math.round(1000 * ms)}\u00a0µs` : lasting(ms));
 
 function SpanDetails({ span, offsetMs }: SpanRow): JSX.Element {
-  const facts = { "Starts after": durationText(offsetMs), Kind: span.kind, "Span ID": span.spanId, ...(span.user ? { User: span.user } : {}), ...span.attributes };
+  const facts = { "Starts after": durationText(offsetMs), Node: span.node, Kind: span.kind, "Span ID": span.spanId, ...(span.user ? { User: span.user } : {}), ...span.attributes };
   return (
     <dl class="facts">
       {span.entity && <><dt>Entity</dt><dd><Link href={entityAddress(span.entity)}>{span.entity}</Link></dd></>}
@@ -29,7 +29,12 @@ function SpanDetails({ span, offsetMs }: SpanRow): JSX.Element {
   );
 }
 
-function SpanLine({ row, totalMs }: { row: SpanRow; totalMs: number }): JSX.Element {
+function Result({ failed, attributes }: Span): JSX.Element | null {
+  if (failed) return <Badge tone="bad">failed: {String(attributes["error.type"] ?? "error")}</Badge>;
+  return "bv.rejection" in attributes ? <Badge tone="warn">rejected: {String(attributes["bv.rejection"])}</Badge> : null;
+}
+
+function SpanLine({ row, totalMs, showsNode }: { row: SpanRow; totalMs: number; showsNode: boolean }): JSX.Element {
   const [isOpen, setOpen] = useState(false), { span, depth, offsetMs, durationMs } = row;
   const share = (ms: number): string => `${totalMs > 0 ? (100 * ms) / totalMs : 0}%`;
   return (
@@ -38,7 +43,7 @@ function SpanLine({ row, totalMs }: { row: SpanRow; totalMs: number }): JSX.Elem
         <summary>
           <span class="span-name" style={{ "--depth": String(Math.min(depth, indentLevelsMax)) }}>
             <span class="unseen">Level {depth + 1}: </span>
-            {span.name} <span class="muted">on {span.node}</span> {span.failed && <Badge tone="bad">failed</Badge>}
+            {span.name} {showsNode && <span class="muted">on {span.node}</span>} <Result {...span} />
           </span>
           <span class={`span-track ${span.failed ? "bad" : "info"}`} aria-hidden="true"><b style={{ left: share(offsetMs), width: share(durationMs) }} /></span>
           <span class="number">{durationText(durationMs)}</span>
@@ -54,14 +59,26 @@ function SpanList({ spans }: { spans: Span[] }): JSX.Element {
   const totalMs = Math.max(...rows.map((row) => row.offsetMs + row.durationMs)), nodes = new Set(spans.map((span) => span.node));
   return (
     <>
-      <p class="small muted">{counted(rows.length, "span")} on {counted(nodes.size, "node")}, over {durationText(totalMs)}</p>
-      <ol class="plain waterfall small" aria-label="Spans">
-        {rows.slice(0, limit).map((row) => <SpanLine key={row.span.spanId} row={row} totalMs={totalMs} />)}
-      </ol>
+      <p class="small muted">{counted(rows.length, "span")} on {counted(nodes.size, "node")}, over {durationText(totalMs)}. Select one to see its attributes.</p>
+      <div class="waterfall small">
+        <div class="span-axis muted" aria-hidden="true">
+          <div><span>0</span><span>{durationText(totalMs / 2)}</span><span>{durationText(totalMs)}</span></div>
+        </div>
+        <ol class="plain" aria-label="Spans">
+          {rows.slice(0, limit).map((row) => <SpanLine key={row.span.spanId} row={row} totalMs={totalMs} showsNode={nodes.size > 1} />)}
+        </ol>
+      </div>
       {limit < rows.length && <div><button type="button" class="small" onClick={() => setLimit(limit + rowsPerPage)}>More of {count(rows.length)} spans</button></div>}
     </>
   );
 }
+
+const TracingOff = (): JSX.Element => (
+  <p class="notice info">
+    Tracing is off. Set <code>enabled = true</code> in the config's <code>[tracing]</code> table, or <code>BV_TRACING_ENABLED=true</code>, and
+    restart the nodes. No collector is needed.
+  </p>
+);
 
 export const Waterfall = ({ from }: { from: Answer<TraceSpans> }): JSX.Element => (
   <section class="card stack">
@@ -73,7 +90,7 @@ export const Waterfall = ({ from }: { from: Answer<TraceSpans> }): JSX.Element =
           {truncated && <p class="notice warn">The trace is too large. Only the earliest spans of each node are shown.</p>}
           {items.length > 0 ? <SpanList spans={items} />
             : recording ? <p class="muted">No span that you may read has this trace. It may not have been sampled, and nodes keep only recent spans.</p>
-            : <p class="muted">Tracing is off. Set <code>[tracing] enabled = true</code> in the config; no collector is needed.</p>}
+            : <TracingOff />}
         </>
       )}
     </Loaded>

@@ -20,6 +20,7 @@ IMAGE = "localhost/bitvelocity"
 URL = "http://127.0.0.1:8080"
 USER_ID = 10001
 TIMEOUT_S = 120
+BUILD_TIMEOUT_S = 1800
 
 
 def reason_to_skip() -> str:
@@ -47,15 +48,15 @@ class container_test(unittest.TestCase):
         folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="bv-deploy-")))
         cls.buildah = ["buildah", f"--root={folder}/storage", f"--runroot={folder}/run", "--storage-driver=vfs"]
         output_of(ROOT / "tools/package", "--build", os.environ.get("BV_BUILD", ROOT / "build"), "--out", folder / "packages",
-                  environment={"DPKG_DEB_COMPRESSOR_LEVEL": "0"})
+                  environment={"DPKG_DEB_COMPRESSOR_LEVEL": "0"}, timeout_s=BUILD_TIMEOUT_S)
         output_of("mmdebstrap", "--mode=root", "--variant=minbase", "--skip=chroot/mount", "--skip=output/dev", *apt_options(),
-                  "bookworm", folder / "base.tar")
+                  "bookworm", folder / "base.tar", timeout_s=BUILD_TIMEOUT_S)
         base = output_of(*cls.buildah, "from", "scratch").strip()
         output_of(*cls.buildah, "add", base, folder / "base.tar", "/")
         output_of(*cls.buildah, "config", "--env", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", base)
         output_of(*cls.buildah, "commit", "--rm", base, "localhost/base")
         output_of(*cls.buildah, "bud", "--isolation=chroot", "--pull-never", "--build-arg=BASE=localhost/base", "--tag", IMAGE,
-                  "--file", ROOT / "deploy/container/Containerfile", folder / "packages")
+                  "--file", ROOT / "deploy/container/Containerfile", folder / "packages", timeout_s=BUILD_TIMEOUT_S)
         cls.config = json.loads(output_of(*cls.buildah, "inspect", "--type=image", IMAGE))["OCIv1"]["config"]
 
     def setUp(self) -> None:

@@ -36,7 +36,8 @@ class ControlPlane:
         self.folder = folder
         self.kubeconfig = folder / "kubeconfig"
         # Nothing else is inherited, so that no program finds the developer's own clusters or credentials.
-        self.environment = {"PATH": SEARCH_PATH, "HOME": str(folder), "KUBECONFIG": str(self.kubeconfig)}
+        # CHECKPOINT_DISABLE turns off the update check of HashiCorp's libraries. Helm, etcd and Kubernetes have none.
+        self.environment = {"PATH": SEARCH_PATH, "HOME": str(folder), "KUBECONFIG": str(self.kubeconfig), "CHECKPOINT_DISABLE": "1"}
         self.authority = folder / "certs/apiserver.crt"
         self.token = secrets.token_hex(16)
         self.port = free_ports(1)[0]

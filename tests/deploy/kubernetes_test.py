@@ -9,6 +9,7 @@ import socket
 import subprocess
 import unittest
 from collections.abc import Iterator
+from contextlib import closing
 from typing import Any
 
 import yaml
@@ -18,7 +19,10 @@ from local import ROOT, folder_for, key_of, moved, output_of, require_loopback  
 
 from bv_node import Node, binary, eventually
 from cluster import admin
+from mock_s3 import ACCESS_KEY_ID, BUCKET, SECRET_ACCESS_KEY, MockS3
+from mock_service import MockService
 from ports import free_ports
+from span_collector import new_trace
 
 CHARTS = ROOT / "deploy/helm"
 HELM = shutil.which("helm") or shutil.which("helm", path=str(ROOT / "build-conda/bin"))  # tools/install.sh puts it there
@@ -184,31 +188,40 @@ class kubernetes_test(unittest.TestCase):
         self.assertNotIn("BV_CLUSTER_BIND", rendered)
 
     @needs_helm
-    def test_only_the_first_pod_restores_a_backup_and_only_into_an_empty_volume(self) -> None:
-        folder = folder_for(self)
-        source = Node(folder / "source", {"BV_NODE_SAMPLE_DATA": "false"})
-        self.addCleanup(source.close)
-        source.start()
+    def test_the_variables_of_the_guide_export_spans_and_upload_a_backup_which_only_an_empty_first_pod_restores(self) -> None:
+        folder, storage, collector = folder_for(self), self.enterContext(closing(MockS3())), self.enterContext(closing(MockService()))
+        (values,) = re.findall(r"(?s)## Tracing and scheduled backups.*?```yaml\n(.*?)```", (ROOT / "docs/operating/kubernetes.md").read_text())
+        places = {"https://collector.example:4318": collector.url, "https://s3.example": storage.endpoint, "s3://backups/": f"s3://{BUCKET}/"}
+        (folder / "values.yaml").write_text(moved(values, places))
+        rendered = output_of(*RENDER, "--values", folder / "values.yaml",
+                             "--set", f"auth.mode=dev,restore.from=s3://{BUCKET}/shop/latest,restore.options[0]=--json")
+        (container,) = self.checked(rendered)["StatefulSet/bv"]["spec"]["template"]["spec"]["initContainers"]
+        pod_name, *entries = container["env"]
+        self.assertEqual(pod_name["valueFrom"], {"fieldRef": {"fieldPath": "metadata.name"}})
+        secret = {"access-key-id": ACCESS_KEY_ID, "secret-access-key": SECRET_ACCESS_KEY}
+        variables = {entry["name"]: entry.get("value") or secret[entry["valueFrom"]["secretKeyRef"]["key"]] for entry in entries}
+        self.assertNotIn(".example", json.dumps(variables))
+
+        source = self.enterContext(closing(Node(folder / "source", {"BV_NODE_SAMPLE_DATA": "false"}))).start()
         product = {"sku": "MUG-1", "name": "Mug", "category": "Kitchen", "price": {"minor": 1250, "currency": "EUR"}, "initialStock": 20}
         self.assertTrue(source.request("POST", "/api/catalog/products", product, user="ada").ok)
-        admin("--data-dir", source.folder / "data", "backup", "--to", folder / "a backup")
-        rendered = output_of(*RENDER, "--set", f"auth.mode=dev,restore.from={folder}/a backup,restore.options[0]=--json")
-        (container,) = self.checked(rendered)["StatefulSet/bv"]["spec"]["template"]["spec"]["initContainers"]
-        (variable,) = container["env"]
-        self.assertEqual(variable["valueFrom"], {"fieldRef": {"fieldPath": "metadata.name"}})
+        source.stop()
+        source.settings.update(variables)
+        source.start()
+        self.assertTrue(source.request("GET", "/api/cart", user="ada", headers={"traceparent": new_trace().header}).ok)
+        eventually("the collector receives spans", lambda: any(request.path == "/v1/traces" for request in collector.requests), 120)
+        eventually("the first scheduled backup is complete", lambda: any(key.endswith("/manifest.json") for key in storage.keys()), 120)
 
         def initialize(pod: str) -> str:
             (folder / pod).mkdir(exist_ok=True)
             command = [moved(word, {"/var/lib/bitvelocity": str(folder / pod), "exec bv": f"exec {binary()}"}) for word in container["command"]]
-            return output_of(*command, environment={variable["name"]: pod})
+            return output_of(*command, environment={**variables, pod_name["name"]: pod})
 
         initialize("bv-1")
         self.assertEqual(list((folder / "bv-1").iterdir()), [])
         self.assertGreater(json.loads(initialize("bv-0"))["events"], 0)
         self.assertIn("nothing is restored", initialize("bv-0"))
-        restored = Node(folder / "bv-0", {"BV_NODE_SAMPLE_DATA": "false"})
-        self.addCleanup(restored.close)
-        restored.start()
+        restored = self.enterContext(closing(Node(folder / "bv-0", {"BV_NODE_SAMPLE_DATA": "false"}))).start()
         self.assertEqual([item["sku"] for item in restored.request("GET", "/api/catalog/products", user="ada").json["items"]], ["MUG-1"])
 
     @needs_helm

@@ -28,8 +28,8 @@ def require_loopback(config: str) -> str:
     return config
 
 
-def output_of(*words: object, environment: dict[str, str] | None = None) -> str:
-    done = subprocess.run([str(word) for word in words], capture_output=True, text=True, timeout=600, env={**os.environ, **(environment or {})})
+def output_of(*words: object, environment: dict[str, str] | None = None, timeout_s: float = 600) -> str:
+    done = subprocess.run([str(word) for word in words], capture_output=True, text=True, timeout=timeout_s, env={**os.environ, **(environment or {})})
     assert done.returncode == 0, f"{words} ended with {done.returncode}:\n{done.stdout[-3000:]}{done.stderr[-3000:]}"
     return done.stdout
 

@@ -1,7 +1,6 @@
 """deploy/opentofu, applied to a real API server. The Helm provider comes from conda-forge, so no registry is contacted."""
 import json
-import os
-import platform
+import re
 import shutil
 import unittest
 from typing import Any
@@ -11,24 +10,18 @@ from local import ROOT, folder_for
 
 OLD, NEW = "registry.example/bitvelocity:1", "registry.example/bitvelocity:2"
 PLAN_HAS_CHANGES = 2
+PROVIDER = PROGRAMS / "plugins/registry.terraform.io/hashicorp/helm"
 
 
 class opentofu_test(ControlPlaneCase):
     @classmethod
     def setUpClass(cls) -> None:
         require_programs("tofu")
-        records = list(PROGRAMS.glob("conda-meta/terraform-provider-helm-*.json"))
-        if not records:
+        if not PROVIDER.is_dir():
             raise unittest.SkipTest("the Helm provider is missing: `tools/test --group conda` fetches it with micromamba")
         super().setUpClass()
-        # The package files the provider under another registry's name than the one that OpenTofu resolves hashicorp/helm to.
-        record = json.loads(records[0].read_text())
-        provider = next(PROGRAMS / name for name in record["files"]
-                        if os.path.basename(name).startswith("terraform-provider-helm") and os.access(PROGRAMS / name, os.X_OK))
-        architecture = {"x86_64": "amd64", "aarch64": "arm64"}[platform.machine()]
-        mirror = cls.plane.folder / "plugins/registry.opentofu.org/hashicorp/helm" / record["version"] / f"linux_{architecture}"
-        mirror.mkdir(parents=True)
-        shutil.copy(provider, mirror / f"terraform-provider-helm_v{record['version']}")
+        # OpenTofu resolves hashicorp/helm to its own registry's name, so the local mirror needs that path.
+        shutil.copytree(PROVIDER, cls.plane.folder / "plugins/registry.opentofu.org/hashicorp/helm")
 
     def setUp(self) -> None:
         super().setUp()
@@ -46,15 +39,16 @@ class opentofu_test(ControlPlaneCase):
     def initialize(self) -> None:
         self.tofu("init", f"-plugin-dir={self.plane.folder / 'plugins'}")
 
+    def provider(self) -> dict[str, Any]:
+        return {"terraform": {"required_providers": {"helm": {"source": "hashicorp/helm"}}},
+                "provider": {"helm": {"kubernetes": {"config_path": str(self.plane.kubeconfig)}}}}
+
     def configure(self, **inputs: Any) -> None:
         """Writes a root configuration that calls the module with these inputs."""
         is_new = not self.root.exists()
         self.root.mkdir(exist_ok=True)
         module = {"source": "../cluster", "namespace": self.namespace.name, "image": OLD, "url": "https://shop.example", **inputs}
-        (self.root / "main.tf.json").write_text(json.dumps({
-            "terraform": {"required_providers": {"helm": {"source": "hashicorp/helm"}}},
-            "provider": {"helm": {"kubernetes": {"config_path": str(self.plane.kubeconfig)}}},
-            "module": {"bitvelocity": module}}))
+        (self.root / "main.tf.json").write_text(json.dumps({**self.provider(), "module": {"bitvelocity": module}}))
         if is_new:
             self.initialize()
 
@@ -105,6 +99,19 @@ class opentofu_test(ControlPlaneCase):
                 self.assertEqual((self.namespace.objects("persistentvolumeclaims")["data-bv-0"]["spec"]["storageClassName"],
                                   ingress.get("ingressClassName"), "tls" in ingress, self.node_variables()["BV_HTTP_TRUSTED_PROXIES"]), settings)
 
+    def test_the_module_call_in_the_guide_applies_and_sets_the_variables_of_the_helm_guide(self) -> None:
+        self.root = folder_for(self)
+        shutil.copytree(self.deploy, self.root / "bitvelocity/deploy")
+        (call,) = re.findall(r"(?s)```hcl\n(.*?)```", (ROOT / "docs/operating/opentofu.md").read_text())
+        (self.root / "main.tf").write_text(call.replace('"shop"', f'"{self.namespace.name}"'))
+        (self.root / "provider.tf.json").write_text(json.dumps({**self.provider(), "variable": {"platform": {"type": "any"}}}))
+        self.initialize()
+        self.tofu("apply", "-auto-approve", "-var-file=bitvelocity/deploy/opentofu/example/eks.tfvars")
+        expected = dict(re.findall(r'name: ((?:BV_BACKUP|BV_STRIPE|OTEL)_\w+), value: "(.*)"', (ROOT / "docs/operating/kubernetes.md").read_text()))
+        self.assertIn("BV_BACKUP_URL", expected)
+        variables = self.node_variables()
+        self.assertEqual({name: variables.get(name) for name in expected}, expected)
+
     def test_a_canary_replaces_only_the_last_pod_and_the_others_follow(self) -> None:
         self.apply()
         self.apply(image=NEW, canary=True)
@@ -117,6 +124,7 @@ class opentofu_test(ControlPlaneCase):
         self.configure(image=NEW, timeout_s=5)
         self.tofu("apply", "-auto-approve", code=1, pods_start=False)
         self.plane.wait_for("only the last pod is replaced", lambda: self.namespace.images() == [OLD, OLD, NEW])
+        self.tofu("plan", "-detailed-exitcode", code=PLAN_HAS_CHANGES, pods_start=False)
         self.apply(image=NEW)
         self.assertEqual(self.namespace.images(), [NEW] * 3)
 

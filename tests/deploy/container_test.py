@@ -6,6 +6,7 @@ import json
 import os
 import re
 import shutil
+import signal
 import subprocess
 import tempfile
 import unittest
@@ -35,6 +36,12 @@ def apt_options() -> list[str]:
     """The settings with which this machine reaches its mirror."""
     settings = re.findall(r"(?mi)^Acquire::(?:Check-Valid-Until|Check-Date|https?::Proxy) .*", output_of("apt-config", "dump"))
     return [f"--aptopt={setting}" for setting in settings]
+
+
+def innermost_process(pid: int) -> int:
+    """The program that buildah runs, below its helper processes."""
+    children = [child for file in Path(f"/proc/{pid}/task").glob("*/children") for child in file.read_text().split()]
+    return innermost_process(int(children[0])) if children else pid
 
 
 class container_test(unittest.TestCase):
@@ -100,7 +107,7 @@ class container_test(unittest.TestCase):
     def test_the_demo_delivers_an_order_which_a_new_container_finds_on_the_volume(self) -> None:
         node = self.start_node()
         (order,) = re.findall(r"order (\S+) is DELIVERED", output_of(*self.in_network, ROOT / "tools/demo", URL))
-        node.terminate()
+        os.kill(innermost_process(node.pid), signal.SIGTERM)  # buildah would turn the signal into SIGKILL
         self.assertEqual(node.wait(TIMEOUT_S), 0, (self.folder / "node.log").read_text())
         self.assertEqual({path.lstat().st_uid for path in self.volume.rglob("*")}, {USER_ID})
         self.start_node()

@@ -36,15 +36,34 @@ result<double> arrival_rate(bench_broker& broker, std::uint64_t first, std::uint
   }
 }
 
-/// The arrival rate of the `count` messages that `send` causes.
-result<double> rate_of(bench_broker& broker, std::uint64_t count, const std::function<result<void>()>& send) {
-  BV_TRY(broker.prepare_measurement());
-  BV_ASSIGN(const auto before, broker.message_count());
-  auto sending = std::async(std::launch::async, send);
-  auto rate = arrival_rate(broker, before, before + count);
-  BV_TRY(sending.get());
-  return rate;
-}
+/// Measures deliveries of `count` messages each, and checks that the broker receives no others.
+class delivery_meter {
+ public:
+  delivery_meter(bench_broker& broker, std::uint64_t count) : broker_(broker), count_(count) {}
+
+  /// The arrival rate of the messages that `send` causes.
+  result<double> rate_of(const std::function<result<void>()>& send) {
+    BV_TRY(check_count());
+    BV_TRY(broker_.prepare_measurement());
+    BV_ASSIGN(const auto before, broker_.message_count());
+    expected_ = before + count_;
+    auto sending = std::async(std::launch::async, send);
+    auto rate = arrival_rate(broker_, before, expected_);
+    BV_TRY(sending.get());
+    return rate;
+  }
+
+  result<void> check_count() {
+    BV_ASSIGN(const auto received, broker_.message_count());
+    if (received == expected_) return {};
+    return check_failed("the broker has " + std::to_string(received) + " messages instead of " +
+                        std::to_string(expected_));
+  }
+
+ private:
+  bench_broker& broker_;
+  std::uint64_t count_, expected_ = 0;
+};
 
 struct round_rates {
   double connector = 0, baseline = 0;
@@ -65,24 +84,22 @@ result<bench_result> run_connector_bench(const bench_options& options, const std
   if (filled.failed > 0) return check_failed("a command did not return 2xx");
   const auto events = filled.accepted;
   BV_TRY(world->events_at_rest());
-  BV_ASSIGN(const auto while_paused, broker.message_count());
-  if (while_paused > 0) return check_failed("the connector sent events while it was paused");
+  delivery_meter meter(broker, events);
 
   // The first delivery is not measured: it would pay for all the memory that the broker allocates.
-  BV_TRY(rate_of(broker, events, [&] { return control_connector(*world, protocol, "resume"); }));
+  BV_TRY(meter.rate_of([&] { return control_connector(*world, protocol, "resume"); }));
   BV_TRY(broker.read_sample());
 
   const auto replay = [&] { return control_connector(*world, protocol, "replay", R"({"fromBeginning":true})"); };
   std::vector<round_rates> rounds(round_count);
   BV_ASSIGN(const auto cpu_before, world->cpu_seconds());
   for (auto& round : rounds) {
-    BV_ASSIGN(round.baseline, rate_of(broker, events, [&] { return broker.produce(events); }));
-    BV_ASSIGN(round.connector, rate_of(broker, events, replay));
+    BV_ASSIGN(round.baseline, meter.rate_of([&] { return broker.produce(events); }));
+    BV_ASSIGN(round.connector, meter.rate_of(replay));
   }
   BV_ASSIGN(const auto cpu_after, world->cpu_seconds());
   BV_TRY(world->stop());
-  BV_ASSIGN(const auto received, broker.message_count());
-  if (received % events != 0) return check_failed("the broker has more messages than the log has events");
+  BV_TRY(meter.check_count());
 
   std::ranges::sort(rounds, {}, &round_rates::ratio);
   const auto& median = rounds[rounds.size() / 2];

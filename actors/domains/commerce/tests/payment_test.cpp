@@ -63,6 +63,11 @@ bool holds(const std::vector<status>& among, status one) {
 
 }  // namespace
 
+TEST_CASE("payment: the URL of the provider's page is a secret of its event") {
+  const auto* const event = contract::reflection().find_event(schema::ordinal_of<payment::event, customer_awaited>());
+  CHECK(event->payload->find("redirectUrl")->secret);
+}
+
 TEST_CASE("payment: it is asked for once") {
   payment_story story;
   story.when(wish).then({is_requested});

@@ -53,6 +53,11 @@ asked gift(std::int64_t minor, bool needs_approval = false) {
 
 }  // namespace
 
+TEST_CASE("intent: the URL of the provider's page is a secret of its event") {
+  const auto* const event = contract::reflection().find_event(schema::ordinal_of<intent::event, customer_awaited>());
+  CHECK(event->payload->find("redirectUrl")->secret);
+}
+
 TEST_CASE("barcode payment: what the barcode says is what is paid") {
   auto of = of_alice(market());
   const auto code = text_of(for_one, {1'250, "USD"}, start + 60s);

@@ -68,7 +68,7 @@ foreach name, files : protocol_tests
   endif
 endforeach
 
-# A domain's tests lie in its folder: of its rules, of its sagas, and of what it tells the simulator.
+# A domain's tests are in its folder. Each library of domains has three programs: for rules, sagas and simulation code.
 foreach name, files : domain_tests
   if files.length() > 0
     test(name, executable(name + '_test', files, include_directories: root_inc,

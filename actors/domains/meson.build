@@ -32,6 +32,7 @@ libraries = {
   'notifications': ['notifications', 'devices'],
   'social': ['chat', 'feed', 'support'],
 }
+shop_libraries = ['commerce', 'catalogue', 'payments', 'notifications', 'social']
 grouped = []
 foreach _, members : libraries
   grouped += members
@@ -43,6 +44,7 @@ endforeach
 domain_libs = []
 domain_deps = []
 simulation_deps = []
+shop_sim_sources = []
 domain_tests = {}
 simulated = []
 foreach library, members : libraries
@@ -50,6 +52,9 @@ foreach library, members : libraries
   library_sources = []
   library_sim_sources = []
   library_contracts = []
+  library_tests = []
+  library_saga_tests = []
+  library_sim_tests = []
   library_needs = [sagas_dep]
   foreach domain : members
     if domain not in domains
@@ -102,7 +107,9 @@ foreach library, members : libraries
     library_sources += sources
     library_sim_sources += sim_sources
     library_needs += needs
-    domain_tests += {domain: tests, domain + '_sagas': saga_tests, domain + '_sim': sim_tests}
+    library_tests += tests
+    library_saga_tests += saga_tests
+    library_sim_tests += sim_tests
     set_variable(domain + '_dep', [])  # for the following domains of this library
   endforeach
   if built.length() == 0
@@ -117,9 +124,13 @@ foreach library, members : libraries
   endforeach
   domain_libs += domain_lib
   domain_deps += domain_dep
+  domain_tests += {library: library_tests, library + '_sagas': library_saga_tests, library + '_sim': library_sim_tests}
 
-  # The simulation code is a separate library, which the program adds to the domains (domains.cpp).
-  if library_sim_sources.length() > 0
+  # The simulation code is separate, and the program adds it to the domains (domains.cpp). That of the domains which
+  # only `bv` has is compiled together with that file.
+  if alone and library in shop_libraries
+    shop_sim_sources += library_sim_sources
+  elif library_sim_sources.length() > 0
     simulation_deps += declare_dependency(dependencies: [domain_dep, sim_dep],
       link_with: static_library(library + '_sim', library_sim_sources, cpp_args: cold, dependencies: [domain_dep, sim_dep]))
   endif
@@ -131,6 +142,7 @@ if alone
     listed += (domain in simulated ? 'BV_SIMULATED_DOMAIN(' : 'BV_DOMAIN(') + domain + ')\n'
   endforeach
   configure_file(output: 'domain_names.inc', input: 'domain_names.inc.in', configuration: {'domains': listed})
-  domains_dep = declare_dependency(dependencies: [domain_deps, simulation_deps],
-    link_with: static_library('domains', 'domains.cpp', cpp_args: cold, dependencies: [domain_deps, simulation_deps]))
+  domains_dep = declare_dependency(dependencies: [domain_deps, simulation_deps, sim_dep],
+    link_with: static_library('domains', shop_sim_sources, 'domains.cpp', cpp_args: cold,
+      dependencies: [domain_deps, simulation_deps, sim_dep]))
 endif

@@ -117,7 +117,7 @@ TEST_CASE("documentation: the defaults are those of the code") {
       format::describe(writer, usual, kind);
       check_lines("## `[[" + std::string(kind.word) + "]]`", writer, kind.name);
     }
-  check_defaults("## `[workload]`", workload{});
+  check_defaults("## `[workload]`", shopper_mix{});
   check_defaults("## `[[crowd]]`", crowd{}, "type");
   check_defaults("## `[[client]]`", client_script{}, "name");
   check_defaults("## `[[service]]`", service_response{}, "name");

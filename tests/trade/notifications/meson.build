@@ -1,6 +1,6 @@
 test('notifications formats', executable('notifications_formats_test', '../../protocols/notifications/push_cipher_test.cpp', '../../protocols/smtp/mail_message_test.cpp',
   '../../protocols/notifications/expiring_map_test.cpp', '../../protocols/notifications/pusher_test.cpp', '../../protocols/smtp/rejection_test.cpp',
-  include_directories: root_inc, dependencies: [test_dep, protocols_dep]), suite: 'protocols/notifications')
+  include_directories: root_inc, dependencies: [test_dep, access_dep]), suite: 'protocols/notifications')
 
 # Debian's Python is the one that has aiosmtpd.
 push_modules = custom_target('push_modules', kwargs: npm_modules, input: ['package.json', 'package-lock.json'])

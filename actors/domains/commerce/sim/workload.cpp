@@ -20,7 +20,7 @@ using lots::up_to;
 /// One user's way through the shop, step by step.
 class shopper {
  public:
-  shopper(const workload& of, const std::vector<shelf>& shelves, std::string user, std::uint64_t seed)
+  shopper(const shopper_mix& of, const std::vector<shelf>& shelves, std::string user, std::uint64_t seed)
       : of_(of), shelves_(shelves), cart_("cart/" + user), chance_(seed) {}
 
   void go_shopping(const std::string& order_id) {
@@ -122,7 +122,7 @@ class shopper {
     await(order, {"refunded", "cancelled"});
   }
 
-  const workload& of_;
+  const shopper_mix& of_;
   const std::vector<shelf>& shelves_;
   const std::string cart_;
   random_source chance_;
@@ -169,7 +169,7 @@ std::size_t draw_shelf(std::size_t shelves, std::uint32_t skew_percent, random_s
 }
 
 void read_workload(table_reader& root, plan& drawn, std::uint64_t seed) {
-  workload wanted;
+  shopper_mix wanted;
   read_section(root, "workload", [&](table_reader& keys) {
     format::describe(keys, wanted);
     if (root.has("workload") && !root.has("shelf"))
@@ -180,7 +180,7 @@ void read_workload(table_reader& root, plan& drawn, std::uint64_t seed) {
   for (auto& each : make_clients(wanted, shelves, drawn.where.nodes, seed)) drawn.clients.push_back(std::move(each));
 }
 
-std::vector<client_script> make_clients(const workload& of, const std::vector<shelf>& shelves, std::uint16_t nodes,
+std::vector<client_script> make_clients(const shopper_mix& of, const std::vector<shelf>& shelves, std::uint16_t nodes,
                                         std::uint64_t seed) {
   std::vector<client_script> clients;
   duration start{};

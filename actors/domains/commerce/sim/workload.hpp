@@ -12,7 +12,7 @@ namespace bv::sim {
 
 /// Shoppers to make up: what they want, how they go about it
 /// and what they do with their orders. All shares are percent.
-struct workload {
+struct shopper_mix {
   std::uint32_t users = 0;
   std::uint32_t trips_max = 1;     ///< orders of a user, one after the other: 1 to so many
   std::uint32_t lines_max = 3;     ///< different SKUs in a cart: 1 to so many
@@ -30,13 +30,13 @@ struct workload {
   std::uint32_t second_device_percent = 10;   ///< of users: a second device works on the same cart
   std::uint32_t look_percent = 0;             ///< of items put in: the cart is looked at
   std::uint32_t stale_look_percent = 0;       ///< of items put in: the cart is looked at, and what the node has will do
-  friend bool operator==(const workload&, const workload&) = default;
+  friend bool operator==(const shopper_mix&, const shopper_mix&) = default;
 };
 
 /// Clients u1, u2 …, their second devices u1b …, and u1m …, who decides for the shop about what
 /// they have sent back. They talk to the nodes in turn. User u7's orders are o-u7-1, o-u7-2 …
 /// What a user does depends on the seed and its number only. `shelves` must not be empty.
-std::vector<client_script> make_clients(const workload& of, const std::vector<shelf>& shelves, std::uint16_t nodes,
+std::vector<client_script> make_clients(const shopper_mix& of, const std::vector<shelf>& shelves, std::uint16_t nodes,
                                         std::uint64_t seed);
 
 /// Reads [workload], and adds its clients to the plan.
@@ -51,7 +51,7 @@ namespace bv::sim::format {
 
 /// [workload]
 template <class Fields>
-void describe(Fields& f, workload& w) {
+void describe(Fields& f, shopper_mix& w) {
   f.number("users", w.users, 0, 100'000);
   f.number("trips_max", w.trips_max, 1, 1000);
   f.number("lines_max", w.lines_max, 1, 50);

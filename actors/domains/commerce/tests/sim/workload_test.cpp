@@ -29,8 +29,8 @@ std::size_t asks(const std::vector<client_script>& clients, std::string_view com
   return count;
 }
 
-workload of_users(std::uint32_t users) {
-  workload made;
+shopper_mix of_users(std::uint32_t users) {
+  shopper_mix made;
   made.users = users;
   made.trips_max = 3;
   return made;

@@ -17,10 +17,10 @@ objectives:
     good: bv_http_request_seconds_bucket{le="0.5"}
 
   - name: command-availability
-    description: Commands on any protocol that neither time out nor are rejected as overloaded
+    description: Commands on any protocol that do not fail through overload, a timeout, or a missing leader or disk
     target: 0.999
     total: bv_commands_total
-    bad: bv_commands_total{outcome=~"overloaded|timed_out"}
+    bad: bv_commands_total{outcome=~"overloaded|timed_out|unavailable"}
 
   - name: saga-completion
     description: Sagas that end without an operator

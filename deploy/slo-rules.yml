@@ -40,7 +40,7 @@ groups:
     labels:
       slo: command-availability
   - record: bv_slo:bad_events:increase5m
-    expr: sum by (job) (increase(bv_commands_total{outcome=~"overloaded|timed_out"}[5m]))
+    expr: sum by (job) (increase(bv_commands_total{outcome=~"overloaded|timed_out|unavailable"}[5m]))
     labels:
       slo: command-availability
   - record: bv_slo:events:increase5m
@@ -77,7 +77,7 @@ groups:
     labels:
       slo: command-availability
   - record: bv_slo:bad_events:increase30m
-    expr: sum by (job) (increase(bv_commands_total{outcome=~"overloaded|timed_out"}[30m]))
+    expr: sum by (job) (increase(bv_commands_total{outcome=~"overloaded|timed_out|unavailable"}[30m]))
     labels:
       slo: command-availability
   - record: bv_slo:events:increase30m
@@ -114,7 +114,7 @@ groups:
     labels:
       slo: command-availability
   - record: bv_slo:bad_events:increase1h
-    expr: sum by (job) (increase(bv_commands_total{outcome=~"overloaded|timed_out"}[1h]))
+    expr: sum by (job) (increase(bv_commands_total{outcome=~"overloaded|timed_out|unavailable"}[1h]))
     labels:
       slo: command-availability
   - record: bv_slo:events:increase1h
@@ -151,7 +151,7 @@ groups:
     labels:
       slo: command-availability
   - record: bv_slo:bad_events:increase6h
-    expr: sum by (job) (increase(bv_commands_total{outcome=~"overloaded|timed_out"}[6h]))
+    expr: sum by (job) (increase(bv_commands_total{outcome=~"overloaded|timed_out|unavailable"}[6h]))
     labels:
       slo: command-availability
   - record: bv_slo:events:increase6h
@@ -188,7 +188,7 @@ groups:
     labels:
       slo: command-availability
   - record: bv_slo:bad_events:increase3d
-    expr: sum by (job) (increase(bv_commands_total{outcome=~"overloaded|timed_out"}[3d]))
+    expr: sum by (job) (increase(bv_commands_total{outcome=~"overloaded|timed_out|unavailable"}[3d]))
     labels:
       slo: command-availability
   - record: bv_slo:events:increase3d
@@ -254,7 +254,7 @@ groups:
     labels:
       slo: command-availability
   - record: bv_slo:bad_events:increase_window
-    expr: sum by (job) (increase(bv_commands_total{outcome=~"overloaded|timed_out"}[30d]))
+    expr: sum by (job) (increase(bv_commands_total{outcome=~"overloaded|timed_out|unavailable"}[30d]))
     labels:
       slo: command-availability
   - record: bv_slo:events:increase_window

@@ -18,7 +18,8 @@ tests:
       - {series: 'bv_commands_total{job="shop", instance="a", outcome="accepted"}', values: 0+9000x20}
       - {series: 'bv_commands_total{job="shop", instance="a", outcome="rejected"}', values: 0+991x20}
       - {series: 'bv_commands_total{job="shop", instance="a", outcome="overloaded"}', values: 0+5x20}
-      - {series: 'bv_commands_total{job="shop", instance="a", outcome="timed_out"}', values: 0+4x20}
+      - {series: 'bv_commands_total{job="shop", instance="a", outcome="timed_out"}', values: 0+3x20}
+      - {series: 'bv_commands_total{job="shop", instance="a", outcome="unavailable"}', values: 0+1x20}
       - {series: 'bv_sagas_total{job="shop", instance="a", outcome="compensated"}', values: 0x20}
       - {series: 'bv_sagas_total{job="shop", instance="a", outcome="parked"}', values: 0x20}
     promql_expr_test:

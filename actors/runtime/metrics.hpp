@@ -92,6 +92,7 @@ struct shard_metrics {
   counter commands_accepted, commands_rejected, commands_repeated;
   counter commands_overloaded;  ///< refused at admission
   counter commands_timed_out;
+  counter commands_unavailable;  ///< no leader responded, or the write failed
   counter views;
   counter events;
   event_counters events_by_type;

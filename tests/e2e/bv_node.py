@@ -141,7 +141,7 @@ class Node:
 
     def count_of(self, path):
         page = self.request("GET", path).json
-        return 0 if page["lag"] else len(page["items"])
+        return 0 if page.get("lag", 1) else len(page["items"])
 
     def shelves_agree(self):
         """Whether the stock view has what every shelf has received."""

@@ -8,6 +8,7 @@ void node_metrics::add(const shard_metrics& one) {
   commands_repeated += one.commands_repeated.value();
   commands_overloaded += one.commands_overloaded.value();
   commands_timed_out += one.commands_timed_out.value();
+  commands_unavailable += one.commands_unavailable.value();
   views += one.views.value();
   events += one.events.value();
   entities_loaded += one.entities_loaded.value();

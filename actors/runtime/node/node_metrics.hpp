@@ -12,8 +12,8 @@ namespace bv::runtime {
 /// Numbers for an exporter: all shards together.
 struct node_metrics {
   std::uint64_t commands_accepted = 0, commands_rejected = 0, commands_repeated = 0, commands_overloaded = 0,
-                commands_timed_out = 0, views = 0, events = 0, entities_loaded = 0, entities_passivated = 0,
-                snapshots_taken = 0, wake_ups = 0;
+                commands_timed_out = 0, commands_unavailable = 0, views = 0, events = 0, entities_loaded = 0,
+                entities_passivated = 0, snapshots_taken = 0, wake_ups = 0;
   std::int64_t entities_live = 0, in_flight = 0;
   std::int64_t shards_mending = 0;
   histogram::view command_us, batch_records, batch_bytes;

@@ -191,6 +191,8 @@ void request_forwarder::reply(request what, result<frames::answer> answer) {
   if (auto* const command = std::get_if<admitted_command>(&what)) {
     const auto took = around_.time.now() - command->admitted;
     around_.measured.command_us.observe(static_cast<std::uint64_t>(std::max<std::int64_t>(0, took.count() / 1000)));
+    // Sagas and the node itself retry, so only a client's command has failed.
+    if (!answer && command->request.from.source < origin::saga) around_.measured.commands_unavailable.add();
     auto* const done = answer ? std::get_if<frames::receipt>(&answer->outcome) : nullptr;
     command->answer(done ? result<receipt>(receipt{
                                done->version, std::move(done->events), done->repeated, {}, std::move(done->payloads)})

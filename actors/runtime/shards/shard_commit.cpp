@@ -147,9 +147,11 @@ result<void> shard::take_in(storage::log_index index, shared_bytes batch, taken_
 
 void shard::fail(pipelined_batch& batch, const error& why) {
   const bool as_done = not_serving_ && mutated("deposed-leader-acknowledges");
-  for (auto& waiting : batch.receipts)
-    if (waiting.handler)
-      reply(waiting.handler, as_done ? std::move(waiting.answer) : result<receipt>(failure(why)), waiting.admitted);
+  for (auto& waiting : batch.receipts) {
+    if (!waiting.handler) continue;
+    around_.measured.commands_unavailable.add();
+    reply(waiting.handler, as_done ? std::move(waiting.answer) : result<receipt>(failure(why)), waiting.admitted);
+  }
   for (auto& waiting : batch.views)
     if (waiting.handler) reply(waiting.handler, failure(why), waiting.admitted);
 }

@@ -74,6 +74,7 @@ TEST_CASE("forwarder: if no leader is found for a while, who waits is told, and 
   of.pass(200ms);
   CHECK(code_of(asked) == "no_leader");
   CHECK(code_of(of.ask()) == "no_leader");
+  CHECK(of.measured.commands_unavailable.value() == 2);
   CHECK(of.measured.in_flight.value() == 0);
 }
 

@@ -26,7 +26,8 @@ void add_runtime(metrics_page& page, const runtime::node_metrics& seen) {
                  {"rejected", number(seen.commands_rejected)},
                  {"repeated", number(seen.commands_repeated)},
                  {"overloaded", number(seen.commands_overloaded)},
-                 {"timed_out", number(seen.commands_timed_out)}});
+                 {"timed_out", number(seen.commands_timed_out)},
+                 {"unavailable", number(seen.commands_unavailable)}});
   page.histogram("command_seconds", "Command latency from admission to response.", seen.command_us, microsecond);
   page.gauge("commands_in_flight", "Commands admitted and not yet completed.", number(seen.in_flight));
   page.gauge("shards_mending", "Shards whose local log is corrupt and is being repaired from other nodes.",

@@ -43,7 +43,7 @@ fetch_conda_programs() {
 fetch_seaweedfs() {
   if command -v weed >/dev/null || [ -x build-seaweedfs/bin/weed ]; then return 0; fi
   command -v micromamba >/dev/null &&
-    timeout 600 micromamba create -y -q -p "$PWD/build-seaweedfs" -c conda-forge seaweedfs >/dev/null && return 0
+    timeout 600 micromamba create -y -q -p "$PWD/build-seaweedfs" -c conda-forge seaweedfs=4.18 >/dev/null && return 0
   echo "micromamba is missing or could not install SeaweedFS: the tests that need it are skipped" >&2
 }
 

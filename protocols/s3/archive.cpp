@@ -132,11 +132,16 @@ result<std::vector<stored_backup>> archive::list() {
   return backups;
 }
 
-result<std::optional<stored_backup>> archive::newest() {
+result<std::optional<stored_backup>> archive::newest(timestamp now) {
   BV_ASSIGN(const auto all_names, names());
   for (auto name = all_names.rbegin(); name != all_names.rend(); ++name) {
     BV_ASSIGN(auto backup, read_summary(*name));
-    if (backup.state != backup_state::incomplete) return std::optional(std::move(backup));
+    if (backup.state == backup_state::incomplete) continue;
+    if (*name > backup_name(now + clock_skew_max, ""))
+      return failure(error_kind::conflict, "backup_in_future",
+                     "the newest backup is dated in the future; this machine's clock or the uploader's was wrong",
+                     key_of(*name, ""));
+    return std::optional(std::move(backup));
   }
   return std::optional<stored_backup>();
 }
@@ -157,7 +162,9 @@ result<void> archive::upload_file(const std::string& path, const std::string& ke
 
 result<void> archive::upload_files(const std::string& folder, const std::string& name,
                                    const storage::backup_manifest& manifest, const storage::backup_task& task) {
-  const auto files = files_in(manifest);
+  auto files = files_in(manifest);
+  // A server that rejects a large request may close the connection before its reason can be read.
+  std::ranges::sort(files, {}, &storage::backup_file::size);
   const auto directory = folder + "/";
   storage::pace pace(task);
   pace.begin("upload", storage::size_of(manifest));
@@ -175,9 +182,12 @@ result<void> archive::upload_files(const std::string& folder, const std::string&
 }
 
 result<stored_backup> archive::upload(const std::string& folder, const std::string& name,
-                                      const storage::backup_task& task) {
+                                      const storage::backup_task& task,
+                                      const std::function<result<void>()>& before_manifest) {
   BV_ASSIGN(const auto manifest, storage::read_manifest(folder));
-  if (const auto uploaded = upload_files(folder, name, manifest, task); !uploaded) {
+  auto uploaded = upload_files(folder, name, manifest, task);
+  if (uploaded && before_manifest) uploaded = before_manifest();
+  if (!uploaded) {
     static_cast<void>(remove(name));  // if this fails too, prune() deletes it
     return failure(uploaded.error());
   }

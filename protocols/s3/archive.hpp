@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,6 +21,8 @@ namespace bv::s3 {
 
 /// The limit of S3. A file that would need more parts gets larger ones.
 inline constexpr std::uint64_t upload_parts_max = 10'000;
+/// Amazon S3 rejects the requests of a clock that is 15 minutes off, but not every storage does.
+inline constexpr duration clock_skew_max = std::chrono::hours{1};
 
 /// `20261121T080000.250Z-1a2b3c4d`. Names sort by time, and the eight hex digits of `suffix` keep them unique.
 std::string backup_name(timestamp time, std::string_view suffix);
@@ -37,11 +40,14 @@ class archive {
   /// Oldest first.
   result<std::vector<stored_backup>> list();
   /// The newest backup that has a manifest, readable or not.
-  result<std::optional<stored_backup>> newest();
+  /// More errors: `backup_in_future`, because such a backup would hide those that are made later.
+  result<std::optional<stored_backup>> newest(timestamp now);
 
   /// Uploads a backup directory. After a failure, it deletes what it has written if the storage allows that.
+  /// `before_manifest` can still fail the upload when all other files are stored.
   /// More errors: `backup_damaged`, `disk_failed`.
-  result<stored_backup> upload(const std::string& folder, const std::string& name, const storage::backup_task& task);
+  result<stored_backup> upload(const std::string& folder, const std::string& name, const storage::backup_task& task,
+                               const std::function<result<void>()>& before_manifest = {});
   /// Creates `folder`. It checks only the sizes; storage::verify_backup() checks the rest.
   /// More errors: `not_a_backup`, `backup_damaged`, `backup_format_unknown`, `disk_failed`, `disk_full`.
   result<void> download(const std::string& name, const std::string& folder, const storage::backup_task& task);

@@ -1,7 +1,8 @@
 // Opens no port. Every node checks the bucket, and the leader of shard 0 uploads the backups that are due.
 //
-// For a moment, two nodes can both take themselves for that leader. This costs at most a surplus backup, because each
-// upload has its own name.
+// An upload continues when its node loses that leadership; otherwise frequent elections would prevent every backup. The
+// new leader starts its own, under another name. The node that finishes second finds the other backup and deletes its
+// upload. Only if both finish at the same moment does a period get two backups.
 #include "protocols/edge/protocol.hpp"
 
 #include <boost/json.hpp>
@@ -78,6 +79,8 @@ class backup_upload_service final : public edge::service {
   void drain() override { thread_ = std::jthread(); }
 
  private:
+  enum class trigger : std::uint8_t { request, schedule };
+
   /// `upload-backup`: the arguments and the result of `backup`, with `to` and `folder` as URLs.
   class upload_operation final : public admin::operation {
    public:
@@ -95,7 +98,7 @@ class backup_upload_service final : public edge::service {
       const std::unique_lock only_upload(owner_.upload_mutex_, std::try_to_lock);
       if (!only_upload)
         return failure(error_kind::conflict, "already_running", "a scheduled backup is in progress", "upload-backup");
-      return owner_.back_up(arguments, context);
+      return owner_.back_up(arguments, context, trigger::request);
     }
 
    private:
@@ -131,7 +134,7 @@ class backup_upload_service final : public edge::service {
 
   void check_bucket(const std::stop_token& stop) {
     auto backups = open_archive(environment_.config, settings_.url, stop);
-    const auto newest = backups.and_then([](archive& opened) { return opened.newest(); });
+    const auto newest = backups.and_then([this](archive& opened) { return opened.newest(clock_.now()); });
     if (stop.stop_requested()) return;
     if (!newest) log_failure("cannot check the backups in the bucket", newest.error());
     const std::lock_guard lock(state_mutex_);
@@ -146,29 +149,32 @@ class backup_upload_service final : public edge::service {
     if (!only_upload) return;
     check_bucket(stop);  // the previous uploader may have made this backup
     if (stop.stop_requested() || !current_schedule().is_due(clock_.now())) return;
-    std::stop_source attempt;
-    const std::stop_callback on_node_stop(stop, [&] { attempt.request_stop(); });
-    const auto cancel_unless_uploader = [&](const json::object&) {
-      if (!is_uploader()) attempt.request_stop();
-    };
-    static_cast<void>(back_up({}, {attempt.get_token(), cancel_unless_uploader}));
+    static_cast<void>(back_up({}, {stop, [](const json::object&) {}}, trigger::schedule));
+  }
+
+  /// A failed check is no reason to discard a finished upload.
+  result<void> check_still_needed(archive& backups, timestamp started_at) const {
+    const auto newest = backups.newest(clock_.now()).value_or(std::nullopt);
+    if (!newest || !current_schedule().is_covered_by(*newest, started_at)) return {};
+    return failure(error_kind::conflict, "cancelled", "another node has made this backup", newest->name);
   }
 
   /// Makes a backup, uploads it, applies retention and records the outcome. The caller holds `upload_mutex_`.
-  result<json::object> back_up(json::object arguments, const admin::running& context) {
+  result<json::object> back_up(json::object arguments, const admin::running& context, trigger cause) {
     BV_ASSIGN(auto backups, open_archive(environment_.config, settings_.url, context.stop));
     set_running(true);
-    auto summary = stage_and_upload(backups, std::move(arguments), context);
+    const auto started_at = clock_.now();
+    auto summary = stage_and_upload(backups, std::move(arguments), context, cause);
     remove_staging_folder();
     if (summary) {
       if (const auto pruned = apply_retention(backups); !pruned && !context.stop.stop_requested()) {
-        record_failure("cannot delete old backups", pruned.error());
+        record_failure("cannot delete old backups", pruned.error(), clock_.now());
         (*summary)["retention_error"] = describe(pruned.error());
       }
-    } else if (context.stop.stop_requested()) {
-      environment_.log("the backup was cancelled", {});
+    } else if (context.stop.stop_requested() || summary.error().code == "cancelled") {
+      environment_.log("the backup was cancelled", {{"reason", describe(summary.error())}});
     } else if (summary.error().code != "bad_arguments") {
-      record_failure("the backup failed", summary.error());
+      record_failure("the backup failed", summary.error(), started_at);
       const std::lock_guard lock(state_mutex_);
       failed_count_ += 1;
     }
@@ -176,8 +182,10 @@ class backup_upload_service final : public edge::service {
     return summary;
   }
 
-  result<json::object> stage_and_upload(archive& backups, json::object arguments, const admin::running& context) {
-    const auto name = backup_name(clock_.now(), edge::random_hex(backup_suffix_size_bytes));
+  result<json::object> stage_and_upload(archive& backups, json::object arguments, const admin::running& context,
+                                        trigger cause) {
+    const auto started_at = clock_.now();
+    const auto name = backup_name(started_at, edge::random_hex(backup_suffix_size_bytes));
     arguments["to"] = staging_folder_;
     if (settings_.rate_mb > 0) arguments.emplace("rate_mb", settings_.rate_mb);
     remove_staging_folder();
@@ -190,7 +198,10 @@ class backup_upload_service final : public edge::service {
     task.on_progress = [&](const storage::backup_progress& step) {
       context.progress({{"doing", step.doing}, {"done_bytes", step.done_bytes}, {"total_bytes", step.total_bytes}});
     };
-    BV_ASSIGN(const auto uploaded, backups.upload(staging_folder_, name, task));
+    const auto before_manifest = [&] {
+      return cause == trigger::schedule ? check_still_needed(backups, started_at) : result<void>();
+    };
+    BV_ASSIGN(const auto uploaded, backups.upload(staging_folder_, name, task, before_manifest));
     const auto url = to_url(settings_.url) + "/" + name;
     environment_.log("uploaded a backup", {{"url", url}, {"size_bytes", std::to_string(uploaded.size_bytes)}});
     summary["folder"] = url;
@@ -210,10 +221,10 @@ class backup_upload_service final : public edge::service {
     environment_.warn(message, {{"code", reason.code}, {"reason", describe(reason)}});
   }
 
-  void record_failure(std::string_view message, const error& reason) {
+  void record_failure(std::string_view message, const error& reason, timestamp started_at) {
     log_failure(message, reason);
     const std::lock_guard lock(state_mutex_);
-    schedule_.on_attempt_failed(clock_.now());
+    schedule_.on_attempt_failed(started_at, clock_.now());
   }
 
   void set_running(bool is_running) {

@@ -11,7 +11,7 @@ std::vector<std::string> expired_backups(const std::vector<stored_backup>& backu
   for (auto backup = backups.rbegin(); backup != backups.rend(); ++backup) {
     const auto age = now - backup->time;
     if (backup->state == backup_state::incomplete && age > upload_abandoned_after) names.push_back(backup->name);
-    if (backup->state != backup_state::complete) continue;
+    if (backup->state != backup_state::complete || backup->time > now) continue;
     if (++complete_count == 1) newest_events = backup->events;
     if (complete_count > policy.keep && age >= policy.keep_days && backup->events <= newest_events)
       names.push_back(backup->name);

@@ -35,7 +35,8 @@ inline constexpr duration upload_abandoned_after = std::chrono::hours{24};
 /// The names of the backups to delete. `backups` is ordered oldest first.
 ///
 /// A backup with more events than the newest one is kept. Otherwise a node that starts with an empty data directory
-/// after a disk failure would replace the backups that are needed to restore it.
+/// after a disk failure would replace the backups that are needed to restore it. A backup that is dated after
+/// `now` is kept but not counted, so it cannot displace one that was just made.
 std::vector<std::string> expired_backups(const std::vector<stored_backup>& backups, const retention_policy& policy,
                                          timestamp now);
 

@@ -10,8 +10,14 @@ backup_schedule::backup_schedule(std::optional<sagas::schedule::time_rule> rule,
   if (rule_) due_at_ = started_at;
 }
 
+bool backup_schedule::is_covered_by(const stored_backup& backup, timestamp started_at) const {
+  if (!rule_ || backup.state != backup_state::complete) return false;
+  const auto times = rule_->next_times(backup.time, 1);
+  return times.empty() || times.front() > started_at;
+}
+
 void backup_schedule::on_newest(const std::optional<stored_backup>& backup, timestamp now) {
-  if (std::exchange(check_failed_, false) && !failed_at_) retry_at_ = {};
+  if (std::exchange(check_failed_, false) && !failing_since_) retry_at_ = {};
   check_at_ = now + bucket_check_interval;
   if (!backup || backup->state != backup_state::complete) {
     newest_.reset();
@@ -23,8 +29,8 @@ void backup_schedule::on_newest(const std::optional<stored_backup>& backup, time
     const auto times = rule_->next_times(backup->time, 1);
     due_at_ = times.empty() ? std::nullopt : std::optional(times.front());
   }
-  if (failed_at_ && backup->time < *failed_at_) return;
-  failed_at_.reset();
+  if (failing_since_ && backup->time < *failing_since_) return;
+  failing_since_.reset();
   retry_at_ = {};
   retry_delay_ = backup_retry_delay_min;
 }
@@ -35,8 +41,8 @@ void backup_schedule::on_check_failed(timestamp now) {
   check_at_ = retry_at_;
 }
 
-void backup_schedule::on_attempt_failed(timestamp now) {
-  failed_at_ = now;
+void backup_schedule::on_attempt_failed(timestamp started_at, timestamp now) {
+  failing_since_ = started_at;
   postpone(now);
 }
 

@@ -24,24 +24,27 @@ class backup_schedule {
 
   /// Whether the uploader should check the bucket, and make a backup if this still holds afterwards.
   [[nodiscard]] bool is_due(timestamp now) const { return due_at_ && now >= *due_at_ && now >= retry_at_; }
+  /// Whether `backup`, which another node may have made meanwhile, makes one that started at `started_at` redundant.
+  [[nodiscard]] bool is_covered_by(const stored_backup& backup, timestamp started_at) const;
   [[nodiscard]] bool is_overdue(timestamp now) const { return due_at_ && now - *due_at_ > backup_overdue_after; }
   [[nodiscard]] bool needs_check(timestamp now) const { return now >= check_at_; }
-  /// Whether the last check failed, or an attempt failed and no node has started a complete backup since.
-  [[nodiscard]] bool is_failing() const { return check_failed_ || failed_at_.has_value(); }
+  /// Whether the last check failed, or an attempt failed and no complete backup has replaced it.
+  [[nodiscard]] bool is_failing() const { return check_failed_ || failing_since_.has_value(); }
   /// The newest complete backup.
   [[nodiscard]] const std::optional<stored_backup>& newest() const { return newest_; }
 
   /// After a check of the bucket, and after an upload.
   void on_newest(const std::optional<stored_backup>& backup, timestamp now);
   void on_check_failed(timestamp now);
-  void on_attempt_failed(timestamp now);
+  /// A complete backup that any node creates from `started_at` on ends the failure.
+  void on_attempt_failed(timestamp started_at, timestamp now);
 
  private:
   void postpone(timestamp now);
 
   std::optional<sagas::schedule::time_rule> rule_;
   std::optional<stored_backup> newest_;
-  std::optional<timestamp> due_at_, failed_at_;
+  std::optional<timestamp> due_at_, failing_since_;
   timestamp check_at_, retry_at_;
   duration retry_delay_ = backup_retry_delay_min;
   bool check_failed_ = false;

@@ -52,6 +52,13 @@ result<std::string> signing_region(const settings& chosen, const variable_reader
   return parse_s3_region(region.empty() ? "us-east-1" : region);
 }
 
+/// A Kubernetes secret that was made with `echo` ends with a line break.
+credentials without_trailing_space(credentials keys) {
+  for (auto* text : {&keys.access_key_id, &keys.secret_access_key, &keys.session_token})
+    text->erase(text->find_last_not_of(" \t\r\n") + 1);
+  return keys;
+}
+
 result<credentials> read_s3_credentials(const settings& chosen, access::secrets& secrets,
                                         const variable_reader& variable) {
   credentials keys;
@@ -183,7 +190,9 @@ result<archive> open_archive(const config::values& config, const location& place
   options.host = http_client::host_field_of(server);
   if (chosen.addressing == addressing_style::path) options.path = "/" + place.bucket_name;
   BV_ASSIGN(options.region, signing_region(chosen, variable));
-  options.read_credentials = [chosen, secrets, variable] { return read_s3_credentials(chosen, *secrets, variable); };
+  options.read_credentials = [chosen, secrets, variable] {
+    return read_s3_credentials(chosen, *secrets, variable).map(without_trailing_space);
+  };
   options.send = [connection, stop](const http_client::request& request) {
     return connection->ask_unless_stopped(request, stop);
   };

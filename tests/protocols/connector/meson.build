@@ -7,5 +7,5 @@ connectors_test = executable('connectors_test', note_contract,
   '../s3/archive_test.cpp', '../s3/bucket_test.cpp', '../s3/retention_test.cpp', '../s3/schedule_test.cpp',
   '../s3/settings_test.cpp', '../s3/signature_test.cpp',
   '../../../actors/domains/commerce/tests/sagas/shop_world.cpp',
-  dependencies: [test_dep, connector_protocols_dep, commerce_dep, saga_world_dep])
+  cpp_args: jthread_args, dependencies: [test_dep, connector_protocols_dep, commerce_dep, saga_world_dep])
 test('connector_protocols', connectors_test, suite: 'protocols/connector', timeout: 240)

@@ -155,9 +155,9 @@ TEST_CASE("s3 archive: names sort by time") {
 
 TEST_CASE("s3 archive: files of any size are downloaded as they were uploaded") {
   archive_fixture f;
-  CHECK_FALSE(f.backups.newest().value().has_value());
+  CHECK_FALSE(f.backups.newest(f.start).value().has_value());
   CHECK(f.backups.upload(f.source, f.name_at(0), {}).value().size_bytes == 69);
-  CHECK(f.backups.newest().value().value().name == f.name_at(0));
+  CHECK(f.backups.newest(f.start).value().value().name == f.name_at(0));
   CHECK(f.server.uploads.empty());
   f.check_download(f.name_at(0));
 }
@@ -175,7 +175,7 @@ TEST_CASE("s3 archive: an upload that is interrupted at any request is whole or 
       f.server.outage_from = std::numeric_limits<std::size_t>::max();
       const bool is_listed = !f.complete_names().empty();
       if (finished || !loses_only_response) CHECK(is_listed == finished);
-      CHECK(f.backups.newest().value().has_value() == is_listed);
+      CHECK(f.backups.newest(f.start).value().has_value() == is_listed);
       if (is_listed)
         f.check_download(f.name_at(0));
       else
@@ -213,6 +213,14 @@ TEST_CASE("s3 archive: a file that is damaged or lost during the upload fails it
   CHECK(f.server.uploads.empty());
 }
 
+TEST_CASE("s3 archive: a backup that is dated in the future is reported instead of hiding later ones") {
+  archive_fixture f;
+  REQUIRE(f.backups.upload(f.source, f.name_at(0), {}).has_value());
+  CHECK(f.backups.newest(f.start - std::chrono::minutes{59}).has_value());
+  CHECK(f.backups.newest(f.start - std::chrono::minutes{61}).error().code == "backup_in_future");
+  f.check_download(f.name_at(0));
+}
+
 TEST_CASE("s3 archive: a missing or truncated object or a damaged manifest fails the download") {
   archive_fixture f;
   REQUIRE(f.backups.upload(f.source, f.name_at(0), {}).has_value());
@@ -222,7 +230,7 @@ TEST_CASE("s3 archive: a missing or truncated object or a damaged manifest fails
   SUBCASE("truncated between pieces") { f.server.objects[prefix + "/log/large"].resize(20); }
   SUBCASE("manifest") {
     f.server.objects[prefix + "/manifest.json"].resize(20);
-    CHECK(f.backups.newest().value().value().state == backup_state::unreadable);
+    CHECK(f.backups.newest(f.start).value().value().state == backup_state::unreadable);
   }
   CHECK(f.backups.download(f.name_at(0), f.folder.path + "/copy", {}).error().code == "backup_damaged");
 }

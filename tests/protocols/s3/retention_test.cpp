@@ -30,6 +30,11 @@ TEST_CASE("s3 retention: the backups of an emptied node do not replace those of 
   CHECK(expired_backups(backups, {.keep = 1}, on_day(3)) == backup_names{"2"});
 }
 
+TEST_CASE("s3 retention: a backup that is dated in the future displaces no other") {
+  const std::vector backups{backup_of_day(1, 10), backup_of_day(2, 10), backup_of_day(9, 10)};
+  CHECK(expired_backups(backups, {.keep = 1}, on_day(2)) == backup_names{"1"});
+}
+
 TEST_CASE("s3 retention: enough complete backups, running uploads and unreadable backups always stay") {
   for (std::uint64_t seed = 0; seed < test::seed_count(200); ++seed) {
     CAPTURE(seed);

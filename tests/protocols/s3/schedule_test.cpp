@@ -51,7 +51,7 @@ TEST_CASE("backup schedule: retries slow down to a limit, and only a later backu
   auto now = november("10T12:00");
   auto schedule = nightly(now);
   for (const int delay_s : {5, 10, 20, 40, 80, 160, 320, 640, 900, 900}) {
-    schedule.on_attempt_failed(now);
+    schedule.on_attempt_failed(now, now);
     schedule.on_newest(created_at(november("09T02:00")), now);
     CHECK(schedule.is_failing());
     now = now + std::chrono::seconds{delay_s};
@@ -59,6 +59,19 @@ TEST_CASE("backup schedule: retries slow down to a limit, and only a later backu
     CHECK(schedule.is_due(now));
   }
   schedule.on_newest(created_at(now), now);
+  CHECK_FALSE(schedule.is_failing());
+}
+
+TEST_CASE("backup schedule: another node's backup of the same period replaces a running or failed attempt") {
+  const auto start = november("10T02:05");
+  auto schedule = nightly(start);
+  CHECK_FALSE(schedule.is_covered_by(created_at(november("10T01:59")), start));
+  CHECK(schedule.is_covered_by(created_at(november("10T02:00")), start));
+  CHECK(schedule.is_covered_by(created_at(november("10T02:10")), start));
+  CHECK_FALSE(schedule.is_covered_by({"name", backup_state::unreadable, start}, start));
+
+  schedule.on_attempt_failed(start, november("10T02:15"));
+  schedule.on_newest(created_at(november("10T02:10")), november("10T02:20"));
   CHECK_FALSE(schedule.is_failing());
 }
 

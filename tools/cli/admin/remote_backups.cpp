@@ -1,10 +1,13 @@
 #include "tools/cli/admin/remote_backups.hpp"
 
+#include <algorithm>
+#include <array>
 #include <boost/json.hpp>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 
+#include "actors/runtime/clock.hpp"
 #include "protocols/s3/settings.hpp"
 #include "storage/backup/restore.hpp"
 #include "tools/cli/admin/answers.hpp"
@@ -20,9 +23,20 @@ struct remote_archive {
   s3::archive backups;
 };
 
+/// A node's other variables can be invalid without its config file.
+environment s3_variables() {
+  constexpr std::array prefixes{"BV_BACKUP_", "BV_OUTBOUND_", "BV_VAULT_", "BV_AUTH_AUTHORITY"};
+  auto variables = own_environment();
+  std::erase_if(variables, [&](const auto& variable) {
+    return std::ranges::none_of(prefixes, [&](const char* prefix) { return variable.first.starts_with(prefix); });
+  });
+  return variables;
+}
+
 /// An empty `url` is the config's.
 result<remote_archive> open_remote_archive(const node_place& node, const std::string& url) {
-  const auto loaded = load_config(node.config_file, own_environment(), node.of);
+  const auto loaded =
+      load_config(node.config_file, node.config_file.empty() ? s3_variables() : own_environment(), node.of);
   if (!loaded) return failure(loaded.error().front());
   auto place = loaded->of<s3::settings>().url;
   if (!url.empty()) {
@@ -34,6 +48,19 @@ result<remote_archive> open_remote_archive(const node_place& node, const std::st
     return failure(error_kind::invalid, "bad_arguments", "specify --from, or --config with a [backup] url");
   BV_ASSIGN(auto backups, s3::open_archive(loaded->others, place));
   return remote_archive{s3::to_url(place), std::move(backups)};
+}
+
+/// Prints its URL, and warns if it may be the backup of a node that had already lost its data.
+result<std::string> latest_backup_name(remote_archive& remote) {
+  BV_ASSIGN(const auto newest, remote.backups.newest(runtime::system_clock().now()));
+  if (!newest) return failure(error_kind::not_found, "not_a_backup", "there is no complete backup", remote.url);
+  std::fprintf(stderr, "the latest backup is %s/%s\n", remote.url.c_str(), newest->name.c_str());
+  const auto backups = remote.backups.list().value_or(std::vector<s3::stored_backup>());
+  const auto largest = std::ranges::max_element(backups, {}, &s3::stored_backup::events);
+  if (largest != backups.end() && largest->events > newest->events)
+    std::fprintf(stderr, "warning: %s/%s has more events; compare them with `bv admin backups`\n", remote.url.c_str(),
+                 largest->name.c_str());
+  return newest->name;
 }
 
 const char* backup_state_name(s3::backup_state state) {
@@ -110,9 +137,7 @@ result<std::string> local_backup::open(const std::string& from, const node_place
   BV_ASSIGN(auto remote, open_remote_archive(node, url.substr(0, last_slash)));
   BV_TRY(make_download_folder(restore_to));
   if (name == "latest") {
-    BV_ASSIGN(const auto newest, remote.backups.newest());
-    if (!newest) return failure(error_kind::not_found, "not_a_backup", "there is no complete backup", remote.url);
-    name = newest->name;
+    BV_ASSIGN(name, latest_backup_name(remote));
   }
   auto folder = download_folder_ + "/backup";
   BV_TRY(remote.backups.download(name, folder, task));

@@ -1,12 +1,14 @@
 """Backups of real nodes to a mock S3 server, with rejected credentials, interrupted uploads and damaged objects."""
 # covers: protocols/s3/protocol.cpp
+import shutil
 import threading
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 from bv_node import eventually, long_only
 from metrics_test import metrics_of
 from mock_s3 import ACCESS_KEY_ID, SECRET_ACCESS_KEY, MockS3, rejection
-from s3_cases import COMPLETED, FAILED, TIMEOUT_S, YEARLY, S3Cases
+from s3_cases import COMPLETED, FAILED, TIMEOUT_S, YEARLY, S3Cases, lamp
 
 
 def warnings_of(node):
@@ -20,20 +22,20 @@ class s3_backup_test(S3Cases, unittest.TestCase):
         self.endpoint = self.storage.endpoint
         super().setUp()
 
-    def hang_at_manifest(self):
-        """Returns an event that is set when a node uploads a manifest. The manifest is never stored."""
+    def hang_at(self, file):
+        """The next upload of that file hangs, and then fails temporarily. Returns the events of its start and its end."""
         reached, released = threading.Event(), threading.Event()
         self.addCleanup(released.set)
 
         def intercept(method, key):
-            if method != "PUT" or not key.endswith("/manifest.json"):
+            if method != "PUT" or not key.endswith(file) or reached.is_set():
                 return None
             reached.set()
             released.wait()
             return rejection(500, "InternalError")
 
         self.storage.intercept = intercept
-        return reached
+        return reached, released
 
     def test_a_failed_upload_is_reported_until_a_backup_succeeds(self):
         node = self.node(BV_NODE_SAMPLE_DATA="false").start()
@@ -60,10 +62,11 @@ class s3_backup_test(S3Cases, unittest.TestCase):
     def test_an_interrupted_upload_is_never_complete_and_is_repeated(self):
         node = self.node(BV_NODE_SAMPLE_DATA="false", BV_BACKUP_SCHEDULE=YEARLY)
         for interrupt in (node.stop, node.kill):  # stop() would time out if the node waited for the response
-            reached = self.hang_at_manifest()
+            reached, _ = self.hang_at("/manifest.json")
             node.start()
             self.assertTrue(reached.wait(TIMEOUT_S))
             self.assertIn("already_running", self.upload(node, code=1))
+            self.assertTrue(node.request("POST", "/api/catalog/products", lamp(f"LAMP-{node.starts}"), "admin").ok)
             self.assertFalse(interrupt())
         self.assertEqual((self.listed(), len(self.listed("incomplete"))), ([], 2))
         for url in (f"{self.url}/latest", self.listed("incomplete")[0]):
@@ -77,10 +80,54 @@ class s3_backup_test(S3Cases, unittest.TestCase):
     def test_the_commands_explain_bad_input(self):
         self.assertIn("/latest", self.admin("verify", "--from", self.url, code=2))
         self.assertIn("NoSuchBucket", self.admin("backups", "--from", "s3://other", code=1))
+        self.assertIn("--from", self.admin("backups", "--from", f"s3://{ACCESS_KEY_ID}:{SECRET_ACCESS_KEY}@shop", code=2))
+        self.variables["BV_BACKUP_SECRET_ACCESS_KEY"] = SECRET_ACCESS_KEY
+        self.assertIn("location, not its value", self.admin("backups", code=2))
+        del self.variables["BV_BACKUP_SECRET_ACCESS_KEY"]
         self.variables["AWS_SECRET_ACCESS_KEY"] = "wrong"
         self.assertIn("SignatureDoesNotMatch", self.admin("backups", code=1))
         del self.variables["AWS_SECRET_ACCESS_KEY"]
         self.assertIn("secret_unavailable", self.admin("backups", code=1))
+
+    @long_only
+    def test_a_node_stops_while_a_requested_upload_hangs(self):
+        node = self.node(BV_NODE_SAMPLE_DATA="false").start()
+        reached, _ = self.hang_at("/log/CURRENT")
+        with ThreadPoolExecutor() as pool:
+            command = pool.submit(self.upload, node, code=1)
+            self.assertTrue(reached.wait(TIMEOUT_S))
+            self.assertEqual(node.stop(), 0)
+            command.result()
+        self.assertFalse((node.folder / "data" / "backup-upload").exists())
+
+    @long_only
+    def test_the_backups_of_a_node_that_lost_its_data_do_not_replace_or_hide_the_earlier_one(self):
+        node = self.node(BV_BACKUP_KEEP=1).start()
+        needed = self.upload(node)["folder"]
+        node.kill()
+        shutil.rmtree(node.folder / "data")
+        node.settings["BV_NODE_SAMPLE_DATA"] = "false"
+        self.upload(node.start())
+        empty = self.upload(node)["folder"]
+        self.assertEqual(self.listed(), [needed, empty])
+        self.admin("verify", "--from", f"{self.url}/latest")
+        self.assertIn(f"warning: {needed} has more events", self.notes)
+
+    @long_only
+    def test_a_node_that_lost_the_leadership_discards_its_upload_if_the_new_leader_was_faster(self):
+        reached, released = self.hang_at("/log/CURRENT")
+        self.storage.intercept, hang = (lambda method, key: rejection(403, "AccessDenied")), self.storage.intercept
+        nodes = self.cluster(BV_BACKUP_SCHEDULE=YEARLY).nodes
+        self.storage.intercept = hang
+        self.assertTrue(reached.wait(TIMEOUT_S))
+        slow, other, _ = sorted(nodes, key=lambda name: -metrics_of(nodes[name])["bv_backup_running"])
+        self.admin("transfer", 0, other, "--data-dir", nodes[other].folder / "data")
+        backups = eventually("the new leader makes the backup", self.listed, TIMEOUT_S)
+        released.set()
+        line = eventually("the first upload ends", lambda: nodes[slow].log_line("the backup was cancelled"), TIMEOUT_S)
+        self.assertIn("another node has made this backup", line["reason"])
+        self.assertEqual((self.listed(), self.listed("incomplete")), (backups, []))
+        self.assertEqual(metrics_of(nodes[slow])[FAILED], 0)
 
     @long_only
     def test_a_rotated_secret_ends_the_failure_without_a_restart(self):

@@ -4,6 +4,7 @@ import os
 import shutil
 import subprocess
 import uuid
+from datetime import datetime
 from pathlib import Path
 
 from bv_node import Node, binary, eventually, long_only, temporary_folder
@@ -12,13 +13,17 @@ from metrics_test import metrics_of
 from mock_s3 import ACCESS_KEY_ID, BUCKET, SECRET_ACCESS_KEY
 
 # The developer's own storage and credentials must never reach these nodes.
-for inherited in [name for name in os.environ if name.startswith(("AWS_", "BV_BACKUP_", "BV_OUTBOUND_"))]:
+for inherited in [name for name in os.environ if name.startswith(("AWS_", "BV_BACKUP_", "BV_OUTBOUND_", "BV_VAULT_"))]:
     del os.environ[inherited]
 
 TIMEOUT_S = 120
 PRODUCTS_MAX = 5000
 YEARLY = "0 3 1 1 *"  # only the first backup is due during a test
 COMPLETED, FAILED = (f'bv_backup_attempts_total{{outcome="{outcome}"}}' for outcome in ("completed", "failed"))
+
+
+def lamp(sku):
+    return {"sku": sku, "name": "Lamp", "category": "Light", "description": os.urandom(2000).hex(), "price": {"minor": 4000, "currency": "USD"}}
 
 
 class S3Cases:
@@ -38,11 +43,28 @@ class S3Cases:
         self.addCleanup(node.close)
         return node
 
+    def cluster(self, **settings):
+        """Three ready nodes with a cart. They get the backup settings only after that."""
+        cluster = Cluster(self.folder, shards=2)
+        self.addCleanup(cluster.close)
+        cluster.start()
+        self.add_mug(cluster.nodes["a"], "first")
+        for node in cluster.nodes.values():
+            node.settings.update(self.variables, **settings)
+            node.stop()
+        for node in cluster.nodes.values():
+            node.spawn()
+        for node in cluster.nodes.values():
+            node.wait_until_ready()
+        return cluster
+
     def admin(self, *arguments, code=0):
         """The JSON result, or the error's text."""
         done = subprocess.run([binary(), "admin", *map(str, arguments), "--json"], capture_output=True, text=True, timeout=TIMEOUT_S,
                               env={**os.environ, **self.variables}, cwd=self.folder)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        self.assertNotIn(SECRET_ACCESS_KEY, done.stdout + done.stderr)
+        self.notes = done.stderr
         return done.stderr if code else json.loads(done.stdout)
 
     def upload(self, node, code=0):
@@ -65,7 +87,7 @@ class S3Cases:
         earlier = self.upload(node)
         self.add_mug(node, "second")
         cart, latest = self.cart(node), self.upload(node)
-        self.add_mug(node, "after the backup")
+        self.add_mug(node, "later")
         self.assertEqual(self.listed(), [earlier["folder"], latest["folder"]])
         self.assertEqual(metrics_of(node)["bv_backup_last_size_bytes"], latest["size_bytes"])
         data = node.folder / "data"
@@ -75,7 +97,10 @@ class S3Cases:
 
         node.kill()
         shutil.rmtree(data)
+        # As in the Helm chart: no config file, a variable that is invalid without it, and a secret that ends with a line break.
+        self.variables.update(BV_SERVICES_ERP_URL="https://erp.invalid", AWS_SECRET_ACCESS_KEY=SECRET_ACCESS_KEY + "\n")
         self.assertEqual(self.admin("restore", "--from", f"{self.url}/latest", "--data-dir", data)["events"], latest["events"])
+        self.assertEqual(self.notes, f"the latest backup is {latest['folder']}\n")
         self.assertEqual([*node.folder.glob("data.*"), *(self.folder / "tmp").glob("bv-download-*")], [])
         node.start()
         self.assertEqual(self.cart(node), cart)
@@ -89,30 +114,21 @@ class S3Cases:
         with node.connect() as connection:
             while max(file.stat().st_size for file in log.iterdir()) < 13_000_000:
                 self.assertLess(len(descriptions), PRODUCTS_MAX, "no file of the log grows to three parts")
-                product = {"sku": f"LARGE-{len(descriptions)}", "name": "Lamp", "category": "Light", "description": os.urandom(2000).hex(),
-                           "price": {"minor": 4000, "currency": "USD"}}
+                product = lamp(f"LARGE-{len(descriptions)}")
                 created = connection.request("POST", "/api/catalog/products", product, "admin")
                 self.assertTrue(created.ok, created.body)
-                descriptions[product["sku"]] = product["description"]
+                descriptions[created.headers["location"]] = product["description"]
         backup = self.upload(node)
         copy = self.node("copy", BV_NODE_SAMPLE_DATA="false")
         self.assertEqual(self.admin("restore", "--from", backup["folder"], "--data-dir", copy.folder / "data")["events"], backup["events"])
         copy.start()
-        for sku in list(descriptions)[::500]:
-            self.assertEqual(copy.request("GET", f"/api/catalog/products/{sku}").json["description"], descriptions[sku])
+        for path in list(descriptions)[::-500]:
+            self.assertEqual(copy.request("GET", path).json["description"], descriptions[path])
 
     @long_only
     def test_one_node_of_a_cluster_uploads_and_another_takes_over_and_the_cluster_is_restored(self):
-        cluster = Cluster(self.folder, shards=2)
-        self.addCleanup(cluster.close)
-        nodes = cluster.nodes
-        cluster.start()
-        self.add_mug(nodes["a"], "first")
+        nodes = self.cluster(BV_BACKUP_SCHEDULE="every 2 seconds", BV_BACKUP_KEEP=0).nodes
         cart = self.cart(nodes["a"])
-        for node in nodes.values():
-            node.settings.update(self.variables, BV_BACKUP_SCHEDULE="every 2 seconds", BV_BACKUP_KEEP=0)
-            node.stop()
-            node.start()
 
         def uploaders(names):
             return [name for name in names if metrics_of(nodes[name])["bv_backup_uploader"]]
@@ -136,6 +152,9 @@ class S3Cases:
             if name != first:
                 node.kill()
             shutil.rmtree(node.folder / "data")
+        periods = [datetime.fromisoformat(backup["created_at"]).timestamp() // 2
+                   for backup in self.admin("backups")["backups"] if backup["state"] == "complete"]
+        self.assertEqual(periods, sorted(set(periods)), "no period has two backups")
         restored = self.admin("restore", "--from", f"{self.url}/latest", "--data-dir", nodes["b"].folder / "data")
         self.assertTrue(restored["backup"]["consistent_cut"])
         for node in nodes.values():

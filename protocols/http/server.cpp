@@ -53,8 +53,8 @@ class metrics_endpoint final : public endpoint {
         door_.callers().believes() ? result<void>() : door_.allow(asked.answer.who(), edge::element::metrics());
     if (!allowed) return asked.answer.fail(allowed.error());
     const auto accept = asked.asked.headers.joined("Accept");
-    const auto weight = named_weight(accept, "application/openmetrics-text");
-    const bool is_openmetrics = weight > 0 && weight >= named_weight(accept, "text/plain");
+    const bool is_openmetrics =
+        named_weight(accept, "application/openmetrics-text") > named_weight(accept, "text/plain");
     answer_from_worker(workers_, asked.answer, [this, is_openmetrics]() -> result<response> {
       response page;
       if (environment_.metrics)

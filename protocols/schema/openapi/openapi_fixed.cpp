@@ -259,7 +259,8 @@ std::string_view fixed_paths() {
   "/metrics": {"get": {
     "operationId": "getMetrics", "tags": ["node"], "summary": "Metrics for Prometheus.", "security": [],
     "responses": {
-      "200": {"description": "The exposition format.", "content": {"text/plain": {"schema": {"type": "string"}}}},
+      "200": {"description": "Prometheus' text format, or OpenMetrics with exemplars if `Accept` prefers it.", "content": {
+        "text/plain": {"schema": {"type": "string"}}, "application/openmetrics-text": {"schema": {"type": "string"}}}},
       "default": {"$ref": "#/components/responses/Failed"}}}}
 })json";
 }

@@ -135,12 +135,16 @@ result<http_client::answer> exporter::post(const collector& target, const std::s
     response_ = std::move(response);
     changed_.notify_all();
   });
+  const auto sent_at = clock::now();
   std::unique_lock lock(mutex_);
   changed_.wait(lock, [this] { return response_.has_value() || stop_deadline_.has_value(); });
-  // After the deadline nothing more is posted, so a late response cannot be taken for that of another request.
-  if (!response_ && !changed_.wait_until(lock, *stop_deadline_, [this] { return response_.has_value(); }))
-    return failure(error_kind::timeout, "timeout", "the node stopped before the collector responded");
-  return *std::exchange(response_, std::nullopt);
+  // A collector that has already been silent for the whole flush time does not delay the stop.
+  if (response_ || changed_.wait_until(lock, std::min(*stop_deadline_, sent_at + flush_time_max),
+                                       [this] { return response_.has_value(); }))
+    return *std::exchange(response_, std::nullopt);
+  // Nothing more is posted, so a late response cannot be taken for that of another request.
+  stop_deadline_ = clock::now();
+  return failure(error_kind::timeout, "timeout", "the node stopped before the collector responded");
 }
 
 void exporter::record_success(collector& target, std::size_t span_count, const std::string& response_body) {

@@ -1,6 +1,7 @@
 """Receives a node's spans. Those in Zipkin's format can be found by the traceparents that a test has sent or seen."""
 import json
 import secrets
+import ssl
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
@@ -28,8 +29,8 @@ def new_trace(sampled: bool = True) -> Trace:
 
 
 class SpanCollector(MockService):
-    def __init__(self, port: int = 0) -> None:
-        super().__init__(port=port)
+    def __init__(self, port: int = 0, tls: ssl.SSLContext | None = None) -> None:
+        super().__init__(tls, port)
         self.respond = lambda request: Response(body=b"")
 
     @property

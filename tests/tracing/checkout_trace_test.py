@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 
 from bv_node import eventually, temporary_folder
-from cluster import Cluster
-from jaeger import JAEGER, Jaeger
+from cluster import Cluster, admin
+from jaeger import JAEGER_MISSING, Jaeger
 from kafka_cluster import KafkaCluster
 from receiver import AT_HOME, Endpoint, Receiver
 from span_collector import SpanCollector
@@ -27,6 +27,10 @@ class Span:
     failed: bool
     start_us: int
     attributes: dict[str, str]  # including the resource's
+
+    @property
+    def node(self) -> str:
+        return self.attributes["service.instance.id"]
 
 
 def text_of(value: object) -> str:
@@ -65,6 +69,17 @@ def spans_in_jaeger(trace: dict[str, Any]) -> dict[str, Span]:
     return spans
 
 
+def assign_leaders(cluster: Cluster) -> None:
+    """Node b leads the cart's shard and c all others, so a request to a needs all three."""
+    entry = cluster.nodes["a"]
+    [event] = eventually("the cart has an event", lambda: entry.request("GET", f"/api/events?entity=cart/{USER}").json["items"])
+    cart_shard = int(event["eventId"].partition("-")[0])
+    leaders = ["b" if shard == cart_shard else "c" for shard in range(cluster.shards)]
+    for shard, leader in enumerate(leaders):
+        admin("--data-dir", entry.folder / "data", "transfer", shard, leader)
+    eventually("all nodes know the leaders", lambda: all(cluster.leaders(name) == leaders for name in cluster.nodes), PATIENCE_S)
+
+
 class CheckoutTraceTest(unittest.TestCase):
     jaeger: Jaeger | None
     trace_id: str
@@ -80,7 +95,7 @@ class CheckoutTraceTest(unittest.TestCase):
         for server in (collector, receiver, kafka):
             cls.addClassCleanup(server.close)
         settings = {**AT_HOME, "BV_PAYMENTS_FAIL_PERCENT": 100, "OTEL_EXPORTER_OTLP_ENDPOINT": collector.url, "OTEL_SERVICE_NAME": "shop"}
-        cls.jaeger = Jaeger(folder) if JAEGER else None
+        cls.jaeger = None if JAEGER_MISSING else Jaeger(folder)
         if cls.jaeger:
             cls.addClassCleanup(cls.jaeger.close)
             cls.jaeger.wait_until_ready()
@@ -88,7 +103,7 @@ class CheckoutTraceTest(unittest.TestCase):
         topic = kafka.create_topic("orders")
         (folder / "node.toml").write_text(f'[tracing]\ninterval_ms = 50\n{kafka.table()}'
                                           f'[kafka.out.orders]\nevents = ["order.paid"]\ntopic = "{topic}"\n')
-        cluster = Cluster(folder)
+        cluster = Cluster(folder, shards=4)
         for node in cluster.nodes.values():
             node.settings |= settings
             node.config = folder / "node.toml"
@@ -96,13 +111,8 @@ class CheckoutTraceTest(unittest.TestCase):
         cluster.start()
         Endpoint(cluster.nodes["a"], receiver.url, ["order.paid"])
         assert cluster.nodes["a"].request("POST", "/api/cart/items", {"sku": "MUG-1"}, USER).ok
-
-        # The checkout enters at a node that must forward it.
-        [event] = eventually("the cart has an event",
-                             lambda: cluster.nodes["a"].request("GET", f"/api/events?entity=cart/{USER}").json["items"])
-        leader = cluster.leaders("a")[int(event["eventId"].partition("-")[0])]
-        entry = next(node for name, node in cluster.nodes.items() if name != leader)
-        response = entry.request("POST", "/api/orders", {"orderId": ORDER, "payWith": {"token": CARD_TOKEN}}, USER)
+        assign_leaders(cluster)
+        response = cluster.nodes["a"].request("POST", "/api/orders", {"orderId": ORDER, "payWith": {"token": CARD_TOKEN}}, USER)
         assert response.ok, response.body
         cls.trace_id = response.headers["traceparent"].split("-")[1]
         cls.webhook_traceparent = receiver.wait_for(1)[0].headers["traceparent"]
@@ -136,8 +146,14 @@ class CheckoutTraceTest(unittest.TestCase):
             self.assertTrue(self.named(prefix), prefix)
         self.assertEqual(self.named("saga checkout")[-1].attributes["bv.saga.business_id"], ORDER)
         self.assertEqual({span.attributes["service.name"] for span in self.spans.values()}, {"shop"})
-        nodes = {span.attributes["service.instance.id"] for span in self.spans.values()}
-        self.assertTrue(len(nodes) > 1 and nodes <= {"a", "b", "c"}, nodes)
+
+    def test_the_trace_crosses_all_three_nodes(self) -> None:
+        hops = {(parent.node, span.node) for span in self.spans.values() if (parent := self.spans.get(span.parent_id))}
+        self.assertLessEqual({("a", "b"), ("b", "c")}, hops)
+        [command] = self.named("cart checkout")
+        forwarding = self.spans[command.parent_id]
+        self.assertEqual([(span.name, span.kind, span.node) for span in (forwarding, command)],
+                         [("forward cart", "client", "a"), ("cart checkout", "server", "b")])
 
     def test_the_payment_fails_twice_and_its_second_retry_succeeds(self) -> None:
         calls = self.named("call payment-processor")[:3]
@@ -158,12 +174,13 @@ class CheckoutTraceTest(unittest.TestCase):
     def test_jaeger_has_the_same_spans(self) -> None:
         jaeger = self.jaeger
         if not jaeger:
-            self.skipTest("Jaeger is missing: `tools/test --group observability` fetches it with micromamba")
+            self.skipTest(JAEGER_MISSING)
         eventually("Jaeger has every span", lambda: self.spans.keys() <= spans_in_jaeger(jaeger.trace(self.trace_id)).keys(), PATIENCE_S)
         stored = spans_in_jaeger(jaeger.trace(self.trace_id))
         for span_id, span in self.spans.items():
-            # Jaeger's Zipkin receiver may not keep the kind `producer`.
-            self.assertIn(stored[span_id], [span, replace(span, kind="internal")] if span.kind == "producer" else [span])
+            # The Zipkin receiver of Jaeger 1.31 drops the kind `producer`.
+            self.assertEqual(stored[span_id], replace(span, kind="internal") if span.kind == "producer" else span)
+        self.assertEqual(jaeger.search("shop", {"bv.saga.business_id": ORDER}), [self.trace_id])
 
 
 if __name__ == "__main__":

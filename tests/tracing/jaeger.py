@@ -1,14 +1,17 @@
 """A real Jaeger that stores traces in memory. All its ports are on 127.0.0.1."""
+import json
 import os
 import shutil
 import subprocess
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlencode
 
 from bv_node import REQUEST_TIMEOUT_S, ROOT, START_TIMEOUT_S, STOP_TIMEOUT_S, Answer, Connection, Unreachable, eventually
 from ports import free_ports
 
 JAEGER = shutil.which("jaeger-all-in-one", path=ROOT / "build-jaeger/bin") or shutil.which("jaeger-all-in-one")
+JAEGER_MISSING = "" if JAEGER else "Jaeger is missing: `tools/test --group observability` fetches it with micromamba"
 TCP_LISTENERS = ["collector.zipkin", "query.http-server", "query.grpc-server", "collector.grpc-server", "collector.http-server",
                  "admin.http", "http-server"]
 UDP_LISTENERS = ["jaeger-binary", "jaeger-compact", "zipkin-compact"]
@@ -45,6 +48,11 @@ class Jaeger:
     def trace(self, trace_id: str) -> dict[str, Any]:
         response = self.get(f"/api/traces/{trace_id}")
         return response.json["data"][0] if response.ok else {"spans": [], "processes": {}}
+
+    def search(self, service: str, tags: dict[str, str]) -> list[str]:
+        """Returns trace IDs."""
+        response = self.get("/api/traces?" + urlencode({"service": service, "tags": json.dumps(tags)}))
+        return [trace["traceID"].zfill(32) for trace in response.json["data"]]
 
     def close(self) -> None:
         self.process.kill()

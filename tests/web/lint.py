@@ -9,6 +9,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 HARNESS = "tests/protocols/access/clients/node.mjs"
 DASHBOARDS = "deploy/grafana/src"  # part of the project tests/web, which saves a run of tsc
+K6_SCRIPTS = "tools/k6"  # only linted, because k6's modules have no types here
 
 
 def main() -> int:
@@ -22,6 +23,7 @@ def main() -> int:
         shutil.copy(ROOT / HARNESS, tree / HARNESS)
         (tree / "tests/node_modules").symlink_to(modules)
         shutil.copytree(ROOT / DASHBOARDS, tree / DASHBOARDS)
+        shutil.copytree(ROOT / K6_SCRIPTS, tree / K6_SCRIPTS)
         (tree / "deploy/node_modules").symlink_to(grafana_modules)
         for path in (ROOT / DASHBOARDS).glob("*.mjs"):
             assert path.read_text().startswith("// @ts-check"), f"{path} must start with // @ts-check, or tsc ignores its errors"
@@ -30,7 +32,7 @@ def main() -> int:
             [tools / "tsc", "-p", "web"],
             [tools / "tsc", "-p", "tests/web"],
             [tools / "oxlint", "--deny-warnings", "-c", "tests/web/.oxlintrc.json", "--ignore-pattern", "client.ts",
-             "--ignore-pattern", "node_modules", "web", "tests/web", DASHBOARDS],
+             "--ignore-pattern", "node_modules", "web", "tests/web", DASHBOARDS, K6_SCRIPTS],
         ]
         return max([subprocess.run(command, cwd=tree).returncode != 0 for command in commands])
 

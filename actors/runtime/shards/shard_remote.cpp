@@ -13,6 +13,7 @@
 #include "actors/runtime/entities/deletion.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "actors/runtime/shards/shard.hpp"
+#include "actors/runtime/tracing/command_spans.hpp"
 #include "base/signature.hpp"
 
 namespace bv::runtime {
@@ -28,6 +29,24 @@ Handler giving_back(Handler answer, remote_handlers& to, const remote_type& type
   return [answer = std::move(answer), &to, &type](auto said) {
     to.give_back(type);
     answer(std::move(said));
+  };
+}
+
+/// A request to a handler holds calls of many traces, so each call has its own client span and traceparent. The span
+/// ends on the shard's actor, because a handler's link outlives the node and its tracer.
+void trace_decision(tracer& tracing, shard_host& host, remote_type::decision& question,
+                    remote_type::outcome_handler& done) {
+  const auto started =
+      tracing.start_child(question.trace, std::string(question.self.type()) + "/decide", span_kind::client);
+  if (!started) return;
+  started->set_text("rpc.system.name", "bv_remote");
+  started->set_text("rpc.method", started->name);
+  started->set_entity(question.self);
+  question.trace = started->traceparent();
+  done = [&tracing, door = host.door(), started, next = std::move(done)](result<remote_outcome> outcome) {
+    if (!outcome) started->set_error(outcome.error());
+    door->post([&tracing, started] { tracing.finish(started); });
+    next(std::move(outcome));
   };
 }
 
@@ -80,11 +99,13 @@ void shard::ask_to_decide(entity& who, const remote_type& type, admitted_command
                                  .command_id = request.command_id,
                                  .random = random_.next(),
                                  .by_operator = request.from.is_operator,
-                                 .trace = request.from.trace,
-                                 .tracing = around_.tracing};
+                                 .trace = request.from.trace};
+  const bool traced = is_traced(around_.tracing, request);
   remote_line line;
   line.waiting.emplace_back(std::move(command));
-  type.ask(std::move(question), open_line(who.key, std::move(line)));
+  auto done = open_line(who.key, std::move(line));
+  if (traced) trace_decision(*around_.tracing, around_.host, question, done);
+  type.ask(std::move(question), std::move(done));
 }
 
 void shard::on_decided(entity& who, std::deque<stashed> waiting, result<remote_outcome> said) {

@@ -6,7 +6,6 @@
 #include <map>
 #include <utility>
 
-#include "actors/runtime/tracing/tracer.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/remote/contract_file.hpp"
 #include "tools/server/remote/handler_link.hpp"
@@ -102,25 +101,6 @@ result<std::vector<named_aggregate>> parse_aggregates(const std::vector<std::str
   return all;
 }
 
-/// A request to a handler holds calls of many traces, so each call has its own client span and traceparent.
-void trace_decision(runtime::remote_type::decision& question, runtime::remote_type::outcome_handler& done) {
-  auto* const tracer = question.tracing;
-  if (!tracer || !tracer->records(question.trace)) return;
-  const std::string type(question.self.type());
-  const auto span = tracer->start_child(question.trace, type + "/decide", runtime::span_kind::client);
-  if (!span) return;
-  span->set_text("rpc.system", "bv_remote");
-  span->set_text("rpc.service", type);
-  span->set_text("rpc.method", "decide");
-  span->set_entity(question.self);
-  question.trace = span->traceparent();
-  done = [tracer, span, next = std::move(done)](result<runtime::remote_outcome> outcome) {
-    if (!outcome) span->set_error(outcome.error());
-    tracer->finish(span);
-    next(std::move(outcome));
-  };
-}
-
 class linked_type final : public runtime::remote_type {
  public:
   linked_type(const named_aggregate& named, std::shared_ptr<const handlers_contract> of,
@@ -133,7 +113,6 @@ class linked_type final : public runtime::remote_type {
   const schema::aggregate_contract& contract() const override { return *of_->whole; }
   std::uint64_t revision() const override { return revision_; }
   void ask(decision question, outcome_handler done) const override {
-    trace_decision(question, done);
     link_->send({of_, std::move(question), std::move(done)});
   }
   void ask(evolution question, outcome_handler done) const override {

@@ -40,8 +40,9 @@ void turn_away(const route_table::node* there, const request& asked, const reply
            : answer.fail(why);
 }
 
-/// The span has the route's pattern but not the URL, which can contain a search text, a link token or a callback secret.
-void describe_server_span(const edge::request_span& traced, const request& asked, const route_table::node* there) {
+/// The route's pattern stands for the URL, which can contain a search text, a link token or a callback secret.
+void describe_server_span(const edge::request_span& traced, const request& asked, const route_table::node* there,
+                          bool has_tls) {
   auto* const span = traced.get();
   if (!span) return;
   const bool is_known = asked.verb != method::other;
@@ -50,6 +51,8 @@ void describe_server_span(const edge::request_span& traced, const request& asked
   if (!route.empty()) span->name.append(" ").append(route);
   span->set_text("http.request.method", is_known ? to_string(asked.verb) : std::string_view("_OTHER"));
   span->set_text("http.route", route);
+  span->set_text("url.path", route.empty() ? "/REDACTED" : route);
+  span->set_text("url.scheme", has_tls ? "https" : "http");
   if (asked.by_http2 || asked.upgradable) span->set_text("network.protocol.version", asked.by_http2 ? "2" : "1.1");
   if (const auto* const endpoint = there ? there->find(asked.verb) : nullptr) endpoint->describe_span(traced, route);
 }
@@ -57,11 +60,12 @@ void describe_server_span(const edge::request_span& traced, const request& asked
 }  // namespace
 
 front::front(const route_table& routes, const settings& chosen, const edge::guard& door,
-             decltype(edge::environment::warn) warn)
+             decltype(edge::environment::warn) warn, bool has_tls)
     : routes_(routes),
       door_(door),
       trusted_proxies_(chosen.trusted_proxies),
       warn_(std::move(warn)),
+      has_tls_(has_tls),
       body_size_bytes_max_(chosen.bounds.body_size_bytes_max) {
   for (const auto& one : chosen.cors_origins) allowed_origins_.push_back(as_browsers_write(one));
 }
@@ -137,7 +141,7 @@ void front::on_request(const request& asked, responder to) {
   to.known_as(about->from.correlation, about->from.trace, about->span.get() != nullptr);
   const auto found = find_way(asked);
   const auto* const endpoint = endpoint_at(found.there, asked);
-  describe_server_span(about->span, asked, found.there);
+  describe_server_span(about->span, asked, found.there, has_tls_);
   const auto is_for = endpoint ? endpoint->is_for() : visitors::callers;
   about->accepts_gzip = accepts_gzip(asked.headers.get("Accept-Encoding"));
   about->allowed_origin = is_for == visitors::all_pages ? "*"

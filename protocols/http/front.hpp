@@ -19,7 +19,7 @@ namespace bv::http {
 class front final : public handler {
  public:
   front(const route_table& routes, const settings& chosen, const edge::guard& door,
-        decltype(edge::environment::warn) warn);
+        decltype(edge::environment::warn) warn, bool has_tls);
 
   void on_request(const request& asked, responder answer) override;
   bool is_probe(const request& asked) const override;
@@ -51,6 +51,7 @@ class front final : public handler {
   const edge::guard& door_;
   const std::vector<edge::network> trusted_proxies_;
   const decltype(edge::environment::warn) warn_;
+  const bool has_tls_;
   std::atomic<std::chrono::steady_clock::time_point> next_proxy_warning_{};
   std::atomic<std::size_t> kept_bytes_{0};    ///< of requests whose callers are being looked up
   std::vector<std::string> allowed_origins_;  ///< as browsers write them

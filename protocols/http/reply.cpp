@@ -1,5 +1,7 @@
 #include "protocols/http/reply.hpp"
 
+#include <array>
+
 #include "protocols/http/core/problem.hpp"
 #include "protocols/http/negotiation.hpp"
 #include "protocols/http/packing/gzip.hpp"
@@ -22,12 +24,19 @@ void tell_allowance(response& answer, const edge::allowance& his) {
                               ";t=" + std::to_string(std::chrono::ceil<std::chrono::seconds>(his.until_more).count()));
 }
 
+// clang-format off
+constexpr std::array<std::string_view, 17> grpc_status_names{
+    "OK", "CANCELLED", "UNKNOWN", "INVALID_ARGUMENT", "DEADLINE_EXCEEDED", "NOT_FOUND", "ALREADY_EXISTS",
+    "PERMISSION_DENIED", "RESOURCE_EXHAUSTED", "FAILED_PRECONDITION", "ABORTED", "OUT_OF_RANGE", "UNIMPLEMENTED",
+    "INTERNAL", "UNAVAILABLE", "DATA_LOSS", "UNAUTHENTICATED"};
+// clang-format on
+
 void end_server_span(const response& answer, const reply_context& about) {
   auto* const span = about.span.get();
   if (!span) return;
   if (about.who) about.span.set_caller(*about.who);
   span->set_number("http.response.status_code", answer.status);
-  if (answer.grpc_status) span->set_number("rpc.grpc.status_code", *answer.grpc_status);
+  if (answer.grpc_status) span->set_text("rpc.status_code", grpc_status_names.at(*answer.grpc_status));
   if (answer.failed || answer.status >= 500)
     span->fail(answer.code.empty() ? std::to_string(answer.status) : answer.code);
   else

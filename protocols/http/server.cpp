@@ -132,7 +132,8 @@ result<void> server::serve(edge::door& in) {
   const auto& chosen = p.around.config.of<settings>();
   p.door = &in;
   in.change_listeners_max(chosen.bounds.streams_max);
-  p.entrance.emplace(p.routes, chosen, in.entities(), p.around.warn);
+  p.entrance.emplace(p.routes, chosen, in.entities(), p.around.warn,
+                     !p.around.config.of<tls::settings>().certificate.empty());
   BV_TRY(p.add_own_routes());
   if (p.listening) {
     p.listening->open(*p.entrance);

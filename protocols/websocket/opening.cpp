@@ -6,6 +6,7 @@
 #include "base/trace_context.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/http/origin.hpp"
+#include "protocols/schema/json/envelope.hpp"
 
 namespace bv::websocket {
 namespace {
@@ -29,6 +30,18 @@ result<edge::credential> shown_in(const http::call& call, const edge::credential
   return shown;
 }
 
+/// Messages share the handshake's trace. But a connection can last for hours, so on a node that samples traces each
+/// message starts its own, unless the client has chosen the handshake's.
+runtime::caller caller_for_messages(const http::call& handshake) {
+  auto from = handshake.answer.from();
+  const bool is_clients_trace =
+      schema::trace_id_of(handshake.asked.headers.get("traceparent")) == schema::trace_id_of(from.trace);
+  // Without tracing, a new trace has the sampled flag but no span.
+  const bool node_samples = handshake.answer.span().get() != nullptr || !is_sampled(from.trace);
+  if (!is_clients_trace && node_samples) from.trace.clear();
+  return from;
+}
+
 }  // namespace
 
 void open(const http::call& call, const edge::credentials& callers, const settings& how, subprotocol spoken,
@@ -39,11 +52,8 @@ void open(const http::call& call, const edge::credentials& callers, const settin
   const auto shown = shown_in(call, callers, spoken, shaken->subprotocols, cookies);
   if (!shown) return call.answer.fail(shown.error());
   if (!shaken->subprotocols.empty()) shaken->accepted.add("Sec-WebSocket-Protocol", spoken.name);
-  // A connection can last for hours, so its messages share a trace only if the client has asked for that.
-  auto traced_by = call.answer.from();
-  if (!parse_traceparent(call.asked.headers.get("traceparent"))) traced_by.trace.clear();
-  const auto accept = [how, traced_by, make = std::move(make), to = call.answer, accepted = shaken->accepted,
-                       agreed = shaken->agreed](const std::optional<edge::caller>& who) {
+  const auto accept = [how, traced_by = caller_for_messages(call), make = std::move(make), to = call.answer,
+                       accepted = shaken->accepted, agreed = shaken->agreed](const std::optional<edge::caller>& who) {
     auto answer = accepted;
     answer.goes_on_as =
         as_websocket(how, agreed, [make, he = visitor{who, traced_by, to.address()}](std::shared_ptr<outlet> out) {

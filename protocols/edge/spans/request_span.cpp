@@ -1,5 +1,7 @@
 #include "protocols/edge/spans/request_span.hpp"
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -8,12 +10,26 @@
 #include "protocols/schema/json/envelope.hpp"
 
 namespace bv::edge {
+namespace {
+
+/// Clients that have only a trace ID send a span ID of zero, which W3C Trace Context forbids. Returns a valid traceparent
+/// with that trace ID, or nothing if `text` needs no repair or has no trace ID.
+std::optional<std::string> repair_traceparent(std::string_view text) {
+  if (text.size() != traceparent_size || !text.starts_with("00-") || parse_traceparent(text)) return std::nullopt;
+  const auto trace_id = parse_trace_id(schema::trace_id_of(text));
+  if (!trace_id) return std::nullopt;
+  return to_traceparent({*trace_id, 1, text.ends_with("00") ? std::uint8_t{0} : sampled_flag});
+}
+
+}  // namespace
 
 request_span::request_span(runtime::tracer& tracer, std::string_view remote_traceparent, runtime::caller& from,
                            runtime::span_kind kind)
     : tracer_(&tracer) {
-  auto started = tracer.start_request(remote_traceparent, kind);
+  const auto repaired = repair_traceparent(remote_traceparent);
+  auto started = tracer.start_request(repaired ? *repaired : remote_traceparent, kind);
   span_ = std::move(started.span);
+  if (span_ && repaired) span_->parent_id = 0;
   from.trace = std::move(started.traceparent);
   if (from.correlation.empty()) from.correlation = schema::trace_id_of(from.trace);
 }
@@ -21,10 +37,10 @@ request_span::request_span(runtime::tracer& tracer, std::string_view remote_trac
 void request_span::describe_call(std::string_view system, std::string_view service, std::string_view method) const {
   auto* const span = get();
   if (!span) return;
-  span->name.assign(service).append("/").append(method);
-  span->set_text("rpc.system", system);
-  span->set_text("rpc.service", service);
-  span->set_text("rpc.method", method);
+  const bool is_unknown = service == "_OTHER";  // the conventions' value for a method that the server does not have
+  span->name = is_unknown ? std::string(system) : std::string(service).append("/").append(method);
+  span->set_text("rpc.system.name", system);
+  span->set_text("rpc.method", is_unknown ? service : std::string_view(span->name));
 }
 
 void request_span::describe_message(std::string_view system, std::string_view destination) const {
@@ -52,7 +68,8 @@ void describe_messaging(runtime::span& span, std::string_view system, std::strin
   span.set_text("messaging.system", system);
   span.set_text("messaging.operation.name", operation);
   span.set_text("messaging.operation.type", operation);
-  span.set_text("messaging.destination.name", destination);
+  // MQTT topics contain IDs, so their spans have a topic filter.
+  span.set_text(system == "mqtt" ? "messaging.destination.template" : "messaging.destination.name", destination);
 }
 
 }  // namespace bv::edge

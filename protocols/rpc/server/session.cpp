@@ -10,6 +10,7 @@
 #include "protocols/rpc/server/event_sender.hpp"
 #include "protocols/rpc/wall_clock.hpp"
 #include "protocols/rpc/wire_values.hpp"
+#include "protocols/schema/json/envelope.hpp"
 
 namespace bv::rpc {
 namespace {
@@ -20,7 +21,7 @@ result<runtime::command_request> with_sound_caller(runtime::command_request requ
   if (!from.principal.empty()) BV_TRY(edge::believed_principal(from.principal, "principal"));
   if (!from.correlation.empty()) BV_TRY(edge::check_correlation(from.correlation, "correlation"));
   // One that is malformed counts as not given, as its specification wants.
-  if (!parse_traceparent(from.trace)) from.trace.clear();
+  if (from.trace.size() != traceparent_size || schema::trace_id_of(from.trace).empty()) from.trace.clear();
   return request;
 }
 
@@ -144,7 +145,7 @@ class session final : public wire::Node::Server {
         [](Context& to, const auto& got) { write(got, to.getResults().initAnswer()); });
   }
 
-  /// Without tracing, a command that has no traceparent gets none. Only commands carry one in rpc.capnp.
+  /// Without tracing, a command is stored with the traceparent that it has, or with none. Only commands carry one.
   template <class Request>
   edge::request_span start_span(edge::call_note& note, result<Request>& request) const {
     runtime::caller untraced;
@@ -155,8 +156,7 @@ class session final : public wire::Node::Server {
       if (request) tenant = request->entity.tenant();
     }
     edge::request_span span;
-    if (node_.tracer && (node_.tracer->options().enabled || !from->trace.empty()))
-      span = edge::request_span(*node_.tracer, from->trace, *from);
+    if (node_.tracer && node_.tracer->options().enabled) span = edge::request_span(*node_.tracer, from->trace, *from);
     span.describe_call("capnp", "Node", note.method);
     if (auto* const recorded = span.get()) recorded->set_text(runtime::span_key::tenant, tenant);
     note.correlation = from->correlation;

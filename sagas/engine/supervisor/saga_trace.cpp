@@ -205,7 +205,7 @@ runtime::open_span saga_trace::start_call(std::string_view service, std::uint16_
   auto started = tracing_.start_as(derived_context(parent, "call " + std::to_string(branch_number)), parent.span_id,
                                    std::string("call ").append(service));
   describe(*started);
-  started->set_text("peer.service", service);
+  started->set_text("service.peer.name", service);
   return started;
 }
 

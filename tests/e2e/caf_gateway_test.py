@@ -91,6 +91,13 @@ class with_logins_test(GatewayCase):
         self.assertEqual(json.loads(second[1]), receipt | {"repeated": True})
         self.node.audited(wire="caf", outcome="not_yours")
 
+    def test_a_command_with_a_version_continues_the_callers_trace(self) -> None:
+        (erin, cart), trace_id = self.customer("erin"), "4bf92f3577b34da6a3ce929d0e0e4736"
+        subscription = erin.subscribe("cart", cart)
+        erin.values("command", cart, "addItem", MUG, "", "#0", f"00-{trace_id}-00f067aa0ba902b7-01")
+        [[event]], _ = erin.batches(subscription, 1)
+        self.assertEqual(event["traceId"], trace_id)
+
     def test_requests_need_a_credential(self) -> None:
         client = self.connect()
         self.assertEqual(client.error("query", "SearchProducts", "{}"), "login_required")

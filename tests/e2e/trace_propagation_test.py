@@ -1,31 +1,28 @@
 """A traceparent enters and leaves a real node by every protocol. Kafka and AMQP need brokers: see tests/brokers."""
 # covers: protocols/http_client/client_span.cpp
 import base64
+import hmac
 import json
 import subprocess
+import threading
+import time
 import unittest
-from collections.abc import Callable
 from contextlib import closing
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from basp_bytes import error_code
 from bv_node import ROOT, Node, eventually, temporary_folder
 from caf_clients import RawClient, gateway_settings
 from mock_service import MockService, Request, Response
 from mqtt_client import Client
 from remote_handlers import each, selling
 from span_collector import Span, SpanCollector, Trace, new_trace
+from traced_requests import ENTRIES, MUG, MUTATION, add_item_message, by_rest, by_rpc
 from web_socket import WebSocket
-from wires import TIMEOUT_S, told_by_rpc
 
-MUG = {"sku": "MUG-1"}
-MUTATION = 'mutation { cartAddItem(input: {sku: "MUG-1"}) { errors { reason } } }'
-ADD_ITEM_METHOD = "ecommerce.cart.v1.CartService/AddItem"
-ADD_ITEM_FRAME = b"\0\0\0\0\x07\x0a\x05MUG-1"
 EMAIL = "grace.hopper@example.com"
+PROVIDER_SECRET = "sk_test_provider_secret"
 WORKFLOW = """
 saga("subscribe", {
   input = {email = "text"},
@@ -43,93 +40,11 @@ allowed_networks = ["127.0.0.0/8"]
 files = ["workflow.lua"]
 [remote]
 aggregates = ["{contract} {url}/handler"]
+manifests = ["manifest.json {url}/workflows"]
+contracts = ["{types}"]
 [services.partner]
 url = "{url}/partner"
 """
-
-
-# Each of these adds an item to the user's cart, and returns the response's traceparent if the protocol has one.
-
-def by_rest(node: Node, user: str, traceparent: str) -> str | None:
-    return str(node.request("POST", "/api/cart/items", MUG, user, headers={"traceparent": traceparent}).headers["traceparent"])
-
-
-def by_graphql(node: Node, user: str, traceparent: str) -> str | None:
-    return str(node.request("POST", "/api/graphql", {"query": MUTATION}, user, headers={"traceparent": traceparent}).headers["traceparent"])
-
-
-def by_graphql_socket(node: Node, user: str, traceparent: str) -> str | None:
-    with closing(WebSocket(node.port, {"X-User-Id": user}, path="/api/graphql")) as connection:
-        connection.send({"type": "connection_init"})
-        assert connection.next() == {"type": "connection_ack"}
-        connection.ask({"type": "subscribe", "id": "1", "payload": {"query": MUTATION, "extensions": {"traceparent": traceparent}}})
-    return None
-
-
-def by_grpc(node: Node, user: str, traceparent: str) -> str | None:
-    printed = subprocess.run(["curl", "-sSi", "--http2-prior-knowledge", "-H", "Content-Type: application/grpc", "-H", f"X-User-Id: {user}",
-                              "-H", f"traceparent: {traceparent}", "--data-binary", "@-", f"http://127.0.0.1:{node.port}/{ADD_ITEM_METHOD}"],
-                             input=ADD_ITEM_FRAME, capture_output=True, check=True, timeout=TIMEOUT_S).stdout
-    return printed.partition(b"traceparent: ")[2].split()[0].decode()
-
-
-def by_grpc_web(node: Node, user: str, traceparent: str) -> str | None:
-    headers = {"Content-Type": "application/grpc-web", "traceparent": traceparent}
-    return str(node.request("POST", "/" + ADD_ITEM_METHOD, ADD_ITEM_FRAME, user, headers=headers).headers["traceparent"])
-
-
-def add_item_message(user: str) -> dict[str, Any]:
-    return {"type": "command", "id": 1, "entity": f"cart/{user}", "command": {"addItem": MUG}}
-
-
-def by_websocket(node: Node, user: str, traceparent: str) -> str | None:
-    with closing(WebSocket(node.port, {"X-User-Id": user})) as connection:
-        return connection.ask(add_item_message(user) | {"traceparent": traceparent}).get("traceparent")
-
-
-def by_rpc(node: Node, user: str, traceparent: str) -> str | None:
-    command = {"kind": "command", "type": "cart", "id": user, "command": "addItem", "body": MUG, "traceparent": traceparent}
-    assert told_by_rpc(node, [command], user=user) == [""]
-    return None
-
-
-def by_caf(node: Node, user: str, traceparent: str) -> str | None:
-    with closing(RawClient(node)) as client:
-        assert error_code(client.request("login", "", user, "")) == ""
-        assert error_code(client.request("command", f"cart/{user}", "addItem", json.dumps(MUG), "", traceparent)) == ""
-    return None
-
-
-def by_mqtt(node: Node, user: str, traceparent: str) -> str | None:
-    with Client(node.mqtt_port) as client:
-        client.connect(user=user)
-        client.subscribe("$bv/responses/#")
-        client.publish(f"$bv/commands/cart/{user}/addItem", json.dumps(MUG), user_properties=[("traceparent", traceparent)])
-        return str(dict(client.receive().properties["user_properties"])["traceparent"])
-
-
-@dataclass
-class Entry:
-    send: Callable[[Node, str, str], str | None]
-    kind: str
-    span_name: str
-    tags: dict[str, str]
-    responds_with_traceparent: bool = True
-
-
-GRPC_TAGS = {"rpc.system": "grpc", "rpc.service": "ecommerce.cart.v1.CartService", "rpc.method": "AddItem", "rpc.grpc.status_code": "0"}
-ENTRIES = {
-    "rest": Entry(by_rest, "SERVER", "POST /api/cart/items",
-                  {"http.request.method": "POST", "http.route": "/api/cart/items", "http.response.status_code": "200"}),
-    "graphql": Entry(by_graphql, "SERVER", "POST /api/graphql", {"graphql.operation.type": "mutation"}),
-    "graphql-ws": Entry(by_graphql_socket, "SERVER", "mutation", {"graphql.operation.type": "mutation"}, False),
-    "grpc": Entry(by_grpc, "SERVER", ADD_ITEM_METHOD, GRPC_TAGS),
-    "grpc-web": Entry(by_grpc_web, "SERVER", ADD_ITEM_METHOD, GRPC_TAGS),
-    "websocket": Entry(by_websocket, "SERVER", "bv.v1/command", {"rpc.system": "websocket"}),
-    "rpc": Entry(by_rpc, "SERVER", "Node/ask", {"rpc.system": "capnp"}, False),
-    "caf": Entry(by_caf, "SERVER", "gateway_actor/command", {"rpc.system": "caf"}, False),
-    "mqtt": Entry(by_mqtt, "CONSUMER", "process $bv/commands/#", {"messaging.system": "mqtt", "messaging.operation.type": "process"}),
-}
 
 
 class TracedCase(unittest.TestCase):
@@ -146,6 +61,7 @@ class TracedCase(unittest.TestCase):
     def start_node(cls, config: str, **settings: str) -> None:
         folder = Path(cls.enterClassContext(temporary_folder()))
         (folder / "workflow.lua").write_text(WORKFLOW)
+        (folder / "manifest.json").write_text('{"sagas": [{"name": "purchase", "input": "Trial"}]}')
         (folder / "node.toml").write_text(cls.collector.table + config)
         cls.node = Node(folder, settings, config=folder / "node.toml")
         cls.addClassCleanup(cls.node.close)
@@ -166,8 +82,15 @@ class TracedCase(unittest.TestCase):
         """The span that the request's header names. It must descend from the trace's first request."""
         span = self.collector.span_of(request.headers["traceparent"])
         self.assertEqual((span["kind"], span["name"], span["tags"]["server.port"]), ("CLIENT", request.method, str(self.mock.server_port)))
+        self.assertEqual(span["tags"]["url.full"], self.mock.url + "/REDACTED")
         self.collector.wait_for_path(span, self.collector.entry_span(trace))
         return span
+
+    def stored_events(self, user: str) -> Any:
+        return self.node.request("GET", f"/api/actors/cart/{user}/events", user=user).json["items"]
+
+    def stored_trace_ids(self, user: str) -> list[str]:
+        return [event["traceId"] for event in self.stored_events(user)]
 
     def assert_not_recorded(self, text: str) -> None:
         self.assertNotIn(text, json.dumps(self.collector.spans()))
@@ -179,11 +102,15 @@ class PropagationTest(TracedCase):
         cls.start_mocks()
         handler = each(selling(1))
         cls.mock.respond = lambda request: Response(*handler(json.loads(request.body)["calls"])) if request.path == "/handler" else Response()
-        cls.start_node(CONFIG.format(url=cls.mock.url, contract=ROOT / "docs/examples/remote/show.capnp"),
-                       BV_MQTT_ENABLED="true", **gateway_settings())
+        cls.start_node(CONFIG.format(url=cls.mock.url, contract=ROOT / "docs/examples/remote/show.capnp",
+                                     types=ROOT / "tests/e2e/remote_project/types.capnp"),
+                       BV_MQTT_ENABLED="true", BV_REMOTE_TIMEOUT_MS="60000", **gateway_settings())
 
-    def stored_trace_ids(self, user: str) -> list[str]:
-        return [event["traceId"] for event in self.node.request("GET", f"/api/actors/cart/{user}/events", user=user).json["items"]]
+    def handler_call(self, trace: Trace) -> Any:
+        def calls() -> list[Any]:
+            batches = [request.body for request in list(self.mock.requests) if request.path in ("/handler", "/workflows")]
+            return [call for batch in batches for call in json.loads(batch)["calls"] if trace.id in json.dumps(call)]
+        return eventually("the handler is called in the trace", calls)[0]
 
     def test_every_protocol_continues_the_callers_trace(self) -> None:
         for name, entry in ENTRIES.items():
@@ -197,6 +124,7 @@ class PropagationTest(TracedCase):
                 self.assertEqual(returned, f"00-{trace.id}-{span['id']}-01" if entry.responds_with_traceparent else None)
                 self.assertEqual(self.stored_trace_ids(user), [trace.id])
                 command = self.collector.wait_for("the command", trace.id, lambda candidate: "bv.command" in candidate["tags"])
+                self.assertEqual((command["tags"]["enduser.id"], command["tags"]["bv.entity.id"]), (user, user))
                 self.collector.wait_for_path(command, span)
 
     def test_every_protocol_passes_on_an_unsampled_trace_and_records_nothing(self) -> None:
@@ -216,6 +144,45 @@ class PropagationTest(TracedCase):
                 entry.send(self.node, f"malformed-{name}", f"00-{'0' * 32}-00f067aa0ba902b7-01")
                 [trace_id] = self.stored_trace_ids(f"malformed-{name}")
                 self.assertEqual(self.collector.wait_for("the root", trace_id, lambda span: "parentId" not in span)["name"], entry.span_name)
+
+    def test_a_trace_id_without_a_span_id_is_kept_and_its_request_is_the_root(self) -> None:
+        trace = Trace(new_trace().id, "0" * 16, "01")
+        by_rest(self.node, "rootless", trace.header)
+        self.assertEqual(self.collector.wait_for("the root", trace.id, lambda span: "parentId" not in span)["name"], "POST /api/cart/items")
+
+    def test_caf_reads_and_queries_continue_the_callers_trace(self) -> None:
+        with closing(RawClient(self.node)) as client:
+            client.request("login", "", "reader", "")
+            for request in (("read", "cart/reader"), ("query", "SearchProducts", "{}")):
+                trace = new_trace()
+                client.request(*request, trace.header)
+                span = self.collector.entry_span(trace)
+                self.assertEqual((span["name"], span["tags"]["enduser.id"]), (f"gateway_actor/{request[0]}", "reader"))
+
+    def test_twin_patches_and_telemetry_continue_the_callers_trace(self) -> None:
+        self.assertTrue(self.node.request("PUT", "/api/bv/devices/pump", {}, "boss").ok)
+        with Client(self.node.mqtt_port) as device:
+            device.connect(user="boss")
+            for topic, pattern in (("devices/pump/telemetry", "telemetry"), ("devices/pump/twin/reported", "devices/+/twin/+")):
+                trace = new_trace()
+                self.assertLess(device.publish(topic, '{"flow": 5}', user_properties=[("traceparent", trace.header)]).code, 0x80)
+                span = self.collector.entry_span(trace)
+                self.assertEqual((span["kind"], span["name"]), ("CONSUMER", f"process {pattern}"))
+        self.collector.wait_for_path(self.collector.wait_for("the command", trace.id, lambda found: "bv.command" in found["tags"]), span)
+
+    def test_a_request_whose_client_has_gone_is_a_failed_span(self) -> None:
+        respond, released, trace = self.mock.respond, threading.Event(), new_trace()
+        self.addCleanup(setattr, self.mock, "respond", respond)
+        self.addCleanup(released.set)
+        self.mock.respond = lambda request: respond(request) if released.wait() else None
+        # The node notices a closed connection at once only with HTTP/2.
+        with subprocess.Popen(["curl", "-s", "--http2-prior-knowledge", "--json", '{"order": "o-1"}', "-H", "X-User-Id: ada",
+                               "-H", f"traceparent: {trace.header}", f"http://127.0.0.1:{self.node.port}/api/shows/s2/sales"]) as client:
+            self.handler_call(trace)
+            client.kill()
+        eventually("only this request has a connection", lambda: b"\nbv_http_connections_open 1\n" in self.node.request("GET", "/metrics").body)
+        released.set()
+        self.assertEqual(self.collector.entry_span(trace)["tags"]["error"], "response_not_sent")
 
     def test_websocket_messages_share_a_trace_only_if_the_handshake_has_one(self) -> None:
         trace = new_trace()
@@ -267,11 +234,54 @@ class PropagationTest(TracedCase):
     def test_a_remote_handler_gets_the_trace_in_its_call(self) -> None:
         trace = new_trace()
         self.post("/api/shows/s1/sales", {"order": "o-1"}, "ada", trace)
-        calls = [call for request in self.mock.requests if request.path == "/handler" for call in json.loads(request.body)["calls"]]
-        [decision] = [call for call in calls if call["op"] == "decide"]
-        span = self.collector.span_of(decision["context"]["traceparent"])
+        span = self.collector.span_of(self.handler_call(trace)["context"]["traceparent"])
         self.assertEqual((span["kind"], span["name"]), ("CLIENT", "show/decide"))
         self.collector.wait_for_path(span, self.collector.entry_span(trace))
+
+    def test_a_remote_workflow_gets_the_trace_of_its_start(self) -> None:
+        trace = new_trace()
+        self.post("/api/bv/sagas/purchase-1/start", {"definition": "purchase", "input": "{}"}, "boss", trace)
+        self.collector.wait_for_path(self.collector.span_of(self.handler_call(trace)["traceparent"]), self.collector.entry_span(trace))
+
+
+class WithoutTracingTest(TracedCase):
+    """What clients of a node without `[tracing]` rely on."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.node = Node(Path(cls.enterClassContext(temporary_folder())), {"BV_MQTT_ENABLED": "true"})
+        cls.addClassCleanup(cls.node.close)
+        cls.node.start()
+
+    def test_the_commands_of_a_websocket_are_in_the_trace_that_its_correlation_id_names(self) -> None:
+        with closing(WebSocket(self.node.port, {"X-User-Id": "plain"})) as connection:
+            for _ in range(2):
+                connection.ask(add_item_message("plain"))
+        with closing(WebSocket(self.node.port, {"X-User-Id": "graphql"}, path="/api/graphql")) as connection:
+            connection.send({"type": "connection_init"})
+            connection.next()
+            for number in "12":
+                connection.ask({"type": "subscribe", "id": number, "payload": {"query": MUTATION}})
+        for user in ("plain", "graphql"):
+            correlation_id = self.stored_events(user)[0]["correlationId"]
+            self.assertEqual(self.stored_trace_ids(user), [correlation_id] * 2)
+
+    def test_a_trace_id_is_kept_although_the_span_id_is_invalid(self) -> None:
+        for number, span_id in enumerate(("0" * 16, "00F067AA0BA902B7")):
+            for send in (by_rest, by_rpc):
+                user, trace = f"{send.__name__}-{number}", Trace(new_trace().id, span_id, "01")
+                send(self.node, user, trace.header)
+                self.assertEqual(self.stored_trace_ids(user), [trace.id])
+
+    def test_an_rpc_command_is_stored_with_its_own_traceparent_and_no_correlation_id(self) -> None:
+        trace = new_trace()
+        with Client(self.node.mqtt_port) as subscriber:
+            subscriber.connect(user="exact")
+            subscriber.subscribe("$bv/events/cart/exact/#")
+            by_rpc(self.node, "exact", trace.header)
+            event = subscriber.receive()
+        self.assertEqual(json.loads(event.text)["correlationId"], "")
+        self.assertEqual(dict(event.properties["user_properties"])["traceparent"], trace.header)
 
 
 class PaymentProviderTest(TracedCase):
@@ -285,16 +295,27 @@ class PaymentProviderTest(TracedCase):
             with self.subTest(name):
                 self.start_mocks()
                 self.mock.respond = lambda request: Response(503)
-                self.start_node(table.format(url=self.mock.url), SECRET="sk_test_provider_secret")
+                self.start_node(table.format(url=self.mock.url), SECRET=PROVIDER_SECRET)
                 trace = new_trace()
                 self.post("/api/cart/items", MUG, "ada", new_trace())
                 self.post("/api/orders", {"orderId": "o-1", "email": EMAIL, "payWith": {"token": "pm_card_visa"}}, "ada", trace)
                 span = self.collector.span_of(self.outgoing_request("/", trace).headers["traceparent"])
                 self.assertEqual((span["kind"], span["tags"]["http.response.status_code"], span["tags"]["error"]), ("CLIENT", "503", "503"))
                 # The saga is still retrying, so the spans above the call have not ended.
-                self.assertEqual(self.collector.span_of(f"00-{trace.id}-{span['parentId']}-01")["tags"]["peer.service"], "payment-processor")
+                self.assertEqual(self.collector.span_of(f"00-{trace.id}-{span['parentId']}-01")["tags"]["service.peer.name"], "payment-processor")
                 for text in ("hopper", "pm_card_visa", "provider_secret"):
                     self.assert_not_recorded(text)
+                if name == "stripe":
+                    self.check_stripe_webhook()
+
+    def check_stripe_webhook(self) -> None:
+        metadata = {"bv_payment": "", "bv_shop": "shop", "bv_tenant": "default", "bv_purpose": "order", "bv_id": "o-1"}
+        body = json.dumps({"type": "checkout.session.completed", "data": {"object": {"id": "cs_1", "metadata": metadata}}}).encode()
+        trace, now = new_trace(), int(time.time())
+        signature = hmac.new(PROVIDER_SECRET.encode(), f"{now}.".encode() + body, "sha256").hexdigest()
+        self.node.request("POST", "/webhooks/stripe", body, headers={"Stripe-Signature": f"t={now},v1={signature}", "traceparent": trace.header})
+        command = self.collector.wait_for("the signal", trace.id, lambda span: span["name"] == "saga receive")
+        self.collector.wait_for_path(command, self.collector.entry_span(trace))
 
 
 if __name__ == "__main__":

@@ -22,7 +22,7 @@ class WebSocket:
         assert b" 101 " in status, status
         while self.incoming.readline().strip():
             pass
-        self.welcome = self.next() if headers else {}
+        self.welcome = self.next() if headers and path == "/api/ws" else {}
 
     def send(self, message: Message) -> None:
         text = json.dumps(message).encode()

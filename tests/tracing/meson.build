@@ -10,3 +10,5 @@ test('tracing checkout', python, args: files('checkout_trace_test.py'), suite: '
   depends: [bv, otlp_modules], timeout: 600)
 test('tracing exemplars', python, args: files('exemplars_test.py'), suite: 'observability', env: tracing_environment,
   depends: bv, timeout: 300)
+test('tracing failover', python, args: files('failover_trace_test.py'), suite: 'observability', depends: [bv, contract_elements],
+  env: tracing_environment + {'BV_CONTRACT_ELEMENTS': contract_elements.full_path()}, timeout: 600)

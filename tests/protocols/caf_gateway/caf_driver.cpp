@@ -81,6 +81,7 @@ int main(int argc, char** argv) try {
                                 : caf::io::remote_actor<gateway_actor>(system, "127.0.0.1", port);
   print(gateway ? caf::message{} : caf::make_message(gateway.error()));
   if (!gateway) return 0;
+  if (argc == 2 && !caf::io::remote_actor<traced_gateway_actor>(system, "127.0.0.1", port)) return 1;
   const auto client = system.spawn(requester, caf::actor_cast<caf::actor>(*gateway));
   for (std::string text; std::getline(std::cin, text);) {
     words line;

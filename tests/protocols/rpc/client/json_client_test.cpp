@@ -28,6 +28,19 @@ TEST_CASE("JSON client: a command, its state, its event, a query") {
   CHECK(node.cluster()->starts_with("{"));
 }
 
+TEST_CASE("JSON client: a command's event is in the trace that its sender names") {
+  served_coupons world;
+  const auto client = json_client::connect(address_of(*world.served), {.principal = "ann"});
+  REQUIRE(client.has_value());
+  std::promise<json_event> received;
+  const auto following = (*client)->follow({"coupon"}, {}, [&](const json_event& event) { received.set_value(event); });
+  const std::string trace_id = "4bf92f3577b34da6a3ce929d0e0e4736";
+  REQUIRE((*client)
+              ->send("coupon/c1", "issue", R"({"percent":10})", {}, "00-" + trace_id + "-00f067aa0ba902b7-01")
+              .has_value());
+  CHECK(received.get_future().get().envelope.find(R"("traceId":")" + trace_id) != std::string::npos);
+}
+
 TEST_CASE("JSON client: what is not there is named, with what was meant") {
   served_coupons world;
   const auto client = json_client::connect(address_of(*world.served));

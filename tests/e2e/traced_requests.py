@@ -1,0 +1,105 @@
+"""A command with a traceparent on every protocol that needs no broker, and the span that it must have."""
+import json
+import subprocess
+from collections.abc import Callable
+from contextlib import closing
+from dataclasses import dataclass
+from typing import Any
+
+from basp_bytes import error_code
+from bv_node import Node
+from caf_clients import RawClient
+from mqtt_client import Client
+from web_socket import WebSocket
+from wires import TIMEOUT_S, told_by_rpc
+
+MUG = {"sku": "MUG-1"}
+MUTATION = 'mutation { cartAddItem(input: {sku: "MUG-1"}) { errors { reason } } }'
+ADD_ITEM_METHOD = "ecommerce.cart.v1.CartService/AddItem"
+ADD_ITEM_FRAME = b"\0\0\0\0\x07\x0a\x05MUG-1"
+
+
+# Each of these adds an item to the user's cart, and returns the response's traceparent if the protocol has one.
+
+def by_rest(node: Node, user: str, traceparent: str) -> str | None:
+    return str(node.request("POST", "/api/cart/items", MUG, user, headers={"traceparent": traceparent}).headers["traceparent"])
+
+
+def by_graphql(node: Node, user: str, traceparent: str) -> str | None:
+    return str(node.request("POST", "/api/graphql", {"query": MUTATION}, user, headers={"traceparent": traceparent}).headers["traceparent"])
+
+
+def by_graphql_socket(node: Node, user: str, traceparent: str) -> str | None:
+    with closing(WebSocket(node.port, {"X-User-Id": user}, path="/api/graphql")) as connection:
+        connection.send({"type": "connection_init"})
+        assert connection.next() == {"type": "connection_ack"}
+        connection.ask({"type": "subscribe", "id": "1", "payload": {"query": MUTATION, "extensions": {"traceparent": traceparent}}})
+    return None
+
+
+def by_grpc(node: Node, user: str, traceparent: str) -> str | None:
+    printed = subprocess.run(["curl", "-sSi", "--http2-prior-knowledge", "-H", "Content-Type: application/grpc", "-H", f"X-User-Id: {user}",
+                              "-H", f"traceparent: {traceparent}", "--data-binary", "@-", f"http://127.0.0.1:{node.port}/{ADD_ITEM_METHOD}"],
+                             input=ADD_ITEM_FRAME, capture_output=True, check=True, timeout=TIMEOUT_S).stdout
+    return printed.partition(b"traceparent: ")[2].split()[0].decode()
+
+
+def by_grpc_web(node: Node, user: str, traceparent: str) -> str | None:
+    headers = {"Content-Type": "application/grpc-web", "traceparent": traceparent}
+    return str(node.request("POST", "/" + ADD_ITEM_METHOD, ADD_ITEM_FRAME, user, headers=headers).headers["traceparent"])
+
+
+def add_item_message(user: str) -> dict[str, Any]:
+    return {"type": "command", "id": 1, "entity": f"cart/{user}", "command": {"addItem": MUG}}
+
+
+def by_websocket(node: Node, user: str, traceparent: str) -> str | None:
+    with closing(WebSocket(node.port, {"X-User-Id": user})) as connection:
+        return connection.ask(add_item_message(user) | {"traceparent": traceparent}).get("traceparent")
+
+
+def by_rpc(node: Node, user: str, traceparent: str) -> str | None:
+    command = {"kind": "command", "type": "cart", "id": user, "command": "addItem", "body": MUG, "traceparent": traceparent}
+    assert told_by_rpc(node, [command], user=user) == [""]
+    return None
+
+
+def by_caf(node: Node, user: str, traceparent: str) -> str | None:
+    with closing(RawClient(node)) as client:
+        assert error_code(client.request("login", "", user, "")) == ""
+        assert error_code(client.request("command", f"cart/{user}", "addItem", json.dumps(MUG), "", traceparent)) == ""
+    return None
+
+
+def by_mqtt(node: Node, user: str, traceparent: str) -> str | None:
+    with Client(node.mqtt_port) as client:
+        client.connect(user=user)
+        client.subscribe("$bv/responses/#")
+        client.publish(f"$bv/commands/cart/{user}/addItem", json.dumps(MUG), user_properties=[("traceparent", traceparent)])
+        return str(dict(client.receive().properties["user_properties"])["traceparent"])
+
+
+@dataclass
+class Entry:
+    send: Callable[[Node, str, str], str | None]
+    kind: str
+    span_name: str
+    tags: dict[str, str]
+    responds_with_traceparent: bool = True
+
+
+GRPC_TAGS = {"rpc.system.name": "grpc", "rpc.method": ADD_ITEM_METHOD, "rpc.status_code": "OK"}
+ENTRIES = {
+    "rest": Entry(by_rest, "SERVER", "POST /api/cart/items",
+                  {"http.request.method": "POST", "http.route": "/api/cart/items", "url.path": "/api/cart/items", "url.scheme": "http",
+                   "http.response.status_code": "200"}),
+    "graphql": Entry(by_graphql, "SERVER", "POST /api/graphql", {"graphql.operation.type": "mutation"}),
+    "graphql-ws": Entry(by_graphql_socket, "SERVER", "mutation", {"graphql.operation.type": "mutation"}, False),
+    "grpc": Entry(by_grpc, "SERVER", ADD_ITEM_METHOD, GRPC_TAGS),
+    "grpc-web": Entry(by_grpc_web, "SERVER", ADD_ITEM_METHOD, GRPC_TAGS),
+    "websocket": Entry(by_websocket, "SERVER", "bv.v1/command", {"rpc.system.name": "websocket"}),
+    "rpc": Entry(by_rpc, "SERVER", "Node/ask", {"rpc.system.name": "capnp"}, False),
+    "caf": Entry(by_caf, "SERVER", "gateway_actor/command", {"rpc.system.name": "caf"}, False),
+    "mqtt": Entry(by_mqtt, "CONSUMER", "process $bv/commands/#",
+                  {"messaging.system": "mqtt", "messaging.operation.type": "process", "messaging.destination.template": "$bv/commands/#"}),
+}

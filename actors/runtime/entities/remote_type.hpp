@@ -11,8 +11,6 @@
 
 namespace bv::runtime {
 
-class tracer;
-
 /// What a handler has made of a question, already held against the contract.
 struct remote_outcome {
   std::vector<encoded_event> events;  ///< of a decision. If there are none, the rest means nothing
@@ -37,8 +35,7 @@ class remote_type : public aggregate_type {
     std::string principal, command_id;
     std::uint64_t random = 0;
     bool by_operator = false;
-    std::string trace = {};     ///< the traceparent of the command, or empty
-    tracer* tracing = nullptr;  ///< the node's; may be null
+    std::string trace = {};  ///< the traceparent of the command, or empty
   };
   struct evolution {
     entity_key self;

@@ -244,6 +244,21 @@ class PropagationTest(TracedCase):
         self.collector.wait_for_path(self.collector.span_of(self.handler_call(trace)["traceparent"]), self.collector.entry_span(trace))
 
 
+class StopTest(TracedCase):
+    def test_a_node_stops_while_a_traced_decision_waits_for_its_handler(self) -> None:
+        self.start_mocks()
+        released = threading.Event()
+        self.addCleanup(released.set)
+        self.mock.respond = lambda _: None if released.wait() else None
+        contract = ROOT / "docs/examples/remote/show.capnp"
+        self.start_node(f'[remote]\naggregates = ["{contract} {self.mock.url}/handler"]\n', BV_NODE_SAMPLE_DATA="false",
+                        BV_REMOTE_TIMEOUT_MS="3000", BV_HTTP_DRAIN_TIMEOUT_MS="100")
+        with self.node.connect() as connection:
+            connection.http.request("POST", "/api/shows/s1/sales", '{"order": "o-1"}', {"Content-Type": "application/json", "X-User-Id": "ada"})
+            eventually("the handler is called", lambda: any(b"decide" in request.body for request in list(self.mock.requests)))
+            self.assertEqual(self.node.stop(), 0, self.node.log[-2000:])
+
+
 class WithoutTracingTest(TracedCase):
     """What clients of a node without `[tracing]` rely on."""
 

@@ -92,8 +92,10 @@ config::problems check_backup_table(const config::values& all) {
   require(has_vault || !chosen.session_token.starts_with("vault:"), "session_token", "the config has no [vault]");
   if (chosen.schedule.empty()) return problems;
   require(!chosen.url.bucket_name.empty(), "schedule", "it needs url");
-  if (const auto rule = sagas::schedule::time_rule::parse(chosen.schedule, chosen.zone); !rule)
-    require(false, rule.error().code == "schedule_zone_unknown" ? "zone" : "schedule", rule.error().message);
+  if (const auto rule = sagas::schedule::time_rule::parse(chosen.schedule, chosen.zone); !rule) {
+    const bool is_zone_wrong = rule.error().code == "schedule_zone_unknown";
+    require(false, is_zone_wrong ? "zone" : "schedule", rule.error().message);
+  }
   return problems;
 }
 

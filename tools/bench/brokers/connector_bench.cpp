@@ -53,6 +53,14 @@ class delivery_meter {
     return rate;
   }
 
+  /// Reading takes messages out of a queue, so the count starts again.
+  result<void> read_sample() {
+    BV_TRY(check_count());
+    BV_TRY(broker_.read_sample());
+    BV_ASSIGN(expected_, broker_.message_count());
+    return {};
+  }
+
   result<void> check_count() {
     BV_ASSIGN(const auto received, broker_.message_count());
     if (received == expected_) return {};
@@ -88,7 +96,7 @@ result<bench_result> run_connector_bench(const bench_options& options, const std
 
   // The first delivery is not measured: it would pay for all the memory that the broker allocates.
   BV_TRY(meter.rate_of([&] { return control_connector(*world, protocol, "resume"); }));
-  BV_TRY(broker.read_sample());
+  BV_TRY(meter.read_sample());
 
   const auto replay = [&] { return control_connector(*world, protocol, "replay", R"({"fromBeginning":true})"); };
   std::vector<round_rates> rounds(round_count);

@@ -30,6 +30,15 @@ http_client::options collector_options_of(const settings& chosen) {
           .needs_body = false};
 }
 
+/// A login proxy or another server on that port responds with 200 too.
+result<http_client::answer> reject_web_page(http_client::answer response) {
+  const auto start = response.body.find_first_not_of(" \t\r\n");
+  const auto text = std::string_view(response.body).substr(std::min(start, response.body.size()));
+  if (response.status / 100 != 2 || (!text.starts_with("<!") && !text.starts_with("<html"))) return response;
+  return failure(error_kind::invalid, "bad_answer",
+                 "the response is a web page; check the endpoint and its credentials");
+}
+
 bool is_retryable_export(const result<http_client::answer>& response) {
   if (!response) return response.error().kind != error_kind::invalid;
   return response->status == 429 || (response->status >= 502 && response->status <= 504);
@@ -104,7 +113,7 @@ void exporter::deliver(collector& target, batch spans) {
   auto body = target.format == "otlp" ? encode_otlp(resource_, spans) : encode_zipkin(resource_, spans);
   if (settings_.uses_gzip) body = http::gzip(body);
   for (std::uint32_t attempt = 1; !is_past_stop_deadline(); ++attempt) {
-    const auto response = post(target, body);
+    const auto response = post(target, body).and_then(reject_web_page);
     if (response && response->status / 100 == 2) return record_success(target, spans.size(), response->body);
     target.failing.set(1);
     const auto reason = response ? "the collector responded with status " + std::to_string(response->status)
@@ -126,8 +135,9 @@ result<http_client::answer> exporter::post(const collector& target, const std::s
                                .media_type = target.format == "otlp" ? "application/x-protobuf" : "application/json"};
   if (!target.headers.empty()) {
     BV_ASSIGN(const auto text, secrets_.read(target.headers));
-    BV_ASSIGN(const auto headers, parse_headers(text));
-    request.headers.assign(headers.begin(), headers.end());
+    const auto headers = parse_headers(text);
+    if (!headers) return config::refused("the headers in " + target.headers + ": " + headers.error().message);
+    request.headers.assign(headers->begin(), headers->end());
   }
   if (settings_.uses_gzip) request.headers.emplace_back("Content-Encoding", "gzip");
   client_.send(target.url.server, std::move(request), [this](result<http_client::answer> response) {

@@ -78,10 +78,13 @@ result<text_map> parse_headers(std::string_view text) {
     return c > ' ' && c < 0x7f && std::string_view("\"(),/:;<=>?@[\\]{}").find(c) == std::string_view::npos;
   };
   const auto is_control = [](unsigned char c) { return c < ' ' || c == 0x7f; };
-  BV_ASSIGN(auto headers, parse_pairs(text));
+  std::string one_line(text);
+  std::ranges::replace_if(
+      one_line, [](char c) { return c == '\r' || c == '\n'; }, ',');
+  BV_ASSIGN(auto headers, parse_pairs(one_line));
   for (const auto& [name, value] : headers) {
     if (!std::ranges::all_of(name, is_name_character) || std::ranges::any_of(value, is_control))
-      return config::refused("a header has a character that HTTP does not allow");
+      return config::refused("a header must be NAME=VALUE, not NAME: VALUE, and have only characters that HTTP allows");
     for (const auto own : reserved)
       if (http::same_token(name, own)) return config::refused("the header " + std::string(own) + " cannot be set");
   }

@@ -52,7 +52,7 @@ text_map resource_of(const settings& chosen, const std::string& node_id, const s
 
 /// Reads `key=value,key=value`, with percent-encoding. Error `config_value`, which does not repeat the text.
 result<text_map> parse_pairs(std::string_view text);
-/// The same, and the pairs must be HTTP headers that the exporter does not set itself.
+/// The same, also with one pair on each line. The pairs must be HTTP headers that the exporter does not set itself.
 result<text_map> parse_headers(std::string_view text);
 
 }  // namespace bv::tracing

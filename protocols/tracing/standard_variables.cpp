@@ -48,8 +48,12 @@ class otel_reader {
 
  private:
   [[nodiscard]] std::optional<otel_variable> find(const std::string& name) const {
-    for (const auto& [key, value] : variables_)
-      if (key == name && !http::trim(value).empty()) return otel_variable{name, std::string(http::trim(value))};
+    for (const auto& [key, value] : variables_) {
+      if (key != name) continue;
+      // An environment file with Windows line ends leaves a carriage return.
+      const auto text = http::trim(std::string_view(value).substr(0, value.find_last_not_of("\r\n") + 1));
+      if (!text.empty()) return otel_variable{name, std::string(text)};
+    }
     return std::nullopt;
   }
 

@@ -69,6 +69,21 @@ class SloRulesTest(unittest.TestCase):
                 self.assertIn(f"{self.targets}{message}", result.stderr)
                 self.assertEqual(self.rules.read_text(), "earlier rules")
 
+    def test_selectors_are_compared_with_the_metrics_of_a_node(self) -> None:
+        metrics = self.targets.with_name("metrics.txt")
+        metrics.write_text('# TYPE bv_ready gauge\nbv_ready 1\nbv_webhook_attempts_total{outcome="delivered"} 3\n'
+                           'bv_webhook_attempts_total{outcome="failed"} 0\n')
+        for old, new, message in (("", "", ""), ('="delivered"', '=~"sent|delivered"', ""),
+                                  ("total: bv_webhook_attempts_total", "total: bv_webhook_attempts", ":6: the node has no metric"),
+                                  ("total: bv_webhook_attempts_total", "total: bv_ready", ":6: bv_ready is a gauge"),
+                                  ("outcome", "come", ":7: bv_webhook_attempts_total has no label come"),
+                                  ('"delivered"', '"sent"', ":7: outcome of bv_webhook_attempts_total has only the values delivered, failed")):
+            with self.subTest(new):
+                self.targets.write_text(TARGETS.replace(old, new))
+                result = generate("--targets", self.targets, "--metrics", metrics)
+                self.assertEqual(result.returncode, 2 if message else 0, result.stderr)
+                self.assertIn(message, result.stderr)
+
     def test_a_missing_file_is_a_usage_error(self) -> None:
         result = generate("--targets", self.targets)
         self.assertEqual((result.returncode, result.stderr), (2, f"{self.targets}: No such file or directory\n"))

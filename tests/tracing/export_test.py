@@ -3,12 +3,13 @@
 import json
 import re
 import ssl
+import subprocess
 import threading
 import unittest
 import uuid
 from pathlib import Path
 
-from bv_node import Node, eventually, long_only, temporary_folder
+from bv_node import Node, binary, eventually, long_only, temporary_folder
 from cluster import admin
 from mock_service import Request, Response
 from ports import free_ports
@@ -116,6 +117,24 @@ class ExportTest(unittest.TestCase):
         self.assertNotEqual(second.body, third.body)
         self.assertEqual(metric(node, "spans_failed_total"), 1)
         self.assertIn("status 503", node.log_line("cannot export spans")["reason"])
+
+    def test_a_web_page_is_no_success_and_invalid_headers_are_named(self) -> None:
+        collector = self.start_collector()
+        collector.respond = lambda _: Response(body=b"\n<!DOCTYPE html><html>Log in</html>")
+        (self.folder / "headers").write_text("Authorization: Basic YQ==\n")
+        node = self.start_node(BV_TRACING_OTLP_ENDPOINT=collector.url, BV_TRACING_ZIPKIN_ENDPOINT=collector.url,
+                               BV_TRACING_ZIPKIN_HEADERS=f"file:{self.folder}/headers")
+        self.send_command(node)
+        eventually("both failures are logged", lambda: node.log.count("cannot export spans") == 2)
+        self.assertIn("the response is a web page", node.log)
+        self.assertIn(f"the headers in file:{self.folder}/headers: a header must be NAME=VALUE", node.log)
+        self.assertEqual(metric(node, "spans_exported_total"), 0)
+
+    def test_a_config_check_warns_of_ignored_variables(self) -> None:
+        result = subprocess.run([binary(), "node", "--check"], capture_output=True, text=True, timeout=60, cwd=self.folder,
+                                env=Node(self.folder).environment() | {"OTEL_TRACES_SAMPLER": "sometimes"})
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertIn("warning: ignoring OTEL_TRACES_SAMPLER: it must be", result.stderr)
 
     def test_an_absent_collector_costs_a_bounded_queue_and_gets_the_queue_when_it_starts(self) -> None:
         [port] = free_ports(1)

@@ -152,7 +152,7 @@ void outgoing_connector::poll_sink(timestamp now) {
   auto status = sink_->poll(outcomes_);
   for (const auto& [sent, result, reason] : outcomes_) {
     ++(result == verdict::delivered ? figures_.delivered : figures_.failed);
-    const auto& event = spans_.finish(*sent, result);
+    const auto& event = *spans_.finish(sent, result);
     switch (result) {
       case verdict::delivered: worker_->delivered(event); break;
       case verdict::retry: worker_->failed(event, reason, now); break;

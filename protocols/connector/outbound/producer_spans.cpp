@@ -27,14 +27,14 @@ void producer_spans::start(std::span<const message*> batch) {
   }
 }
 
-const message& producer_spans::finish(const message& sent, verdict result) {
-  const auto entry = attempts_.extract(&sent);
+const message* producer_spans::finish(const message* sent, verdict result) {
+  const auto entry = attempts_.extract(sent);
   if (!entry) return sent;
   const auto& ended = *entry.mapped();
   // Not the outcome's reason, which is a broker's text.
   if (result != verdict::delivered) ended.span->fail(result == verdict::retry ? "delivery_failed" : "event_rejected");
   tracer_->finish(ended.span);
-  return *ended.original;
+  return ended.original;
 }
 
 void producer_spans::abandon() {

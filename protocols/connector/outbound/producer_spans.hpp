@@ -21,7 +21,7 @@ class producer_spans {
   /// Replaces each recorded message with a copy whose traceparent names its span.
   void start(std::span<const message*> batch);
   /// Returns the message that start() was given.
-  const message& finish(const message& sent, verdict result);
+  const message* finish(const message* sent, verdict result);
   /// Fails all spans. Call it after the sink has been destroyed.
   void abandon();
 

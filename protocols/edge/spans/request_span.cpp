@@ -21,11 +21,27 @@ std::optional<std::string> repair_traceparent(std::string_view text) {
   return to_traceparent({*trace_id, 1, text.ends_with("00") ? std::uint8_t{0} : sampled_flag});
 }
 
+/// A later version starts with the fields of version 00, and only its sampled flag is known.
+std::optional<std::string> downgrade_traceparent(std::string_view text) {
+  const auto is_lowercase_hex = [](char digit) {
+    return (digit >= '0' && digit <= '9') || (digit >= 'a' && digit <= 'f');
+  };
+  if (text.size() < traceparent_size || text.starts_with("00") || text.starts_with("ff")) return std::nullopt;
+  if (!is_lowercase_hex(text[0]) || !is_lowercase_hex(text[1])) return std::nullopt;
+  if (text.size() > traceparent_size && text[traceparent_size] != '-') return std::nullopt;
+  auto context = parse_traceparent(std::string("00").append(text.substr(2, traceparent_size - 2)));
+  if (!context) return std::nullopt;
+  context->flags &= sampled_flag;
+  return to_traceparent(*context);
+}
+
 }  // namespace
 
 request_span::request_span(runtime::tracer& tracer, std::string_view remote_traceparent, runtime::caller& from,
                            runtime::span_kind kind)
     : tracer_(&tracer) {
+  const auto downgraded = downgrade_traceparent(remote_traceparent);
+  if (downgraded) remote_traceparent = *downgraded;
   const auto repaired = repair_traceparent(remote_traceparent);
   auto started = tracer.start_request(repaired ? *repaired : remote_traceparent, kind);
   span_ = std::move(started.span);

@@ -61,9 +61,8 @@ class span_field_reader {
   template <class Number>
   Number parse(std::string_view digits) {
     Number value = 0;
-    const auto* const end = digits.data() + digits.size();
-    const auto parsed = std::from_chars(digits.data(), end, value);
-    valid_ = valid_ && parsed.ec == std::errc() && parsed.ptr == end;
+    const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), value);
+    valid_ = valid_ && parsed.ec == std::errc() && parsed.ptr == digits.data() + digits.size();
     return value;
   }
 

@@ -33,8 +33,8 @@ TEST_CASE_FIXTURE(producer_fixture, "producer spans: only a recorded message is 
   const std::string header(batch[0]->traceparent);
   CHECK(batch[0]->body == sampled.body);
   CHECK(batch[1] == &unsampled);
-  CHECK(&spans.finish(*batch[1], verdict::delivered) == &unsampled);
-  CHECK(&spans.finish(*batch[0], verdict::delivered) == &sampled);
+  CHECK(spans.finish(batch[1], verdict::delivered) == &unsampled);
+  CHECK(spans.finish(batch[0], verdict::delivered) == &sampled);
 
   const auto recorded = tracer.recent();
   REQUIRE(recorded.size() == 1);
@@ -48,7 +48,7 @@ TEST_CASE_FIXTURE(producer_fixture, "producer spans: only a recorded message is 
 TEST_CASE_FIXTURE(producer_fixture, "producer spans: each failed attempt has a span of its own") {
   std::vector<const message*> first{&sampled}, second{&sampled};
   spans.start(first);
-  spans.finish(*first[0], verdict::retry);
+  spans.finish(first[0], verdict::retry);
   spans.start(second);
   spans.abandon();
   spans.abandon();

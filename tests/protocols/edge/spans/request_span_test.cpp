@@ -38,6 +38,19 @@ TEST_CASE_FIXTURE(span_fixture, "request span: it continues the caller's trace, 
   CHECK(from.correlation == "0af7651916cd43dd8448eb211c80319c");
 }
 
+TEST_CASE_FIXTURE(span_fixture, "request span: a later version of traceparent is read as far as it is known") {
+  const auto continues = [&](std::string_view version, std::string_view rest) {
+    const request_span span(tracer, std::string(version).append(sampled_parent.substr(2)).append(rest), from);
+    return span_id_text(span.get()->parent_id) == "b7ad6b7169203331";
+  };
+  CHECK(continues("01", ""));
+  CHECK(continues("cc", "-more"));
+  CHECK_FALSE(continues("cc", "more"));
+  CHECK_FALSE(continues("00", "-more"));
+  CHECK_FALSE(continues("ff", ""));
+  CHECK_FALSE(continues("0x", ""));
+}
+
 TEST_CASE_FIXTURE(span_fixture, "request span: a rejection is no failure, and its message is not recorded") {
   const request_span span(tracer, "malformed", from, runtime::span_kind::consumer);
   span.describe_message("kafka", "");

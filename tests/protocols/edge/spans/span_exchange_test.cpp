@@ -43,6 +43,7 @@ struct traced_node {
 
 std::vector<std::string> nodes_and_ids(const gathered_spans& found) {
   std::vector<std::string> lines;
+  lines.reserve(found.spans.size());
   for (const auto& span : found.spans) lines.push_back(span.node + span.id.back());
   return lines;
 }

@@ -119,6 +119,14 @@ TEST_CASE("tracing config: an invalid OTEL variable is reported and changes noth
   }
 }
 
+TEST_CASE("tracing config: variables and headers may have Windows line ends") {
+  const auto chosen =
+      tracing_settings_of("", {{"OTEL_EXPORTER_OTLP_ENDPOINT", "http://a.invalid\r"}, {"OTEL_SDK_DISABLED", "true\r"}});
+  CHECK(chosen.otlp.endpoint == "http://a.invalid/v1/traces");
+  CHECK_FALSE(chosen.records());
+  CHECK(parse_headers("a=1\r\nb=2,c=3\r\n").value() == text_map{{"a", "1"}, {"b", "2"}, {"c", "3"}});
+}
+
 TEST_CASE("tracing config: percent-encoded pairs are read back as they were written") {
   constexpr std::string_view alphabet = "ab ,=%+;\t\"";
   runtime::random_source random(43);

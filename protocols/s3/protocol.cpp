@@ -41,6 +41,7 @@ class backup_upload_service final : public edge::service {
 
   result<void> equip(edge::node_behind& node, edge::door_options&) override {
     cluster_ = node.cluster;
+    log_ = &node.events;
     if (is_enabled()) BV_TRY(open_archive(environment_.config, settings_.url));
     return {};
   }
@@ -132,9 +133,17 @@ class backup_upload_service final : public edge::service {
     }
   }
 
+  /// A backup from before the latest restore does not count: it can have events that the restore has removed.
+  result<std::optional<stored_backup>> newest_since_restore(archive& backups) const {
+    BV_ASSIGN(auto newest, backups.newest(clock_.now()));
+    const auto restored_at = timestamp{} + std::chrono::milliseconds{log_->epoch()};
+    if (newest && newest->time < restored_at) newest.reset();
+    return newest;
+  }
+
   void check_bucket(const std::stop_token& stop) {
     auto backups = open_archive(environment_.config, settings_.url, stop);
-    const auto newest = backups.and_then([this](archive& opened) { return opened.newest(clock_.now()); });
+    const auto newest = backups.and_then([this](archive& opened) { return newest_since_restore(opened); });
     if (stop.stop_requested()) return;
     if (!newest) log_failure("cannot check the backups in the bucket", newest.error());
     const std::lock_guard lock(state_mutex_);
@@ -154,7 +163,7 @@ class backup_upload_service final : public edge::service {
 
   /// A failed check is no reason to discard a finished upload.
   result<void> check_still_needed(archive& backups, timestamp started_at) const {
-    const auto newest = backups.newest(clock_.now()).value_or(std::nullopt);
+    const auto newest = newest_since_restore(backups).value_or(std::nullopt);
     if (!newest || !current_schedule().is_covered_by(*newest, started_at)) return {};
     return failure(error_kind::conflict, "cancelled", "another node has made this backup", newest->name);
   }
@@ -243,6 +252,7 @@ class backup_upload_service final : public edge::service {
   const std::string staging_folder_;
   const runtime::system_clock clock_{};
   std::function<runtime::cluster_status()> cluster_;
+  const runtime::event_log* log_ = nullptr;
   std::mutex upload_mutex_;
   mutable std::mutex state_mutex_;  ///< for the members below; never held during I/O
   backup_schedule schedule_;

@@ -1,6 +1,7 @@
 #include "protocols/s3/settings.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <memory>
 
@@ -17,6 +18,8 @@ namespace {
 
 /// Leaves room for the backup's name and a file's name within the 1,024 bytes of a key.
 constexpr std::size_t s3_url_size_max = 700;
+/// Every check of the bucket starts with a list, so a storage that does not respond is reported within two minutes.
+constexpr std::chrono::milliseconds s3_list_timeout_max{20'000};
 /// The largest manifest.
 constexpr std::uint64_t s3_response_size_bytes_min = std::uint64_t{64} << 20;
 
@@ -40,11 +43,18 @@ result<std::string> parse_s3_region(std::string_view text) {
 /// The rule and its zone are checked together.
 result<std::string> unchecked_schedule_text(std::string_view text) { return std::string(text); }
 
+/// A Kubernetes secret that was made with `echo` ends with a line break.
+std::string without_surrounding_space(std::string text) {
+  constexpr const char* space = " \t\r\n";
+  text.erase(text.find_last_not_of(space) + 1);
+  return text.erase(0, text.find_first_not_of(space));
+}
+
 std::string setting_or_variable(const std::string& setting, const variable_reader& variable, const char* name,
                                 const char* other_name) {
   if (!setting.empty()) return setting;
   const auto value = variable(name);
-  return value.empty() ? variable(other_name) : value;
+  return without_surrounding_space(value.empty() ? variable(other_name) : value);
 }
 
 result<std::string> signing_region(const settings& chosen, const variable_reader& variable) {
@@ -52,10 +62,16 @@ result<std::string> signing_region(const settings& chosen, const variable_reader
   return parse_s3_region(region.empty() ? "us-east-1" : region);
 }
 
-/// A Kubernetes secret that was made with `echo` ends with a line break.
-credentials without_trailing_space(credentials keys) {
-  for (auto* text : {&keys.access_key_id, &keys.secret_access_key, &keys.session_token})
-    text->erase(text->find_last_not_of(" \t\r\n") + 1);
+/// The storage would only report a wrong signature.
+result<credentials> checked_credentials(credentials keys) {
+  for (auto* text : {&keys.access_key_id, &keys.secret_access_key, &keys.session_token}) {
+    *text = without_surrounding_space(std::move(*text));
+    const bool is_quoted =
+        text->size() > 1 && text->front() == text->back() && (text->front() == '"' || text->front() == '\'');
+    if (is_quoted || std::ranges::any_of(*text, [](unsigned char c) { return c < ' ' || c > '~'; }))
+      return failure(error_kind::unavailable, "secret_unavailable",
+                     "an S3 credential is in quotes, or has a control character or one that is not ASCII");
+  }
   return keys;
 }
 
@@ -175,6 +191,16 @@ result<http_client::address> server_of(const settings& chosen, const std::string
   return std::move(url.server);
 }
 
+result<void> check_local_credentials(const config::values& config) {
+  const auto& chosen = config.of<settings>();
+  const std::array references{chosen.access_key_id, chosen.secret_access_key, chosen.session_token};
+  const auto is_in_vault = [](const std::string& reference) { return reference.starts_with("vault:"); };
+  if (chosen.url.bucket_name.empty() || std::ranges::any_of(references, is_in_vault)) return {};
+  access::secrets secrets({}, {}, [](const error&) {});
+  BV_TRY(read_s3_credentials(chosen, secrets, process_variable).and_then(checked_credentials));
+  return {};
+}
+
 result<archive> open_archive(const config::values& config, const location& place, const std::stop_token& stop,
                              const variable_reader& variable) {
   const auto& chosen = config.of<settings>();
@@ -193,10 +219,14 @@ result<archive> open_archive(const config::values& config, const location& place
   if (chosen.addressing == addressing_style::path) options.path = "/" + place.bucket_name;
   BV_ASSIGN(options.region, signing_region(chosen, variable));
   options.read_credentials = [chosen, secrets, variable] {
-    return read_s3_credentials(chosen, *secrets, variable).map(without_trailing_space);
+    return read_s3_credentials(chosen, *secrets, variable).and_then(checked_credentials);
   };
-  options.send = [connection, stop](const http_client::request& request) {
-    return connection->ask_unless_stopped(request, stop);
+  options.send = [connection, stop,
+                  list_timeout = std::min(chosen.timeout, s3_list_timeout_max)](const http_client::request& request) {
+    if (request.target.find("list-type=") == std::string::npos) return connection->ask_unless_stopped(request, stop);
+    auto listing = request;
+    listing.within = list_timeout;
+    return connection->ask_unless_stopped(listing, stop);
   };
   options.now = [] { return runtime::system_clock().now(); };
   options.stop = stop;

@@ -54,6 +54,9 @@ std::string process_variable(const char* name);
 result<http_client::address> server_of(const settings& chosen, const std::string& bucket_name,
                                        const variable_reader& variable);
 
+/// Reads the credentials, unless backups are off or they are in Vault. Error `secret_unavailable`.
+result<void> check_local_credentials(const config::values& config);
+
 /// Connects at the first request. Credentials come from the config's secrets or from the AWS_* variables, and from
 /// nowhere else. Errors: those of server_of(); requests fail with `secret_unavailable` if there are no credentials.
 result<archive> open_archive(const config::values& config, const location& place, const std::stop_token& stop = {},

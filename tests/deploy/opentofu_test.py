@@ -104,7 +104,7 @@ class opentofu_test(ControlPlaneCase):
         shutil.copytree(self.deploy, self.root / "bitvelocity/deploy")
         (call,) = re.findall(r"(?s)```hcl\n(.*?)```", (ROOT / "docs/operating/opentofu.md").read_text())
         (self.root / "main.tf").write_text(call.replace('"shop"', f'"{self.namespace.name}"'))
-        (self.root / "provider.tf.json").write_text(json.dumps({**self.provider(), "variable": {"platform": {"type": "any"}}}))
+        (self.root / "provider.tf.json").write_text(json.dumps(self.provider()))
         self.initialize()
         self.tofu("apply", "-auto-approve", "-var-file=bitvelocity/deploy/opentofu/example/eks.tfvars")
         expected = dict(re.findall(r'name: ((?:BV_BACKUP|BV_STRIPE|OTEL)_\w+), value: "(.*)"', (ROOT / "docs/operating/kubernetes.md").read_text()))

@@ -1,11 +1,14 @@
 """Backups of real nodes to a mock S3 server, with rejected credentials, interrupted uploads and damaged objects."""
 # covers: protocols/s3/protocol.cpp
+import os
 import shutil
+import signal
+import subprocess
 import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from bv_node import eventually, long_only
+from bv_node import binary, eventually, long_only
 from metrics_test import metrics_of
 from mock_s3 import ACCESS_KEY_ID, SECRET_ACCESS_KEY, MockS3, rejection
 from s3_cases import COMPLETED, FAILED, TIMEOUT_S, YEARLY, S3Cases, lamp
@@ -22,13 +25,13 @@ class s3_backup_test(S3Cases, unittest.TestCase):
         self.endpoint = self.storage.endpoint
         super().setUp()
 
-    def hang_at(self, file):
-        """The next upload of that file hangs, and then fails temporarily. Returns the events of its start and its end."""
+    def hang_at(self, file, wanted_method="PUT"):
+        """The next transfer of that file hangs, and then fails temporarily. Returns the events of its start and its end."""
         reached, released = threading.Event(), threading.Event()
         self.addCleanup(released.set)
 
         def intercept(method, key):
-            if method != "PUT" or not key.endswith(file) or reached.is_set():
+            if method != wanted_method or not key.endswith(file) or reached.is_set():
                 return None
             reached.set()
             released.wait()
@@ -86,8 +89,40 @@ class s3_backup_test(S3Cases, unittest.TestCase):
         del self.variables["BV_BACKUP_SECRET_ACCESS_KEY"]
         self.variables["AWS_SECRET_ACCESS_KEY"] = "wrong"
         self.assertIn("SignatureDoesNotMatch", self.admin("backups", code=1))
+        self.variables["AWS_SECRET_ACCESS_KEY"] = '"quoted"'
+        self.assertIn("is in quotes", self.admin("backups", code=1))
+        self.variables["AWS_SECRET_ACCESS_KEY"] = f" {SECRET_ACCESS_KEY}\r\n"
+        self.variables["AWS_ENDPOINT_URL"] = self.variables.pop("BV_BACKUP_ENDPOINT") + "\n"
+        self.assertEqual(self.listed(), [])
         del self.variables["AWS_SECRET_ACCESS_KEY"]
         self.assertIn("secret_unavailable", self.admin("backups", code=1))
+        check = subprocess.run([binary(), "node", "--check"], capture_output=True, text=True, env=self.node().environment(), cwd=self.folder)
+        self.assertIn("warning: backups will fail", check.stderr)
+
+    def test_an_interrupted_download_is_deleted_and_a_restored_node_makes_a_backup_at_once(self):
+        node = self.node(BV_NODE_SAMPLE_DATA="false", BV_BACKUP_SCHEDULE=YEARLY).start()
+        [original] = eventually("the first backup", self.listed, TIMEOUT_S)
+        node.stop()
+        shutil.rmtree(node.folder / "data")
+        restore = ["restore", "--from", original, "--data-dir", node.folder / "data"]
+        reached, released = self.hang_at("/log/CURRENT", "GET")
+        with subprocess.Popen([binary(), "admin", *restore], env={**os.environ, **self.variables}) as command:
+            self.assertTrue(reached.wait(TIMEOUT_S))
+            command.terminate()
+        self.assertEqual((command.returncode, list(node.folder.glob("data*"))), (-signal.SIGTERM, []))
+        released.set()
+
+        self.admin(*restore)
+        node.start()
+        eventually("the restored log has a backup", lambda: len(self.listed()) == 2, TIMEOUT_S)
+
+    @long_only
+    def test_a_storage_that_never_responds_is_reported_within_minutes(self):
+        released = threading.Event()
+        self.addCleanup(released.set)
+        self.storage.intercept = lambda method, key: released.wait() and None
+        node = self.node(BV_NODE_SAMPLE_DATA="false").start()
+        eventually("the warning", lambda: "backup_failing" in warnings_of(node), 2 * TIMEOUT_S)
 
     @long_only
     def test_a_node_stops_while_a_requested_upload_hangs(self):

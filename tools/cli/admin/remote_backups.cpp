@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <boost/json.hpp>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -61,6 +63,28 @@ result<std::string> latest_backup_name(remote_archive& remote) {
     std::fprintf(stderr, "warning: %s/%s has more events; compare them with `bv admin backups`\n", remote.url.c_str(),
                  largest->name.c_str());
   return newest->name;
+}
+
+std::atomic<int> download_signal{0};
+
+/// Until `stop` is requested, SIGINT and SIGTERM delete the folder before they end the process.
+void delete_on_signal(const std::stop_token& stop, const std::string& folder) {
+  constexpr std::chrono::milliseconds poll_interval{20};
+  constexpr int attempts_max = 5;  // the download can create a file meanwhile
+  std::vector<int> handled;
+  for (const int number : {SIGINT, SIGTERM}) {
+    if (std::signal(number, [](int received) { download_signal = received; }) == SIG_IGN)
+      std::signal(number, SIG_IGN);
+    else
+      handled.push_back(number);
+  }
+  while (!stop.stop_requested() && download_signal == 0) std::this_thread::sleep_for(poll_interval);
+  for (const int number : handled) std::signal(number, SIG_DFL);
+  if (download_signal == 0) return;
+  std::error_code code;
+  for (int attempt = 0; attempt < attempts_max && std::filesystem::exists(folder, code); ++attempt)
+    std::filesystem::remove_all(folder, code);
+  std::raise(download_signal);
 }
 
 const char* backup_state_name(s3::backup_state state) {
@@ -136,6 +160,7 @@ result<std::string> local_backup::open(const std::string& from, const node_place
                    "the URL must end with /latest, or with a name that `bv admin backups` lists", "--from");
   BV_ASSIGN(auto remote, open_remote_archive(node, url.substr(0, last_slash)));
   BV_TRY(make_download_folder(restore_to));
+  signal_watch_ = std::jthread(delete_on_signal, download_folder_);
   if (name == "latest") {
     BV_ASSIGN(name, latest_backup_name(remote));
   }

@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <thread>
 
 #include "storage/backup/task.hpp"
 #include "storage/rocks/files/folder_lock.hpp"
@@ -11,7 +12,8 @@ namespace bv::tools {
 
 bool is_s3_url(const std::string& location);
 
-/// Gives a backup a local directory. One that is in S3 is downloaded, and the download is deleted with this object.
+/// Gives a backup a local directory. One that is in S3 is downloaded, and the download is deleted with this object,
+/// or when SIGINT or SIGTERM ends the process.
 class local_backup {
  public:
   local_backup() = default;
@@ -29,6 +31,7 @@ class local_backup {
 
   std::string download_folder_;
   std::optional<storage::folder_lock> lock_;
+  std::jthread signal_watch_;
 };
 
 struct list_backups_options {

@@ -11,6 +11,7 @@
 
 #include "base/version.hpp"
 #include "protocols/http/settings.hpp"
+#include "protocols/s3/settings.hpp"
 #include "protocols/tracing/settings.hpp"
 #include "sagas/engine/engine.hpp"
 #include "tools/cli/bv/service/service_report.hpp"
@@ -195,6 +196,8 @@ int run_node_command(const node_command_options& options) {
     };
     for (const auto& [name, reason] : config->of<tracing::settings>().ignored_variables)
       std::fprintf(stderr, "warning: ignoring %s: %s\n", name.c_str(), reason.c_str());
+    if (const auto credentials = s3::check_local_credentials(config->others); !credentials)
+      std::fprintf(stderr, "warning: backups will fail: %s\n", describe(credentials.error()).c_str());
     const auto whole = with_loaded_domains(options.runs, *config, print_warning);
     const auto problems = whole ? check_connectors(*config, *whole, print_warning) : config_problems{whole.error()};
     if (!problems.empty()) {

@@ -99,22 +99,15 @@ class s3_backup_test(S3Cases, unittest.TestCase):
         check = subprocess.run([binary(), "node", "--check"], capture_output=True, text=True, env=self.node().environment(), cwd=self.folder)
         self.assertIn("warning: backups will fail", check.stderr)
 
-    def test_an_interrupted_download_is_deleted_and_a_restored_node_makes_a_backup_at_once(self):
-        node = self.node(BV_NODE_SAMPLE_DATA="false", BV_BACKUP_SCHEDULE=YEARLY).start()
-        [original] = eventually("the first backup", self.listed, TIMEOUT_S)
-        node.stop()
-        shutil.rmtree(node.folder / "data")
-        restore = ["restore", "--from", original, "--data-dir", node.folder / "data"]
-        reached, released = self.hang_at("/log/CURRENT", "GET")
+    @long_only
+    def test_an_interrupted_download_is_deleted(self):
+        backup = self.upload(self.node(BV_NODE_SAMPLE_DATA="false").start())
+        restore = ["restore", "--from", backup["folder"], "--data-dir", self.folder / "restored"]
+        reached, _ = self.hang_at("/log/CURRENT", "GET")
         with subprocess.Popen([binary(), "admin", *restore], env={**os.environ, **self.variables}) as command:
             self.assertTrue(reached.wait(TIMEOUT_S))
             command.terminate()
-        self.assertEqual((command.returncode, list(node.folder.glob("data*"))), (-signal.SIGTERM, []))
-        released.set()
-
-        self.admin(*restore)
-        node.start()
-        eventually("the restored log has a backup", lambda: len(self.listed()) == 2, TIMEOUT_S)
+        self.assertEqual((command.returncode, list(self.folder.glob("restored*"))), (-signal.SIGTERM, []))
 
     @long_only
     def test_a_storage_that_never_responds_is_reported_within_minutes(self):

@@ -96,6 +96,11 @@ class S3Cases:
         self.assertIn("data_dir_not_empty", self.admin("restore", "--from", latest["folder"], "--data-dir", data, code=1))
 
         node.kill()
+        node.start()
+        eventually("the node finds its last backup", lambda: metrics_of(node)["bv_backup_last_size_bytes"] == latest["size_bytes"])
+        self.assertEqual(metrics_of(node)[COMPLETED], 0)
+
+        node.kill()
         shutil.rmtree(data)
         # As in the Helm chart: no config file, a variable that is invalid without it, and a secret that ends with a line break.
         self.variables.update(BV_SERVICES_ERP_URL="https://erp.invalid", AWS_SECRET_ACCESS_KEY=SECRET_ACCESS_KEY + "\n")
@@ -104,8 +109,7 @@ class S3Cases:
         self.assertEqual([*node.folder.glob("data.*"), *(self.folder / "tmp").glob("bv-download-*")], [])
         node.start()
         self.assertEqual(self.cart(node), cart)
-        eventually("the node finds its last backup", lambda: metrics_of(node)["bv_backup_last_size_bytes"] == latest["size_bytes"])
-        self.assertEqual(metrics_of(node)[COMPLETED], 0)
+        eventually("the restored log is backed up at once", lambda: metrics_of(node)[COMPLETED] == 1, TIMEOUT_S)
 
     @long_only
     def test_a_file_of_several_parts_is_restored(self):

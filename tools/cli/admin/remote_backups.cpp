@@ -1,5 +1,7 @@
 #include "tools/cli/admin/remote_backups.hpp"
 
+#include <semaphore.h>
+
 #include <algorithm>
 #include <array>
 #include <atomic>
@@ -66,19 +68,26 @@ result<std::string> latest_backup_name(remote_archive& remote) {
 }
 
 std::atomic<int> download_signal{0};
+sem_t download_wake;  // sem_post() is safe in a signal handler
+
+void on_download_signal(int number) {
+  download_signal = number;
+  ::sem_post(&download_wake);
+}
 
 /// Until `stop` is requested, SIGINT and SIGTERM delete the folder before they end the process.
 void delete_on_signal(const std::stop_token& stop, const std::string& folder) {
-  constexpr std::chrono::milliseconds poll_interval{20};
   constexpr int attempts_max = 5;  // the download can create a file meanwhile
+  ::sem_init(&download_wake, 0, 0);
+  const std::stop_callback on_stop(stop, [] { ::sem_post(&download_wake); });
   std::vector<int> handled;
   for (const int number : {SIGINT, SIGTERM}) {
-    if (std::signal(number, [](int received) { download_signal = received; }) == SIG_IGN)
+    if (std::signal(number, on_download_signal) == SIG_IGN)
       std::signal(number, SIG_IGN);
     else
       handled.push_back(number);
   }
-  while (!stop.stop_requested() && download_signal == 0) std::this_thread::sleep_for(poll_interval);
+  while (!stop.stop_requested() && download_signal == 0) ::sem_wait(&download_wake);
   for (const int number : handled) std::signal(number, SIG_DFL);
   if (download_signal == 0) return;
   std::error_code code;

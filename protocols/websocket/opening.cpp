@@ -56,8 +56,8 @@ void open(const http::call& call, const edge::credentials& callers, const settin
                        accepted = shaken->accepted, agreed = shaken->agreed](const std::optional<edge::caller>& who) {
     auto answer = accepted;
     answer.goes_on_as =
-        as_websocket(how, agreed, [make, he = visitor{who, traced_by, to.address()}](std::shared_ptr<outlet> out) {
-          return make(std::move(out), he);
+        as_websocket(how, agreed, [make, client = visitor{who, traced_by, to.address()}](std::shared_ptr<outlet> out) {
+          return make(std::move(out), client);
         });
     to.send(std::move(answer));
   };

@@ -33,6 +33,11 @@ bool story::was_rejected(step_name step) const {
   return found != now_.steps.end() && !found->refused.empty();
 }
 
+std::uint32_t story::failed_attempts(step_name step) const {
+  const auto found = std::ranges::find(now_.steps, step.text, &run::step::name);
+  return found == now_.steps.end() ? 0 : found->failed_attempts;
+}
+
 definitions::definitions(std::vector<definition> all) {
   for (auto& one : all) {
     BV_ASSERT(one.steps.empty() == (one.function != nullptr), "a saga has either steps or a function");

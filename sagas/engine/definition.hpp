@@ -55,6 +55,8 @@ class story {
   /// For the compensation of an earlier step: whether `step` may have begun, and whether a call of it was rejected.
   [[nodiscard]] bool may_have_begun(step_name step) const;
   [[nodiscard]] bool was_rejected(step_name step) const;
+  /// How many attempts of `step` have failed. A redrive and the start of the compensation reset the count.
+  [[nodiscard]] std::uint32_t failed_attempts(step_name step) const;
 
  private:
   std::string_view saga_id_;

@@ -14,6 +14,7 @@ class reader {
   std::string operator()(const sagas::run::started& fact) {
     if (now_.status != sagas::run::status::unstarted) return "is started twice";
     now_.definition = fact.definition;
+    now_.version = fact.version;
     now_.input = fact.input;
     now_.steps = fact.steps;
     now_.is_workflow = fact.steps.empty();

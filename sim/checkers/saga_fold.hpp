@@ -13,6 +13,7 @@ namespace bv::sim {
 /// What the log says of one saga, and what in it can't be: the contract draws which way leads where.
 struct saga_facts {
   std::string definition, input;
+  std::uint32_t version = 0;  ///< of the definition, at the start
   sagas::run::status status = sagas::run::status::unstarted;
   std::vector<std::string> steps;
   std::uint32_t current = 0;  ///< step that is being done, or undone

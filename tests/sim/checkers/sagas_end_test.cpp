@@ -56,6 +56,21 @@ TEST_CASE("sagas end: what an undone sale leaves behind is found") {
   CHECK(says(judge_sagas(h), "inventory/MUG has sold units to it"));
 }
 
+TEST_CASE("sagas end: from version 3 on, a compensated checkout has recorded its payment") {
+  for (const std::uint32_t version : {2U, 3U}) {
+    history h;
+    const auto input = encode(commerce_sagas::purchase{"O1", "ada", {mugs()}, usd(2500)});
+    h.log<run::contract>(
+        "checkout-O1",
+        {run::started{.definition = "checkout", .version = version, .input = input, .steps = {"a"}, .at = h.now()},
+         run::compensation_began{run::cause::failure, {}, 0, {}, h.now()}, run::step_undone{0, h.now()},
+         run::compensated{run::cause::failure, h.now()}});
+    stock(h);
+    const bool reported = says(judge_sagas(h), "payment/O1 was never requested");
+    CHECK(reported == (version == 3));
+  }
+}
+
 TEST_CASE("sagas end: a checkout without a saga is missed") {
   CHECK(says(sale_without("saga", 0).judge_by("sagas_end"), "cart/ada checked out as O1, but has no saga"));
   history h;

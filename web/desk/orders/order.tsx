@@ -31,7 +31,7 @@ const methodWords = { card: "Card", wallet: "Wallet", bankTransfer: "Bank transf
 function PaymentFacts({ order }: { order: Order.State }): JSX.Element {
   const payment = useAnswer((signal) => node.state(`payment/${order.paymentId}`, { signal }), [order.paymentId, order.status, order.refunds.length], true);
   useLive({ entity: `payment/${order.paymentId}` }, 1, payment.again);
-  if (payment.problem?.status === 404) return <p class="muted">No payment was requested.</p>;
+  if (payment.problem?.status === 404) return <p class="muted">{order.total.minor > 0 && order.status !== "cancelled" ? "The payment is in progress." : "No payment was requested."}</p>;
   return (
     <Loaded from={payment}>
       {(known) => (

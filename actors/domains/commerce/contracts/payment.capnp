@@ -7,7 +7,8 @@
 #     ├─ voidAuthorization ──▶ VOIDED
 #     └─ expiresAt ──────────▶ TIMED OUT
 #
-# While it is REQUESTED it may wait for the customer, who reads `redirectUrl` or `transfer`.
+# While it is REQUESTED it may wait for the customer, who reads `redirectUrl` or `transfer`. A payment that does not wait
+# makes all its transitions in one command, `recordOutcome`.
 @0xb1e7c0a1d5f05005;
 
 using Cxx = import "/capnp/c++.capnp";
@@ -155,6 +156,20 @@ struct SettleRefund { refundId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.
 struct CheckRefunds {}
 struct RecordDispute { dispute @0 :Dispute; }
 
+enum Outcome {
+  authorized @0;  # and the capture is delayed
+  captured @1;
+  declined @2;
+  voided @3;
+}
+struct RecordOutcome {
+  request @0 :Request;
+  outcome @1 :Outcome;
+  authorizationCode @2 :Text $Bv.maxLength(100) $Bv.doc("Empty if the payment was not authorized.");
+  reason @3 :Text $Bv.maxLength(200) $Bv.doc("Why it was declined or voided.");
+  cause @4 :Text $Bv.maxLength(200) $Bv.doc("The provider's explanation of a decline.");
+}
+
 const notATransfer :Bv.Rejection = (code = "not_a_transfer", why = "The payment is not a bank transfer.");
 const transferYours :Bv.Rejection = (code = "transfer_yours", why = "Nobody can record the bank transfers of their own order.");
 const transferAmountDiffers :Bv.Rejection = (code = "transfer_amount_differs", why = "The amount is not the one that is due.");
@@ -241,6 +256,9 @@ struct Command {
     recordDispute @20 :RecordDispute $Bv.internal
         $Bv.doc("Records the state of a dispute, and books the change of its loss as a refund without a payout.")
         $Bv.rejects([.paymentUnknown, .paymentTransition, .tooManyRefunds, .tooManyDisputes]);
+    recordOutcome @21 :RecordOutcome $Bv.internal
+        $Bv.doc("Combines request, authorize, and capture, declineWithCause or voidAuthorization. Emits the events that the payment still lacks.")
+        $Bv.rejects([.paymentExists, .paymentTransition, .paymentTimedOut, .amountNotPositive]);
   }
 }
 

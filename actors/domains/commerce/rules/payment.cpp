@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <initializer_list>
+#include <tuple>
 
 #include "actors/common/money.hpp"
 #include "actors/domains/commerce/commerce.hpp"
@@ -103,6 +104,32 @@ decision on(const state& now, const void_authorization& wish, const runtime::con
 decision on(const state& now, const decline_with_cause& answer, const runtime::context& about) {
   if (now.status != status::requested) return on(now, void_authorization{answer.reason}, about);
   return std::vector<event>{declined{answer.reason, about.now, answer.cause}};
+}
+
+/// Each part is decided by its own rule, so the events are those of the separate commands. Only a capture fails on a
+/// rejected request or authorization: the other outcomes are sent where a rejection would undo or park the checkout.
+decision on(const state& current, const record_outcome& cmd, const runtime::context& ctx) {
+  auto next = current;
+  std::vector<event> events;
+  const auto add_events_of = [&](const auto& part) -> result<void> {
+    BV_ASSIGN(auto decided, on(next, part, ctx));
+    for (auto& evt : decided) evolve(next, events.emplace_back(std::move(evt)));
+    return {};
+  };
+  const auto add_authorization = [&] {
+    return cmd.authorization_code.empty() ? result<void>() : add_events_of(authorize{cmd.authorization_code});
+  };
+  if (cmd.outcome == outcome::captured) {
+    BV_TRY(add_events_of(cmd.request));
+    BV_TRY(add_authorization());
+    BV_TRY(add_events_of(capture{}));
+    return events;
+  }
+  if (!add_events_of(cmd.request)) return events;  // it belongs to another order, or is already voided
+  std::ignore = add_authorization();
+  if (cmd.outcome == outcome::declined) BV_TRY(add_events_of(decline_with_cause{cmd.reason, cmd.cause}));
+  if (cmd.outcome == outcome::voided) BV_TRY(add_events_of(void_authorization{cmd.reason}));
+  return events;
 }
 
 /// `Reversal`: `reverse` or `reverse_unpaid`.

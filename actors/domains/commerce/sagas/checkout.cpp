@@ -2,6 +2,9 @@
 // are the customer's. Until the capture is requested, everything is undone if a step is rejected or the deadline
 // passes. From then on nothing expires, and each call is repeated until it gets a response. Only the provider's
 // rejection of the capture still undoes the order. See docs/adr/0029-waiting-payments.md.
+//
+// A payment that does not wait for the customer is recorded once, with its outcome. Until then, the saga's journal has
+// the authorization, and the payment has no timer that could end it. See docs/adr/0047-one-payment-command.md.
 
 #include "actors/domains/commerce/rules/orders/number.hpp"
 #include "actors/domains/commerce/sagas/calls.hpp"
@@ -13,7 +16,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr sagas::step_name authorization{"authorize payment"};
+constexpr sagas::step_name authorization{"authorize payment"}, capturing{"capture payment"};
 
 call place_order(const purchase& of) {
   return to<order::contract>(of.order_id, order::place{of.customer, of.lines, of.total, payment_of(of.order_id),
@@ -23,9 +26,11 @@ call cancel_placed(const purchase& of, const story& so_far) {
   return to<order::contract>(of.order_id, order::cancel{reason_or(so_far.reason(), "checkout_failed")});
 }
 
+payment::request payment_request_for(const purchase& of) {
+  return {of.order_id, of.customer, of.total, means_in(of.particulars)};
+}
 call request_payment(const purchase& of) {
-  return to<payment::contract>(payment_of(of.order_id),
-                               payment::request{of.order_id, of.customer, of.total, means_in(of.particulars)});
+  return to<payment::contract>(payment_of(of.order_id), payment_request_for(of));
 }
 call drop_payment(const purchase& of, const story& so_far) {
   const auto reason = reason_or(so_far.reason(), "checkout_failed");
@@ -69,10 +74,12 @@ call authorize(const purchase& of) {
 }
 call reverse(const purchase& of) { return move_money(processor::operation::reverse, charge_for(of), of.total); }
 
-call record_authorization(const purchase& of, const story& so_far) {
+payment::authorize authorization_in(const story& so_far) {
   const auto approval = so_far.answer_as<processor::acknowledgement>(authorization);
-  return to<payment::contract>(payment_of(of.order_id),
-                               payment::authorize{approval ? approval->authorization_code : "wallet"});
+  return {approval ? approval->authorization_code : "wallet"};
+}
+call record_authorization(const purchase& of, const story& so_far) {
+  return to<payment::contract>(payment_of(of.order_id), authorization_in(so_far));
 }
 call confirm_order(const purchase& of) { return to<order::contract>(of.order_id, order::confirm{}); }
 
@@ -155,16 +162,101 @@ std::optional<call> capture_at_provider(const purchase& of) {
   return has_provider(charge_for(of), of.total) ? std::optional(capture(of)) : std::nullopt;
 }
 
+// --- Version 3 ---
+
+bool is_paid_at_once(const purchase& of) { return !of.waits && of.total.minor != 0; }
+
+/// The customer reads such a payment while it waits, so it must exist from the start.
+std::optional<call> request_waiting_payment(const purchase& of) {
+  return of.waits ? unless_free<request_payment>(of) : std::nullopt;
+}
+
+/// A code that the payment would reject must fail the checkout before the capture.
+std::optional<call> check_authorization(const purchase& of, const story& so_far) {
+  if (!is_paid_at_once(of)) return std::nullopt;
+  const auto valid = payment::validate(authorization_in(so_far));
+  return valid ? std::nullopt : std::optional(sagas::failed_call(valid.error()));
+}
+
+call record_authorized_outcome(const purchase& of, const story& so_far, payment::outcome outcome) {
+  return to<payment::contract>(
+      payment_of(of.order_id),
+      payment::record_outcome{payment_request_for(of), outcome, authorization_in(so_far).authorization_code});
+}
+
+/// Staff and reconciliations must see the held money while the provider is down.
+std::optional<call> record_delayed_capture(const purchase& of, const story& so_far) {
+  if (!is_paid_at_once(of) || so_far.failed_attempts(capturing) == 0) return std::nullopt;
+  return record_authorized_outcome(of, so_far, payment::outcome::authorized);
+}
+
+std::optional<call> record_captured_payment(const purchase& of, const story& so_far) {
+  if (!is_paid_at_once(of)) return unless_free<record_capture>(of);
+  return record_authorized_outcome(of, so_far, payment::outcome::captured);
+}
+
+std::optional<call> record_failed_payment(const purchase& of, const story& so_far) {
+  if (!is_paid_at_once(of)) return close_payment(of, so_far);
+  if (mutated("failed-payment-unrecorded")) return std::nullopt;
+  payment::record_outcome cmd{payment_request_for(of), payment::outcome::voided, {}, failure_reason(of, so_far)};
+  if (auto approval = authorization_in(so_far); so_far.result_of(authorization) && payment::validate(approval))
+    cmd.authorization_code = std::move(approval.authorization_code);
+  if (cmd.reason == "payment_declined") {
+    cmd.outcome = payment::outcome::declined;
+    cmd.cause = reason_or(provider_explanation(of, so_far), cmd.reason);
+  }
+  return to<payment::contract>(payment_of(of.order_id), std::move(cmd));
+}
+
 }  // namespace
 
 // clang-format off
 sagas::definition checkout() {
-  return sagas::saga<purchase>("checkout", sagas::version{2})
+  return sagas::saga<purchase>("checkout", sagas::version{3})
       .from_feature_level(runtime::level_after_0_2)
       .deadline(authorized_within).deadline_from(end_of_wait)
       .journal_at_checkpoints()
 
       // The money is released here, and last, so that a provider's outage keeps neither the cart nor the goods locked.
+      .step("reserve stock")
+          .when_undone(reopen_cart)
+          .call(place_order).compensate(cancel_unpaid_order)
+          .call(request_waiting_payment).compensate(record_failed_payment)
+          .for_each(&purchase::lines, hold_line).compensate(release)
+          .for_each(&purchase::shares, take_share).compensate(return_share)
+          .when_undone(release_money)
+          .retry_undo(processor::until_answered)
+
+      .step(authorization)
+          .call(obtain_authorization)
+          .retry(processor::authorization_retry).wait_out_overload()
+          .retry_undo(processor::until_answered)
+
+      .step("confirm order")
+          .call(check_authorization)
+          .call(confirm_order)
+          .retry(processor::until_answered)
+
+      .step(capturing).point_of_no_return().compensate_if_rejected()
+          .call(capture_at_provider)
+          .call(record_delayed_capture)
+          .retry(processor::until_answered)
+
+      // A cancellation in between is handled by the cancel saga, which waits for this one to end.
+      .step("fulfil")
+          .call(record_captured_payment)
+          .call(mark_paid).ignore_rejection("order_request_pending")
+          .for_each(&purchase::lines, commit)
+          .call(complete_cart)
+          .retry(processor::until_answered);
+}
+
+sagas::definition checkout_v2() {
+  return sagas::saga<purchase>("checkout", sagas::version{2})
+      .from_feature_level(runtime::level_after_0_2)
+      .deadline(authorized_within).deadline_from(end_of_wait)
+      .journal_at_checkpoints()
+
       .step("reserve stock")
           .when_undone(reopen_cart)
           .call(place_order).compensate(cancel_unpaid_order)
@@ -188,7 +280,6 @@ sagas::definition checkout() {
           .call(capture_at_provider)
           .retry(processor::until_answered)
 
-      // A cancellation in between is handled by the cancel saga, which waits for this one to end.
       .step("fulfil")
           .call(unless_free<record_capture>)
           .call(mark_paid).ignore_rejection("order_request_pending")

@@ -44,7 +44,13 @@ class inspector {
     purchase bought;
     if (!decode(saga.input, bought)) return say("saga/" + id + " has an input that can't be read");
     if (saga.status == run::status::completed) return inspect_sale("saga/" + id + " is completed", bought);
-    if (undone(saga)) inspect_nothing("saga/" + id + " is " + std::string(to_string(saga.status)), bought);
+    if (!undone(saga)) return;
+    const auto because = "saga/" + id + " is " + std::string(to_string(saga.status));
+    inspect_nothing(because, bought);
+    // From version 3 on, the compensation itself requests a payment that did not wait.
+    if (saga.version < 3 || bought.waits || bought.total.minor == 0) return;
+    const auto* paid = find(shop_.payments, bought.order_id);
+    if (!paid || paid->times_requested == 0) say(because + ", and payment/" + bought.order_id + " was never requested");
   }
 
   /// The order stands, or was reversed by a saga since; the money was taken, the goods are the customer's.

@@ -111,6 +111,46 @@ TEST_CASE("payment: authorize, capture, and it is paid") {
   CHECK(story.wakes_at() == timestamp{});
 }
 
+TEST_CASE("payment: an outcome emits the events of the separate commands that are still missing") {
+  const record_outcome paid{wish, outcome::captured, "A-1"};
+  payment_story story;
+  story.when(paid).then({is_requested, is_authorized, is_captured});
+  story.when(paid).without_effect();
+  story.when(record_outcome{wish, outcome::authorized, "A-1"}).without_effect();
+
+  payment_story delayed;
+  delayed.when(record_outcome{wish, outcome::authorized, "A-1"}).then({is_requested, is_authorized});
+  delayed.when(paid).then({is_captured});
+
+  payment_story()
+      .when(record_outcome{wish, outcome::declined, "", "payment_declined", "no funds"})
+      .then({is_requested, declined{"payment_declined", start, "no funds"}});
+  payment_story()
+      .when(record_outcome{wish, outcome::voided, "A-1", "late"})
+      .then({is_requested, is_authorized, voided{"pay-1", "late", start}});
+}
+
+TEST_CASE("payment: a late or repeated outcome does not reopen a closed payment") {
+  for (const auto closed : {status::declined, status::voided, status::timed_out}) {
+    payment_story story;
+    story.given(history(closed));
+    for (const auto late : {outcome::authorized, outcome::declined, outcome::voided})
+      story.when(record_outcome{wish, late, "A-1", "late"}).without_effect();
+    story.when(record_outcome{wish, outcome::captured, "A-1"}).rejected("payment_transition");
+  }
+}
+
+TEST_CASE("payment: an outcome changes neither another order's payment nor captured money") {
+  const payment::request other{"order-2", "bob", usd(25'00)};
+  payment_story story;
+  story.given(history(status::authorized));
+  story.when(record_outcome{other, outcome::voided, "", "late"}).without_effect();
+  story.when(record_outcome{other, outcome::captured, "A-1"}).rejected("payment_exists");
+  story.given({is_captured});
+  story.when(record_outcome{wish, outcome::voided, "A-1", "late"}).rejected("payment_transition");
+  payment_story().when(record_outcome{wish, outcome::captured}).rejected("payment_transition");
+}
+
 TEST_CASE("payment: every transition leads where it may, and is refused from everywhere else") {
   for (const auto& way : ways)
     for (const auto& [from, history] : histories) {

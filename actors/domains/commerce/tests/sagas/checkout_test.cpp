@@ -66,12 +66,12 @@ TEST_CASE("checkout: of two who bring the same id at once one has the order, and
   CHECK(shop.cart("bob").lines.size() == 1);
 }
 
-TEST_CASE("checkout: two lines cost eleven records of aggregates and three of the saga") {
+TEST_CASE("checkout: two lines cost nine records of aggregates and three of the saga") {
   shop_world shop;
   ann_buys(shop, "O1");
   const auto before = shop.records();
   shop.sagas.run_for(5s);
-  CHECK(shop.records() - before == 11);
+  CHECK(shop.records() - before == 9);
   CHECK(shop.sagas.records("checkout-O1") == 3);
 }
 

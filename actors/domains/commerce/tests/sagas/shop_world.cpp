@@ -24,7 +24,11 @@ class faulty_processor final : public sagas::external_service {
     shop_.processor_calls.push_back(asked.operation);
     if (auto fault = shop_.processor_fault ? shop_.processor_fault(asked) : std::nullopt)
       return answer(failure(*std::move(fault)));
-    inner_->call(request, std::move(answer));
+    if (asked.operation != processor::operation::authorize || !shop_.authorization_code)
+      return inner_->call(request, std::move(answer));
+    inner_->call(request, [code = *shop_.authorization_code, answer = std::move(answer)](const result<bytes>&) {
+      answer(encode(processor::acknowledgement{.authorization_code = code}));
+    });
   }
 
  private:
@@ -78,6 +82,7 @@ result<void> shop_world::handle(const std::string& type, const std::string& id, 
   if (!events) return failure(events.error());
   ++records_;
   for (auto& event : *events) {
+    event_ordinals_[type + "/" + id].push_back(event.ordinal);
     const runtime::logged_event logged{.shard = {},
                                        .offset = {},
                                        .entity = self,

@@ -49,6 +49,8 @@ class shop_world final : public runtime::gateway {
   processor::mock::books books() const { return processor_->totals(); }
   /// Commands that aggregates have recorded.
   std::uint32_t records() const { return records_; }
+  /// The ordinals of the events that commands have caused, by "type/id".
+  const std::map<std::string, std::vector<std::uint16_t>>& event_ordinals() const { return event_ordinals_; }
   /// Reactions that were refused.
   const std::vector<std::string>& notes() const { return notes_; }
 
@@ -57,6 +59,8 @@ class shop_world final : public runtime::gateway {
   std::function<std::optional<sagas::testing::reaction>(const sagas::testing::seen_call&)> interfere;
   /// Lets a call fail before it reaches the processor.
   std::function<std::optional<error>(const processor::instruction&)> processor_fault;
+  /// Replaces the processor's response to an authorization.
+  std::optional<std::string> authorization_code;
   std::vector<processor::operation> processor_calls;
 
   // --- What the reactions use ---
@@ -78,6 +82,7 @@ class shop_world final : public runtime::gateway {
   std::shared_ptr<runtime::event_handler> reactions_;
   processor::mock* processor_ = nullptr;
   std::uint32_t records_ = 0;
+  std::map<std::string, std::vector<std::uint16_t>> event_ordinals_;
   std::vector<std::string> notes_;
 };
 

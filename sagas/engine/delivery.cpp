@@ -24,6 +24,13 @@ class deliveries final : public runtime::event_handler {
 
   std::string name() const override { return about_.name; }
   std::vector<runtime::event_interest> interests() const override { return about_.of; }
+  /// The events that wait for the end of a pause count as under way.
+  runtime::follow_rules rules() const override {
+    runtime::follow_rules chosen;
+    if (about_.pause > duration::zero()) chosen.under_way_max = delivered_at_once_max;
+    return chosen;
+  }
+  void attach(const runtime::handler_host& host) override { schedule_ = host.schedule; }
 
   /// Else what failed under an earlier lead, and was handed over by another node since, would be waited for for ever.
   void begin(storage::shard_id shard) override {
@@ -71,6 +78,7 @@ class deliveries final : public runtime::event_handler {
     std::set<event_offset> owed;  ///< failed, and not handed to us again yet: nothing overtakes them
     event_offset singly_through;  ///< a batch was rejected: its events go one by one, to find the cause
     bool under_way = false;
+    bool paused = false;    ///< until end_pause()
     bool outdated = false;  ///< what is under way is of an earlier lead: its events have come again, or need not
   };
   using lane_name = std::pair<std::uint16_t, entity_key>;
@@ -146,7 +154,7 @@ class deliveries final : public runtime::event_handler {
   batch take(const lane_name& where) {
     const std::scoped_lock lock(mutex_);
     const auto found = lanes_.find(where);
-    if (found == lanes_.end() || found->second.under_way) return {};
+    if (found == lanes_.end() || found->second.under_way || found->second.paused) return {};
     auto& from = found->second;
     const auto& unrouted = unrouted_[where.first];
     batch next;
@@ -164,20 +172,33 @@ class deliveries final : public runtime::event_handler {
   }
 
   void answered(const lane_name& where, batch of, const result<void>& outcome, runtime::gateway& entities) {
+    const bool pauses = outcome && about_.pause > duration::zero() && schedule_ && of.size() < delivered_at_once_max;
     {
       const std::scoped_lock lock(mutex_);
       auto& in = lanes_[where];
       in.under_way = false;
+      in.paused = pauses;
       const bool counts = !std::exchange(in.outdated, false);
       if (!outcome && counts)
         for (const auto& one : of) in.owed.insert(one.event.offset);
     }
     for (auto& one : of) one.done(outcome);
+    if (!pauses) return go_on(where, entities);
+    schedule_(about_.pause, [this, where, &entities] { end_pause(where, entities); });
+  }
+
+  /// The lane may be gone or new if the shard's leadership has changed. Ending a pause early is harmless.
+  void end_pause(const lane_name& where, runtime::gateway& entities) {
+    {
+      const std::scoped_lock lock(mutex_);
+      if (const auto found = lanes_.find(where); found != lanes_.end()) found->second.paused = false;
+    }
     go_on(where, entities);
   }
 
   const delivery about_;
   const runtime::note_handler notes_;
+  std::function<void(duration delay, std::function<void()> action)> schedule_;
   std::mutex mutex_;
   std::map<lane_name, lane> lanes_;
   std::map<std::uint16_t, std::set<event_offset>> unrouted_;  ///< by shard: events whose `receiver` failed

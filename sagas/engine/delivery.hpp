@@ -36,6 +36,9 @@ struct delivery {
   /// records, if any. Pure.
   std::string receiver_type = {};
   std::function<result<std::optional<event_position>>(bytes_view event)> last_delivered = {};
+  /// How long a shard collects events after a command before it sends the next one to the same receiver. This saves
+  /// commands under load. It does not delay the first event after an idle period, nor the successor of a full command.
+  duration pause = {};
 };
 
 std::shared_ptr<runtime::event_handler> make_delivery(delivery about, runtime::note_handler notes);

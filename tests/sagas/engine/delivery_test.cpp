@@ -199,3 +199,49 @@ TEST_CASE("delivery: what is for nobody is done with, and many events go in one 
   REQUIRE(way.under_way.size() == 2);
   CHECK(way.under_way.back().request.command == "0 3 4 5 6 7 8 9");
 }
+
+TEST_CASE("delivery: a pause collects events for the next command, and ends with the shard's leadership") {
+  rough_way way(1);
+  auto paused = by_name();
+  paused.pause = std::chrono::milliseconds{50};
+  const auto handler = make_delivery(paused, {});
+  std::deque<std::function<void()>> timers;
+  handler->attach({.find_view = {}, .schedule = [&](duration delay, std::function<void()> action) {
+                     CHECK(delay == paused.pause);
+                     timers.push_back(std::move(action));
+                   }});
+  CHECK(handler->rules().under_way_max == delivered_at_once_max);
+  std::uint64_t offset = 0, done = 0;
+  const auto send = [&](std::size_t count) {
+    for (std::size_t i = 0; i < count; ++i)
+      handler->handle(event_of(0, ++offset, "a"), way, [&](const result<void>& outcome) { done += outcome ? 1U : 0U; });
+  };
+  const auto accept_last = [&] {
+    const auto respond = way.under_way.back().answer;
+    respond(runtime::receipt{});
+  };
+
+  send(1);
+  REQUIRE(way.under_way.size() == 1);
+  accept_last();
+  CHECK(done == 1);
+  send(3);
+  REQUIRE(way.under_way.size() == 1);
+  REQUIRE(timers.size() == 1);
+  timers.back()();
+  REQUIRE(way.under_way.size() == 2);
+  CHECK(way.under_way.back().request.command == "0 2 3 4");
+
+  accept_last();
+  send(delivered_at_once_max + 1);
+  timers.back()();
+  accept_last();
+  REQUIRE(way.under_way.size() == 4);  // no pause follows a full command
+
+  accept_last();
+  handler->begin(storage::shard_id{0});
+  send(1);
+  CHECK(way.under_way.size() == 5);
+  timers.back()();
+  CHECK(way.under_way.size() == 5);
+}

@@ -1,3 +1,5 @@
+#include <chrono>
+
 #include "actors/domains/commerce/contracts/invoice_book.hpp"
 #include "actors/domains/commerce/sagas/calls.hpp"
 #include "actors/domains/commerce/views/offers.hpp"
@@ -7,6 +9,9 @@ namespace bv::commerce_sagas {
 namespace {
 
 namespace invoice_book = commerce::invoice_book;
+
+/// No checkout waits for its invoice, so a busy shop numbers many with one command.
+constexpr duration invoice_pause = std::chrono::milliseconds{50};
 
 result<std::optional<entity_key>> the_book(const runtime::logged_event& event) {
   return entity_key::trusted(event.entity.tenant(), "invoice_book", commerce::the_shop);
@@ -39,7 +44,8 @@ sagas::delivery invoices_to_number() {
           .receiver = the_book,
           .command = issue_all,
           .receiver_type = "invoice_book",
-          .last_delivered = last_issued};
+          .last_delivered = last_issued,
+          .pause = invoice_pause};
 }
 
 }  // namespace bv::commerce_sagas

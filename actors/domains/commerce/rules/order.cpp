@@ -51,6 +51,8 @@ decision on(const state& now, const mark_paid&, const runtime::context& about) {
   if (now.status == status::paid) return std::vector<event>{};
   BV_TRY(reach(now, status::paid, {status::confirmed}));
   BV_TRY(require_no_request(now));
+  // The usual case has nothing to settle, and needs no copy of the state with its bill and addresses.
+  if (!is_fully_refunded(now)) return std::vector<event>{paid{about.now}};
   unfolding next{now};
   next.happened(paid{about.now});
   return settle(std::move(next), {}, "", about);

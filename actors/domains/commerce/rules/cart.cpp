@@ -126,7 +126,9 @@ decision on(const state& now, const checkout& wish, const runtime::context& abou
     return rejected("order_exists", "order " + wish.order_id + " already exists; choose another id, or omit it",
                     "orderId");
   BV_ASSIGN(auto started, checkout_of(now, wish, about));
-  return std::vector<event>{std::move(started)};
+  std::vector<event> events;  // an initializer list would copy the bill
+  events.emplace_back(std::move(started));
+  return events;
 }
 
 decision on(const state& now, const ask_quote& wish, const runtime::context& about) {

@@ -27,7 +27,9 @@ decision on(const state& now, const issue& wish, const runtime::context& about) 
     made.documents.push_back({one.refund_id.empty() ? number_text('I', ++invoices) : number_text('C', ++credit_notes),
                               one.order_id, one.refund_id, about.now});
   }
-  return made.documents.empty() ? std::vector<event>{} : std::vector<event>{std::move(made)};
+  std::vector<event> events;
+  if (!made.documents.empty()) events.emplace_back(std::move(made));
+  return events;
 }
 
 decision on(const state& now, const open& wish, const runtime::context& about) {

@@ -36,8 +36,10 @@ decision on(const state& now, const place& wish, const runtime::context& about) 
                      "place.total");
   BV_TRY(check_order_limits(wish.lines, total, about));
   const auto expires_at = unpaid_expiry(wish.particulars ? wish.particulars->means : std::nullopt, about);
-  return std::vector<event>{placed{std::string(about.self.id()), wish.customer, wish.lines, wish.total, wish.payment_id,
-                                   about.now, expires_at, wish.number, wish.particulars}};
+  std::vector<event> events;  // an initializer list would copy the bill again
+  events.emplace_back(placed{std::string(about.self.id()), wish.customer, wish.lines, wish.total, wish.payment_id,
+                             about.now, expires_at, wish.number, wish.particulars});
+  return events;
 }
 
 decision on(const state& now, const confirm&, const runtime::context& about) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <limits>
+#include <utility>
 
 #include "actors/common/rejection.hpp"
 #include "actors/domains/commerce/rules/address.hpp"
@@ -49,10 +50,11 @@ result<std::vector<bill>> with_shipping(const bill& of_goods, std::span<const go
                                                    to.postal_code);
 }
 
-bill best_of(const std::vector<promotions>& choices, const bill& before, std::span<const goods> bought) {
+/// There is at least one choice. The last one takes `before` itself, so that the usual single choice copies nothing.
+bill best_of(const std::vector<promotions>& choices, bill before, std::span<const goods> bought) {
   std::optional<bill> best;
   for (const auto& some : choices) {
-    auto with = before;
+    auto with = &some == &choices.back() ? std::exchange(before, {}) : before;
     add_discounts(with, bought, some);
     sum_up(with);
     record_promotion_rules(with, bought, some);
@@ -89,7 +91,8 @@ void round_total_down(bill& to_pay) {
 result<std::vector<bill>> bills_for(std::span<const goods> bought, const std::optional<shop::terms>& terms,
                                     const std::optional<destination>& to, std::span<const std::string> coupons,
                                     const runtime::context& about) {
-  std::vector<bill> all{goods_bill(bought)};
+  std::vector<bill> all;
+  all.push_back(goods_bill(bought));
   if (all.front().total.minor > goods_max_minor)
     return common::malformed("price_out_of_range", "the value of the goods exceeds the supported maximum");
   BV_ASSIGN(const auto choices, choices_of(coupons, bought, about));
@@ -97,7 +100,7 @@ result<std::vector<bill>> bills_for(std::span<const goods> bought, const std::op
     BV_ASSIGN(all, with_shipping(all.front(), bought, *terms, *to));
   }
   for (auto& one : all) {
-    one = best_of(choices, one, bought);
+    one = best_of(choices, std::move(one), bought);
     if (terms) {
       const auto shipping_class = one.shipping ? terms->shipping.find(one.shipping->method)->tax_class : "";
       add_taxes(one, bought, shipping_class, *terms, to.value_or(destination{terms->seller.country}));

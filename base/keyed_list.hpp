@@ -40,6 +40,7 @@ class keyed_list {
 
   [[nodiscard]] std::size_t size() const { return elements_.size(); }
   [[nodiscard]] bool empty() const { return elements_.empty(); }
+  [[nodiscard]] bool indexed() const { return index_ != nullptr; }
   iterator begin() { return elements_.begin(); }
   iterator end() { return elements_.end(); }
   const_iterator begin() const { return elements_.begin(); }

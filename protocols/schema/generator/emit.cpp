@@ -4,6 +4,8 @@
 
 #include <stdexcept>
 
+#include "protocols/schema/generator/emit_heap_size.hpp"
+
 namespace bv::generator {
 namespace {
 
@@ -293,6 +295,7 @@ std::string emit_header(const file& from) {
     out += fmt::format("::bv::result<void> decode(::bv::bytes_view data, {}& value);\n", one.cpp);
     out += fmt::format("::bv::result<void> validate(const {}& value);\n", one.cpp);
     out += fmt::format("{};\n", reflection_signature(one));
+    if (!one.is_union) out += fmt::format("std::size_t members_heap_size(const {}& value);\n", one.cpp);
     if (one.is_query)
       out += fmt::format("const ::bv::schema::query_contract& contract_of(const {0}&);\n{1} response_of(const {0}&);\n",
                          one.cpp, one.answer_cpp);
@@ -350,7 +353,7 @@ std::string emit_source(const file& from) {
   for (const auto& import : from.imports) out += fmt::format("#include \"{}.wire.hpp\"\n", base_name(import));
   out +=
       "#include \"protocols/schema/contract_builder.hpp\"\n#include \"protocols/schema/message.hpp\"\n"
-      "#include \"protocols/schema/validation.hpp\"\n";
+      "#include \"protocols/schema/validation.hpp\"\n#include \"base/heap_size.hpp\"\n";
   out += fmt::format(
       "\nnamespace {} {{\nnamespace {{\n\nusing ::bv::schema::duplicate_key;\nusing "
       "::bv::schema::unknown_member;\n\n}}  // namespace\n\n",
@@ -360,6 +363,7 @@ std::string emit_source(const file& from) {
     define_write(out, one);
     define_read(out, one);
     define_validate(out, one);
+    if (!one.is_union) define_heap_size(out, one);
     out +=
         fmt::format("::bv::bytes encode(const {0}& value) {{\n  return ::bv::schema::encode_message<{1}>(value);\n}}\n",
                     one.cpp, one.wire);

@@ -97,6 +97,9 @@ class aggregate_type {
   virtual bytes encode(const entity_state& state) const = 0;
   virtual result<std::unique_ptr<entity_state>> decode(bytes_view data) const = 0;
 
+  /// The approximate memory of a state, for the node's budget. It may walk the state: see size_estimate.
+  virtual std::size_t size_bytes(const entity_state& state) const { return 2 * encode(state).size(); }
+
   /// When the entity wants to be woken; 0 for never. A pure function of the state.
   virtual timestamp wake_at(const entity_state& state) const = 0;
   /// The command that it is woken with; asked only when wake_at is not 0.
@@ -147,6 +150,12 @@ template <class State>
 auto call_wake_up(const State& state) {
   return wake_up(state);
 }
+
+/// True of every generated struct.
+template <class State>
+concept has_heap_size = requires(const State& state) {
+  members_heap_size(state);
+};
 
 template <class Contract>
 concept has_replaced_events = Contract::has_replaced_events;
@@ -234,6 +243,13 @@ class typed_aggregate final : public aggregate_type {
     auto made = std::make_unique<holder>();
     BV_TRY(Contract::decode(data, made->value));
     return made;
+  }
+
+  std::size_t size_bytes(const entity_state& state) const override {
+    if constexpr (rules::has_heap_size<state_type>)
+      return sizeof(holder) + members_heap_size(static_cast<const holder&>(state).value);
+    else
+      return aggregate_type::size_bytes(state);
   }
 
   timestamp wake_at(const entity_state& state) const override {

@@ -38,6 +38,8 @@ class companion {
   virtual ~companion() = default;
   /// The entity's committed state; once after spawning and after every commit of its events.
   virtual void committed(const entity_state& state, std::uint64_t version) = 0;
+  /// Its approximate memory, in constant time. `state_size_bytes` is that of the entity's state.
+  [[nodiscard]] virtual std::size_t size_bytes(std::size_t /*state_size_bytes*/) const { return 0; }
 };
 
 }  // namespace bv::runtime

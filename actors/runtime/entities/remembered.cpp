@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "actors/runtime/refusal.hpp"
+#include "base/heap_size.hpp"
 #include "base/mutation.hpp"
 #include "protocols/schema/runtime/stored.hpp"
 
@@ -61,6 +62,13 @@ void remembered_commands::drop_oldest_payloads() {
     replies_size_bytes_ -= reply.size() - smaller.size();
     reply.swap(smaller);
   }
+}
+
+std::size_t remembered_commands::size_bytes() const {
+  constexpr std::size_t reply_padding_bytes = 16;
+  constexpr std::size_t index_entry_bytes = hash_entry_bytes + sizeof(hash128_value) + sizeof(std::uint64_t);
+  return allocation_size(entries_.capacity() * sizeof(remembered_command)) + replies_size_bytes_ +
+         oldest_first().size() * (reply_padding_bytes + (place_ ? index_entry_bytes : 0));
 }
 
 void remembered_commands::told(hash128_value id, timestamp now) {

@@ -50,6 +50,9 @@ class remembered_commands {
     return std::span(entries_).subspan(forgotten_);
   }
 
+  /// The approximate heap memory, in constant time.
+  [[nodiscard]] std::size_t size_bytes() const;
+
  private:
   /// Below this many a walk is quicker than a hash table, and an idle entity stays small.
   static constexpr std::size_t indexed_from = 16;

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "base/heap_size.hpp"
+
 namespace bv::runtime {
 namespace {
 
@@ -66,6 +68,11 @@ result<std::unique_ptr<entity_state>> remote_type::decode(bytes_view data) const
   made->message = data;
   made->behind = has_timer_;
   return made;
+}
+
+std::size_t remote_type::size_bytes(const entity_state& state) const {
+  const auto& held = static_cast<const remote_state&>(state);
+  return sizeof held + heap_size(held.message) + heap_size(held.wake_command) + heap_size(held.noted_events);
 }
 
 timestamp remote_type::wake_at(const entity_state& state) const { return evolved(state).wake_at; }

@@ -69,6 +69,7 @@ class remote_type : public aggregate_type {
   bool upcasts() const final { return false; }
   bytes encode(const entity_state& state) const final;
   result<std::unique_ptr<entity_state>> decode(bytes_view data) const final;
+  std::size_t size_bytes(const entity_state& state) const final;
   timestamp wake_at(const entity_state& state) const final;
   bytes wake_command(const entity_state& state) const final;
 

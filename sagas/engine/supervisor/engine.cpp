@@ -57,6 +57,10 @@ class saga_aggregate final : public runtime::aggregate_type {
     return made;
   }
 
+  std::size_t size_bytes(const runtime::entity_state& state) const override {
+    return sizeof(saga_entity) + run::members_heap_size(state_of(state));
+  }
+
   timestamp wake_at(const runtime::entity_state& state) const override { return sagas::wake_at(state_of(state)); }
   bytes wake_command(const runtime::entity_state&) const override {
     return run::contract::encode(run::command(run::wake{}));

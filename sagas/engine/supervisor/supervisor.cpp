@@ -69,6 +69,11 @@ void supervisor::committed(const runtime::entity_state& state, std::uint64_t ver
   settle();
 }
 
+/// Until the run has ended, latest_ and working_ are copies of its state.
+std::size_t supervisor::size_bytes(std::size_t state_size_bytes) const {
+  return sizeof *this + (has_nothing_left(latest_) ? 0 : 2 * state_size_bytes);
+}
+
 void supervisor::settle() {
   if (flushing_ || latest_version_ < known_version_) return;  // the answer, or the commit, is still to come
   const bool same_step = working_.is_workflow && !is_over(latest_.status) && latest_.progress == known_progress_;

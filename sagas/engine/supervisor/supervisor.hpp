@@ -36,6 +36,7 @@ class supervisor final : public runtime::companion {
   supervisor(const entity_key& self, runtime::companion_services& services, std::shared_ptr<engine_parts> engine);
 
   void committed(const runtime::entity_state& state, std::uint64_t version) override;
+  [[nodiscard]] std::size_t size_bytes(std::size_t state_size_bytes) const override;
 
  private:
   /// Progress that is older is journaled even if the definition lets it run ahead.

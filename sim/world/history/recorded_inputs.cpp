@@ -46,6 +46,7 @@ class type_with_history final : public runtime::aggregate_type {
   bool upcasts() const override { return rules_->upcasts(); }
   bytes encode(const runtime::entity_state& state) const override { return rules_->encode(state); }
   result<std::unique_ptr<runtime::entity_state>> decode(bytes_view data) const override { return rules_->decode(data); }
+  std::size_t size_bytes(const runtime::entity_state& state) const override { return rules_->size_bytes(state); }
   timestamp wake_at(const runtime::entity_state& state) const override { return rules_->wake_at(state); }
   bytes wake_command(const runtime::entity_state& state) const override { return rules_->wake_command(state); }
 

@@ -103,6 +103,10 @@ class broker_aggregate final : public runtime::aggregate_type {
     return std::make_unique<holder>(std::move(stored));
   }
 
+  std::size_t size_bytes(const runtime::entity_state& held) const override {
+    return sizeof(holder) + 2 * store_of(held).used_bytes();  // the factor stands for its indexes
+  }
+
   /// Rounded up, so that deadlines close to each other share an event.
   timestamp wake_at(const runtime::entity_state& held) const override {
     constexpr std::int64_t step_ns = 100'000'000;

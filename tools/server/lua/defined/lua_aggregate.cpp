@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/heap_size.hpp"
 #include "protocols/schema/contract_builder.hpp"
 #include "protocols/schema/json/json.hpp"
 #include "protocols/schema/vocabulary.hpp"
@@ -118,6 +119,11 @@ class lua_aggregate final : public runtime::aggregate_type {
   }
   result<std::unique_ptr<runtime::entity_state>> decode(bytes_view data) const override {
     return std::make_unique<encoded_state>(bytes(data));
+  }
+  std::size_t size_bytes(const runtime::entity_state& state) const override {
+    const auto& held = static_cast<const encoded_state&>(state);
+    const bool has_wish = held.wish && *held.wish;
+    return sizeof held + heap_size(held.message) + (has_wish ? heap_size((*held.wish)->command) : 0);
   }
 
   /// If a later version of wake_up fails on a stored state, the timer is not lost: it rings with an empty command,

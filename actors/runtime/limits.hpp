@@ -18,6 +18,8 @@ struct limits {
   std::size_t batch_size_bytes_max = std::size_t{1} << 20;
   /// Entities that a shard keeps in memory; the longest unused goes first.
   std::uint32_t live_entities_per_shard_max = 65'536;
+  /// The estimated memory of a node's entities. Each shard has an equal share.
+  std::size_t live_entities_bytes_max = std::size_t{1} << 30;
   /// An entity that nobody asked for this long leaves the memory.
   duration idle_before_passivation = std::chrono::minutes{10};
   /// How long a command id is remembered, and how many of one entity at most.

@@ -32,7 +32,7 @@ runtime_sources = files(
   'shards/remote_handlers.cpp', 'shards/shard.cpp', 'shards/shard_commit.cpp', 'shards/shard_flight.cpp',
   'shards/shard_log.cpp', 'shards/shard_record.cpp', 'shards/shard_remote.cpp', 'shards/shard_repeats.cpp',
   'shards/shard_states.cpp', 'shards/shard_time.cpp', 'shards/shard_waits.cpp', 'shards/wake_schedule.cpp',
-  'shards/rule_revisions.cpp', 'shards/shard_revisions.cpp', 'shards/shard_rules.cpp',
+  'shards/rule_revisions.cpp', 'shards/shard_memory.cpp', 'shards/shard_revisions.cpp', 'shards/shard_rules.cpp',
   'tracing/command_spans.cpp', 'tracing/span.cpp', 'tracing/tracer.cpp',
 )
 runtime_lib = static_library('runtime', replication_sources, runtime_sources,

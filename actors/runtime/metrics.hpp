@@ -98,8 +98,10 @@ struct shard_metrics {
   event_counters events_by_type;
   counter entities_loaded, entities_passivated, snapshots_taken, wake_ups;
   gauge entities_live;
-  gauge in_flight;       ///< admitted and not answered
-  histogram command_us;  ///< from admission to answer
+  gauge entities_live_bytes;  ///< estimated
+  gauge entity_bytes_peak;    ///< the largest estimate of one entity since the start
+  gauge in_flight;            ///< admitted and not answered
+  histogram command_us;       ///< from admission to answer
   histogram batch_records;
   histogram batch_bytes;
 };

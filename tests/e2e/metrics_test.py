@@ -51,6 +51,7 @@ class metrics_test(unittest.TestCase):
         self.assertEqual([samples[f'bv_domain_events_total{{type="{name}"}}'] for name in ("cart.itemAdded", "order.placed")], [1, 0])
         self.assertIn('bv_http_request_seconds_bucket{le="0.5"}', samples, "deploy/sli-targets.yaml selects this bucket")
         for name in ("bv_command_seconds", "bv_commit_batches", "bv_commit_seconds", "bv_entities_live", "bv_sagas_total",
+                     "bv_entities_live_bytes", "bv_entities_budget_bytes", "bv_entity_peak_bytes",
                      "bv_service_queue_depth"):
             self.assertIn(name, names)
         rules = "".join((ROOT / "deploy" / name).read_text() for name in ("alerts.yml", "sli-targets.yaml"))

@@ -48,6 +48,7 @@ result<double> heap_per_cart(const bench_options& options, const std::string& fo
                              std::int64_t& live) {
   auto config = quiet_config(folder);
   config.runtime.live_entities_per_shard_max = static_cast<std::uint32_t>(live_max / config.cluster.shards);
+  config.runtime.live_entities_bytes_max = SIZE_MAX / 2;  // only the count limits them
   BV_ASSIGN(const auto shop, shop::open(config));
   BV_TRY(shop->stock(10, 1'000'000));
   BV_TRY(touch(*shop, filling_in_flight));

@@ -9,6 +9,7 @@
 #include "actors/runtime/entities/command_chains.hpp"
 #include "actors/runtime/entities/companion.hpp"
 #include "actors/runtime/entities/remembered.hpp"
+#include "actors/runtime/entities/size_estimate.hpp"
 #include "actors/runtime/entities/timer_brake.hpp"
 #include "actors/runtime/limits.hpp"
 #include "base/entity_key.hpp"
@@ -42,6 +43,8 @@ struct entity {
   bool waking = false;                   ///< a timer command has not been answered yet
   timer_brake brake;
 
+  size_estimate state_size;
+  std::size_t size_bytes = 0;  ///< of the whole entity, as live_entities counts it
   timestamp used_at;
   std::list<entity*>::iterator by_use;  ///< place in the shard's list, longest unused first
 

@@ -1,6 +1,7 @@
 #include "actors/runtime/entities/live_entities.hpp"
 
 #include "base/assert.hpp"
+#include "base/mutation.hpp"
 
 namespace bv::runtime {
 
@@ -19,6 +20,7 @@ entity& live_entities::insert(std::unique_ptr<entity> made, timestamp now) {
 }
 
 std::unique_ptr<entity> live_entities::extract(entity& gone) {
+  resize(gone, 0);
   by_use_.erase(gone.by_use);
   return std::move(entities_.extract(gone.key.text()).mapped());
 }
@@ -31,6 +33,20 @@ void live_entities::expire(entity& unused) {
 void live_entities::clear() {
   by_use_.clear();
   entities_.clear();
+  large_sizes_.clear();
+  size_bytes_ = 0;
+}
+
+void live_entities::resize(entity& who, std::size_t size_bytes) {
+  if (who.size_bytes > share_bytes_ / 2) large_sizes_.erase(large_sizes_.find(who.size_bytes));
+  if (size_bytes > share_bytes_ / 2) large_sizes_.insert(size_bytes);
+  size_bytes_ = size_bytes_ - who.size_bytes + size_bytes;
+  who.size_bytes = size_bytes;
+}
+
+bool live_entities::exceeds_share() const {
+  const auto uncounted_bytes = large_sizes_.empty() ? 0 : *large_sizes_.rbegin() - share_bytes_ / 2;
+  return size_bytes_ - uncounted_bytes > share_bytes_ && !mutated("entity-bytes-unbounded");
 }
 
 void live_entities::used(entity& by, timestamp now) {

@@ -130,6 +130,7 @@ node_metrics node::metrics() const {
   for (const auto& one : parts_->measured) sum.add(*one);
   for (const auto& one : parts_->standings)
     sum.shards_mending += one->repairing.load(std::memory_order_relaxed) ? 1 : 0;
+  sum.entities_live_bytes_max = static_cast<std::int64_t>(parts_->options.bounds.live_entities_bytes_max);
   sum.ephemeral = parts_->ephemeral.counts();
   sum.projections = parts_->known.statuses();
   for (std::size_t i = 0; i < parts_->subscriptions.size(); ++i) {

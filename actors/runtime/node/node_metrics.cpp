@@ -1,5 +1,7 @@
 #include "actors/runtime/node/node_metrics.hpp"
 
+#include <algorithm>
+
 namespace bv::runtime {
 
 void node_metrics::add(const shard_metrics& one) {
@@ -16,6 +18,8 @@ void node_metrics::add(const shard_metrics& one) {
   snapshots_taken += one.snapshots_taken.value();
   wake_ups += one.wake_ups.value();
   entities_live += one.entities_live.value();
+  entities_live_bytes += one.entities_live_bytes.value();
+  entity_bytes_peak = std::max(entity_bytes_peak, one.entity_bytes_peak.value());
   in_flight += one.in_flight.value();
   command_us.add(one.command_us.read());
   batch_records.add(one.batch_records.read());

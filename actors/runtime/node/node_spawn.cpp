@@ -38,7 +38,8 @@ shard_actor::environment node::parts::environment_of(storage::shard_id shard) {
                                   .notes = options.notes,
                                   .flight = *flight,
                                   .recoverers = recoverers,
-                                  .tracing = tracing->options().enabled ? tracing.get() : nullptr};
+                                  .tracing = tracing->options().enabled ? tracing.get() : nullptr,
+                                  .shards = options.shards};
   if (!options.cluster) return around;
   const auto& cluster = *options.cluster;
   around.cluster.emplace(cluster_place{cluster.self.node, *links, cluster.group, permits, log.stamps()});

@@ -46,7 +46,8 @@ shard_actor::shard_actor(caf::actor_config& config, storage::shard_id id, std::u
                                     .bounds = around.bounds,
                                     .notes = around.notes,
                                     .flight = around.flight,
-                                    .tracing = around.tracing});
+                                    .tracing = around.tracing,
+                                    .shards = around.shards});
   if (member_) member_->attach(*shard_);
 }
 

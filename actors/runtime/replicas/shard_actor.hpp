@@ -86,6 +86,7 @@ class shard_actor final : public mailed_actor, private shard_host, private repli
     flight_recorder& flight;
     std::vector<caf::actor> recoverers;
     tracer* tracing = nullptr;  ///< null: nothing is traced
+    std::uint16_t shards = 1;   ///< of the node
     /// Nothing: the node is alone.
     std::optional<cluster_place> cluster = {};
     shard_standing* standing = nullptr;             ///< in a cluster

@@ -154,10 +154,13 @@ void shard::stash(const entity_key& who, stashed what) {
   auto [waiting, first] = recovering_.try_emplace(who);
   if (first || !mutated("stashed-command-forgotten")) waiting->second.push_back(std::move(what));
   if (!first) return;
-  if (!around_.store.derived->certainly_absent(id_, who)) return around_.host.recover(who, tenure_);
+  if (!around_.store.derived->certainly_absent(id_, who)) {
+    loads_.waiting.push_back(who);
+    return start_loads();
+  }
   recovered_entity fresh;
   fresh.state = type_of(who)->create();
-  on_recovered(who, tenure_, std::move(fresh));
+  host_entity(who, std::move(fresh));
 }
 
 void shard::with_entity(const entity_key& who, entity_task task) {
@@ -176,8 +179,7 @@ void shard::refuse(const entity_key& who, stashed& what, const error& why) {
     wake_after_failure(who, why);
 }
 
-void shard::on_recovered(const entity_key& who, std::uint64_t tenure, result<recovered_entity> found) {
-  if (tenure != tenure_) return;  // others may have changed it since
+void shard::host_entity(const entity_key& who, result<recovered_entity> found) {
   auto waiting = recovering_.extract(who);
   BV_ASSERT(!waiting.empty(), "an entity was recovered that nobody waits for");
   if (!found) {
@@ -208,7 +210,7 @@ void shard::on_recovered(const entity_key& who, std::uint64_t tenure, result<rec
   const auto now = around_.time.now();
   auto& live = live_.insert(std::move(made), now);
   around_.measured.entities_loaded.add();
-  around_.measured.entities_live.set(static_cast<std::int64_t>(live_.size()));
+  update_size(live);
   keep_ticking();
   if (live.version > 0) tell_companion(live);
 
@@ -235,7 +237,7 @@ void shard::on_recovered(const entity_key& who, std::uint64_t tenure, result<rec
       if (!mutated("wake-up-put-off-too-far")) schedule_wake();
     }
   }
-  if (too_many) passivate_idle(now);
+  if (too_many || live_.exceeds_share()) passivate_idle(now);
   stop_if_idle();
 }
 

@@ -117,6 +117,7 @@ class shard {
     const note_handler& notes;
     flight_recorder& flight;
     tracer* tracing = nullptr;  ///< null: nothing is traced
+    std::uint16_t shards = 1;   ///< of the node; they share its memory budget
   };
 
   shard(storage::shard_id id, std::uint64_t seed, environment around);
@@ -167,6 +168,14 @@ class shard {
     std::unique_ptr<recovered_entity> behind;  ///< … unless this is being evolved
   };
 
+  /// Recoveries from the store. The requests of each are in recovering_.
+  struct load_queue {
+    std::deque<entity_key> waiting;  ///< for memory
+    std::size_t under_way = 0;
+    std::size_t expected_size_bytes = std::size_t{64} << 10;  ///< of the next entity, judged by the previous ones
+    storage::log_index last_started_at;                       ///< what was committed when the last one started
+  };
+
   static constexpr duration tick_interval = std::chrono::seconds{1};
   static constexpr std::size_t wake_ups_per_turn_max = 256;
   static constexpr duration wake_retry = std::chrono::milliseconds{50};
@@ -181,6 +190,7 @@ class shard {
   // Requests.
   void stash(const entity_key& who, stashed what);
   void refuse(const entity_key& who, stashed& what, const error& why);
+  void host_entity(const entity_key& who, result<recovered_entity> found);
   void execute(entity& who, admitted_command command);
   void accept(entity& who, admitted_command& command, hash128_value id, std::uint64_t body_hash,
               const std::vector<encoded_event>& events);
@@ -209,6 +219,15 @@ class shard {
   void write_state(entity& who);
   static timestamp wake_to_register(entity& who, timestamp now);
   void take_snapshot(entity& who, timestamp now);
+
+  // The memory budget (shard_memory.cpp).
+  void update_size(entity& who);
+  void report_live_entities();
+  void free_memory_soon();
+  [[nodiscard]] bool may_start_load() const;
+  void start_loads();
+  void start_load(const entity_key& who);
+  void time_out_waiting_loads(timestamp now);
 
   // Faults in the rules (shard_rules.cpp).
   result<std::vector<encoded_event>> run_rules(entity& who, const command_request& request, const context& ctx);
@@ -289,7 +308,8 @@ class shard {
   random_source random_;
   commit_pipeline pipeline_;
   wake_schedule wakes_;
-  live_entities live_;
+  live_entities live_{around_.bounds.live_entities_bytes_max / around_.shards};
+  load_queue loads_;
   std::vector<std::unique_ptr<entity>> discarded_;  ///< wait for their records to be committed, and are then reloaded
   note_limiter limited_notes_{around_.notes};
   rule_revisions revisions_;
@@ -308,6 +328,7 @@ class shard {
   timestamp wake_scheduled_;                                  ///< earliest turn of wake_due() that is under way; 0 none
   std::size_t confirming_ = 0;  ///< answers that wait until it is certain that nobody else leads
   bool seal_posted_ = false;
+  bool freeing_posted_ = false;
   bool ticking_ = false;
   bool stopping_ = false;
   std::uint64_t tenure_ = 0;          ///< counts how often it began to serve or ceased to

@@ -28,6 +28,7 @@ void shard::on_durable(storage::log_index index) {
   for (auto& batch : pipeline_.take_committed(index)) commit(batch);
   reload_discarded();
   if (!pipeline_.open_is_empty()) pipeline_.seal(around_.time.now());
+  if (live_.exceeds_share() || !loads_.waiting.empty()) free_memory_soon();
   stop_if_idle();
 }
 
@@ -71,7 +72,9 @@ void shard::tell_companion(entity& who) {
     who.services = make_services();
     who.acting = who.type->make_companion(who.key, *who.services);
   }
-  if (who.acting) who.acting->committed(*who.state, who.version);
+  if (!who.acting) return;
+  who.acting->committed(*who.state, who.version);
+  update_size(who);
 }
 
 void shard::on_failed(const error& why) {
@@ -80,6 +83,7 @@ void shard::on_failed(const error& why) {
   around_.committed.on_write_failed(id_);
   around_.notes({note_level::error, "shard " + std::to_string(id_.value) + " rejects writes: " + describe(why)});
   drop_uncommitted(why);  // what is on disk is recovered at the next view
+  start_loads();
   stop_if_idle();
 }
 
@@ -91,12 +95,13 @@ void shard::drop_uncommitted(const error& why) {
   sweep_.reset();
   if (mutated("step-down-keeps-entities")) return;
   live_.clear();
-  around_.measured.entities_live.set(0);
+  report_live_entities();
 }
 
 void shard::step_down(const error& why) {
   not_serving_ = why;
   ++tenure_;
+  loads_ = {};
   around_.committed.on_led(id_, false);
   drop_uncommitted(why);
   end_waits(why);

@@ -33,11 +33,14 @@ void shard::record(entity& who, const admitted_command& command, hash128_value i
   const auto stored_reply = id == hash128_value{} ? bytes{} : encode_reply(answer);
   std::vector<storage::event_view> views;
   views.reserve(events.size());
+  std::size_t events_size_bytes = 0;
   for (const auto& event : events) {
     views.push_back({event.ordinal, event.payload});
     around_.measured.events_by_type.add(*who.type, event.ordinal);
-    who.bytes_since_snapshot += event.payload.size();
+    events_size_bytes += event.payload.size();
   }
+  who.bytes_since_snapshot += events_size_bytes;
+  if (!events.empty()) who.state_size.on_record(events_size_bytes);
   who.version += events.size();
   if (!events.empty()) who.deleted = who.type->contract().deletes(events.back().ordinal);
   who.events_since_snapshot += static_cast<std::uint32_t>(events.size());
@@ -66,6 +69,7 @@ void shard::record(entity& who, const admitted_command& command, hash128_value i
   }
 
   if (snapshot_is_due(who, around_.bounds) || who.snapshot_missed || who.deleted) take_snapshot(who, now);
+  update_size(who);
   seal_when_idle();
 }
 

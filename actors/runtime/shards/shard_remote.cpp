@@ -161,7 +161,7 @@ void shard::on_evolved(const entity_key& who, remote_line line, result<remote_ou
   if (!said) return turn_away(who, line.waiting, said.error());
   remote_type::adopt(*line.behind->state, *said);
   recovering_[who].assign(std::make_move_iterator(line.waiting.begin()), std::make_move_iterator(line.waiting.end()));
-  on_recovered(who, tenure_, std::move(*line.behind));
+  host_entity(who, std::move(*line.behind));
 }
 
 void shard::turn_away(const entity_key& who, std::deque<stashed>& waiting, const error& why) {

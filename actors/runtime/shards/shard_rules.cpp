@@ -60,7 +60,7 @@ void shard::reload_discarded() {
   std::erase_if(discarded_, [this](const auto& who) {
     if (not_serving_) return true;
     if (who->uncommitted > 0 && !failed_) return false;
-    around_.host.recover(who->key, tenure_);
+    start_load(who->key);
     return true;
   });
 }

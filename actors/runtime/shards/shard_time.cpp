@@ -10,6 +10,7 @@ namespace bv::runtime {
 
 result<void> shard::start() {
   ++tenure_;
+  loads_.under_way = 0;
   forgotten_told_ = around_.time.now();
   not_serving_.reset();
   pipeline_.resume();
@@ -32,6 +33,8 @@ void shard::tick() {
   const auto now = around_.time.now();
   time_out_withheld(now);
   passivate_idle(now);
+  time_out_waiting_loads(now);
+  start_loads();
   keep_ticking();
 }
 
@@ -181,22 +184,25 @@ void shard::move_wake(entity& who, timestamp wake) {
 
 void shard::passivate_idle(timestamp now) {
   const auto too_many = [&] {
-    return live_.size() > around_.bounds.live_entities_per_shard_max && !mutated("live-entities-unbounded");
+    return live_.exceeds_share() ||
+           (live_.size() > around_.bounds.live_entities_per_shard_max && !mutated("live-entities-unbounded"));
   };
   auto next = live_.by_use().begin();
-  // Entities that may not go yet stay at the front: look past a few of them, not past all.
+  // Looks past a few entities that must stay. In a full shard they move to the back, so the next call gets further.
   std::size_t kept = 0;
-  constexpr std::size_t kept_max = 64;
+  const auto kept_max = std::min<std::size_t>(64, live_.size());
   while (next != live_.by_use().end() && kept < kept_max) {
     entity& candidate = **next++;
     if (!too_many() && now - candidate.used_at < around_.bounds.idle_before_passivation) break;
     const bool active = candidate.type->active(*candidate.state) && !mutated("running-saga-passivated");
-    if (candidate.uncommitted > 0 || active || lines_.contains(candidate.key))
+    if (candidate.uncommitted > 0 || active || lines_.contains(candidate.key)) {
       ++kept;
-    else
+      if (too_many()) live_.used(candidate, now);
+    } else {
       passivate(candidate);
+    }
   }
-  around_.measured.entities_live.set(static_cast<std::int64_t>(live_.size()));
+  report_live_entities();
 }
 
 void shard::passivate(entity& gone) {

@@ -30,6 +30,11 @@ export default dashboard("Service", {
       "{{projection}}": `topk(5, max by (projection) (bv_projection_lag_events{${NODES}}))`,
     }),
     graph("Entities in memory", "short", { "{{instance}}": `bv_entities_live{${NODES}}` }),
+    graph("Entity memory", "bytes", {
+      "{{instance}}": `bv_entities_live_bytes{${NODES}}`,
+      "budget": `min(bv_entities_budget_bytes{${NODES}})`,
+      "largest entity": `max(bv_entity_peak_bytes{${NODES}})`,
+    }),
     graph("Entity turnover", "ops", {
       "loaded": rate("bv_entities_loaded_total", NODES),
       "evicted": rate("bv_entities_passivated_total", NODES),

@@ -82,6 +82,7 @@ durability = "os"
 [runtime]
 remember_for_hours = 48
 live_entities_per_shard_max = 7
+live_entities_bytes_max = 8_589_934_592
 [auth]
 mode = "dev"
 [log]
@@ -106,6 +107,7 @@ format = "json"
   CHECK(config.storage.durability == bv::storage::durability::os);
   CHECK(config.runtime.remember_for == std::chrono::hours{48});
   CHECK(config.runtime.live_entities_per_shard_max == 7);
+  CHECK(config.runtime.live_entities_bytes_max == std::size_t{8} << 30);
   CHECK(config.log.level == log_level::debug);
   CHECK(config.log.format == log_format::json);
 }

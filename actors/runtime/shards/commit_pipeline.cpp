@@ -68,7 +68,15 @@ void commit_pipeline::withhold(storage::log_index index, withheld_receipt answer
 }
 
 void commit_pipeline::withhold(storage::log_index index, withheld_view answer) {
-  batch_at(index).views.push_back(std::move(answer));
+  auto& batch = batch_at(index);
+  batch.views_size_bytes += answer.answer.state.size();
+  batch.views.push_back(std::move(answer));
+}
+
+bool commit_pipeline::has_room_for_view() const {
+  auto size_bytes = open_ ? open_->waiting.views_size_bytes : 0;
+  for (const auto& batch : in_flight_) size_bytes += batch.views_size_bytes;
+  return size_bytes < withheld_states_bytes_max;
 }
 
 bool commit_pipeline::open_is_full() const {

@@ -45,6 +45,7 @@ struct pipelined_batch {
   std::vector<withheld_receipt> receipts;
   std::vector<withheld_view> views;
   timestamp sealed_at;
+  std::size_t views_size_bytes = 0;  ///< of the states in `views`
 };
 
 /// The shard's side of its log. Records gather in an open batch; the batch is sealed and handed to the log when
@@ -74,6 +75,10 @@ class commit_pipeline {
   /// Holds an answer back until `index`, which must not be committed.
   void withhold(storage::log_index index, withheld_receipt answer);
   void withhold(storage::log_index index, withheld_view answer);
+
+  /// False once the withheld views hold `withheld_states_bytes_max`. Each has its own copy of a state.
+  [[nodiscard]] bool has_room_for_view() const;
+  static constexpr std::size_t withheld_states_bytes_max = std::size_t{16} << 20;
 
   [[nodiscard]] bool open_is_empty() const { return !open_; }
   /// The open batch has a record of the entity.

@@ -346,6 +346,8 @@ void shard::execute(entity& who, admitted_view view) {
     if (stopping_) return reply(view.answer, failure(stopping_error()), view.admitted);
     return await_version(std::move(view));
   }
+  if (!pipeline_.committed(who.last) && !pipeline_.has_room_for_view())
+    return reply(view.answer, failure(too_many_views()), view.admitted);
   live_.used(who, around_.time.now());
   around_.measured.views.add();
   auto answer = view_of_entity(who);

@@ -168,6 +168,19 @@ TEST_CASE_FIXTURE(budget_fixture, "memory budget: a shard that cannot evict load
   }
 }
 
+TEST_CASE_FIXTURE(budget_fixture, "memory budget: the states of reads that wait for a commit are bounded") {
+  type->padding_bytes = runtime::commit_pipeline::withheld_states_bytes_max / 2;
+  world.send("a", counter::add{1});
+  const auto first = world.look("a"), second = world.look("a"), third = world.look("a");
+  REQUIRE(third->has_value());
+  REQUIRE_FALSE(third->value().has_value());
+  CHECK(third->value().error().code == "overloaded");
+  world.settle();
+  CHECK(first->value().has_value());
+  CHECK(second->value().has_value());
+  CHECK(world.look("a")->value().has_value());
+}
+
 TEST_CASE("size estimate: small events rarely measure a large state") {
   runtime::size_estimate estimate;
   estimate.on_measured(100 * kib);

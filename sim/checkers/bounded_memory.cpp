@@ -2,6 +2,7 @@
 //
 //   entities that live   the limit, and those that must stay: a saga that is not over, an entity whose record is being
 //                        written, or was a moment ago (the runtime sends the surplus away once a second)
+//   their bytes          the budget, those that must stay, and one large entity per shard
 //   work in flight       the limit for what asks to be let in, and wake-ups, which do not ask: one for each entity that
 //                        has one registered
 
@@ -35,7 +36,7 @@ class bounded_memory_checker final : public judge {
 
   void on_record(const observed_record& record, std::vector<violation>&) override {
     auto& node = nodes_[record.node];
-    node.written.push_back(record.committed_at);
+    node.written.push_back({record.committed_at, record.entity.text()});
     forget_old(node, record.committed_at);
     if (record.wake_after == timestamp{})
       node.wakers.erase(record.entity.text());
@@ -48,13 +49,18 @@ class bounded_memory_checker final : public judge {
     auto& node = nodes_[where_.system_of(load.node)];  // of a cluster each node may host what any has written
     forget_old(node, at);
     check(load, node.sagas.size() + node.written.size(), node.wakers.size(), at, found);
+    if (load.entity_bytes > load.entity_bytes_max) check_bytes(load, node, at, found);
   }
 
  private:
+  struct written_record {
+    timestamp at;
+    std::string entity;
+  };
   struct node_memory {
-    std::deque<timestamp> written;  ///< records, lately
-    std::set<std::string> wakers;   ///< entities with a wake-up
-    std::set<std::string> sagas;    ///< not over
+    std::deque<written_record> written;  ///< records, lately
+    std::set<std::string> wakers;        ///< entities with a wake-up
+    std::set<std::string> sagas;         ///< not over
   };
 
   static void see_saga(node_memory& node, const observed_record& record) {
@@ -66,7 +72,7 @@ class bounded_memory_checker final : public judge {
   }
 
   void forget_old(node_memory& node, timestamp now) const {
-    while (!node.written.empty() && node.written.front() + window_ < now) node.written.pop_front();
+    while (!node.written.empty() && node.written.front().at + window_ < now) node.written.pop_front();
   }
 
   void check(const node_load& load, std::size_t must_stay, std::size_t wakers, timestamp at,
@@ -84,6 +90,18 @@ class bounded_memory_checker final : public judge {
                  std::to_string(load.in_flight_max) + ", plus " + std::to_string(wakers) + " timers");
   }
 
+  void check_bytes(const node_load& load, const node_memory& node, timestamp at, std::vector<violation>& found) {
+    auto must_stay = node.sagas;
+    for (const auto& record : node.written) must_stay.insert(record.entity);
+    const auto exempt = static_cast<std::int64_t>(must_stay.size()) + load.in_flight + where_.shards;
+    if (load.entity_bytes > load.entity_bytes_max + exempt * load.entity_bytes_peak)
+      report(found, at,
+             node_name(load.node) + " has " + std::to_string(load.entity_bytes) +
+                 " bytes of entities in memory; the budget is " + std::to_string(load.entity_bytes_max) + ", and " +
+                 std::to_string(exempt) + " entities of up to " + std::to_string(load.entity_bytes_peak) +
+                 " bytes may exceed it");
+  }
+
   const duration window_;
   const topology where_;
   std::map<std::uint16_t, node_memory> nodes_;
@@ -93,7 +111,7 @@ class bounded_memory_checker final : public judge {
 
 invariant bounded_memory() {
   return {{bounded_memory_checker::invariant_name,
-           "A node never has more entities in memory, nor more requests in flight, than its limits allow."},
+           "The number and size of a node's entities in memory, and its requests in flight, stay within its limits."},
           [](const plan& of) -> std::unique_ptr<checker> { return std::make_unique<bounded_memory_checker>(of); }};
 }
 

@@ -56,6 +56,7 @@ std::vector<mutant> entity_mutants() {
        "sagas_end"},
       {"live-entities-unbounded", "However many entities are live, only the idle ones leave the memory.",
        "bounded_memory"},
+      {"entity-bytes-unbounded", "Entities are evicted by their number, but never by their size.", "bounded_memory"},
       {"overload-leaks-admission",
        "A request rejected for overload keeps its admission slot, so the overload never ends.", "bounded_memory"},
   };

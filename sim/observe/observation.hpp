@@ -86,6 +86,8 @@ struct node_load {
   std::int64_t entities_live = 0, entities_live_max = 0;  ///< the second is what the run's limits allow
   std::int64_t in_flight = 0, in_flight_max = 0;
   bool serving = false;
+  std::int64_t entity_bytes = 0, entity_bytes_max = 0;  ///< of all entities in memory, and the budget
+  std::int64_t entity_bytes_peak = 0;                   ///< of the largest one so far
 };
 
 /// The payment processor's own books, in minor units.

@@ -323,6 +323,9 @@ node_load sim_node::load() const {
   seen.entities_live_max = std::int64_t{bounds.live_entities_per_shard_max} * around_.what.where.shards;
   seen.in_flight_max = std::int64_t{bounds.in_flight_per_shard_max} * around_.what.where.shards;
   seen.serving = serving();
+  seen.entity_bytes = measured.entities_live_bytes;
+  seen.entity_bytes_max = static_cast<std::int64_t>(bounds.live_entities_bytes_max);
+  seen.entity_bytes_peak = measured.entity_bytes_peak;
   return seen;
 }
 

@@ -51,6 +51,7 @@ scenarios = files('scenarios/cancel_while_paying.toml', 'scenarios/cart_expiry.t
   'scenarios/cluster_storm.toml', 'scenarios/crash_at_every_write.toml', 'scenarios/crowded_cart.toml', 'scenarios/disk_full.toml',
   'scenarios/duplicate_submissions.toml', 'scenarios/flash_sale.toml', 'scenarios/fresh_products.toml', 'scenarios/happy_path.toml',
   'scenarios/impatient_crowd.toml', 'scenarios/late_sale.toml', 'scenarios/leader_crashes.toml', 'scenarios/members_change.toml',
+  'scenarios/memory_budget.toml',
   'scenarios/members_storm.toml', 'scenarios/order_timeout.toml', 'scenarios/payment_declined.toml', 'scenarios/payment_hangs.toml',
   'scenarios/refund_by_hand.toml', 'scenarios/reservation_expiry.toml', 'scenarios/returns.toml', 'scenarios/rolling_restart.toml',
   'scenarios/rush_hour.toml', 'scenarios/sku_made_again.toml', 'scenarios/slow_disk.toml',

@@ -59,6 +59,7 @@ void describe(Fields& f, runtime::limits& l) {
   f.number("batches_in_flight_max", l.batches_in_flight_max, 1, count_max);
   f.number("batch_size_bytes_max", l.batch_size_bytes_max, 1, count_max);
   f.number("live_entities_per_shard_max", l.live_entities_per_shard_max, 1, count_max);
+  f.number("live_entities_bytes_max", l.live_entities_bytes_max, 1, std::int64_t{1} << 40);
   f.time("idle_before_passivation", l.idle_before_passivation);
   f.time("remember_for", l.remember_for);
   f.number("remembered_per_entity_max", l.remembered_per_entity_max, 1, count_max);

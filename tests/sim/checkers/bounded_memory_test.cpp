@@ -61,6 +61,20 @@ TEST_CASE("bounded memory: a saga stays until it is over") {
   CHECK(judge_load(h, live(101), 1min).size() == 1);
 }
 
+TEST_CASE("bounded memory: one entity per shard, and those that must stay, may exceed the budget") {
+  history h;
+  h.of.where.shards = 2;
+  const auto holding = [](std::int64_t size_bytes) {
+    return node_load{.entity_bytes = size_bytes, .entity_bytes_max = 1000, .entity_bytes_peak = 100};
+  };
+  CHECK(judge_load(h, holding(1200)).empty());
+  CHECK(says(judge_load(h, holding(1201)), "n1 has 1201 bytes of entities in memory; the budget is 1000"));
+  stock(h);  // two entities
+  CHECK(judge_load(h, holding(1400), 1s).empty());
+  CHECK(judge_load(h, holding(1401), 1s).size() == 1);
+  CHECK(judge_load(h, holding(1400), 3s).size() == 1);
+}
+
 TEST_CASE("bounded memory: wake-ups do not ask to be let in") {
   history h;
   stock(h);  // two entities, each with a wake-up

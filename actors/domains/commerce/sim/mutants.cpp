@@ -138,6 +138,7 @@ std::vector<mutant_hint> shop_mutant_hints() {
       {"passivation-drops-timer", {"reservation_expiry", "cart_expiry", "swarm"}},
       {"running-saga-passivated", {"swarm", "payment_hangs"}},
       {"live-entities-unbounded", {"swarm", "flash_sale"}},
+      {"entity-bytes-unbounded", {"memory_budget"}},
       {"overload-leaks-admission", {"flash_sale", "swarm"}},
       {"timer-lost-at-restart", {"crash_at_every_write", "reservation_expiry", "order_timeout", "swarm"}},
       {"event-and-timer-not-atomic", {"crash_at_every_write", "reservation_expiry", "swarm"}},

@@ -71,6 +71,7 @@ const std::vector<bench>& benches() {
       {"feed", "p99 of home pages among 100,000 users, cached and uncached", run_feed},
       {"feed-fan-out", "time until a post is visible to an author's 100,000 followers", run_feed_fan_out},
       {"memory", "a million carts, live and passivated", run_memory},
+      {"memory-budget", "resident memory with 100 KiB states of ten times the memory budget", run_memory_budget},
       {"recovery", "start with a million carts on disk", run_recovery},
       {"recovery-hot", "the first read of a cart that was in use until a kill -9", run_recovery_hot},
       {"growth-entities", "commands and checkouts, with up to a million carts stored", run_growth_entities},

@@ -1,4 +1,6 @@
 // What a small command costs when its entity is large, and when the journal is.
+#include <sys/resource.h>
+
 #include <algorithm>
 #include <cstring>
 #include <random>
@@ -74,6 +76,13 @@ result<void> check_load(shop& in, const std::string& family, std::uint64_t numbe
   return check_failed("an entity does not carry what it was given");
 }
 
+/// The highest resident memory of this process so far.
+double peak_resident_mib() {
+  rusage usage{};
+  ::getrusage(RUSAGE_SELF, &usage);
+  return static_cast<double>(usage.ru_maxrss) / kib;  // in KiB on Linux
+}
+
 }  // namespace
 
 result<bench_result> run_growth_state(const bench_options& options) {
@@ -91,7 +100,7 @@ result<bench_result> run_growth_state(const bench_options& options) {
 result<bench_result> run_growth_journal(const bench_options& options) {
   growth found("growth-journal", "KiB stored", options);
   auto config = quiet_config(options.folder + "/node");
-  config.runtime.live_entities_per_shard_max = 1024;  // the usual number of these would take 16 GiB
+  config.runtime.live_entities_per_shard_max = 1024;  // so that most stored ones are not in memory
   BV_ASSIGN(auto node, shop::open(config, program_with_ballast()));
   BV_TRY(load_ballast(*node, "used-", 0, ballast_in_use, kib));
   std::uint64_t stored = 0;
@@ -114,6 +123,51 @@ result<bench_result> run_growth_journal(const bench_options& options) {
   }
   return std::move(found).told(
       {"every command was accepted", "after each start the first and the last stored are whole"});
+}
+
+result<bench_result> run_memory_budget(const bench_options& options) {
+  constexpr std::uint64_t state_bytes = 100 * kib, mib = kib * kib, buffers_mib = 1024, between_samples = 128;
+  constexpr std::uint32_t in_flight = 16;
+  const auto budget_bytes = std::max(options.scale / 4 * kib, 8 * mib), count = 10 * budget_bytes / state_bytes;
+  auto config = quiet_config(options.folder + "/node");
+  config.cluster.shards = 4;  // a share of the smallest budget holds the entities in flight
+  config.runtime.live_entities_bytes_max = budget_bytes;
+  BV_ASSIGN(const auto node, shop::open(config, program_with_ballast()));
+
+  std::int64_t estimate_max_bytes = 0;
+  const auto send_to_each = [&](const auto& command_for) -> result<void> {
+    for (std::uint64_t from = 0; from < count; from += between_samples) {
+      BV_TRY(send_all(node->entities(), in_flight, std::min(between_samples, count - from), [&](std::uint64_t i) {
+        return request<ballast::contract>("ballast", "large-" + std::to_string(from + i), command_for(from + i));
+      }));
+      estimate_max_bytes = std::max(estimate_max_bytes, node->node().metrics().entities_live_bytes);
+    }
+    return {};
+  };
+  BV_TRY(send_to_each([](std::uint64_t number) { return ballast::take{noise(number, state_bytes)}; }));
+  BV_TRY(send_to_each([](std::uint64_t) { return ballast::knock{}; }));
+  for (const auto number : {std::uint64_t{0}, count - 1}) BV_TRY(check_load(*node, "large-", number, state_bytes));
+  // A sample can be taken between a command and the eviction that it causes.
+  if (static_cast<std::uint64_t>(estimate_max_bytes) > budget_bytes + in_flight * state_bytes)
+    return check_failed("the entities took " + std::to_string(estimate_max_bytes) + " bytes of a budget of " +
+                        std::to_string(budget_bytes));
+
+  bench_result measured{.name = "memory-budget",
+                        .value = peak_resident_mib(),
+                        .unit = "MiB resident",
+                        .durability = "fsync",
+                        .seed = options.seed};
+  measured.reference = "the size of all states";
+  measured.reference_value = static_cast<double>(count * state_bytes) / mib;
+  measured.ratio = measured.value / *measured.reference_value;
+  measured.checks = {"the entities took at most " +
+                         std::to_string(static_cast<std::uint64_t>(estimate_max_bytes) / mib) + " MiB of a budget of " +
+                         std::to_string(budget_bytes / mib),
+                     "after their eviction, the first and the last state are complete"};
+  const auto target_mib = budget_bytes / mib + buffers_mib;
+  if (measured.value > static_cast<double>(target_mib))
+    measured.checks.push_back("ABOVE the target of " + std::to_string(target_mib) + " MiB: the budget and the buffers");
+  return measured;
 }
 
 }  // namespace bv::bench

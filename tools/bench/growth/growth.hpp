@@ -15,6 +15,8 @@ result<bench_result> run_growth_state(const bench_options& options);
 result<bench_result> run_growth_journal(const bench_options& options);
 result<bench_result> run_growth_history(const bench_options& options);
 result<bench_result> run_growth_rare(const bench_options& options);
+/// Peak resident memory with states of ten times the budget. The budget is a quarter of the scale, in KiB.
+result<bench_result> run_memory_budget(const bench_options& options);
 
 /// The curves of one benchmark, while they are measured point by point.
 class growth {

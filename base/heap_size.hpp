@@ -1,5 +1,5 @@
-// Estimates the heap memory that a value of a contract owns, by walking it. It allocates nothing, and the result depends
-// only on the value and the capacities of its containers, so the simulator repeats it.
+// Estimates the heap memory that a value of a contract owns, by walking it. It allocates nothing, and the result
+// depends only on the value and the capacities of its containers, so the simulator repeats it.
 #pragma once
 
 #include <cstddef>

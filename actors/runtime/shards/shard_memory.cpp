@@ -1,6 +1,6 @@
 // The part of the shard that keeps its entities within its share of the node's memory budget.
 //
-//   loaded, or changed → update_size → over the share? → passivate the longest unused → start the loads that wait
+//   loaded, or changed → update_size → over the share? → passivate → start the loads that wait
 //
 // Passivation is safe at any time for an entity without uncommitted records, running work or an open question to a
 // remote handler: the store has all that it needs. The others must stay. While they alone exceed the share, the shard

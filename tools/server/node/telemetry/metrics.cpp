@@ -37,7 +37,8 @@ void add_runtime(metrics_page& page, const runtime::node_metrics& seen) {
   page.gauge("entities_live", "Entities in memory.", number(seen.entities_live));
   page.gauge("entities_live_bytes", "Estimated memory of the entities in memory.", number(seen.entities_live_bytes));
   page.gauge("entities_budget_bytes", "The memory budget for entities.", number(seen.entities_live_bytes_max));
-  page.gauge("entity_peak_bytes", "Estimated memory of the largest entity since the start.", number(seen.entity_bytes_peak));
+  page.gauge("entity_peak_bytes", "Estimated memory of the largest entity since the start.",
+             number(seen.entity_bytes_peak));
   page.counter("entities_loaded_total", "Entities read back from disk.", number(seen.entities_loaded));
   page.counter("entities_passivated_total", "Entities evicted from memory.", number(seen.entities_passivated));
   page.counter("snapshots_total", "Snapshots taken.", number(seen.snapshots_taken));

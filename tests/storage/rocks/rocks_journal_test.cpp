@@ -1,5 +1,5 @@
 // The writer thread: what one commit takes, and what happens when the disk fails it.
-// covers: storage/rocks/files/file_system.cpp storage/rocks/status.cpp storage/rocks/options.cpp
+// covers: storage/rocks/files/file_system.cpp storage/rocks/status.cpp
 // covers: storage/rocks/rocks_journal_writer.cpp
 #include "storage/rocks/rocks_journal.hpp"
 

@@ -39,7 +39,7 @@ class cache_part {
 
   /// Only of a row that somebody has asked for: most of what is written, as indices, is never read by its key.
   /// `certain`: it was written; else nobody knows what the table has.
-  void change(table_write to, bool certain) {
+  void change(const table_write& to, bool certain) {
     const std::lock_guard lock(mutex_);
     ++writes_;
     const auto found = rows_.find(to.key);
@@ -47,7 +47,7 @@ class cache_part {
     size_bytes_ -= size_of(found->first, found->second);
     if (!certain) return void(rows_.erase(found));
     size_bytes_ += size_of(to.key, to.value);
-    found->second = std::move(to.value);
+    found->second = to.value;
     if (size_bytes_ > size_bytes_max) forget_all();
   }
 
@@ -75,12 +75,9 @@ class cached_table final : public table {
     for (auto& part : cache_) part.size_bytes_max = size_bytes_max / parts;
   }
 
-  result<void> write(std::vector<table_write> changes) override {
+  result<void> write(const std::vector<table_write>& changes) override {
     auto outcome = behind_->write(changes);
-    for (auto& change : changes) {
-      auto& part = part_of(change.key);
-      part.change(std::move(change), outcome.has_value());
-    }
+    for (const auto& change : changes) part_of(change.key).change(change, outcome.has_value());
     return outcome;
   }
 

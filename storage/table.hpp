@@ -28,7 +28,7 @@ struct table_row {
 class table {
  public:
   virtual ~table() = default;
-  virtual result<void> write(std::vector<table_write> changes) = 0;
+  virtual result<void> write(const std::vector<table_write>& changes) = 0;
   virtual result<std::optional<bytes>> get(bytes_view key) const = 0;
   /// Rows with `from` <= key < `until` (empty `until`: to the end), in order, or in reverse order from the
   /// last before `until`. `visit` returns false to stop.

@@ -22,14 +22,17 @@ class rocks_table final : public table {
   rocks_table(std::shared_ptr<derived_db> db, std::string name, std::uint32_t number)
       : db_(std::move(db)), name_(std::move(name)), prefix_(row_prefix(number)), end_(row_prefix(number + 1)) {}
 
-  result<void> write(std::vector<table_write> changes) override {
+  result<void> write(const std::vector<table_write>& changes) override {
     if (dropped_) return table_dropped(name_);
     rocksdb::WriteBatch batch;
+    bytes prefixed = prefix_;
     for (const auto& [key, value] : changes) {
+      prefixed.resize(prefix_.size());
+      prefixed += key;
       if (value)
-        batch.Put(prefix_ + key, *value);
+        batch.Put(prefixed, *value);
       else
-        batch.Delete(prefix_ + key);
+        batch.Delete(prefixed);
     }
     return db_->write(batch);
   }

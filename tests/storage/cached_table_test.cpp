@@ -16,11 +16,11 @@ class counting_table final : public table {
   mutable int reads = 0;
   mutable std::function<void()> after_read;
 
-  result<void> write(std::vector<table_write> changes) override {
+  result<void> write(const std::vector<table_write>& changes) override {
     if (full) return failure(error_kind::unavailable, "disk_full", "no room");
-    for (auto& change : changes)
+    for (const auto& change : changes)
       if (change.value)
-        rows.insert_or_assign(std::move(change.key), std::move(*change.value));
+        rows.insert_or_assign(change.key, *change.value);
       else
         rows.erase(change.key);
     return {};

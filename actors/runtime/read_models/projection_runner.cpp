@@ -120,7 +120,7 @@ result<void> projection_runner::open_tables() {
 result<void> projection_runner::save_catalogue() {
   std::vector<storage::table_write> changes;
   changes.push_back({rules_->name(), std::to_string(generation_) + " " + std::to_string(served_revision_)});
-  return catalogue_->write(std::move(changes));
+  return catalogue_->write(changes);
 }
 
 result<void> projection_runner::rebuild() {

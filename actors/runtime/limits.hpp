@@ -27,8 +27,12 @@ struct limits {
   std::uint32_t remembered_per_entity_max = 10'000;
   /// Deadline of a request that names none.
   duration default_deadline = std::chrono::seconds{10};
-  /// A read model that has taken in what was new waits this long for more: under load one write brings many events.
+  /// A read model that has taken in what was new waits this long for more: under load one step brings many events.
   duration projection_rest = std::chrono::milliseconds{5};
+  /// A read model writes its changed rows after this delay, or as soon as it has this many. The number bounds how long
+  /// one write occupies the read model.
+  duration projection_write_delay = std::chrono::seconds{5};
+  std::uint32_t projection_unwritten_rows_max = 16'384;
   /// What a read model or a subscription takes in of a shard's log at once:
   /// large enough to make a write worth it, small enough to let others run.
   std::size_t log_page_size_bytes_max = std::size_t{256} << 10;

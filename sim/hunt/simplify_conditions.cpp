@@ -112,7 +112,7 @@ bool better_processor(plan& p, std::size_t field) {
   }
 }
 
-constexpr std::size_t limit_fields = 15;
+constexpr std::size_t limit_fields = 17;
 bool default_limit(plan& p, std::size_t field) {
   const runtime::limits plain;
   auto& of = p.bounds;
@@ -131,6 +131,8 @@ bool default_limit(plan& p, std::size_t field) {
     case 11: return set_to(of.log_page_size_bytes_max, plain.log_page_size_bytes_max);
     case 12: return set_to(of.command_id_size_bytes_max, plain.command_id_size_bytes_max);
     case 13: return set_to(of.live_entities_bytes_max, plain.live_entities_bytes_max);
+    case 14: return set_to(of.projection_write_delay, plain.projection_write_delay);
+    case 15: return set_to(of.projection_unwritten_rows_max, plain.projection_unwritten_rows_max);
     default: return set_to(of.events_before_passivation_snapshot, plain.events_before_passivation_snapshot);
   }
 }

@@ -55,7 +55,7 @@ scenarios = files('scenarios/cancel_while_paying.toml', 'scenarios/cart_expiry.t
   'scenarios/members_storm.toml', 'scenarios/order_timeout.toml', 'scenarios/payment_declined.toml', 'scenarios/payment_hangs.toml',
   'scenarios/refund_by_hand.toml', 'scenarios/reservation_expiry.toml', 'scenarios/returns.toml', 'scenarios/rolling_restart.toml',
   'scenarios/rush_hour.toml', 'scenarios/sku_made_again.toml', 'scenarios/slow_disk.toml',
-  'scenarios/stock_gone_between_reserve_and_pay.toml', 'scenarios/strangers.toml', 'scenarios/swarm.toml',
+  'scenarios/stock_gone_between_reserve_and_pay.toml', 'scenarios/strangers.toml', 'scenarios/swarm.toml', 'scenarios/unwritten_rows.toml',
   'scenarios/coupon_rush.toml', 'scenarios/sale_with_quota.toml', 'scenarios/week_of_trade.toml',
   'scenarios/outages_up_to_a_week.toml', 'scenarios/waiting_payments.toml',
   'scenarios/long_node_outage.toml', 'scenarios/long_processor_outage.toml', 'scenarios/payment_responses_lost.toml',

@@ -2,9 +2,11 @@
 
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "actors/runtime/log/event_log.hpp"
@@ -13,6 +15,27 @@
 
 namespace bv::runtime {
 
+/// A row that is kept as an object between events, and encoded only when it is read or written. It must not change
+/// once it has been stored. Threads: any.
+class decoded_row {
+ public:
+  virtual ~decoded_row() = default;
+  [[nodiscard]] virtual bytes to_bytes() const = 0;
+  /// Of the object itself, without the memory that it owns.
+  [[nodiscard]] virtual std::size_t size_bytes() const = 0;
+
+  /// As to_bytes(), but encodes once for all readers.
+  [[nodiscard]] bytes cached_bytes() const {
+    const std::lock_guard lock(mutex_);
+    if (encoded_.empty()) encoded_ = to_bytes();
+    return encoded_;
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  mutable bytes encoded_;
+};
+
 /// Reads a table through the changes of a page that are not written yet.
 class projection_rows {
  public:
@@ -20,6 +43,15 @@ class projection_rows {
   virtual result<std::optional<bytes>> get(bytes_view key) const = 0;
   virtual void put(bytes key, bytes value) = 0;
   virtual void remove(bytes key) = 0;
+
+  /// As put(), for a key that must be absent. If the row is removed soon, neither change is written.
+  virtual void insert(bytes key, bytes value) { put(std::move(key), std::move(value)); }
+  /// As put(). The row must not grow by much more than the size of the event, which stands for it in memory limits.
+  virtual void put_decoded(bytes key, const std::shared_ptr<const decoded_row>& row) {
+    put(std::move(key), row->to_bytes());
+  }
+  /// The row as put_decoded() stored it, valid until the next change. Null if the caller has to use get().
+  [[nodiscard]] virtual const decoded_row* find_decoded(bytes_view /*key*/) const { return nullptr; }
 };
 
 /// The order in which a read model needs its events.
@@ -49,8 +81,8 @@ struct retention_hold {
   std::string after;  ///< a cursor; empty for the beginning of the log
 };
 
-/// A read model: a table computed from the log, event by event. The rows of a page of events are written
-/// in one piece with the cursor, so each event counts exactly once. A pure function of the rows
+/// A read model: a table computed from the log, event by event. Rows are written
+/// atomically with the cursor, so each event counts exactly once. A pure function of the rows
 /// and the event; keys that start with a zero byte belong to the runtime.
 class projection {
  public:
@@ -67,7 +99,7 @@ class projection {
   /// True if the read model removes an entity's rows on its `$Bv.deletes` event, whichever of the entity's earlier events
   /// it has received. Only then are those events erased from the log.
   virtual bool handles_deletion() const { return false; }
-  /// False for large rows that are rarely read twice: get() then always reads the table.
+  /// False for large rows that are rarely read twice: get() then reads written rows from the table.
   virtual bool caches_rows() const { return true; }
   /// An error or an exception stops the read model at this event; the rest of the node continues.
   virtual result<void> apply(const logged_event& event, projection_rows& rows) const = 0;

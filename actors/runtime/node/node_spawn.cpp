@@ -214,9 +214,11 @@ result<void> node::parts::spawn_followers() {
     std::vector<retention_runner::holder> holders;
     for (const auto& rules : options.projections)
       if (rules->holds_events()) holders.push_back({rules, known.by_name.at(rules->name())});
+    std::vector<caf::actor> read_models;
+    for (const auto& [name, runner] : projection_runners) read_models.push_back(runner);
     followers.push_back(system.spawn<retention_runner>(retention_runner::environment{
         store, log, time, mailer.shards, recoverers.back(), options.handlers, links ? &links->features() : nullptr,
-        options.notes, options.retention, erasable, ways, std::move(holders)}));
+        options.notes, options.retention, erasable, ways, std::move(holders), std::move(read_models)}));
   }
   follow_runners runners;
   for (const auto& [name, runner] : projection_runners)

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/runtime/log/gathering.hpp"
+#include "actors/runtime/read_models/projection_runner.hpp"
 #include "actors/runtime/replicas/shard_actor.hpp"
 
 namespace bv::runtime {
@@ -57,7 +58,7 @@ void retention_runner::begin_round() {
     }
     for (auto& one : places_)
       if (!one.has_entities) one.has_entities = !skip_unused_type(around_.store, one.shard, one.rule).value_or(false);
-    caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this] { begin_place(); }});
+    caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this] { begin_places(); }});
   });
 }
 
@@ -83,6 +84,27 @@ result<void> retention_runner::read_holds() {
     }
   }
   return {};
+}
+
+/// A read model that follows an expiring type tolerates missing events, so one that hangs need not stop retention.
+void retention_runner::begin_places() {
+  if (std::ranges::none_of(places_, &place::has_entities)) return end_round();
+  flush_read_models([this](bool /*flushed*/) { begin_place(); });
+}
+
+void retention_runner::flush_read_models(std::function<void(bool)> then) {
+  if (around_.read_models.empty()) return then(true);
+  const auto finish = [pending = std::make_shared<std::function<void(bool)>>(std::move(then))](bool flushed) {
+    if (*pending) std::exchange(*pending, nullptr)(flushed);
+  };
+  later(flush_wait_max, [finish] { finish(false); });
+  const auto all =
+      std::make_shared<gathering>(around_.read_models.size(), [finish, weak = address()](const result<void>& outcome) {
+        if (const auto self = caf::actor_cast<caf::actor>(weak))
+          caf::anon_send(self, run_action{[finish, flushed = outcome.has_value()] { finish(flushed); }});
+      });
+  for (const auto& runner : around_.read_models)
+    caf::anon_send(runner, flush_projection{[all](result<void> outcome) { all->done(std::move(outcome)); }});
 }
 
 void retention_runner::begin_place() {
@@ -187,20 +209,23 @@ void retention_runner::end_round() {
   reclaim(0);
 }
 
-/// Read models must have removed their rows first. After a failure, a later round finds the same tombstones again.
+/// Read models must have removed their rows, and written the removals, first.
+/// After a failure, a later round finds the same tombstones again.
 void retention_runner::scrub() {
   const auto rewrite_files = [this] {
     auto done = around_.store.log->scrub().and_then([this] { return around_.store.derived->scrub(); });
     caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this, done] { end_scrub(done); }});
   };
-  around_.entities.when_current({}, [this, rewrite_files, weak = address()](const result<void>& current) {
+  const auto proceed = [this, rewrite_files](bool ready) {
+    if (ready) return in_background(rewrite_files);
+    unscrubbed_.clear();
+    rest();
+  };
+  around_.entities.when_current({}, [this, proceed, weak = address()](const result<void>& current) {
     const auto self = caf::actor_cast<caf::actor>(weak);
     if (!self) return;
-    caf::anon_send(self, run_action{[this, rewrite_files, current] {
-                     if (current) return in_background(rewrite_files);
-                     unscrubbed_.clear();
-                     rest();
-                   }});
+    caf::anon_send(self,
+                   run_action{[this, proceed, current] { current ? flush_read_models(proceed) : proceed(false); }});
   });
 }
 

@@ -47,18 +47,23 @@ class retention_runner final : public mailed_actor {
     contract_list erasable;
     gateway& entities;
     std::vector<holder> holders;
+    std::vector<caf::actor> read_models;  ///< their runners
   };
 
   retention_runner(caf::actor_config& config, environment around);
   caf::behavior make_behavior() override;
   /// Delayed mail may keep this object alive for a while, and the shards with it.
-  void on_exit() override { around_.shards.clear(); }
+  void on_exit() override {
+    around_.shards.clear();
+    around_.read_models.clear();
+  }
 
  private:
   /// Others shall run as well, and the disk serve them.
   static constexpr duration between_pages = std::chrono::milliseconds{5};
   /// Until states that were asked for are committed.
   static constexpr duration between_looks = std::chrono::milliseconds{100};
+  static constexpr duration flush_wait_max = std::chrono::seconds{5};
   /// So much may lie about before files are gone through for it.
   static constexpr std::uint64_t unclaimed_bytes_max = std::uint64_t{64} << 20;
 
@@ -76,6 +81,9 @@ class retention_runner final : public mailed_actor {
   void await_holders();
   /// In the background.
   result<void> read_holds();
+  void begin_places();
+  /// Has all read models write their rows. Runs `then` here, with false after an error or after `flush_wait_max`.
+  void flush_read_models(std::function<void(bool flushed)> then);
   void begin_place();
   void measure();
   void go_on();

@@ -45,6 +45,7 @@ caf::behavior projection_runner::make_behavior() {
         step();
         if (!failed_.empty()) tell_level();
       },
+      [this](flush_projection& mail) { mail.done(flush()); },
   };
 }
 
@@ -54,6 +55,36 @@ void projection_runner::on_exit() {
   served_->connect(nullptr);
   for (const auto& query : std::exchange(queries_, {}))
     query.done(failure(error_kind::unavailable, "stopping", "the node is stopping"));
+  // `kill` stands for a crash. After that, or after a failed write, the next start applies the events again.
+  if (fail_state().compare(caf::make_error(caf::exit_reason::kill)) != 0) report_flush(flush());
+  // The flush timer keeps this object alive, and the tables would keep the store open.
+  serving_.reset();
+  building_.reset();
+  catalogue_.reset();
+  served_.reset();
+}
+
+result<void> projection_runner::flush() {
+  if (serving_) BV_TRY(serving_->flush());
+  return building_ ? building_->flush() : result<void>();
+}
+
+/// A full disk must not stop the read model: its rows stay in the buffer, and the write is tried again.
+void projection_runner::flush_later(duration delay) {
+  const bool needed = (serving_ && serving_->has_unwritten_rows()) || (building_ && building_->has_unwritten_rows());
+  if (!needed || std::exchange(flush_scheduled_, true)) return;
+  caf::delayed_anon_send(caf::actor_cast<caf::actor>(this), delay, run_action{[this] {
+                           flush_scheduled_ = false;
+                           report_flush(flush());
+                           flush_later(after_stumbling);
+                         }});
+}
+
+void projection_runner::report_flush(const result<void>& flushed) {
+  const bool failed_before = std::exchange(flush_failed_, !flushed);
+  if (flushed || failed_before) return;
+  notes_({note_level::warning,
+          "the read model " + rules_->name() + " has not written its rows yet: " + describe(flushed.error())});
 }
 
 std::string projection_runner::table_name(std::uint64_t generation) const {
@@ -63,8 +94,9 @@ std::string projection_runner::table_name(std::uint64_t generation) const {
 result<std::unique_ptr<projection_track>> projection_runner::open_track(std::uint64_t generation) {
   return projection_track::open(
       tables_, table_name(generation),
-      {*rules_, pages_, stamps_.clock(), std::bind_front(&projection_runner::apply, this),
-       std::bind_front(&projection_runner::skips, this), mail_back(*this, [this] { step(); })});
+      {*rules_, pages_, stamps_.clock(), bounds_.projection_unwritten_rows_max,
+       std::bind_front(&projection_runner::apply, this), std::bind_front(&projection_runner::skips, this),
+       mail_back(*this, [this] { step(); })});
 }
 
 result<void> projection_runner::apply(const logged_event& event, projection_rows& rows) const {
@@ -134,6 +166,7 @@ result<void> projection_runner::rebuild() {
 }
 
 result<void> projection_runner::switch_over() {
+  BV_TRY(building_->flush());  // the catalogue must not name a table that lacks rows of the one it replaces
   const auto old = serving_->table_name();
   serving_ = std::move(building_);
   ++generation_;
@@ -187,6 +220,7 @@ void projection_runner::step() {
   if (retries_ && rules_->is_remote()) return;
   const auto began = flight_.now();
   const auto advanced = advance();
+  flush_later(bounds_.projection_write_delay);
   if (!advanced) return stumble(advanced.error());
   if (advanced->failed) {
     stopped_at_ = advanced->failed->first;

@@ -27,7 +27,8 @@ inline constexpr const char* misordered_note = " was not computed in causal orde
 /// old one is kept up to date too, unless the rules that filled it are gone with their revision.
 ///
 /// Tables are called `NAME.GENERATION`; the table `projections` says which generation is served, and by which revision
-/// it was made. Runs on CAF's scheduler; takes run_action, rebuild_projection and tell_when_level.
+/// it was made. Runs on CAF's scheduler; takes run_action, rebuild_projection, flush_projection and
+/// tell_when_level.
 ///
 /// A remote read model takes no part in the node's rounds (facts_rounds.hpp). Its queries wait here instead.
 class projection_runner final : public yielding_actor {
@@ -45,7 +46,7 @@ class projection_runner final : public yielding_actor {
   projection_runner(caf::actor_config& config, std::shared_ptr<const projection> rules,
                     std::shared_ptr<served_projection> served, environment around);
   caf::behavior make_behavior() override;
-  /// The waker holds a reference to this actor: let go of it.
+  /// Writes the unwritten rows, and releases the waker, which holds a reference to this actor.
   void on_exit() override;
 
  private:
@@ -64,6 +65,9 @@ class projection_runner final : public yielding_actor {
   result<void> rebuild();
   result<void> switch_over();
   result<void> save_catalogue();
+  result<void> flush();
+  void flush_later(duration delay);
+  void report_flush(const result<void>& flushed);
   void step();
   result<projection_track::outcome> advance();
   result<std::unique_ptr<projection_track>> open_track(std::uint64_t generation);
@@ -101,6 +105,7 @@ class projection_runner final : public yielding_actor {
   std::optional<failed_event> stopped_at_;
   std::string stumbled_;  ///< why the last page could not be read
   bool retries_ = false;
+  bool flush_scheduled_ = false, flush_failed_ = false;
   /// Oldest first: the end of the log when a tell_when_level came, and its callback.
   std::deque<std::pair<log_cursor, std::function<void()>>> waiting_;
   std::deque<waiting_query> queries_;  ///< of a remote read model, oldest first
@@ -110,6 +115,10 @@ class projection_runner final : public yielding_actor {
 };
 
 struct rebuild_projection {};
+/// Writes the rows that are only in memory, and calls back on the runner's thread.
+struct flush_projection {
+  std::function<void(result<void>)> done;
+};
 /// Calls back once the served table has all that was committed here when this came, or the projection has stopped.
 struct tell_when_level {
   std::function<void()> level;
@@ -118,4 +127,5 @@ struct tell_when_level {
 }  // namespace bv::runtime
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::rebuild_projection)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::flush_projection)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::tell_when_level)

@@ -1,7 +1,6 @@
 #include "actors/runtime/read_models/projection_track.hpp"
 
 #include <algorithm>
-#include <map>
 #include <sstream>
 #include <utility>
 
@@ -17,36 +16,11 @@ namespace {
 /// that does not keep the order does not update the row, so the number then differs from the cursors.
 bytes order_row_key() { return bytes(1, '\0') + "order"; }
 
-/// The rows as they will be once the page is written.
-class page_rows final : public projection_rows {
- public:
-  explicit page_rows(const storage::table& written) : written_(written) {}
-
-  result<std::optional<bytes>> get(bytes_view key) const override {
-    if (const auto changed = changes_.find(key); changed != changes_.end()) return changed->second;
-    return written_.get(key);
-  }
-  void put(bytes key, bytes value) override { changes_.insert_or_assign(std::move(key), std::move(value)); }
-  void remove(bytes key) override { changes_.insert_or_assign(std::move(key), std::nullopt); }
-
-  void clear() { changes_.clear(); }
-  std::vector<storage::table_write> take() {
-    std::vector<storage::table_write> all;
-    all.reserve(changes_.size() + 1);
-    for (auto& [key, value] : changes_) all.push_back({key, std::move(value)});
-    return all;
-  }
-
- private:
-  const storage::table& written_;
-  std::map<bytes, std::optional<bytes>, std::less<>> changes_;
-};
-
 }  // namespace
 
 projection_track::projection_track(std::string name, std::shared_ptr<storage::table> table, environment around)
     : name_(std::move(name)),
-      table_(std::move(table)),
+      rows_(std::make_shared<row_buffer>(std::move(table))),
       around_(std::move(around)),
       causal_(around_.rules.order() == event_order::causal),
       merge_(around_.pages, around_.clock, around_.rules.interests(),
@@ -64,12 +38,12 @@ result<std::unique_ptr<projection_track>> projection_track::open(storage::table_
 
 result<void> projection_track::load() {
   for (std::uint16_t i = 0; i < around_.pages.log().shard_count(); ++i) {
-    BV_ASSIGN(const auto cursor, table_->get(cursor_key(storage::shard_id{i})));
+    BV_ASSIGN(const auto cursor, rows_->get(cursor_key(storage::shard_id{i})));
     cursors_.offsets.emplace_back(cursor ? std::stoull(*cursor) : 0);
   }
-  written_ = cursors_;
+  committed_ = cursors_;
   merge_.seek(cursors_);
-  BV_ASSIGN(const auto order, table_->get(order_row_key()));
+  BV_ASSIGN(const auto order, rows_->get(order_row_key()));
   std::uint64_t ordered_events = 0;
   if (order) std::istringstream(*order) >> greatest_.first.ns >> greatest_.second >> ordered_events;
   misordered_ = ordered_events != through();
@@ -81,6 +55,7 @@ bool projection_track::has_reached(const log_cursor& target) const {
 }
 
 result<projection_track::outcome> projection_track::advance(timestamp closed, std::size_t page_size_bytes_max) {
+  if (rows_->row_count() >= around_.unwritten_rows_max || rows_->size_bytes() >= unwritten_bytes_max) BV_TRY(flush());
   if (remote_page_) return advance_remote_page();
   auto step = merge_.next(causal_ ? closed : end_of_time, page_size_bytes_max);
   if (step && !step->events.empty() && around_.rules.is_remote() && !step->events.front()->upcast_fault) {
@@ -97,7 +72,7 @@ result<projection_track::outcome> projection_track::advance(timestamp closed, st
 }
 
 result<projection_track::outcome> projection_track::advance_remote_page() {
-  BV_ASSIGN(const bool computed, remote_page_->advance(page_rows(*table_)));
+  BV_ASSIGN(const bool computed, remote_page_->advance(page_rows(*rows_)));
   if (!computed) return outcome{.pending = true};
   auto applied = apply(remote_step_, remote_page_.get());
   remote_page_.reset();
@@ -110,9 +85,10 @@ result<projection_track::outcome> projection_track::advance_remote_page() {
 result<projection_track::outcome> projection_track::apply(stamp_merge::step step, const remote_page* computed) {
   outcome applied{step.more, step.waits_for};
   auto cursors = merge_.cursor();
-  page_rows rows(*table_);
+  page_rows rows(*rows_);
   for (auto next = step.events.begin(); next != step.events.end();) {
     const auto& event = **next;
+    rows.begin_event(event.payload.size());
     result<void> done;
     if (event.upcast_fault)
       done = failure(*event.upcast_fault);
@@ -134,11 +110,11 @@ result<projection_track::outcome> projection_track::apply(stamp_merge::step step
     }
     step.events.erase(next, step.events.end());
     next = step.events.begin();
-    rows.clear();
+    rows.discard();
   }
   for (const auto* const event : step.events) check_order(*event);
   if (mutated("projection-cursor-ahead")) cursors = ends_of(around_.pages.log());
-  BV_TRY(write(rows.take(), cursors));
+  commit(rows, cursors);
   cursors_ = std::move(cursors);
   return applied;
 }
@@ -150,19 +126,18 @@ void projection_track::check_order(const logged_event& event) {
   greatest_ = std::max(greatest_, key);
 }
 
-result<void> projection_track::write(std::vector<storage::table_write> changes, const log_cursor& cursors) {
+void projection_track::commit(page_rows& rows, const log_cursor& cursors) {
   // Cursors alone are worth a write once in a while only: after a restart a few events are skipped again.
-  if (changes.empty() && total_of(cursors) - total_of(written_) < unwritten_events_max) return {};
+  if (rows.empty() && total_of(cursors) - total_of(committed_) < unwritten_events_max) return;
   for (std::uint16_t i = 0; i < around_.pages.log().shard_count(); ++i)
-    if (const auto at = cursors.offsets[i]; at != written_.offsets[i])
-      changes.push_back({cursor_key(storage::shard_id{i}), std::to_string(at.value)});
+    if (const auto at = cursors.offsets[i]; at != committed_.offsets[i])
+      rows.put(cursor_key(storage::shard_id{i}), std::to_string(at.value));
   if (causal_ && !misordered_)
-    changes.push_back({order_row_key(), std::to_string(greatest_.first.ns) + " " + std::to_string(greatest_.second) +
-                                            " " + std::to_string(total_of(cursors))});
-  if (total_of(written_) == 0) changes.push_back({bytes(table_identity_key), name_});
-  BV_TRY(table_->write(std::move(changes)));
-  written_ = cursors;
-  return {};
+    rows.put(order_row_key(), std::to_string(greatest_.first.ns) + " " + std::to_string(greatest_.second) + " " +
+                                  std::to_string(total_of(cursors)));
+  if (total_of(committed_) == 0) rows.put(bytes(table_identity_key), name_);
+  rows.commit();
+  committed_ = cursors;
 }
 
 }  // namespace bv::runtime

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "actors/runtime/read_models/page_rows.hpp"
 #include "actors/runtime/read_models/stamp_merge.hpp"
 #include "storage/table.hpp"
 
@@ -17,6 +18,7 @@ class projection_track {
     const projection& rules;
     page_cache& pages;
     const hybrid_clock& clock;
+    std::size_t unwritten_rows_max;
     /// Applies an event with `rules`; does not throw.
     std::function<result<void>(const logged_event&, projection_rows&)> apply;
     /// Whether an event that could not be applied is to be skipped.
@@ -36,10 +38,15 @@ class projection_track {
   static result<std::unique_ptr<projection_track>> open(storage::table_store& tables, std::string table_name,
                                                         environment around);
 
-  /// Applies about a page of the events stamped up to `closed`, and writes rows and cursors atomically.
+  /// Applies about a page of the events stamped up to `closed`, and shows rows and cursors to readers
+  /// atomically. If the buffer of unwritten rows is full, it is flushed first.
   result<outcome> advance(timestamp closed, std::size_t page_size_bytes_max);
+  /// Writes the rows and cursors of all applied pages atomically.
+  result<void> flush() { return rows_->flush(); }
+  [[nodiscard]] bool has_unwritten_rows() const { return rows_->row_count() > 0; }
 
-  [[nodiscard]] const std::shared_ptr<storage::table>& table() const { return table_; }
+  /// Includes the unwritten rows.
+  [[nodiscard]] std::shared_ptr<storage::table> table() const { return rows_; }
   [[nodiscard]] const std::string& table_name() const { return name_; }
   /// Offsets of all shards together.
   [[nodiscard]] std::uint64_t through() const { return total_of(cursors_); }
@@ -52,6 +59,7 @@ class projection_track {
   /// Events of all shards that may have been passed over since the cursors were last written: a start reads them again.
   static constexpr std::uint64_t unwritten_events_max = 10'000;
   static constexpr std::size_t cache_size_bytes_max = std::size_t{8} << 20;
+  static constexpr std::size_t unwritten_bytes_max = std::size_t{16} << 20;
 
   projection_track(std::string name, std::shared_ptr<storage::table> table, environment around);
 
@@ -59,16 +67,16 @@ class projection_track {
   result<outcome> apply(stamp_merge::step step, const remote_page* computed);
   result<outcome> advance_remote_page();
   void check_order(const logged_event& event);
-  result<void> write(std::vector<storage::table_write> changes, const log_cursor& cursors);
+  void commit(page_rows& rows, const log_cursor& cursors);
 
   std::string name_;
-  std::shared_ptr<storage::table> table_;
+  const std::shared_ptr<row_buffer> rows_;
   const environment around_;
   const bool causal_;
   stamp_merge merge_;
   log_cursor cursors_;
-  log_cursor written_;  ///< what the table says
-  order_key greatest_;  ///< of the applied events
+  log_cursor committed_;  ///< what the cursor rows say
+  order_key greatest_;    ///< of the applied events
   bool misordered_ = false;
   /// The step that a remote read model is computing. Neither the merge nor the table moves meanwhile.
   stamp_merge::step remote_step_;

@@ -65,6 +65,8 @@ void describe(Fields& f, runtime::limits& l) {
   f.number("remembered_per_entity_max", l.remembered_per_entity_max, 1, count_max);
   f.time("default_deadline", l.default_deadline);
   f.time("projection_rest", l.projection_rest);
+  f.time("projection_write_delay", l.projection_write_delay);
+  f.number("projection_unwritten_rows_max", l.projection_unwritten_rows_max, 1, count_max);
   f.number("log_page_size_bytes_max", l.log_page_size_bytes_max, 1, count_max);
   f.number("overloaded_retry_after_ms", l.overloaded_retry_after_ms, 0, count_max);
   f.number("command_size_bytes_max", l.command_size_bytes_max, 1, count_max);

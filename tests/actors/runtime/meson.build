@@ -26,6 +26,7 @@ test('runtime', executable('runtime_test',
 
 test('read models', executable('read_models_test',
   'order/causal_order_test.cpp', 'order/stamp_tracker_test.cpp', 'read_models/read_models_test.cpp',
+  'read_models/row_buffer_test.cpp',
   'stored_data/erasure_pass_test.cpp', 'stored_data/purse_world.cpp', 'stored_data/upcasting_log_test.cpp',
   'counter.cpp', 'shard_world.cpp', counter_contract, purse_contract,
   include_directories: root_inc,

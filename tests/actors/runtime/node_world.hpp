@@ -67,7 +67,9 @@ struct node_world {
     node.emplace(actors.system(), store, time,
                  runtime::node_options{.shards = shard_count,
                                        .seed = 1,
-                                       .bounds = {.projection_rest = projections_rest},
+                                       .bounds = {.projection_rest = projections_rest,
+                                                  .projection_write_delay = write_delay,
+                                                  .projection_unwritten_rows_max = unwritten_rows_max},
                                        .aggregates = aggregates,
                                        .projections = std::move(projections),
                                        .handlers = std::move(handlers),
@@ -116,6 +118,8 @@ struct node_world {
   storage::store store;
   hand_clock time;
   duration projections_rest{};
+  duration write_delay = runtime::limits{}.projection_write_delay;
+  std::uint32_t unwritten_rows_max = runtime::limits{}.projection_unwritten_rows_max;
   std::vector<std::shared_ptr<const runtime::aggregate_type>> aggregates{make_counter()};
   std::vector<std::string> notes;
   runtime::settings settings;

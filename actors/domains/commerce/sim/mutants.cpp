@@ -148,6 +148,10 @@ std::vector<mutant_hint> shop_mutant_hints() {
       {"subscription-drops-failed-event", {"cancel_under_overload", "flash_sale", "slow_disk", "swarm"}},
       {"log-wake-up-lost", {"flash_sale", "swarm"}},
       {"projection-cursor-ahead", {"swarm"}},
+      {"rows-written-without-cursors", {"unwritten_rows", "swarm"}},
+      {"removal-not-written", {"unwritten_rows", "swarm"}},
+      {"scan-misses-unwritten-rows", {"unwritten_rows"}},
+      {"decoded-row-from-before-page", {"unwritten_rows", "swarm"}},
       {"refused-by-stale-facts", {"fresh_products"}},
   };
 }

@@ -250,6 +250,7 @@ TEST_CASE("node: a start passes over few events again, however many there were t
     for (int i = 0; i < commands; ++i) world.add("c" + std::to_string(i % 100), 1);
     world.advance(std::chrono::milliseconds{200});
     CHECK(world.node->projection_of("idle")->status().events_behind == 0);
+    world.advance(world.write_delay);
     REQUIRE(world.store.derived->flush());
   }
   const auto store = storage::open_memory_store(disk);

@@ -46,6 +46,7 @@ TEST_CASE("read model: a table that was not kept in causal order is rebuilt, onc
     node_world world(disk);
     world.start({std::make_shared<sequence_view>(order)}, {});
     add_in_turn(world, amount, amount);
+    world.advance(world.write_delay);
     REQUIRE(world.store.derived->flush());
     return world.store.tables->open("projections").value()->get("sequence").value().value();
   };
@@ -91,6 +92,52 @@ TEST_CASE("read model: an exception stops it alone, just before the event, until
   }
   CHECK(sequence_of(*world.node) == " 1 2 3 4 5 6 7");
   CHECK(check_running(world.node->projection_of("sequence")->status()));
+}
+
+TEST_CASE("read model: rows are served at once, and written after a delay, when full, at a switch and at a stop") {
+  storage::memory_disk disk(4);
+  node_world world(disk);
+  world.unwritten_rows_max = 16;
+  world.start({std::make_shared<sums>()}, {});
+  std::string table = "sums.0";
+  const auto stored = [&] { return world.store.tables->open(table).value()->get("a").value().value_or("none"); };
+  world.add("a", 5);
+  world.add("a", 6);
+  CHECK(world.row("a") == "11");
+  CHECK(stored() == "none");
+
+  bool stopped = false;
+  SUBCASE("delay") { world.advance(world.write_delay); }
+  SUBCASE("full") { add_in_turn(world, 1, 16); }
+  SUBCASE("switch") {
+    world.node->rebuild("sums");
+    table = "sums.1";
+  }
+  SUBCASE("stop") {
+    world.node->stop([&] { stopped = true; });
+  }
+  world.run();
+  CHECK(stored() == "11");
+  if (stopped) world.node.reset();
+}
+
+TEST_CASE("read model: after a crash, the events of unwritten rows are applied again, once") {
+  storage::memory_disk disk(4);
+  {
+    node_world world(disk);
+    world.start({std::make_shared<sequence_view>()}, {});
+    add_in_turn(world, 1, 3);
+    world.advance(world.write_delay);
+    add_in_turn(world, 4, 6);
+    world.node->abandon([] {});
+    world.run();
+    world.node.reset();
+    CHECK(world.store.tables->open("sequence.0").value()->get("all").value() == " 1 2 3");
+    REQUIRE(world.store.derived->flush());
+  }
+  node_world world(disk);
+  world.start({std::make_shared<sequence_view>()}, {});
+  CHECK(sequence_of(*world.node) == " 1 2 3 4 5 6");
 }
 
 TEST_CASE("page cache: read models at the end of the log share one parsed page") {

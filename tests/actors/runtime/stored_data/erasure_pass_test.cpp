@@ -127,6 +127,21 @@ TEST_CASE("deletion: it waits until every member of the cluster supports it") {
   CHECK(world.state("a").cents == 0);
 }
 
+TEST_CASE("erasure: read models write their removals before the files are rewritten") {
+  storage::memory_disk disk(node_world::shard_count);
+  purse_world world(disk);
+  world.write_delay = 24h;
+  world.start({std::make_shared<balances>()}, {});
+  const auto stored = [&] { return world.store.tables->open("balances.0").value()->get("gone").value(); };
+  fill_purse(world, "gone");
+  world.age(2min);
+  CHECK(stored() == "12");
+  close_purse(world, "gone");
+  world.age(45min);
+  REQUIRE(world.noted("have been erased"));
+  CHECK_FALSE(stored().has_value());
+}
+
 TEST_CASE("erasure: after way_back, only the deleting command and the tombstone remain") {
   storage::memory_disk disk(node_world::shard_count);
   purse_world world(disk);

@@ -1,0 +1,190 @@
+#include "actors/runtime/read_models/row_buffer.hpp"
+
+#include "base/mutation.hpp"
+
+namespace bv::runtime {
+namespace {
+
+using row_visitor = std::function<bool(bytes_view, bytes_view)>;
+
+std::size_t buffered_size_of(bytes_view key, const row_value& value) {
+  constexpr std::size_t overhead_bytes = sizeof(changed_rows::value_type) + 64;  // tree links and the allocator
+  return overhead_bytes + key.size() + (value.encoded ? value.encoded->size() : 0) +
+         (value.decoded ? value.decoded->size_bytes() : 0);
+}
+
+/// Null if the row was first changed after that page.
+const row_value* value_at_page(const changed_row& row, std::uint64_t page) {
+  if (row.page <= page) return &row.value;
+  for (auto version = row.older.rbegin(); version != row.older.rend(); ++version)
+    if (version->first <= page) return &version->second;
+  return nullptr;
+}
+
+}  // namespace
+
+/// The buffered rows of a range as they were at its construction, in the order of a scan. It holds the lock only while
+/// it moves to the next row, so a visitor may be slow and may read the buffer.
+class row_buffer::snapshot {
+ public:
+  snapshot(const row_buffer& buffer, bytes_view from, bytes_view until, bool reverse)
+      : buffer_(buffer), from_(from), until_(until), reverse_(reverse) {
+    const std::lock_guard lock(buffer_.mutex_);
+    generation_ = buffer_.current_;
+    page_ = mutated("scan-misses-unwritten-rows") ? 0 : buffer_.pages_;
+    flushes_begun_ = buffer_.flushes_begun_;
+    const auto& rows = generation_->rows;
+    position_ = reverse && until.empty() ? rows.end() : rows.lower_bound(reverse ? until : from);
+    find_next();
+    ++generation_->scans;
+  }
+  ~snapshot() {
+    const std::lock_guard lock(buffer_.mutex_);
+    --generation_->scans;
+  }
+  snapshot(const snapshot&) = delete;
+  snapshot& operator=(const snapshot&) = delete;
+
+  /// Whether the table may have later pages by now. A flush that was already running writes exactly this snapshot.
+  [[nodiscard]] bool is_outdated() const {
+    const std::lock_guard lock(buffer_.mutex_);
+    return flushes_begun_ != buffer_.flushes_begun_;
+  }
+
+  /// Visits the buffered rows that precede a row of the table, then that row or its replacement. False: stop.
+  bool visit_through(bytes_view key, bytes_view value, const row_visitor& visit) {
+    while (key_ && (reverse_ ? *key_ > key : *key_ < key))
+      if (!visit_next(visit)) return false;
+    return key_ == key ? visit_next(visit) : visit(key, value);
+  }
+
+  void visit_rest(const row_visitor& visit) {
+    while (key_)
+      if (!visit_next(visit)) return;
+  }
+
+ private:
+  bool visit_next(const row_visitor& visit) {
+    if (value_.decoded) value_.encoded = value_.decoded->cached_bytes();
+    if (key_ && value_.encoded && !visit(*key_, *value_.encoded)) return false;
+    const std::lock_guard lock(buffer_.mutex_);
+    find_next();
+    return true;
+  }
+
+  /// Needs the lock.
+  void find_next() {
+    key_.reset();
+    const auto& rows = generation_->rows;
+    while (position_ != (reverse_ ? rows.begin() : rows.end())) {
+      const auto row = reverse_ ? --position_ : position_++;
+      const bytes_view key = row->first;
+      if (reverse_ ? key < from_ : (!until_.empty() && key >= until_)) return;
+      if (const auto* const value = value_at_page(row->second, page_)) {
+        key_ = key;
+        value_ = *value;
+        return;
+      }
+    }
+  }
+
+  const row_buffer& buffer_;
+  const bytes_view from_, until_;
+  const bool reverse_;
+  std::shared_ptr<generation> generation_;
+  std::uint64_t page_ = 0, flushes_begun_ = 0;
+  changed_rows::const_iterator position_;
+  std::optional<bytes_view> key_;  ///< of the next row; absent at the end
+  row_value value_;
+};
+
+void row_buffer::commit(changed_rows changes, std::size_t decoded_bytes) {
+  const std::lock_guard lock(mutex_);
+  ++pages_;
+  size_bytes_ += decoded_bytes;
+  auto& rows = current_->rows;
+  const bool is_scanned = current_->scans > 0;
+  while (!changes.empty()) {
+    auto change = changes.extract(changes.begin());
+    change.mapped().page = pages_;
+    size_bytes_ += buffered_size_of(change.key(), change.mapped().value);
+    auto outcome = rows.insert(std::move(change));
+    if (outcome.inserted) continue;
+    auto& [key, row] = *outcome.position;
+    if (is_scanned)
+      row.older.emplace_back(row.page, std::move(row.value));
+    else
+      size_bytes_ -= buffered_size_of(key, row.value);
+    row.value = std::move(outcome.node.mapped().value);
+    row.page = pages_;
+    if (is_scanned || !row.is_new || !row.value.is_removal()) continue;
+    size_bytes_ -= buffered_size_of(key, row.value);
+    rows.erase(outcome.position);
+  }
+}
+
+result<void> row_buffer::flush() {
+  std::vector<storage::table_write> changes;
+  changes.reserve(row_count());
+  for (const auto& [key, row] : current_->rows) {
+    if (row.value.is_removal() && (row.is_new || mutated("removal-not-written"))) continue;
+    if (key.starts_with('\0') && mutated("rows-written-without-cursors")) continue;
+    changes.push_back({key, row.value.decoded ? std::optional(row.value.decoded->to_bytes()) : row.value.encoded});
+  }
+  std::unique_lock lock(mutex_);
+  ++flushes_begun_;
+  lock.unlock();
+  auto written = changes.empty() ? result<void>() : stored_->write(changes);
+  auto replaced = std::make_shared<generation>();
+  lock.lock();
+  if (written) {
+    current_.swap(replaced);
+    size_bytes_ = 0;
+  } else {
+    // The table may have the rows although it has reported an error.
+    for (auto& entry : current_->rows) entry.second.is_new = false;
+  }
+  lock.unlock();  // before the old rows are freed
+  return written;
+}
+
+const row_value* row_buffer::find(bytes_view key) const {
+  const auto found = current_->rows.find(key);
+  return found == current_->rows.end() ? nullptr : &found->second.value;
+}
+
+result<void> row_buffer::write(const std::vector<storage::table_write>& changes) {
+  changed_rows rows;
+  for (const auto& change : changes) rows[change.key].value.encoded = change.value;
+  commit(std::move(rows), 0);
+  return {};
+}
+
+result<std::optional<bytes>> row_buffer::get(bytes_view key) const {
+  std::unique_lock lock(mutex_);
+  const auto* const value = find(key);
+  if (value && !value->decoded) return value->encoded;
+  const auto decoded = value ? value->decoded : nullptr;
+  lock.unlock();
+  if (decoded) return std::optional(decoded->cached_bytes());
+  return stored_->get(key);
+}
+
+result<void> row_buffer::scan(bytes_view from, bytes_view until, bool reverse, const row_visitor& visit) const {
+  for (int attempt = 0; attempt < scan_attempts_max; ++attempt) {
+    snapshot buffered(*this, from, until, reverse);
+    bool has_begun = false, continues = true;
+    BV_TRY(stored_->scan(from, until, reverse, [&](bytes_view key, bytes_view value) {
+      has_begun = has_begun || !buffered.is_outdated();
+      continues = has_begun && buffered.visit_through(key, value, visit);
+      return continues;
+    }));
+    if (!has_begun && buffered.is_outdated()) continue;
+    if (continues) buffered.visit_rest(visit);
+    return {};
+  }
+  return failure(
+      error{error_kind::overloaded, "overloaded", "the read model is changing too fast to be scanned; retry", {}, 100});
+}
+
+}  // namespace bv::runtime

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <initializer_list>
+#include <memory>
 #include <optional>
 #include <string_view>
 
@@ -11,8 +12,11 @@ namespace bv::common {
 
 /// "<table>/<part>/<part>"; with an empty part at its end, what all keys below it begin with.
 inline bytes row_key(char table, std::initializer_list<std::string_view> parts) {
+  std::size_t size = 1;
+  for (const auto part : parts) size += 1 + part.size();
   bytes key(1, table);
-  for (const auto part : parts) key.append("/").append(part);
+  key.reserve(size);
+  for (const auto part : parts) key.append(1, '/').append(part);
   return key;
 }
 
@@ -30,11 +34,44 @@ result<Row> row_or_empty(const Table& rows, bytes_view key) {
   return std::move(row).value_or(Row{});
 }
 
+/// A row for projection_rows::put_decoded(). Decoding its encoding must give the same `value`.
+template <class Row>
+struct typed_row final : runtime::decoded_row {
+  Row value{};
+  bool existed = false;  ///< before the current event
+
+  [[nodiscard]] bytes to_bytes() const override { return encode(value); }
+  [[nodiscard]] std::size_t size_bytes() const override { return sizeof(*this); }
+};
+
+/// A copy of the row, or an empty row, for the caller to change and to pass to put_decoded().
+template <class Row>
+result<std::shared_ptr<typed_row<Row>>> copy_row(const runtime::projection_rows& rows, bytes_view key) {
+  auto copy = std::make_shared<typed_row<Row>>();
+  if (const auto* const kept = dynamic_cast<const typed_row<Row>*>(rows.find_decoded(key))) {
+    copy->value = kept->value;
+    copy->existed = true;
+    return copy;
+  }
+  BV_ASSIGN(const auto stored, rows.get(key));
+  if (stored) BV_TRY(decode(*stored, copy->value));
+  copy->existed = stored.has_value();
+  return copy;
+}
+
+/// As copy_row(), for a row that only the event's entity writes. The entity's first event needs no read.
+template <class Row>
+result<std::shared_ptr<typed_row<Row>>> copy_entity_row(const runtime::projection_rows& rows, bytes_view key,
+                                                        const runtime::logged_event& event) {
+  if (event.version == 1) return std::make_shared<typed_row<Row>>();
+  return copy_row<Row>(rows, key);
+}
+
 template <class Row, class Change>
 result<void> change_row(runtime::projection_rows& rows, bytes key, Change change) {
-  BV_ASSIGN(auto row, row_or_empty<Row>(rows, key));
-  change(row);
-  rows.put(std::move(key), encode(row));
+  BV_ASSIGN(const auto row, copy_row<Row>(rows, key));
+  change(row->value);
+  rows.put_decoded(std::move(key), row);
   return {};
 }
 

@@ -13,6 +13,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/common/rows.hpp"
 #include "actors/runtime/log/interest_in.hpp"
 #include "protocols/schema/sagas/saga.hpp"
 #include "protocols/schema/sagas/saga_list.hpp"
@@ -103,10 +104,10 @@ class saga_list_projection final : public runtime::projection {
     run::event happened;
     BV_TRY(run::contract::decode(logged.payload, happened));
     const auto tenant = logged.entity.tenant();
-    const auto key = row_key(tenant, logged.entity.id());
-    saga_row row;
-    BV_ASSIGN(const auto stored, rows.get(key));
-    if (stored) BV_TRY(decode(*stored, row));
+    auto key = row_key(tenant, logged.entity.id());
+    BV_ASSIGN(const auto copy, common::copy_entity_row<saga_row>(rows, key, logged));
+    auto& row = copy->value;
+    const bool stored = copy->existed;
     row.id = logged.entity.id();
     const auto before = row.status;
     if (!std::visit([&](const auto& fact) { return tell(row, fact); }, happened)) return {};
@@ -118,9 +119,9 @@ class saga_list_projection final : public runtime::projection {
     if (!stored) rows.put(key_in('a', tenant) + place, row.id);
     if (row.status != before) {
       if (stored) rows.remove(status_prefix(tenant, before) + place);
-      rows.put(status_prefix(tenant, row.status) + place, row.id);
+      rows.insert(status_prefix(tenant, row.status) + place, row.id);
     }
-    rows.put(key, encode(row));
+    rows.put_decoded(std::move(key), copy);
     return {};
   }
 };

@@ -6,6 +6,7 @@
 
 #include "actors/domains/commerce/contracts/payments_by_customer.hpp"
 #include "actors/common/listing.hpp"
+#include "actors/common/rows.hpp"
 #include "actors/domains/commerce/commerce.hpp"
 #include "actors/domains/commerce/contracts/payment.hpp"
 #include "actors/domains/commerce/rules/payments/payment_waits.hpp"
@@ -91,16 +92,16 @@ class payments_projection final : public runtime::projection {
     payment::event happened;
     BV_TRY(payment::contract::decode(logged.payload, happened));
     const auto tenant = logged.entity.tenant();
-    const auto key = payment_key(tenant, logged.entity.id());
-    payment_row row;
-    BV_ASSIGN(const auto stored, rows.get(key));
-    if (stored) BV_TRY(decode(*stored, row));
+    auto key = payment_key(tenant, logged.entity.id());
+    BV_ASSIGN(const auto copy, common::copy_entity_row<payment_row>(rows, key, logged));
+    auto& row = copy->value;
     // One that was voided before it was asked for is nobody's.
-    if (!stored && !std::holds_alternative<payment::requested>(happened)) return {};
+    if (!copy->existed && !std::holds_alternative<payment::requested>(happened)) return {};
     std::visit([&](const auto& fact) { apply_to(row, fact); }, happened);
-    if (!stored) rows.put(customer_payments(tenant, row.customer) + newest_first(row.requested_at) + row.id, row.id);
+    if (!copy->existed)
+      rows.put(customer_payments(tenant, row.customer) + newest_first(row.requested_at) + row.id, row.id);
     index_repayment(row, tenant, rows);
-    rows.put(key, encode(row));
+    rows.put_decoded(std::move(key), copy);
     return {};
   }
 };

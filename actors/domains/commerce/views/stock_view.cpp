@@ -11,6 +11,7 @@
 
 #include "actors/common/listing.hpp"
 #include "actors/common/money.hpp"
+#include "actors/common/rows.hpp"
 #include "actors/common/translated.hpp"
 #include "actors/domains/commerce/commerce.hpp"
 #include "actors/domains/commerce/contracts/inventory.hpp"
@@ -26,14 +27,6 @@ using common::index_range;
 using common::query_of;
 
 using stock_view::stock_row;
-
-result<stock_row> row_of(std::string_view tenant, std::string_view sku, const runtime::projection_rows& rows) {
-  stock_row row;
-  BV_ASSIGN(const auto stored, rows.get(stock_key(tenant, sku)));
-  if (stored) BV_TRY(decode(*stored, row));
-  row.sku = sku;
-  return row;
-}
 
 /// Of a product no more than what selling it takes: each addition to a cart reads the row.
 template <class Fact>
@@ -137,23 +130,29 @@ class stock_projection final : public runtime::projection {
     product::event happened;
     BV_TRY(product::contract::decode(logged.payload, happened));
     const auto& sku = std::visit([](const auto& fact) -> const std::string& { return fact.sku; }, happened);
-    BV_ASSIGN(auto row, row_of(logged.entity.tenant(), sku, rows));
+    auto key = stock_key(logged.entity.tenant(), sku);
+    BV_ASSIGN(const auto copy, common::copy_row<stock_row>(rows, key));
+    auto& row = copy->value;
+    row.sku = sku;
     std::visit([&](const auto& fact) { describe(row, fact); }, happened);
     if (const auto* made = std::get_if<product::created>(&happened))
       BV_TRY(stock(row, logged.entity.tenant(), made->id, made->initial_stock, teller::catalogue, rows));
-    rows.put(stock_key(logged.entity.tenant(), sku), encode(row));
+    rows.put_decoded(std::move(key), copy);
     return {};
   }
 
   static result<void> on_inventory(const runtime::logged_event& logged, runtime::projection_rows& rows) {
     inventory::event happened;
     BV_TRY(inventory::contract::decode(logged.payload, happened));
-    BV_ASSIGN(auto row, row_of(logged.entity.tenant(), logged.entity.id(), rows));
+    auto key = stock_key(logged.entity.tenant(), logged.entity.id());
+    BV_ASSIGN(const auto copy, common::copy_row<stock_row>(rows, key));
+    auto& row = copy->value;
+    row.sku = logged.entity.id();
     if (const auto* brought = std::get_if<inventory::initialised>(&happened))
       BV_TRY(stock(row, logged.entity.tenant(), brought->product_id, brought->quantity, teller::inventory, rows));
     std::visit([&](const auto& fact) { count(row, fact); }, happened);
     row.low = row.low && !row.untracked && row.available <= row.reorder_point;
-    rows.put(stock_key(logged.entity.tenant(), row.sku), encode(row));
+    rows.put_decoded(std::move(key), copy);
     return {};
   }
 };

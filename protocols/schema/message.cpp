@@ -2,6 +2,7 @@
 
 #include <kj/exception.h>
 
+#include <algorithm>
 #include <array>
 #include <cstring>
 #include <vector>
@@ -73,6 +74,21 @@ result<void> read_message(bytes_view data, const std::function<void(capnp::Messa
   } catch (const kj::Exception& e) {
     return malformed(e.getDescription().cStr());
   }
+}
+
+std::size_t first_message_size(bytes_view data) {
+  // The table has 32-bit entries: the number of segments minus one, then their sizes in words, padded to a word.
+  const std::size_t entries = data.size() / sizeof(std::uint32_t);
+  const auto entry = [&](std::size_t index) {
+    std::uint32_t value = 0;
+    std::memcpy(&value, data.data() + index * sizeof(value), sizeof(value));
+    return std::size_t{value};
+  };
+  if (entries == 0 || entry(0) + 1 >= entries) return data.size();
+  const std::size_t segments = entry(0) + 1;
+  std::size_t words = segments / 2 + 1;
+  for (std::size_t i = 1; i <= segments; ++i) words += entry(i);
+  return std::min(words * sizeof(capnp::word), data.size());
 }
 
 result<void> read_message_into(bytes_view data, void* value, void (*read)(capnp::MessageReader&, void* value)) {

@@ -28,6 +28,10 @@ bytes to_bytes(capnp::MessageBuilder& message);
 result<void> read_message(bytes_view data, const std::function<void(capnp::MessageReader&)>& read,
                           std::size_t passes = 1);
 
+/// The size of the message at the start of `data`, according to its segment table; at most the size of `data`.
+/// read_message() reads that message and ignores what follows it.
+std::size_t first_message_size(bytes_view data);
+
 /// read_message() for generated code: a std::function for each struct is slow to compile.
 result<void> read_message_into(bytes_view data, void* value, void (*read)(capnp::MessageReader&, void* value));
 

@@ -2,6 +2,7 @@
 
 #include "actors/domains/commerce/commerce.hpp"
 #include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/domains/commerce/views/orders_by_customer.hpp"
 #include "actors/domains/commerce/views/queries.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "tests/actors/common/read_model.hpp"
@@ -132,6 +133,28 @@ TEST_CASE("orders by customer: the merchant sees who waits for a decision") {
   CHECK(model.mine({})->items[1].refunded_minor == 5'00);
   const list_orders paid_ones{.status = status::paid, .limit = 10, .request = order::request::refund};
   CHECK(ask<order_page>(*make_list_orders(model.rows), paid_ones)->items.empty());
+}
+
+TEST_CASE("orders by customer: one row holds the summary and the state, also if they have several segments") {
+  for (const std::size_t reason_size : {1, 5'000}) {
+    orders model;
+    model.place("o-1", "alice");
+    const std::string reason(reason_size, 'x');
+    model.happen("o-1", order::cancelled{reason, start});
+    CHECK(model.rows->all().size() == 4);  // the row, and its keys by time, customer and status
+    CHECK(model.mine({})->items.at(0).reason == reason);
+    CHECK(whole_order(*model.rows, "default", "o-1").value().reason == reason);
+    CHECK(whole_order(*model.rows, "default", "o-2").value().id.empty());
+  }
+}
+
+TEST_CASE("orders by customer: the table of an earlier revision still serves whole orders") {
+  memory_rows rows;
+  desk::kept_order kept;
+  kept.order.id = "o-1";
+  rows.put("o/default/o-1", encode(order_row{.id = "o-1"}));
+  rows.put("w/default/o-1", encode(kept));
+  CHECK(whole_order(rows, "default", "o-1").value().id == "o-1");
 }
 
 TEST_CASE("orders by customer: an event of an order that was never placed stops it loudly") {

@@ -12,6 +12,7 @@
 #include "actors/domains/commerce/views/sales.hpp"
 #include "actors/domains/identity/contracts/person.hpp"
 #include "actors/runtime/log/interest_in.hpp"
+#include "protocols/schema/message.hpp"
 
 namespace bv::commerce {
 namespace {
@@ -47,31 +48,44 @@ order_row row_of(const order::state& now) {
           who && !who->email.empty() ? std::optional(who->email) : std::nullopt};
 }
 
-/// The beginnings of the keys that find it, of those that may change.
-std::vector<bytes> lists_with(std::string_view tenant, const order_row& row) {
-  std::vector<bytes> lists;
-  if (row.id.empty()) return lists;
-  lists.push_back(row_key(order_table::status, {tenant, to_string(row.status), ""}));
-  if (row.request != order::request::none)
-    lists.push_back(row_key(order_table::request, {tenant, to_string(row.request), ""}));
-  if (row.returns_open > 0) lists.push_back(row_key(order_table::returns, {tenant, ""}));
-  return lists;
+/// An order's row is two messages: its `order_row`, which lists and decisions decode alone, and then its state.
+struct stored_order {
+  desk::kept_order kept;
+};
+
+bytes encode(const stored_order& row) { return encode(row_of(row.kept.order)) + encode(row.kept); }
+
+result<void> decode(bytes_view data, stored_order& row) {
+  return decode(data.substr(schema::first_message_size(data)), row.kept);
 }
 
-void file(std::string_view tenant, const order_row& before, const order_row& row, runtime::projection_rows& rows) {
-  if (row == before) return;
-  const auto place = common::newest_first(row.placed_at) + row.id;
-  if (before.id.empty()) {
-    rows.put(row_key(order_table::customer, {tenant, row.customer, place}), row.id);
-    rows.put(row_key(order_table::all, {tenant, place}), row.id);
-    if (!row.number.empty()) rows.put(row_key(order_table::number, {tenant, row.number, place}), row.id);
+/// The keys that find the order, of those that may change.
+std::vector<bytes> changing_keys(std::string_view tenant, const order::state& now, bytes_view place) {
+  std::vector<bytes> keys;
+  if (now.id.empty()) return keys;
+  keys.push_back(row_key(order_table::status, {tenant, to_string(now.status), place}));
+  if (now.request != order::request::none)
+    keys.push_back(row_key(order_table::request, {tenant, to_string(now.request), place}));
+  if (std::ranges::any_of(now.returns, waits_for_staff)) keys.push_back(row_key(order_table::returns, {tenant, place}));
+  return keys;
+}
+
+void evolve_and_index(std::string_view tenant, order::state& whole, const order::event& happened,
+                      runtime::projection_rows& rows) {
+  const auto place_in_lists = [&] { return common::newest_first(whole.placed_at) + whole.id; };
+  const bool is_new = whole.id.empty();
+  const auto old_keys = changing_keys(tenant, whole, place_in_lists());
+  evolve(whole, happened);
+  const auto place = place_in_lists();
+  if (is_new) {
+    rows.put(row_key(order_table::customer, {tenant, whole.customer, place}), whole.id);
+    rows.put(row_key(order_table::all, {tenant, place}), whole.id);
+    if (!whole.number.empty()) rows.put(row_key(order_table::number, {tenant, whole.number, place}), whole.id);
   }
-  const auto was_in = lists_with(tenant, before), is_in = lists_with(tenant, row);
-  for (const auto& list : was_in)
-    if (std::ranges::count(is_in, list) == 0) rows.remove(list + place);
-  for (const auto& list : is_in)
-    if (std::ranges::count(was_in, list) == 0) rows.put(list + place, row.id);
-  rows.put(row_key(order_table::row, {tenant, row.id}), encode(row));
+  auto new_keys = changing_keys(tenant, whole, place);
+  for (const auto& key : old_keys)
+    if (std::erase(new_keys, key) == 0) rows.remove(key);
+  for (auto& key : new_keys) rows.insert(std::move(key), whole.id);
 }
 
 result<void> enter_order(const runtime::logged_event& logged, runtime::projection_rows& rows) {
@@ -80,8 +94,9 @@ result<void> enter_order(const runtime::logged_event& logged, runtime::projectio
   if (std::holds_alternative<order::invoice_due>(happened) || std::holds_alternative<order::customer_due>(happened))
     return {};
   const auto tenant = logged.entity.tenant();
-  auto key = row_key(order_table::whole, {tenant, logged.entity.id()});
-  BV_ASSIGN(auto kept, row_or_empty<desk::kept_order>(rows, key));
+  auto key = row_key(order_table::row, {tenant, logged.entity.id()});
+  BV_ASSIGN(const auto copy, common::copy_entity_row<stored_order>(rows, key, logged));
+  auto& kept = copy->value.kept;
   auto& whole = kept.order;
   if (whole.id.empty() && !std::holds_alternative<order::placed>(happened))
     return failure(error_kind::internal, "projection_gap", "an event of an order came before it was placed",
@@ -89,10 +104,8 @@ result<void> enter_order(const runtime::logged_event& logged, runtime::projectio
   if (auto* const made = std::get_if<order::refund_recorded>(&happened); made && made->parts.empty())
     made->parts = refund_parts(whole, made->refund_id, made->amount.minor);
   BV_TRY(count_sales(tenant, kept, happened, rows));
-  const auto before = row_of(whole);
-  evolve(whole, happened);
-  file(tenant, before, row_of(whole), rows);
-  rows.put(std::move(key), encode(kept));
+  evolve_and_index(tenant, whole, happened, rows);
+  rows.put_decoded(std::move(key), copy);
   return {};
 }
 
@@ -125,7 +138,7 @@ result<void> enter_joined_guest(const runtime::logged_event& logged, runtime::pr
 class orders_projection final : public runtime::projection {
  public:
   std::string name() const override { return std::string(orders_name); }
-  std::uint32_t revision() const override { return 4; }
+  std::uint32_t revision() const override { return 5; }
   std::vector<runtime::event_interest> interests() const override {
     return {{"order"},
             {"invoice_book"},
@@ -158,8 +171,16 @@ result<bool> may_read_order(const runtime::projection_view& view, std::string_vi
 }
 
 result<order::state> whole_order(const runtime::projection_view& view, std::string_view tenant, std::string_view id) {
-  BV_ASSIGN(auto kept, row_or_empty<desk::kept_order>(view, row_key(order_table::whole, {tenant, id})));
-  return std::move(kept.order);
+  BV_ASSIGN(const auto data, view.get(row_key(order_table::row, {tenant, id})));
+  if (!data) return order::state{};
+  stored_order row;
+  if (schema::first_message_size(*data) < data->size()) {
+    BV_TRY(decode(*data, row));
+  } else {
+    // The table of an earlier revision is served during a rebuild.
+    BV_ASSIGN(row.kept, row_or_empty<desk::kept_order>(view, row_key(order_table::whole, {tenant, id})));
+  }
+  return std::move(row.kept.order);
 }
 
 std::unique_ptr<runtime::projection> make_orders_by_customer() { return std::make_unique<orders_projection>(); }

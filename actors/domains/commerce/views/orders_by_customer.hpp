@@ -32,9 +32,9 @@ result<order::state> whole_order(const runtime::projection_view& view, std::stri
 
 /// Its tables. Those that find orders have `<newest first><id>` at the end of their keys, and the id as their value.
 namespace order_table {
-inline constexpr char row = 'o';        ///< <tenant>/<id>: what lists show
-inline constexpr char whole = 'w';      ///< <tenant>/<id>: its state, with the parts of every refund
-inline constexpr char all = 'a';        ///< <tenant>/
+inline constexpr char row = 'o';    ///< <tenant>/<id>: what lists show, then its state with the parts of every refund
+inline constexpr char whole = 'w';  ///< <tenant>/<id>: its state, up to revision 4
+inline constexpr char all = 'a';    ///< <tenant>/
 inline constexpr char customer = 'c';   ///< <tenant>/<customer>/
 inline constexpr char guests = 'g';     ///< <tenant>/<person>/<guest>: a guest that logged in; the value is the guest
 inline constexpr char status = 's';     ///< <tenant>/<status>/

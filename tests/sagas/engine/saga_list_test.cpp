@@ -110,6 +110,9 @@ TEST_CASE("saga list: sagas are found by status and definition, newest first, pa
   const auto rest = list.ask(saga_list::list_sagas{.limit = 3, .cursor = first.next_cursor});
   CHECK(ids_of(rest) == strings{"sale-B1"});
   CHECK(!rest.next_cursor);
+  saga_list::list_sagas completed{.status = run::status::completed, .limit = 1};
+  completed.cursor = list.ask(completed).next_cursor;
+  CHECK(ids_of(list.ask(completed)) == strings{"sale-B1"});
   CHECK(list.ask_raw(saga_list::list_sagas{.cursor = "zz"}).error().code == "cursor_invalid");
 }
 

@@ -17,6 +17,23 @@ void recent_batches::add(committed_batch batch) {
   }
 }
 
+committed_batch* recent_batches::batch_at(storage::log_index index) {
+  const auto found = std::ranges::lower_bound(batches_, index, {}, &committed_batch::index);
+  return found != batches_.end() && found->index == index ? &*found : nullptr;
+}
+
+void recent_batches::keep_events(const committed_batch& parsed) {
+  const std::lock_guard lock(mutex_);
+  auto* const batch = batch_at(parsed.index);
+  if (!batch || batch->events || batch->data != parsed.data || parsed.events->empty()) return;
+  batch->events = parsed.events;
+  parsed_.emplace_back(parsed.index, parsed.events->size());
+  for (parsed_events_ += parsed.events->size(); parsed_events_ > parsed_events_max_; parsed_.pop_front()) {
+    parsed_events_ -= parsed_.front().second;
+    if (auto* const oldest = batch_at(parsed_.front().first)) oldest->events.reset();
+  }
+}
+
 void recent_batches::forget(storage::log_index through) {
   const std::lock_guard lock(mutex_);
   for (; !batches_.empty() && batches_.front().index <= through; batches_.pop_front())

@@ -1,11 +1,13 @@
 #pragma once
 
 #include <deque>
+#include <memory>
 #include <mutex>
 #include <optional>
+#include <utility>
 #include <vector>
 
-#include "actors/runtime/log/event_kinds.hpp"
+#include "actors/runtime/log/event_log.hpp"
 #include "base/bytes.hpp"
 #include "base/time.hpp"
 #include "storage/types.hpp"
@@ -20,16 +22,22 @@ struct committed_batch {
   shared_bytes data;
   event_kinds kinds;
   timestamp stamp = {};
+  /// All its events, if a reader has parsed them recently. They refer to `data`.
+  std::shared_ptr<const std::vector<borrowed_event>> events = {};
 };
 
 /// The end of one shard's log in memory, so that the many who follow it (read models, reactions, streams) don't each
 /// read it back from the disk. Threads: any.
 class recent_batches {
  public:
-  explicit recent_batches(std::size_t size_bytes_max) : size_bytes_max_(size_bytes_max) {}
+  explicit recent_batches(std::size_t size_bytes_max, std::size_t parsed_events_max = 0)
+      : size_bytes_max_(size_bytes_max), parsed_events_max_(parsed_events_max) {}
 
   /// Batches come in log order.
   void add(committed_batch batch);
+
+  /// Keeps `parsed.events` for later readers, and drops those that were parsed first beyond `parsed_events_max`.
+  void keep_events(const committed_batch& parsed);
 
   /// What is on the disk up to there is no longer the same.
   void forget(storage::log_index through);
@@ -43,10 +51,15 @@ class recent_batches {
                                                    const event_kinds& wanted) const;
 
  private:
-  const std::size_t size_bytes_max_;
+  /// Null if it is not here. Needs the lock.
+  committed_batch* batch_at(storage::log_index index);
+
+  const std::size_t size_bytes_max_, parsed_events_max_;
   mutable std::mutex mutex_;
   std::deque<committed_batch> batches_;
   std::size_t size_bytes_ = 0;
+  std::deque<std::pair<storage::log_index, std::size_t>> parsed_;  ///< batches with `events`, and how many
+  std::size_t parsed_events_ = 0;
 };
 
 }  // namespace bv::runtime

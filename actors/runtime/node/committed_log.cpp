@@ -123,6 +123,27 @@ result<void> committed_log::append_batch(borrowed_page& page, storage::batch_rea
   return {};
 }
 
+/// As append_batch(). Near the end of the log, the first reader parses the batch for all others. That excludes batches
+/// that may lack records, because the outcome then depends on the reader's selection.
+result<void> committed_log::append_recent(borrowed_page& page, committed_batch& batch, storage::shard_id shard,
+                                          const selection& of) {
+  if (!batch.events) {
+    BV_ASSIGN(auto reader, storage::batch_reader::open(*batch.data));
+    reader.skip_checksums();
+    const bool is_near_end = batch.first_offset.value + parsed_events_max / shards_.size() > end(shard).value;
+    if (!is_near_end || reader.knows_retention()) return append_batch(page, reader, shard, of);
+    borrowed_page whole{};
+    whole.events.reserve(reader.event_count());
+    BV_TRY(append_batch(whole, reader, shard, selection{}));
+    batch.events = std::make_shared<const std::vector<borrowed_event>>(std::move(whole.events));
+    shards_[shard.value]->recent.keep_events(batch);
+  }
+  for (const auto& event : *batch.events)
+    if (wanted(of.wanted, event.type, event.ordinal)) page.events.push_back(event);
+  page.through = std::max(page.through, batch.last_offset);
+  return {};
+}
+
 /// Names the first offset from which on all of the type is there, as far as is known; `through` is gone in any case.
 error committed_log::gone(storage::shard_id shard, std::string_view type, storage::event_offset through) {
   auto first = through.next();
@@ -235,14 +256,12 @@ result<borrowed_page> committed_log::borrow(storage::shard_id shard, storage::ev
   if (page.at_end) return page;
   if (auto recent = shards_[shard.value]->recent.read(after, size_bytes_max, kinds)) {
     prepare_to_read(page, *recent, kinds);
-    for (const auto& batch : *recent) {
+    for (auto& batch : *recent) {
       if (!batch.kinds.may_share(kinds)) {
         page.through = batch.last_offset;
         continue;
       }
-      BV_ASSIGN(auto reader, storage::batch_reader::open(*batch.data));
-      reader.skip_checksums();
-      BV_TRY(append_batch(page, reader, shard, of));
+      BV_TRY(append_recent(page, batch, shard, of));
     }
     page.owners.push_back(std::make_shared<std::vector<committed_batch>>(*std::move(recent)));
   } else {

@@ -73,12 +73,16 @@ class committed_log final : public event_log, public commit_listener, public sto
   /// Of all shards together: some seconds of a busy node. Who leads a shard next reads its hot entities back from here.
   static constexpr std::size_t recent_size_bytes_max = std::size_t{64} << 20;
 
+  /// Of all shards together, about 6 MiB: the newest events are parsed once for all readers.
+  static constexpr std::size_t parsed_events_max = std::size_t{1} << 15;
+
   /// Of all shards together: 6 MiB.
   static constexpr std::size_t stretches_max = std::size_t{1} << 17;
 
   struct shard_end {
     explicit shard_end(std::size_t shard_count)
-        : recent(recent_size_bytes_max / shard_count), kinds(stretches_max / shard_count) {}
+        : recent(recent_size_bytes_max / shard_count, parsed_events_max / shard_count),
+          kinds(stretches_max / shard_count) {}
     std::atomic<std::uint64_t> committed{0};
     std::atomic<bool> led{false};
     recent_batches recent;
@@ -98,6 +102,7 @@ class committed_log final : public event_log, public commit_listener, public sto
                                const selection& of);
   result<void> read_stored(borrowed_page& page, storage::shard_id shard, storage::log_index next,
                            std::size_t size_bytes_max, const selection& of);
+  result<void> append_recent(borrowed_page& page, committed_batch& batch, storage::shard_id shard, const selection& of);
   result<void> append_batch(borrowed_page& page, storage::batch_reader reader, storage::shard_id shard,
                             const selection& of, event_kinds* held = nullptr);
   /// Those of the entity's events whose version is behind `after` and not behind `through`, found by following its

@@ -104,6 +104,41 @@ TEST_CASE("committed log: who wants a rare kind reads, after the first time, onl
   CHECK(reader.take_count() <= 256);
 }
 
+TEST_CASE("committed log: readers with different interests parse a new batch once") {
+  shard_world world;
+  runtime::committed_log log(world.store(), 1);
+  world.send("a", counter::add{1});
+  world.send("a", counter::remind_at{world.time.now() + std::chrono::hours{1}});
+  world.settle();
+  std::vector<std::shared_ptr<bytes>> buffers;
+  const auto entries = world.store().log->read(only_shard, log_index{1}, 1 << 20).value();
+  for (const auto& entry : entries) {
+    const auto head = storage::batch_reader::open(entry.data).value();
+    buffers.push_back(std::make_shared<bytes>(entry.data));
+    log.on_committed(only_shard, {entry.index, head.first_offset(), event_offset{head.next_offset().value - 1},
+                                  buffers.back(), runtime::event_kinds::all()});
+  }
+  const std::vector rare{runtime::interest_in<counter::contract, counter::reminder_set>()};
+  CHECK(log.read(only_shard, {}, 1 << 20, rare).value().events.size() == 1);
+  for (const auto& buffer : buffers) buffer->front() = '?';  // parsing them again would fail
+  CHECK(log.read(only_shard, {}, 1 << 20).value().events.size() == 2);
+  CHECK(log.read(only_shard, event_offset{1}, 1 << 20).value().events.size() == 1);
+}
+
+TEST_CASE("recent batches: only the events that were parsed last are kept") {
+  runtime::recent_batches recent(1 << 20, 2);
+  for (std::uint64_t i = 1; i <= 3; ++i) {
+    runtime::committed_batch batch{log_index{i}, event_offset{i}, event_offset{i}, std::make_shared<bytes>("batch"),
+                                   runtime::event_kinds::all()};
+    recent.add(batch);
+    batch.events = std::make_shared<std::vector<runtime::borrowed_event>>(1);
+    recent.keep_events(batch);
+  }
+  const auto batches = recent.read({}, 1 << 20, runtime::event_kinds::all()).value();
+  REQUIRE(batches.size() == 3);
+  CHECK((!batches[0].events && batches[1].events && batches[2].events));
+}
+
 TEST_CASE("recovery: an entity that remembers many commands is read back from few batches") {
   shard_world world;
   std::size_t most = 0;

@@ -11,9 +11,24 @@ std::vector<event_interest> combined_interests(std::span<const std::shared_ptr<c
   for (const auto& read_model : read_models) {
     const auto interests = read_model->interests();
     if (interests.empty()) return {};  // all events
-    combined.insert(combined.end(), interests.begin(), interests.end());
+    // One interest per type, because each event and each read goes through the list.
+    for (const auto& interest : interests) {
+      const auto same_type = std::ranges::find(combined, interest.type, &event_interest::type);
+      if (same_type == combined.end())
+        combined.push_back(interest);
+      else if (same_type->ordinals.empty() || interest.ordinals.empty())
+        same_type->ordinals.clear();
+      else
+        same_type->ordinals.insert(same_type->ordinals.end(), interest.ordinals.begin(), interest.ordinals.end());
+    }
   }
   return combined;
+}
+
+page_cache::shared_page with_kinds(event_page page) {
+  event_kinds kinds;
+  for (const auto& event : page.events) kinds.add(event_kinds::tag_of(event.entity.type()), event.ordinal);
+  return std::make_shared<const filtered_page>(filtered_page{std::move(page), kinds});
 }
 
 std::size_t memory_of(const event_page& page) {
@@ -33,7 +48,7 @@ result<page_cache::shared_page> page_cache::read(storage::shard_id shard, storag
   if (auto page = read_shared(shard, after, size_bytes_max)) return page;
   BV_ASSIGN(auto page, passes_dropped ? log_.read_kept(shard, after, size_bytes_max, wanted)
                                       : log_.read(shard, after, size_bytes_max, wanted));
-  return std::make_shared<const event_page>(std::move(page));
+  return with_kinds(std::move(page));
 }
 
 page_cache::shared_page page_cache::read_shared(storage::shard_id shard, storage::event_offset after,
@@ -52,7 +67,7 @@ page_cache::shared_page page_cache::read_shared(storage::shard_id shard, storage
     cached.size_bytes = 0;
     cached.after = after;
   }
-  auto shared = cached.pages.emplace_back(std::make_shared<const event_page>(*std::move(page)));
+  auto shared = cached.pages.emplace_back(with_kinds(*std::move(page)));
   cached.size_bytes += memory_of(*shared);
   while (cached.size_bytes > cached_bytes_max / shards_.size() && cached.pages.size() > 1) {
     cached.size_bytes -= memory_of(*cached.pages.front());

@@ -9,11 +9,16 @@
 
 namespace bv::runtime {
 
+/// A page with a filter, by which a read model skips it without looking at each event.
+struct filtered_page : event_page {
+  event_kinds kinds;
+};
+
 /// Parses the end of the log once for all read models of a node. A read model that is far behind reads for itself, which
 /// lets it skip what only the others want. Threads: any.
 class page_cache {
  public:
-  using shared_page = std::shared_ptr<const event_page>;
+  using shared_page = std::shared_ptr<const filtered_page>;
 
   page_cache(event_log& log, std::span<const std::shared_ptr<const projection>> read_models);
 

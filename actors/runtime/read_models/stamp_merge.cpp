@@ -32,7 +32,7 @@ result<const logged_event*> stamp_merge::head(std::uint16_t shard, step& current
     const auto page_bytes =
         std::min(std::max(pages_held * size_bytes_max / positions_.size(), page_bytes_min), size_bytes_max);
     BV_ASSIGN(page, pages_.read(storage::shard_id{shard}, offset, page_bytes, wanted_, passes_dropped_));
-    index = 0;
+    index = page->kinds.may_share(wanted_kinds_) ? 0 : page->events.size();
     if (!page->at_end) read_bytes_ += page_bytes;
   }
 }

@@ -56,6 +56,7 @@ class stamp_merge {
   page_cache& pages_;
   const hybrid_clock& clock_;
   const std::vector<event_interest> wanted_;
+  const event_kinds wanted_kinds_ = event_kinds::of(wanted_);
   const bool passes_dropped_;  ///< events that retention has dropped are skipped, and no error
   log_cursor cursor_, ends_;
   std::vector<shard_position> positions_;

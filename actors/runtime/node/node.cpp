@@ -118,6 +118,12 @@ std::shared_ptr<const projection_view> node::projection_of(std::string_view name
   return found == parts_->known.by_name.end() ? nullptr : found->second;
 }
 
+void node::flush_read_models(std::function<void(result<void>)> done) {
+  std::vector<caf::actor> runners;
+  for (const auto& [name, runner] : parts_->projection_runners) runners.push_back(runner);
+  flush_projections(runners, std::move(done));
+}
+
 bool node::rebuild(std::string_view projection) {
   const auto found = parts_->projection_runners.find(projection);
   if (found == parts_->projection_runners.end()) return false;

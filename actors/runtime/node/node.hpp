@@ -121,6 +121,8 @@ class node {
   std::shared_ptr<const projection_view> projection_of(std::string_view name) const;
   /// False if there is no projection of that name.
   bool rebuild(std::string_view projection);
+  /// Has the read models write the rows that they have computed so far. Calls `done` on any thread, unless the node stops.
+  void flush_read_models(std::function<void(result<void>)> done);
   [[nodiscard]] const read_model_control& read_models() const;
   [[nodiscard]] node_metrics metrics() const;
   /// The events decided on this node since its start, for each "AGGREGATE.EVENT" that it hosts.

@@ -93,18 +93,14 @@ void retention_runner::begin_places() {
 }
 
 void retention_runner::flush_read_models(std::function<void(bool)> then) {
-  if (around_.read_models.empty()) return then(true);
   const auto finish = [pending = std::make_shared<std::function<void(bool)>>(std::move(then))](bool flushed) {
     if (*pending) std::exchange(*pending, nullptr)(flushed);
   };
   later(flush_wait_max, [finish] { finish(false); });
-  const auto all =
-      std::make_shared<gathering>(around_.read_models.size(), [finish, weak = address()](const result<void>& outcome) {
-        if (const auto self = caf::actor_cast<caf::actor>(weak))
-          caf::anon_send(self, run_action{[finish, flushed = outcome.has_value()] { finish(flushed); }});
-      });
-  for (const auto& runner : around_.read_models)
-    caf::anon_send(runner, flush_projection{[all](result<void> outcome) { all->done(std::move(outcome)); }});
+  flush_projections(around_.read_models, [finish, weak = address()](const result<void>& outcome) {
+    if (const auto self = caf::actor_cast<caf::actor>(weak))
+      caf::anon_send(self, run_action{[finish, flushed = outcome.has_value()] { finish(flushed); }});
+  });
 }
 
 void retention_runner::begin_place() {

@@ -4,11 +4,19 @@
 #include <utility>
 
 #include "actors/runtime/entities/remote_type.hpp"
+#include "actors/runtime/log/gathering.hpp"
 #include "actors/runtime/mail_back.hpp"
 #include "actors/runtime/user_code.hpp"
 #include "storage/journal.hpp"
 
 namespace bv::runtime {
+
+void flush_projections(const std::vector<caf::actor>& runners, std::function<void(result<void>)> done) {
+  if (runners.empty()) return done({});
+  const auto all = std::make_shared<gathering>(runners.size(), std::move(done));
+  for (const auto& runner : runners)
+    caf::anon_send(runner, flush_projection{[all](result<void> outcome) { all->done(std::move(outcome)); }});
+}
 
 projection_runner::projection_runner(caf::actor_config& config, std::shared_ptr<const projection> rules,
                                      std::shared_ptr<served_projection> served, environment around)

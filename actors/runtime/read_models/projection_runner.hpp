@@ -119,6 +119,8 @@ struct rebuild_projection {};
 struct flush_projection {
   std::function<void(result<void>)> done;
 };
+/// Sends flush_projection to all runners. Calls `done` on any thread, unless a runner has ended.
+void flush_projections(const std::vector<caf::actor>& runners, std::function<void(result<void>)> done);
 /// Calls back once the served table has all that was committed here when this came, or the projection has stopped.
 struct tell_when_level {
   std::function<void()> level;

@@ -108,6 +108,9 @@ TEST_CASE("read model: rows are served at once, and written after a delay, when 
 
   bool stopped = false;
   SUBCASE("delay") { world.advance(world.write_delay); }
+  SUBCASE("request") {
+    world.node->flush_read_models([](const result<void>& flushed) { CHECK(flushed.has_value()); });
+  }
   SUBCASE("full") { add_in_turn(world, 1, 16); }
   SUBCASE("switch") {
     world.node->rebuild("sums");

@@ -117,9 +117,10 @@ result<void> enter_documents(const runtime::logged_event& logged, runtime::proje
   const auto tenant = logged.entity.tenant();
   auto place = ~std::uint64_t{0};
   for (const auto& one : fact->documents) {
-    rows.put(row_key(order_table::invoice, {tenant, one.number}), encode(one));
+    auto encoded = encode(one);
+    rows.put(row_key(order_table::invoice, {tenant, one.number}), encoded);
     rows.put(row_key(order_table::issued, {tenant, common::ascending(~logged.version) + common::ascending(place--)}),
-             encode(one));
+             std::move(encoded));
     BV_TRY(change_row<desk::documents>(rows, row_key(order_table::documents, {tenant, one.order_id}),
                                        [&](auto& row) { row.all.push_back(one); }));
   }

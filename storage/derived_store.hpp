@@ -77,6 +77,9 @@ class derived_store {
   /// Takes what the batches up to `through` changed, in log order. Committed batches only. Never blocks on
   /// the disk.
   virtual void apply(shard_id shard, log_index through, std::vector<entity_update> updates) = 0;
+  /// True if so much of the shard waits to be written that apply() writes it first. On a thread that may not block,
+  /// apply() never does, so the caller must use another thread while this holds.
+  [[nodiscard]] virtual bool is_backlogged(shard_id) const { return false; }
 
   /// Nothing if the entity never had a record.
   virtual result<std::optional<entity_row>> find(shard_id shard, const entity_key& entity) = 0;

@@ -1,3 +1,4 @@
+#include "base/threads/memory_only_reads.hpp"
 #include "storage/memory_state.hpp"
 
 namespace bv::storage {
@@ -22,6 +23,7 @@ class memory_table final : public table {
   }
 
   result<std::optional<bytes>> get(bytes_view key) const override {
+    if (memory_only_reads::is_active()) return memory_only_reads::miss();  // these rows stand for the disk
     const std::lock_guard lock(state_->mutex);
     BV_ASSIGN(const auto* const shared, shared_rows());
     const auto found = (*shared)->find(bytes(key));

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/threads/nonblocking.hpp"
 #include "storage/coding.hpp"
 #include "storage/replay.hpp"
 #include "storage/rocks/bounded_iterator.hpp"
@@ -109,9 +110,7 @@ rocks_derived::~rocks_derived() {
 
 void rocks_derived::apply(shard_id shard, log_index through, std::vector<entity_update> updates) {
   auto& into = *stages_.at(shard.value);
-  const auto count = updates.size();
   std::uint64_t rows = 0;
-  bool full = false;
   {
     const std::lock_guard lock(into.mutex);
     for (auto& update : updates) {
@@ -124,18 +123,18 @@ void rocks_derived::apply(shard_id shard, log_index through, std::vector<entity_
         merge_update(at->second, std::move(update));
     }
     into.through = std::max(into.through, through);
-    full = into.size_bytes > staged_size_bytes_max / stages_.size();
+    into.is_full = into.size_bytes > staged_size_bytes_max / stages_.size();
   }
   bool wake = false;
   {
     const std::lock_guard lock(mutex_);
     wake = updates_ == 0 || (rows_ < gather_rows_max && rows_ + rows >= gather_rows_max);
-    updates_ += std::max<std::uint64_t>(count, 1);
+    updates_ += std::max<std::uint64_t>(updates.size(), 1);
     rows_ += rows;
   }
   if (wake) wake_writer_.notify_one();
   // A failure is told by the database's hook, which stops the journal.
-  if (full) drain(shard).has_value();
+  if (into.is_full && may_block()) drain(shard).has_value();
 }
 
 void rocks_derived::run_writer() {
@@ -187,6 +186,7 @@ result<void> rocks_derived::drain(shard_id shard) {
     }
     from.fresh.clear();
     from.size_bytes = 0;
+    from.is_full = false;
     through = from.through;
     if (from.draining.empty() && through == from.written) return {};
   }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <functional>
 #include <memory>
@@ -23,6 +24,7 @@ class rocks_derived final : public derived_store {
   ~rocks_derived() override;
 
   void apply(shard_id shard, log_index through, std::vector<entity_update> updates) override;
+  [[nodiscard]] bool is_backlogged(shard_id shard) const override { return stages_.at(shard.value)->is_full; }
   result<std::optional<entity_row>> find(shard_id shard, const entity_key& entity) override;
   result<log_index> state_at(shard_id shard, const entity_key& entity) override;
   result<log_index> waypoint_at(shard_id shard, const entity_key& entity, std::uint64_t version) override;
@@ -43,11 +45,12 @@ class rocks_derived final : public derived_store {
   using staged_rows = std::unordered_map<std::string, entity_update>;
   struct stage {
     std::mutex mutex;
-    staged_rows fresh;           ///< applied, not yet taken by the writer
-    staged_rows draining;        ///< being written
-    log_index through;           ///< applied
-    log_index written;           ///< the mark in the database
-    std::size_t size_bytes = 0;  ///< of `fresh`
+    staged_rows fresh;                 ///< applied, not yet taken by the writer
+    staged_rows draining;              ///< being written
+    log_index through;                 ///< applied
+    log_index written;                 ///< the mark in the database
+    std::size_t size_bytes = 0;        ///< of `fresh`
+    std::atomic<bool> is_full{false};  ///< beyond its share of the memory; read without the mutex
   };
 
   using wake_ups = std::unordered_map<std::string, timestamp>;

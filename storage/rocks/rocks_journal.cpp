@@ -2,6 +2,7 @@
 #include "storage/rocks/rocks_journal.hpp"
 
 #include "base/assert.hpp"
+#include "base/threads/nonblocking.hpp"
 #include "storage/batch.hpp"
 #include "storage/log_rules.hpp"
 
@@ -63,6 +64,7 @@ void rocks_journal::append(shard_id shard, log_index index, shared_bytes data) {
 }
 
 result<void> rocks_journal::change(std::function<void(log_db&)> add) {
+  BV_ASSERT(may_block(), "a thread that may be the writer waits for the writer");
   std::future<result<void>> done;
   {
     const std::lock_guard lock(mutex_);

@@ -4,6 +4,7 @@
 #include <map>
 #include <mutex>
 
+#include "base/threads/memory_only_reads.hpp"
 #include "storage/coding.hpp"
 #include "storage/rocks/bounded_iterator.hpp"
 #include "storage/rocks/status.hpp"
@@ -40,7 +41,10 @@ class rocks_table final : public table {
   result<std::optional<bytes>> get(bytes_view key) const override {
     if (dropped_) return table_dropped(name_);
     bytes value;
-    const auto status = db_->db().Get({}, prefix_ + bytes(key), &value);
+    rocksdb::ReadOptions options;
+    if (memory_only_reads::is_active()) options.read_tier = rocksdb::kBlockCacheTier;
+    const auto status = db_->db().Get(options, prefix_ + bytes(key), &value);
+    if (status.IsIncomplete() && memory_only_reads::is_active()) return memory_only_reads::miss();
     if (status.IsNotFound()) return std::optional<bytes>{};
     BV_TRY(checked(status, "can't read table " + name_));
     return std::optional{std::move(value)};

@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "base/assert.hpp"
+#include "base/threads/nonblocking.hpp"
+
 namespace bv::replication {
 
 result<void> log_writer::append(std::vector<entry> entries, std::uint64_t ticket) {
@@ -26,6 +29,7 @@ result<void> log_writer::go_on() {
   for (; !waiting_.empty(); waiting_.pop_front()) {
     if (const auto* const from = std::get_if<storage::log_index>(&waiting_.front())) {
       if (!in_flight_.empty()) return {};
+      BV_ASSERT(may_block(), "the log is truncated on a thread that may not block");
       BV_TRY(log_.truncate_suffix(shard_, *from));
     } else {
       auto& append = std::get<queued_append>(waiting_.front());

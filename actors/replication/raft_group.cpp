@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "base/hash.hpp"
+#include "base/mutation.hpp"
 #include "storage/batch.hpp"
 
 namespace bv::replication {
@@ -125,6 +126,24 @@ void raft_group::receive(message what) {
   else if (!std::holds_alternative<mend_request>(what.body) && !std::holds_alternative<mend_answer>(what.body))
     consensus_->receive(from, what.body, {});
   settle();
+}
+
+bool raft_group::is_steady() const {
+  if (!working() || writer_.truncating() || change_ || transfer_ || reads_.size() > 0 || !feeds_.empty()) return false;
+  const auto now = consensus_->view();
+  if (!now.configuration_committed || now.transferring) return false;
+  return now.serving || (now.is == standing::follower && now.leader.value > 0);
+}
+
+/// A later term would be saved, and a request that overlaps the log could truncate it. Both wait for the journal.
+bool raft_group::is_routine(server_id from, const body& what) const {
+  if (mutated("new-term-saved-on-io-thread")) return true;
+  const auto now = consensus_->view();
+  if (const auto* const answer = std::get_if<append_answer>(&what))
+    return now.serving && answer->term == now.term.value && answer->rejected == 0;
+  const auto* const request = std::get_if<append_request>(&what);
+  return request != nullptr && now.is == standing::follower && from == now.leader && request->term == now.term.value &&
+         request->previous_index == now.last.value;
 }
 
 void raft_group::on_link(server_id peer, bool up) {

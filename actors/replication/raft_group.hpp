@@ -79,6 +79,12 @@ class raft_group final : private consensus_world {
   void on_durable(storage::log_index through);
   void on_journal_failed(const error& why);
 
+  /// True while it leads or follows a leader and nothing else is in progress. Then propose() and on_durable() neither
+  /// wait for the journal nor change the server's role.
+  [[nodiscard]] bool is_steady() const;
+  /// The same of receive(), in a steady group: the message only extends the log, or acknowledges entries.
+  [[nodiscard]] bool is_routine(server_id from, const body& what) const;
+
   /// A committed entry that is still in memory; null if it is not.
   [[nodiscard]] shared_bytes find(storage::log_index index) const;
 

@@ -4,12 +4,14 @@
 
 #include "actors/replication/raft_group.hpp"
 #include "base/assert.hpp"
+#include "base/threads/nonblocking.hpp"
 
 namespace bv::replication {
 
 using storage::log_index;
 
 void raft_group::save(const storage::hard_state& state) {
+  BV_ASSERT(may_block(), "a term or vote is saved on a thread that may not block");
   if (!failure_) check(around_.log.write_hard_state(shard_, state));
 }
 

@@ -60,6 +60,14 @@ class mailed_actor : public caf::event_based_actor {
   explicit mailed_actor(caf::actor_config& config) : caf::event_based_actor(config) { end_with_process(); }
 #endif
 
+ protected:
+  /// Call it before reading the actor's state or mail outside of a handler, on the thread that has its turn.
+  void observe_earlier_turns() {
+#if defined(__SANITIZE_THREAD__)
+    __tsan_acquire(this);
+#endif
+  }
+
  private:
   /// If it throws.
   void end_with_process();

@@ -34,6 +34,7 @@ runtime_sources = files(
   'shards/shard_log.cpp', 'shards/shard_record.cpp', 'shards/shard_remote.cpp', 'shards/shard_repeats.cpp',
   'shards/shard_states.cpp', 'shards/shard_time.cpp', 'shards/shard_waits.cpp', 'shards/wake_schedule.cpp',
   'shards/rule_revisions.cpp', 'shards/shard_memory.cpp', 'shards/shard_revisions.cpp', 'shards/shard_rules.cpp',
+  'replicas/brief_mail.cpp', 'shards/shard_inline.cpp', 'turns/inline_actor.cpp',
   'tracing/command_spans.cpp', 'tracing/span.cpp', 'tracing/tracer.cpp',
 )
 runtime_lib = static_library('runtime', replication_sources, runtime_sources,

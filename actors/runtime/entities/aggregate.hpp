@@ -105,6 +105,10 @@ class aggregate_type {
   /// The command that it is woken with; asked only when wake_at is not 0.
   virtual bytes wake_command(const entity_state& state) const = 0;
 
+  /// True if an I/O thread may run these rules: they take well under a millisecond for any state and a small command,
+  /// never wait, catch no exception of a read model lookup, and the type has no companion.
+  virtual bool is_brief() const { return false; }
+
   /// True while the entity has work of its own to do (a running saga): it is then not passivated, and a
   /// restart spawns it at once instead of at its first message.
   virtual bool active(const entity_state&) const { return false; }
@@ -175,6 +179,9 @@ std::optional<Event> successor_of(const Event& event) {
 
 }  // namespace rules
 
+/// Declares that a typed_aggregate is_brief().
+struct brief_rules {};
+
 /// An aggregate type made of its free functions. `Contract` is the struct `contract` that the generator puts
 /// beside the value types: `state_type`, `command_type`, `event_type`, `reflection()`, and static `encode`,
 /// `decode` and `validate` for the three.
@@ -194,9 +201,11 @@ class typed_aggregate final : public aggregate_type {
 
  public:
   explicit typed_aggregate(std::uint64_t revision = 0) : revision_(revision) {}
+  explicit typed_aggregate(brief_rules, std::uint64_t revision = 0) : revision_(revision), is_brief_(true) {}
 
   const schema::aggregate_contract& contract() const override { return Contract::reflection(); }
   std::uint64_t revision() const override { return revision_; }
+  bool is_brief() const override { return is_brief_; }
 
   std::unique_ptr<entity_state> create() const override { return std::make_unique<holder>(); }
 
@@ -275,6 +284,7 @@ class typed_aggregate final : public aggregate_type {
   }
 
   const std::uint64_t revision_;
+  const bool is_brief_ = false;
 };
 
 }  // namespace bv::runtime

@@ -1,9 +1,16 @@
 #pragma once
 
+#include <exception>
+
 #include "actors/runtime/entities/aggregate.hpp"
 #include "actors/runtime/settings.hpp"
+#include "base/threads/memory_only_reads.hpp"
+#include "base/threads/nonblocking.hpp"
 
 namespace bv::runtime {
+
+/// Ends a decision on a thread that may not read the disk. `decide` is pure, so the shard can repeat it on a worker.
+struct row_not_in_memory : std::exception {};
 
 /// The facts of one decision, which notes whether it rests on a read model: that may trail what is true.
 class noted_facts final : public facts {
@@ -12,7 +19,11 @@ class noted_facts final : public facts {
 
   std::optional<bytes> find(std::string_view projection, std::string_view key) const override {
     looked_up_ = looked_up_ || projection != settings_name;
-    return known_.find(projection, key);
+    if (may_block()) return known_.find(projection, key);
+    memory_only_reads reads;
+    auto row = known_.find(projection, key);
+    if (reads.has_missed()) throw row_not_in_memory();
+    return row;
   }
   [[nodiscard]] bool looked_up() const { return looked_up_; }
 

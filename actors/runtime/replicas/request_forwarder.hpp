@@ -49,6 +49,11 @@ class request_forwarder {
   /// Asks again and gives up what is late; to be called while any() about every tick_ms.
   void tick();
   [[nodiscard]] bool any() const { return !waiting_.empty(); }
+  /// Whether the request with this number is a command that still waits for its response.
+  [[nodiscard]] bool awaits_receipt(std::uint64_t number) const {
+    const auto found = waiting_.find(number);
+    return found != waiting_.end() && std::holds_alternative<admitted_command>(found->second.what);
+  }
   /// Nothing while somebody leads.
   [[nodiscard]] std::optional<timestamp> leaderless_since() const {
     return leader_.value == 0 ? std::optional(leaderless_since_) : std::nullopt;

@@ -8,7 +8,7 @@
 namespace bv::runtime {
 
 shard_actor::shard_actor(caf::actor_config& config, storage::shard_id id, std::uint64_t seed, environment around)
-    : mailed_actor(config),
+    : inline_actor(config),
       id_(id),
       time_(around.time),
       types_(around.types),
@@ -62,6 +62,7 @@ caf::behavior shard_actor::lone_behavior() {
       },
       [this](admitted_view& view) { shard_->deliver(std::move(view)); },
       [this](const batch_durable& mail) { shard_->on_durable(mail.index); },
+      [](const seal_batch& mail) { mail.action(); },
       [this](const journal_failed& mail) { shard_->on_failed(mail.why); },
       [](const log_corrupted&) {},
       [this](recovery_done& mail) { on_recovered(mail); },
@@ -81,6 +82,7 @@ caf::behavior shard_actor::member_behavior() {
       },
       [this](admitted_view& view) { member_->deliver(std::move(view)); },
       [&replica](const batch_durable& mail) { replica.on_durable(mail.index); },
+      [](const seal_batch& mail) { mail.action(); },
       [&replica](const journal_failed& mail) { replica.on_journal_failed(mail.why); },
       [&replica](const log_corrupted& mail) { replica.on_corruption(mail.index, mail.why); },
       [this](recovery_done& mail) { on_recovered(mail); },
@@ -119,6 +121,10 @@ std::shared_ptr<const shard_door> shard_actor::door() {
 
 void shard_actor::post(std::function<void()> action) {
   caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{std::move(action)});
+}
+
+void shard_actor::post_seal(std::function<void()> action) {
+  caf::anon_send(caf::actor_cast<caf::actor>(this), seal_batch{std::move(action)});
 }
 
 void shard_actor::post_after(duration delay, std::function<void()> action) {

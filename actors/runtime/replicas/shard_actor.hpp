@@ -5,12 +5,12 @@
 #include <optional>
 #include <vector>
 
-#include "actors/runtime/mailed_actor.hpp"
 #include "actors/runtime/replicas/delayed_actions.hpp"
 #include "actors/runtime/replicas/heartbeat_timer.hpp"
 #include "actors/runtime/replicas/shard_member.hpp"
 #include "actors/runtime/run_action.hpp"
 #include "actors/runtime/shards/shard.hpp"
+#include "actors/runtime/turns/inline_actor.hpp"
 
 namespace bv::runtime {
 
@@ -18,6 +18,9 @@ namespace bv::runtime {
 
 struct start_shard {
   std::function<void(result<void>)> started;
+};
+struct seal_batch {
+  std::function<void()> action;
 };
 struct batch_durable {
   storage::log_index index;
@@ -67,11 +70,12 @@ struct stop_shard {
   std::function<void()> stopped;
 };
 
-/// Runs one shard on CAF's scheduler. Takes: start_shard, admitted_command, admitted_view, batch_durable,
+/// Runs one shard, on CAF's scheduler or on the thread of a sender.
+/// Takes: start_shard, admitted_command, admitted_view, seal_batch, batch_durable,
 /// journal_failed, log_corrupted, record_state, recovery_done, run_action, stop_shard; in a cluster also facts_level,
 /// group_tick, level_shard, peer_frame, peer_link, peer_silent, members_changed. Answers go through the handlers in the
 /// mail, never as CAF responses. Lives until the node is destroyed, so that no handler is lost in a dead mailbox.
-class shard_actor final : public mailed_actor, private shard_host, private replication::group_host {
+class shard_actor final : public inline_actor, private shard_host, private replication::group_host {
  public:
   struct environment {
     storage::store& store;
@@ -107,7 +111,12 @@ class shard_actor final : public mailed_actor, private shard_host, private repli
   caf::behavior lone_behavior();
   caf::behavior member_behavior();
   void on_recovered(recovery_done& mail);
+  bool is_brief(const caf::type_erased_tuple& mail) override;
+  void before_blocking_turn() override {
+    if (shard_) shard_->decide_postponed();
+  }
   void post(std::function<void()> action) override;
+  void post_seal(std::function<void()> action) override;
   std::shared_ptr<const shard_door> door() override;
   void post_after(duration delay, std::function<void()> action) override;
   void recover(const entity_key& who, std::uint64_t tenure) override;
@@ -153,6 +162,7 @@ class recovery_actor final : public mailed_actor {
 }  // namespace bv::runtime
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::start_shard)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::seal_batch)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::batch_durable)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::journal_failed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::log_corrupted)

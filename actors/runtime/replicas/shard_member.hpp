@@ -62,6 +62,8 @@ class shard_member final : private replication::transport {
   /// What decisions of this node look up was level with the cluster
   /// since the links to these were made: the shard may be led here.
   void on_facts_level(const std::vector<node_id>& told);
+  /// Whether a thread that may not block can handle the frame. Needs a steady replica.
+  [[nodiscard]] bool is_brief(node_id from, const frames::content& what);
   /// Lets another lead, sees what is under way to its end, and calls `stopped`.
   void stop(std::function<void()> stopped);
 

@@ -150,6 +150,8 @@ class shard_replica final : public shard_log, private replication::group_listene
   }
   /// Only while the log is not being repaired; so always while it serves.
   [[nodiscard]] replication::raft_group& group() { return *group_; }
+  /// Its group is steady, and a follower has few batches to apply, all of them in memory.
+  [[nodiscard]] bool is_steady() const;
   [[nodiscard]] bool repairing() const { return repair_ != nullptr; }
   [[nodiscard]] bool rests() const { return group_ && group_->rests() && role_ != role::draining && heir_.value == 0; }
 

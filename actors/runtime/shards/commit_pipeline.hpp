@@ -97,6 +97,14 @@ class commit_pipeline {
   /// Calls `visit` for every batch that is not committed, oldest first.
   void for_each(const std::function<void(pipelined_batch&)>& visit);
 
+  /// Whether `predicate` is true of every batch that is not committed. It gets the batch and its size in bytes.
+  template <class Predicate>
+  [[nodiscard]] bool all_of(const Predicate& predicate) const {
+    for (const auto& batch : in_flight_)
+      if (!predicate(batch, batch.written.data->size())) return false;
+    return !open_ || predicate(open_->waiting, open_->builder.size_bytes());
+  }
+
   /// Goes on after the log's end, wherever that is by now. Must be idle.
   void resume();
 

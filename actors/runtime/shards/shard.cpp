@@ -277,6 +277,7 @@ void shard::execute(entity& who, admitted_command command) {
                                   .by_operator = request.from.is_operator,
                                   .trace = request.from.trace,
                                   .correlation = request.from.correlation});
+  if (!events && needs_worker(who, events.error())) return postpone(std::move(command));
   note_decision(who, events, now);
   if (!events) {
     const bool rests_on_facts = known.looked_up() && is_refusal(events.error().kind);

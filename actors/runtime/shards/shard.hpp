@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <variant>
@@ -53,6 +54,8 @@ class shard_host {
   virtual ~shard_host() = default;
   /// Runs `action` on the shard's actor after all that is in its mailbox now.
   virtual void post(std::function<void()> action) = 0;
+  /// As post(), for an action that only seals the open batch.
+  virtual void post_seal(std::function<void()> action) { post(std::move(action)); }
   virtual std::shared_ptr<const shard_door> door() = 0;
   virtual void post_after(duration delay, std::function<void()> action) = 0;
   /// Recovers an entity on another thread and reports through shard::on_recovered, with the same tenure.
@@ -152,6 +155,13 @@ class shard {
   void on_durable(storage::log_index index);
   void on_failed(const error& why);
 
+  // What a thread that may not block can run (shard_inline.cpp).
+  /// Sealing and committing what is in the pipeline.
+  [[nodiscard]] bool commits_briefly() const;
+  [[nodiscard]] bool decides_briefly(std::string_view type, std::size_t command_size_bytes) const;
+  /// Decides the command that such a thread had to postpone, if there is one. Call it before any other member.
+  void decide_postponed();
+
   /// Refuses what comes from now on; calls `stopped` when all that was accepted is answered.
   void stop(std::function<void()> stopped);
 
@@ -234,6 +244,9 @@ class shard {
   result<std::vector<encoded_event>> run_rules(entity& who, const command_request& request, const context& ctx);
   static result<timestamp> wanted_wake(entity& who);
   void note_failure(const entity_key& who, const std::string& what, const error& why, const caller& from = {});
+  /// The decision failed on a thread that may not block, and has changed nothing.
+  [[nodiscard]] static bool needs_worker(const entity& who, const error& why);
+  void postpone(admitted_command command);
   void discard(entity& who);
   void reload_discarded();
 
@@ -328,6 +341,7 @@ class shard {
   timestamp awaited_due_;                                     ///< when the next of them may time out; 0 none
   timestamp wake_scheduled_;                                  ///< earliest turn of wake_due() that is under way; 0 none
   std::size_t confirming_ = 0;  ///< answers that wait until it is certain that nobody else leads
+  std::optional<admitted_command> postponed_;
   bool seal_posted_ = false;
   bool freeing_posted_ = false;
   bool ticking_ = false;

@@ -16,7 +16,7 @@ void shard::seal_when_idle() {
   seal_posted_ = true;
   around_.store.log->expect(+1);
   // Comes after everything that is in the mailbox now: the batch takes all of it along.
-  around_.host.post([this] {
+  around_.host.post_seal([this] {
     seal_posted_ = false;
     if (!failed_ && pipeline_.may_seal()) pipeline_.seal(around_.time.now());
     around_.store.log->expect(-1);

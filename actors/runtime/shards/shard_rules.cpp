@@ -24,7 +24,7 @@ result<std::vector<encoded_event>> shard::run_rules(entity& who, const command_r
     }
     return decided;
   });
-  if (events) return events;
+  if (events || needs_worker(who, events.error())) return events;
   if (events.error().kind == error_kind::internal) note_failure(who.key, name(), events.error(), request.from);
   hide_exception_text(events.error());
   if (who.state->half_evolved) discard(who);

@@ -43,6 +43,7 @@ class type_with_history final : public runtime::aggregate_type {
     return rules_->replay(state, payload);
   }
   result<bytes> upcast(bytes_view payload) const override { return rules_->upcast(payload); }
+  bool is_brief() const override { return rules_->is_brief(); }
   bool upcasts() const override { return rules_->upcasts(); }
   bytes encode(const runtime::entity_state& state) const override { return rules_->encode(state); }
   result<std::unique_ptr<runtime::entity_state>> decode(bytes_view data) const override { return rules_->decode(data); }

@@ -7,6 +7,8 @@ std::vector<mutant> replica_mutants() {
   return {
       {"vote-not-durable", "A server sends its vote before persisting it.", "promises_kept"},
       {"term-not-durable", "A server takes part in a new term before that is on its disk.", "promises_kept"},
+      {"new-term-saved-on-io-thread", "An I/O thread handles a Raft message whose term must be written to the disk.",
+       "crashes"},
       {"follower-acknowledges-early", "A follower acknowledges a batch that is still being written.", "promises_kept"},
       {"leader-counts-itself-early", "A leader counts itself towards the quorum before its own write is durable.",
        "commits_are_safe"},

@@ -7,12 +7,15 @@
 #include <utility>
 
 #include "actors/runtime/random.hpp"
+#include "actors/runtime/turns/inline_actor.hpp"
 #include "base/assert.hpp"
+#include "base/threads/nonblocking.hpp"
 
 namespace bv::sim {
 
 struct actor_turns::parts {
-  parts(std::uint64_t seed, bool shuffles) : lots(seed), shuffle(shuffles), system(configure(config)) {
+  parts(std::uint64_t seed, bool shuffles)
+      : lots(seed), inline_lots(runtime::derive_seed(seed, "inline")), shuffle(shuffles), system(configure(config)) {
     beginning = coordinator().clock().current_time;
   }
 
@@ -24,7 +27,7 @@ struct actor_turns::parts {
     return static_cast<caf::scheduler::test_coordinator&>(system.scheduler());
   }
 
-  runtime::random_source lots;
+  runtime::random_source lots, inline_lots;
   const bool shuffle;
   caf::actor_system_config config;
   caf::actor_system system;
@@ -46,10 +49,16 @@ std::optional<std::uint64_t> actor_turns::run_one() {
   auto& jobs = turns.jobs;
   if (jobs.empty()) return std::nullopt;
   if (parts_->shuffle && jobs.size() > 1) std::swap(jobs.front(), jobs[parts_->lots.below(jobs.size())]);
-  const auto* const next = jobs.front();
+  auto* const next = jobs.front();
   const auto* const actor = dynamic_cast<const caf::abstract_actor*>(next);
   const std::uint64_t number = actor ? actor->id() : 0;
-  turns.try_run_once();
+  {
+    // In a real node, it depends on timing whether an I/O thread or a worker handles a brief message.
+    std::optional<nonblocking_scope> io_thread;
+    auto* const shard = parts_->shuffle ? dynamic_cast<runtime::inline_actor*>(next) : nullptr;
+    if (shard != nullptr && parts_->inline_lots.below(2) == 0 && shard->next_is_brief()) io_thread.emplace();
+    turns.try_run_once();
+  }
   // CAF puts whoever has mail left at the front again; it has had its turn.
   if (jobs.size() > 1 && jobs.front() == next) std::ranges::rotate(jobs, jobs.begin() + 1);
   return number;

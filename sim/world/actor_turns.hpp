@@ -17,6 +17,7 @@ namespace bv::sim {
 class actor_turns {
  public:
   /// With `shuffle` any actor that has mail may be next; without, the one that has waited longest.
+  /// `shuffle` also handles half of the brief messages in a nonblocking_scope, as an I/O thread would.
   actor_turns(std::uint64_t seed, bool shuffle);
   /// All actors must have ended.
   ~actor_turns();

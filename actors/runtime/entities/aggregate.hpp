@@ -105,7 +105,7 @@ class aggregate_type {
   /// The command that it is woken with; asked only when wake_at is not 0.
   virtual bytes wake_command(const entity_state& state) const = 0;
 
-  /// True if an I/O thread may run these rules: they take well under a millisecond for any state and a small command,
+  /// True if an I/O thread may run these rules: they take about a millisecond at most, for a small command and any state,
   /// never wait, catch no exception of a read model lookup, and the type has no companion.
   virtual bool is_brief() const { return false; }
 

@@ -30,6 +30,25 @@ TEST_CASE("group: three servers elect one leader within a second") {
   }
 }
 
+TEST_CASE("group: only messages that can neither save a term nor truncate the log are routine") {
+  cluster world({.seed = 1, .group = quick_group()});
+  world.found(3);
+  REQUIRE(world.await_agreement());
+  auto& leader = *world.leader();
+  auto& follower = world.at(leader.id.value % 3 + 1);
+  const auto term = leader.group->term().value, last = follower.durable_last().value;
+  CHECK(follower.group->is_steady());
+  CHECK(follower.group->is_routine(leader.id, append_request{term, last, term, last, {}}));
+  CHECK_FALSE(follower.group->is_routine(leader.id, append_request{term + 1, last, term, last, {}}));
+  CHECK_FALSE(follower.group->is_routine(leader.id, append_request{term, last - 1, term, last - 1, {}}));
+  CHECK_FALSE(follower.group->is_routine(leader.id, vote_request{}));
+  CHECK(leader.group->is_routine(follower.id, append_answer{term, 0, last}));
+  CHECK_FALSE(leader.group->is_routine(follower.id, append_answer{term + 1, 0, last}));
+  CHECK_FALSE(leader.group->is_routine(follower.id, append_answer{term, last, last}));
+  leader.group->transfer(follower.id, [](const auto&) {});
+  CHECK_FALSE(leader.group->is_steady());
+}
+
 TEST_CASE("group: another leads within a second of the leader's end") {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     CAPTURE(seed);

@@ -274,5 +274,5 @@ std::optional<runtime::wake_up_at<command>> wake_up(const state& now) {
 }  // namespace bv::commerce::cart
 
 std::unique_ptr<bv::runtime::aggregate_type> bv::commerce::make_cart() {
-  return std::make_unique<runtime::typed_aggregate<cart::contract>>();
+  return std::make_unique<runtime::typed_aggregate<cart::contract>>(runtime::brief_rules{});
 }

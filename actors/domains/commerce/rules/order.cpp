@@ -199,5 +199,5 @@ std::optional<runtime::wake_up_at<command>> wake_up(const state& now) {
 }  // namespace bv::commerce::order
 
 std::unique_ptr<bv::runtime::aggregate_type> bv::commerce::make_order() {
-  return std::make_unique<runtime::typed_aggregate<order::contract>>();
+  return std::make_unique<runtime::typed_aggregate<order::contract>>(runtime::brief_rules{});
 }

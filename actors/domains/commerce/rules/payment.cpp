@@ -207,5 +207,5 @@ std::optional<runtime::wake_up_at<command>> wake_up(const state& now) {
 }  // namespace bv::commerce::payment
 
 std::unique_ptr<bv::runtime::aggregate_type> bv::commerce::make_payment() {
-  return std::make_unique<runtime::typed_aggregate<payment::contract>>();
+  return std::make_unique<runtime::typed_aggregate<payment::contract>>(runtime::brief_rules{});
 }

@@ -240,5 +240,5 @@ void evolve(state& now, const event& happened) {
 }  // namespace bv::commerce::product
 
 std::unique_ptr<bv::runtime::aggregate_type> bv::commerce::make_product() {
-  return std::make_unique<runtime::typed_aggregate<product::contract>>();
+  return std::make_unique<runtime::typed_aggregate<product::contract>>(runtime::brief_rules{});
 }

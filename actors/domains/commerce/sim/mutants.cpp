@@ -73,6 +73,7 @@ std::vector<mutant_hint> shop_mutant_hints() {
   return {
       {"vote-not-durable", {"leader_crashes", "cluster_storm"}},
       {"term-not-durable", {"leader_crashes", "cluster_storm"}},
+      {"new-term-saved-on-io-thread", {"cluster_partitions", "leader_crashes", "cluster_storm"}},
       {"follower-acknowledges-early", {"leader_crashes", "cluster_storm"}},
       {"leader-counts-itself-early", {"leader_crashes", "cluster_disk_faults", "cluster_storm"}},
       {"prior-term-committed-by-counting", {"leader_crashes", "cluster_partitions", "cluster_storm"}},

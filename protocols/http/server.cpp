@@ -39,7 +39,8 @@ result<core_options> sockets_of(const edge::environment& around) {
                       .threads = std::min(chosen.threads == 0 ? cores : chosen.threads, io_threads_max),
                       .bounds = chosen.bounds,
                       .watch = around.watch,
-                      .certificate = std::move(certificate)};
+                      .certificate = std::move(certificate),
+                      .runs_shards = true};
 }
 
 /// Where callers are checked, metrics are not everybody's. The format is OpenMetrics only if the client prefers it by name.

@@ -147,7 +147,7 @@ result<std::unique_ptr<core>> core::start(core_options options, handler& app) {
     return failure(error_kind::invalid, "bad_thread_count", "the HTTP server needs 1 to 64 threads");
   BV_ASSIGN(auto listening, edge::listening_socket::open(options.listen));
   auto p = std::make_unique<parts>(std::move(options), std::move(listening), app);
-  for (auto& one : p->loops) one->start();
+  for (auto& one : p->loops) one->start(p->options.runs_shards);
   asio::post(p->loops.front()->context(), [raw = p.get()] { raw->wait(); });
   return std::unique_ptr<core>(new core(std::move(p)));
 }

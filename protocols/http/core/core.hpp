@@ -23,6 +23,9 @@ struct core_options {
   limits bounds;
   edge::server_watch* watch = nullptr;                   ///< null: nobody is told; else it must outlive the server
   std::shared_ptr<tls::server_certificate> certificate;  ///< null: in the clear
+  /// The io threads run the idle shards to which they send commands (inline_turns). A handler that waited for a shard
+  /// would then wait forever.
+  bool runs_shards = false;
 };
 
 /// The HTTP server itself: sockets in, requests to a handler, answers out. Knows nothing of aggregates.

@@ -13,10 +13,14 @@
 #include <thread>
 #include <vector>
 
+#include "base/threads/inline_turns.hpp"
+
 namespace bv::http {
 namespace {
 
 constexpr milliseconds tick_min{5}, tick_max{500};
+/// How long a shard that has got a command waits for the commands of other sockets that are ready.
+constexpr std::chrono::microseconds gathering_time_max{200};
 
 milliseconds tick_for(const limits& bounds) {
   const auto shortest = std::min({bounds.idle_timeout, bounds.request_timeout, bounds.answer_timeout,
@@ -30,6 +34,17 @@ void block_sigpipe() {
   sigemptyset(&blocked);
   sigaddset(&blocked, SIGPIPE);
   pthread_sigmask(SIG_BLOCK, &blocked, nullptr);
+}
+
+void run_with_shards(boost::asio::io_context& io) {
+  inline_turns turns;
+  while (io.run_one() > 0) {
+    if (turns.empty()) continue;
+    const auto deadline = std::chrono::steady_clock::now() + gathering_time_max;
+    while (std::chrono::steady_clock::now() < deadline && io.poll_one() > 0) {
+    }
+    turns.run();
+  }
 }
 
 }  // namespace
@@ -107,10 +122,11 @@ loop::loop(const limits& bounds, handler& app, counters& counts, edge::server_wa
 
 loop::~loop() { stop(std::chrono::steady_clock::now()); }
 
-void loop::start() {
-  parts_->thread = std::thread([p = parts_.get()] {
+void loop::start(bool runs_shards) {
+  parts_->thread = std::thread([p = parts_.get(), runs_shards] {
     block_sigpipe();
     const auto busy = boost::asio::make_work_guard(p->io);
+    if (runs_shards) return run_with_shards(p->io);
     p->io.run();
   });
 }

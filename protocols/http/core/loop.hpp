@@ -42,7 +42,8 @@ class loop {
        tls::server_certificate* certificate);
   ~loop();
 
-  void start();
+  /// `runs_shards`: see core_options.
+  void start(bool runs_shards);
   /// Takes over an accepted socket; with `refuse` only to answer a probe, or to say 503. Any thread.
   void adopt(int socket, std::string peer, bool refuse);
   /// For what connections do from now on. Any thread.

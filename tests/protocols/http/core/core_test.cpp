@@ -5,6 +5,7 @@
 // covers: protocols/http/core/mailbox.cpp
 // covers: protocols/http/core/http1/outbox.cpp
 #include "protocols/http/core/core.hpp"
+#include "base/threads/inline_turns.hpp"
 
 #include <thread>
 
@@ -25,6 +26,25 @@ TEST_CASE("core: requests of one connection are answered in order, however they 
   CHECK(client.ask(get("/again")).body == "GET /again ");
   CHECK(f.server->counts().connections_accepted == 1);
   CHECK(f.server->counts().requests == 202);
+}
+
+TEST_CASE("core: a server that runs shards runs the turns that its handlers defer") {
+  struct deferring_handler final : handler {
+    void on_request(const request&, responder answer) override {
+      response reply;
+      reply.body = bv::inline_turns::accepts() ? "deferred" : "direct";
+      if (!bv::inline_turns::accepts()) return answer.send(std::move(reply));
+      bv::inline_turns::defer([answer, reply](std::size_t) {
+        answer.send(reply);
+        return std::size_t{0};
+      });
+    }
+  } app;
+  for (const bool runs_shards : {false, true}) {
+    const auto server = core::start({.listen = "127.0.0.1:0", .runs_shards = runs_shards}, app).value();
+    raw_client client(server->port(), 0);
+    for (int i = 0; i < 3; ++i) CHECK(client.ask(get("/")).body == (runs_shards ? "deferred" : "direct"));
+  }
 }
 
 TEST_CASE("core: an answer may come later from any thread, and only the first counts") {

@@ -2,6 +2,7 @@
 #include "storage/rocks/rocks_journal.hpp"
 
 #include "base/assert.hpp"
+#include "base/threads/inline_turns.hpp"
 #include "base/threads/nonblocking.hpp"
 #include "storage/batch.hpp"
 #include "storage/log_rules.hpp"
@@ -60,7 +61,13 @@ void rocks_journal::append(shard_id shard, log_index index, shared_bytes data) {
   batches_.push_back({shard, index, std::move(data)});
   const bool wake = std::exchange(writer_waits_, false);
   lock.unlock();
-  if (wake) wake_writer_.notify_one();
+  if (!wake) return;
+  if (!inline_turns::accepts()) return wake_writer_.notify_one();
+  // Woken now, the writer would find that this thread's shards are still expected, and wait again.
+  inline_turns::defer([this](std::size_t) {
+    wake_writer_.notify_one();
+    return std::size_t{0};
+  });
 }
 
 result<void> rocks_journal::change(std::function<void(log_db&)> add) {

@@ -14,7 +14,7 @@
 namespace bv::storage {
 
 /// Told how far a shard's log is durable. Called on the journal's writer thread (inline in the simulator):
-/// hand over to the shard's actor and return at once.
+/// hand over to the shard's actor and return at once. A writer with nothing else to do has inline_turns during the call.
 class journal_listener {
  public:
   virtual ~journal_listener() = default;

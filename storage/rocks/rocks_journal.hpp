@@ -81,6 +81,7 @@ class rocks_journal final : public journal {
   void linger(std::unique_lock<std::mutex>& lock);
   void commit(work& todo);
   result<void> write(const work& todo);
+  [[nodiscard]] bool is_idle_after(const work& todo) const;
   void publish(const work& todo);
   void report(const work& todo, const std::optional<error>& why);
   void set_telling(bool now);

@@ -9,8 +9,10 @@
 // written is cut off the log.
 #include <algorithm>
 #include <chrono>
+#include <optional>
 
 #include "base/assert.hpp"
+#include "base/threads/inline_turns.hpp"
 #include "storage/batch.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/rocks/rocks_journal.hpp"
@@ -20,6 +22,8 @@ namespace {
 
 /// One commit takes at most this much, so that its memory is bounded and the first reply doesn't wait for all.
 constexpr std::size_t commit_size_bytes_max = std::size_t{8} << 20;
+/// The shards of a larger commit are run by the workers, in parallel.
+constexpr std::size_t idle_commit_batches_max = 4;
 /// However slow the disk is.
 constexpr duration linger_max = std::chrono::milliseconds{1};
 /// With durability "os": how much a power cut may take.
@@ -112,10 +116,20 @@ void rocks_journal::commit(work& todo) {
     unsynced_ = true;
     wake_syncer_.notify_one();
   }
+  std::optional<inline_turns> turns;
+  if (is_idle_after(todo)) turns.emplace();
   set_telling(true);
   publish(todo);
   report(todo, {});
   set_telling(false);
+  if (turns) turns->run();
+}
+
+/// Whether the writer has time to run the shards that it reports to.
+bool rocks_journal::is_idle_after(const work& todo) const {
+  if (todo.batches.size() > idle_commit_batches_max || !todo.changes.empty() || expected_ > 0) return false;
+  const std::lock_guard lock(mutex_);
+  return batches_.empty() && changes_.empty() && !closing_;
 }
 
 void rocks_journal::set_telling(bool now) {

@@ -19,5 +19,23 @@ TEST_CASE("rocks journal: a batch that is appended in an inline turn is written"
   }
 }
 
+TEST_CASE("rocks journal: the writer accepts inline turns only while nothing else is expected") {
+  struct probe final : journal_listener {
+    void on_durable(shard_id, log_index) override { accepted.set_value(inline_turns::accepts()); }
+    void on_failed(shard_id, log_index, const error& why) override { FAIL_CHECK(describe(why)); }
+    std::promise<bool> accepted;
+  } idle, busy;
+  node n;
+  n.must_open();
+  n.now.log->listen(node::shard, idle);
+  n.now.log->listen(node::other, busy);
+  n.append(1);
+  CHECK(idle.accepted.get_future().get());
+  n.now.log->expect(+1);
+  n.append(1, node::other);
+  CHECK_FALSE(busy.accepted.get_future().get());
+  n.now.log->expect(-1);
+}
+
 }  // namespace
 }  // namespace bv::storage

@@ -9,6 +9,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/threads/inline_turns.hpp"
 #include "protocols/basp/middleman.hpp"
 #include "protocols/basp/session.hpp"
 #include "protocols/cluster/credit_account.hpp"
@@ -24,6 +25,8 @@ using last_atom = caf::atom_constant<caf::atom("last")>;
 constexpr std::size_t batch_message_bytes_max = runtime::interconnect::frame_bytes_max + 2 * outbox::batch_bytes_aim;
 /// The window bounds the frames; the rest is for heartbeats and credit.
 constexpr std::size_t output_bytes_max = batch_message_bytes_max + 2 * runtime::interconnect::window_bytes;
+/// The shards of a larger batch are run by the workers: the link is busy, and all links share this thread.
+constexpr std::size_t inline_frames_max = 4;
 
 class link_actor final : public caf::io::broker, public carrier, public basp::session_listener {
  public:
@@ -140,10 +143,13 @@ void link_actor::send_frames() {
 
 void link_actor::on_frames(std::vector<std::string>& frames) {
   if (!remote_ || got_last_ || credit_->window_full()) return protocol_broken("the peer sent frames without credit");
+  std::optional<inline_turns> turns;
+  if (frames.size() <= inline_frames_max) turns.emplace();
   for (auto& frame : frames) {
     auto credit = credit_->lend(cost_of(frame));
     world_->deliver(peer_, std::move(frame), std::move(credit));
   }
+  if (turns) turns->run();
 }
 
 void link_actor::send_credit() { send_to_peer(credit_atom::value, std::uint64_t{credit_->collect()}); }

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/basp/loop_mutex.hpp"
 #include "protocols/cluster/address.hpp"
 #include "protocols/cluster/connection.hpp"
 
@@ -76,7 +77,9 @@ result<void> tcp_doorman::listen(const std::string& where) {
 }
 
 void tcp_doorman::accept() {
-  acceptor_.async_accept([this, open = std::weak_ptr(open_)](const error_code& why, tcp::socket socket) {
+  auto& mutex = basp::loop_mutex::of(world_->place.io);
+  acceptor_.async_accept([this, &mutex, open = std::weak_ptr(open_)](const error_code& why, tcp::socket socket) {
+    const std::lock_guard lock(mutex);
     if (open.expired()) return;
     if (!why) {
       error_code gone;
@@ -86,7 +89,8 @@ void tcp_doorman::accept() {
     }
     // Out of descriptors, most likely: the connection stays in the queue and would come back at once.
     pause_.expires_after(out_of_descriptors_pause);
-    pause_.async_wait([this, open](const error_code&) {
+    pause_.async_wait([this, &mutex, open](const error_code&) {
+      const std::lock_guard pause_lock(mutex);
       if (!open.expired()) accept();
     });
   });

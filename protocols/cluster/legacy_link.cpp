@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "protocols/basp/loop_mutex.hpp"
 
 namespace bv::cluster {
 namespace {
@@ -23,9 +24,9 @@ class legacy_link final : public carrier {
 
   void report_up(const std::weak_ptr<legacy_link>& self) {
     const auto wake = [&io = world_.place.io, self] {
-      boost::asio::post(io, [self] {
-        if (const auto link = self.lock(); link && link->line_) link->line_->wake();
-      });
+      boost::asio::post(io, basp::locked(io, [self] {
+                          if (const auto link = self.lock(); link && link->line_) link->line_->wake();
+                        }));
     };
     world_.link_up(peer_, {box_, wake, "legacy"});
   }

@@ -6,10 +6,12 @@
 #include <caf/io/broker.hpp>
 #include <caf/io/middleman.hpp>
 #include <caf/send.hpp>
+#include <mutex>
 #include <optional>
 #include <utility>
 
 #include "base/threads/inline_turns.hpp"
+#include "protocols/basp/loop_mutex.hpp"
 #include "protocols/basp/middleman.hpp"
 #include "protocols/basp/session.hpp"
 #include "protocols/cluster/credit_account.hpp"
@@ -27,6 +29,32 @@ constexpr std::size_t batch_message_bytes_max = runtime::interconnect::frame_byt
 constexpr std::size_t output_bytes_max = batch_message_bytes_max + 2 * runtime::interconnect::window_bytes;
 /// The shards of a larger batch are run by the workers: the link is busy, and all links share this thread.
 constexpr std::size_t inline_frames_max = 4;
+
+class link_actor;
+
+/// Gets a link's queued frames written. Threads: any; it may outlive the link and the event loop.
+class frame_sender : public std::enable_shared_from_this<frame_sender> {
+ public:
+  frame_sender(std::weak_ptr<link_actor> link, std::recursive_mutex& loop_mutex, std::function<void()> wake_loop)
+      : link_(std::move(link)), loop_mutex_(loop_mutex), wake_loop_(std::move(wake_loop)) {}
+
+  /// While the link is in the directory. A thread with inline_turns sends after them, so their frames share a write.
+  void wake();
+  /// The loop is not used after this returns.
+  void close() {
+    const std::lock_guard lock(mutex_);
+    is_closed_ = true;
+  }
+
+ private:
+  void send_unless_loop_is_busy();
+
+  const std::weak_ptr<link_actor> link_;
+  std::recursive_mutex& loop_mutex_;
+  const std::function<void()> wake_loop_;
+  std::mutex mutex_;
+  bool is_closed_ = false;
+};
 
 class link_actor final : public caf::io::broker, public carrier, public basp::session_listener {
  public:
@@ -53,6 +81,8 @@ class link_actor final : public caf::io::broker, public carrier, public basp::se
   void on_session_failed(const error& why) override { reject(why); }
 
  private:
+  friend class frame_sender;
+
   /// A function for any thread that makes the event loop call `member`.
   std::function<void()> on_event_loop(void (link_actor::*member)());
   void meet(const caf::strong_actor_ptr& remote);
@@ -75,6 +105,7 @@ class link_actor final : public caf::io::broker, public carrier, public basp::se
   std::shared_ptr<outbox> box_;
   std::weak_ptr<link_actor> self_;
   std::shared_ptr<credit_account> credit_;
+  std::shared_ptr<frame_sender> sender_;
   std::optional<basp::session> session_;
   caf::actor remote_;
   std::optional<error> reason_;  ///< why the link drains or has ended
@@ -82,10 +113,29 @@ class link_actor final : public caf::io::broker, public carrier, public basp::se
   bool sent_last_ = false, got_last_ = false;
 };
 
+void frame_sender::wake() {
+  if (!inline_turns::accepts()) return wake_loop_();
+  inline_turns::defer([self = shared_from_this()](std::size_t) {
+    self->send_unless_loop_is_busy();
+    return std::size_t{0};
+  });
+}
+
+void frame_sender::send_unless_loop_is_busy() {
+  std::unique_lock open(mutex_);
+  if (is_closed_) return;
+  const std::unique_lock loop(loop_mutex_, std::try_to_lock);
+  if (!loop.owns_lock()) return wake_loop_();
+  open.unlock();  // sending may end the link; nothing else can while the loop is locked
+  if (const auto link = link_.lock(); link && link->line_) link->send_frames();
+}
+
 void link_actor::open(const std::shared_ptr<link_actor>& self, basp::role role) {
   self_ = self;
   deadline_ = std::chrono::steady_clock::now() + world_->options.handshake_timeout;
   credit_ = std::make_shared<credit_account>(on_event_loop(&link_actor::send_credit));
+  sender_ = std::make_shared<frame_sender>(self_, basp::loop_mutex::of(world_->place.io),
+                                           on_event_loop(&link_actor::send_frames));
   session_.emplace(basp::session_options{.own_role = role,
                                          .local_actor = ctrl(),
                                          .peer_node = peer_.node.caf_node,
@@ -96,10 +146,10 @@ void link_actor::open(const std::shared_ptr<link_actor>& self, basp::role role) 
 
 std::function<void()> link_actor::on_event_loop(void (link_actor::*member)()) {
   return [&io = world_->place.io, self = self_, member] {
-    boost::asio::post(io, [self, member] {
-      const auto actor = self.lock();
-      if (actor && actor->line_) (*actor.*member)();
-    });
+    boost::asio::post(io, basp::locked(io, [self, member] {
+                        const auto actor = self.lock();
+                        if (actor && actor->line_) (*actor.*member)();
+                      }));
   };
 }
 
@@ -128,7 +178,7 @@ void link_actor::meet(const caf::strong_actor_ptr& remote) {
   if (!remote || remote_) return protocol_broken("the peer did not present exactly one link actor");
   remote_ = caf::actor_cast<caf::actor>(remote);
   monitor(remote_);
-  world_->link_up(peer_, {box_, on_event_loop(&link_actor::send_frames), "caf"});
+  world_->link_up(peer_, {box_, [sender = sender_] { sender->wake(); }, "caf"});
 }
 
 void link_actor::send_frames() {
@@ -189,6 +239,7 @@ void link_actor::on_ended(const error& why) {
   if (!reason_) reason_ = why;
   box_->close();
   credit_->close();
+  sender_->close();
   session_->close();  // BASP then ends its proxy of the remote actor, and the monitor fires
   if (remote_ || getf(is_shutting_down_flag | is_terminated_flag)) return;
   if (world_->listener)

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "protocols/basp/loop_mutex.hpp"
 #include "protocols/cluster/certificate_watch.hpp"
 #include "protocols/cluster/connection.hpp"
 #include "protocols/cluster/dialed_link.hpp"
@@ -54,9 +55,10 @@ struct links::parts : std::enable_shared_from_this<parts> {
   /// Calls `job` with the parts on the io thread, unless they have ended by then.
   template <class Job>
   void post(Job job) {
-    asio::post(world->place.io, [self = shared_from_this(), job = std::move(job)] {
-      if (!self->ended) job(*self);
-    });
+    auto& io = world->place.io;
+    asio::post(io, basp::locked(io, [self = shared_from_this(), job = std::move(job)] {
+                 if (!self->ended) job(*self);
+               }));
   }
   void tick();
   void connect(const std::vector<std::string>& addresses);
@@ -74,9 +76,9 @@ void links::parts::tick() {
     return true;
   });
   tick_timer.expires_after(tick_of(world->options));
-  tick_timer.async_wait([self = shared_from_this()](const boost::system::error_code&) {
+  tick_timer.async_wait(basp::locked(world->place.io, [self = shared_from_this()](const boost::system::error_code&) {
     if (!self->ended) self->tick();
-  });
+  }));
   std::vector<dialed_status> seen;
   for (const auto& one : dialed) seen.push_back(one->status());
   const std::lock_guard lock(guard);

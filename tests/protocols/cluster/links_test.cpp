@@ -6,6 +6,7 @@
 // covers: protocols/cluster/link_world.cpp
 // covers: protocols/cluster/channel/status.cpp
 #include "protocols/cluster/links.hpp"
+#include "base/threads/inline_turns.hpp"
 
 #include <doctest/doctest.h>
 
@@ -62,6 +63,33 @@ TEST_CASE("links: three nodes find each other in any order, and frames arrive wh
       REQUIRE(from_a[i] == filled(i % 300, i));
       REQUIRE(from_c[i] == filled(i % 500, i));
     }
+  }
+}
+
+TEST_CASE("links: frames that their senders write themselves arrive whole and in order, in both directions") {
+  constexpr unsigned frames = 500;
+  // Now and then more than the socket takes at once.
+  const auto frame_at = [](unsigned i) { return filled(i % 100 == 50 ? 300'000 : i, i); };
+  const auto send_all = [&](test_node& from, std::uint64_t to) {
+    for (unsigned i = 0; i < frames; ++i) {
+      inline_turns turns;
+      CHECK(from.net->send(node(to), frame_at(i)));
+    }
+  };
+  for (const bool tls : {false, true}) {
+    CAPTURE(tls);
+    const links_world w(tls);
+    test_node a("a", 1, w.how("a")), b("b", 2, w.how("b"));
+    a.connect({&b});
+    b.connect({&a});
+    REQUIRE(a.heard.wait_up(2));
+    REQUIRE(b.heard.wait_up(1));
+    const std::jthread responses([&] { send_all(b, 1); });
+    send_all(a, 2);
+    REQUIRE(b.heard.wait_frames(1, frames));
+    REQUIRE(a.heard.wait_frames(2, frames));
+    for (const auto& received : {b.heard.frames(1), a.heard.frames(2)})
+      for (unsigned i = 0; i < frames; ++i) REQUIRE(received[i] == frame_at(i));
   }
 }
 

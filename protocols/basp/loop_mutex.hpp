@@ -1,0 +1,38 @@
+#pragma once
+
+#include <boost/asio/execution_context.hpp>
+#include <boost/asio/io_context.hpp>
+#include <mutex>
+#include <utility>
+
+namespace bv::basp {
+
+/// The mutex of a middleman's event loop. Every handler of the cluster's links holds it, so another thread that gets it
+/// may act as the loop's thread. Other threads only ever try to lock it. It is recursive, because the loop runs shards,
+/// and these send frames.
+class loop_mutex final : public boost::asio::execution_context::service {
+ public:
+  static inline boost::asio::execution_context::id id;  ///< Asio finds the service by its address
+
+  explicit loop_mutex(boost::asio::execution_context& context) : service(context) {}
+
+  static std::recursive_mutex& of(boost::asio::io_context& io) {
+    return boost::asio::use_service<loop_mutex>(io).mutex_;
+  }
+
+ private:
+  void shutdown() override {}
+
+  std::recursive_mutex mutex_;
+};
+
+/// Makes `handler` hold the loop's mutex while it runs.
+template <class Handler>
+auto locked(boost::asio::io_context& io, Handler handler) {
+  return [&mutex = loop_mutex::of(io), handler = std::move(handler)](auto&&... arguments) mutable {
+    const std::lock_guard lock(mutex);
+    handler(std::forward<decltype(arguments)>(arguments)...);
+  };
+}
+
+}  // namespace bv::basp

@@ -117,7 +117,8 @@ using view_handler = std::function<void(result<entity_view>)>;
 class gateway {
  public:
   virtual ~gateway() = default;
-  /// Answers when the command's events are committed, or with the reason why there are none.
+  /// Answers when the command's events are committed, or with the reason why there are none. `answer` may run on a
+  /// thread that serves sockets or the journal, so it must not wait.
   virtual void ask(command_request request, receipt_handler answer) = 0;
   /// Answers when everything that the state depends on is committed.
   virtual void view(view_request request, view_handler answer) = 0;

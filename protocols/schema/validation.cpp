@@ -114,6 +114,10 @@ result<void> text_error(std::string_view field, std::string_view text, std::uint
   return not_utf8(field);
 }
 
+result<void> unknown_enumerant(std::string_view field) {
+  return breach("unknown_member", "is not a value of its enum", field);
+}
+
 result<void> nested_error(const result<void>& inner, std::string_view field) {
   return failure(inside(inner.error(), field));
 }

@@ -54,6 +54,8 @@ bool is_valid_text(std::string_view text, std::uint32_t min, std::uint32_t max);
 
 /// Why is_valid_text() is false.
 result<void> text_error(std::string_view field, std::string_view text, std::uint32_t min, std::uint32_t max);
+/// For a number that was cast to an enum and is none of its values. decode() rejects it with the same code.
+result<void> unknown_enumerant(std::string_view field);
 /// The error of `inner`, with the field or the list element before its path.
 result<void> nested_error(const result<void>& inner, std::string_view field);
 result<void> nested_error(const result<void>& inner, std::string_view list, std::size_t index);

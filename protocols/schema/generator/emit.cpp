@@ -170,6 +170,7 @@ std::string length_checks(const field& member, const std::string& value, std::st
 
 std::string validate_value(const field& member, const std::string& value) {
   const auto name = string_literal(member.name);
+  constexpr auto enum_check = " if (static_cast<unsigned>({}) >= {}u) return ::bv::schema::unknown_enumerant({});";
   std::string out;
   switch (member.of.of) {
     case kind::text:
@@ -184,6 +185,7 @@ std::string validate_value(const field& member, const std::string& value) {
             string_literal(*member.bounds.pattern), name, value);
       break;
     case kind::data: out = length_checks(member, value, "bytes"); break;
+    case kind::enumeration: out = fmt::format(enum_check, value, member.of.enumerant_count, name); break;
     case kind::integer:
       if (const auto min = member.bounds.min; min && !(member.of.is_unsigned && *min <= 0))
         out += fmt::format(
@@ -207,6 +209,8 @@ std::string validate_value(const field& member, const std::string& value) {
             "\n  {{ std::size_t i = 0; for (const auto& element : {}) {{ if (auto checked = validate(element); "
             "!checked) return ::bv::schema::nested_error(checked, {}, i); ++i; }} }}",
             value, name);
+      if (element.of == kind::enumeration)
+        out += "\n  for (const auto e : " + value + ")" + fmt::format(enum_check, "e", element.enumerant_count, name);
       if (element.of == kind::text)
         out += fmt::format(
             "\n  {{ std::size_t i = 0; for (const auto& element : {}) {{ if (!::bv::schema::is_utf8(element)) return "
@@ -278,8 +282,7 @@ std::string emit_header(const file& from) {
   out +=
       "#pragma once\n\n#include <cstdint>\n#include <optional>\n#include <string>\n#include <string_view>\n#include "
       "<variant>\n"
-      "#include <vector>\n\n#include \"base/bytes.hpp\"\n#include "
-      "\"base/keyed_list.hpp\"\n"
+      "#include <vector>\n\n#include \"base/bytes.hpp\"\n#include \"base/keyed_list.hpp\"\n"
       "#include \"base/result.hpp\"\n#include \"base/time.hpp\"\n";
   if (!from.rejection_codes.empty()) out += "#include \"protocols/schema/rejector.hpp\"\n";
   for (const auto& import : from.imports) out += fmt::format("#include \"{}.hpp\"\n", base_name(import));
@@ -386,9 +389,8 @@ std::string emit_source(const file& from) {
         "const ::bv::schema::aggregate_contract& contract::reflection() {{\n  static const auto made = "
         "::bv::schema::build_aggregate_contract({{.name = {0}, .domain = {1}, .snapshot_every = {2}, .retain_days = "
         "{3}}}, "
-        "::capnp::Schema::from<{4}State>(), ::capnp::Schema::from<{4}Command>(), ::capnp::Schema::from<{4}Event>());\n "
-        " "
-        "return made;\n}}\n",
+        "::capnp::Schema::from<{4}State>(), ::capnp::Schema::from<{4}Command>(), ::capnp::Schema::from<{4}Event>());\n"
+        "  return made;\n}}\n",
         string_literal(from.name), string_literal(from.domain), from.snapshot_every, from.retain_days, wire);
   }
   return out + fmt::format("\n}}  // namespace {}\n", from.cpp_space);

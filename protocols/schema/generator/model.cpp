@@ -276,8 +276,10 @@ class reader {
     const auto node = nodes_.at(id);
     const auto name = short_name(node);
     const auto home = file_of(id);
-    return {
-        .of = of, .cpp = "::" + cpp_space(home) + "::" + cpp_name(name), .wire = "::" + wire_space(home) + "::" + name};
+    return {.of = of,
+            .cpp = "::" + cpp_space(home) + "::" + cpp_name(name),
+            .wire = "::" + wire_space(home) + "::" + name,
+            .enumerant_count = node.isEnum() ? node.getEnum().getEnumerants().size() : 0};
   }
 
   static void mark_events(std::vector<structure>& found) {

@@ -28,6 +28,7 @@ struct type {
   bool instant = false;
   std::vector<type> element;  ///< one, of a list
   std::string key;            ///< of a keyed list: the C++ name of the element's key
+  unsigned enumerant_count = 0;
 };
 
 struct field {

@@ -171,6 +171,13 @@ TEST_CASE("generated: what a later version added to a union or an enum is refuse
   CHECK(sample::decode(schema::to_bytes(other), event).error().code == "unknown_member");
 }
 
+TEST_CASE("generated: validate rejects the enum values that decode rejects") {
+  const auto beyond = static_cast<sample::colour>(3);
+  CHECK(breach(sample::everything{.colour = sample::colour::blue}).empty());
+  CHECK(breach(sample::everything{.colour = beyond}) == "unknown_member colour");
+  CHECK(breach(sample::everything{.colours = {sample::colour::red, beyond}}) == "unknown_member colours");
+}
+
 TEST_CASE("utf-8: accepts what RFC 3629 accepts and nothing else") {
   using schema::is_utf8;
   for (const auto* good : {"", "plain", "é", "€", "😀", "\xef\xbf\xbf", "\xf4\x8f\xbf\xbf"})

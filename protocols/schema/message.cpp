@@ -49,7 +49,8 @@ error unknown_member(std::string_view of) {
       error_kind::invalid, "unknown_member", "a member of " + std::string(of) + " that this version does not know", {}};
 }
 
-result<void> read_message(bytes_view data, const std::function<void(capnp::MessageReader&)>& read, std::size_t passes) {
+result<void> read_message_into(bytes_view data, void* value, void (*read)(capnp::MessageReader&, void* value),
+                               std::size_t passes) {
   if (data.size() % sizeof(capnp::word) != 0 || data.empty()) return malformed("its size is not a multiple of 8 bytes");
   const std::size_t count = data.size() / sizeof(capnp::word);
   // Views into journal batches are not aligned, and Cap'n Proto insists.
@@ -67,7 +68,7 @@ result<void> read_message(bytes_view data, const std::function<void(capnp::Messa
   bounds.nestingLimit = nesting_max;
   try {
     capnp::FlatArrayMessageReader reader(kj::arrayPtr(words, count), bounds);
-    read(reader);
+    read(reader, value);
     return {};
   } catch (const contract_breach& breach) {
     return tl::unexpected<error>(breach.why);
@@ -91,8 +92,12 @@ std::size_t first_message_size(bytes_view data) {
   return std::min(words * sizeof(capnp::word), data.size());
 }
 
-result<void> read_message_into(bytes_view data, void* value, void (*read)(capnp::MessageReader&, void* value)) {
-  return read_message(data, [value, read](capnp::MessageReader& message) { read(message, value); });
+bytes write_message_from(const void* value, void (*write)(capnp::MessageBuilder&, const void* value)) {
+  // The builder needs zeros, and its destructor restores those that it has overwritten.
+  alignas(8) thread_local std::byte scratch[scratch_words * sizeof(capnp::word)] = {};
+  capnp::MallocMessageBuilder message(kj::arrayPtr(reinterpret_cast<capnp::word*>(scratch), scratch_words));
+  write(message, value);
+  return to_bytes(message);
 }
 
 }  // namespace bv::schema

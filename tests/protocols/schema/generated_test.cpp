@@ -171,6 +171,17 @@ TEST_CASE("generated: what a later version added to a union or an enum is refuse
   CHECK(sample::decode(schema::to_bytes(other), event).error().code == "unknown_member");
 }
 
+TEST_CASE("generated: a message has no trace of the one that was encoded before it") {
+  const sample::item small{"a", {1, "USD"}, {}};
+  const auto expected = sample::encode(small);
+  // The largest has more than one segment.
+  for (const std::size_t size_bytes : {100U, 1500U, 10'000U}) {
+    REQUIRE(sample::encode(sample::everything{.huge = UINT64_MAX, .blob = bytes(size_bytes, '\xff')}).size() >
+            size_bytes);
+    CHECK(sample::encode(small) == expected);
+  }
+}
+
 TEST_CASE("generated: validate rejects the enum values that decode rejects") {
   const auto beyond = static_cast<sample::colour>(3);
   CHECK(breach(sample::everything{.colour = sample::colour::blue}).empty());

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "base/decoded_value.hpp"
 #include "base/entity_key.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
@@ -56,6 +57,8 @@ struct command_request {
   command_link link = {};
   /// The sender acts on a rejection, so a temporary one is stored as final and a retry gets it again.
   bool rejection_is_final = false;
+  /// Optional: the contract's `command_type` that `command` was encoded from. It is not sent to other nodes.
+  decoded_value value = {};
 };
 
 /// The total size of the events that a receipt can carry.

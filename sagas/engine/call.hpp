@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "base/decoded_value.hpp"
 #include "base/entity_key.hpp"
 #include "base/hash.hpp"
 #include "protocols/schema/contract.hpp"
@@ -43,6 +44,7 @@ struct call {
   std::optional<std::string> owner = {};       ///< of a start; absent: the user behind the event, or the parent's owner
   std::optional<named_signal> signal = {};     ///< of a start: delivered with it, also if the run exists
   std::string label = {};                      ///< the command, or an HTTP method and path: part of a step's signature
+  decoded_value value = {};                    ///< of a command: see runtime::command_request::value
 };
 
 /// What a step function returns if it cannot build its call. A fault of kind `internal` parks the saga; any other
@@ -61,9 +63,10 @@ inline bool awaits_saga(const call& asked) {
 /// A command to an aggregate: `to<inventory::contract>(line.sku, inventory::reserve{…})`.
 template <class Contract, class Command>
 call to(std::string id, Command command) {
-  const typename Contract::command_type member(std::move(command));
+  typename Contract::command_type member(std::move(command));
   call made{call::target::entity, Contract::reflection().name(), std::move(id), Contract::encode(member)};
   made.label = Contract::reflection().commands().at(member.index()).name;
+  made.value = decoded_value(std::move(member), made.body);
   return made;
 }
 

@@ -321,12 +321,15 @@ runtime::command_request to_request(const call& asked, std::string_view tenant, 
   if (asked.to == call::target::entity) {
     request.entity = entity_key::trusted(tenant, asked.name, asked.id);
     request.command = asked.body;
+    request.value = asked.value;
     return request;
   }
   BV_ASSERT(asked.to == call::target::saga, "outside of a saga, only commands and starts of sagas have a meaning");
   request.entity = entity_key::trusted(tenant, saga_type_name, saga_id(asked.name, asked.id));
-  request.command = run::contract::encode(start_command(
-      asked, {.trace = from.trace, .correlation = from.correlation, .owner = std::string(default_owner)}));
+  auto start =
+      start_command(asked, {.trace = from.trace, .correlation = from.correlation, .owner = std::string(default_owner)});
+  request.command = run::contract::encode(start);
+  request.value = decoded_value(std::move(start), request.command);
   return request;
 }
 

@@ -14,6 +14,7 @@
 #include "actors/runtime/facts.hpp"
 #include "base/assert.hpp"
 #include "base/bytes.hpp"
+#include "base/decoded_value.hpp"
 #include "base/entity_key.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
@@ -83,6 +84,11 @@ class aggregate_type {
   /// leaves the state as it was.
   virtual result<std::vector<encoded_event>> handle(entity_state& state, bytes_view command,
                                                     const context& about) const = 0;
+  /// handle(), but without decoding if `value` has the command. It is still validated, and the result is the same.
+  virtual result<std::vector<encoded_event>> handle_value(entity_state& state, bytes_view command,
+                                                          const decoded_value& /*value*/, const context& about) const {
+    return handle(state, command, about);
+  }
   /// Evolves by an event read back from the journal.
   virtual result<void> replay(entity_state& state, bytes_view payload) const = 0;
 
@@ -211,21 +217,15 @@ class typed_aggregate final : public aggregate_type {
 
   result<std::vector<encoded_event>> handle(entity_state& state, bytes_view command,
                                             const context& about) const override {
-    auto& current = static_cast<holder&>(state).value;
     command_type typed;
     BV_TRY(Contract::decode(command, typed));
-    BV_TRY(Contract::validate(typed));
-    auto events = rules::call_decide<Contract>(std::as_const(current), typed, about);
-    if (!events) return tl::unexpected<error>(std::move(events).error());
-    std::vector<encoded_event> encoded;
-    encoded.reserve(events->size());
-    state.half_evolved = true;
-    for (const event_type& event : *events) {
-      encoded.push_back({static_cast<std::uint16_t>(event.index()), Contract::encode(event)});
-      evolve_by(current, event);
-    }
-    state.half_evolved = false;
-    return encoded;
+    return handle_typed(state, typed, about);
+  }
+
+  result<std::vector<encoded_event>> handle_value(entity_state& state, bytes_view command, const decoded_value& value,
+                                                  const context& about) const override {
+    const auto* const typed = value.get_if<command_type>(command);
+    return typed ? handle_typed(state, *typed, about) : handle(state, command, about);
   }
 
   result<void> replay(entity_state& state, bytes_view payload) const override {
@@ -277,6 +277,23 @@ class typed_aggregate final : public aggregate_type {
   }
 
  private:
+  static result<std::vector<encoded_event>> handle_typed(entity_state& state, const command_type& typed,
+                                                         const context& about) {
+    auto& current = static_cast<holder&>(state).value;
+    BV_TRY(Contract::validate(typed));
+    auto events = rules::call_decide<Contract>(std::as_const(current), typed, about);
+    if (!events) return tl::unexpected<error>(std::move(events).error());
+    std::vector<encoded_event> encoded;
+    encoded.reserve(events->size());
+    state.half_evolved = true;
+    for (const event_type& event : *events) {
+      encoded.push_back({static_cast<std::uint16_t>(event.index()), Contract::encode(event)});
+      evolve_by(current, event);
+    }
+    state.half_evolved = false;
+    return encoded;
+  }
+
   static void evolve_by(state_type& state, const event_type& event) {
     if constexpr (rules::has_replaced_events<Contract>)
       if (const auto successor = rules::successor_of<Contract>(event)) return evolve_by(state, *successor);

@@ -15,7 +15,7 @@ namespace bv::runtime {
 result<std::vector<encoded_event>> shard::run_rules(entity& who, const command_request& request, const context& ctx) {
   const auto name = [&] { return describe_command(who.type->contract(), who.key, request.command); };
   auto events = run_user_code(name, [&]() -> result<std::vector<encoded_event>> {
-    auto decided = who.type->handle(*who.state, request.command, ctx);
+    auto decided = who.type->handle_value(*who.state, request.command, request.value, ctx);
     if (decided && !decided->empty()) {
       who.state->half_evolved = true;  // a state whose timer cannot be computed is not stored
       BV_TRY(check_deletion(*who.type, *decided, around_.known));

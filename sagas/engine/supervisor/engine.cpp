@@ -26,17 +26,14 @@ class saga_aggregate final : public runtime::aggregate_type {
                                                      const runtime::context& about) const override {
     run::command typed;
     BV_TRY(run::contract::decode(command, typed));
-    BV_TRY(run::contract::validate(typed));
-    state.half_evolved = true;
-    const auto decided = decide(engine_->known, state_of(state), typed, about);
-    state.half_evolved = false;
-    if (!decided) return failure(decided.error());
-    const auto& events = *decided;
-    std::vector<runtime::encoded_event> encoded;
-    encoded.reserve(events.size());
-    for (const auto& event : events)
-      encoded.push_back({static_cast<std::uint16_t>(event.index()), run::contract::encode(event)});
-    return encoded;
+    return handle_typed(state, typed, about);
+  }
+
+  result<std::vector<runtime::encoded_event>> handle_value(runtime::entity_state& state, bytes_view command,
+                                                           const decoded_value& value,
+                                                           const runtime::context& about) const override {
+    const auto* const typed = value.get_if<run::command>(command);
+    return typed ? handle_typed(state, *typed, about) : handle(state, command, about);
   }
 
   result<void> replay(runtime::entity_state& state, bytes_view payload) const override {
@@ -77,6 +74,21 @@ class saga_aggregate final : public runtime::aggregate_type {
   }
 
  private:
+  result<std::vector<runtime::encoded_event>> handle_typed(runtime::entity_state& state, const run::command& typed,
+                                                           const runtime::context& about) const {
+    BV_TRY(run::contract::validate(typed));
+    state.half_evolved = true;
+    const auto decided = decide(engine_->known, state_of(state), typed, about);
+    state.half_evolved = false;
+    if (!decided) return failure(decided.error());
+    const auto& events = *decided;
+    std::vector<runtime::encoded_event> encoded;
+    encoded.reserve(events.size());
+    for (const auto& event : events)
+      encoded.push_back({static_cast<std::uint16_t>(event.index()), run::contract::encode(event)});
+    return encoded;
+  }
+
   std::shared_ptr<engine_parts> engine_;
 };
 

@@ -249,19 +249,23 @@ void supervisor::flush(std::optional<run::broken> broken) {
   flushing_ = true;
   flushed_ = pending_.size();
   const bool reread = broken || proposal_;
-  run::advance found{working_.is_workflow ? known_progress_ : known_version_, pending_, std::move(broken), proposal_};
-  send_advance(run::contract::encode(run::command(std::move(found))), reread);
+  run::command found =
+      run::advance{working_.is_workflow ? known_progress_ : known_version_, pending_, std::move(broken), proposal_};
+  auto command = run::contract::encode(found);
+  decoded_value value(std::move(found), command);
+  send_advance(std::move(command), std::move(value), reread);
 }
 
-void supervisor::send_advance(bytes command, bool reread) {
+void supervisor::send_advance(bytes command, decoded_value value, bool reread) {
   // Without a command id: at another version it is without effect, so it needs no memory to be safe.
   auto request = request_to(self_, command, {});
+  request.value = std::move(value);
   services_.ask(std::move(request), [this, command = std::move(command), reread](result<runtime::receipt> done) {
     if (done) return advanced(*done, reread);
     if (is_refusal(done.error().kind))
       engine_->notes({runtime::note_level::error, "a saga can't record its progress: " + describe(done.error()),
                       self_.text(), latest_.trace, latest_.correlation});
-    services_.after(own_retry, [this, command, reread] { send_advance(command, reread); });
+    services_.after(own_retry, [this, command, reread] { send_advance(command, {}, reread); });
   });
 }
 

@@ -106,7 +106,7 @@ class supervisor final : public runtime::companion {
 
   // The journal.
   void flush(std::optional<run::broken> broken = {});
-  void send_advance(bytes command, bool reread);
+  void send_advance(bytes command, decoded_value value, bool reread);
   void advanced(const runtime::receipt& done, bool reread);
   void count_status();
   void trace_committed(const run::state& state, bool recovered);

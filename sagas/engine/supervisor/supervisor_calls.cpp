@@ -171,6 +171,7 @@ void supervisor::ask_entity(const branch& one) {
   const auto who = entity_key::make(self_.tenant(), one.asked.name, one.asked.id);
   if (!who) return fail_later(one, who.error());
   auto request = request_for(one, *who, one.asked.body);
+  request.value = one.asked.value;
   request.wants_events = working_.is_workflow && working_.status == run::status::running;
   services_.ask(std::move(request), [this, epoch = epoch_, number = one.number](result<runtime::receipt> done) {
     answered(epoch, number, result_of_receipt(std::move(done)));

@@ -97,6 +97,9 @@ struct view_request {
   /// Also waits while the entity is aggregate_type::in_progress(), without encoding the states in between. An older
   /// leader ignores this. Only with `at_least`.
   bool when_finished = false;
+  /// The caller does not need entity_view::state. The response may then have entity_view::phase instead, which saves
+  /// encoding the state. Another node's response has the state.
+  bool without_state = false;
 };
 
 /// How a stale view stands to what is committed, as far as its
@@ -106,12 +109,20 @@ struct staleness {
   std::uint64_t batches_behind = 0;  ///< of the entity's shard: known to be committed, and not taken in here
 };
 
+/// How far an entity that is a process, such as a saga, has come. Any other entity counts as `ended`.
+enum class process_phase : std::uint8_t {
+  under_way,
+  ended,    ///< completed or compensated
+  stopped,  ///< parked or discarded
+};
+
 /// The state of an entity. Version 0 means that it has no events yet: `state` is then the type's initial one.
 struct entity_view {
   std::uint64_t version = 0;
-  bytes state;                          ///< Cap'n Proto message, root: the contract's State
-  std::optional<staleness> stale = {};  ///< if a stale view was wanted
-  bool deleted = false;                 ///< by a `$Bv.deletes` event; `state` then has only its owner fields
+  bytes state;                              ///< Cap'n Proto message, root: the contract's State
+  std::optional<staleness> stale = {};      ///< if a stale view was wanted
+  bool deleted = false;                     ///< by a `$Bv.deletes` event; `state` then has only its owner fields
+  std::optional<process_phase> phase = {};  ///< set if `state` was left out for view_request::without_state
 };
 using view_handler = std::function<void(result<entity_view>)>;
 

@@ -67,6 +67,7 @@ class entity_state {
 
 class companion;
 class companion_services;
+enum class process_phase : std::uint8_t;
 
 /// An aggregate's rules with the types taken away: one stateless object for each type of the node.
 class aggregate_type {
@@ -120,6 +121,8 @@ class aggregate_type {
   virtual bool active(const entity_state&) const { return false; }
   /// True while the entity is a process that has not ended or stopped. Unlike active(), this includes its waits.
   virtual bool in_progress(const entity_state&) const { return false; }
+  /// What a view without the state reports; by default `ended`.
+  virtual process_phase phase(const entity_state& state) const;
 
   /// The volatile side of an entity that acts on others once its events are committed (sagas); null for
   /// plain aggregates. Made when the entity is spawned.

@@ -115,6 +115,10 @@ entity_view view_of_entity(const entity& of) {
   return view_of_state(*of.type, of.version, of.type->encode(*of.state), of.deleted);
 }
 
+entity_view view_without_state(const entity& of) {
+  return {.version = of.version, .state = {}, .deleted = of.deleted, .phase = of.type->phase(*of.state)};
+}
+
 bytes encode_snapshot(const entity& of) {
   stored::entity_snapshot snapshot;
   snapshot.state = view_of_entity(of).state;

@@ -61,6 +61,8 @@ bytes encode_snapshot(const entity& of);
 
 /// What readers see of an entity.
 entity_view view_of_entity(const entity& of);
+/// The same for view_request::without_state.
+entity_view view_without_state(const entity& of);
 
 /// "addItem"; empty if `command` is malformed. It lives as long as the contract.
 std::string_view command_name(const schema::aggregate_contract& contract, bytes_view command);

@@ -343,7 +343,7 @@ void shard::answer_unwritten(const entity& who, admitted_command& command, resul
 }
 
 void shard::execute(entity& who, admitted_view view) {
-  if (who.version < view.request.at_least || (view.request.when_finished && who.type->in_progress(*who.state))) {
+  if (must_wait(who, view.request)) {
     if (stopping_) return reply(view.answer, failure(stopping_error()), view.admitted);
     return await_version(std::move(view));
   }
@@ -351,7 +351,7 @@ void shard::execute(entity& who, admitted_view view) {
     return reply(view.answer, failure(too_many_views()), view.admitted);
   live_.used(who, around_.time.now());
   around_.measured.views.add();
-  auto answer = view_of_entity(who);
+  auto answer = view.request.without_state ? view_without_state(who) : view_of_entity(who);
   if (pipeline_.committed(who.last) || mutated("view-before-commit"))
     return reply(view.answer, std::move(answer), view.admitted);
   pipeline_.withhold(who.last,

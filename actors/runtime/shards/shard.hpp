@@ -268,6 +268,7 @@ class shard {
   // Waits (shard_waits.cpp).
   void decide_when_current(admitted_command command);
   void decide_again(std::uint64_t number, const result<void>& current);
+  static bool must_wait(const entity& who, const view_request& request);
   void await_version(admitted_view view);
   void show_awaited(const entity& who);
   void look_at_awaited(timestamp at);

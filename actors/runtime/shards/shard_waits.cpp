@@ -30,6 +30,10 @@ void shard::decide_again(std::uint64_t number, const result<void>& current) {
   deliver(std::move(command));
 }
 
+bool shard::must_wait(const entity& who, const view_request& request) {
+  return who.version < request.at_least || (request.when_finished && who.type->in_progress(*who.state));
+}
+
 void shard::await_version(admitted_view view) {
   const auto who = view.request.entity;
   look_at_awaited(view.request.deadline);
@@ -47,8 +51,12 @@ void shard::look_at_awaited(timestamp at) {
 }
 
 void shard::show_awaited(const entity& who) {
-  auto waiting = awaited_.extract(who.key);
-  if (waiting.empty()) return;
+  const auto found = awaited_.find(who.key);
+  if (found == awaited_.end()) return;
+  // In a cluster, each delivery of a view costs a round of confirmation. A discarded entity's state is not valid.
+  const auto still_waits = [&](const admitted_view& view) { return must_wait(who, view.request); };
+  if (!who.state->half_evolved && std::ranges::all_of(found->second, still_waits)) return;
+  auto waiting = awaited_.extract(found);
   for (auto& view : waiting.mapped()) deliver(std::move(view));
 }
 

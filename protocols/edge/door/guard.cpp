@@ -194,8 +194,9 @@ void guard::parts::ask(runtime::command_request request, place_template::place m
     if (!told) return answer(std::move(told));
     told->location = place.location;
     if (!place.promised || !self->now) return answer(std::move(told));
-    self->behind.view({.entity = *place.promised, .deadline = self->now() + patience, .at_least = 1},
-                      [answer, told = std::move(told)](const result<runtime::entity_view>&) { answer(told); });
+    self->behind.view(
+        {.entity = *place.promised, .deadline = self->now() + patience, .at_least = 1, .without_state = true},
+        [answer, told = std::move(told)](const result<runtime::entity_view>&) { answer(told); });
   });
 }
 

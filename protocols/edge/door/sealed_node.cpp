@@ -70,7 +70,7 @@ class sealing_gateway final : public runtime::gateway {
 
   void view(runtime::view_request request, runtime::view_handler answer) override {
     const auto* const contract = keys_ ? contracts_.find(request.entity.type()) : nullptr;
-    if (!contract) return behind_.view(std::move(request), std::move(answer));
+    if (!contract || request.without_state) return behind_.view(std::move(request), std::move(answer));
     behind_.view(std::move(request),
                  [contract, keys = keys_, whom = whom_, answer = std::move(answer)](result<runtime::entity_view> seen) {
                    auto plain = seen.and_then([&](const runtime::entity_view& it) {

@@ -1,6 +1,5 @@
 #include "protocols/edge/receipts/saga_end.hpp"
 
-#include <cstdint>
 #include <utility>
 
 #include "protocols/schema/message.hpp"
@@ -9,21 +8,22 @@
 namespace bv::edge {
 namespace {
 
-enum class saga_phase : std::uint8_t { under_way, ended, failed };
+using runtime::process_phase;
 
-/// Reads two fields in place: with an older leader, this runs at every commit of the saga.
-saga_phase phase_of_saga(bytes_view encoded) {
+/// The saga aggregate's phase(), for the response of another node. Reads two fields in place: with an older leader,
+/// this runs at every commit of the saga.
+process_phase phase_of_saga(bytes_view encoded) {
   using status = sagas::run::wire::Status;
-  auto phase = saga_phase::failed;
+  auto phase = process_phase::stopped;
   const auto read = schema::read_message(encoded, [&phase](capnp::MessageReader& message) {
     const auto state = message.getRoot<sagas::run::wire::State>();
     const auto now = state.getStatus();
     if (now == status::RUNNING || now == status::COMPENSATING || state.getHasOnlyEarlySignals())
-      phase = saga_phase::under_way;
+      phase = process_phase::under_way;
     else if (now != status::PARKED && now != status::DISCARDED)
-      phase = saga_phase::ended;
+      phase = process_phase::ended;
   });
-  return read ? phase : saga_phase::failed;
+  return read ? phase : process_phase::stopped;
 }
 
 }  // namespace
@@ -31,10 +31,11 @@ saga_phase phase_of_saga(bytes_view encoded) {
 void when_saga_ends(runtime::gateway& entities, runtime::view_request saga, std::function<void(bool)> done) {
   ++saga.at_least;
   saga.when_finished = true;
+  saga.without_state = true;
   entities.view(saga, [&entities, saga, done = std::move(done)](const result<runtime::entity_view>& seen) mutable {
     if (!seen || seen->version < saga.at_least) return done(false);
-    if (const auto phase = phase_of_saga(seen->state); phase != saga_phase::under_way)
-      return done(phase == saga_phase::ended);
+    const auto phase = seen->phase ? *seen->phase : phase_of_saga(seen->state);
+    if (phase != process_phase::under_way) return done(phase == process_phase::ended);
     saga.at_least = seen->version;
     when_saga_ends(entities, std::move(saga), std::move(done));
   });

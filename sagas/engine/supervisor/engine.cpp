@@ -67,6 +67,12 @@ class saga_aggregate final : public runtime::aggregate_type {
     const auto& now = state_of(state);
     return now.status == run::status::running || now.status == run::status::compensating;
   }
+  runtime::process_phase phase(const runtime::entity_state& state) const override {
+    const auto& now = state_of(state);
+    if (in_progress(state) || now.has_only_early_signals) return runtime::process_phase::under_way;
+    const bool stopped = now.status == run::status::parked || now.status == run::status::discarded;
+    return stopped ? runtime::process_phase::stopped : runtime::process_phase::ended;
+  }
 
   std::unique_ptr<runtime::companion> make_companion(const entity_key& self,
                                                      runtime::companion_services& services) const override {

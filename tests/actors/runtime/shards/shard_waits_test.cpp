@@ -191,6 +191,24 @@ TEST_CASE("shard: a view can wait for a version that is to come") {
   CHECK((*awaited)->value().version == 2);
 }
 
+TEST_CASE("shard: a view without the state waits for its commit, and not for a view of a later version") {
+  shard_world world;
+  world.sum_of("a");
+  const auto later = world.look("a", runtime::consistency::linearizable, 2);
+  std::optional<runtime::entity_view> seen;
+  world.view(
+      {.entity = counter_key("a"), .deadline = world.time.now() + seconds{5}, .at_least = 1, .without_state = true},
+      [&seen](const result<runtime::entity_view>& view) { seen = view.value(); });
+  world.send("a", counter::add{1});
+  CHECK_FALSE(seen.has_value());
+  world.settle();
+  REQUIRE(seen.has_value());
+  CHECK(seen->version == 1);
+  CHECK(seen->state.empty());
+  CHECK((seen->phase == runtime::process_phase::ended));
+  CHECK_FALSE(later->has_value());
+}
+
 TEST_CASE("shard: nobody waits for a version beyond the deadline") {
   shard_world world;
   world.sum_of("a");

@@ -5,6 +5,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <optional>
@@ -340,6 +341,24 @@ TEST_CASE("guard: who waits is told what has come of a saga once it has ended, i
   CHECK(shown({run::status::running}) == "/api/orders/o1");
   CHECK(shown({run::status::parked}) == "/api/orders/o1");
   CHECK(shown({run::status::completed}, "bob") == "/api/orders/o1");
+}
+
+TEST_CASE("guard: waiting for a saga asks only for the state that it shows") {
+  for (const auto phase : {runtime::process_phase::ended, runtime::process_phase::stopped}) {
+    shop_door door;
+    door.node.states = {{"order/o1", {3, order::contract::encode(order::state{.customer = "ann"})}},
+                        {"saga/checkout-o1", {.version = 7, .state = {}, .phase = phase}}};
+    std::optional<edge::ending> outcome;
+    door.guard.ask_and_wait(with(door.guard, "ann", {"*"}),
+                            {.entity = entity_key::trusted("default", "cart", "ann"),
+                             .command = cart::contract::encode(cart::command(cart::checkout{"o1"}))},
+                            std::chrono::seconds{5}, [&](const result<edge::ending>& end) { outcome = end.value(); });
+    REQUIRE(outcome.has_value());
+    const bool ended = phase == runtime::process_phase::ended;
+    CHECK((outcome->of != nullptr) == ended);
+    CHECK(outcome->told.location == "/api/orders/o1");
+    CHECK(std::ranges::count(door.node.looked_at, false, &runtime::view_request::without_state) == (ended ? 1 : 0));
+  }
 }
 
 TEST_CASE("guard: a user's signal reaches a saga only as a command that an earlier release rejects") {

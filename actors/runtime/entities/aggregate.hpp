@@ -125,7 +125,7 @@ class aggregate_type {
   virtual process_phase phase(const entity_state& state) const;
 
   /// The volatile side of an entity that acts on others once its events are committed (sagas); null for
-  /// plain aggregates. Made when the entity is spawned.
+  /// plain aggregates. Called when the entity is spawned, and at each commit while the result is null.
   virtual std::unique_ptr<companion> make_companion(const entity_key& self, companion_services& services) const;
 };
 

@@ -18,12 +18,13 @@ companion_host::companion_host(const clock& time, random_source& random, gateway
 
 template <class Answer>
 std::function<void(result<Answer>)> companion_host::guarded(std::function<void(result<Answer>)> handler) {
-  return
-      [door = door_, alive = std::weak_ptr<const bool>(alive_), handler = std::move(handler)](result<Answer> answer) {
-        door->post([alive, handler, answer = std::move(answer)]() mutable {
-          if (!alive.expired()) handler(std::move(answer));
-        });
-      };
+  // It is called once, so it gives up the handler instead of copying it.
+  return [door = door_, alive = std::weak_ptr<const bool>(alive_),
+          handler = std::move(handler)](result<Answer> answer) mutable {
+    door->post([alive, handler = std::move(handler), answer = std::move(answer)]() mutable {
+      if (!alive.expired()) handler(std::move(answer));
+    });
+  };
 }
 
 void companion_host::ask(command_request request, receipt_handler answer) {

@@ -316,6 +316,7 @@ void shard::accept(entity& who, admitted_command& command, hash128_value id, std
   around_.measured.commands_accepted.add();
   around_.measured.events.add(events.size());
   receipt done{.version = who.version + events.size(), .events = {}};
+  done.events.reserve(events.size());
   for (const auto& event : events) done.events.push_back(event.ordinal);
   if (command.request.wants_events) done.payloads = payloads_of(events);
   result<receipt> answer = std::move(done);

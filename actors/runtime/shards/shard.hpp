@@ -343,6 +343,8 @@ class shard {
   timestamp wake_scheduled_;                                  ///< earliest turn of wake_due() that is under way; 0 none
   std::size_t confirming_ = 0;  ///< answers that wait until it is certain that nobody else leads
   std::optional<admitted_command> postponed_;
+  std::vector<storage::event_view> event_views_;        ///< reused by record(); not valid outside of it
+  std::unique_ptr<companion_services> spare_services_;  ///< for the next entity that turns out to have a companion
   bool seal_posted_ = false;
   bool freeing_posted_ = false;
   bool ticking_ = false;

@@ -68,9 +68,10 @@ void shard::commit(pipelined_batch& batch) {
 
 void shard::tell_companion(entity& who) {
   if (!who.state || who.state->half_evolved) return;
-  if (!who.acting && !who.services) {
-    who.services = make_services();
-    who.acting = who.type->make_companion(who.key, *who.services);
+  if (!who.acting) {
+    if (!spare_services_) spare_services_ = make_services();
+    who.acting = who.type->make_companion(who.key, *spare_services_);
+    if (who.acting) who.services = std::move(spare_services_);
   }
   if (!who.acting) return;
   who.acting->committed(*who.state, who.version);

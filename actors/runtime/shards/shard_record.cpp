@@ -30,12 +30,11 @@ void shard::record(entity& who, const admitted_command& command, hash128_value i
   if (revisions_.unsaved()) save_revisions();
   const auto& request = command.request;
   const auto now = around_.time.now();
-  const auto stored_reply = id == hash128_value{} ? bytes{} : encode_reply(answer);
-  std::vector<storage::event_view> views;
-  views.reserve(events.size());
+  auto stored_reply = id == hash128_value{} ? bytes{} : encode_reply(answer);
+  event_views_.clear();
   std::size_t events_size_bytes = 0;
   for (const auto& event : events) {
-    views.push_back({event.ordinal, event.payload});
+    event_views_.push_back({event.ordinal, event.payload});
     around_.measured.events_by_type.add(*who.type, event.ordinal);
     events_size_bytes += event.payload.size();
   }
@@ -59,12 +58,13 @@ void shard::record(entity& who, const admitted_command& command, hash128_value i
                                    .trace = request.from.trace,
                                    .correlation = request.from.correlation,
                                    .event_count = 0};
-  const auto index = pipeline_.add(who, entry, views);
+  const auto index = pipeline_.add(who, entry, event_views_);
   who.wake_registered = wake;
   if (id != hash128_value{}) {
     who.bytes_since_snapshot += remembered_size_bytes(stored_reply);
-    who.remembered.remember({.id = id, .body_hash = body_hash, .at = now, .index = index, .reply = stored_reply},
-                            around_.bounds.remembered_per_entity_max, around_.bounds.remember_for);
+    who.remembered.remember(
+        {.id = id, .body_hash = body_hash, .at = now, .index = index, .reply = std::move(stored_reply)},
+        around_.bounds.remembered_per_entity_max, around_.bounds.remember_for);
     who.chains.extend(request.link);
   }
 

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "actors/runtime/refusal.hpp"
+#include "protocols/schema/runtime/stored.hpp"
 
 using namespace bv;
 using namespace bv::runtime;
@@ -138,4 +139,14 @@ TEST_CASE("remembered: the oldest replies lose their event payloads when all exc
   CHECK(oldest.version == 7);
   CHECK(oldest.payloads.empty());
   CHECK(all.oldest_first().back().reply == reply);
+}
+
+TEST_CASE("remembered: the reply to an accepted command has the bytes of the stored contract") {
+  namespace stored = bv::runtime::stored;
+  for (const auto& accepted : {stored::accepted{7, {}, {}}, stored::accepted{8, {3}, {}},
+                               stored::accepted{9, {1, 2}, {"", std::string(5000, 'x')}}}) {
+    const bv::runtime::receipt receipt{
+        .version = accepted.version, .events = accepted.events, .payloads = accepted.payloads};
+    CHECK(bv::runtime::encode_reply(receipt) == stored::encode(stored::reply(accepted)));
+  }
 }

@@ -144,20 +144,34 @@ struct header_fields {
   std::size_t body_size;
 };
 
-bytes header_of(const header_fields& of) {
-  bytes header;
-  put_fixed(header, batch_magic);
-  put_fixed(header, of.format);
-  put_fixed(header, of.term.value);
-  put_fixed(header, of.index.value);
-  put_fixed(header, of.first_offset.value);
-  put_fixed(header, of.written_at.ns);
-  put_fixed(header, of.records);
-  put_fixed(header, of.events);
-  put_fixed(header, static_cast<std::uint32_t>(of.body_size));
-  put_fixed(header, hash64(header));
-  BV_ASSERT(header.size() == header_size, "the header's size does not match its fields");
-  return header;
+/// Overwrites the first header_size bytes of `batch`.
+void write_header(bytes& batch, const header_fields& of) {
+  BV_ASSERT(batch.size() >= header_size, "the batch has no room for its header");
+  std::size_t at = 0;
+  const auto put = [&](auto number) {
+    std::memcpy(batch.data() + at, &number, sizeof number);
+    at += sizeof number;
+  };
+  put(batch_magic);
+  put(of.format);
+  put(of.term.value);
+  put(of.index.value);
+  put(of.first_offset.value);
+  put(of.written_at.ns);
+  put(of.records);
+  put(of.events);
+  put(static_cast<std::uint32_t>(of.body_size));
+  put(hash64(bytes_view(batch.data(), at)));
+  BV_ASSERT(at == header_size, "the header's size does not match its fields");
+}
+
+/// Enough for the record with its head, unless its numbers are unusually long.
+std::size_t estimated_size_bytes(const record_view& record, std::span<const event_view> events) {
+  constexpr std::size_t record_numbers_size = 72, event_numbers_size = 4;
+  auto size = record_head_size + record_numbers_size + record.entity.size() + record.reply.size() +
+              record.principal.size() + record.trace.size() + record.correlation.size() + record.state.size();
+  for (const auto& event : events) size += event_numbers_size + event.payload.size();
+  return size;
 }
 
 std::uint64_t control_checksum(const control_view& content) {
@@ -193,12 +207,14 @@ result<bytes_view> record_at(bytes_view data, std::size_t at, bool verifies = tr
 
 }  // namespace
 
-batch_builder::batch_builder(log_index index, event_offset first_offset)
-    : data_(header_size, '\0'), index_(index), first_offset_(first_offset) {}
+batch_builder::batch_builder(log_index index, event_offset first_offset) : index_(index), first_offset_(first_offset) {}
 
 void batch_builder::add(const record_view& record, std::span<const event_view> events) {
-  const auto start = data_.size();
-  data_.append(record_head_size, '\0');
+  // Most batches have one or two records, so growing field by field would be most of their cost.
+  const auto start = size_bytes();
+  const auto needed = start + estimated_size_bytes(record, events);
+  if (needed > data_.capacity()) data_.reserve(std::max(needed, 2 * data_.capacity()));
+  data_.resize(start + record_head_size);
   put_record(data_, record, events);
   BV_ASSERT(data_.size() - header_size <= body_size_max, "a batch is larger than its format allows");
   seal_record(data_, start);
@@ -208,7 +224,7 @@ void batch_builder::add(const record_view& record, std::span<const event_view> e
 }
 
 bool batch_builder::empty() const { return records_ == 0; }
-std::size_t batch_builder::size_bytes() const { return data_.size(); }
+std::size_t batch_builder::size_bytes() const { return std::max(data_.size(), header_size); }
 std::uint32_t batch_builder::record_count() const { return records_; }
 log_index batch_builder::index() const { return index_; }
 event_offset batch_builder::first_offset() const { return first_offset_; }
@@ -216,15 +232,15 @@ event_offset batch_builder::next_offset() const { return event_offset{first_offs
 
 bytes batch_builder::finish(term_number term, timestamp written_at) && {
   const auto format = has_state_ ? retention_format : batch_format;
-  const auto header =
-      header_of({format, term, index_, first_offset_, written_at, records_, events_, data_.size() - header_size});
-  std::memcpy(data_.data(), header.data(), header_size);
+  data_.resize(size_bytes());
+  write_header(data_, {format, term, index_, first_offset_, written_at, records_, events_, data_.size() - header_size});
   return std::move(data_);
 }
 
 bytes seal_control_batch(log_index index, event_offset first_offset, term_number term, const control_view& content) {
   BV_ASSERT(content.body.size() <= body_size_max - control_head_size, "a control batch is too large");
-  auto data = header_of({control_format, term, index, first_offset, {}, 0, 0, control_head_size + content.body.size()});
+  bytes data(header_size, '\0');
+  write_header(data, {control_format, term, index, first_offset, {}, 0, 0, control_head_size + content.body.size()});
   put_fixed(data, content.kind);
   put_fixed(data, control_checksum(content));
   return data.append(content.body);
@@ -361,9 +377,8 @@ result<bytes> drop_records(bytes_view batch, const state_finder& state_of, std::
   }
   if (!changed) return bytes(batch);
   end_run();
-  const auto header = header_of({retention_format, head.term(), head.index(), head.first_offset(), head.written_at(),
-                                 records, head.event_count(), kept.size() - header_size});
-  std::memcpy(kept.data(), header.data(), header_size);
+  write_header(kept, {retention_format, head.term(), head.index(), head.first_offset(), head.written_at(), records,
+                      head.event_count(), kept.size() - header_size});
   return kept;
 }
 

@@ -72,7 +72,7 @@ class batch_builder {
   bytes finish(term_number term, timestamp written_at) &&;
 
  private:
-  bytes data_;
+  bytes data_;  ///< empty until the first record; then it starts with room for the header
   log_index index_;
   event_offset first_offset_;
   std::uint32_t records_ = 0;

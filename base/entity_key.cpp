@@ -69,6 +69,8 @@ entity_key entity_key::trusted(std::string_view tenant, std::string_view type, s
   return *std::move(key);
 }
 
+bool entity_key::is_id(std::string_view id) { return check_part("id", id, of_ids).has_value(); }
+
 result<entity_key> entity_key::parse(std::string_view canonical) {
   const auto first = canonical.find('/');
   const auto second = first == canonical.npos ? first : canonical.find('/', first + 1);

@@ -25,6 +25,9 @@ class entity_key {
   /// For parts known to be well-formed (constants, keys read back from our own journal); asserts that they are.
   static entity_key trusted(std::string_view tenant, std::string_view type, std::string_view id);
 
+  /// Whether make() accepts this as an ID.
+  [[nodiscard]] static bool is_id(std::string_view id);
+
   /// Reads the canonical form.
   static result<entity_key> parse(std::string_view canonical);
 

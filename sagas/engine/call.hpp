@@ -105,8 +105,10 @@ inline call to_cancel(std::string definition, std::string business_id, std::stri
 
 /// The id of a saga's entity. A business id that is too long for one, or has other characters, is there by its hash.
 inline std::string saga_id(std::string_view definition, std::string_view business_id) {
-  auto id = std::string(definition).append("-").append(business_id);
-  if (entity_key::make(entity_key::default_tenant, "saga", id)) return id;
+  std::string id;
+  id.reserve(definition.size() + 1 + business_id.size());
+  id.append(definition).append("-").append(business_id);
+  if (entity_key::is_id(id)) return id;
   return std::string(definition).append("-").append(to_hex(hash128(business_id)));
 }
 

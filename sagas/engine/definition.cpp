@@ -162,16 +162,18 @@ result<std::vector<branch>> branches_of(const definition& about, const void* inp
   const bool undoing = now.status == run::status::compensating;
   const story so_far(saga_id, now);
   std::vector<branch> found;
+  found.reserve(current.acts.size());
   std::size_t number = 0;
   for (const auto& act : current.acts) {
-    BV_ASSIGN(const auto forward, evaluate(act.forward, input, so_far, progress.name));
+    BV_ASSIGN(auto forward, evaluate(act.forward, input, so_far, progress.name));
     if (number + forward.size() > calls_per_step_max)
       return failure(error_kind::internal, "saga_step_too_wide",
                      "a step makes at most " + std::to_string(calls_per_step_max) + " calls", current.name);
-    auto asked = undoing ? cancel_sagas(forward, so_far.reason()) : forward;
+    auto backward = undoing ? cancel_sagas(forward, so_far.reason()) : calls();
     if (undoing && act.backward) {
-      BV_ASSIGN(asked, evaluate(act.backward, input, so_far, progress.name));
+      BV_ASSIGN(backward, evaluate(act.backward, input, so_far, progress.name));
     }
+    auto& asked = undoing ? backward : forward;
     for (std::size_t i = 0; i < asked.size() && i < forward.size(); ++i) {
       const auto at = static_cast<std::uint16_t>(number + i);
       const bool had_no_effect = std::ranges::find(progress.refused, at) != progress.refused.end();

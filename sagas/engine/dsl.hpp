@@ -14,6 +14,7 @@
 // story tells by its step_name.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <tuple>
 #include <type_traits>
@@ -51,6 +52,14 @@ definition definition_with_input(std::string name, version v) {
     return saga_input(std::move(typed));
   };
   if constexpr (schema::reflected<Input>) convert_input_by(made, &schema::type_of<Input>);
+  return made;
+}
+
+/// What a step function has returned, as a list. A braced list would copy the call.
+inline calls as_calls(calls several) { return several; }
+inline calls as_calls(std::optional<call> one) {
+  calls made;
+  made.push_back(std::move(one));
   return made;
 }
 
@@ -199,9 +208,9 @@ class saga_builder {
     return [ask](const void* input, const story& so_far) -> calls {
       const auto& typed = *static_cast<const Input*>(input);
       if constexpr (sizeof...(Args) == 1)
-        return {ask(typed)};
+        return sagas::as_calls(ask(typed));
       else
-        return {ask(typed, so_far)};
+        return sagas::as_calls(ask(typed, so_far));
     };
   }
 
@@ -211,13 +220,14 @@ class saga_builder {
     return [ask, visit = elements_.visit](const void* input, const story& so_far) -> calls {
       const auto& typed = *static_cast<const Input*>(input);
       calls made;
-      visit(input, [&](const void* element) {
+      const auto add = [&](const void* element) {
         const auto& one = *static_cast<const Element*>(element);
         if constexpr (sizeof...(Args) == 0)
           made.push_back(ask(typed, one));
         else
           made.push_back(ask(typed, one, so_far));
-      });
+      };
+      visit(input, std::cref(add));
       return made;
     };
   }

@@ -357,14 +357,17 @@ std::size_t stored_size_bytes(const std::vector<run::outcome>& outcomes) {
 
 std::string call_id(std::string_view saga, const run::state& now, std::size_t step, std::uint16_t branch,
                     bool compensation, std::string_view own_id) {
+  constexpr std::size_t usual_suffix_size = 16;
   std::string id(own_id);
   if (id.empty()) {
+    id.reserve(saga.size() + usual_suffix_size);
     id.append(saga).append("#");
     if (now.iteration > 0 && !mutated("call-id-without-iteration")) id += std::to_string(now.iteration) + ":";
     id += std::to_string(step) + "." + std::to_string(branch) + (compensation ? "u" : "a");
   }
   const auto renewals = step < now.steps.size() ? std::ranges::count(now.steps[step].renewed, branch) : 0;
-  return renewals > 0 ? id + "." + std::to_string(renewals) : id;
+  if (renewals > 0) id += "." + std::to_string(renewals);
+  return id;
 }
 
 }  // namespace bv::sagas

@@ -44,6 +44,14 @@ struct reaction {
   }
 };
 
+/// What a reaction's function has returned, as a list. A braced list would copy the call.
+inline std::vector<call> as_call_list(std::vector<call> several) { return several; }
+inline std::vector<call> as_call_list(call one) {
+  std::vector<call> made;
+  made.push_back(std::move(one));
+  return made;
+}
+
 /// `when<cart::contract, cart::checkout_started>("checkout", [](const cart::checkout_started& fact) { return … })`.
 /// The function gives a call, or a list of them.
 template <class Contract, class Fact, class Respond>
@@ -54,7 +62,7 @@ reaction when(std::string name, Respond respond) {
           [respond](const runtime::logged_event& event, bytes_view) -> result<std::vector<call>> {
             event_type happened;
             BV_TRY(Contract::decode(event.payload, happened));
-            return std::vector<call>{respond(std::get<Fact>(happened))};
+            return sagas::as_call_list(respond(std::get<Fact>(happened)));
           }};
 }
 
@@ -72,9 +80,9 @@ reaction when_with_state(std::string name, Respond respond) {
             BV_TRY(Contract::decode(state, now));
             const auto& fact = std::get<Fact>(happened);
             if constexpr (requires { respond(event, fact, now); })
-              return std::vector<call>{respond(event, fact, now)};
+              return sagas::as_call_list(respond(event, fact, now));
             else
-              return std::vector<call>{respond(fact, now)};
+              return sagas::as_call_list(respond(fact, now));
           }};
 }
 

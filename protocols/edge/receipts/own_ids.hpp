@@ -12,7 +12,7 @@ namespace bv::edge {
 /// payment's refund, a settlement's fee.
 inline result<void> check_own_id(const schema::field& of, std::string_view id) {
   if (id.empty()) return {};  // whether it may be, the contract says
-  if (id.find('~') == id.npos && entity_key::make(entity_key::default_tenant, "id", id)) return {};
+  if (id.find('~') == id.npos && entity_key::is_id(id)) return {};
   return failure(error_kind::invalid, "bad_id", "an id must be 1 to 128 letters, digits and . _ : - @ + | ' & = #",
                  of.name);
 }

@@ -101,8 +101,8 @@ class supervisor final : public runtime::companion {
   std::uint16_t place_of(const branch& one) const;
   void answered(std::uint64_t epoch, std::uint16_t branch_number, call_result answer);
   std::string command_id(const branch& one, run::status direction) const;
-  runtime::command_request request_for(const branch& one, const entity_key& who, bytes command) const;
-  runtime::command_request request_to(const entity_key& who, bytes command, std::string id) const;
+  runtime::command_request request_for(const branch& one, entity_key who, bytes command) const;
+  runtime::command_request request_to(entity_key who, bytes command, std::string id) const;
 
   // The journal.
   void flush(std::optional<run::broken> broken = {});

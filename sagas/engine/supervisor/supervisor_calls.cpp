@@ -121,8 +121,8 @@ std::string supervisor::command_id(const branch& one, run::status direction) con
 }
 
 /// A call that is undone may still be on its way, from this supervisor's predecessor on another node too.
-runtime::command_request supervisor::request_for(const branch& one, const entity_key& who, bytes command) const {
-  auto request = request_to(who, std::move(command), command_id(one, working_.status));
+runtime::command_request supervisor::request_for(const branch& one, entity_key who, bytes command) const {
+  auto request = request_to(std::move(who), std::move(command), command_id(one, working_.status));
   if (one.undoes_there)
     request.voids =
         command_id({static_cast<std::uint16_t>(one.number & ~cancel_branch), one.asked}, run::status::running);
@@ -136,8 +136,8 @@ timestamp supervisor::attempt_deadline() const {
   return services_.now() + (own > duration::zero() ? own : default_attempt_timeout);
 }
 
-runtime::command_request supervisor::request_to(const entity_key& who, bytes command, std::string id) const {
-  return {.entity = who,
+runtime::command_request supervisor::request_to(entity_key who, bytes command, std::string id) const {
+  return {.entity = std::move(who),
           .command = std::move(command),
           .command_id = std::move(id),
           .from = {.principal = {},
@@ -168,9 +168,9 @@ void supervisor::fail_later(const branch& one, const error& why) {
 }
 
 void supervisor::ask_entity(const branch& one) {
-  const auto who = entity_key::make(self_.tenant(), one.asked.name, one.asked.id);
+  auto who = entity_key::make(self_.tenant(), one.asked.name, one.asked.id);
   if (!who) return fail_later(one, who.error());
-  auto request = request_for(one, *who, one.asked.body);
+  auto request = request_for(one, *std::move(who), one.asked.body);
   request.value = one.asked.value;
   request.wants_events = working_.is_workflow && working_.status == run::status::running;
   services_.ask(std::move(request), [this, epoch = epoch_, number = one.number](result<runtime::receipt> done) {

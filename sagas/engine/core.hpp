@@ -23,8 +23,9 @@ inline constexpr std::size_t followers_max = 16;
 inline constexpr std::uint16_t undo_place = 0x8000;
 
 /// The rules of a saga: what a command makes happen. Evolves `now` by it; an error leaves `now` unchanged. Pure.
+/// If the command is a `start` that starts a step list, `decoded_input` is set to the input.
 result<std::vector<run::event>> decide(const definitions& known, run::state& now, const run::command& asked,
-                                       const runtime::context& about);
+                                       const runtime::context& about, saga_input* decoded_input = nullptr);
 
 /// Needs no definition: a journal stays readable when the definition is gone.
 void evolve(run::state& now, const run::event& happened);

@@ -272,7 +272,9 @@ void undo_all(const definition* about, const run::state& now, unfolding& out, ru
 }  // namespace decisions
 
 result<std::vector<run::event>> decide(const definitions& known, run::state& now, const run::command& asked,
-                                       const runtime::context& about) {
+                                       const runtime::context& about, saga_input* decoded_input) {
+  if (const auto* start = std::get_if<run::start>(&asked))
+    return decisions::on(known, now, *start, about, decoded_input);
   return std::visit([&](const auto& one) { return decisions::on(known, now, one, about); }, asked);
 }
 

@@ -53,7 +53,8 @@ void undo_all(const definition* about, const run::state& now, unfolding& out, ru
 
 // starts.cpp
 
-decision on(const definitions& known, run::state& now, const run::start& cmd, const runtime::context& ctx);
+decision on(const definitions& known, run::state& now, const run::start& cmd, const runtime::context& ctx,
+            saga_input* decoded_input = nullptr);
 decision on(const definitions& known, run::state& now, const run::start_with& cmd, const runtime::context& ctx);
 decision on(const definitions& known, run::state& now, const run::start_run& cmd, const runtime::context& ctx);
 /// The newest version that every node of the cluster can run, if there is one. May be null.

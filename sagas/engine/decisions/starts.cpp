@@ -71,7 +71,8 @@ tl::unexpected<error> unknown_definition(const std::string& name) {
 }
 
 decision start_saga(const definitions& known, run::state& now, const run::start& start, bool is_json,
-                    const std::optional<run::receive>& signal, const runtime::context& ctx) {
+                    const std::optional<run::receive>& signal, const runtime::context& ctx,
+                    saga_input* decoded_input = nullptr) {
   if (now.status != run::status::unstarted) return start_again(known, now, start, is_json, signal, ctx.now);
   const auto* saga = start.version == 0 ? newest_version(known, start.definition, ctx.known)
                                         : known.find(start.definition, start.version);
@@ -103,6 +104,7 @@ decision start_saga(const definitions& known, run::state& now, const run::start&
   auto signals = accepted_early_signals(now, *saga, start.owner, ctx.now);
   if (signal) signals.push_back({signal->name, signal->payload, ctx.now});
 
+  if (decoded_input && !saga->function && !parked) *decoded_input = *input;
   unfolding out(now);
   out.happened(std::move(fact));
   if (parked) out.happened(*std::move(parked));
@@ -155,8 +157,9 @@ result<void> check_not_awaiting(const run::state& now, const run::follower& foll
   return run::rejected("saga_awaits_itself", follower.saga + " cannot wait for a run that waits for it");
 }
 
-decision on(const definitions& known, run::state& now, const run::start& cmd, const runtime::context& ctx) {
-  return start_saga(known, now, cmd, false, std::nullopt, ctx);
+decision on(const definitions& known, run::state& now, const run::start& cmd, const runtime::context& ctx,
+            saga_input* decoded_input) {
+  return start_saga(known, now, cmd, false, std::nullopt, ctx, decoded_input);
 }
 
 decision on(const definitions& known, run::state& now, const run::start_with& cmd, const runtime::context& ctx) {

@@ -84,7 +84,7 @@ class saga_aggregate final : public runtime::aggregate_type {
                                                            const runtime::context& about) const {
     BV_TRY(run::contract::validate(typed));
     state.half_evolved = true;
-    const auto decided = decide(engine_->known, state_of(state), typed, about);
+    const auto decided = decide(engine_->known, state_of(state), typed, about, &static_cast<saga_entity&>(state).input);
     state.half_evolved = false;
     if (!decided) return failure(decided.error());
     const auto& events = *decided;

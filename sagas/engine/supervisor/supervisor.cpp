@@ -54,6 +54,7 @@ supervisor::supervisor(const entity_key& self, runtime::companion_services& serv
 
 void supervisor::committed(const runtime::entity_state& state, std::uint64_t version) {
   const auto& entity = static_cast<const saga_entity&>(state);
+  if (entity.input) input_ = std::move(entity.input);
   const auto status_before = latest_.status;
   if (has_nothing_left(entity.value))
     keep_only_end(latest_, entity.value);
@@ -153,7 +154,7 @@ bool supervisor::load_definition() {
     give_up(resumable.error());
     return false;
   }
-  auto decoded = found->decode_input(working_.input);
+  auto decoded = input_ && !working_.is_workflow ? result<saga_input>(input_) : found->decode_input(working_.input);
   if (!decoded) {
     give_up({error_kind::internal, "saga_input_unreadable", describe(decoded.error())});
     return false;
@@ -317,8 +318,7 @@ void supervisor::count_status() {
   }
 }
 
-// --- Time
-// ---------------------------------------------------------------------------------------------------
+// --- Time ------------------------------------------------------------------------------------------
 
 void supervisor::arm() {
   timestamp next;
@@ -362,8 +362,7 @@ void supervisor::wake() {
                 });
 }
 
-// --- Those who wait for the end
-// -------------------------------------------------------------------------------
+// --- Those who wait for the end ----------------------------------------------------------------------
 
 void supervisor::tell_followers() {
   if (telling_ > 0 || !is_over(working_.status) || !is_active(working_)) return;

@@ -137,19 +137,21 @@ void guard::parts::judge(const policy::question& asked, const runtime::entity_vi
     return judge_member(asked, seen, explained(made), std::move(answer));
   if (made.said != verdict::if_his_own || seen.version == 0) return answer(explained(made));
   belongs_to(behind, contracts, *asked.entity, seen.state, asked.who, with,
-             [self = shared_from_this(), refusal = not_yours(asked.who, asked.what.scope, asked.entity->type_and_id()),
-              answer = std::move(answer)](const result<bool>& his) {
-               answer({!his ? failure(his.error()) : *his ? result<void>() : failure(refusal)});
+             [self = shared_from_this(), who = asked.who, what = asked.what, entity = *asked.entity,
+              answer = std::move(answer)](const result<bool>& owns) {
+               if (!owns) return answer({failure(owns.error())});
+               answer({*owns ? result<void>() : failure(not_yours(who, what.scope, entity.type_and_id()))});
              });
 }
 
 void guard::parts::view_judged(const caller& who, const element& what, std::optional<bytes> input,
                                runtime::view_request request, runtime::view_handler answer) {
   auto then = [self = shared_from_this(), who, what, input = std::move(input), entity = request.entity,
-               answer = std::move(answer)](result<runtime::entity_view> seen) {
+               answer = std::move(answer)](result<runtime::entity_view> seen) mutable {
     if (!seen) return answer(std::move(seen));
-    self->judge({who, what, &entity, input}, *seen, [answer, seen](const explanation& told) {
-      told.said ? answer(seen) : answer(failure(told.said.error()));
+    const auto view = std::make_shared<runtime::entity_view>(*std::move(seen));
+    self->judge({who, what, &entity, input}, *view, [answer = std::move(answer), view](const explanation& told) {
+      told.said ? answer(std::move(*view)) : answer(failure(told.said.error()));
     });
   };
   behind.view(std::move(request), std::move(then));
@@ -189,14 +191,17 @@ void guard::parts::ask(runtime::command_request request, place_template::place m
   const bool own_id = request.command_id.starts_with(runtime::own_id_prefix);
   if (made_at.location.empty() && !own_id) return behind.ask(std::move(request), std::move(answer));
   behind.ask(std::move(request), [self = shared_from_this(), own_id, place = std::move(made_at),
-                                  answer = std::move(answer)](result<runtime::receipt> outcome) {
+                                  answer = std::move(answer)](result<runtime::receipt> outcome) mutable {
     auto told = as_told(std::move(outcome), own_id);
     if (!told) return answer(std::move(told));
-    told->location = place.location;
+    told->location = std::move(place.location);
     if (!place.promised || !self->now) return answer(std::move(told));
-    self->behind.view(
-        {.entity = *place.promised, .deadline = self->now() + patience, .at_least = 1, .without_state = true},
-        [answer, told = std::move(told)](const result<runtime::entity_view>&) { answer(told); });
+    self->behind.view({.entity = *std::move(place.promised),
+                       .deadline = self->now() + patience,
+                       .at_least = 1,
+                       .without_state = true},
+                      [answer = std::move(answer), told = std::move(told)](
+                          const result<runtime::entity_view>&) mutable { answer(std::move(told)); });
   });
 }
 
@@ -265,23 +270,28 @@ void guard::ask_and_wait(const caller& who, runtime::command_request request, du
                          std::function<void(result<ending>)> answer) const {
   auto let_in = parts_->admit(who, request);
   if (!let_in) return answer(failure(let_in.error()));
-  auto then = [p = parts_, who, saga = parts_->now ? let_in->made_at.saga : std::nullopt,
+  // Each of these handlers is called once, and moves what it holds into the next.
+  auto then = [p = parts_, who, saga = parts_->now ? std::move(let_in->made_at.saga) : std::nullopt,
                shown = let_in->made_at.promised.value_or(request.entity),
                until = parts_->now ? parts_->now() + at_most : timestamp{},
-               answer = std::move(answer)](const result<runtime::receipt>& told) {
+               answer = std::move(answer)](result<runtime::receipt> told) mutable {
     if (!told) return answer(failure(told.error()));
-    if (!saga) return answer(ending{*told});
+    if (!saga) return answer(ending{*std::move(told)});
     auto& room = p->shards[runtime::shard_of(*saga, p->shards.size()).value];
-    const auto place = room.take(who);
-    if (!place) return answer(ending{*told});
-    when_saga_ends(p->behind, {.entity = *saga, .deadline = until}, [=, &room](bool ended) {
-      room.give_back(*place);
-      if (!ended) return answer(ending{*told});
-      p->view(who, {.entity = shown}, [=](result<runtime::entity_view> seen) {
-        if (!seen || seen->version == 0) return answer(ending{*told});
-        answer(ending{*told, p->contracts.find(shown.type()), *std::move(seen)});
-      });
-    });
+    const auto taken = room.take(who);
+    if (!taken) return answer(ending{*std::move(told)});
+    auto show = [p, who, &room, place = *taken, shown = std::move(shown), receipt = *std::move(told),
+                 answer = std::move(answer)](bool ended) mutable {
+      room.give_back(place);
+      if (!ended) return answer(ending{std::move(receipt)});
+      auto respond = [p, contract = p->contracts.find(shown.type()), receipt = std::move(receipt),
+                      answer = std::move(answer)](result<runtime::entity_view> seen) mutable {
+        if (!seen || seen->version == 0) return answer(ending{std::move(receipt)});
+        answer(ending{std::move(receipt), contract, *std::move(seen)});
+      };
+      p->view(who, {.entity = std::move(shown)}, std::move(respond));
+    };
+    when_saga_ends(p->behind, {.entity = *std::move(saga), .deadline = until}, std::move(show));
   };
   parts_->pass(who, std::move(request), *std::move(let_in), std::move(then));
 }

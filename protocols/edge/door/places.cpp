@@ -41,7 +41,9 @@ place_template::place place_template::fill(const entity_key& asked, const std::v
     auto key = entity_key::make(asked.tenant(), type.name(), id);
     return key ? std::optional(*std::move(key)) : std::nullopt;
   };
+  constexpr std::size_t usual_size_bytes = 63;
   place made;
+  if (!location_.empty()) made.location.reserve(usual_size_bytes);
   std::string_view last;
   for (const auto& one : location_) {
     made.location += one.before;

@@ -63,8 +63,8 @@ class sealing_gateway final : public runtime::gateway {
     if (!contract || !holds_personal(contract->command_root(), request.command))
       return behind_.ask(std::move(request), std::move(answer));
     seal(behind_, all_, *contract, keys_, request,
-         [&behind = behind_, answer](result<runtime::command_request> sealed) {
-           sealed ? behind.ask(*std::move(sealed), answer) : answer(failure(sealed.error()));
+         [&behind = behind_, answer = std::move(answer)](result<runtime::command_request> sealed) mutable {
+           sealed ? behind.ask(*std::move(sealed), std::move(answer)) : answer(failure(sealed.error()));
          });
   }
 

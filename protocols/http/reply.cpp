@@ -90,14 +90,6 @@ void reply::send(response answer) const {
   });
 }
 
-void reply::send(std::function<response()> make) const {
-  to_.send([make = std::move(make), about = about_] {
-    auto answer = make();
-    decorate(answer, *about);
-    return answer;
-  });
-}
-
 void reply::fail(const error& why) const { send(problem_of(why)); }
 
 void reply::fail(int status, const error& why) const { send(problem(status, why, from().correlation)); }

@@ -1,9 +1,11 @@
 #pragma once
 
+#include <concepts>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "protocols/edge/door/throttle.hpp"
 #include "protocols/edge/spans/request_span.hpp"
@@ -22,6 +24,9 @@ struct reply_context {
   bool is_command = false, accepts_gzip = false;
   std::string allowed_origin;  ///< for CORS: the origin that may read the answer; empty for none
 };
+
+/// Adds to the answer what all answers have, and ends the request's span.
+void decorate(response& answer, const reply_context& about);
 
 /// A responder that gives every answer what all answers have: correlation and trace, CORS, gzip where it is wanted.
 class reply {
@@ -42,7 +47,14 @@ class reply {
 
   void send(response answer) const;
   /// `make` runs on the connection's thread.
-  void send(std::function<response()> make) const;
+  template <std::invocable Make>
+  void send(Make make) const {
+    to_.send([make = std::move(make), about = about_]() mutable {
+      response answer = make();
+      decorate(answer, *about);
+      return answer;
+    });
+  }
   void fail(const error& why) const;
   void fail(int status, const error& why) const;
 
@@ -53,9 +65,6 @@ class reply {
   responder to_;
   std::shared_ptr<const reply_context> about_;
 };
-
-/// Adds to the answer what all answers have, and ends the request's span.
-void decorate(response& answer, const reply_context& about);
 
 /// Ends the span when the result is released, if it is still open: the client has gone, or the server has timed out.
 std::shared_ptr<void> end_when_released(edge::request_span span);

@@ -62,7 +62,8 @@ void answer_with_state(const shared_exchange& about, runtime::receipt receipt) {
           if (!body) return about->answer.problem_of(body.error());
           auto answer = accepted(receipt, http::json_response(about->success, *std::move(body)));
           answer.etag = http::version_tag(seen.version);
-          return answer.add("Preference-Applied", "return=representation");
+          answer.add("Preference-Applied", "return=representation");
+          return answer;
         });
       });
 }
@@ -87,7 +88,8 @@ void answer_with_ending(const shared_exchange& about, edge::ending ended) {
     auto answer = accepted(ended.told, http::json_response(200, *std::move(body)));
     answer.etag = http::version_tag(ended.made.version);
     answer.add("Content-Location", ended.told.location);
-    return answer.add("Preference-Applied", "wait=" + std::to_string(about->wait_s));
+    answer.add("Preference-Applied", "wait=" + std::to_string(about->wait_s));
+    return answer;
   });
 }
 

@@ -90,7 +90,7 @@ std::string header_fields::joined(std::string_view name) const {
 }
 
 response& response::add(std::string_view name, std::string_view value) {
-  constexpr std::size_t usual_size_bytes = 256;
+  constexpr std::size_t usual_size_bytes = 511;
   constexpr auto ends_line = [](char c) { return c == '\r' || c == '\n' || c == '\0'; };
   if (fields_.empty()) fields_.reserve(usual_size_bytes);
   const auto start = static_cast<std::ptrdiff_t>(fields_.append(name).append(": ").size());

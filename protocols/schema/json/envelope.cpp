@@ -79,7 +79,9 @@ result<std::string> event_json(const aggregate_contract& contract, const event_f
 
 std::string receipt_json(const aggregate_contract& contract, const entity_key& entity, std::uint64_t version,
                          std::span<const std::uint16_t> events, const made_ids& made, std::string_view location) {
+  constexpr std::size_t usual_size_bytes = 255;
   std::string out = "{";
+  out.reserve(usual_size_bytes);
   append_member(out, "type", entity.type());
   append_member(out, "id", entity.id());
   out.append(",\"version\":").append(std::to_string(version)).append(",\"events\":[");
@@ -91,7 +93,8 @@ std::string receipt_json(const aggregate_contract& contract, const entity_key& e
   out.push_back(']');
   for (const auto& [name, text] : made) append_member(out, name, text);
   if (!location.empty()) append_member(out, "location", location);
-  return out.append("}");
+  out.push_back('}');
+  return out;
 }
 
 }  // namespace bv::schema

@@ -21,7 +21,23 @@ void commit_pipeline::resume() {
   committed_ = log_.committed();
 }
 
-commit_pipeline::open_batch& commit_pipeline::opened() { return open_ ? *open_ : open_.emplace(log_.next()); }
+commit_pipeline::open_batch& commit_pipeline::opened() {
+  if (open_) return *open_;
+  auto& batch = open_.emplace(log_.next());
+  batch.waiting.touched.swap(spare_touched_);
+  batch.waiting.receipts.swap(spare_receipts_);
+  return batch;
+}
+
+void commit_pipeline::recycle(pipelined_batch& finished) {
+  constexpr std::size_t spare_entries_max = 256;
+  const auto keep = [](auto& list, auto& spare) {
+    list.clear();
+    if (list.capacity() > spare.capacity() && list.capacity() <= spare_entries_max) list.swap(spare);
+  };
+  keep(finished.touched, spare_touched_);
+  keep(finished.receipts, spare_receipts_);
+}
 
 storage::log_index commit_pipeline::add(entity& who, storage::record_view record,
                                         std::span<const storage::event_view> events) {

@@ -63,6 +63,7 @@ void shard::commit(pipelined_batch& batch) {
     if (touched.who->uncommitted == 0) tell_companion(*touched.who);
     if (!awaited_.empty()) show_awaited(*touched.who);
   }
+  pipeline_.recycle(batch);
   schedule_wake();
 }
 

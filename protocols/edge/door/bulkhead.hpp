@@ -31,6 +31,7 @@ class bulkhead {
   const std::size_t of_caller_max_, of_wire_max_, of_all_max_;
   std::mutex guard_;
   counts of_callers_, of_wires_;
+  counts::node_type spare_;  ///< removed from of_callers_ with a count of 0, and reused for the next caller
   std::size_t of_all_ = 0;
 };
 

@@ -18,12 +18,15 @@ class unfolding {
  public:
   explicit unfolding(run::state& now) : now_(now) {}
   void happened(run::event fact) {
+    if (events_.empty()) events_.reserve(usual_events_max);
     events_.push_back(std::move(fact));
     evolve(now_, events_.back());
   }
   std::vector<run::event> take() { return std::move(events_); }
 
  private:
+  static constexpr std::size_t usual_events_max = 4;
+
   run::state& now_;
   std::vector<run::event> events_;
 };

@@ -51,6 +51,16 @@ struct held_calls : runtime::gateway {
   bool immediate = false;
 };
 
+TEST_CASE("reaction: the request for a command or a start carries the value of its message") {
+  const auto cancel = to_request(to<run::contract>("sale-1", run::cancel{"late"}), "default", "id", {});
+  const auto start = to_request(to_saga("sale", "1", run::cancel{"input"}), "default", "id", {});
+  for (const auto* request : {&cancel, &start}) {
+    const auto* const value = request->value.get_if<run::command>(request->command);
+    REQUIRE(value != nullptr);
+    CHECK(run::contract::encode(*value) == request->command);
+  }
+}
+
 TEST_CASE_FIXTURE(held_calls, "reaction: events with many calls share a bound, and each call is made once") {
   constexpr std::size_t events = 50, calls_per_event = 200;
   for (std::uint64_t version = 1; version <= events; ++version) handle(version, calls_per_event);

@@ -188,15 +188,15 @@ result<runtime::receipt> saga_world::execute(const runtime::command_request& req
   if (request.expected_version && *request.expected_version != live.version)
     return failure(error_kind::precondition_failed, "version_mismatch", "it has changed");
   const test::no_facts known;
-  auto events = type_->handle(*live.state, request.command,
-                              {.now = now_,
-                               .self = request.entity,
-                               .version = live.version,
-                               .principal = request.from.principal,
-                               .command_id = request.command_id,
-                               .random = hash64(request.entity.text() + std::to_string(++sequence_)) ^ seed_,
-                               .known = known,
-                               .by_operator = request.from.is_operator});
+  auto events = type_->handle_value(*live.state, request.command, request.value,
+                                    {.now = now_,
+                                     .self = request.entity,
+                                     .version = live.version,
+                                     .principal = request.from.principal,
+                                     .command_id = request.command_id,
+                                     .random = hash64(request.entity.text() + std::to_string(++sequence_)) ^ seed_,
+                                     .known = known,
+                                     .by_operator = request.from.is_operator});
   result<runtime::receipt> answer = runtime::receipt{};
   if (!events) answer = failure(events.error());
   if (events) {

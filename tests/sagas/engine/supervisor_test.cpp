@@ -28,6 +28,42 @@ TEST_CASE("supervisor: the steps of a saga happen in order, the calls of a step 
   CHECK(world.calls()[2].id == "sale-B1#0.2a");
 }
 
+TEST_CASE("supervisor: the input is decoded at the start, and again only after a restart") {
+  definition counting = sale();
+  int decodes = 0;
+  counting.decode_input = [&decodes, decode_input = counting.decode_input](bytes_view input) {
+    ++decodes;
+    return decode_input(input);
+  };
+  auto world = a_shop(counting);
+  world.add_service("bank");
+  REQUIRE(world.start("sale", "B1", two_fruits));
+  world.run_until_quiet();
+  CHECK(world.status("sale-B1") == run::status::completed);
+  CHECK(decodes == 1);
+
+  REQUIRE(world.start("sale", "B2", two_fruits));
+  world.crash();
+  world.run_until_quiet();
+  CHECK(world.status("sale-B2") == run::status::completed);
+  CHECK(decodes == 3);
+}
+
+TEST_CASE("supervisor: a saga's phase tells whether a client should wait for it, and whether it has ended") {
+  using runtime::process_phase;
+  const auto type = make_saga(make_engine({}));
+  const auto has_phase = [&](const run::state& state, process_phase expected) {
+    return type->phase(*type->decode(run::contract::encode(state)).value()) == expected;
+  };
+  for (const auto status : {run::status::running, run::status::compensating})
+    CHECK(has_phase({.status = status}, process_phase::under_way));
+  CHECK(has_phase({.has_only_early_signals = true}, process_phase::under_way));
+  for (const auto status : {run::status::completed, run::status::compensated, run::status::cancelled})
+    CHECK(has_phase({.status = status}, process_phase::ended));
+  for (const auto status : {run::status::parked, run::status::discarded})
+    CHECK(has_phase({.status = status}, process_phase::stopped));
+}
+
 TEST_CASE("supervisor: a step costs one record, and the last one ends the saga with it") {
   auto world = a_shop();
   world.add_service("bank");

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -51,6 +52,8 @@ class table_store {
   virtual result<std::vector<std::string>> names() const = 0;
   /// Removes a table and its rows; open handles answer `not_found` from then on.
   virtual result<void> drop(std::string_view name) = 0;
+  /// Puts and removals of rows that have reached a database since it was opened. A store in memory reports 0.
+  [[nodiscard]] virtual std::uint64_t rows_written() const { return 0; }
 };
 
 }  // namespace bv::storage

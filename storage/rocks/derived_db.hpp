@@ -61,6 +61,9 @@ class derived_db {
   /// Makes all that was written durable; returns at once if `wait` is false.
   result<void> flush(bool wait);
 
+  /// The tables count their puts and removals here, because a table may outlive its table_store.
+  std::atomic<std::uint64_t>& table_rows_written() { return table_rows_written_; }
+
   /// Which log this was derived from; empty in a new database.
   result<std::string> origin();
   result<void> set_origin(const std::string& log_identity);
@@ -88,6 +91,7 @@ class derived_db {
   std::vector<log_index> durable_;
   std::vector<log_index> ahead_;
   std::atomic<bool> stuck_{false};
+  std::atomic<std::uint64_t> table_rows_written_{0};
   std::unique_ptr<rocksdb::Env> env_;
   std::unique_ptr<rocksdb::DB> db_;  ///< last: its threads use the rest
 };

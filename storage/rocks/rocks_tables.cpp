@@ -35,6 +35,7 @@ class rocks_table final : public table {
       else
         batch.Delete(prefixed);
     }
+    db_->table_rows_written() += batch.Count();
     return db_->write(batch);
   }
 
@@ -123,6 +124,8 @@ class rocks_tables final : public table_store {
     batch.DeleteRange(row_prefix(number), row_prefix(number + 1));
     return db_->write(batch);
   }
+
+  std::uint64_t rows_written() const override { return db_->table_rows_written(); }
 
  private:
   result<std::uint32_t> number_at(const std::string& key) const {

@@ -49,6 +49,7 @@ class metrics_test(unittest.TestCase):
         self.assertIn('bv_commands_total{outcome="accepted"}', text)
         samples = metrics_of(node)
         self.assertEqual([samples[f'bv_domain_events_total{{type="{name}"}}'] for name in ("cart.itemAdded", "order.placed")], [1, 0])
+        eventually("the sample data's rows are written", lambda: metrics_of(node)["bv_read_model_writes_total"] > 0)
         self.assertIn('bv_http_request_seconds_bucket{le="0.5"}', samples, "deploy/sli-targets.yaml selects this bucket")
         for name in ("bv_command_seconds", "bv_commit_batches", "bv_commit_seconds", "bv_entities_live", "bv_sagas_total",
                      "bv_entities_live_bytes", "bv_entities_budget_bytes", "bv_entity_peak_bytes",

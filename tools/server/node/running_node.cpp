@@ -86,6 +86,10 @@ result<void> running_node::wait_until_level(std::chrono::milliseconds at_most) {
   }
 }
 
+std::uint64_t running_node::journal_commits() const { return parts_->commits.write_us.read().count; }
+
+std::uint64_t running_node::read_model_writes() const { return parts_->store.tables->rows_written(); }
+
 std::uint16_t running_node::port(std::string_view protocol) const { return parts_->protocols->port(protocol); }
 
 runtime::node& running_node::actors() { return *parts_->node; }

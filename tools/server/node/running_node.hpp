@@ -44,6 +44,10 @@ class running_node {
   /// Until reactions have dealt with all that was committed, and read models show it. Error `timeout`.
   result<void> wait_until_level(std::chrono::milliseconds at_most);
 
+  /// Since the start. Not after stop().
+  [[nodiscard]] std::uint64_t journal_commits() const;
+  [[nodiscard]] std::uint64_t read_model_writes() const;
+
   /// Of a protocol, by its name; 0 if it is off, or not on TCP.
   [[nodiscard]] std::uint16_t port(std::string_view protocol) const;
   [[nodiscard]] std::uint16_t http_port() const { return port("http"); }

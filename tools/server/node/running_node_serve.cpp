@@ -118,6 +118,7 @@ std::string running_node::parts::metrics(edge::metrics_format format) {
                          .background = measured->read(),
                          .schedules = &hosted.schedules(),
                          .event_counts = node->event_counts(),
+                         .read_model_writes = store.tables->rows_written(),
                          .format = format});
 }
 

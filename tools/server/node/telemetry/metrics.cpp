@@ -200,6 +200,8 @@ std::string render_metrics(const measured_parts& parts) {
   page.counters("domain_events_total", "Events by aggregate and event name.", "type",
                 {parts.event_counts.begin(), parts.event_counts.end()});
   add_journal(page, parts.commits);
+  page.counter("read_model_writes_total", "Rows of read models that were written or removed.",
+               number(parts.read_model_writes));
   add_sagas(page, parts.sagas);
   if (parts.schedules) add_schedules(page, *parts.schedules);
   if (parts.protocols) parts.protocols(page);

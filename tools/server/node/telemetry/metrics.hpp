@@ -31,6 +31,7 @@ struct measured_parts {
   std::optional<background_readings> background;  ///< none: not yet
   const bv::sagas::schedule::environment* schedules = nullptr;
   std::vector<std::pair<std::string, std::uint64_t>> event_counts = {};
+  std::uint64_t read_model_writes = 0;
   edge::metrics_format format = edge::metrics_format::prometheus;
 };
 

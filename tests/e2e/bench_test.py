@@ -24,7 +24,7 @@ NAMES = ["journal", "encryption", "commands", "hot", "http", "access-http", "acc
          "growth-entities", "growth-shards", "growth-state", "growth-journal", "growth-history", "growth-rare", "cluster-throughput", "cluster-latency", "cluster-failover", "cluster-idle", "cluster-transfer", "sim"]
 FIRST_OF_EACH_FAMILY = [next(names) for _, names in groupby(NAMES, lambda name: name.partition("-")[0])]
 KEYS = {"name", "value", "unit", "reference", "reference_value", "ratio", "p50_ms", "p99_ms", "cpu_us_per_op", "in_flight",
-        "durability", "seed", "build", "checks", "curves"}
+        "durability", "seed", "build", "checks", "curves", "node_per_op"}
 CURVES = Path(__file__).resolve().parents[2] / "tools" / "curves"
 
 
@@ -46,6 +46,12 @@ class bench_test(unittest.TestCase):
                 self.assertEqual((said["name"], said["seed"], said["durability"]), (name, 7, None if name == "mqtt-qos0" else "fsync"))
                 self.assertGreater(said["value"], 0)
                 self.assertTrue(said["checks"])
+                if name in ("commands", "http", "latency", "checkout", "checkout-http", "checkout-taxed"):
+                    costs = said["node_per_op"]
+                    self.assertGreater(min(costs["cpu_us"], costs["fsyncs"], costs["context_switches"]), 0)
+                    self.assertIsNone(costs["allocations"])
+                if name == "latency":
+                    self.assertGreaterEqual(said["node_per_op"]["fsyncs"], 1, "each lone command has its own commit")
                 if said["reference"]:
                     self.assertAlmostEqual(said["ratio"], said["value"] / said["reference_value"], places=6)
 

@@ -8,6 +8,7 @@
 #include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/loads/checked_shop.hpp"
 #include "tools/bench/loads/checkouts.hpp"
+#include "tools/bench/loads/shop_meter.hpp"
 
 namespace bv::bench {
 namespace {
@@ -83,14 +84,13 @@ result<bench_result> run_checkout_http(const bench_options& options) {
                                            [](auto, auto) { return request_with("Accept: */*", "GET /healthz"); }));
   BV_ASSIGN(auto tokens, log_shoppers_in(folder, shop->http_port(), options.clients));
   shoppers run(std::move(tokens));
-  const auto cpu_before = cpu_seconds();
+  BV_ASSIGN(auto meter, shop_meter::start(*shop, options.seconds));
   BV_ASSIGN(const auto outcome, run_http_load({shop->http_port()}, options.clients, options.seconds,
                                               std::bind_front(&shoppers::next, &run), only_200()));
-  const auto done = static_cast<double>(run.ordered);
+  BV_ASSIGN(const auto totals, meter.finish(run.ordered));
   if (outcome.failed + bare.failed > 0)
     return check_failed(std::to_string(outcome.failed + bare.failed) + " requests did not return 200");
-  said.cpu_us_per_op = (cpu_seconds() - cpu_before) * 1e6 / done;
-  said.value = done / outcome.seconds;
+  fill_in(said, totals, run.ordered);
   said.reference_value = bare.per_second();
   said.ratio = said.value / *said.reference_value;
   said.p50_ms = quantile(run.latencies_ms, 0.5);

@@ -2,6 +2,7 @@
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/references.hpp"
 #include "tools/bench/loads/carts.hpp"
+#include "tools/bench/loads/shop_meter.hpp"
 
 namespace bv::bench {
 
@@ -14,8 +15,11 @@ result<bench_result> run_commands(const bench_options& options) {
 
   BV_ASSIGN(const auto shop, shop::open(quiet_config(options.folder + "/node")));
   BV_TRY(shop->stock(cart_skus, 1'000'000));
+  BV_ASSIGN(auto meter, shop_meter::start(*shop, options.seconds));
   BV_ASSIGN(const auto outcome, fill_and_empty_carts(*shop, options.seconds));
+  BV_ASSIGN(const auto totals, meter.finish(outcome.accepted));
   fill_in(said, outcome, carts_in_flight);
+  fill_in(said, totals, outcome.accepted);
   said.ratio = said.value / *said.reference_value;
   said.checks = {"every command was accepted", "one event in the log for each"};
   return said;

@@ -8,6 +8,7 @@
 #include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/harness/shopper.hpp"
 #include "tools/bench/loads/shop.hpp"
+#include "tools/bench/loads/shop_meter.hpp"
 
 namespace bv::bench {
 namespace {
@@ -61,11 +62,14 @@ result<bench_result> run_beside(const bench_options& options, bench_result said,
         in);
   };
   BV_ASSIGN(const auto before, load(1, options.seconds / 4, reference, plain_http()));
+  BV_ASSIGN(auto meter, shop_meter::start(*shop, options.seconds));
   const auto events_before = shop->node().metrics().events;
   BV_ASSIGN(const auto outcome, load(0, options.seconds, measured, form));
+  BV_ASSIGN(const auto totals, meter.finish(outcome.accepted));
   const auto events = shop->node().metrics().events - events_before;
   BV_ASSIGN(const auto after, load(2, options.seconds / 4, reference, plain_http()));
   fill_in(said, outcome, connections);
+  fill_in(said, totals, outcome.accepted);
   said.unit = "requests/s";
   said.durability = "fsync";
   said.seed = options.seed;

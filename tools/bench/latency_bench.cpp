@@ -4,6 +4,7 @@
 #include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/harness/references.hpp"
 #include "tools/bench/loads/shop.hpp"
+#include "tools/bench/loads/shop_meter.hpp"
 
 namespace bv::bench {
 namespace {
@@ -22,13 +23,16 @@ result<bench_result> run_latency(const bench_options& options) {
   BV_TRY(shop->stock(1, 1'000'000));
   // The disk's mood changes: the reference is measured before and after.
   BV_ASSIGN(const auto before, fdatasync_p50_ms(options.folder + "/reference", options.seconds / 4));
+  BV_ASSIGN(auto meter, shop_meter::start(*shop, options.seconds));
   const auto outcome =
       run_closed_loop(shop->entities(), 1, options.seconds / 2, [&](std::uint32_t, std::uint64_t count) {
         if (count % 8 == 7) return request<cart::contract>("cart", "shopper", cart::clear{});
         return request<cart::contract>("cart", "shopper", cart::add_item{.sku = shop::sku(0), .quantity = 1});
       });
+  BV_ASSIGN(const auto totals, meter.finish(outcome.accepted));
   BV_ASSIGN(const auto after, fdatasync_p50_ms(options.folder + "/reference", options.seconds / 4));
   fill_in(said, outcome, 1);
+  said.node_per_op = totals.node;
   said.unit = "ms";
   said.value = outcome.p50_ms;
   said.reference_value = (before + after) / 2;

@@ -21,6 +21,15 @@ boost::json::value or_null(const std::string& text) {
   return text.empty() ? boost::json::value(nullptr) : boost::json::value(text);
 }
 
+boost::json::value or_null(const std::optional<operation_costs>& costs) {
+  if (!costs) return nullptr;
+  return boost::json::object{{"cpu_us", costs->cpu_us},
+                             {"fsyncs", costs->fsyncs},
+                             {"read_model_puts", costs->read_model_puts},
+                             {"context_switches", costs->context_switches},
+                             {"allocations", or_null(costs->allocations)}};
+}
+
 }  // namespace
 
 std::string to_json(const bench_result& of) {
@@ -34,6 +43,7 @@ std::string to_json(const bench_result& of) {
   all["p50_ms"] = or_null(of.p50_ms);
   all["p99_ms"] = or_null(of.p99_ms);
   all["cpu_us_per_op"] = or_null(of.cpu_us_per_op);
+  all["node_per_op"] = or_null(of.node_per_op);
   all["in_flight"] = or_null(of.in_flight);
   all["durability"] = or_null(of.durability);
   all["seed"] = or_null(of.seed);
@@ -54,6 +64,11 @@ std::string to_text(const bench_result& of) {
   if (of.ratio) text += fmt::format(", {:.3f} of {} ({:.6g})", *of.ratio, of.reference, of.reference_value.value_or(0));
   if (of.p50_ms) text += fmt::format("\n  p50 {:.3f} ms, p99 {:.3f} ms", *of.p50_ms, of.p99_ms.value_or(0));
   if (of.cpu_us_per_op) text += fmt::format("\n  {:.2f} us CPU an operation", *of.cpu_us_per_op);
+  if (const auto& costs = of.node_per_op) {
+    text += fmt::format("\n  node only: {:.2f} us CPU, {:.3g} fsyncs, {:.3g} read-model puts, {:.3g} context switches",
+                        costs->cpu_us, costs->fsyncs, costs->read_model_puts, costs->context_switches);
+    if (costs->allocations) text += fmt::format(", {:.0f} allocations", *costs->allocations);
+  }
   for (const auto& one : of.curves) {
     text += fmt::format("\n  {} in {}, by {}:", one.of, one.unit, one.over);
     for (const auto& [size, cost] : one.points) text += fmt::format("  {:.0f}: {:.4g}", size, cost);

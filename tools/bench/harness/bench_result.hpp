@@ -17,6 +17,15 @@ struct curve {
   std::vector<std::pair<double, double>> points;  ///< size and cost, the smallest size first
 };
 
+/// What one operation costs the nodes, without their clients.
+struct operation_costs {
+  double cpu_us = 0;
+  double fsyncs = 0;  ///< commits of the journal
+  double read_model_puts = 0;
+  double context_switches = 0;             ///< voluntary ones
+  std::optional<double> allocations = {};  ///< calls of `operator new`; only under tools/probe/run
+};
+
 /// What one benchmark says. What does not apply is empty and becomes null.
 struct bench_result {
   std::string name;
@@ -32,6 +41,7 @@ struct bench_result {
   std::optional<std::uint64_t> seed;
   std::vector<std::string> checks;  ///< what was verified after the run, in words
   std::vector<curve> curves;        ///< of `growth`
+  std::optional<operation_costs> node_per_op;
 };
 
 /// A run is not as it should be, and so has no figures.

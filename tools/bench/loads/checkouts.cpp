@@ -16,6 +16,7 @@
 #include "protocols/schema/sagas/saga.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/harness/log_tail.hpp"
+#include "tools/bench/loads/shop_meter.hpp"
 
 namespace bv::bench {
 namespace {
@@ -150,9 +151,8 @@ result<bench_result> checkout_load::run(double seconds) {
   }));
   filled_ += unfilled;
 
+  BV_ASSIGN(auto meter, shop_meter::start(in_, seconds));
   checkouts going(in_.entities(), as_, ordered_, carts, seconds);
-  const auto cpu_before = cpu_seconds();
-  const auto began = wall_seconds();
   {
     const log_tail ends(in_.node().events(),
                         {runtime::interest_in<sagas::run::contract, sagas::run::completed, sagas::run::compensated,
@@ -162,12 +162,10 @@ result<bench_result> checkout_load::run(double seconds) {
     if (!going.wait(seconds + saga_seconds_max)) return check_failed("not every saga has come to an end");
   }
   auto& seen = going.seen();
-  const auto done = static_cast<double>(seen.completed + seen.undone);
-  bench_result said{.value = done / (wall_seconds() - began),
-                    .unit = "checkouts/s",
-                    .in_flight = checkouts_in_flight,
-                    .durability = "fsync"};
-  said.cpu_us_per_op = (cpu_seconds() - cpu_before) * 1e6 / done;
+  const auto done = seen.completed + seen.undone;
+  BV_ASSIGN(const auto totals, meter.finish(done));
+  bench_result said{.unit = "checkouts/s", .in_flight = checkouts_in_flight, .durability = "fsync"};
+  fill_in(said, totals, done);
   said.p50_ms = quantile(seen.latencies_ms, 0.5);
   said.p99_ms = quantile(seen.latencies_ms, 0.99);
   if (seen.refused > 0) return check_failed(std::to_string(seen.refused) + " checkouts were rejected");

@@ -26,6 +26,7 @@ class shop {
   static result<std::unique_ptr<shop>> open(const tools::node_config& config,
                                             const tools::program& hosted = tools::whole_program());
 
+  [[nodiscard]] const tools::running_node& running() const { return *running_; }
   runtime::gateway& entities() { return running_->actors().entities(); }
   runtime::node& node() { return running_->actors(); }
   const edge::contract_book& contracts() { return running_->for_clients().contracts(); }

@@ -50,6 +50,10 @@ class bench_test(unittest.TestCase):
                     costs = said["node_per_op"]
                     self.assertGreater(min(costs["cpu_us"], costs["fsyncs"], costs["context_switches"]), 0)
                     self.assertIsNone(costs["allocations"])
+                if name == "cluster-latency":
+                    self.assertIn("three-process", said["reference"])
+                    self.assertGreater(said["node_per_op"]["fsyncs"], 1.5, "a majority commits each command")
+                    self.assertGreater(said["node_per_op"]["context_switches"], 0)
                 if name == "latency":
                     self.assertGreaterEqual(said["node_per_op"]["fsyncs"], 1, "each lone command has its own commit")
                 if said["reference"]:

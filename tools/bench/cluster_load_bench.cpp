@@ -1,19 +1,22 @@
 // Three nodes on one machine against one node on it: processes of the same program, with fsync and TLS, loaded by
 // the same clients over HTTP. A client of the cluster turns to any node, as behind a balancer, so two thirds of
 // the commands are sent on to the node that leads their shard. The clients' CPU comes from the same cores in both.
-#include <numeric>
-
+// The latency is compared with a bare majority commit instead, which also pays for three fsyncs on one disk.
 #include "tools/bench/benches.hpp"
+#include "tools/bench/harness/bare_replication.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/http_load.hpp"
 
 namespace bv::bench {
 namespace {
 
-double sum(const std::vector<double>& all) { return std::accumulate(all.begin(), all.end(), 0.0); }
+struct cluster_load {
+  loop_outcome clients;
+  operation_costs nodes;
+};
 
 /// Loads `count` nodes, and checks that there is an event for each answer.
-result<loop_outcome> load(const bench_options& options, std::size_t count, std::uint32_t in_flight) {
+result<cluster_load> load(const bench_options& options, std::size_t count, std::uint32_t in_flight) {
   BV_ASSIGN(const auto world,
             bench_nodes::start(options.folder + "/" + std::to_string(count) + "-nodes", count, cluster_shards));
   const auto next = [&](std::uint32_t connection, std::uint64_t number) {
@@ -22,18 +25,23 @@ result<loop_outcome> load(const bench_options& options, std::size_t count, std::
   // Until carts are in memory and connections are open, another thing is measured.
   BV_ASSIGN(const auto warm, run_http_load(world->ports(), in_flight, options.seconds / 5, next));
   BV_ASSIGN(const auto events_before, world->events_at_rest());
-  BV_ASSIGN(const auto cpu_before, world->cpu_seconds());
+  BV_ASSIGN(const auto before, world->costs());
   BV_ASSIGN(auto outcome, run_http_load(world->ports(), in_flight, options.seconds, next));
-  BV_ASSIGN(const auto cpu_after, world->cpu_seconds());
+  BV_ASSIGN(const auto after, world->costs());
   BV_ASSIGN(const auto events_after, world->events_at_rest());
   if (outcome.failed + warm.failed > 0)
     return check_failed(std::to_string(outcome.failed + warm.failed) + " requests did not return 2xx");
   if (events_after - events_before != outcome.accepted)
     return check_failed(std::to_string(outcome.accepted) + " requests were answered and " +
                         std::to_string(events_after - events_before) + " events are in the log");
-  outcome.cpu_us_per_op += (sum(cpu_after) - sum(cpu_before)) * 1e6 / static_cast<double>(outcome.accepted);
+  const auto requests = static_cast<double>(outcome.accepted);
+  const operation_costs costs{.cpu_us = (after.cpu_us - before.cpu_us) / requests,
+                              .fsyncs = (after.fsyncs - before.fsyncs) / requests,
+                              .read_model_puts = (after.read_model_puts - before.read_model_puts) / requests,
+                              .context_switches = (after.context_switches - before.context_switches) / requests};
+  outcome.cpu_us_per_op += costs.cpu_us;
   BV_TRY(world->stop());
-  return outcome;
+  return cluster_load{std::move(outcome), costs};
 }
 
 const std::vector<std::string> checked{"every request returned 2xx", "one event in the log for each, on every node",
@@ -49,9 +57,10 @@ result<bench_result> run_cluster_throughput(const bench_options& options) {
                     .seed = options.seed};
   BV_ASSIGN(const auto alone, load(options, 1, in_flight));
   BV_ASSIGN(const auto cluster, load(options, cluster_size, in_flight));
-  fill_in(said, cluster, in_flight);
+  fill_in(said, cluster.clients, in_flight);
+  said.node_per_op = cluster.nodes;
   said.unit = "requests/s";
-  said.reference_value = alone.per_second();
+  said.reference_value = alone.clients.per_second();
   said.ratio = said.value / *said.reference_value;
   said.checks = checked;
   return said;
@@ -59,15 +68,18 @@ result<bench_result> run_cluster_throughput(const bench_options& options) {
 
 result<bench_result> run_cluster_latency(const bench_options& options) {
   bench_result said{.name = "cluster-latency",
-                    .reference = "p50 of one node, the same client",
+                    .reference = "p50 of a bare three-process append and acknowledge",
                     .durability = "fsync",
                     .seed = options.seed};
-  BV_ASSIGN(const auto alone, load(options, 1, 1));
+  // The disk's latency drifts, so the reference is measured before and after.
+  BV_ASSIGN(const auto before, bare_replication_p50_ms(options.folder + "/reference-before", options.seconds / 4));
   BV_ASSIGN(const auto cluster, load(options, cluster_size, 1));
-  fill_in(said, cluster, 1);
+  BV_ASSIGN(const auto after, bare_replication_p50_ms(options.folder + "/reference-after", options.seconds / 4));
+  fill_in(said, cluster.clients, 1);
+  said.node_per_op = cluster.nodes;
   said.unit = "ms";
-  said.value = cluster.p50_ms;
-  said.reference_value = alone.p50_ms;
+  said.value = cluster.clients.p50_ms;
+  said.reference_value = (before + after) / 2;
   said.ratio = said.value / *said.reference_value;
   said.checks = checked;
   return said;

@@ -14,7 +14,7 @@ bench_sources = files(
   'tracing_bench.cpp', 'websocket_bench.cpp', 'workflow_bench.cpp',
   'harness/bench_nodes.cpp', 'harness/bench_result.cpp', 'harness/client_pool.cpp', 'harness/closed_loop.cpp',
   'harness/failover_writers.cpp', 'harness/grpc_wire.cpp', 'harness/http_load.cpp', 'harness/log_tail.cpp',
-  'harness/references.cpp', 'harness/web_socket.cpp',
+  'harness/bare_replication.cpp', 'harness/references.cpp', 'harness/web_socket.cpp',
   'loads/carts.cpp', 'loads/checked_shop.cpp', 'loads/checkouts.cpp', 'loads/shop.cpp', 'loads/shop_meter.cpp',
   'trade/sale_bench.cpp', 'trade/taxed_bench.cpp',
 )

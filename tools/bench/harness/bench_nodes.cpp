@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <boost/json/parse.hpp>
 #include <chrono>
+#include <cstdlib>
+#include <filesystem>
 #include <fstream>
 #include <functional>
 #include <sstream>
@@ -59,6 +61,24 @@ result<std::vector<std::string>> goods_at(const processes::node_process& node) {
   return skus;
 }
 
+/// The number after `label` at the start of a line that is not the first; 0 if there is no such line.
+double number_after_label(const std::string& text, const std::string& label) {
+  const auto position = text.find("\n" + label);
+  return position == std::string::npos ? 0 : std::strtod(text.c_str() + position + 1 + label.size(), nullptr);
+}
+
+/// Of the threads that the process has now.
+double voluntary_switches_of(int pid) {
+  double sum = 0;
+  std::error_code ignored;
+  for (const auto& task : std::filesystem::directory_iterator("/proc/" + std::to_string(pid) + "/task", ignored)) {
+    std::stringstream status;
+    status << std::ifstream(task.path() / "status").rdbuf();
+    sum += number_after_label(status.str(), "voluntary_ctxt_switches:");
+  }
+  return sum;
+}
+
 }  // namespace
 
 void let_pass(std::chrono::duration<double> time) {
@@ -109,6 +129,19 @@ result<std::vector<double>> bench_nodes::cpu_seconds() {
     all.push_back(cpu_seconds_of(nodes_[i].pid()));
   }
   return all;
+}
+
+result<operation_costs> bench_nodes::costs() {
+  operation_costs sum;
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    BV_TRY(nodes_[i].still_runs());
+    BV_ASSIGN(const auto metrics, http_client::get(nodes_[i].address(), "/metrics", {.within = one_look}));
+    sum.cpu_us += cpu_seconds_of(nodes_[i].pid()) * 1e6;
+    sum.fsyncs += number_after_label(metrics.body, "bv_commit_seconds_count ");
+    sum.read_model_puts += number_after_label(metrics.body, "bv_read_model_writes_total ");
+    sum.context_switches += voluntary_switches_of(nodes_[i].pid());
+  }
+  return sum;
 }
 
 /// What follows from the sample data goes on for a while after it is

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "tools/bench/harness/bench_result.hpp"
 #include "tools/server/processes/process_cluster.hpp"
 
 namespace bv::bench {
@@ -26,6 +27,8 @@ class bench_nodes {
   [[nodiscard]] std::uint16_t shards() const { return shards_; }
   /// CPU seconds of each so far, user and system.
   [[nodiscard]] result<std::vector<double>> cpu_seconds();
+  /// Of all nodes since they started, as if that were one operation. Errors: those of http_client::get.
+  result<operation_costs> costs();
   /// Events in the log of all shards that clients caused, once all nodes have the same and no more come.
   result<std::uint64_t> events_at_rest();
   /// The leader of each shard. Waits until every running node reports a running leader for every shard.

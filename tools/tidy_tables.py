@@ -31,6 +31,7 @@ BUILT_ELSEWHERE = {"protocols/rpc/example/*": "tests/e2e/client_library_test.py,
                    "protocols/caf_gateway/example/*": "tests/e2e/caf_gateway_test.py, as a user does",
                    "tests/protocols/caf_gateway/caf_driver.cpp": "tests/e2e/caf_gateway_test.py, with the public header",
                    "tests/e2e/remote_project/*": "a node reads these contracts when it starts",
+                   "tools/probe/*": "tools/probe/run, for whichever program is measured",
                    "tests/peers/*": "a node reads these contracts when it starts",
                    "docs/examples/remote/*": "a node reads this contract when it starts"}
 

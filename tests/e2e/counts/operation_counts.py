@@ -1,0 +1,136 @@
+"""What one checkout or command costs a node, in counts that do not depend on the machine's speed.
+
+The node is a process of its own, with 16 shards and auth mode `dev`. A checkout is one HTTP request with `Prefer: wait` for a
+filled cart of two lines, and the mock provider approves it. docs/reference/benchmarks.md describes the method."""
+import time
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import ExitStack, closing, contextmanager
+from pathlib import Path
+
+from bv_node import Node, eventually, pause, temporary_folder
+from cluster import Cluster
+from probed_node import ProbedNode, context_switches
+from raw_clients import RawClients, post
+
+# Name: (description, budget)
+BUDGETS = {
+    "fsyncs": ("sequential fsyncs of a lone checkout", 3),
+    "instructions": ("instructions per checkout, under load", 950_000),
+    "allocations": ("allocations per checkout", 600),
+    "puts": ("read-model puts per checkout", 12),
+    "switches_1": ("context switches of a lone command, one node", 6),
+    "switches_3": ("context switches of a lone command, three nodes", 20),
+}
+SHARDS, SKUS, CLIENTS = 16, 200, 128
+LONE_CHECKOUTS, WARM_UP_CHECKOUTS, MEASURED_CHECKOUTS = 40, 256, 1000
+NOMINAL_CHECKOUTS_PER_S = 4000  # the node's clock is slowed until it sees this rate
+WRITE_DELAY_S_MAX = 10  # more than the time for which the node keeps derived rows in memory
+DRAIN_INTERVAL_S, CALLGRIND_DRAIN_INTERVAL_S, DRAIN_INTERVALS_MAX = 0.75, 5, 40
+LONE_CARTS, COMMANDS_PER_CART = 50, 8
+
+
+class Shop:
+    """A probed node with filled carts. Each cart is checked out once."""
+
+    def __init__(self, node: ProbedNode, clients: RawClients) -> None:
+        self.node, self.clients, self.ordered = node, clients, 0
+        clients.send([post("/api/catalog/products", {"sku": f"SKU-{number}", "name": "Benchmark goods", "category": "bench",
+                                                     "price": {"minor": 1250, "currency": "USD"}, "initialStock": 1_000_000}, "keeper")
+                      for number in range(SKUS)])
+
+        def is_stocked() -> bool:
+            rows = node.request("GET", f"/api/inventory?limit={SKUS}").json.get("items", [])
+            return sum(row["onSale"] and row["available"] > 0 for row in rows) == SKUS
+        eventually("all products are in stock", is_stocked, 120)
+        carts = range(LONE_CHECKOUTS + WARM_UP_CHECKOUTS + MEASURED_CHECKOUTS)
+        clients.send([post("/api/cart/items", {"sku": f"SKU-{(cart * 7 + line * 13) % SKUS}", "quantity": 1}, f"buyer-{cart}")
+                      for line in range(2) for cart in carts])
+
+    def checkout_requests(self, count: int) -> list[bytes]:
+        self.ordered += count
+        return [post("/api/orders", {"orderId": f"order-{cart}"}, f"buyer-{cart}", "Prefer: wait=20\r\n")
+                for cart in range(self.ordered - count, self.ordered)]
+
+    def sequential_fsyncs(self) -> int:
+        """The fewest fsyncs between a request and its response. Timing can split a commit, but cannot shorten the chain."""
+        counts = []
+        for request in self.checkout_requests(LONE_CHECKOUTS):
+            before = self.node.probe.fsyncs
+            self.clients.send([request], b"200")
+            counts.append(self.node.probe.fsyncs - before)
+        return min(counts)
+
+    def read(self) -> tuple[Counter[str], bool]:
+        """The counts so far, and whether reactions and read models have caught up."""
+        metrics = self.node.metrics()
+        counts = Counter(puts=metrics["bv_read_model_writes_total"], completed=metrics['bv_sagas_total{outcome="completed"}'],
+                         allocations=self.node.probe.allocations)
+        if self.node.under_callgrind:
+            counts["instructions"] = self.node.instructions()
+        return counts, not any(value for name, value in metrics.items() if "_lag_events{" in name)
+
+    def drain(self) -> tuple[Counter[str], Counter[str]]:
+        """Makes delayed writes due, again and again, until an interval passes in which the node has no work left.
+
+        Returns the counts, and the part of them that the wait itself has cost: each interval costs as much as the last, idle one."""
+        previous, was_caught_up = Counter(), False
+        for intervals in range(1, DRAIN_INTERVALS_MAX + 1):
+            self.node.advance_clock(WRITE_DELAY_S_MAX)
+            pause(CALLGRIND_DRAIN_INTERVAL_S if self.node.under_callgrind else DRAIN_INTERVAL_S)
+            counts, is_caught_up = self.read()
+            if was_caught_up and counts["puts"] == previous["puts"]:
+                return counts, Counter({name: intervals * (counts[name] - previous[name]) for name in counts})
+            previous, was_caught_up = counts, is_caught_up
+        raise AssertionError("the read models did not drain")
+
+    def counts_under_load(self) -> dict[str, float]:
+        began = time.monotonic()
+        self.clients.send(self.checkout_requests(WARM_UP_CHECKOUTS))
+        checkouts_per_s = WARM_UP_CHECKOUTS / (time.monotonic() - began)
+        requests = self.checkout_requests(MEASURED_CHECKOUTS)
+        before, _ = self.drain()
+        with self.node.slow_clock(NOMINAL_CHECKOUTS_PER_S / checkouts_per_s):
+            self.clients.send(requests, b"200")
+        after, overhead = self.drain()
+        completed = after.pop("completed") - before["completed"]
+        assert completed == MEASURED_CHECKOUTS, f"{completed:.0f} sagas completed for {MEASURED_CHECKOUTS} checkouts"
+        return {name: (after[name] - before[name] - overhead[name]) / MEASURED_CHECKOUTS for name in after}
+
+
+@contextmanager
+def open_shop(under_callgrind: bool) -> Iterator[Shop]:
+    with temporary_folder() as folder, closing(ProbedNode(Path(folder), under_callgrind)) as node:
+        node.settings["BV_CLUSTER_SHARDS"] = SHARDS
+        node.start()
+        with closing(RawClients(node.port, CLIENTS)) as clients:
+            yield Shop(node, clients)
+
+
+def checkout_counts() -> dict[str, float]:
+    """`fsyncs`, `allocations` and `puts`."""
+    with open_shop(under_callgrind=False) as shop:
+        return {"fsyncs": shop.sequential_fsyncs(), **shop.counts_under_load()}
+
+
+def checkout_instructions() -> float:
+    with open_shop(under_callgrind=True) as shop:
+        shop.node.tell_callgrind("instrumentation", "on")
+        for request in shop.checkout_requests(3):  # Callgrind translates the code, which must not count as the node's speed
+            shop.clients.send([request])
+        return shop.counts_under_load()["instructions"]
+
+
+def lone_command_switches(node_count: int) -> float:
+    """Of all nodes together, for add-to-cart. One node gets all requests, so a cluster forwards two thirds of them."""
+    with temporary_folder() as folder, ExitStack() as stack:
+        if node_count == 1:
+            nodes = [stack.enter_context(closing(Node(Path(folder), {"BV_CLUSTER_SHARDS": SHARDS}))).start()]
+        else:
+            nodes = list(stack.enter_context(closing(Cluster(folder, shards=SHARDS))).start().nodes.values())
+        client = stack.enter_context(closing(RawClients(nodes[0].port, 1)))
+        requests = [post("/api/cart/items", {"sku": "MUG-1", "quantity": 1}, f"shopper-{cart}") for cart in range(LONE_CARTS)]
+        client.send(requests)
+        before = sum(map(context_switches, nodes))
+        client.send(requests * COMMANDS_PER_CART)
+        return (sum(map(context_switches, nodes)) - before) / (LONE_CARTS * COMMANDS_PER_CART)

@@ -1,0 +1,83 @@
+"""A node whose allocations, fsyncs and instructions are counted from outside, by tools/probe and by Callgrind."""
+import ctypes
+import mmap
+import re
+import subprocess
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from bv_node import ROOT, Node, binary, pause
+
+VGDB_TIMEOUT_S = 120
+CLOCK_NOTICE_S = 0.05  # a change of the clock's speed lies in the future, so that the node's clock never steps back
+
+
+class ProbeState(ctypes.Structure):
+    """As in tools/probe/probe.cpp."""
+    _fields_ = [("allocations", ctypes.c_uint64), ("fsyncs", ctypes.c_uint64), ("slowdown", ctypes.c_double),
+                ("slow_from_ns", ctypes.c_int64), ("slow_until_ns", ctypes.c_int64), ("skipped_ns", ctypes.c_int64)]
+
+
+class ProbedNode(Node):
+    def __init__(self, folder: Path, under_callgrind: bool) -> None:
+        super().__init__(folder, {"BV_NODE_SAMPLE_DATA": "false", "BV_HTTP_IDLE_TIMEOUT_MS": 3_600_000, "PROBE_FILE": folder / "probe"})
+        self.under_callgrind, self.dumped_instructions = under_callgrind, 0
+        (self.folder / "probe").write_bytes(bytes(ctypes.sizeof(ProbeState)))
+        with open(self.folder / "probe", "r+b") as file:
+            self.probe = ProbeState.from_buffer(mmap.mmap(file.fileno(), 0))
+
+    def spawn(self) -> None:
+        self.starts += 1
+        callgrind = ["valgrind", "--quiet", "--tool=callgrind", "--instr-atstart=no", "--fair-sched=yes", "--dump-line=no",
+                     f"--vgdb-prefix={self.folder}/vgdb", f"--callgrind-out-file={self.folder}/callgrind.out"]
+        with open(self.log_file, "wb") as log:
+            self.process = subprocess.Popen([ROOT / "tools/probe/run", *(callgrind if self.under_callgrind else []), binary(), "node"],
+                                            stdout=log, stderr=log, stdin=subprocess.DEVNULL, cwd=self.folder, env=self.environment())
+
+    def close(self) -> None:
+        """An orderly stop has timeouts that the probe does not adjust to the changed clock."""
+        if self.process:
+            self.kill()
+
+    def tell_callgrind(self, *command: str) -> None:
+        subprocess.run(["vgdb", f"--vgdb-prefix={self.folder}/vgdb", f"--pid={self.process.pid}", *command], check=True,
+                       capture_output=True, timeout=VGDB_TIMEOUT_S)
+
+    def instructions(self) -> int:
+        """In user space, since `instrumentation on`. Each dump has those since the previous dump."""
+        self.tell_callgrind("dump")
+        dumps = list(self.folder.glob("callgrind.out.*"))
+        assert dumps, f"Callgrind wrote no profile:\n{self.log[-3000:]}"
+        for dump in dumps:
+            totals = re.search(rb"^totals: (\d+)", dump.read_bytes(), re.M)
+            assert totals, f"{dump.name} is incomplete"
+            self.dumped_instructions += int(totals[1])
+            dump.unlink()
+        return self.dumped_instructions
+
+    def metrics(self) -> dict[str, float]:
+        lines = self.request("GET", "/metrics").body.decode().splitlines()
+        return {name: float(value) for name, value in (line.rsplit(" ", 1) for line in lines if line and not line.startswith("#"))}
+
+    def advance_clock(self, seconds: int) -> None:
+        self.probe.skipped_ns += seconds * 10**9
+
+    @contextmanager
+    def slow_clock(self, factor: float) -> Iterator[None]:
+        """Once per node."""
+        assert not self.probe.slow_from_ns
+        self.probe.slowdown = factor
+        self.probe.slow_from_ns = time.monotonic_ns() + int(CLOCK_NOTICE_S * 1e9)
+        pause(CLOCK_NOTICE_S)
+        try:
+            yield
+        finally:
+            self.probe.slow_until_ns = time.monotonic_ns()
+
+
+def context_switches(node: Node) -> int:
+    """The voluntary ones of all threads that the node has now."""
+    statuses = "".join(path.read_text() for path in Path(f"/proc/{node.process.pid}/task").glob("*/status"))
+    return sum(map(int, re.findall(r"^voluntary_ctxt_switches:\s*(\d+)", statuses, re.M)))

@@ -7,3 +7,7 @@ test('stripe checkout', python, args: files('checkout_test.py'), env: e2e_enviro
 test('stripe load', python, args: files('load_test.py'), env: e2e_environment, depends: bv, suite: ['e2e', 'answers'], timeout: 900)
 test('stripe shop', python, args: files('stripe_shop_test.py'), env: e2e_environment, depends: bv, suite: 'e2e', timeout: 300)
 test('stripe refunds', python, args: files('stripe_refunds_test.py'), env: e2e_environment, depends: bv, suite: 'e2e', timeout: 300)
+foreach name, nodes : {'one node': '1', 'three nodes': '3'}
+  test('checkout kills on ' + name, python, args: [files('checkout_kill_rounds.py'), '--nodes', nodes], env: e2e_environment, depends: bv,
+    suite: ['rounds', 'long-rounds'], timeout: 1800)
+endforeach

@@ -1,7 +1,7 @@
 # Sourced by tools/quickstart, tools/package and tools/test: installs what tools/packages lists, if anything of it is missing.
 # With everything there it needs neither root nor a network.
 
-# install_packages [package|test|container]: with an argument, also the lines that begin with it or with `package:`.
+# install_packages [package|test|container|budgets]: with an argument, also the lines that begin with it or with `package:`.
 install_packages() {
   local listed missing=() package
   listed=$(sed -n -e "${1:+s/^package: *//; s/^$1: *//}" -e 's/[[:space:]]*#.*//' -e '/^[a-z0-9][a-z0-9.+-]*$/p' tools/packages)

@@ -107,5 +107,6 @@ if get_option('b_sanitize') == 'none'
     depends: installed, timeout: 300)
 endif
 subdir('bikes')
+subdir('counts')
 test('e2e tutorial_test', python, args: files('tutorial_test.py'), suite: 'tutorial',
   env: {'PYTHONDONTWRITEBYTECODE': '1'}, timeout: 1800)

@@ -1,0 +1,39 @@
+"""A checkout and a lone command stay within their budgets, so that new features cannot make them slower unnoticed."""
+import shutil
+import subprocess
+import unittest
+
+import operation_counts
+from bv_node import binary, long_only
+
+
+class budgets_test(unittest.TestCase):
+    def check(self, counts: dict[str, float]) -> None:
+        for name, count in counts.items():
+            description, budget = operation_counts.BUDGETS[name]
+            print(f"{description}: {count:.1f} of {budget}", flush=True)
+            with self.subTest(description):
+                self.assertGreaterEqual(count, 1, "nothing was counted")
+                self.assertLessEqual(count, budget)
+
+    def test_fsyncs_allocations_and_puts_of_a_checkout(self) -> None:
+        counts = operation_counts.checkout_counts()
+        self.assertEqual(counts.keys(), {"fsyncs", "allocations", "puts"})
+        self.check(counts)
+
+    @long_only
+    def test_instructions_of_a_checkout(self) -> None:
+        if "build: release" not in subprocess.run([binary(), "--version"], capture_output=True, text=True).stdout:
+            self.skipTest("the budget is that of a release build")
+        if not shutil.which("valgrind"):
+            self.skipTest("valgrind is missing")
+        self.check({"instructions": operation_counts.checkout_instructions()})
+
+    @long_only
+    def test_context_switches_of_a_lone_command(self) -> None:
+        """They depend on the kernel's scheduling, so the best of three runs counts."""
+        self.check({f"switches_{nodes}": min(operation_counts.lone_command_switches(nodes) for _ in range(3)) for nodes in (1, 3)})
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

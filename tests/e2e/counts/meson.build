@@ -1,0 +1,3 @@
+# Sanitizers replace the allocator, so their groups omit the suite `bench`.
+test('e2e budgets_test', python, args: files('budgets_test.py'), suite: ['e2e', 'bench'], depends: bv, timeout: 900,
+  env: {'BV_BINARY': bv.full_path(), 'PYTHONDONTWRITEBYTECODE': '1', 'PYTHONPATH': meson.project_source_root() / 'tests/e2e'})

@@ -50,6 +50,8 @@ class bench_test(unittest.TestCase):
                     costs = said["node_per_op"]
                     self.assertGreater(min(costs["cpu_us"], costs["fsyncs"], costs["context_switches"]), 0)
                     self.assertIsNone(costs["allocations"])
+                if name.startswith("checkout"):
+                    self.assertGreater(said["node_per_op"]["read_model_puts"], 1, "buffered rows are counted")
                 if name == "cluster-latency":
                     self.assertIn("three-process", said["reference"])
                     self.assertGreater(said["node_per_op"]["fsyncs"], 1.5, "a majority commits each command")

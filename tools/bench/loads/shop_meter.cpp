@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <future>
+#include <memory>
 
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
@@ -12,8 +14,9 @@
 namespace bv::bench {
 namespace {
 
-/// Derived rows stay in memory for up to a second before they are written.
+/// The entity index keeps its changes in memory for up to a second before it writes them.
 constexpr double write_behind_seconds = 1.25;
+constexpr std::chrono::minutes read_model_flush_timeout{2};
 
 double cpu_seconds_in(const rusage& usage) {
   return static_cast<double>(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
@@ -25,6 +28,14 @@ std::optional<double> allocations_of_other_threads() {
   auto* const function = ::dlsym(RTLD_DEFAULT, "probe_allocations_of_other_threads");
   if (function == nullptr) return std::nullopt;
   return static_cast<double>(reinterpret_cast<std::uint64_t (*)()>(function)());
+}
+
+result<void> flush_and_wait(runtime::node& node) {
+  const auto flushed = std::make_shared<std::promise<result<void>>>();
+  auto outcome = flushed->get_future();
+  node.flush_read_models([flushed](result<void> written) { flushed->set_value(std::move(written)); });
+  if (outcome.wait_for(read_model_flush_timeout) == std::future_status::ready) return outcome.get();
+  return failure(error_kind::timeout, "timeout", "the read models did not write their rows in time");
 }
 
 }  // namespace
@@ -55,6 +66,7 @@ result<shop_meter::totals> shop_meter::finish(std::uint64_t operations) {
 /// made longer by a full wait.
 result<double> shop_meter::drain() {
   BV_TRY(shop_->wait_until_level());
+  BV_TRY(flush_and_wait(shop_->node()));
   const auto caught_up_at = wall_seconds();
   let_pass(std::chrono::duration<double>(load_seconds_ < 1 ? 0 : write_behind_seconds));
   return caught_up_at;

@@ -15,7 +15,7 @@ namespace bv::bench {
 class shop_meter {
  public:
   struct totals {
-    double seconds = 0;        ///< until reactions and read models had caught up
+    double seconds = 0;        ///< until reactions and read models had caught up and written their rows
     double cpu_us_per_op = 0;  ///< with the clients
     operation_costs node;
   };

@@ -119,6 +119,18 @@ class event_log {
   /// leadership, until the returned handle is destroyed. On any thread; must not block.
   using growth_handler = std::function<void(storage::shard_id, const event_kinds&)>;
   virtual std::shared_ptr<void> follow(growth_handler grown) = 0;
+
+  // Events that a crash may still lose, for readers that keep the rules of order/commit_order.hpp. Only a single node
+  // offers them.
+  /// Offset of the last event that is appended to the journal; at least end().
+  virtual storage::event_offset appended_end(storage::shard_id shard) const { return end(shard); }
+  /// As read(), beyond end(). The page does not advance if the event after `after` has been committed meanwhile.
+  virtual result<event_page> read_appended(storage::shard_id, storage::event_offset after, std::size_t,
+                                           std::span<const event_interest>) {
+    return event_page{.events = {}, .through = after, .at_end = true};
+  }
+  /// As follow(), for appended_end().
+  virtual std::shared_ptr<void> follow_appended(const growth_handler&) { return nullptr; }
 };
 
 /// Behind the last committed event of each shard.

@@ -1,6 +1,7 @@
 #include "actors/runtime/node/committed_log.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <shared_mutex>
 #include <utility>
 
@@ -10,7 +11,22 @@
 
 namespace bv::runtime {
 
-struct committed_log::followers {
+struct committed_log::followers : std::enable_shared_from_this<followers> {
+  std::shared_ptr<void> add(event_log::growth_handler grown) {
+    const std::unique_lock lock(mutex);
+    const auto ticket = next_ticket++;
+    by_ticket.emplace(ticket, std::move(grown));
+    return std::shared_ptr<void>(nullptr, [all = shared_from_this(), ticket](void*) {
+      const std::unique_lock leave(all->mutex);
+      all->by_ticket.erase(ticket);
+    });
+  }
+
+  void notify(storage::shard_id shard, const event_kinds& kinds) {
+    const std::shared_lock lock(mutex);
+    for (const auto& [ticket, grown] : by_ticket) grown(shard, kinds);
+  }
+
   std::shared_mutex mutex;
   std::map<std::uint64_t, event_log::growth_handler> by_ticket;
   std::uint64_t next_ticket = 0;
@@ -162,11 +178,19 @@ committed_log::committed_log(storage::store& store, std::uint16_t shard_count, b
     : store_(store),
       epochs_(*store.log, shard_count),
       stamps_(shard_count, clustered),
-      followers_(std::make_shared<followers>()) {
+      followers_(std::make_shared<followers>()),
+      append_followers_(std::make_shared<followers>()) {
   for (std::uint16_t i = 0; i < shard_count; ++i) {
     shards_.push_back(std::make_unique<shard_end>(shard_count));
     shards_.back()->committed = store_.log->bounds(storage::shard_id{i}).last_offset.value;
   }
+  if (clustered) return;
+  const auto publish = [this](commit_order::entry durable) {
+    store_.derived->apply(durable.shard, durable.batch.index, std::move(durable.updates));
+    on_committed(durable.shard, std::move(durable.batch));
+  };
+  order_ = std::make_unique<commit_order>(
+      shard_count, commit_order::listener{std::bind_front(&followers::notify, append_followers_), publish});
 }
 
 storage::event_offset committed_log::end(storage::shard_id shard) const {
@@ -185,9 +209,7 @@ void committed_log::on_committed(storage::shard_id shard, committed_batch batch)
   // A batch of remembered rejections holds no events: then nothing has moved.
   const bool moved = end.committed.exchange(last, std::memory_order_acq_rel) != last;
   stamps_.commit(shard, index, stamp);
-  if (!moved) return;
-  std::shared_lock lock(followers_->mutex);
-  for (const auto& [ticket, grown] : followers_->by_ticket) grown(shard, kinds);
+  if (moved) followers_->notify(shard, kinds);
 }
 
 void committed_log::on_begun(storage::shard_id shard, storage::event_offset end) {
@@ -196,19 +218,28 @@ void committed_log::on_begun(storage::shard_id shard, storage::event_offset end)
 
 void committed_log::on_led(storage::shard_id shard, bool here) {
   if (shards_[shard.value]->led.exchange(here, std::memory_order_acq_rel) == here) return;
-  std::shared_lock lock(followers_->mutex);
   // Whoever acts on events here begins, or goes on for another.
-  for (const auto& [ticket, moved] : followers_->by_ticket) moved(shard, event_kinds::all());
+  followers_->notify(shard, event_kinds::all());
 }
 
-std::shared_ptr<void> committed_log::follow(growth_handler grown) {
-  std::unique_lock lock(followers_->mutex);
-  const auto ticket = followers_->next_ticket++;
-  followers_->by_ticket.emplace(ticket, std::move(grown));
-  return std::shared_ptr<void>(nullptr, [all = followers_, ticket](void*) {
-    std::unique_lock leave(all->mutex);
-    all->by_ticket.erase(ticket);
-  });
+std::shared_ptr<void> committed_log::follow(growth_handler grown) { return followers_->add(std::move(grown)); }
+
+std::shared_ptr<void> committed_log::follow_appended(const growth_handler& grown) {
+  return append_followers_->add(grown);
+}
+
+storage::event_offset committed_log::appended_end(storage::shard_id shard) const {
+  return order_ ? std::max(end(shard), order_->appended_end(shard)) : end(shard);
+}
+
+result<event_page> committed_log::read_appended(storage::shard_id shard, storage::event_offset after,
+                                                std::size_t size_bytes_max, std::span<const event_interest> wanted) {
+  borrowed_page page{.events = {}, .through = after, .at_end = true};
+  if (order_)
+    BV_TRY(append_from_memory(page, shard, order_->read(shard, after, size_bytes_max), selection{wanted},
+                              event_kinds::of(wanted)));
+  std::erase_if(page.events, [&](const borrowed_event& event) { return event.offset <= after; });
+  return copy_of(std::move(page));
 }
 
 result<storage::log_index> committed_log::locate(storage::shard_id shard, storage::event_offset after) {
@@ -255,15 +286,7 @@ result<borrowed_page> committed_log::borrow(storage::shard_id shard, storage::ev
   page.at_end = after >= end(shard);
   if (page.at_end) return page;
   if (auto recent = shards_[shard.value]->recent.read(after, size_bytes_max, kinds)) {
-    prepare_to_read(page, *recent, kinds);
-    for (auto& batch : *recent) {
-      if (!batch.kinds.may_share(kinds)) {
-        page.through = batch.last_offset;
-        continue;
-      }
-      BV_TRY(append_recent(page, batch, shard, of));
-    }
-    page.owners.push_back(std::make_shared<std::vector<committed_batch>>(*std::move(recent)));
+    BV_TRY(append_from_memory(page, shard, *std::move(recent), of, kinds));
   } else {
     BV_TRY(read_stored(page, shard, from.next, size_bytes_max, of));
   }
@@ -271,6 +294,22 @@ result<borrowed_page> committed_log::borrow(storage::shard_id shard, storage::ev
   std::erase_if(page.events, [&](const borrowed_event& e) { return e.offset <= after; });
   page.at_end = page.through >= end(shard);
   return page;
+}
+
+/// `kinds`: those of the selection.
+result<void> committed_log::append_from_memory(borrowed_page& page, storage::shard_id shard,
+                                               std::vector<committed_batch> batches, const selection& of,
+                                               const event_kinds& kinds) {
+  prepare_to_read(page, batches, kinds);
+  for (auto& batch : batches) {
+    if (!batch.kinds.may_share(kinds)) {
+      page.through = batch.last_offset;
+      continue;
+    }
+    BV_TRY(append_recent(page, batch, shard, of));
+  }
+  if (!page.events.empty()) page.owners.push_back(std::make_shared<std::vector<committed_batch>>(std::move(batches)));
+  return {};
 }
 
 /// `next`: the batch that holds the event behind the page's end; 0 if that is not known.

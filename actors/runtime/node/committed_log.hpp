@@ -11,6 +11,7 @@
 #include "actors/runtime/log/event_log.hpp"
 #include "actors/runtime/log/recent_batches.hpp"
 #include "actors/runtime/node/kinds_index.hpp"
+#include "actors/runtime/order/commit_order.hpp"
 #include "actors/runtime/order/stamp_tracker.hpp"
 #include "actors/runtime/shards/shard.hpp"
 #include "storage/backup/epoch.hpp"
@@ -28,6 +29,8 @@ class committed_log final : public event_log, public commit_listener, public sto
   committed_log(storage::store& store, std::uint16_t shard_count, bool clustered = false);
 
   stamp_tracker& stamps() { return stamps_; }
+  /// Null in a cluster.
+  commit_order* order() { return order_.get(); }
 
   std::uint16_t shard_count() const override { return static_cast<std::uint16_t>(shards_.size()); }
   result<event_page> read(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
@@ -48,6 +51,10 @@ class committed_log final : public event_log, public commit_listener, public sto
   result<std::vector<logged_event>> history(const entity_key& entity, std::uint64_t after_version,
                                             std::size_t count_max) override;
   std::shared_ptr<void> follow(growth_handler grown) override;
+  storage::event_offset appended_end(storage::shard_id shard) const override;
+  result<event_page> read_appended(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
+                                   std::span<const event_interest> wanted) override;
+  std::shared_ptr<void> follow_appended(const growth_handler& grown) override;
   /// As far as its memory goes.
   shared_bytes find(storage::shard_id shard, storage::log_index index) const override {
     return shards_[shard.value]->recent.find(index);
@@ -100,6 +107,8 @@ class committed_log final : public event_log, public commit_listener, public sto
   };
   result<borrowed_page> borrow(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
                                const selection& of);
+  result<void> append_from_memory(borrowed_page& page, storage::shard_id shard, std::vector<committed_batch> batches,
+                                  const selection& of, const event_kinds& kinds);
   result<void> read_stored(borrowed_page& page, storage::shard_id shard, storage::log_index next,
                            std::size_t size_bytes_max, const selection& of);
   result<void> append_recent(borrowed_page& page, committed_batch& batch, storage::shard_id shard, const selection& of);
@@ -117,7 +126,8 @@ class committed_log final : public event_log, public commit_listener, public sto
   storage::epoch_index epochs_;
   stamp_tracker stamps_;
   std::vector<std::unique_ptr<shard_end>> shards_;
-  std::shared_ptr<followers> followers_;
+  std::shared_ptr<followers> followers_, append_followers_;
+  std::unique_ptr<commit_order> order_;
 };
 
 }  // namespace bv::runtime

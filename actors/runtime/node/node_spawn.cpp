@@ -40,6 +40,7 @@ shard_actor::environment node::parts::environment_of(storage::shard_id shard) {
                                   .recoverers = recoverers,
                                   .tracing = tracing->options().enabled ? tracing.get() : nullptr,
                                   .shards = options.shards};
+  around.order = log.order();
   if (!options.cluster) return around;
   const auto& cluster = *options.cluster;
   around.cluster.emplace(cluster_place{cluster.self.node, *links, cluster.group, permits, log.stamps()});

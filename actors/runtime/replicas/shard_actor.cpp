@@ -47,7 +47,8 @@ shard_actor::shard_actor(caf::actor_config& config, storage::shard_id id, std::u
                                     .notes = around.notes,
                                     .flight = around.flight,
                                     .tracing = around.tracing,
-                                    .shards = around.shards});
+                                    .shards = around.shards,
+                                    .order = around.order});
   if (member_) member_->attach(*shard_);
 }
 

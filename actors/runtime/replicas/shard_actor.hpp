@@ -95,6 +95,7 @@ class shard_actor final : public inline_actor, private shard_host, private repli
     std::optional<cluster_place> cluster = {};
     shard_standing* standing = nullptr;             ///< in a cluster
     std::optional<group_beginning> beginning = {};  ///< if this node is one of its founders
+    commit_order* order = nullptr;                  ///< if the node is alone
   };
 
   shard_actor(caf::actor_config& config, storage::shard_id id, std::uint64_t seed, environment around);

@@ -101,8 +101,8 @@ bool commit_pipeline::open_is_full() const {
 
 bool commit_pipeline::may_seal() const { return in_flight_.size() < bounds_.batches_in_flight_max; }
 
-void commit_pipeline::seal(timestamp now) {
-  if (!open_) return;
+pipelined_batch* commit_pipeline::seal(timestamp now) {
+  if (!open_) return nullptr;
   auto [builder, waiting, term] = std::move(*open_);
   open_.reset();
   measured_.batch_records.observe(builder.record_count());
@@ -111,10 +111,9 @@ void commit_pipeline::seal(timestamp now) {
   waiting.written.stamp = stamp_(now);
   auto data = std::make_shared<const bytes>(std::move(builder).finish(term, waiting.written.stamp));
   waiting.written.last_offset = storage::event_offset{next_offset.value - 1};
-  waiting.written.data = data;
+  waiting.written.data = std::move(data);
   waiting.sealed_at = now;
-  in_flight_.push_back(std::move(waiting));
-  log_.append(std::move(data), next_offset);
+  return &in_flight_.emplace_back(std::move(waiting));
 }
 
 std::vector<pipelined_batch> commit_pipeline::take_committed(storage::log_index index) {

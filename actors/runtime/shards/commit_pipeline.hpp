@@ -85,8 +85,8 @@ class commit_pipeline {
   [[nodiscard]] bool holds(const entity& who) const { return open_ && who.touched_in == open_->waiting.written.index; }
   [[nodiscard]] bool open_is_full() const;
   [[nodiscard]] bool may_seal() const;
-  /// Hands the open batch, if there is one, to the log.
-  void seal(timestamp now);
+  /// Closes the open batch, which the caller must append to the log at once. Null if there is none.
+  [[nodiscard]] pipelined_batch* seal(timestamp now);
 
   /// The batches up to `index`, in order; they are no longer in flight.
   std::vector<pipelined_batch> take_committed(storage::log_index index);

@@ -377,7 +377,7 @@ void shard::stop(std::function<void()> stopped) {
   stopped_ = std::move(stopped);
   end_waits(stopping_error());
   end_lines(stopping_error());
-  pipeline_.seal(around_.time.now());
+  seal();
   stop_if_idle();
 }
 

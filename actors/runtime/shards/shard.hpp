@@ -22,6 +22,7 @@
 #include "actors/runtime/metrics.hpp"
 #include "actors/runtime/note.hpp"
 #include "actors/runtime/note_limiter.hpp"
+#include "actors/runtime/order/commit_order.hpp"
 #include "actors/runtime/random.hpp"
 #include "actors/runtime/shards/commit_pipeline.hpp"
 #include "actors/runtime/shards/committed_reads.hpp"
@@ -119,8 +120,9 @@ class shard {
     const limits& bounds;
     const note_handler& notes;
     flight_recorder& flight;
-    tracer* tracing = nullptr;  ///< null: nothing is traced
-    std::uint16_t shards = 1;   ///< of the node; they share its memory budget
+    tracer* tracing = nullptr;      ///< null: nothing is traced
+    std::uint16_t shards = 1;       ///< of the node; they share its memory budget
+    commit_order* order = nullptr;  ///< publishes the commits of a single node; null: the shard does
   };
 
   shard(storage::shard_id id, std::uint64_t seed, environment around);
@@ -148,7 +150,7 @@ class shard {
   /// `first`, if not empty, is a command that is executed directly before; its rejection is the outcome.
   void record_state(const entity_key& who, std::function<void(result<void>)> done, bytes first = {});
   /// Hands what is open to the log now.
-  void seal() { pipeline_.seal(around_.time.now()); }
+  void seal() { append_open_batch(); }
   /// Nothing is under way that only this node can end.
   [[nodiscard]] bool idle() const;
   void on_recovered(const entity_key& who, std::uint64_t tenure, result<recovered_entity> found);
@@ -296,6 +298,9 @@ class shard {
 
   // Commits.
   void seal_when_idle();
+  /// Null if no batch was open. In a cluster, the append may also have dropped the batch.
+  pipelined_batch* append_open_batch();
+  std::vector<storage::entity_update> take_updates(pipelined_batch& batch);
   void commit(pipelined_batch& batch);
   void fail(pipelined_batch& batch, const error& why);
   void drop_uncommitted(const error& why);

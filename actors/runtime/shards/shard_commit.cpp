@@ -11,29 +11,39 @@
 namespace bv::runtime {
 
 void shard::seal_when_idle() {
-  if (pipeline_.open_is_full() && pipeline_.may_seal()) return pipeline_.seal(around_.time.now());
+  if (pipeline_.open_is_full() && pipeline_.may_seal()) return seal();
   if (seal_posted_) return;
   seal_posted_ = true;
   around_.store.log->expect(+1);
   // Comes after everything that is in the mailbox now: the batch takes all of it along.
   around_.host.post_seal([this] {
     seal_posted_ = false;
-    if (!failed_ && pipeline_.may_seal()) pipeline_.seal(around_.time.now());
+    if (!failed_ && pipeline_.may_seal()) seal();
     around_.store.log->expect(-1);
   });
+}
+
+pipelined_batch* shard::append_open_batch() {
+  auto* const batch = pipeline_.seal(around_.time.now());
+  if (!batch) return nullptr;
+  const auto to_log = [this, batch] { around_.log.append(batch->written.data, batch->written.last_offset.next()); };
+  if (around_.order)
+    around_.order->append({id_, batch->written, take_updates(*batch)}, to_log);
+  else
+    to_log();
+  return batch;
 }
 
 void shard::on_durable(storage::log_index index) {
   if (failed_ || not_serving_) return;
   for (auto& batch : pipeline_.take_committed(index)) commit(batch);
   reload_discarded();
-  if (!pipeline_.open_is_empty()) pipeline_.seal(around_.time.now());
+  if (!pipeline_.open_is_empty()) seal();
   if (live_.exceeds_share() || !loads_.waiting.empty()) free_memory_soon();
   stop_if_idle();
 }
 
-void shard::commit(pipelined_batch& batch) {
-  note_commit(batch);
+std::vector<storage::entity_update> shard::take_updates(pipelined_batch& batch) {
   std::vector<storage::entity_update> updates;
   updates.reserve(batch.touched.size());
   for (auto& touched : batch.touched) {
@@ -48,8 +58,17 @@ void shard::commit(pipelined_batch& batch) {
                        .same_timer = touched.wake_before == touched.wake_after});
     storage::mark_way(updates.back(), touched.version_before);
   }
-  around_.store.derived->apply(id_, batch.written.index, std::move(updates));
-  around_.committed.on_committed(id_, std::move(batch.written));
+  return updates;
+}
+
+void shard::commit(pipelined_batch& batch) {
+  note_commit(batch);
+  if (around_.order) {
+    around_.order->commit_through(id_, batch.written.index);
+  } else {
+    around_.store.derived->apply(id_, batch.written.index, take_updates(batch));
+    around_.committed.on_committed(id_, std::move(batch.written));
+  }
 
   for (auto& waiting : batch.receipts)
     if (waiting.handler) reply(waiting.handler, std::move(waiting.answer), waiting.admitted);
@@ -82,6 +101,7 @@ void shard::tell_companion(entity& who) {
 void shard::on_failed(const error& why) {
   if (failed_) return;
   failed_ = why;
+  if (around_.order) around_.order->fail(why);
   around_.committed.on_write_failed(id_);
   around_.notes({note_level::error, "shard " + std::to_string(id_.value) + " rejects writes: " + describe(why)});
   drop_uncommitted(why);  // what is on disk is recovered at the next view

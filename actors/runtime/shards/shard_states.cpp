@@ -48,7 +48,7 @@ result<void> shard::execute_own(entity& who, bytes command) {
 void shard::write_state(entity& who) {
   if (who.last.value == 0) return;  // it has no records
   // Whoever reads back from the log's end stops at a batch whose first record of the entity is its state.
-  if (pipeline_.holds(who)) pipeline_.seal(around_.time.now());
+  if (pipeline_.holds(who)) seal();
   const auto now = around_.time.now();
   who.remembered.forget_before(now - around_.bounds.remember_for);  // as its next command would do
   const auto state = encode_snapshot(who);

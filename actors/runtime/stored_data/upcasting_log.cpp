@@ -68,4 +68,10 @@ result<event_page> upcasting_log::read_kept(storage::shard_id shard, storage::ev
   return converted(stored_.read_kept(shard, after, size_bytes_max, with_replaced(wanted)));
 }
 
+result<event_page> upcasting_log::read_appended(storage::shard_id shard, storage::event_offset after,
+                                                std::size_t size_bytes_max, std::span<const event_interest> wanted) {
+  if (types_.empty()) return stored_.read_appended(shard, after, size_bytes_max, wanted);
+  return converted(stored_.read_appended(shard, after, size_bytes_max, with_replaced(wanted)));
+}
+
 }  // namespace bv::runtime

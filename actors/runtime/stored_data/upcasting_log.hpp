@@ -28,6 +28,10 @@ class upcasting_log final : public event_log {
                           std::span<const event_interest> wanted) override;
   result<event_page> read_kept(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
                                std::span<const event_interest> wanted) override;
+  result<event_page> read_appended(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
+                                   std::span<const event_interest> wanted) override;
+  storage::event_offset appended_end(storage::shard_id shard) const override { return stored_.appended_end(shard); }
+  std::shared_ptr<void> follow_appended(const growth_handler& grown) override { return stored_.follow_appended(grown); }
   /// As stored.
   result<std::vector<logged_event>> history(const entity_key& entity, std::uint64_t after_version,
                                             std::size_t count_max) override {

@@ -59,6 +59,9 @@ struct command_request {
   bool rejection_is_final = false;
   /// Optional: the contract's `command_type` that `command` was encoded from. It is not sent to other nodes.
   decoded_value value = {};
+  /// A single node then responds once the outcome is appended to its journal, before it is committed. The sender must
+  /// keep the rules of order/commit_order.hpp.
+  bool responds_at_append = false;
 };
 
 /// The total size of the events that a receipt can carry.

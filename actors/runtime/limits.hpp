@@ -14,6 +14,9 @@ struct limits {
   std::uint32_t in_flight_per_shard_max = 4096;
   /// Batches of a shard that are being written; what comes meanwhile waits in the open one.
   std::uint32_t batches_in_flight_max = 2;
+  /// While a single node has fewer uncommitted batches, a batch that a saga waits for is exempt from that limit. A lone
+  /// saga then never waits for the disk between two steps, and batches still grow under load.
+  std::uint32_t early_batches_max = 16;
   /// An open batch this large is handed to the journal without waiting for the mailbox to run dry.
   std::size_t batch_size_bytes_max = std::size_t{1} << 20;
   /// Entities that a shard keeps in memory; the longest unused goes first.

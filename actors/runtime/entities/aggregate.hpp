@@ -127,6 +127,9 @@ class aggregate_type {
   /// The volatile side of an entity that acts on others once its events are committed (sagas); null for
   /// plain aggregates. Called when the entity is spawned, and at each commit while the result is null.
   virtual std::unique_ptr<companion> make_companion(const entity_key& self, companion_services& services) const;
+  /// Whether a single node shows the companion each state once it is appended, before it is committed. The companion
+  /// must then keep the rules of order/commit_order.hpp.
+  virtual bool continues_at_append() const { return false; }
 };
 
 /// A wish to be sent `command` at `at`. It survives restarts; it comes at or after its time, never before.

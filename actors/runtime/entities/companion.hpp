@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <utility>
 
 #include "actors/runtime/entities/aggregate.hpp"
 #include "actors/runtime/gateway.hpp"
@@ -28,11 +29,15 @@ class companion_services {
   /// Wraps a handler so that another thread may call it, once: it then runs on the shard's actor, if the
   /// companion is still there.
   virtual std::function<void(result<bytes>)> on_shard(std::function<void(result<bytes>)> handler) = 0;
+  /// False if a state or response that the companion has received may not be committed yet.
+  [[nodiscard]] virtual bool all_committed() const { return true; }
+  /// Runs `action` in a later turn, once all that the companion has received is committed; never, if the journal fails.
+  virtual void when_committed(std::function<void()> action) { after({}, std::move(action)); }
 };
 
 /// The volatile side of an entity that acts on others: sees committed states only, so whatever it sends is
 /// never undone by a crash. After a restart it is made anew and told the recovered state, so everything
-/// that it sends must carry ids derived from the state.
+/// that it sends must carry ids derived from the state. aggregate_type::continues_at_append() relaxes the first rule.
 class companion {
  public:
   virtual ~companion() = default;

@@ -21,6 +21,7 @@ struct withheld_receipt {
   receipt_handler handler;
   result<receipt> answer;
   timestamp admitted, deadline;
+  bool leaves_at_append = false;
 };
 struct withheld_view {
   view_handler handler;
@@ -35,7 +36,8 @@ struct touched_entity {
   timestamp wake_before, wake_after;
   std::uint32_t records = 0;
   std::optional<storage::snapshot> taken;
-  bool states = false;  ///< one of the records holds its whole state
+  bool states = false;          ///< one of the records holds its whole state
+  bool companion_told = false;  ///< when the batch was appended
 };
 
 /// A batch on its way to the disk, with all that waits for it.
@@ -70,6 +72,8 @@ class commit_pipeline {
 
   /// True if everything up to `index` is committed.
   [[nodiscard]] bool committed(storage::log_index index) const { return index <= committed_; }
+  /// True if the batch at `index` has been handed to the log.
+  [[nodiscard]] bool appended(storage::log_index index) const { return !open_ || index < open_->waiting.written.index; }
   [[nodiscard]] storage::log_index committed_index() const { return committed_; }
 
   /// Holds an answer back until `index`, which must not be committed.

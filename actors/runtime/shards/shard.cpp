@@ -66,6 +66,8 @@ const aggregate_type* shard::type_of(const entity_key& who) const {
 }
 
 void shard::deliver(admitted_command command) {
+  if (may_have_uncommitted_cause(command) && serving() && remote_.of(command.request.entity))
+    return deliver_after_barrier(std::move(command));
   const auto& request = command.request;
   const auto now = around_.time.now();
   note_hand_over(command, now);
@@ -323,14 +325,6 @@ void shard::accept(entity& who, admitted_command& command, hash128_value id, std
   if (events.empty() && id == hash128_value{}) return answer_unwritten(who, command, std::move(answer));
   record(who, command, id, body_hash, events, answer);
   answer_when_committed(who, command, std::move(answer));
-}
-
-void shard::answer_when_committed(const entity& who, admitted_command& command, result<receipt> answer) {
-  if (pipeline_.committed(who.last) || mutated("acknowledge-before-fsync"))
-    return reply(command.answer, std::move(answer), command.admitted);
-  if (is_traced(around_.tracing, command.request)) trace_commit(*around_.tracing, command.request, command.answer);
-  pipeline_.withhold(who.last, withheld_receipt{std::move(command.answer), std::move(answer), command.admitted,
-                                                command.request.deadline});
 }
 
 void shard::answer_unwritten(const entity& who, admitted_command& command, result<receipt> answer) {

@@ -87,7 +87,8 @@ struct admitted_command {
   timestamp taken_in = admitted;
   /// Read models have had all that was committed when it came: what they don't show isn't there.
   bool facts_current = false;
-  bool forwarded = false;  ///< it has passed a request_forwarder
+  bool forwarded = false;       ///< it has passed a request_forwarder
+  bool passed_barrier = false;  ///< its causes are known to be committed
 };
 
 struct admitted_view {
@@ -104,7 +105,7 @@ struct admitted_view {
 ///     durable → committed: derived store, log followers, answers, companions
 ///
 /// Everything that an answer depends on is committed before it leaves: a rejection and a view wait for the newest
-/// record of their entity.
+/// record of their entity. The exception is a saga on a single node: see order/commit_order.hpp.
 class shard {
  public:
   struct environment {
@@ -268,6 +269,9 @@ class shard {
   void void_other(entity& who, const admitted_command& command);
 
   // Waits (shard_waits.cpp).
+  [[nodiscard]] bool may_have_uncommitted_cause(const admitted_command& command) const;
+  void deliver_after_barrier(admitted_command command);
+  void on_barrier(std::uint64_t number, const result<void>& committed);
   void decide_when_current(admitted_command command);
   void decide_again(std::uint64_t number, const result<void>& current);
   static bool must_wait(const entity& who, const view_request& request);
@@ -298,6 +302,9 @@ class shard {
 
   // Commits.
   void seal_when_idle();
+  [[nodiscard]] bool may_seal() const;
+  [[nodiscard]] bool sagas_continue_at_append() const;
+  void seal_and_continue();
   /// Null if no batch was open. In a cluster, the append may also have dropped the batch.
   pipelined_batch* append_open_batch();
   std::vector<storage::entity_update> take_updates(pipelined_batch& batch);
@@ -341,7 +348,8 @@ class shard {
   std::uint64_t next_ticket_ = 0;
   committed_reads committed_reads_;
   std::unordered_map<entity_key, std::vector<stashed>> recovering_;
-  std::map<std::uint64_t, admitted_command> undecided_;  ///< until the read models are current
+  std::map<std::uint64_t, admitted_command> undecided_;       ///< until the read models are current
+  std::map<std::uint64_t, admitted_command> behind_barrier_;  ///< for remote handlers, until their causes are committed
   std::uint64_t next_undecided_ = 0;
   std::map<entity_key, std::vector<admitted_view>> awaited_;  ///< of versions that are still to come
   timestamp awaited_due_;                                     ///< when the next of them may time out; 0 none
@@ -351,6 +359,7 @@ class shard {
   std::vector<storage::event_view> event_views_;        ///< reused by record(); not valid outside of it
   std::unique_ptr<companion_services> spare_services_;  ///< for the next entity that turns out to have a companion
   bool seal_posted_ = false;
+  bool saga_awaits_seal_ = false;  ///< the open batch has a command of a saga or reaction
   bool freeing_posted_ = false;
   bool ticking_ = false;
   bool stopping_ = false;

@@ -3,12 +3,32 @@
 #include <utility>
 
 #include "actors/runtime/shards/shard.hpp"
+#include "actors/runtime/tracing/command_spans.hpp"
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
 #include "storage/log_rules.hpp"
 #include "storage/replay.hpp"
 
 namespace bv::runtime {
+
+bool shard::sagas_continue_at_append() const { return around_.order || mutated("cluster-continues-at-append"); }
+
+void shard::answer_when_committed(const entity& who, admitted_command& command, result<receipt> answer) {
+  const auto& request = command.request;
+  const bool at_append = request.responds_at_append && sagas_continue_at_append();
+  const bool appended = pipeline_.appended(who.last);
+  const bool due = at_append ? appended || mutated("saga-answered-at-decision") : pipeline_.committed(who.last);
+  if (due || mutated("acknowledge-before-fsync")) return reply(command.answer, std::move(answer), command.admitted);
+  if (!appended && request.from.source == origin::saga) saga_awaits_seal_ = true;
+  if (is_traced(around_.tracing, request)) trace_commit(*around_.tracing, request, command.answer);
+  pipeline_.withhold(who.last, withheld_receipt{std::move(command.answer), std::move(answer), command.admitted,
+                                                request.deadline, at_append});
+}
+
+bool shard::may_seal() const {
+  if (pipeline_.may_seal()) return true;
+  return saga_awaits_seal_ && around_.order && around_.order->uncommitted() < around_.bounds.early_batches_max;
+}
 
 void shard::seal_when_idle() {
   if (pipeline_.open_is_full() && pipeline_.may_seal()) return seal();
@@ -18,7 +38,7 @@ void shard::seal_when_idle() {
   // Comes after everything that is in the mailbox now: the batch takes all of it along.
   around_.host.post_seal([this] {
     seal_posted_ = false;
-    if (!failed_ && pipeline_.may_seal()) seal();
+    if (!failed_ && may_seal()) seal_and_continue();
     around_.store.log->expect(-1);
   });
 }
@@ -26,6 +46,7 @@ void shard::seal_when_idle() {
 pipelined_batch* shard::append_open_batch() {
   auto* const batch = pipeline_.seal(around_.time.now());
   if (!batch) return nullptr;
+  saga_awaits_seal_ = false;
   const auto to_log = [this, batch] { around_.log.append(batch->written.data, batch->written.last_offset.next()); };
   if (around_.order)
     around_.order->append({id_, batch->written, take_updates(*batch)}, to_log);
@@ -34,11 +55,28 @@ pipelined_batch* shard::append_open_batch() {
   return batch;
 }
 
+/// Only between two commands, when the states in memory are those of the batch. The sagas of a batch that is sealed at
+/// another moment continue at its commit.
+void shard::seal_and_continue() {
+  if (!sagas_continue_at_append()) return seal();
+  around_.store.log->expect(+1);  // the journal waits for the commands that follow from this batch
+  if (auto* const batch = append_open_batch(); batch && !pipeline_.idle()) {
+    for (auto& waiting : batch->receipts)
+      if (waiting.leaves_at_append && waiting.handler)
+        reply(std::exchange(waiting.handler, nullptr), std::move(waiting.answer), waiting.admitted);
+    for (auto& touched : batch->touched) {
+      touched.companion_told = touched.who->type != nullptr && touched.who->type->continues_at_append();
+      if (touched.companion_told) tell_companion(*touched.who);
+    }
+  }
+  around_.store.log->expect(-1);
+}
+
 void shard::on_durable(storage::log_index index) {
   if (failed_ || not_serving_) return;
   for (auto& batch : pipeline_.take_committed(index)) commit(batch);
   reload_discarded();
-  if (!pipeline_.open_is_empty()) seal();
+  if (!pipeline_.open_is_empty()) seal_and_continue();
   if (live_.exceeds_share() || !loads_.waiting.empty()) free_memory_soon();
   stop_if_idle();
 }
@@ -79,7 +117,7 @@ void shard::commit(pipelined_batch& batch) {
     touched.who->uncommitted -= touched.records;
     if (touched.wake_after != touched.wake_before && touched.wake_after > timestamp{1})
       wakes_.arm(touched.wake_after, touched.who->key);
-    if (touched.who->uncommitted == 0) tell_companion(*touched.who);
+    if (touched.who->uncommitted == 0 && !touched.companion_told) tell_companion(*touched.who);
     if (!awaited_.empty()) show_awaited(*touched.who);
   }
   pipeline_.recycle(batch);

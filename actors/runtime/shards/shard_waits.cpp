@@ -2,6 +2,7 @@
 // before exists, though the read models of this node, or the shard itself, have yet to hear of it.
 //
 //   decide → refused, after looking into read models → set aside → they have all that was committed → decide again
+//   a saga's command for a remote handler → set aside → all that was appended is committed → deliver
 //   view of version 1 → it is at 0 → wait → committed → answer
 #include <algorithm>
 #include <optional>
@@ -11,13 +12,45 @@
 
 namespace bv::runtime {
 
+bool shard::may_have_uncommitted_cause(const admitted_command& command) const {
+  return around_.order && command.request.from.source == origin::saga && !command.passed_barrier;
+}
+
+/// It keeps its place among the requests in flight: their limit bounds how many there are.
+void shard::deliver_after_barrier(admitted_command command) {
+  command.passed_barrier = true;
+  if (behind_barrier_.empty() && around_.order->uncommitted() == 0) return deliver(std::move(command));
+  const auto number = next_undecided_++;
+  behind_barrier_.emplace(number, std::move(command));
+  around_.order->when_committed([this, door = around_.host.door(), number](const result<void>& committed) {
+    door->post([this, number, committed] { on_barrier(number, committed); });
+  });
+}
+
+/// A barrier includes all earlier ones, so commands keep their order whichever barrier reports first.
+void shard::on_barrier(std::uint64_t number, const result<void>& committed) {
+  while (!behind_barrier_.empty() && behind_barrier_.begin()->first <= number) {
+    auto command = std::move(behind_barrier_.extract(behind_barrier_.begin()).mapped());
+    if (committed)
+      deliver(std::move(command));
+    else
+      reply(command.answer, failure(committed.error()), command.admitted);
+  }
+}
+
 /// It keeps its place among the requests in flight: their limit bounds how many there are.
 void shard::decide_when_current(admitted_command command) {
   const auto number = next_undecided_++;
   const auto deadline = command.request.deadline;
+  const bool needs_barrier = may_have_uncommitted_cause(command);
   undecided_.emplace(number, std::move(command));
-  around_.entities.when_current(deadline, [this, door = around_.host.door(), number](result<void> current) {
+  const auto resume = [this, door = around_.host.door(), number](result<void> current) {
     door->post([this, number, current = std::move(current)] { decide_again(number, current); });
+  };
+  if (!needs_barrier) return around_.entities.when_current(deadline, resume);
+  // The missing row may come from an earlier step that is only appended.
+  around_.order->when_committed([&entities = around_.entities, deadline, resume](const result<void>& committed) {
+    committed ? entities.when_current(deadline, resume) : resume(committed);
   });
 }
 
@@ -78,6 +111,7 @@ void shard::time_out_awaited(timestamp now) {
 }
 
 void shard::end_waits(const error& why) {
+  on_barrier(next_undecided_, failure(why));
   for (auto& [number, command] : std::exchange(undecided_, {})) reply(command.answer, failure(why), command.admitted);
   for (auto& [who, views] : std::exchange(awaited_, {}))
     for (auto& view : views) reply(view.answer, failure(why), view.admitted);

@@ -78,6 +78,7 @@ class saga_aggregate final : public runtime::aggregate_type {
                                                      runtime::companion_services& services) const override {
     return std::make_unique<supervisor>(self, services, engine_);
   }
+  bool continues_at_append() const override { return true; }
 
  private:
   result<std::vector<runtime::encoded_event>> handle_typed(runtime::entity_state& state, const run::command& typed,

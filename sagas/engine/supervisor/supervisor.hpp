@@ -28,6 +28,10 @@ namespace bv::sagas {
 /// under the supervisor (a cancel, a deadline, a signal) is simply picked up anew from its committed state,
 /// once nothing of the old one is under way.
 ///
+/// On a single node, "committed" here means appended: states and responses arrive before their fsync. Commands are sent
+/// at once, because they are appended after their causes. These wait for a barrier instead:
+/// calls to services, queries, and a function that runs in another process (actors/runtime/order/commit_order.hpp).
+///
 /// A workflow differs only in where its steps come from. When a step has ended, the supervisor runs the function on
 /// working_, and journals the outcomes together with what the function proposes. It adopts the committed plan before it
 /// makes any call. A signal that the current step does not wait for interrupts nothing.
@@ -76,6 +80,7 @@ class supervisor final : public runtime::companion {
   void leave_workflow_state();
   bool open_workflow_step();
   void resume();
+  void run_function();
   void on_decided(result<workflow_decision> decision);
   void retry_function(const error& cause);
   result<void> create_callback(run::finished& done) const;
@@ -89,6 +94,9 @@ class supervisor final : public runtime::companion {
   static error unknown_service(const call& asked, error_kind kind);
   std::optional<call_result> known_answer(const branch& one) const;
   void ask(const branch& one);
+  bool needs_barrier(const call& asked) const;
+  void ask_after_barrier(const branch& one);
+  void send_call(const branch& one);
   void ask_entity(const branch& one);
   void ask_redriven(const branch& one, bool under_first_id);
   void ask_service(const branch& one);

@@ -145,11 +145,37 @@ runtime::command_request supervisor::request_to(entity_key who, bytes command, s
                    .correlation = latest_.correlation,
                    .source = runtime::origin::saga},
           .deadline = {},
-          .expected_version = {}};
+          .expected_version = {},
+          .responds_at_append = true};
 }
 
 void supervisor::ask(const branch& one) {
   ++under_way_;
+  needs_barrier(one.asked) ? ask_after_barrier(one) : send_call(one);
+}
+
+/// A query stays on the node, but must see the run's earlier steps, and read models see only commits. A read of an
+/// entity waits for that entity's commit by itself.
+bool supervisor::needs_barrier(const call& asked) const {
+  if (asked.to == call::target::entity || asked.to == call::target::state || awaits_saga(asked)) return false;
+  if (mutated("barrier-only-at-point-of-no-return") && !working_.point_of_no_return_passed) return false;
+  return !services_.all_committed();
+}
+
+/// The call counts as under way, but is not sent if the run has changed or become overdue meanwhile.
+void supervisor::ask_after_barrier(const branch& one) {
+  services_.when_committed([this, epoch = epoch_, one] {
+    if (epoch < abandoned_before_) return;
+    if (epoch == epoch_) {
+      withheld_ = withheld_ || is_overdue();
+      if (!withheld_) return send_call(one);
+    }
+    --under_way_;
+    drive();
+  });
+}
+
+void supervisor::send_call(const branch& one) {
   engine_->measured.calls.add();
   switch (one.asked.to) {
     case call::target::entity: return one.asked.command_id.empty() ? ask_entity(one) : ask_redriven(one, true);

@@ -86,6 +86,15 @@ void supervisor::resume() {
   if (proposal_) return flush();
   if (resuming_ || flushing_ || services_.now() < resume_at_ || !load_definition()) return;
   resuming_ = true;
+  if (!definition_->function->is_remote() || services_.all_committed()) return run_function();
+  services_.when_committed([this, epoch = epoch_] {
+    if (epoch != epoch_) return;
+    run_function();
+    drive();
+  });
+}
+
+void supervisor::run_function() {
   const auto slot = std::make_shared<decision_slot>();
   auto notify = services_.on_shard([this, epoch = epoch_, slot](const result<bytes>&) {
     if (epoch != epoch_) return;

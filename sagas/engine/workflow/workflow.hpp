@@ -82,6 +82,8 @@ class workflow {
   virtual ~workflow() = default;
   /// `input` is what definition::decode_input made of this iteration's input.
   [[nodiscard]] virtual std::unique_ptr<workflow_session> open(const entity_key& run, saga_input input) const = 0;
+  /// Whether a session sends the run's history out of the node. It is then resumed only with committed results.
+  [[nodiscard]] virtual bool is_remote() const { return false; }
 };
 
 }  // namespace bv::sagas

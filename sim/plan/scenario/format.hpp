@@ -57,6 +57,7 @@ template <class Fields>
 void describe(Fields& f, runtime::limits& l) {
   f.number("in_flight_per_shard_max", l.in_flight_per_shard_max, 1, count_max);
   f.number("batches_in_flight_max", l.batches_in_flight_max, 1, count_max);
+  f.number("early_batches_max", l.early_batches_max, 0, count_max);
   f.number("batch_size_bytes_max", l.batch_size_bytes_max, 1, count_max);
   f.number("live_entities_per_shard_max", l.live_entities_per_shard_max, 1, count_max);
   f.number("live_entities_bytes_max", l.live_entities_bytes_max, 1, std::int64_t{1} << 40);

@@ -341,6 +341,7 @@ class remote_workflow final : public sagas::workflow {
   std::unique_ptr<sagas::workflow_session> open(const entity_key& run, sagas::saga_input input) const override {
     return std::make_unique<remote_session>(function_, run, std::move(input));
   }
+  [[nodiscard]] bool is_remote() const override { return true; }
 
  private:
   const std::shared_ptr<const remote_function> function_;

@@ -10,6 +10,7 @@
 #include "actors/runtime/user_code.hpp"
 #include "base/assert.hpp"
 #include "base/hash.hpp"
+#include "base/mutation.hpp"
 #include "base/signature.hpp"
 #include "protocols/schema/sagas/saga.hpp"
 #include "sagas/engine/dead_letter.hpp"
@@ -170,6 +171,7 @@ class reactions final : public runtime::event_handler {
         options_(std::move(options)),
         notes_(notes ? std::move(notes) : [](const runtime::note&) {}) {
     rules_.one_by_one = std::ranges::any_of(all, &reaction::needs_entity_order);
+    rules_.begins_at_append = true;
     for (auto& one : all) by_event_[{one.type, one.ordinal}].push_back(std::move(one));
   }
 
@@ -254,6 +256,8 @@ class reactions final : public runtime::event_handler {
     auto request = checked_request(job->rule, pending.asked, pending.place, job->event);
     if (!request) return on_failure(std::move(pending), request.error());
     if (!pending.with_command_id) request->command_id.clear();
+    // The response moves the cursor, so it has to wait for the commit.
+    if (mutated("cursor-before-commit")) request->responds_at_append = true;
     job->entities.ask(*std::move(request),
                       [this, pending = std::move(pending)](const result<runtime::receipt>& outcome) {
                         if (pending.deferred_signal && (outcome || outcome.error().code == "saga_exists"))

@@ -17,6 +17,9 @@ struct follow_rules {
   std::size_t under_way_max = 64;
   /// An entity's next event comes when its last one is done; those of others go on.
   bool one_by_one = false;
+  /// A single node hands over events once they are appended, before they are committed. The handler's only effects must
+  /// be commands with origin::saga, which a crash then loses together with the event (order/commit_order.hpp).
+  bool begins_at_append = false;
 };
 
 /// What a node offers to a handler that looks into read models or collects events before it acts.

@@ -38,7 +38,24 @@ caf::behavior subscription_runner::make_behavior() {
   };
   handler_->attach(host_);
   waker_.emplace(log_, caf::actor_cast<caf::actor>(this), wanted_, duration::zero(), [this] { step(); });
+  if (begins_at_append_) follow_appends();
   return {[](const run_action& mail) { mail.action(); }};
+}
+
+/// The journal expects the handler's commands until the step has run, so that they can share an fsync with the event.
+void subscription_runner::follow_appends() {
+  following_appends_ = log_.follow_appended(
+      [this, weak = address(), kinds = event_kinds::of(wanted_)](storage::shard_id, const event_kinds& grown) {
+        if (!grown.may_share(kinds)) return;
+        const auto self = caf::actor_cast<caf::actor>(weak);
+        if (!self || append_mailed_.exchange(true)) return;
+        log_store_.expect(+1);
+        caf::anon_send(self, run_action{[this] {
+                         append_mailed_ = false;
+                         step();
+                         log_store_.expect(-1);
+                       }});
+      });
 }
 
 void subscription_runner::step() {
@@ -61,6 +78,7 @@ result<void> subscription_runner::take_over(followed_shard& of) {
   BV_ASSIGN(of.history, deployed_.history_of(*handler_, of.id));
   BV_ASSIGN(of.told, log_store_.read_cursor(handler_->name(), of.id));
   of.events.begin(of.told);
+  of.stored = of.told;
   handler_->begin(of.id);
   of.led = true;
   measured_.through[of.id.value] = of.told.value;
@@ -80,12 +98,22 @@ result<void> subscription_runner::read_and_hand_over(followed_shard& of) {
       give_way();
       waker_->again();
     }
-    std::erase_if(page.events, [&](const logged_event& event) { return of.history.contains(event); });
-    of.events.add(std::move(page));
-    if (of.events.empty()) move_cursor(of);
+    add_page(of, std::move(page));
   }
+  const auto position = of.events.read_until();
+  if (begins_at_append_ && of.events.has_room() && position >= log_.end(of.id) && position < log_.appended_end(of.id)) {
+    BV_ASSIGN(auto page, log_.read_appended(of.id, position, bounds_.log_page_size_bytes_max, wanted_));
+    add_page(of, std::move(page));
+  }
+  store_cursor(of);
   of.events.hand_over([&](auto& what) { hand_over(what, of.events.place_of(what)); });
   return {};
+}
+
+void subscription_runner::add_page(followed_shard& of, event_page page) {
+  std::erase_if(page.events, [&](const logged_event& event) { return of.history.contains(event); });
+  of.events.add(std::move(page));
+  if (of.events.empty()) of.events.advance();
 }
 
 /// The handler may be done before handle() returns, but that only reaches us as mail.
@@ -106,7 +134,8 @@ void subscription_runner::on_done(const event_window::place& at, const result<vo
   if (!what) return;
   if (!outcome && !mutated("subscription-drops-failed-event")) return try_later(*what, at, outcome.error());
   what->done = true;
-  move_cursor(of);
+  of.events.advance();
+  store_cursor(of);
   step(of);
 }
 
@@ -122,10 +151,15 @@ void subscription_runner::try_later(event_window::entry& what, const event_windo
                          }});
 }
 
-void subscription_runner::move_cursor(followed_shard& of) {
-  if (!of.led || !of.events.advance()) return;
-  measured_.through[of.id.value] = of.events.cursor().value;
-  cursors_.write(handler_->name(), of.id, of.events.cursor());
+/// A cursor can become durable before a batch that is queued already. If a crash then lost the batch, the cursor would
+/// skip the new events that get its offsets.
+void subscription_runner::store_cursor(followed_shard& of) {
+  auto cursor = of.events.cursor();
+  if (begins_at_append_ && !mutated("cursor-before-commit")) cursor = std::min(cursor, log_.end(of.id));
+  if (!of.led || cursor <= of.stored) return;
+  of.stored = cursor;
+  measured_.through[of.id.value] = cursor.value;
+  cursors_.write(handler_->name(), of.id, cursor);
   if (tell_) tell_later();
 }
 

@@ -33,6 +33,7 @@ struct subscription_metrics {
 ///
 ///     read a page → hand over what its rules let → done (any order) → cursor moves → cursor_writer, the other nodes
 ///
+/// A handler that begins at append also gets events beyond the committed end, which the stored cursor never passes.
 /// Whoever leads next goes on at the cursor that it heard last: what was done after that is done once more.
 /// Runs on CAF's scheduler; takes run_action.
 class subscription_runner final : public yielding_actor {
@@ -41,7 +42,10 @@ class subscription_runner final : public yielding_actor {
                       deployments deployed, gateway& entities, subscription_metrics& measured,
                       storage::cursor_writer& cursors, handler_host host);
   caf::behavior make_behavior() override;
-  void on_exit() override { waker_.reset(); }
+  void on_exit() override {
+    following_appends_.reset();
+    waker_.reset();
+  }
 
  private:
   static constexpr duration first_pause = std::chrono::milliseconds{100};
@@ -53,23 +57,27 @@ class subscription_runner final : public yielding_actor {
     storage::shard_id id;
     event_window events;
     bool led = false;
-    storage::event_offset told = {};  ///< the other nodes
+    storage::event_offset told = {};    ///< the other nodes
+    storage::event_offset stored = {};  ///< in the journal
     skipped_history history = {};
   };
 
+  void follow_appends();
   void step();
   bool step(followed_shard& of);
   result<void> read_and_hand_over(followed_shard& of);
+  void add_page(followed_shard& of, event_page page);
   void hand_over(event_window::entry& what, const event_window::place& at);
   void on_done(const event_window::place& at, const result<void>& outcome);
   void try_later(event_window::entry& what, const event_window::place& at, const error& why);
-  void move_cursor(followed_shard& of);
+  void store_cursor(followed_shard& of);
   result<void> take_over(followed_shard& of);
   void tell_later();
   void tell_cursors();
 
   std::shared_ptr<event_handler> handler_;
   const std::vector<event_interest> wanted_;
+  const bool begins_at_append_ = handler_->rules().begins_at_append;
   const limits& bounds_;
   const deployments deployed_;
   storage::journal& log_store_;
@@ -83,6 +91,8 @@ class subscription_runner final : public yielding_actor {
   bool telling_ = false;
   std::vector<followed_shard> shards_;
   std::optional<log_waker> waker_;
+  std::atomic<bool> append_mailed_{false};
+  std::shared_ptr<void> following_appends_;
 };
 
 }  // namespace bv::runtime

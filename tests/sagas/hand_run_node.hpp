@@ -40,10 +40,11 @@ class told_clock final : public runtime::clock, public sagas::timer {
 
 class hand_run_node {
  public:
-  explicit hand_run_node(const std::vector<domain>& hosted, processor::mock_options temper = {})
+  explicit hand_run_node(const std::vector<domain>& hosted, processor::mock_options temper = {},
+                         storage::completion writes = storage::completion::at_once)
       : application(hosted, {processor::make_mock(temper, time, time)},
                     [this](const runtime::note& note) { notes.push_back(std::string(note.message)); }),
-        disk(4) {
+        disk(4, writes) {
     store = *storage::open_memory_store(disk);
     runtime::node_options options{.shards = 4,
                                   .seed = 1,
@@ -64,6 +65,7 @@ class hand_run_node {
     REQUIRE(ready);
   }
   ~hand_run_node() {
+    holds_writes = false;
     bool stopped = false;
     node->stop([&] { stopped = true; });
     run();
@@ -73,7 +75,7 @@ class hand_run_node {
   hand_run_node& operator=(const hand_run_node&) = delete;
 
   void run() {
-    while (actors.run_one()) {
+    while (actors.run_one() || (!holds_writes && disk.commit() > 0)) {
     }
   }
   void advance(duration by) {
@@ -140,6 +142,7 @@ class hand_run_node {
   std::optional<runtime::node> node;
   std::shared_ptr<void> saga_queries;
   std::uint64_t secrets_drawn = 0;
+  bool holds_writes = false;  ///< with completion::by_hand: run() leaves disk.commit() to the test
 
  private:
   template <class Contract>

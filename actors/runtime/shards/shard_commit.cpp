@@ -60,7 +60,7 @@ pipelined_batch* shard::append_open_batch() {
 void shard::seal_and_continue() {
   if (!sagas_continue_at_append()) return seal();
   around_.store.log->expect(+1);  // the journal waits for the commands that follow from this batch
-  if (auto* const batch = append_open_batch(); batch && !pipeline_.idle()) {
+  if (auto* const batch = append_open_batch(); batch && !pipeline_.idle()) {  // idle: the append has dropped it
     for (auto& waiting : batch->receipts)
       if (waiting.leaves_at_append && waiting.handler)
         reply(std::exchange(waiting.handler, nullptr), std::move(waiting.answer), waiting.admitted);

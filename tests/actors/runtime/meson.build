@@ -25,7 +25,8 @@ test('runtime', executable('runtime_test',
   suite: 'actors/runtime', timeout: 120)
 
 test('read models', executable('read_models_test',
-  'order/causal_order_test.cpp', 'order/stamp_tracker_test.cpp', 'read_models/read_models_test.cpp',
+  'order/causal_order_test.cpp', 'order/commit_order_test.cpp',
+  'order/stamp_tracker_test.cpp', 'read_models/read_models_test.cpp',
   'read_models/row_buffer_test.cpp',
   'stored_data/erasure_pass_test.cpp', 'stored_data/purse_world.cpp', 'stored_data/upcasting_log_test.cpp',
   'counter.cpp', 'shard_world.cpp', counter_contract, purse_contract,

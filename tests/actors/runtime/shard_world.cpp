@@ -38,6 +38,13 @@ void shard_world::open() {
   store_ = std::move(*opened);
   store_.log->listen(only_shard, listener_);
   log_.emplace(*store_.log, only_shard);
+  const auto publish = [this](runtime::commit_order::entry durable) {
+    store_.derived->apply(durable.shard, durable.batch.index, std::move(durable.updates));
+    on_committed(durable.shard, std::move(durable.batch));
+  };
+  if (has_order_)
+    order_ = std::make_unique<runtime::commit_order>(
+        1, runtime::commit_order::listener{[](storage::shard_id, const runtime::event_kinds&) {}, publish});
   shard_ = std::make_unique<runtime::shard>(only_shard, 7,
                                             runtime::shard::environment{.store = store_,
                                                                         .log = *log_,
@@ -51,7 +58,8 @@ void shard_world::open() {
                                                                         .bounds = bounds_,
                                                                         .notes = notes_,
                                                                         .flight = flight,
-                                                                        .tracing = &tracing});
+                                                                        .tracing = &tracing,
+                                                                        .order = order_.get()});
   REQUIRE(shard_->start().has_value());
   run_mail();
 }
@@ -70,6 +78,24 @@ shard_world::answer shard_world::send(std::string id, counter::command command, 
         CHECK_MESSAGE(!place->has_value(), "a handler was called twice");
         *place = std::move(answer);
       });
+  run_mail();
+  return place;
+}
+
+void shard_world::use_commit_order() {
+  has_order_ = true;
+  crash_and_restart();
+  settle();
+}
+
+shard_world::answer shard_world::send_as_saga(const entity_key& entity, counter::command command) {
+  auto place = std::make_shared<answer::element_type>();
+  ask({.entity = entity,
+       .command = counter::contract::encode(command),
+       .from = {.source = runtime::origin::saga},
+       .deadline = time.now() + request_deadline,
+       .responds_at_append = true},
+      [place](result<runtime::receipt> outcome) { *place = std::move(outcome); });
   run_mail();
   return place;
 }

@@ -54,6 +54,10 @@ class shard_world final : public runtime::shard_host, public runtime::commit_lis
   void flush() { REQUIRE(store_.derived->flush().has_value()); }
   /// Kills the shard and what is not durable; starts a new one on the same disk.
   void crash_and_restart();
+  /// Restarts the shard with a commit_order, as on a single node.
+  void use_commit_order();
+  /// As send(), from a saga that accepts a response at append.
+  answer send_as_saga(const entity_key& entity, counter::command command);
   std::int64_t sum_of(std::string id);
 
   runtime::shard& shard() { return *shard_; }
@@ -112,6 +116,8 @@ class shard_world final : public runtime::shard_host, public runtime::commit_lis
   std::deque<std::pair<entity_key, std::uint64_t>> to_recover_;
   std::deque<std::function<void()>> background_;
   std::optional<runtime::unreplicated_log> log_;
+  bool has_order_ = false;
+  std::unique_ptr<runtime::commit_order> order_;
   std::unique_ptr<runtime::shard> shard_;
 };
 

@@ -41,6 +41,10 @@ class saga_world::services_of final : public runtime::companion_services {
   std::function<void(result<bytes>)> on_shard(std::function<void(result<bytes>)> handler) override {
     return guarded<bytes>(std::move(handler));
   }
+  bool all_committed() const override { return world_.now_ >= world_.committed_at; }
+  void when_committed(std::function<void()> action) override {
+    after(std::max(world_.committed_at - world_.now_, duration::zero()), std::move(action));
+  }
 
  private:
   template <class T>

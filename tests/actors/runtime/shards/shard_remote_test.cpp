@@ -300,3 +300,22 @@ TEST_CASE("remote: an entity that is never without a command is woken all the sa
   }
   CHECK(world.state_of("a").reminders == 1);
 }
+
+TEST_CASE("remote: a saga's command reaches the handler only after its causes are committed") {
+  remote_world world;
+  world.at.use_commit_order();
+  const auto cause = world.at.send_as_saga(entity_key::trusted("default", "near", "n"), counter::add{1});
+  REQUIRE(cause->has_value());
+  const auto effect = world.at.send_as_saga(counter_key("a"), counter::add{1});
+  CHECK(world.asked() == 0);
+  SUBCASE("the write succeeds") {
+    world.answer_all();
+    CHECK(receipt_of(effect).version == 1);
+  }
+  SUBCASE("the write fails") {
+    world.at.disk.fail({error_kind::unavailable, "disk_full", "no space"});
+    world.at.settle();
+    CHECK(world.asked() == 0);
+    CHECK(code_of(effect) == "disk_full");
+  }
+}

@@ -249,3 +249,46 @@ TEST_CASE("shard: under an id of the client's own only what was accepted is reme
   CHECK(receipt_of(again).repeated);
   CHECK(world.sum_of("a") == 95);
 }
+
+TEST_CASE("shard: a saga gets its response at append on a single node, and everyone else at the commit") {
+  shard_world world;
+  const auto without_order = world.send_as_saga(counter_key("a"), counter::add{1});
+  CHECK_FALSE(without_order->has_value());
+  world.use_commit_order();
+  const auto of_client = world.send("a", counter::add{1});
+  const auto of_saga = world.send_as_saga(counter_key("a"), counter::add{1});
+  const auto seen = world.look("a");
+  CHECK(receipt_of(of_saga).version == 2);
+  CHECK_FALSE(of_client->has_value());
+  CHECK_FALSE(seen->has_value());
+  CHECK(world.committed_offsets.empty());
+  world.settle();
+  CHECK(receipt_of(of_client).version == 1);
+  CHECK(world.sum_of("a") == 2);
+}
+
+TEST_CASE("shard: a saga's batches exceed the shard's limit up to the node's, and then its response waits") {
+  runtime::limits bounds;
+  bounds.batches_in_flight_max = 1;
+  bounds.early_batches_max = 3;
+  shard_world world(bounds);
+  world.use_commit_order();
+  for (int i = 0; i < 3; ++i) CHECK(world.send_as_saga(counter_key("a"), counter::add{1})->has_value());
+  const auto in_open_batch = world.send_as_saga(counter_key("a"), counter::add{1});
+  CHECK_FALSE(in_open_batch->has_value());
+  world.disk.commit(1);
+  world.run_mail();
+  CHECK(receipt_of(in_open_batch).version == 4);
+  CHECK(world.disk.queued() == 3);
+}
+
+TEST_CASE("shard: a saga's command is rejected for a missing row only after its earlier steps are committed") {
+  shard_world world;
+  world.use_commit_order();
+  world.send_as_saga(counter_key("five"), counter::add{5});
+  const auto dependent = world.send_as_saga(counter_key("a"), counter::add_known{"five"});
+  CHECK_FALSE(dependent->has_value());
+  world.facts.put("amounts", "five", "5");
+  world.settle();
+  CHECK(receipt_of(dependent).version == 1);
+}

@@ -61,3 +61,39 @@ TEST_CASE("shop: a cart that is checked out becomes a paid order, on the real ru
   CHECK(here.look<cart::contract>("ada").lines.empty());
   CHECK(here.application.engine().measured.completed.value() == 1);
 }
+
+TEST_CASE("shop: a lone checkout takes three sequential fsyncs, and each call to the provider follows one") {
+  test::hand_run_node here({commerce::domain()}, {.approve_percent = 100}, storage::completion::by_hand);
+  here.tell<product::contract>(
+      "p1", product::create{
+                .sku = "MUG-1", .name = "Mug", .category = "kitchen", .price = {1250, "USD"}, .initial_stock = 10});
+  here.tell<cart::contract>("ada", cart::add_item{.sku = "MUG-1", .quantity = 2});
+  here.holds_writes = true;
+  bool accepted = false, finished = false;
+  here.node->entities().ask({.entity = entity_key::trusted("default", "cart", "ada"),
+                             .command = cart::contract::encode(cart::command(cart::checkout{"o1"})),
+                             .from = {.principal = "ada", .source = runtime::origin::node}},
+                            [&](const result<runtime::receipt>& outcome) { accepted = outcome.has_value(); });
+  here.node->entities().view(
+      {.entity = entity_key::trusted("default", "saga", "checkout-o1"), .at_least = 1, .when_finished = true},
+      [&](const result<runtime::entity_view>& seen) { finished = seen.has_value(); });
+
+  for (std::uint64_t fsyncs = 0; fsyncs < 3; ++fsyncs) {
+    CAPTURE(fsyncs);
+    here.run();
+    here.advance(200ms);  // the provider responds, and reactions read past the events that they do not want
+    std::uint64_t provider_calls = 0;
+    for (const auto& [name, service] : here.application.engine().services)
+      provider_calls += service->measured().calls.value();
+    CHECK(provider_calls == fsyncs);
+    CHECK(accepted == (fsyncs > 0));
+    CHECK_FALSE(finished);
+    for (storage::shard_id shard{0}; shard.value < 4; ++shard.value)
+      CHECK(here.store.log->read_cursor("commerce", shard).value().value <= here.node->events().end(shard).value);
+    here.disk.commit();
+  }
+  here.run();
+  CHECK(finished);
+  here.holds_writes = false;
+  CHECK(here.look<order::contract>("o1").status == order::status::paid);
+}

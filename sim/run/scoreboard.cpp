@@ -42,7 +42,9 @@ void scoreboard::follow_workflow(const observed_record& record) {
 void scoreboard::order(std::vector<observed_record>& from_disk) const {
   for (auto& one : from_disk)
     if (const auto seen = committed_.find(place_of(one)); seen != committed_.end()) one.committed_at = seen->second;
-  std::ranges::stable_sort(from_disk, {}, &observed_record::committed_at);
+  // One write can hold a cause and its effect.
+  std::ranges::stable_sort(from_disk, {},
+                           [](const observed_record& one) { return std::pair(one.committed_at, one.stamp); });
 }
 
 }  // namespace bv::sim

@@ -59,6 +59,7 @@ scenarios = files('scenarios/cancel_while_paying.toml', 'scenarios/cart_expiry.t
   'scenarios/coupon_rush.toml', 'scenarios/sale_with_quota.toml', 'scenarios/week_of_trade.toml',
   'scenarios/outages_up_to_a_week.toml', 'scenarios/waiting_payments.toml',
   'scenarios/long_node_outage.toml', 'scenarios/long_processor_outage.toml', 'scenarios/payment_responses_lost.toml',
+  'scenarios/cluster_isolated_checkout.toml', 'scenarios/crash_before_fsync.toml', 'scenarios/lost_log_tail.toml',
   'scenarios/cancel_under_overload.toml', 'scenarios/cluster_long_tail.toml', 'scenarios/stalled_checkout.toml',
   'scenarios/traced_failover.toml')
 tests = files('tests/address_test.cpp', 'tests/lines_test.cpp', 'tests/order_properties_test.cpp', 'tests/orders_by_customer_test.cpp',

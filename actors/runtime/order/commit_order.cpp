@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/threads/nonblocking.hpp"
 
 namespace bv::runtime {
 
@@ -47,6 +48,7 @@ void commit_order::commit_through(storage::shard_id shard, storage::log_index in
   {
     const std::lock_guard publishing(publish_mutex_);
     if (published_through_[shard.value] >= index) return;
+    const nonblocking_scope scope;  // I/O threads and the journal's writer may be waiting for the lock
     while (published_through_[shard.value] < index) {
       auto oldest = take_oldest();
       published_through_[oldest.shard.value] = oldest.batch.index;

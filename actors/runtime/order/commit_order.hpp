@@ -39,7 +39,8 @@ class commit_order {
   /// Neither may block or append.
   struct listener {
     std::function<void(storage::shard_id, const event_kinds&)> appended;
-    /// Makes a durable batch visible to readers. Called in the journal's order, for one batch at a time.
+    /// Makes a durable batch visible to readers. Called in the journal's order, for one batch at a time, in a
+    /// nonblocking_scope.
     std::function<void(entry)> publish;
   };
   using barrier_handler = std::function<void(const result<void>&)>;

@@ -103,6 +103,8 @@ void shard::commit(pipelined_batch& batch) {
   note_commit(batch);
   if (around_.order) {
     around_.order->commit_through(id_, batch.written.index);
+    // Publishing never waits for the disk. A shard whose index is far behind does so here, and delays no other shard.
+    if (around_.store.derived->is_backlogged(id_)) around_.store.derived->apply(id_, batch.written.index, {});
   } else {
     around_.store.derived->apply(id_, batch.written.index, take_updates(batch));
     around_.committed.on_committed(id_, std::move(batch.written));

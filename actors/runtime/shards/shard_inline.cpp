@@ -24,9 +24,6 @@ constexpr std::size_t brief_batch_receipts_max = 64;
 
 bool shard::commits_briefly() const {
   if (postponed_ || stopping_ || around_.store.derived->is_backlogged(id_)) return false;
-  // With a commit_order, a commit also publishes the earlier batches of other shards.
-  for (storage::shard_id other{0}; around_.order && other.value < around_.shards; ++other.value)
-    if (around_.store.derived->is_backlogged(other)) return false;
   const auto is_brief = [this](const touched_entity& touched) {
     const auto& who = *touched.who;
     return who.type != nullptr && who.type->is_brief() && !awaited_.contains(who.key);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/runtime/random.hpp"
+#include "base/threads/nonblocking.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -34,10 +35,12 @@ struct ordered_shards {
 
   std::array<committed_batch, 3> newest{};
   std::vector<place> journal, published;
-  commit_order order{
-      3,
-      {[](storage::shard_id, const event_kinds&) {},
-       [this](const commit_order::entry& durable) { published.emplace_back(durable.shard, durable.batch.index); }}};
+  commit_order order{3,
+                     {[](storage::shard_id, const event_kinds&) {},
+                      [this](const commit_order::entry& durable) {
+                        CHECK_FALSE(may_block());
+                        published.emplace_back(durable.shard, durable.batch.index);
+                      }}};
 };
 
 TEST_CASE("commit_order: the shard that commits first publishes the earlier batches of other shards") {

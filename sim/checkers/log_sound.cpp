@@ -120,7 +120,8 @@ class log_sound_checker final : public judge {
 
 invariant log_sound() {
   return {{log_sound_checker::invariant_name,
-           "Versions and offsets follow one another without gaps, and what is committed never changes or disappears."},
+           "Versions and offsets follow one another without gaps, and what is committed never changes or disappears. "
+           "A single node's events become readable in the order in which they were written."},
           [](const plan& of) -> std::unique_ptr<checker> { return std::make_unique<log_sound_checker>(of); }};
 }
 

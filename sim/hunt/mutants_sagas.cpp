@@ -35,6 +35,9 @@ std::vector<mutant> saga_mutants() {
       {"cluster-continues-at-append",
        "Sagas continue at append in a cluster, where each shard commits by itself or loses its leader.",
        "money_conserved"},
+      {"published-out-of-order",
+       "Each shard publishes only its own batches, so an effect can be read before a cause that shares its fsync.",
+       "log_sound"},
       {"saga-span-per-leader", "Each leader gives a saga's span a new ID, so earlier steps lose their parent.",
        "traces_connected"},
   };

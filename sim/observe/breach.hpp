@@ -14,6 +14,7 @@ inline constexpr std::string_view served_when_level = "served_when_level";
 
 // Found by the runner, or in what a node logs.
 inline constexpr std::string_view handlers_succeed = "handlers_succeed";
+inline constexpr std::string_view log_sound = "log_sound";
 inline constexpr std::string_view timers_fire = "timers_fire";
 inline constexpr std::string_view read_models_follow = "read_models_follow";
 

@@ -120,10 +120,13 @@ result<void> sim_node::start() {
   starting->attach_sagas(clock_, seed, query_results_);
   process_ = std::move(starting);
   around_.log.add(around_.time.now(), trace_kind::node, name_, "starts");
-  if (around_.what.where.clustered())
+  if (around_.what.where.clustered()) {
     around_.replicas->started(id().value);
-  else
+  } else {
     BV_TRY(see_unseen());
+    process_->following = process_->actors->events().follow(
+        [this](storage::shard_id, const runtime::event_kinds&) { check_publication_order(); });
+  }
   process_->actors->start([this, mine = starts_](result<void> outcome) {
     if (mine != starts_ || !process_) return;
     process_->recovered = outcome.has_value();

@@ -131,6 +131,8 @@ class sim_node {
   /// For the process that is being started: once it is dead it says nothing.
   runtime::note_handler notes_of_process();
   void see_batch(storage::shard_id shard, storage::log_index index, bytes_view data);
+  /// On a single node: checks that no batch has become readable before one that was written earlier.
+  void check_publication_order();
   /// In a cluster: this node sends that.
   void see_frame(runtime::node_id to, bytes_view data);
   void see_said(runtime::node_id to, storage::shard_id shard, const replication::body& what);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <string>
@@ -69,6 +70,11 @@ struct sim_node::process {
     bool read = false;  ///< from its socket
   };
 
+  struct written_batch {
+    storage::shard_id shard;
+    storage::event_offset last_offset;
+  };
+
   const std::shared_ptr<const bool> alive = std::make_shared<const bool>(true);
   virtual_timer later;
   sagas::application hosted;
@@ -76,6 +82,8 @@ struct sim_node::process {
   std::unique_ptr<sim_links> links;  ///< in a cluster
   std::unique_ptr<runtime::node> actors;
   std::shared_ptr<void> saga_queries;
+  std::deque<written_batch> unpublished;  ///< on a single node: those with events, in the journal's order
+  std::shared_ptr<void> following;
   bool recovered = false;
   bool has_led = false;  ///< a shard, in a cluster
   std::map<std::uint64_t, waiting> unanswered;

@@ -9,6 +9,7 @@
 #include "base/assert.hpp"
 #include "protocols/schema/cluster/frames.hpp"
 #include "protocols/schema/contract.hpp"
+#include "sim/observe/breach.hpp"
 #include "sim/world/batch_records.hpp"
 #include "sim/world/sim_node_process.hpp"
 #include "storage/log_rules.hpp"
@@ -51,7 +52,21 @@ void sim_node::see_batch(storage::shard_id shard, storage::log_index index, byte
   auto records = decode(shard, index, data);
   BV_ASSERT(records, "the node writes a batch that can't be read");
   if (!around_.replicas) whole_.emplace(std::pair(shard, index), data);
+  if (const auto head = storage::batch_reader::open(data); head && head->event_count() > 0)
+    process_->unpublished.push_back({shard, storage::event_offset{head->next_offset().value - 1}});
   for (auto& one : *records) around_.committed(std::move(one));
+}
+
+/// No client can observe this here, because the actors run without a pause until they are idle.
+void sim_node::check_publication_order() {
+  auto& batches = process_->unpublished;
+  const auto is_readable = [&log = process_->actors->events()](const process::written_batch& batch) {
+    return log.end(batch.shard) >= batch.last_offset;
+  };
+  while (!batches.empty() && is_readable(batches.front())) batches.pop_front();
+  if (std::ranges::none_of(batches, is_readable) || !around_.violated) return;
+  around_.violated(breach::log_sound, name_ + ": a batch can be read before an earlier one of shard " +
+                                          std::to_string(batches.front().shard.value));
 }
 
 void sim_node::see_committed(storage::shard_id shard, storage::log_index through) {

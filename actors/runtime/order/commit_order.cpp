@@ -1,8 +1,10 @@
 #include "actors/runtime/order/commit_order.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/mutation.hpp"
 #include "base/threads/nonblocking.hpp"
 
 namespace bv::runtime {
@@ -28,12 +30,14 @@ void commit_order::append(entry sealed, const std::function<void()>& to_journal)
   events_.appended(shard, kinds);
 }
 
-commit_order::entry commit_order::take_oldest() {
+commit_order::entry commit_order::take_next(storage::shard_id committing) {
   const std::lock_guard lock(mutex_);
-  BV_ASSERT(!entries_.empty(), "a batch is committed that was not appended");
-  auto oldest = std::move(entries_.front());
-  entries_.pop_front();
-  return oldest;
+  const auto next =
+      mutated("published-out-of-order") ? std::ranges::find(entries_, committing, &entry::shard) : entries_.begin();
+  BV_ASSERT(next != entries_.end(), "a batch is committed that was not appended");
+  auto taken = std::move(*next);
+  entries_.erase(next);
+  return taken;
 }
 
 std::vector<commit_order::barrier> commit_order::take_passed() {
@@ -50,7 +54,7 @@ void commit_order::commit_through(storage::shard_id shard, storage::log_index in
     if (published_through_[shard.value] >= index) return;
     const nonblocking_scope scope;  // I/O threads and the journal's writer may be waiting for the lock
     while (published_through_[shard.value] < index) {
-      auto oldest = take_oldest();
+      auto oldest = take_next(shard);
       published_through_[oldest.shard.value] = oldest.batch.index;
       events_.publish(std::move(oldest));
       ++published_;

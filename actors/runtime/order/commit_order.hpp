@@ -1,14 +1,14 @@
 // All shards of a single node write to one journal. It keeps the order of appends, recovery keeps a prefix of it, and a
 // failed write is final for every shard. A record therefore survives a crash only if all that was appended before it
-// survives. This lets sagas and reactions continue as soon as a record is appended, under four rules:
+// survives. This lets sagas and reactions continue as soon as a record is appended, under five rules:
 //
 // 1. A result is released at append, not at decision. Another shard could otherwise append the effect first.
 // 2. Nothing leaves the node before a barrier, when_committed(), has passed.
 // 3. A subscription's cursor never passes the committed end of the log. Cursors are not ordered with batches.
 // 4. Cluster members have no commit_order, because Raft groups commit independently.
+// 5. Batches become readable in the journal's order. One fsync can hold a cause and its effect in different shards,
+//    which learn of it in any order, so the first of them also publishes all earlier batches.
 //
-// One fsync may now hold a cause and its effect in different shards, and these shards hear of it in any order. The
-// first of them publishes all earlier batches too, so whoever sees an effect can also read its cause.
 // See docs/adr/0044-sagas-continue-at-append.md.
 #pragma once
 
@@ -73,7 +73,7 @@ class commit_order {
     barrier_handler done;
   };
 
-  entry take_oldest();
+  entry take_next(storage::shard_id committing);
   std::vector<barrier> take_passed();
 
   const listener events_;

@@ -120,6 +120,7 @@ std::vector<mutant_hint> shop_mutant_hints() {
       {"barrier-only-at-point-of-no-return", {"crash_before_fsync"}},
       {"cursor-before-commit", {"lost_log_tail", "crash_at_every_write", "swarm"}},
       {"cluster-continues-at-append", {"cluster_isolated_checkout", "cluster_partitions", "cluster_storm"}},
+      {"published-out-of-order", {"lost_log_tail", "swarm"}},
       {"saga-span-per-leader", {"traced_failover"}},
       {"service-without-deadline", {"payment_hangs", "swarm"}},
       {"acknowledge-before-fsync", {"crash_at_every_write", "swarm"}},

@@ -147,7 +147,8 @@ result<void> committed_log::append_recent(borrowed_page& page, committed_batch& 
     BV_ASSIGN(auto reader, storage::batch_reader::open(*batch.data));
     reader.skip_checksums();
     const bool is_near_end = batch.first_offset.value + parsed_events_max / shards_.size() > end(shard).value;
-    if (!is_near_end || reader.knows_retention()) return append_batch(page, reader, shard, of);
+    const bool is_committed = batch.last_offset <= end(shard);  // only then can the result be kept
+    if (!is_near_end || !is_committed || reader.knows_retention()) return append_batch(page, reader, shard, of);
     borrowed_page whole{};
     whole.events.reserve(reader.event_count());
     BV_TRY(append_batch(whole, reader, shard, selection{}));

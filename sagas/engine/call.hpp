@@ -45,6 +45,7 @@ struct call {
   std::optional<named_signal> signal = {};     ///< of a start: delivered with it, also if the run exists
   std::string label = {};                      ///< the command, or an HTTP method and path: part of a step's signature
   decoded_value value = {};                    ///< of a command: see runtime::command_request::value
+  bool blocks_later_calls = false;             ///< the later calls of its step start only once it has succeeded
 };
 
 /// What a step function returns if it cannot build its call. A fault of kind `internal` parks the saga; any other

@@ -33,11 +33,6 @@ bool story::was_rejected(step_name step) const {
   return found != now_.steps.end() && !found->refused.empty();
 }
 
-std::uint32_t story::failed_attempts(step_name step) const {
-  const auto found = std::ranges::find(now_.steps, step.text, &run::step::name);
-  return found == now_.steps.end() ? 0 : found->failed_attempts;
-}
-
 definitions::definitions(std::vector<definition> all) {
   for (auto& one : all) {
     BV_ASSERT(one.steps.empty() == (one.function != nullptr), "a saga has either steps or a function");
@@ -184,6 +179,15 @@ result<std::vector<branch>> branches_of(const definition& about, const void* inp
     number += forward.size();
   }
   return found;
+}
+
+result<calls> slow_calls_of(const definition& saga, const void* input, std::string_view saga_id,
+                            const run::state& now) {
+  BV_ASSIGN(auto made, evaluate(saga.when_slow, input, story(saga_id, now), "when_slow"));
+  for (const auto& one : made)
+    if (one && (one->fault || one->to != call::target::entity))
+      return failure(error_kind::internal, "handler_failed", "when_slow can only send commands");
+  return made;
 }
 
 }  // namespace bv::sagas

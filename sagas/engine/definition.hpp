@@ -55,8 +55,6 @@ class story {
   /// For the compensation of an earlier step: whether `step` may have begun, and whether a call of it was rejected.
   [[nodiscard]] bool may_have_begun(step_name step) const;
   [[nodiscard]] bool was_rejected(step_name step) const;
-  /// How many attempts of `step` have failed. A redrive and the start of the compensation reset the count.
-  [[nodiscard]] std::uint32_t failed_attempts(step_name step) const;
 
  private:
   std::string_view saga_id_;
@@ -131,6 +129,9 @@ struct definition {
   /// A workflow that continues moves to a newer version only if its input converts to that version through JSON.
   std::function<result<bytes>(std::string_view json)> input_from_json = {};
   std::function<result<std::string>(bytes_view input)> input_to_json = {};
+  /// The commands that a step list sends if it is still running `slow_after` after its start. Null: none.
+  std::function<calls(const void* input, const story&)> when_slow = {};
+  duration slow_after{};
 };
 
 /// The deadline of a saga that declares none: base_deadline, plus the step timeouts if those do not fit into it.
@@ -177,5 +178,7 @@ bool same_entity(const call& one, const call& other);
 /// What the current step calls, or what undoes it. Pure. An error is a bug of the definition (an exception, too many calls).
 result<std::vector<branch>> branches_of(const definition& about, const void* input, std::string_view saga_id,
                                         const run::state& now);
+/// The calls of `when_slow`, which must be set. An error is a bug of the definition.
+result<calls> slow_calls_of(const definition& saga, const void* input, std::string_view saga_id, const run::state& now);
 
 }  // namespace bv::sagas

@@ -77,6 +77,14 @@ class saga_builder {
     made_.deadline_of = [deadline_of](const void* input) { return deadline_of(*static_cast<const Input*>(input)); };
     return *this;
   }
+  /// Sends a command if the run is still running `delay` after its start, and repeats it while the run is running and
+  /// the command has no response. No step waits for it, it is not compensated, and a rejection is ignored.
+  template <class... Args>
+  saga_builder& when_slow(duration delay, std::optional<sagas::call> (*ask)(Args...)) {
+    made_.when_slow = single(ask);
+    made_.slow_after = delay;
+    return *this;
+  }
   /// For built-in sagas: new runs use the previous version until the cluster has this feature level.
   saga_builder& from_feature_level(std::uint32_t level) { return made_.feature_level = level, *this; }
   /// The signals that a run's owner may send. Operators and other sagas may send any.

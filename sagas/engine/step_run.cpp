@@ -46,6 +46,8 @@ step_run::step_run(std::vector<branch> branches, const step& options)
 const branch* step_run::next() {
   // What has failed is taken back as a whole: no reason to begin more of it.
   if ((failed() && !returns_faults_) || next_ == entries_.size() || under_way_ == at_once_max_) return nullptr;
+  if (next_ > 0 && entries_[next_ - 1].of.asked.blocks_later_calls && entries_[next_ - 1].at != stage::done)
+    return nullptr;
   auto& chosen = entries_[next_++];
   chosen.at = stage::asked;
   ++under_way_;

@@ -34,7 +34,7 @@ class step_run {
   /// With step::returns_faults, a rejected call counts as done, and a failure does not hold back the other calls.
   step_run(std::vector<branch> branches, const step& options);
 
-  /// The next call to make, or null if there is none or enough are under way. Must then be answered or left waiting.
+  /// The next call to make, or null if none can start now. Must then be answered or left waiting.
   const branch* next();
   /// The call is accepted and its outcome comes with the saga's state.
   void waits(std::uint16_t branch_number);

@@ -330,6 +330,7 @@ void supervisor::arm() {
   if (const auto due = wake_at(latest_); due != woken_for_ && !flushing_ && !shard_wakes) wish(due);
   if (needs_function(working_) && resume_at_ > services_.now()) wish(resume_at_);
   if (!pending_.empty() && !flushing_) wish(pending_since_ + unjournaled_max);
+  wish(slow_calls_due());
   const bool before_step = at_work() && !open_ && working_.current < working_.steps.size();
   if (before_step && working_.steps[working_.current].retry_at > services_.now() && !mutated("retry-not-armed"))
     wish(working_.steps[working_.current].retry_at);
@@ -343,6 +344,7 @@ void supervisor::arm() {
 }
 
 void supervisor::tick() {
+  send_slow_calls();
   const auto now = services_.now();
   const auto due = wake_at(latest_);
   const bool is_due = due != timestamp{} && due <= now && due != woken_for_;

@@ -123,6 +123,8 @@ class supervisor final : public runtime::companion {
   void arm();
   void tick();
   void wake();
+  timestamp slow_calls_due() const;
+  void send_slow_calls();
   void tell_followers();
   void follower_told(bool reached);
 
@@ -166,6 +168,7 @@ class supervisor final : public runtime::companion {
   bool reread_ = false;      ///< the advance decides more than this supervisor foresaw
   timestamp armed_;
   timestamp woken_for_;
+  bool slow_calls_sent_ = false;  ///< those of definition::when_slow
   std::uint32_t telling_ = 0;
   bool all_told_ = true;
   std::uint64_t told_version_ = 0;  ///< whose followers are being told

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/hash.hpp"
 #include "base/mutation.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/http/http_call.hpp"
@@ -309,6 +310,39 @@ void supervisor::ask_saga(const branch& one) {
     if (epoch == epoch_) open_->waits(number);
     drive();  // its end comes with a commit of this saga
   });
+}
+
+/// 0 if there is nothing to send.
+timestamp supervisor::slow_calls_due() const {
+  if (!definition_ || !definition_->when_slow || slow_calls_sent_ || working_.status != run::status::running) return {};
+  return working_.started_at + definition_->slow_after;
+}
+
+/// They belong to no step, so the journal does not record them. A new supervisor sends them again, under the same IDs.
+void supervisor::send_slow_calls() {
+  if (const auto due = slow_calls_due(); due == timestamp{} || services_.now() < due) return;
+  slow_calls_sent_ = true;
+  const auto report = [this](const error& cause) {
+    engine_->notes({runtime::note_level::error, "a saga's when_slow function failed: " + describe(cause), self_.text(),
+                    latest_.trace, latest_.correlation, true});
+  };
+  const auto made = slow_calls_of(*definition_, input_.get(), self_.id(), working_);
+  if (!made) return report(made.error());
+  for (const auto& one : *made) {
+    if (!one) continue;
+    auto target = entity_key::make(self_.tenant(), one->name, one->id);
+    if (!target) return report(target.error());
+    auto request = request_to(*std::move(target), one->body, "saga-slow:" + to_hex(hash128(self_.id())));
+    request.deadline = services_.now() + default_attempt_timeout;
+    request.responds_at_append = false;
+    services_.ask(std::move(request), [this](const result<runtime::receipt>& done) {
+      if (done || is_refusal(done.error().kind)) return;
+      services_.after(std::max(own_retry, definition_->slow_after), [this] {
+        slow_calls_sent_ = false;
+        send_slow_calls();
+      });
+    });
+  }
 }
 
 void supervisor::answered(std::uint64_t epoch, std::uint16_t branch_number, call_result answer) {

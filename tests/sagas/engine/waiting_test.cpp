@@ -70,6 +70,29 @@ TEST_CASE("supervisor: a restart does not take the deadline away") {
   CHECK(world.saga("approval-B1").fault->code == "saga_deadline");
 }
 
+TEST_CASE("supervisor: only a slow run sends its when_slow command, and repeats it until it has a response") {
+  auto world = a_shop(sale().when_slow(
+      1s, +[](const basket& b) -> std::optional<call> { return command("mail", b.id, "apologize"); }));
+  world.add_service("bank");
+  REQUIRE(world.start("sale", "quick", basket{"quick", {}}));
+  world.run_for(5s);
+  CHECK(world.times_called("apologize") == 0);
+
+  world.participants = [](const seen_call& call) {
+    if (call.body == "apologize" && call.attempt == 1) return reaction::fail();
+    return bank_says(call, reaction::hang());
+  };
+  REQUIRE(world.start("sale", "B1", two_fruits));
+  world.run_for(900ms);
+  CHECK(world.times_called("apologize") == 0);
+  world.run_for(3s);
+  CHECK(world.times_called("apologize") == 2);
+  world.crash();
+  world.run_for(3s);
+  CHECK(std::ranges::count(world.effects(), "mail/B1: apologize") == 1);
+  CHECK(world.status("sale-B1") == run::status::running);
+}
+
 definition party() {
   return saga<basket>("party", version{1})
       .deadline(10min)

@@ -56,8 +56,8 @@ TEST_CASE("sagas end: what an undone sale leaves behind is found") {
   CHECK(says(judge_sagas(h), "inventory/MUG has sold units to it"));
 }
 
-TEST_CASE("sagas end: from version 3 on, a compensated checkout has recorded its payment") {
-  for (const std::uint32_t version : {2U, 3U}) {
+TEST_CASE("sagas end: from version 2 on, a compensated checkout has recorded its payment") {
+  for (const std::uint32_t version : {1U, 2U}) {
     history h;
     const auto input = encode(commerce_sagas::purchase{"O1", "ada", {mugs()}, usd(2500)});
     h.log<run::contract>(
@@ -67,8 +67,17 @@ TEST_CASE("sagas end: from version 3 on, a compensated checkout has recorded its
          run::compensated{run::cause::failure, h.now()}});
     stock(h);
     const bool reported = says(judge_sagas(h), "payment/O1 was never requested");
-    CHECK(reported == (version == 3));
+    CHECK(reported == (version == 2));
   }
+}
+
+TEST_CASE("sagas end: an order that was confirmed before its payment was requested is found") {
+  history h;
+  stock(h);
+  h.log<order::contract>("O1", {order::placed{"O1", "ada", {mugs()}, usd(2500), "O1", h.now()}});
+  h.log<order::contract>("O1", {order::confirmed{h.now()}});
+  sell(h, "O1");
+  CHECK(says(judge_sagas(h), "order/O1 was confirmed before its payment was requested"));
 }
 
 TEST_CASE("sagas end: a checkout without a saga is missed") {

@@ -49,7 +49,7 @@ class NpmGatewayTest(SoapShopTest):
         self.lose_responses(Authorize=[loss], Capture=[loss], Refund=[loss], Reverse=[loss])
         self.order("kept")
         self.wait_for("/api/orders/kept", "status", "paid")
-        self.assertEqual(self.wait_for("/api/payments/kept", "status", "captured")["authorizationCode"], "<é&>")
+        self.assertEqual(self.get("/api/payments/kept")["authorizationCode"], "<é&>")
         for _ in range(2):
             self.refund("kept", 500)
         self.wait_for_refunds("kept", 2)

@@ -7,8 +7,7 @@
 #     ├─ voidAuthorization ──▶ VOIDED
 #     └─ expiresAt ──────────▶ TIMED OUT
 #
-# While it is REQUESTED it may wait for the customer, who reads `redirectUrl` or `transfer`. A payment that does not wait
-# makes all its transitions in one command, `recordOutcome`.
+# While it is REQUESTED it may wait for the customer, who reads `redirectUrl` or `transfer`.
 @0xb1e7c0a1d5f05005;
 
 using Cxx = import "/capnp/c++.capnp";
@@ -155,19 +154,11 @@ struct RetryRefund { refundId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.e
 struct SettleRefund { refundId @0 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.example("\"r-1\""); }
 struct CheckRefunds {}
 struct RecordDispute { dispute @0 :Dispute; }
-
-enum Outcome {
-  authorized @0;  # and the capture is delayed
-  captured @1;
-  declined @2;
-  voided @3;
-}
-struct RecordOutcome {
+struct RequestAndAuthorize { request @0 :Request; authorization @1 :Authorize; }
+struct RequestAndClose {
   request @0 :Request;
-  outcome @1 :Outcome;
-  authorizationCode @2 :Text $Bv.maxLength(100) $Bv.doc("Empty if the payment was not authorized.");
-  reason @3 :Text $Bv.maxLength(200) $Bv.doc("Why it was declined or voided.");
-  cause @4 :Text $Bv.maxLength(200) $Bv.doc("The provider's explanation of a decline.");
+  reason @1 :Text $Bv.minLength(1) $Bv.maxLength(200);
+  declineCause @2 :Text $Bv.maxLength(200) $Bv.doc("The provider's explanation of a decline. If empty, the payment is voided.");
 }
 
 const notATransfer :Bv.Rejection = (code = "not_a_transfer", why = "The payment is not a bank transfer.");
@@ -256,9 +247,12 @@ struct Command {
     recordDispute @20 :RecordDispute $Bv.internal
         $Bv.doc("Records the state of a dispute, and books the change of its loss as a refund without a payout.")
         $Bv.rejects([.paymentUnknown, .paymentTransition, .tooManyRefunds, .tooManyDisputes]);
-    recordOutcome @21 :RecordOutcome $Bv.internal
-        $Bv.doc("Combines request, authorize, and capture, declineWithCause or voidAuthorization. Emits the events that the payment still lacks.")
+    requestAndAuthorize @21 :RequestAndAuthorize $Bv.internal
+        $Bv.doc("Combines request and authorize.")
         $Bv.rejects([.paymentExists, .paymentTransition, .paymentTimedOut, .amountNotPositive]);
+    requestAndClose @22 :RequestAndClose $Bv.internal
+        $Bv.doc("Combines request with declineWithCause or voidAuthorization. No effect if the request is rejected.")
+        $Bv.rejects([.paymentTransition]);
   }
 }
 

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <chrono>
 #include <initializer_list>
-#include <tuple>
 
 #include "actors/common/money.hpp"
 #include "actors/domains/commerce/commerce.hpp"
@@ -55,8 +54,11 @@ decision on(const state& now, const request& wish, const runtime::context& about
     return rejected("payment_transition", "the payment was voided before it was requested");
   if (wish.amount.minor <= 0)
     return malformed("amount_not_positive", "the payment amount must be positive", "request.amount.minor");
-  return std::vector<event>{requested{std::string(about.self.id()), wish.order_id, wish.customer, wish.amount,
-                                      about.now, unpaid_expiry(wish.means, about), wish.means}};
+  std::vector<event> events;
+  events.reserve(2);  // for the event of a combined command
+  events.emplace_back(requested{std::string(about.self.id()), wish.order_id, wish.customer, wish.amount, about.now,
+                                unpaid_expiry(wish.means, about), wish.means});
+  return events;
 }
 
 decision on(const state& now, const authorize& answer, const runtime::context& about) {
@@ -106,29 +108,23 @@ decision on(const state& now, const decline_with_cause& answer, const runtime::c
   return std::vector<event>{declined{answer.reason, about.now, answer.cause}};
 }
 
-/// Each part is decided by its own rule, so the events are those of the separate commands. Only a capture fails on a
-/// rejected request or authorization: the other outcomes are sent where a rejection would undo or park the checkout.
-decision on(const state& current, const record_outcome& cmd, const runtime::context& ctx) {
+decision on(const state& current, const request_and_authorize& cmd, const runtime::context& ctx) {
+  BV_ASSIGN(auto events, on(current, cmd.request, ctx));
+  if (events.empty()) return on(current, cmd.authorization, ctx);
+  events.emplace_back(authorized{cmd.authorization.authorization_code, ctx.now});
+  return events;
+}
+
+/// It is a compensation, so a payment that belongs to another order or is already voided is no error.
+decision on(const state& current, const request_and_close& cmd, const runtime::context& ctx) {
+  auto events = on(current, cmd.request, ctx);
+  if (!events) return std::vector<event>{};
   auto next = current;
-  std::vector<event> events;
-  const auto add_events_of = [&](const auto& part) -> result<void> {
-    BV_ASSIGN(auto decided, on(next, part, ctx));
-    for (auto& evt : decided) evolve(next, events.emplace_back(std::move(evt)));
-    return {};
-  };
-  const auto add_authorization = [&] {
-    return cmd.authorization_code.empty() ? result<void>() : add_events_of(authorize{cmd.authorization_code});
-  };
-  if (cmd.outcome == outcome::captured) {
-    BV_TRY(add_events_of(cmd.request));
-    BV_TRY(add_authorization());
-    BV_TRY(add_events_of(capture{}));
-    return events;
-  }
-  if (!add_events_of(cmd.request)) return events;  // it belongs to another order, or is already voided
-  std::ignore = add_authorization();
-  if (cmd.outcome == outcome::declined) BV_TRY(add_events_of(decline_with_cause{cmd.reason, cmd.cause}));
-  if (cmd.outcome == outcome::voided) BV_TRY(add_events_of(void_authorization{cmd.reason}));
+  for (const auto& evt : *events) evolve(next, evt);
+  BV_ASSIGN(const auto closing, cmd.decline_cause.empty()
+                                    ? on(next, void_authorization{cmd.reason}, ctx)
+                                    : on(next, decline_with_cause{cmd.reason, cmd.decline_cause}, ctx));
+  events->insert(events->end(), closing.begin(), closing.end());
   return events;
 }
 

@@ -3,8 +3,8 @@
 // passes. From then on nothing expires, and each call is repeated until it gets a response. Only the provider's
 // rejection of the capture still undoes the order. See docs/adr/0029-waiting-payments.md.
 //
-// A payment that does not wait for the customer is recorded once, with its outcome. Until then, the saga's journal has
-// the authorization, and the payment has no timer that could end it. See docs/adr/0047-one-payment-command.md.
+// A card or wallet payment is requested by the command that records its authorization or its failure, before the order
+// is confirmed or cancelled. Only a slow checkout requests it earlier. See docs/adr/0047-one-payment-command.md.
 
 #include "actors/domains/commerce/rules/orders/number.hpp"
 #include "actors/domains/commerce/sagas/calls.hpp"
@@ -16,7 +16,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr sagas::step_name authorization{"authorize payment"}, capturing{"capture payment"};
+constexpr sagas::step_name authorization{"authorize payment"};
 
 call place_order(const purchase& of) {
   return to<order::contract>(of.order_id, order::place{of.customer, of.lines, of.total, payment_of(of.order_id),
@@ -96,6 +96,8 @@ call complete_cart(const purchase& of) { return to<cart::contract>(of.customer, 
 
 /// A checkout whose customer is not involved waits this long for a busy provider.
 constexpr duration authorized_within = 15min;
+/// A checkout that has no authorization by then makes its payment visible as `requested`.
+constexpr duration payment_visible_within = 1s;
 
 std::optional<timestamp> end_of_wait(const purchase& of) {
   if (!of.waits) return std::nullopt;
@@ -106,6 +108,21 @@ std::optional<timestamp> end_of_wait(const purchase& of) {
 template <call (*Make)(const purchase&)>
 std::optional<call> unless_free(const purchase& of) {
   return of.total.minor == 0 ? std::nullopt : std::optional(Make(of));
+}
+
+/// The customer reads such a payment while it waits, so it must exist from the start.
+std::optional<call> request_waiting_payment(const purchase& of) {
+  return of.waits ? unless_free<request_payment>(of) : std::nullopt;
+}
+
+std::optional<call> request_delayed_payment(const purchase& of, const story& so_far) {
+  return of.waits || so_far.result_of(authorization) ? std::nullopt : unless_free<request_payment>(of);
+}
+
+/// A client that sees a confirmed or cancelled order must find its payment.
+call before_order_changes(call to_payment) {
+  to_payment.blocks_later_calls = !mutated("order-confirmed-before-payment");
+  return to_payment;
 }
 
 std::string failure_reason(const purchase& of, const story& so_far) {
@@ -127,13 +144,11 @@ std::string provider_explanation(const purchase& of, const story& so_far) {
 }
 
 std::optional<call> close_payment(const purchase& of, const story& so_far) {
-  if (of.total.minor == 0) return std::nullopt;
+  if (of.total.minor == 0 || (!of.waits && mutated("failed-payment-unrecorded"))) return std::nullopt;
   const auto reason = failure_reason(of, so_far);
-  if (reason != "payment_declined")
-    return to<payment::contract>(payment_of(of.order_id), payment::void_authorization{reason});
-  return to<payment::contract>(
-      payment_of(of.order_id),
-      payment::decline_with_cause{reason, reason_or(provider_explanation(of, so_far), reason)});
+  const auto cause = reason == "payment_declined" ? reason_or(provider_explanation(of, so_far), reason) : "";
+  return before_order_changes(to<payment::contract>(
+      payment_of(of.order_id), payment::request_and_close{payment_request_for(of), reason, cause}));
 }
 
 call hold_line(const purchase& of, const commerce::line& line) {
@@ -155,112 +170,29 @@ std::optional<call> release_money(const purchase& of, const story& so_far) {
 /// A child saga has recorded its authorization itself.
 std::optional<call> record_immediate_authorization(const purchase& of, const story& so_far) {
   if (of.waits || of.total.minor == 0) return std::nullopt;
-  return record_authorization(of, so_far);
+  return before_order_changes(to<payment::contract>(
+      payment_of(of.order_id), payment::request_and_authorize{payment_request_for(of), authorization_in(so_far)}));
 }
 
 std::optional<call> capture_at_provider(const purchase& of) {
   return has_provider(charge_for(of), of.total) ? std::optional(capture(of)) : std::nullopt;
 }
 
-// --- Version 3 ---
-
-bool is_paid_at_once(const purchase& of) { return !of.waits && of.total.minor != 0; }
-
-/// The customer reads such a payment while it waits, so it must exist from the start.
-std::optional<call> request_waiting_payment(const purchase& of) {
-  return of.waits ? unless_free<request_payment>(of) : std::nullopt;
-}
-
-/// A code that the payment would reject must fail the checkout before the capture.
-std::optional<call> check_authorization(const purchase& of, const story& so_far) {
-  if (!is_paid_at_once(of)) return std::nullopt;
-  const auto valid = payment::validate(authorization_in(so_far));
-  return valid ? std::nullopt : std::optional(sagas::failed_call(valid.error()));
-}
-
-call record_authorized_outcome(const purchase& of, const story& so_far, payment::outcome outcome) {
-  return to<payment::contract>(
-      payment_of(of.order_id),
-      payment::record_outcome{payment_request_for(of), outcome, authorization_in(so_far).authorization_code});
-}
-
-/// Staff and reconciliations must see the held money while the provider is down.
-std::optional<call> record_delayed_capture(const purchase& of, const story& so_far) {
-  if (!is_paid_at_once(of) || so_far.failed_attempts(capturing) == 0) return std::nullopt;
-  return record_authorized_outcome(of, so_far, payment::outcome::authorized);
-}
-
-std::optional<call> record_captured_payment(const purchase& of, const story& so_far) {
-  if (!is_paid_at_once(of)) return unless_free<record_capture>(of);
-  return record_authorized_outcome(of, so_far, payment::outcome::captured);
-}
-
-std::optional<call> record_failed_payment(const purchase& of, const story& so_far) {
-  if (!is_paid_at_once(of)) return close_payment(of, so_far);
-  if (mutated("failed-payment-unrecorded")) return std::nullopt;
-  payment::record_outcome cmd{payment_request_for(of), payment::outcome::voided, {}, failure_reason(of, so_far)};
-  if (auto approval = authorization_in(so_far); so_far.result_of(authorization) && payment::validate(approval))
-    cmd.authorization_code = std::move(approval.authorization_code);
-  if (cmd.reason == "payment_declined") {
-    cmd.outcome = payment::outcome::declined;
-    cmd.cause = reason_or(provider_explanation(of, so_far), cmd.reason);
-  }
-  return to<payment::contract>(payment_of(of.order_id), std::move(cmd));
-}
-
 }  // namespace
 
 // clang-format off
 sagas::definition checkout() {
-  return sagas::saga<purchase>("checkout", sagas::version{3})
+  return sagas::saga<purchase>("checkout", sagas::version{2})
       .from_feature_level(runtime::level_after_0_2)
       .deadline(authorized_within).deadline_from(end_of_wait)
+      .when_slow(payment_visible_within, request_delayed_payment)
       .journal_at_checkpoints()
 
       // The money is released here, and last, so that a provider's outage keeps neither the cart nor the goods locked.
       .step("reserve stock")
+          .call(request_waiting_payment).compensate(close_payment)
           .when_undone(reopen_cart)
           .call(place_order).compensate(cancel_unpaid_order)
-          .call(request_waiting_payment).compensate(record_failed_payment)
-          .for_each(&purchase::lines, hold_line).compensate(release)
-          .for_each(&purchase::shares, take_share).compensate(return_share)
-          .when_undone(release_money)
-          .retry_undo(processor::until_answered)
-
-      .step(authorization)
-          .call(obtain_authorization)
-          .retry(processor::authorization_retry).wait_out_overload()
-          .retry_undo(processor::until_answered)
-
-      .step("confirm order")
-          .call(check_authorization)
-          .call(confirm_order)
-          .retry(processor::until_answered)
-
-      .step(capturing).point_of_no_return().compensate_if_rejected()
-          .call(capture_at_provider)
-          .call(record_delayed_capture)
-          .retry(processor::until_answered)
-
-      // A cancellation in between is handled by the cancel saga, which waits for this one to end.
-      .step("fulfil")
-          .call(record_captured_payment)
-          .call(mark_paid).ignore_rejection("order_request_pending")
-          .for_each(&purchase::lines, commit)
-          .call(complete_cart)
-          .retry(processor::until_answered);
-}
-
-sagas::definition checkout_v2() {
-  return sagas::saga<purchase>("checkout", sagas::version{2})
-      .from_feature_level(runtime::level_after_0_2)
-      .deadline(authorized_within).deadline_from(end_of_wait)
-      .journal_at_checkpoints()
-
-      .step("reserve stock")
-          .when_undone(reopen_cart)
-          .call(place_order).compensate(cancel_unpaid_order)
-          .call(unless_free<request_payment>).compensate(close_payment)
           .for_each(&purchase::lines, hold_line).compensate(release)
           .for_each(&purchase::shares, take_share).compensate(return_share)
           .when_undone(release_money)
@@ -280,6 +212,7 @@ sagas::definition checkout_v2() {
           .call(capture_at_provider)
           .retry(processor::until_answered)
 
+      // A cancellation in between is handled by the cancel saga, which waits for this one to end.
       .step("fulfil")
           .call(unless_free<record_capture>)
           .call(mark_paid).ignore_rejection("order_request_pending")

@@ -12,8 +12,6 @@ namespace bv::commerce_sagas {
 
 /// A cart that was checked out becomes an order that is paid and shipped, or nothing at all.
 sagas::definition checkout();
-/// For stored runs that record their payment in three commands.
-sagas::definition checkout_v2();
 /// For the runs that were started before an upgrade from 0.2.0 was complete.
 sagas::definition checkout_v1();
 /// The parts of a checkout that wait for the customer, and the reaction that ends the wait for a bank transfer.

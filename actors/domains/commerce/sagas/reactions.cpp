@@ -123,9 +123,9 @@ vector<sagas::reaction> reactions() {
 }
 
 vector<sagas::definition> definitions() {
-  return {checkout(),      checkout_v2(),    checkout_v1(),      hosted_payment(), transfer_payment(),
-          cancel_order(),  refund_order(),   refund_order_v1(),  pay_out(),        tracked_pay_out(),
-          restock_goods(), exchange_goods(), exchange_goods_v1()};
+  return {checkout(),        checkout_v1(),   hosted_payment(),  transfer_payment(),
+          cancel_order(),    refund_order(),  refund_order_v1(), pay_out(),
+          tracked_pay_out(), restock_goods(), exchange_goods(),  exchange_goods_v1()};
 }
 
 }  // namespace bv::commerce_sagas

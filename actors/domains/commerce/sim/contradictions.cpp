@@ -47,8 +47,8 @@ class inspector {
     if (!undone(saga)) return;
     const auto because = "saga/" + id + " is " + std::string(to_string(saga.status));
     inspect_nothing(because, bought);
-    // From version 3 on, the compensation itself requests a payment that did not wait.
-    if (saga.version < 3 || bought.waits || bought.total.minor == 0) return;
+    // From version 2 on, the compensation itself requests the payment.
+    if (saga.version < 2 || bought.total.minor == 0) return;
     const auto* paid = find(shop_.payments, bought.order_id);
     if (!paid || paid->times_requested == 0) say(because + ", and payment/" + bought.order_id + " was never requested");
   }
@@ -65,6 +65,8 @@ class inspector {
     const bool paid_back = status == order::status::refunded && paid && paid->now.status == payment::status::refunded;
     if (!stands && !paid_back && !(reversed && taken_back))
       say(because + ", and order/" + bought.order_id + " is " + std::string(to_string(status)));
+    if (placed && placed->confirmed_before_payment && bought.total.minor > 0)
+      say(because + ", and order/" + bought.order_id + " was confirmed before its payment was requested");
     if ((paid ? paid->times_captured : 0) != (bought.total.minor > 0 ? 1U : 0U))
       say(because + ", and payment/" + bought.order_id + " was captured " +
           std::to_string(paid ? paid->times_captured : 0) + " times");

@@ -121,6 +121,14 @@ bool take(std::map<std::string, Facts, std::less<>>& all, const observed_record&
   return take(all[std::string(record.entity.id())], record);
 }
 
+bool take_order(shop& into, const observed_record& record) {
+  auto& facts = into.orders[std::string(record.entity.id())];
+  const bool readable = take(facts, record);
+  const auto* payment = find(into.payments, facts.now.payment_id);
+  if (facts.times_confirmed > 0 && (!payment || payment->times_requested == 0)) facts.confirmed_before_payment = true;
+  return readable;
+}
+
 // --- Time ------------------------------------------------------------------------------------------------------------
 
 using std::chrono::days;
@@ -184,7 +192,7 @@ bool shop_book::take(const observed_record& record) {
   auto& into = shops_[system_of(record.node, record.entity)];
   if (type == "cart") return sim::take(into.carts, record);
   if (type == "inventory") return sim::take(into.shelves, record);
-  if (type == "order") return sim::take(into.orders, record);
+  if (type == "order") return take_order(into, record);
   if (type == "payment") return sim::take(into.payments, record);
   return sim::take(into.products, record);
 }

@@ -40,6 +40,7 @@ struct order_facts {
   std::vector<std::string> returns;  ///< ids
   bool sent = false;                 ///< the parcel has left
   std::vector<std::string> wrong;    ///< sentences without subject
+  bool confirmed_before_payment = false;
 };
 
 struct payment_facts {

@@ -111,44 +111,39 @@ TEST_CASE("payment: authorize, capture, and it is paid") {
   CHECK(story.wakes_at() == timestamp{});
 }
 
-TEST_CASE("payment: an outcome emits the events of the separate commands that are still missing") {
-  const record_outcome paid{wish, outcome::captured, "A-1"};
-  payment_story story;
-  story.when(paid).then({is_requested, is_authorized, is_captured});
-  story.when(paid).without_effect();
-  story.when(record_outcome{wish, outcome::authorized, "A-1"}).without_effect();
-
-  payment_story delayed;
-  delayed.when(record_outcome{wish, outcome::authorized, "A-1"}).then({is_requested, is_authorized});
-  delayed.when(paid).then({is_captured});
-
-  payment_story()
-      .when(record_outcome{wish, outcome::declined, "", "payment_declined", "no funds"})
-      .then({is_requested, declined{"payment_declined", start, "no funds"}});
-  payment_story()
-      .when(record_outcome{wish, outcome::voided, "A-1", "late"})
-      .then({is_requested, is_authorized, voided{"pay-1", "late", start}});
+TEST_CASE("payment: a combined command emits the events of its parts that are still missing") {
+  const request_and_authorize approval{wish, {"A-1"}};
+  const request_and_close decline_it{wish, "payment_declined", "no funds"};
+  const request_and_close void_it{wish, "late", ""};
+  const event is_declined = declined{"payment_declined", start, "no funds"};
+  const event is_voided = voided{"pay-1", "late", start};
+  payment_story().when(approval).then({is_requested, is_authorized});
+  payment_story().when(decline_it).then({is_requested, is_declined});
+  payment_story().when(void_it).then({is_requested, is_voided});
+  payment_story().given(history(status::requested)).when(approval).then({is_authorized});
+  payment_story().given(history(status::requested)).when(decline_it).then({is_declined});
+  payment_story().given(history(status::authorized)).when(void_it).then({is_voided});
+  payment_story().given(history(status::captured)).when(approval).without_effect();
 }
 
-TEST_CASE("payment: a late or repeated outcome does not reopen a closed payment") {
+TEST_CASE("payment: a late command does not reopen a closed payment") {
   for (const auto closed : {status::declined, status::voided, status::timed_out}) {
     payment_story story;
     story.given(history(closed));
-    for (const auto late : {outcome::authorized, outcome::declined, outcome::voided})
-      story.when(record_outcome{wish, late, "A-1", "late"}).without_effect();
-    story.when(record_outcome{wish, outcome::captured, "A-1"}).rejected("payment_transition");
+    story.when(wish).without_effect();
+    story.when(request_and_close{wish, "late", "no funds"}).without_effect();
+    story.when(request_and_authorize{wish, {"A-1"}}).rejected("payment_transition");
   }
 }
 
-TEST_CASE("payment: an outcome changes neither another order's payment nor captured money") {
+TEST_CASE("payment: a combined command changes neither another order's payment nor captured money") {
   const payment::request other{"order-2", "bob", usd(25'00)};
   payment_story story;
   story.given(history(status::authorized));
-  story.when(record_outcome{other, outcome::voided, "", "late"}).without_effect();
-  story.when(record_outcome{other, outcome::captured, "A-1"}).rejected("payment_exists");
+  story.when(request_and_close{other, "late", ""}).without_effect();
+  story.when(request_and_authorize{other, {"A-1"}}).rejected("payment_exists");
   story.given({is_captured});
-  story.when(record_outcome{wish, outcome::voided, "A-1", "late"}).rejected("payment_transition");
-  payment_story().when(record_outcome{wish, outcome::captured}).rejected("payment_transition");
+  story.when(request_and_close{wish, "late", ""}).rejected("payment_transition");
 }
 
 TEST_CASE("payment: every transition leads where it may, and is refused from everywhere else") {

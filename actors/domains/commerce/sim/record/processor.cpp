@@ -1,7 +1,7 @@
 // A saga's events tell of each call of the processor when it began and what came of it:
 //
 //   saga                            the call begins                    it ends
-//   checkout, authorize payment     when all is reserved               order confirmed; attempt failed; compensation began
+//   checkout, authorize payment     when all is reserved               payment authorized; attempt failed; compensation began
 //   checkout, capture payment       when the steps before are kept     payment captured; attempt failed; parked
 //   checkout, undoing               when compensation began            attempt failed; step undone
 //   cancel, refund, pay-out         when the step before is done       step done; attempt failed; parked
@@ -78,7 +78,7 @@ class processor_listener {
   void hear_checkout() {
     call_ = first_call();
     undoing_ = false;
-    authorized_at_ = first_sign_of_authorization();
+    authorized_at_ = find_payment<payment::authorized>();
     captured_at_ = find_payment<payment::captured>();
     for (const auto& one : saga_->events)
       std::visit(cases{[&](const run::step_done& fact) { done(fact, one.at); },
@@ -96,14 +96,6 @@ class processor_listener {
                        },
                        [](const auto&) {}},
                  one.what);
-  }
-
-  /// From version 3 on, the payment's events are written after the capture or by the compensation.
-  [[nodiscard]] std::optional<timestamp> first_sign_of_authorization() const {
-    const auto recorded_at = find_payment<payment::authorized>();
-    for (const auto& one : story_.order_events)
-      if (std::holds_alternative<order::confirmed>(one.what)) return std::min(one.at, recorded_at.value_or(one.at));
-    return recorded_at;
   }
 
   /// Begins when all that is to be had is had; nothing if that never came to be.
@@ -126,8 +118,8 @@ class processor_listener {
 
   void done(const run::step_done& fact, timestamp at) {
     if (fact.step == authorize_step) {
-      authorized(std::min(authorized_at_.value_or(at), at));
-      call_ = processor_call{{.type = "order.confirmed", .id_prefix = story_.order}, at};
+      authorized(authorized_at_.value_or(at));
+      call_ = processor_call{{.type = "payment.authorized", .id_prefix = story_.order}, at};
     }
     if (fact.step + 1u == capture_step && call_) call_->began = at;
     if (fact.step == capture_step) settle(response::approve, captured_at_.value_or(at));

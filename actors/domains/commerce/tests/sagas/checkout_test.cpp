@@ -66,12 +66,12 @@ TEST_CASE("checkout: of two who bring the same id at once one has the order, and
   CHECK(shop.cart("bob").lines.size() == 1);
 }
 
-TEST_CASE("checkout: two lines cost nine records of aggregates and three of the saga") {
+TEST_CASE("checkout: two lines cost ten records of aggregates and three of the saga") {
   shop_world shop;
   ann_buys(shop, "O1");
   const auto before = shop.records();
   shop.sagas.run_for(5s);
-  CHECK(shop.records() - before == 9);
+  CHECK(shop.records() - before == 10);
   CHECK(shop.sagas.records("checkout-O1") == 3);
 }
 
@@ -123,6 +123,35 @@ TEST_CASE("checkout: a slow processor is waited for") {
   CHECK(shop.sagas.status("checkout-O1~slow~approve") == run::status::running);
   shop.sagas.run_for(5s);
   CHECK(shop.sagas.status("checkout-O1~slow~approve") == run::status::completed);
+}
+
+TEST_CASE("checkout: a payment is visible as requested while its authorization is delayed") {
+  for (const std::string id : {"O1~hang", "O1~slow~approve"}) {
+    CAPTURE(id);
+    shop_world shop;
+    ann_buys(shop, id);
+    shop.sagas.run_for(1100ms);
+    CHECK(shop.order(id).status == orders::status::pending);
+    CHECK(shop.payment(id).status == payments::status::requested);
+  }
+}
+
+TEST_CASE("checkout: an order stays pending until its payment is recorded") {
+  for (const std::string id : {"O1", "O1~decline", "sold-out"}) {
+    CAPTURE(id);
+    shop_world shop;
+    shop.interfere = [&shop, until = shop.sagas.now() + 3s](const seen_call& call) -> std::optional<reaction> {
+      if (call.who.starts_with("payment/") && shop.sagas.now() < until) return reaction::fail();
+      return std::nullopt;
+    };
+    shop.stock("MUG", id == "sold-out" ? 0 : 1);
+    shop.check_out("ann", id, {{"MUG", 1}});
+    shop.sagas.run_for(2900ms);
+    CHECK(shop.order(id).status == orders::status::pending);
+    shop.sagas.run_for(20s);
+    CHECK(shop.order(id).status == (id == "O1" ? orders::status::paid : orders::status::cancelled));
+    CHECK(shop.payment(id).order_id == id);
+  }
 }
 
 TEST_CASE("checkout: after the money is taken it goes on, however long an aggregate can't be reached") {

@@ -127,7 +127,7 @@ TEST_CASE("checkout: an order that costs nothing has no payment, also when it is
 
 purchase one_mug() { return {"O1", "ann", {{"MUG", "MUG", 1, {12'50, "USD"}}}, {12'50, "USD"}}; }
 
-TEST_CASE("upgrade: a checkout starts on version 1 until all nodes have version 3") {
+TEST_CASE("upgrade: a checkout starts on version 1 until all nodes have version 2") {
   const sagas::definitions known(definitions());
   const auto self = entity_key::trusted("default", "saga", "checkout-O1");
   for (const auto level : {runtime::level_after_0_2 - 1, runtime::level_after_0_2}) {
@@ -136,79 +136,45 @@ TEST_CASE("upgrade: a checkout starts on version 1 until all nodes have version 
     sagas::run::state run;
     REQUIRE(sagas::decide(known, run, sagas::run::start{"checkout", 0, encode(one_mug())},
                           {timestamp{1}, self, 0, "", "", 0, facts}));
-    CHECK(run.version == (level < runtime::level_after_0_2 ? 1 : 3));
+    CHECK(run.version == (level < runtime::level_after_0_2 ? 1 : 2));
   }
 }
 
-TEST_CASE("upgrade: a checkout of an earlier version finishes on it, without the commands of version 3") {
-  for (const std::uint32_t version : {1U, 2U}) {
-    CAPTURE(version);
-    shop_world shop;
-    shop.stock("MUG", 1);
-    std::size_t payment_commands = 0;
-    shop.interfere = [&](const sagas::testing::seen_call& call) -> std::optional<sagas::testing::reaction> {
-      if (call.who != "payment/O1") return std::nullopt;
-      commerce::payment::command cmd;
-      REQUIRE(commerce::payment::contract::decode(call.body, cmd));
-      CHECK_FALSE(std::holds_alternative<commerce::payment::record_outcome>(cmd));
-      ++payment_commands;
-      return std::nullopt;
-    };
-    REQUIRE(shop.sagas.tell("checkout-O1", sagas::run::start{"checkout", version, encode(one_mug())}));
-    shop.sagas.run_for(5s);
-    CHECK(shop.sagas.saga("checkout-O1").version == version);
-    CHECK(shop.order("O1").status == commerce::order::status::paid);
-    CHECK(shop.shelf("MUG").sold == 1);
-    CHECK(payment_commands == 3);
-  }
+TEST_CASE("upgrade: a checkout of version 1 finishes on it") {
+  shop_world shop;
+  shop.stock("MUG", 1);
+  REQUIRE(shop.sagas.tell("checkout-O1", sagas::run::start{"checkout", 1, encode(one_mug())}));
+  shop.sagas.run_for(5s);
+  CHECK(shop.sagas.saga("checkout-O1").version == 1);
+  CHECK(shop.order("O1").status == commerce::order::status::paid);
+  CHECK(shop.shelf("MUG").sold == 1);
 }
 
-TEST_CASE("upgrade: versions 2 and 3 cause the same events, however the checkout ends") {
+TEST_CASE("upgrade: versions 1 and 2 cause the same events, however the checkout ends") {
   struct ending {
     std::string order_id;
     std::uint32_t quantity = 1;
-    duration capture_outage{};
-    bool cancelled = false;
     commerce::payment::status status;
   };
   using enum commerce::payment::status;
-  const std::vector<ending> endings{
-      {.order_id = "paid", .status = captured},
-      {.order_id = "sold-out", .quantity = 2, .status = voided},
-      {.order_id = "O~decline", .status = declined},
-      {.order_id = "O~hang", .status = voided},
-      {.order_id = "delayed", .capture_outage = 31min, .status = captured},
-      {.order_id = "cancelled", .capture_outage = 31min, .cancelled = true, .status = refunded},
-      {.order_id = "expired", .capture_outage = processor::mock::authorization_lasts + 1h, .status = voided}};
+  const std::vector<ending> endings{{"paid", 1, captured},   {"sold-out", 2, voided}, {"O~decline", 1, declined},
+                                    {"O~slow", 1, captured}, {"O~fail", 1, captured}, {"O~hang", 1, voided}};
   for (const auto& expected : endings) {
-    CAPTURE(expected.order_id);
     const auto& id = expected.order_id;
+    CAPTURE(id);
     const auto results_of = [&](std::uint32_t version) {
       shop_world shop;
-      begin_outage(shop, expected.capture_outage, processor::operation::capture);
+      shop.stock("MUG", 1);
       const purchase bought{
           id, "ann", {{"MUG", "MUG", expected.quantity, {12'50, "USD"}}}, {12'50 * expected.quantity, "USD"}};
       REQUIRE(shop.sagas.tell("checkout-" + id, sagas::run::start{"checkout", version, encode(bought)}));
       shop.sagas.run_for(2min);
-      if (expected.cancelled)
-        REQUIRE(shop.tell<commerce::order::contract>(id, commerce::order::request_cancellation{}, "ann"));
-      shop.sagas.run_for(expected.capture_outage + 10min);
-      const auto paid = shop.payment(id);
-      CHECK(paid.status == expected.status);
-      return std::tuple(shop.event_ordinals(), paid.authorization_code, paid.reason, paid.decline_cause);
+      CHECK(shop.payment(id).status == expected.status);
+      return std::tuple(shop.event_ordinals(), shop.payment(id).authorization_code);
     };
-    const bool same = results_of(2) == results_of(3);
+    const bool same = results_of(1) == results_of(2);
     CHECK(same);
   }
-}
-
-TEST_CASE("outage: a payment whose capture is delayed shows its authorization") {
-  shop_world shop;
-  begin_outage(shop, 1h, processor::operation::capture);
-  shop.check_out("ann", "O1", {{"MUG", 1}});
-  shop.sagas.run_for(5s);
-  CHECK(shop.order("O1").status == commerce::order::status::confirmed);
-  CHECK(shop.payment("O1").status == commerce::payment::status::authorized);
 }
 
 TEST_CASE("checkout: an authorization code that the payment cannot store fails it before the capture") {

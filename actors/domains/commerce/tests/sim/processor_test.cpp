@@ -42,22 +42,7 @@ TEST_CASE("processor: a slow approval is slow, and what follows is not") {
   told.complete(5104ms, 5110ms);
   CHECK_EQ(told_of(record_processor(told.read_saga())),
            "cart.checkoutStarted: approve 3000\n"
-           "order.confirmed: approve 0, usual\n");
-}
-
-TEST_CASE("processor: a payment that is recorded after the capture does not hide which call was slow") {
-  adas_order told;
-  told.placed(2100ms, order::placed{"o-1", "ada", {adas_order::mug()}, price, "o-1", morning + 2100ms});
-  told.stock(2100ms, inventory::reserved{"o-1", 1});
-  told.placed(2604ms, order::confirmed{morning + 2604ms});
-  for (std::uint16_t step = 0; step < 3; ++step) told.step_done(2604ms, step);
-  told.paid(4608ms, payment::requested{"o-1", "o-1", "ada", price, morning + 4608ms});
-  told.paid(4608ms, payment::authorized{"A-1", morning + 4608ms});
-  told.paid(4608ms, payment::captured{price, morning + 4608ms});
-  told.step_done(4608ms, 3);
-  CHECK_EQ(told_of(record_processor(told.read_saga())),
-           "cart.checkoutStarted: approve 500\n"
-           "order.confirmed: approve 2000\n");
+           "payment.authorized: approve 0, usual\n");
 }
 
 TEST_CASE("processor: each attempt meets what it met") {
@@ -71,7 +56,7 @@ TEST_CASE("processor: each attempt meets what it met") {
            "cart.checkoutStarted: fail 0\n"
            "saga.attemptFailed(2): hang 0\n"
            "saga.attemptFailed(3): approve 47\n"
-           "order.confirmed: approve 1000\n");
+           "payment.authorized: approve 1000\n");
 }
 
 TEST_CASE("processor: a decline is one, and giving back is as usual") {

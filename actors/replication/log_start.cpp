@@ -116,9 +116,9 @@ result<bool> names(storage::journal& log, storage::shard_id shard, server_id who
   return member(members, who) != nullptr;
 }
 
-void note_committed(storage::journal& log, storage::shard_id shard, log_index of, log_index committed) {
+void note_committed(storage::journal& log, storage::shard_id shard, std::optional<log_index> of, log_index committed) {
   // In this order: whoever finds `committed` must find the configuration that counts there, or a later one.
-  log.write_cursor(configuration_cursor, shard, storage::event_offset{of.value});
+  if (of) log.write_cursor(configuration_cursor, shard, storage::event_offset{of->value});
   log.write_cursor(committed_cursor, shard, storage::event_offset{committed.value});
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -31,8 +32,9 @@ result<log_start> read_log_end(storage::journal& log, storage::shard_id shard);
 /// Whether the configuration that the log was last noted to have names `who`. Errors: as the journal's.
 result<bool> names(storage::journal& log, storage::shard_id shard, server_id who);
 
-/// Notes what is committed. `of` is the newest configuration at or before `committed`.
-void note_committed(storage::journal& log, storage::shard_id shard, storage::log_index of,
+/// Notes what is committed. `of` is the newest configuration at or before `committed`, or nothing if it is the same as
+/// in the caller's previous call.
+void note_committed(storage::journal& log, storage::shard_id shard, std::optional<storage::log_index> of,
                     storage::log_index committed);
 
 }  // namespace bv::replication

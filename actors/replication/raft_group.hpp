@@ -134,6 +134,7 @@ class raft_group final : private consensus_world {
     server_id leader;
     storage::log_index configuration_index;
     bool configuration_committed = false;
+    std::optional<storage::log_index> noted_configuration;  ///< in the journal's cursor
   };
 
   // consensus_world

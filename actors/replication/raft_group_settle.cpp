@@ -43,7 +43,9 @@ bool raft_group::tell_once(const consensus_view& now) {
   }
   if (now.committed > told_.committed) {
     told_.committed = now.committed;
-    note_committed(around_.log, shard_, now.committed_configuration,
+    const bool is_noted = told_.noted_configuration == now.committed_configuration;
+    told_.noted_configuration = now.committed_configuration;
+    note_committed(around_.log, shard_, is_noted ? std::nullopt : told_.noted_configuration,
                    mutated("committed-cursor-ahead") ? now.last : now.committed);
     bound_memory(now);
     around_.listener.on_committed(now.committed);

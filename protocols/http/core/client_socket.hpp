@@ -3,17 +3,19 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
+#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 
+#include "protocols/edge/threads/loop_mutex.hpp"
 #include "protocols/tls/openssl.hpp"
 
 namespace bv::http {
 
-/// Bytes from and to one client, in the clear or by TLS; the handshake is part of the first read. Never blocks. It is
-/// used on one thread, and whoever waits for it keeps it alive.
+/// Bytes from and to one client, in the clear or by TLS; the handshake is part of the first read. Never blocks. Its
+/// user holds the edge::loop_mutex, as its callbacks do, and whoever waits for it keeps it alive.
 class client_socket {
  public:
   /// Takes over an accepted socket. `secured` is null in the clear.
@@ -22,16 +24,19 @@ class client_socket {
   /// Calls `done(count)` later, when that many bytes were put `into` there; with 0 if no more will come.
   template <class Done>
   void read(std::span<char> into, Done done) {
-    if (!tls_)
-      return socket_->async_read_some(
-          boost::asio::buffer(into.data(), into.size()),
-          [done = std::move(done)](const boost::system::error_code&, std::size_t count) { done(count); });
+    if (!tls_) {
+      auto received = [done = std::move(done)](const boost::system::error_code&, std::size_t count) { done(count); };
+      return socket_->async_read_some(boost::asio::buffer(into.data(), into.size()),
+                                      edge::locked(loop_mutex_, std::move(received)));
+    }
     const auto [count, awaited] = decrypt(into);
     if (!awaited)
-      return boost::asio::post(socket_->get_executor(), [done = std::move(done), count = count] { done(count); });
-    socket_->async_wait(*awaited, [this, into, done = std::move(done)](const boost::system::error_code& why) mutable {
+      return boost::asio::post(socket_->get_executor(),
+                               edge::locked(loop_mutex_, [done = std::move(done), count = count] { done(count); }));
+    auto ready = [this, into, done = std::move(done)](const boost::system::error_code& why) mutable {
       why || !socket_ ? done(0) : read(into, std::move(done));
-    });
+    };
+    socket_->async_wait(*awaited, edge::locked(loop_mutex_, std::move(ready)));
   }
 
   /// Hands some of both parts to the kernel, and says how much; nothing if the client is gone. After 0 the same bytes
@@ -40,9 +45,8 @@ class client_socket {
   /// Calls `then(bool writable)` later.
   template <class Then>
   void when_writable(Then then) {
-    socket_->async_wait(tcp_socket::wait_write, [this, then = std::move(then)](const boost::system::error_code& why) {
-      then(!why && socket_);
-    });
+    auto ready = [this, then = std::move(then)](const boost::system::error_code& why) { then(!why && socket_); };
+    socket_->async_wait(tcp_socket::wait_write, edge::locked(loop_mutex_, std::move(ready)));
   }
 
   [[nodiscard]] bool secured() const { return tls_ != nullptr; }
@@ -70,6 +74,7 @@ class client_socket {
   std::optional<std::size_t> encrypt(std::string_view plain);
   void end_tls();
 
+  std::recursive_mutex& loop_mutex_;
   std::optional<tcp_socket> socket_;
   openssl::session tls_;
   std::optional<std::string> certified_;

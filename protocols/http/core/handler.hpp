@@ -21,7 +21,7 @@ class responder {
   /// Answers. A second answer is dropped.
   void send(response answer) const;
   /// Answers with what `make` returns. It runs on the connection's thread, so that the thread that has the
-  /// result need not spend its time on rendering it.
+  /// result need not spend its time on rendering it, or on this thread if that is idle (mailbox.hpp).
   void send(std::function<response()> make) const;
   /// By what the client can ask about this request: answers that the server makes itself tell it as well.
   /// While on_request() runs, before the answer. `is_recorded`: the request has a span in the traceparent `trace`.

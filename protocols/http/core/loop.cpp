@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/threads/inline_turns.hpp"
+#include "protocols/edge/threads/loop_mutex.hpp"
 
 namespace bv::http {
 namespace {
@@ -59,6 +60,7 @@ struct loop::parts {
   edge::server_watch* const watch;
   tls::server_certificate* const certificate;
   boost::asio::io_context io{1};
+  std::recursive_mutex& mutex = edge::loop_mutex::of(io);
   boost::asio::steady_timer timer;
   std::shared_ptr<mailbox> box;
   std::thread thread;
@@ -71,6 +73,10 @@ struct loop::parts {
   std::condition_variable emptied;
   bool finished = false;  // draining, and the last connection is gone
 
+  template <class Job>
+  void post(Job job) {
+    boost::asio::post(io, edge::locked(mutex, std::move(job)));
+  }
   void add(std::shared_ptr<connection> one);
   void wait_for_tick();
   void tick();
@@ -88,9 +94,9 @@ void loop::parts::add(std::shared_ptr<connection> one) {
 void loop::parts::wait_for_tick() {
   ticking = true;
   timer.expires_after(tick_for(bounds));
-  timer.async_wait([this](const boost::system::error_code& why) {
+  timer.async_wait(edge::locked(mutex, [this](const boost::system::error_code& why) {
     if (!why) tick();
-  });
+  }));
 }
 
 void loop::parts::tick() {
@@ -117,7 +123,7 @@ loop::loop(const limits& bounds, handler& app, counters& counts, edge::server_wa
            tls::server_certificate* certificate)
     : parts_(std::make_unique<parts>(bounds, app, counts, watch, certificate)) {
   auto* p = parts_.get();
-  p->box = std::make_shared<mailbox>([p] { boost::asio::post(p->io, [p] { p->deliver_all(); }); });
+  p->box = std::make_shared<mailbox>(p->mutex, [p] { p->post([p] { p->deliver_all(); }); });
 }
 
 loop::~loop() { stop(std::chrono::steady_clock::now()); }
@@ -132,17 +138,17 @@ void loop::start(bool runs_shards) {
 }
 
 void loop::adopt(int socket, std::string peer, bool refuse) {
-  boost::asio::post(parts_->io, [this, socket, refuse, peer = std::move(peer)]() mutable {
+  parts_->post([this, socket, refuse, peer = std::move(peer)]() mutable {
     parts_->add(make_connection(*this, socket, std::move(peer), refuse));
   });
 }
 
 void loop::change(const limits& bounds) {
-  boost::asio::post(parts_->io, [p = parts_.get(), bounds] { p->bounds = bounds; });
+  parts_->post([p = parts_.get(), bounds] { p->bounds = bounds; });
 }
 
 void loop::drain() {
-  boost::asio::post(parts_->io, [p = parts_.get()] {
+  parts_->post([p = parts_.get()] {
     p->is_draining = true;
     for (std::size_t i = p->open.size(); i-- > 0;)
       if (i < p->open.size()) p->open[i]->drain();
@@ -158,7 +164,7 @@ void loop::stop(time_point latest) {
       std::unique_lock lock(p.guard);
       p.emptied.wait_until(lock, latest, [&] { return p.finished; });
     }
-    boost::asio::post(p.io, [&p] {
+    p.post([&p] {
       p.box->close();
       while (!p.open.empty()) p.open.back()->abort();
       p.timer.cancel();

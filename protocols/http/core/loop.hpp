@@ -19,7 +19,7 @@ class io_context;
 
 namespace bv::http {
 
-/// One connection, as its loop sees it. Everything here runs on the loop's thread.
+/// One connection, as its loop sees it. Everything here runs under the loop's mutex.
 class connection {
  public:
   virtual ~connection() = default;
@@ -33,8 +33,8 @@ class connection {
   std::size_t slot = 0;  ///< in the loop's list
 };
 
-/// A thread with its event loop and its share of the connections. A connection lives on one loop, so nothing
-/// of it needs a lock.
+/// A thread with its event loop and its share of the connections. A connection lives on one loop, and the
+/// loop's edge::loop_mutex guards it.
 class loop {
  public:
   /// `watch` and `certificate` may be null.

@@ -1,5 +1,8 @@
 #include "protocols/http/core/mailbox.hpp"
 
+#include <utility>
+
+#include "base/threads/inline_turns.hpp"
 #include "protocols/http/core/handler.hpp"
 #include "protocols/http/core/recipient.hpp"
 
@@ -9,8 +12,30 @@ void mailbox::push(delivery item) {
   const std::lock_guard lock(guard_);
   if (closed_) return;
   items_.push_back(std::move(item));
+  if (items_.size() > 1) return;
+  first_is_inline_ = !may_block() && inline_turns::accepts() && items_.front().make;
   // Under the lock, so that close() knows that nobody is in there any more.
-  if (items_.size() == 1) wake_();
+  if (!first_is_inline_) return wake_();
+  inline_turns::defer([self = shared_from_this()](std::size_t) {
+    self->deliver_or_wake();
+    return std::size_t{0};
+  });
+}
+
+void mailbox::deliver_or_wake() {
+  std::unique_lock lock(guard_);
+  if (!std::exchange(first_is_inline_, false) || items_.empty()) return;
+  if (items_.size() > 1) return wake_();
+  std::unique_lock loop(loop_mutex_, std::try_to_lock);
+  if (!loop.owns_lock()) return wake_();
+  if (!items_.front().to->delivers_inline()) {
+    loop.unlock();
+    return wake_();
+  }
+  const auto item = std::move(items_.front());
+  items_.clear();
+  lock.unlock();  // delivering may push; the loop cannot end while its mutex is held
+  item.to->deliver(item.sequence, item.make);
 }
 
 std::vector<delivery> mailbox::take() {

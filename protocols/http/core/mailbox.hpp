@@ -24,20 +24,27 @@ struct delivery {
 
 /// The way from other threads to a loop. However many answers come while the loop is busy, it is woken once.
 /// Bounded by the recipients: each has one request and one stream under way at most.
-class mailbox {
+///
+/// A thread that pushes a single response during an inline turn writes it itself, if the loop is idle (ADR 0048).
+class mailbox : public std::enable_shared_from_this<mailbox> {
  public:
-  /// `wake` is called, on the pushing thread, when the mailbox stops being empty.
-  explicit mailbox(std::function<void()> wake) : wake_(std::move(wake)) {}
+  /// `wake` is called, on a pushing thread, when the loop has to take(). The loop holds `loop_mutex` for close().
+  mailbox(std::recursive_mutex& loop_mutex, std::function<void()> wake)
+      : loop_mutex_(loop_mutex), wake_(std::move(wake)) {}
 
   void push(delivery item);
   std::vector<delivery> take();
-  /// Drops what comes from now on; `wake` is not called any more.
+  /// Drops what comes from now on; `wake` and the loop's mutex are not used any more.
   void close();
 
  private:
+  void deliver_or_wake();
+
+  std::recursive_mutex& loop_mutex_;
   std::mutex guard_;
   std::function<void()> wake_;
   std::vector<delivery> items_;
+  bool first_is_inline_ = false;  ///< the thread that pushed the first item has yet to call deliver_or_wake()
   bool closed_ = false;
 };
 

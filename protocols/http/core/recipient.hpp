@@ -17,12 +17,14 @@ using time_point = std::chrono::steady_clock::time_point;
 inline constexpr time_point never = time_point::max();
 
 /// Where answers go: a connection of HTTP/1, a stream of HTTP/2. Here is what both do alike with a request. Everything
-/// runs on the loop's thread, but for the destructor.
+/// runs under the loop's mutex, except for the destructor.
 class recipient {
  public:
   explicit recipient(loop& home) : home_(home) {}
   virtual ~recipient() = default;
   virtual void deliver(std::uint64_t sequence, const std::function<response()>& make) = 0;
+  /// Whether a thread other than the loop's may call deliver() now.
+  [[nodiscard]] virtual bool delivers_inline() const { return false; }
   virtual void stream_changed() = 0;
 
   request_note asked;  ///< the request under way

@@ -30,6 +30,7 @@ namespace {
 using clock = std::chrono::steady_clock;
 
 constexpr std::size_t counted_capacity_min = 64 * 1024;  // smaller buffers are not worth counting
+constexpr std::size_t small_body_size_bytes_max = 2048;
 const limits no_bodies{.body_size_bytes_max = 0};
 
 class tcp_connection final : public connection, public recipient, public std::enable_shared_from_this<tcp_connection> {
@@ -52,6 +53,11 @@ class tcp_connection final : public connection, public recipient, public std::en
     if (phase_ != phase::answering || sequence != sequence_) return;  // the client was told 504 or is gone
     begin_answer(made_by(make));
     advance();
+  }
+
+  /// A pipelined request would reach its handler, TLS could raise SIGPIPE, and a batch takes long to render.
+  bool delivers_inline() const override {
+    return phase_ == phase::answering && reader_.idle() && !socket_->secured() && request_is_small_;
   }
 
   void stream_changed() override {
@@ -87,7 +93,7 @@ class tcp_connection final : public connection, public recipient, public std::en
   phase phase_ = phase::reading;
   time_point deadline_ = never;
   std::uint64_t sequence_ = 0;
-  bool close_after_ = false;
+  bool close_after_ = false, request_is_small_ = false;
   bool asked_http_1_0_ = false, asked_head_ = false, asked_keep_alive_ = true;
 
   outbox out_;
@@ -153,6 +159,7 @@ void tcp_connection::dispatch() {
   asked_keep_alive_ = reader_.keep_alive();
   auto& found = reader_.current();
   asked_head_ = found.verb == method::head;
+  request_is_small_ = found.body.size() <= small_body_size_bytes_max;
   found.peer = peer_;
   found.certified = socket_->certified();
   found.upgradable = !asked_http_1_0_;

@@ -47,6 +47,36 @@ TEST_CASE("core: a server that runs shards runs the turns that its handlers defe
   }
 }
 
+TEST_CASE("core: an inline turn writes a single response itself, unless another request is pipelined") {
+  fixture f;
+  auto client = f.connect();
+  const auto is_written_inline = [&](const std::string& requests) {
+    client.send(requests);
+    const auto kept = f.app.waiting.take();
+    {
+      bv::inline_turns turns;
+      bv::inline_turns::defer([&](std::size_t) {
+        kept.send([sender = std::this_thread::get_id()] {
+          response reply;
+          reply.body = sender == std::this_thread::get_id() ? "inline" : "loop";
+          return reply;
+        });
+        return std::size_t{0};
+      });
+    }
+    const auto body = client.answer().body;
+    REQUIRE((body == "inline" || body == "loop"));
+    return body == "inline";
+  };
+  // The loop may still be in the request's handler. It then writes the response itself.
+  const auto deadline = std::chrono::steady_clock::now() + raw_client::patience;
+  while (!is_written_inline(get("/wait"))) REQUIRE(std::chrono::steady_clock::now() < deadline);
+  for (int i = 0; i < 50; ++i) {
+    CHECK_FALSE(is_written_inline(get("/wait") + get("/next")));
+    CHECK(client.answer().body == "GET /next ");
+  }
+}
+
 TEST_CASE("core: an answer may come later from any thread, and only the first counts") {
   fixture f;
   auto client = f.connect();

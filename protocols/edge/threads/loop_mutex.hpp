@@ -5,11 +5,11 @@
 #include <mutex>
 #include <utility>
 
-namespace bv::basp {
+namespace bv::edge {
 
-/// The mutex of a middleman's event loop. Every handler of the cluster's links holds it, so another thread that gets it
-/// may act as the loop's thread. Other threads only ever try to lock it. It is recursive, because the loop runs shards,
-/// and these send frames.
+/// The mutex of an event loop. Every handler that uses the loop's connections holds it, so another thread that gets it
+/// may act as the loop's thread (ADR 0048). Other threads only ever try to lock it. It is recursive, because a handler
+/// may run shards, and these write to connections.
 class loop_mutex final : public boost::asio::execution_context::service {
  public:
   static inline boost::asio::execution_context::id id;  ///< Asio finds the service by its address
@@ -28,11 +28,16 @@ class loop_mutex final : public boost::asio::execution_context::service {
 
 /// Makes `handler` hold the loop's mutex while it runs.
 template <class Handler>
-auto locked(boost::asio::io_context& io, Handler handler) {
-  return [&mutex = loop_mutex::of(io), handler = std::move(handler)](auto&&... arguments) mutable {
+auto locked(std::recursive_mutex& mutex, Handler handler) {
+  return [&mutex, handler = std::move(handler)](auto&&... arguments) mutable {
     const std::lock_guard lock(mutex);
     handler(std::forward<decltype(arguments)>(arguments)...);
   };
 }
 
-}  // namespace bv::basp
+template <class Handler>
+auto locked(boost::asio::io_context& io, Handler handler) {
+  return locked(loop_mutex::of(io), std::move(handler));
+}
+
+}  // namespace bv::edge

@@ -26,12 +26,13 @@ class loop_mutex final : public boost::asio::execution_context::service {
   std::recursive_mutex mutex_;
 };
 
-/// Makes `handler` hold the loop's mutex while it runs.
+/// Makes `handler` hold the loop's mutex while it runs, and while its captures are destroyed. It may be called once.
 template <class Handler>
 auto locked(std::recursive_mutex& mutex, Handler handler) {
   return [&mutex, handler = std::move(handler)](auto&&... arguments) mutable {
     const std::lock_guard lock(mutex);
-    handler(std::forward<decltype(arguments)>(arguments)...);
+    auto once = std::move(handler);
+    once(std::forward<decltype(arguments)>(arguments)...);
   };
 }
 

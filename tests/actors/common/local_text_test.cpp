@@ -17,3 +17,12 @@ TEST_CASE("local text: amounts, dates and countries are written as the language 
   CHECK(is_country("GB"));
   CHECK_FALSE(is_country("UK"));
 }
+
+TEST_CASE("local text: a result does not depend on what was formatted before") {
+  for (int region = 100; region < 120; ++region) {
+    CHECK(money_in("en-" + std::to_string(region), {5, "JPY"}).ends_with("5"));
+    CHECK(money_in("de", {5, "EUR"}) == "0,05\u00a0€");
+    CHECK(money_in("de", {5, "JPY"}) == "5\u00a0¥");
+    CHECK(money_in("en", {5, "EUR"}) == "€0.05");
+  }
+}

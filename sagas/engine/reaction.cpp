@@ -15,6 +15,7 @@
 #include "protocols/schema/sagas/saga.hpp"
 #include "sagas/engine/dead_letter.hpp"
 #include "sagas/engine/engine.hpp"
+#include "sagas/engine/linking/reaction_conditions.hpp"
 #include "sagas/engine/step_run.hpp"
 
 namespace bv::sagas {
@@ -104,7 +105,37 @@ std::string reaction_source(const std::string& domain, const std::string& name) 
 }
 
 std::string place_of_call(const runtime::logged_event& event, std::size_t number) {
-  return event.entity.text() + "/" + std::to_string(event.version) + "/" + std::to_string(number);
+  constexpr std::size_t usual_suffix_size = 16;
+  std::string place;
+  place.reserve(event.entity.text().size() + usual_suffix_size);
+  place.append(event.entity.text()).append("/").append(std::to_string(event.version));
+  place.append("/").append(std::to_string(number));
+  return place;
+}
+
+result<entity_key> target_of_call(const call& asked, std::string_view tenant) {
+  return asked.to == call::target::saga ? entity_key::make(tenant, saga_type_name, saga_id(asked.name, asked.id))
+                                        : entity_key::make(tenant, asked.name, asked.id);
+}
+
+runtime::command_request request_of_call(const call& asked, entity_key target, std::string command_id,
+                                         runtime::caller from, std::string_view default_owner) {
+  runtime::command_request request;
+  request.entity = std::move(target);
+  request.command_id = std::move(command_id);
+  request.from = std::move(from);
+  if (asked.to == call::target::entity) {
+    request.command = asked.body;
+    request.value = asked.value;
+    return request;
+  }
+  BV_ASSERT(asked.to == call::target::saga, "outside of a saga, only commands and starts of sagas have a meaning");
+  auto start = start_command(
+      asked,
+      {.trace = request.from.trace, .correlation = request.from.correlation, .owner = std::string(default_owner)});
+  request.command = run::contract::encode(start);
+  request.value = decoded_value(std::move(start), request.command);
+  return request;
 }
 
 /// The request for a call that user code returned. `place` identifies the call among all of the reaction.
@@ -115,14 +146,10 @@ result<runtime::command_request> checked_request(const reaction& rule, const cal
         error_kind::internal, "handler_failed",
         "a reaction can only send commands and start sagas; start a saga that makes the call to '" + asked.name + "'");
   if (asked.fault) return failure(*asked.fault);
-  const bool starts = asked.to == call::target::saga;
-  const auto tenant = event.entity.tenant();
-  if (auto key = starts ? entity_key::make(tenant, saga_type_name, saga_id(asked.name, asked.id))
-                        : entity_key::make(tenant, asked.name, asked.id);
-      !key)
-    return failure(key.error().kind, key.error().code, key.error().message, asked.name + " '" + asked.id + "'");
-  return to_request(
-      asked, tenant, rule.name + ":" + to_hex(hash128(place)),
+  auto key = target_of_call(asked, event.entity.tenant());
+  if (!key) return failure(key.error().kind, key.error().code, key.error().message, asked.name + " '" + asked.id + "'");
+  return request_of_call(
+      asked, *std::move(key), rule.name + ":" + to_hex(hash128(place)),
       {.principal = {}, .trace = event.trace, .correlation = event.correlation, .source = runtime::origin::saga},
       signature::of(event.principal).principal);
 }
@@ -178,6 +205,7 @@ class reactions final : public runtime::event_handler {
   std::string name() const override { return name_; }
   runtime::follow_rules rules() const override { return rules_; }
   bool replays_history() const override { return options_.replays_history; }
+  void attach(const runtime::handler_host& host) override { conditions_.attach(host); }
 
   std::vector<runtime::event_interest> interests() const override {
     std::vector<runtime::event_interest> found;
@@ -192,23 +220,13 @@ class reactions final : public runtime::event_handler {
               std::function<void(result<void>)> done) override {
     const auto found = by_event_.find({std::string(event.entity.type()), event.ordinal});
     if (found == by_event_.end()) return done({});
-    const auto all = std::make_shared<gathering>(found->second.size(), std::move(done));
-    const completion finished = [all](result<void> outcome) { all->answered(std::move(outcome)); };
     const auto& rules = found->second;
+    if (rules.size() == 1) return invoke(rules.front(), 0, event, entities, std::move(done));
+    const auto all = std::make_shared<gathering>(rules.size(), std::move(done));
     for (auto rule = rules.begin(); rule != rules.end(); ++rule) {
       const auto namesake =
           static_cast<std::size_t>(std::ranges::count(rules.begin(), rule, rule->name, &reaction::name));
-      const auto job = std::make_shared<invocation>(invocation{*rule, namesake, event, {}, entities});
-      if (!rule->needs_state) {
-        respond(job, finished);
-        continue;
-      }
-      entities.view({.entity = event.entity}, [this, job, finished](result<runtime::entity_view> seen) {
-        if (!seen && !needs_operator(seen.error())) return finished(failure(seen.error()));
-        if (!seen) return park(*job, {.event = job->event, .fault = seen.error(), .blocking = true}, finished);
-        job->state = std::move(seen->state);
-        respond(job, finished);
-      });
+      invoke(*rule, namesake, event, entities, [all](result<void> outcome) { all->answered(std::move(outcome)); });
     }
   }
 
@@ -237,7 +255,20 @@ class reactions final : public runtime::event_handler {
     std::optional<call::named_signal> deferred_signal = {};  ///< needs a command id, so it follows the start
   };
 
-  void respond(const std::shared_ptr<const invocation>& job, const completion& finished) const {
+  void invoke(const reaction& rule, std::size_t namesake, const runtime::logged_event& event,
+              runtime::gateway& entities, completion finished) {
+    if (rule.condition && conditions_.can_skip(rule, event, entities)) return finished({});
+    const auto job = std::make_shared<invocation>(invocation{rule, namesake, event, {}, entities});
+    if (!rule.needs_state) return respond(job, std::move(finished));
+    entities.view({.entity = event.entity}, [this, job, finished](result<runtime::entity_view> seen) {
+      if (!seen && !needs_operator(seen.error())) return finished(failure(seen.error()));
+      if (!seen) return park(*job, {.event = job->event, .fault = seen.error(), .blocking = true}, finished);
+      job->state = std::move(seen->state);
+      respond(job, finished);
+    });
+  }
+
+  void respond(const std::shared_ptr<const invocation>& job, completion finished) const {
     if (const auto& fault = job->event.upcast_fault) return park(*job, {job->event, *fault}, finished);
     const auto title = [&] { return "reaction " + job->rule.name + " on " + job->event.entity.text(); };
     auto asked = runtime::run_user_code(title, [&] { return job->rule.respond(job->event, job->state); });
@@ -247,8 +278,8 @@ class reactions final : public runtime::event_handler {
     auto send_call = [this, job, unsent = *std::move(asked)](std::size_t number, completion done) mutable {
       send({job, number, place_of_call(job->event, number), std::move(unsent[number]), std::move(done)});
     };
-    if (count == 1) return send_call(0, finished);
-    std::make_shared<call_queue>(count, shared_calls_, std::move(send_call), finished)->send_more();
+    if (count == 1) return send_call(0, std::move(finished));
+    std::make_shared<call_queue>(count, shared_calls_, std::move(send_call), std::move(finished))->send_more();
   }
 
   void send(pending_call pending) const {
@@ -312,6 +343,7 @@ class reactions final : public runtime::event_handler {
   const runtime::note_handler notes_;
   const std::shared_ptr<std::atomic<int>> shared_calls_ = std::make_shared<std::atomic<int>>(0);  ///< in flight
   runtime::follow_rules rules_;
+  reaction_conditions conditions_;
   std::map<std::pair<std::string, std::uint16_t>, std::vector<reaction>> by_event_;
 };
 
@@ -319,22 +351,9 @@ class reactions final : public runtime::event_handler {
 
 runtime::command_request to_request(const call& asked, std::string_view tenant, std::string command_id,
                                     const runtime::caller& from, std::string_view default_owner) {
-  runtime::command_request request;
-  request.command_id = std::move(command_id);
-  request.from = from;
-  if (asked.to == call::target::entity) {
-    request.entity = entity_key::trusted(tenant, asked.name, asked.id);
-    request.command = asked.body;
-    request.value = asked.value;
-    return request;
-  }
-  BV_ASSERT(asked.to == call::target::saga, "outside of a saga, only commands and starts of sagas have a meaning");
-  request.entity = entity_key::trusted(tenant, saga_type_name, saga_id(asked.name, asked.id));
-  auto start =
-      start_command(asked, {.trace = from.trace, .correlation = from.correlation, .owner = std::string(default_owner)});
-  request.command = run::contract::encode(start);
-  request.value = decoded_value(std::move(start), request.command);
-  return request;
+  auto key = target_of_call(asked, tenant);
+  BV_ASSERT(key.has_value(), "a trusted address is malformed");
+  return request_of_call(asked, *std::move(key), std::move(command_id), from, default_owner);
 }
 
 run::command start_command(const call& asked, run::start start) {

@@ -29,6 +29,18 @@ struct reaction {
   bool needs_entity_order = false;
   /// "TYPE.EVENT" instead of `type` and `ordinal`, which link_domains() then sets. `respond` gets the payload as JSON.
   std::optional<std::string> event_name = {};
+  /// See only_if(). Null: none.
+  bool (*condition)(const runtime::projection_view&, const runtime::logged_event&) = nullptr;
+  std::string condition_read_model = {};
+
+  /// Saves the work for an event whose calls would have no effect: the reaction may be skipped if `is_needed` returns
+  /// false for the read model's table. As in a decision, the table can trail the log for a moment. Until it has caught
+  /// up after a start, nothing is skipped.
+  reaction only_if(std::string read_model, decltype(condition) is_needed) && {
+    condition_read_model = std::move(read_model);
+    condition = is_needed;
+    return std::move(*this);
+  }
 
   /// For a call that depends on the reaction to an earlier event of the same entity. All reactions of the domain then
   /// finish one event of an entity before they start its next.

@@ -1,3 +1,4 @@
+// covers: sagas/engine/linking/reaction_conditions.hpp
 #include "sagas/engine/reaction.hpp"
 
 #include <doctest/doctest.h>
@@ -26,6 +27,9 @@ struct held_calls : runtime::gateway {
     in_flight_max = std::max(in_flight_max, in_flight.size());
   }
   void view(runtime::view_request, runtime::view_handler) override { FAIL("the reaction needs no state"); }
+  void when_current(timestamp /*deadline*/, std::function<void(result<void>)> done) override {
+    caught_up = std::move(done);
+  }
 
   void handle(std::uint64_t version, int call_count) {
     runtime::logged_event event;
@@ -49,6 +53,7 @@ struct held_calls : runtime::gateway {
   std::vector<std::string> command_ids;
   std::size_t in_flight_max = 0, succeeded = 0, failed = 0;
   bool immediate = false;
+  std::function<void(result<void>)> caught_up;
 };
 
 TEST_CASE("reaction: the request for a command or a start carries the value of its message") {
@@ -94,6 +99,33 @@ TEST_CASE_FIXTURE(held_calls, "reaction: calls that the gateway drops no longer 
   in_flight.clear();
   handle(1, 300);
   CHECK(in_flight.size() == shared_calls + 1);
+}
+
+TEST_CASE_FIXTURE(held_calls, "reaction: a condition skips events only once the read models have caught up") {
+  struct no_rows final : runtime::projection_view {
+    [[nodiscard]] result<std::optional<bytes>> get(bytes_view /*key*/) const override { return std::nullopt; }
+    result<void> scan(bytes_view /*from*/, bytes_view /*until*/, bool /*reverse*/,
+                      const std::function<bool(bytes_view, bytes_view)>& /*visit*/) const override {
+      return {};
+    }
+    [[nodiscard]] runtime::projection_status status() const override { return {}; }
+  };
+  const auto is_even = [](const runtime::projection_view& /*view*/, const runtime::logged_event& event) {
+    return event.version % 2 == 0;
+  };
+  handler = make_reactions("test", {sagas::reaction{"follow", "user", 0, false, respond}.only_if("rows", is_even)}, {});
+  handler->attach({[](std::string_view /*name*/) { return std::make_shared<no_rows>(); }});
+  immediate = true;
+  handle(1, 1);
+  std::exchange(caught_up, nullptr)(failure(error_kind::unavailable, "read_models_behind", "not yet"));
+  handle(3, 1);
+  CHECK(command_ids.size() == 2);
+  std::exchange(caught_up, nullptr)({});
+  handle(5, 1);
+  CHECK(command_ids.size() == 2);
+  handle(6, 1);
+  CHECK(command_ids.size() == 3);
+  CHECK(succeeded == 4);
 }
 
 TEST_CASE_FIXTURE(held_calls, "reaction: an event that cannot be upcast becomes a dead letter") {

@@ -3,6 +3,7 @@
 #include "actors/domains/notifications/letters/order_letter.hpp"
 #include "actors/domains/notifications/letters/webhook_letter.hpp"
 #include "actors/domains/notifications/notifications.hpp"
+#include "actors/domains/storefront/views/published.hpp"
 #include "base/signature.hpp"
 
 namespace bv::notifications {
@@ -67,10 +68,13 @@ sagas::call forget_device(const letter::device_gone& fact) {
 std::vector<sagas::reaction> reactions() {
   using sagas::when_with_state;
   const std::string writing = "write-letter";
+  const std::string settings(storefront::published_name);
   return {when_with_state<order::contract, order::customer_due>(writing, to_customer),
           when_with_state<payment::contract, payment::customer_awaited>(writing, request_transfer),
-          when_with_state<order::contract, order::invoice_due>("notify-merchant", to_merchant_with_invoice),
-          when_with_state<order::contract, order::customer_due>("notify-merchant", to_merchant_without_invoice),
+          when_with_state<order::contract, order::invoice_due>("notify-merchant", to_merchant_with_invoice)
+              .only_if(settings, storefront::may_have_merchant_email),
+          when_with_state<order::contract, order::customer_due>("notify-merchant", to_merchant_without_invoice)
+              .only_if(settings, storefront::may_have_merchant_email),
           when_with_state<endpoint::contract, endpoint::disabled>(writing, to_maker<endpoint::disabled>),
           when_with_state<endpoint::contract, endpoint::recovered>(writing, to_maker<endpoint::recovered>),
           when_with_state<endpoint::contract, endpoint::events_lost>(writing, to_maker<endpoint::events_lost>),

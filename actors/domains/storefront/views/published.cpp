@@ -22,8 +22,6 @@ using bv_storefront_view::bv_storefront_frame;
 using bv_storefront_view::get_bv_legal_text;
 using bv_storefront_view::get_bv_storefront_frame;
 
-constexpr std::string_view published_name = "bv_storefront";
-
 bytes frame_key(std::string_view tenant) { return common::row_key('f', {tenant}); }
 bytes order_mail_key(std::string_view tenant) { return common::row_key('m', {tenant}); }
 bytes page_key(std::string_view tenant, page_kind kind) {
@@ -100,6 +98,11 @@ std::unique_ptr<runtime::query_handler> make_get_legal_text(common::view_handle 
 std::string merchant_email(const runtime::context& ctx) {
   const auto row = ctx.find<bv_storefront::order_mail>(published_name, order_mail_key(ctx.self.tenant()));
   return row ? row->email : std::string();
+}
+
+bool may_have_merchant_email(const runtime::projection_view& view, const runtime::logged_event& event) {
+  const auto row = common::row_or_empty<bv_storefront::order_mail>(view, order_mail_key(event.entity.tenant()));
+  return !row || !row->email.empty();
 }
 
 }  // namespace bv::storefront

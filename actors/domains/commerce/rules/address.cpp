@@ -86,13 +86,15 @@ std::string national_postal_code(const std::string& country, std::string_view ty
   auto code = bare_postal_code(typed);
   if (!form_of(country).shapes.starts_with('9')) return code;
   const auto prefix = code.substr(0, code.find_first_of("0123456789"));
+  if (prefix.empty()) return code;
   if (prefix == country || std::ranges::count(vehicle_codes, country + " " + prefix) > 0) code.erase(0, prefix.size());
   return code;
 }
 
-std::string trimmed(std::string_view text) {
-  text.remove_prefix(std::min(text.size(), text.find_first_not_of(' ')));
-  return std::string(text.substr(0, text.find_last_not_of(' ') + 1));
+std::string trimmed(std::string text) {
+  text.erase(text.find_last_not_of(' ') + 1);
+  text.erase(0, text.find_first_not_of(' '));
+  return text;
 }
 
 std::string in_one_line(std::initializer_list<std::string_view> parts) {
@@ -105,6 +107,7 @@ std::string in_one_line(std::initializer_list<std::string_view> parts) {
 }  // namespace
 
 std::string as_code(std::string_view typed) {
+  if (typed.empty()) return {};
   auto code = trimmed(common::folded(typed));
   for (auto& c : code)
     if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');

@@ -29,6 +29,7 @@ std::vector<std::string> codes_of(const std::vector<std::string>& typed) {
 
 result<std::vector<goods>> at_todays_prices(const lines& held, const runtime::context& about) {
   std::vector<goods> all;
+  all.reserve(held.size());
   for (const auto& one : held) {
     BV_ASSIGN(auto now, offered(one.sku, one.quantity, one.unit_price.currency, {}, about));
     now.name = one.name;
@@ -37,7 +38,7 @@ result<std::vector<goods>> at_todays_prices(const lines& held, const runtime::co
   return all;
 }
 
-result<parties> parties_of(const checkout& wish, const std::optional<shop::terms>& terms) {
+result<parties> parties_of(const checkout& wish, const shop::terms* terms) {
   parties all{.email = wish.email.value_or(""), .language = wish.language.value_or("")};
   if (terms) all.seller = terms->seller;
   if (wish.ship_to) {
@@ -71,7 +72,7 @@ result<void> require_same_total(const money& seen, const bill& now) {
 }
 
 /// What was promised holds. Else the order is priced now, and made only if that is what its customer has seen.
-result<bill> bill_for(const state& now, const checkout& wish, const std::optional<shop::terms>& terms,
+result<bill> bill_for(const state& now, const checkout& wish, const shop::terms* terms,
                       const std::optional<destination>& to, const runtime::context& about) {
   const auto coupons = wish.coupons         ? codes_of(*wish.coupons)
                        : now.quotes.empty() ? std::vector<std::string>{}
@@ -148,7 +149,7 @@ result<quoted> quote_for(const state& now, const ask_quote& wish, const runtime:
   const auto terms = find_terms(about.known, about.self.tenant());
   // A quote without a region is an estimate for the country.
   if (terms && to && !to->region.empty()) BV_TRY(require_tax_region(*terms, *to, "askQuote.to"));
-  BV_ASSIGN(auto ways, bills_for(bought, terms, to, coupons, about));
+  BV_ASSIGN(auto ways, bills_for(bought, terms.get(), to, coupons, about));
   const auto until = about.now + std::chrono::minutes{rules_of(about).reservation_minutes};
   to = with_sealed_postal_code(to, wish.sealed_postal_code);
   for (auto& one : ways) made.quotes.push_back({std::move(one), to, coupons, until});
@@ -160,11 +161,11 @@ result<checkout_started> checkout_of(const state& now, const checkout& wish, con
   BV_TRY(check_order_limits(now.lines, worth, about));
   const auto terms = find_terms(about.known, about.self.tenant());
   particulars all{.means = wish.pay_with, .channel = wish.channel.value_or("")};
-  BV_ASSIGN(all.parties, parties_of(wish, terms));
+  BV_ASSIGN(all.parties, parties_of(wish, terms.get()));
   const auto& place = all.parties.ship_to ? all.parties.ship_to : all.parties.bill_to;
   const auto to = place ? std::optional(destination_of(*place)) : std::nullopt;
   if (terms && to) BV_TRY(require_tax_region(*terms, *to, all.parties.ship_to ? "checkout.shipTo" : "checkout.billTo"));
-  BV_ASSIGN(all.bill, bill_for(now, wish, terms, to, about));
+  BV_ASSIGN(all.bill, bill_for(now, wish, terms.get(), to, about));
   if (wish.email_fingerprint && std::ranges::any_of(all.bill.discounts, &discount::limited)) {
     all.parties.email_fingerprint = *wish.email_fingerprint;
     BV_TRY(require_unused_by_email(all.bill, *wish.email_fingerprint, about));
@@ -172,8 +173,8 @@ result<checkout_started> checkout_of(const state& now, const checkout& wish, con
     BV_TRY(require_email_for_coupons(all.bill, about));
   }
   if (wish.expected_total) BV_TRY(require_same_total(*wish.expected_total, all.bill));
-  all.parties.ship_to = with_sealed_postal_code(all.parties.ship_to, wish.sealed_ship_to_postal_code);
-  all.parties.bill_to = with_sealed_postal_code(all.parties.bill_to, wish.sealed_bill_to_postal_code);
+  all.parties.ship_to = with_sealed_postal_code(std::move(all.parties.ship_to), wish.sealed_ship_to_postal_code);
+  all.parties.bill_to = with_sealed_postal_code(std::move(all.parties.bill_to), wish.sealed_bill_to_postal_code);
   checkout_started made{wish.order_id, std::string(about.self.id()), now.lines, all.bill.total, about.now, {}};
   BV_ASSIGN(made.waits, wait_for_method(wish.pay_with, about));
   if (made.total.minor == 0) made.waits.reset();

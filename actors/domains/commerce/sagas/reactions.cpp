@@ -21,10 +21,11 @@ vector<share> shares_in(const std::optional<commerce::particulars>& of, const co
 
 /// Two customers may have brought the same id at the same moment. It
 /// is the order of whoever comes first; the other has his cart back.
-call start_checkout(const cart::checkout_started& fact) {
+call start_checkout(cart::checkout_started& fact) {
+  auto shares = shares_in(fact.particulars, fact.lines);
   auto start = sagas::to_saga("checkout", fact.order_id,
-                              purchase{fact.order_id, fact.customer, fact.lines, fact.total, fact.at, fact.particulars,
-                                       shares_in(fact.particulars, fact.lines), fact.waits});
+                              purchase{fact.order_id, fact.customer, std::move(fact.lines), fact.total, fact.at,
+                                       std::move(fact.particulars), std::move(shares), fact.waits});
   start.otherwise =
       std::make_shared<const call>(to<cart::contract>(fact.customer, cart::reopen_after_checkout{fact.order_id}));
   return start;

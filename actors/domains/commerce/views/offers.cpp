@@ -165,8 +165,18 @@ result<offers::sale_page> list_sales(const offers::list_sales& query, const runt
 
 }  // namespace
 
-std::optional<shop::terms> find_terms(const runtime::facts& known, std::string_view tenant) {
-  return runtime::find_row<shop::terms>(known, offers_name, row_key('t', {tenant}));
+/// The terms can have a thousand tax rates and rarely change, so each thread keeps the last row that it has decoded.
+std::shared_ptr<const shop::terms> find_terms(const runtime::facts& known, std::string_view tenant) {
+  thread_local bytes last_row;
+  thread_local std::shared_ptr<const shop::terms> last_terms;
+  auto row = known.find(offers_name, row_key('t', {tenant}));
+  if (!row) return nullptr;
+  if (last_terms && *row == last_row) return last_terms;
+  auto terms = std::make_shared<shop::terms>();
+  if (!decode(*row, *terms)) return nullptr;
+  last_row = *std::move(row);
+  last_terms = std::move(terms);
+  return last_terms;
 }
 
 std::optional<offers::promotion_row> find_promotion(const runtime::context& about, std::string_view code) {

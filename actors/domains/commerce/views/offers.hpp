@@ -1,5 +1,6 @@
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,7 +19,8 @@ inline constexpr std::string_view the_shop = "main";
 inline constexpr std::size_t automatic_promotions_max = 50;
 inline constexpr std::size_t sales_of_a_product_max = 16;
 
-std::optional<shop::terms> find_terms(const runtime::facts& known, std::string_view tenant);
+/// Null if the shop has none.
+std::shared_ptr<const shop::terms> find_terms(const runtime::facts& known, std::string_view tenant);
 
 // Codes are as as_code() gives them.
 std::optional<offers::promotion_row> find_promotion(const runtime::context& about, std::string_view code);

@@ -245,7 +245,7 @@ result<desk::shortages> running_out(const desk::running_out& query, const runtim
 
 result<report_period> period_of(const std::optional<std::string>& first, const std::optional<std::string>& last,
                                 const runtime::asking& from, std::string_view tenant) {
-  const auto terms = from.known ? find_terms(*from.known, tenant) : std::nullopt;
+  const auto terms = from.known ? find_terms(*from.known, tenant) : nullptr;
   const auto zone = terms ? terms->seller.time_zone : "UTC";
   BV_ASSIGN(const auto days, days_of({.from = first, .until = last}, common::day_of(from.now, zone)));
   return report_period{zone, days.first, days.second};

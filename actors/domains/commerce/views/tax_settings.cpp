@@ -19,7 +19,8 @@ constexpr std::size_t tax_warnings_max = 100;
 result<desk::region_list> list_country_regions(const desk::country_regions& query, const runtime::asking& from,
                                                std::string_view tenant, const runtime::projection_view&) {
   auto country = as_code(query.country.value_or(""));
-  if (country.empty() && from.known) country = find_terms(*from.known, tenant).value_or(shop::terms{}).seller.country;
+  if (const auto terms = country.empty() && from.known ? find_terms(*from.known, tenant) : nullptr)
+    country = terms->seller.country;
   desk::region_list list;
   for (const auto& region : regions_of(country))
     list.items.push_back({std::string(region.code), std::string(region.name()), std::string(region.parent)});
@@ -28,7 +29,7 @@ result<desk::region_list> list_country_regions(const desk::country_regions& quer
 
 result<desk::tax_warnings> find_tax_warnings(const desk::check_tax_settings&, const runtime::asking& from,
                                              std::string_view tenant, const runtime::projection_view& view) {
-  const auto terms = from.known ? find_terms(*from.known, tenant) : std::nullopt;
+  const auto terms = from.known ? find_terms(*from.known, tenant) : nullptr;
   desk::tax_warnings found;
   if (!terms || terms->tax_rates.empty()) return found;
   const auto warn = [&](std::string text) {

@@ -29,11 +29,13 @@ bool serves(const shop::shipping_rate& rate, const destination& to, std::string_
 result<std::vector<bill>> with_shipping(const bill& of_goods, std::span<const goods> bought, const shop::terms& terms,
                                         const destination& to) {
   std::vector<fallback_rate> rates;
+  rates.reserve(terms.shipping.size());
   for (const auto& method : terms.shipping)
     for (const auto& rate : method.rates)
       if (serves(rate, to, of_goods.total.currency))
         rates.push_back({method.id, rate.grams_max, rate.goods_min_minor, rate.price.minor});
   std::vector<bill> ways;
+  ways.reserve(terms.shipping.size());
   for (const auto& method : terms.shipping) {
     const auto* const rate = first_matching_rate(rates, method.id, bought);
     if (!rate) continue;
@@ -88,7 +90,7 @@ void round_total_down(bill& to_pay) {
 
 }  // namespace
 
-result<std::vector<bill>> bills_for(std::span<const goods> bought, const std::optional<shop::terms>& terms,
+result<std::vector<bill>> bills_for(std::span<const goods> bought, const shop::terms* terms,
                                     const std::optional<destination>& to, std::span<const std::string> coupons,
                                     const runtime::context& about) {
   std::vector<bill> all;
@@ -113,7 +115,7 @@ result<std::vector<bill>> bills_for(std::span<const goods> bought, const std::op
     std::erase_if(all, [](const bill& one) { return one.total.minor == 0; });
   if (all.empty())
     return common::rejected("nothing_to_pay", "free orders are not possible until all nodes have been upgraded");
-  std::ranges::stable_sort(all, {}, [](const bill& one) { return one.total.minor; });
+  if (all.size() > 1) std::ranges::stable_sort(all, {}, [](const bill& one) { return one.total.minor; });
   return all;
 }
 

@@ -55,6 +55,7 @@ std::int64_t take_off(bill& to_pay, std::span<const goods> bought, const promoti
     return std::exchange(to_pay.shipping->total_minor, 0);
   }
   amounts left;
+  left.reserve(bought.size());
   for (const auto& one : bought) left.push_back(covers(offer, one) ? to_pay.lines.find(one.sku)->total_minor : 0);
   const auto all = std::accumulate(left.begin(), left.end(), std::int64_t{0});
   const auto off = offer.kind == kind::take_and_pay ? free_units(offer, bought, left)
@@ -113,8 +114,9 @@ result<std::vector<promotions>> choices_of(std::span<const std::string> coupons,
 }
 
 void add_discounts(bill& to_pay, std::span<const goods> bought, promotions all) {
-  std::ranges::stable_sort(
-      all, {}, [](const auto& one) { return std::pair(one.offer.kind != kind::take_and_pay, one.offer.kind); });
+  if (all.size() > 1)
+    std::ranges::stable_sort(
+        all, {}, [](const auto& one) { return std::pair(one.offer.kind != kind::take_and_pay, one.offer.kind); });
   for (const auto& [id, offer, _] : all)
     if (const auto taken = take_off(to_pay, bought, offer); taken > 0)
       to_pay.discounts.push_back({id, offer.name, taken, offer.uses_max > 0 || offer.uses_per_customer_max > 0});

@@ -62,6 +62,7 @@ std::span<const iso_region> regions_of(std::string_view country) {
 }
 
 const iso_region* find_region(std::string_view country, std::string_view typed) {
+  if (typed.empty()) return nullptr;
   if (const auto* const found = region_with_key(country, region_search_key(typed))) return found;
   const auto code = as_code(typed);
   const auto separator = code.find_first_of("- ");

@@ -38,6 +38,8 @@ struct at_one_rate {
 tax_sum levy(const at_one_rate& group, const bill& terms) {
   const auto& percent = group.rate.percent;
   std::vector<std::int64_t> amounts, taxes;
+  amounts.reserve(group.positions.size());
+  taxes.reserve(group.positions.size());
   std::int64_t all = 0;
   for (const auto& one : group.positions) {
     all += amounts.emplace_back(*one.total_minor);
@@ -92,6 +94,7 @@ void levy_all(bill& to_pay, std::span<const goods> bought, std::span<const named
     if (rate.percent.empty()) return;
     auto group = std::ranges::find(groups, rate, &at_one_rate::rate);
     if (group == groups.end()) group = groups.insert(group, at_one_rate{rate});
+    group->positions.reserve(bought.size() + shares.size());
     group->positions.push_back({&position.tax_minor, &position.total_minor});
   };
   for (std::size_t at = 0; at < bought.size(); ++at) {
@@ -185,6 +188,7 @@ void add_taxes(bill& to_pay, std::span<const goods> bought, std::string_view shi
   if (std::ranges::any_of(terms.tax_rates, is_regional)) to_pay.tax_region = to.region;
   const auto rates = rates_at(terms, to);
   std::vector<named_rate> line_rates;
+  line_rates.reserve(bought.size());
   for (const auto& item : bought) line_rates.push_back(rate_of_class(rates, item.tax_class));
   levy_all(to_pay, bought, line_rates, rate_of_class(rates, shipping_class));
 }

@@ -13,6 +13,7 @@ struct temper {
 /// An independent throw of a hundred-sided die for each question.
 bool falls_under(std::uint32_t percent, std::string_view question, std::string_view order_id,
                  const mock_options& options) {
+  if (percent == 0 || percent >= 100) return percent != 0;
   std::string seeded = std::to_string(options.seed);
   seeded.append("/").append(question).append("/").append(order_id);
   return hash64(seeded) % 100 < percent;

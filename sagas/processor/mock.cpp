@@ -11,8 +11,13 @@
 namespace bv::processor {
 namespace {
 
-std::string prefix_of(std::string_view tenant, purpose what_for) {
-  return std::string(tenant).append("/").append(to_string(what_for)).append("/");
+/// Without `payment_id`, the prefix of all keys of the tenant and purpose.
+std::string account_key(std::string_view tenant, purpose what_for, std::string_view payment_id = {}) {
+  const std::string_view purpose_name = to_string(what_for);
+  std::string key;
+  key.reserve(tenant.size() + purpose_name.size() + payment_id.size() + 2);
+  key.append(tenant).append("/").append(purpose_name).append("/").append(payment_id);
+  return key;
 }
 
 bool is_marked(const instruction& asked, std::string_view mark) {
@@ -84,17 +89,17 @@ remembered_payment& mock::ledger::account_of(std::string_view tenant, const inst
     refunds -= accounts.extract(by_age.front()).mapped().refunds.size();
     by_age.pop_front();
   }
-  const auto [found, is_new] = accounts.try_emplace(prefix_of(tenant, asked.purpose) + asked.payment_id);
+  const auto [found, is_new] = accounts.try_emplace(account_key(tenant, asked.purpose, asked.payment_id));
   if (is_new) {
     found->second.currency = asked.amount.currency;
-    by_age.push_back(found->first);
+    by_age.push_back(found);
   }
   return found->second;
 }
 
 /// It knows no time: all that it remembers is told.
 statement mock::ledger::page(std::string_view tenant, const std::string& after) const {
-  const auto prefix = prefix_of(tenant, purpose::order);
+  const auto prefix = account_key(tenant, purpose::order);
   statement told;
   for (auto at = accounts.upper_bound(prefix + after); at != accounts.end() && at->first.starts_with(prefix); ++at) {
     const auto& one = at->second;

@@ -50,7 +50,7 @@ class mock final : public sagas::external_service {
 
   struct ledger {
     std::map<std::string, remembered_payment> accounts;  ///< by tenant, purpose and id
-    std::deque<std::string> by_age;
+    std::deque<decltype(accounts)::iterator> by_age;
     std::size_t refunds = 0;  ///< of all accounts
     remembered_payment& account_of(std::string_view tenant, const instruction& asked);
     [[nodiscard]] statement page(std::string_view tenant, const std::string& after) const;

@@ -15,7 +15,7 @@
 #include "protocols/schema/sagas/saga.hpp"
 #include "sagas/engine/dead_letter.hpp"
 #include "sagas/engine/engine.hpp"
-#include "sagas/engine/linking/reaction_conditions.hpp"
+#include "sagas/engine/reaction_conditions.hpp"
 #include "sagas/engine/step_run.hpp"
 
 namespace bv::sagas {

@@ -1,4 +1,4 @@
-// covers: sagas/engine/linking/reaction_conditions.hpp
+// covers: sagas/engine/reaction_conditions.hpp
 #include "sagas/engine/reaction.hpp"
 
 #include <doctest/doctest.h>

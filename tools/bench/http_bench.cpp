@@ -15,7 +15,6 @@ namespace {
 
 namespace cart = commerce::cart;
 
-constexpr std::uint32_t connections = 64;
 constexpr std::uint32_t skus_for_sale = 200;
 /// Each connection walks its own carts.
 constexpr std::uint64_t carts_per_connection = 157;
@@ -54,6 +53,7 @@ result<bench_result> run_beside(const bench_options& options, bench_result said,
   config.of<http::settings>().listen.port = 0;
   BV_ASSIGN(const auto shop, shop::open(config));
   BV_TRY(shop->stock(skus_for_sale, 1'000'000));
+  const auto connections = options.clients;
   // Before and after, for the machine's mood. Each load has shoppers of its own, whose carts are empty.
   const auto load = [&](std::uint32_t number, double seconds, request_maker next, const wire_form& in) {
     return run_http_load(

@@ -13,7 +13,7 @@ struct bench_options {
   /// KiB of log, about, of `cluster-transfer`; 100 times the listeners of `live`, `websocket` and `chat`;
   /// the messages of `chat-history`; 10 times the users of `feed` and the iterations of `workflow-resume`.
   std::uint64_t scale = 1'000'000;
-  std::uint32_t clients = 64;  ///< of `checkout-http`
+  std::uint32_t clients = 64;  ///< of `http`, `grpc-commands` and `checkout-http`
 };
 inline std::uint64_t listeners_of(const bench_options& options) { return (options.scale + 99) / 100; }
 

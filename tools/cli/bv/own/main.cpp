@@ -32,7 +32,7 @@ void add_bench(CLI::App& app, invocation& call) {
       ->add_option("--scale", asked->scale,
                    "Size of the data set or the load; the default, 1000000, gives the documented sizes")
       ->check(above_zero("a number above 0, such as 10"));
-  bench->add_option("--clients", asked->clients, "Number of clients for checkout-http")
+  bench->add_option("--clients", asked->clients, "Number of clients for http, grpc-commands and checkout-http")
       ->check(CLI::Range(1, 1000))
       ->capture_default_str();
   bench->add_option("--folder", asked->folder, "Directory for temporary data; default: the current directory");

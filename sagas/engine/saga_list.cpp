@@ -4,7 +4,6 @@
 //   a/<tenant>/<newest first><id>            → id, all
 //   s/<tenant>/<status>/<newest first><id>   → id, those at one status; the parked ones are the dead letters
 //
-// Completed sagas are not in the second index. Most sagas complete, so a filter on the first finds them quickly.
 // Progress within a status is not in it: a saga's own state tells that, and the list stays cheap to keep.
 
 #include "sagas/engine/saga_list.hpp"
@@ -93,7 +92,7 @@ bool tell(saga_row& row, const run::continued& fact) {
 class saga_list_projection final : public runtime::projection {
  public:
   std::string name() const override { return "saga_list"; }
-  std::uint32_t revision() const override { return 2; }
+  std::uint32_t revision() const override { return 1; }
   runtime::event_order order() const override { return runtime::event_order::per_entity; }
   /// Most events of a saga are steps. Every read model of the node would have to pass over them.
   std::vector<runtime::event_interest> interests() const override {
@@ -120,7 +119,7 @@ class saga_list_projection final : public runtime::projection {
     if (!stored) rows.put(key_in('a', tenant) + place, row.id);
     if (row.status != before) {
       if (stored) rows.remove(status_prefix(tenant, before) + place);
-      if (row.status != run::status::completed) rows.insert(status_prefix(tenant, row.status) + place, row.id);
+      rows.insert(status_prefix(tenant, row.status) + place, row.id);
     }
     rows.put_decoded(std::move(key), copy);
     return {};
@@ -158,7 +157,6 @@ struct page_wish {
   std::optional<std::string> definition;
   std::uint32_t limit;
   std::optional<std::string> cursor;
-  bool only_completed = false;
 };
 
 result<saga_page> page_of(const runtime::projection_view& view, std::string_view tenant, const page_wish& wish) {
@@ -170,7 +168,7 @@ result<saga_page> page_of(const runtime::projection_view& view, std::string_view
   auto until = wish.prefix;
   until.back() = '/' + 1;
   // One more than could be needed, so that a full last page knows that it is the last.
-  const auto wanted = wish.definition || wish.only_completed ? rows_per_request_max + 1 : wish.limit + std::size_t{1};
+  const auto wanted = wish.definition ? rows_per_request_max + 1 : wish.limit + std::size_t{1};
   std::vector<std::pair<bytes, bytes>> found;
   BV_TRY(view.scan(from, until, false, [&](bytes_view key, bytes_view id) {
     found.emplace_back(key.substr(wish.prefix.size()), id);
@@ -187,7 +185,6 @@ result<saga_page> page_of(const runtime::projection_view& view, std::string_view
     if (!stored) continue;  // the index was read a moment before the row
     saga_row row;
     BV_TRY(decode(*stored, row));
-    if (wish.only_completed && row.status != run::status::completed) continue;
     if (!wish.definition || row.definition == *wish.definition) page.items.push_back(std::move(row));
   }
   return page;
@@ -217,10 +214,8 @@ class list_query final : public runtime::query_handler {
 };
 
 page_wish wished(const saga_list::list_sagas& query, std::string_view tenant) {
-  const bool completed = query.status == run::status::completed;
-  const bool all = completed || query.status == run::status::unstarted;
-  return {all ? key_in('a', tenant) : status_prefix(tenant, query.status), query.definition, query.limit, query.cursor,
-          completed};
+  const bool all = query.status == run::status::unstarted;
+  return {all ? key_in('a', tenant) : status_prefix(tenant, query.status), query.definition, query.limit, query.cursor};
 }
 
 page_wish wished_dead(const saga_list::list_dead_letters& query, std::string_view tenant) {

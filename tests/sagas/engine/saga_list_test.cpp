@@ -38,16 +38,16 @@ class rows_in_memory final : public runtime::projection_rows, public runtime::pr
 class list_of_sagas {
  public:
   void follow(const saga_world& world, const std::string& id) {
-    const auto projection = saga_view().rules;
     std::uint64_t version = 0;
-    for (const auto& event : world.history(id)) {
-      runtime::logged_event logged;
-      logged.entity = entity_key::trusted("default", "saga", id);
-      logged.version = ++version;
-      logged.ordinal = static_cast<std::uint16_t>(event.index());
-      logged.payload = run::contract::encode(event);
-      REQUIRE(projection->apply(logged, *rows_));
-    }
+    for (const auto& event : world.history(id)) see(id, ++version, event);
+  }
+  void see(const std::string& id, std::uint64_t version, const run::event& event) {
+    runtime::logged_event logged;
+    logged.entity = entity_key::trusted("default", "saga", id);
+    logged.version = version;
+    logged.ordinal = static_cast<std::uint16_t>(event.index());
+    logged.payload = run::contract::encode(event);
+    REQUIRE(saga_view().rules->apply(logged, *rows_));
   }
   template <class Query>
   saga_list::saga_page ask(const Query& query, std::string_view tenant = "default") {
@@ -110,10 +110,25 @@ TEST_CASE("saga list: sagas are found by status and definition, newest first, pa
   const auto rest = list.ask(saga_list::list_sagas{.limit = 3, .cursor = first.next_cursor});
   CHECK(ids_of(rest) == strings{"sale-B1"});
   CHECK(!rest.next_cursor);
-  saga_list::list_sagas completed{.status = run::status::completed, .limit = 1};
-  completed.cursor = list.ask(completed).next_cursor;
-  CHECK(ids_of(list.ask(completed)) == strings{"sale-B1"});
   CHECK(list.ask_raw(saga_list::list_sagas{.cursor = "zz"}).error().code == "cursor_invalid");
+}
+
+TEST_CASE("saga list: a status has full pages, and no cursor on the last, however many other sagas there are") {
+  list_of_sagas list;
+  for (std::int64_t number = 1; number <= 2'100; ++number) {
+    const auto id = "sale-" + std::to_string(number);
+    run::started started;
+    started.at = timestamp{number};
+    list.see(id, 1, started);
+    if (number >= 2 && number <= 5) list.see(id, 2, run::completed{});
+  }
+  saga_list::list_sagas query{.status = run::status::completed, .limit = 2};
+  const auto first = list.ask(query);
+  CHECK(ids_of(first) == std::vector<std::string>{"sale-5", "sale-4"});
+  query.cursor = first.next_cursor;
+  const auto last = list.ask(query);
+  CHECK(ids_of(last) == std::vector<std::string>{"sale-3", "sale-2"});
+  CHECK(!last.next_cursor);
 }
 
 TEST_CASE("saga list: a workflow is listed from its start, with the version of its current iteration") {

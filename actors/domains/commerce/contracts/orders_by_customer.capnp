@@ -9,6 +9,7 @@ using Request = import "/actors/domains/commerce/contracts/order.capnp".Request;
 
 $Cxx.namespace("bv::commerce::orders_by_customer::wire");
 
+# Decisions of other domains find it in the read model `orders_by_customer`, under the key `o/TENANT/ID`.
 struct OrderRow {
   id @0 :Text $Bv.refers("order");
   customer @1 :Text;

@@ -7,7 +7,6 @@ using Case = import "/actors/domains/support/contracts/support_case.capnp";
 
 $Cxx.namespace("bv::support::bv_support_view::wire");
 
-struct OrderContact { customer @0 :Text; email @1 :Text $Bv.personal; }
 struct AccountContact { email @0 :Text $Bv.personal; }
 struct FormerGuest { guest @0 :Text; }
 struct AgentLoad { cases @0 :UInt32; }

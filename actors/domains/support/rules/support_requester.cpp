@@ -4,17 +4,23 @@
 
 #include <bitvelocity/aggregate.hpp>
 
+#include "actors/domains/commerce/contracts/orders_by_customer.hpp"
 #include "actors/domains/support/views/keys.hpp"
 #include "actors/domains/support_aggregates.hpp"
 
 namespace bv::support::requester {
 namespace {
 
-using bv_support_view::order_contact;
 using events = std::vector<event>;
 
 constexpr std::uint32_t cases_per_period_max = 5;
 constexpr duration period = std::chrono::hours{24};
+
+/// From the shop's read model, under the key that its contract states. A copy here would cost a write per order.
+auto find_order_summary(const context& ctx, const std::string& order_id) {
+  return ctx.find<commerce::orders_by_customer::order_row>("orders_by_customer",
+                                                           "o/" + std::string(ctx.self.tenant()) + "/" + order_id);
+}
 
 }  // namespace
 
@@ -26,10 +32,10 @@ decision<event> decide(const state& current, const open_case& cmd, const context
   auto email = cmd.email.value_or("");
   if (cmd.order_id) {
     // Another customer's order gets the same response as one that does not exist.
-    const auto order = lookup<order_contact>(ctx, view_name, order_key(*cmd.order_id));
+    const auto order = find_order_summary(ctx, *cmd.order_id);
     if (!order || !is_same_user(ctx, customer, order->customer))
       return unknown("order_unknown", "you have no such order", "orderId");
-    if (email.empty()) email = order->email;
+    if (email.empty()) email = order->email.value_or("");
   }
   if (email.empty()) email = account_email(ctx, customer);
   return events{

@@ -2,6 +2,7 @@
 
 #include <bitvelocity/testing.hpp>
 
+#include "actors/domains/commerce/contracts/orders_by_customer.hpp"
 #include "actors/domains/support/views/keys.hpp"
 #include "actors/domains/support_aggregates.hpp"
 
@@ -31,7 +32,9 @@ TEST_CASE("requester: the order must be theirs, and its address is used before t
   };
   open_case cmd{"c1", "Late", "Where is it?", "o1"};
   fixture.when(cmd).rejected("order_unknown", error_kind::not_found);
-  knows(order_key("o1"), bv_support_view::order_contact{"guest-1", "order@shop.example"});
+  const commerce::orders_by_customer::order_row summary{
+      .id = "o1", .customer = "guest-1", .email = "order@shop.example"};
+  fixture.facts().put("orders_by_customer", "o/default/o1", encode(summary));
   fixture.when(cmd).rejected("order_unknown", error_kind::not_found);
 
   knows(guest_key("ada", "guest-1"), bv_support_view::former_guest{"guest-1"});

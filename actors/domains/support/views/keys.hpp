@@ -22,8 +22,6 @@ inline std::string load_key(std::string_view agent) { return join_key({"load", a
 /// A `waiting_link`. Command handlers cannot scan, so the waiting cases also form a circular linked list, in the order
 /// in which they were queued. The empty ID is its head.
 inline std::string waiting_key(std::string_view case_id) { return join_key({"waiting", case_id}); }
-/// An `order_contact`.
-inline std::string order_key(std::string_view order_id) { return join_key({"order", order_id}); }
 /// An `account_contact`.
 inline std::string account_key(std::string_view person) { return join_key({"account", person}); }
 /// A `former_guest`.

@@ -1,8 +1,7 @@
-// The support read model: the lists of cases, each agent's load, and the contact details of orders and accounts.
+// The support read model: the lists of cases, each agent's load, and the contact details of accounts.
 
 #include <bitvelocity/view.hpp>
 
-#include "actors/domains/commerce/contracts/order.hpp"
 #include "actors/domains/identity/contracts/person.hpp"
 #include "actors/domains/support/rules/evolve.hpp"
 #include "actors/domains/support/support.hpp"
@@ -13,7 +12,6 @@ namespace bv::support {
 namespace {
 
 using namespace bv_support_view;
-namespace order = commerce::order;
 namespace person = identity::person;
 
 /// The case's key in each list that contains it.
@@ -75,12 +73,6 @@ result<void> on_team(rows& view, const happened<team::event>& fact) {
   return view.update<team::state>(team_key, [&](team::state& row) { evolve(row, fact.event); });
 }
 
-result<void> on_order_placed(rows& view, const happened<order::placed>& fact) {
-  const auto& particulars = fact.event.particulars;
-  view.put(order_key(fact.id), order_contact{fact.event.customer, particulars ? particulars->parties.email : ""});
-  return {};
-}
-
 result<void> on_enrolled(rows& view, const happened<person::enrolled>& fact) {
   view.put(account_key(fact.id), account_contact{fact.event.email});
   return {};
@@ -97,7 +89,6 @@ domain_view support_view() {
   return view(std::string(view_name), revision{1})
       .on<support_case::contract>(on_case)
       .on<team::contract>(on_team)
-      .on<order::contract, order::placed>(on_order_placed)
       .on<person::contract, person::enrolled>(on_enrolled)
       .on<person::contract, person::guest_joined>(on_guest_joined)
       .query<list_cases>()

@@ -39,7 +39,7 @@ class cache_part {
 
   /// Only of a row that somebody has asked for: most of what is written, as indices, is never read by its key.
   /// `certain`: it was written; else nobody knows what the table has.
-  void change(const table_write& to, bool certain) {
+  void change(const borrowed_write& to, bool certain) {
     const std::lock_guard lock(mutex_);
     ++writes_;
     const auto found = rows_.find(to.key);
@@ -54,7 +54,7 @@ class cache_part {
   std::size_t size_bytes_max = 0;
 
  private:
-  static std::size_t size_of(bytes_view key, const std::optional<bytes>& value) {
+  static std::size_t size_of(bytes_view key, std::optional<bytes_view> value) {
     return key.size() + (value ? value->size() : 0) + row_overhead_bytes;
   }
   void forget_all() {
@@ -75,8 +75,8 @@ class cached_table final : public table {
     for (auto& part : cache_) part.size_bytes_max = size_bytes_max / parts;
   }
 
-  result<void> write(const std::vector<table_write>& changes) override {
-    auto outcome = behind_->write(changes);
+  result<void> write_borrowed(std::span<const borrowed_write> changes) override {
+    auto outcome = behind_->write_borrowed(changes);
     for (const auto& change : changes) part_of(change.key).change(change, outcome.has_value());
     return outcome;
   }

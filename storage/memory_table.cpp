@@ -9,15 +9,15 @@ class memory_table final : public table {
   memory_table(std::shared_ptr<memory_state> state, std::string name, std::uint64_t number)
       : state_(std::move(state)), generation_(state_->generation), name_(std::move(name)), number_(number) {}
 
-  result<void> write(const std::vector<table_write>& changes) override {
+  result<void> write_borrowed(std::span<const borrowed_write> changes) override {
     const std::lock_guard lock(state_->mutex);
     BV_ASSIGN(auto* const shared, shared_rows());
     auto& rows = own(*shared);
     for (const auto& [key, value] : changes) {
       if (value)
-        rows.insert_or_assign(key, *value);
+        rows.insert_or_assign(bytes(key), bytes(*value));
       else
-        rows.erase(key);
+        rows.erase(bytes(key));
     }
     return {};
   }

@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,12 @@ struct table_write {
   std::optional<bytes> value;
 };
 
+/// A table_write whose bytes belong to the caller.
+struct borrowed_write {
+  bytes_view key;
+  std::optional<bytes_view> value;
+};
+
 struct table_row {
   bytes key;
   bytes value;
@@ -29,7 +36,13 @@ struct table_row {
 class table {
  public:
   virtual ~table() = default;
-  virtual result<void> write(const std::vector<table_write>& changes) = 0;
+  virtual result<void> write_borrowed(std::span<const borrowed_write> changes) = 0;
+  result<void> write(const std::vector<table_write>& changes) {
+    std::vector<borrowed_write> borrowed;
+    borrowed.reserve(changes.size());
+    for (const auto& change : changes) borrowed.push_back({change.key, change.value});
+    return write_borrowed(borrowed);
+  }
   virtual result<std::optional<bytes>> get(bytes_view key) const = 0;
   /// Rows with `from` <= key < `until` (empty `until`: to the end), in order, or in reverse order from the
   /// last before `until`. `visit` returns false to stop.

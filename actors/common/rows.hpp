@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <initializer_list>
 #include <memory>
 #include <optional>
@@ -19,6 +20,34 @@ inline bytes row_key(char table, std::initializer_list<std::string_view> parts) 
   for (const auto part : parts) key.append(1, '/').append(part);
   return key;
 }
+
+/// As row_key(), but allocates only for a long key. For the keys that frequent events need.
+class key_buffer {
+ public:
+  key_buffer(char table, std::initializer_list<std::string_view> parts) {
+    append({&table, 1});
+    for (const auto part : parts) append("/").append(part);
+  }
+
+  key_buffer& append(std::string_view text) {
+    if (long_.empty() && text.size() <= short_.size() - short_size_) {
+      short_size_ += text.copy(short_.data() + short_size_, text.size());
+    } else {
+      if (long_.empty()) long_.assign(short_.data(), short_size_);
+      long_.append(text);
+    }
+    return *this;
+  }
+
+  [[nodiscard]] bytes_view view() const {
+    return long_.empty() ? bytes_view(short_.data(), short_size_) : bytes_view(long_);
+  }
+
+ private:
+  std::array<char, 128> short_{};
+  std::size_t short_size_ = 0;
+  bytes long_;
+};
 
 template <class Row, class Table>
 result<std::optional<Row>> row_at(const Table& rows, bytes_view key) {
@@ -44,12 +73,19 @@ struct typed_row final : runtime::decoded_row {
   [[nodiscard]] std::size_t size_bytes() const override { return sizeof(*this); }
 };
 
-/// A copy of the row, or an empty row, for the caller to change and to pass to put_decoded().
+/// The row, or an empty row, for the caller to change and to pass to put_decoded(). It is a copy unless the current
+/// page has stored it, so a caller that changes it and does not pass it on must fail the event.
 template <class Row>
-result<std::shared_ptr<typed_row<Row>>> copy_row(const runtime::projection_rows& rows, bytes_view key) {
+result<std::shared_ptr<typed_row<Row>>> edit_row(const runtime::projection_rows& rows, bytes_view key) {
+  const auto kept = rows.find_decoded(key);
+  auto* const typed = dynamic_cast<typed_row<Row>*>(kept.row.get());
+  if (typed && kept.is_uncommitted) {
+    typed->existed = true;
+    return std::shared_ptr<typed_row<Row>>(kept.row, typed);
+  }
   auto copy = std::make_shared<typed_row<Row>>();
-  if (const auto* const kept = dynamic_cast<const typed_row<Row>*>(rows.find_decoded(key))) {
-    copy->value = kept->value;
+  if (typed) {
+    copy->value = typed->value;
     copy->existed = true;
     return copy;
   }
@@ -59,19 +95,19 @@ result<std::shared_ptr<typed_row<Row>>> copy_row(const runtime::projection_rows&
   return copy;
 }
 
-/// As copy_row(), for a row that only the event's entity writes. The entity's first event needs no read.
+/// As edit_row(), for a row that only the event's entity writes. The entity's first event needs no read.
 template <class Row>
-result<std::shared_ptr<typed_row<Row>>> copy_entity_row(const runtime::projection_rows& rows, bytes_view key,
+result<std::shared_ptr<typed_row<Row>>> edit_entity_row(const runtime::projection_rows& rows, bytes_view key,
                                                         const runtime::logged_event& event) {
   if (event.version == 1) return std::make_shared<typed_row<Row>>();
-  return copy_row<Row>(rows, key);
+  return edit_row<Row>(rows, key);
 }
 
 template <class Row, class Change>
-result<void> change_row(runtime::projection_rows& rows, bytes key, Change change) {
-  BV_ASSIGN(const auto row, copy_row<Row>(rows, key));
+result<void> change_row(runtime::projection_rows& rows, bytes_view key, Change change) {
+  BV_ASSIGN(const auto row, edit_row<Row>(rows, key));
   change(row->value);
-  rows.put_decoded(std::move(key), row);
+  rows.put_decoded(key, row);
   return {};
 }
 

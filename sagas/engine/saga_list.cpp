@@ -38,12 +38,14 @@ bytes status_prefix(std::string_view tenant, run::status status) {
   return key_in('s', tenant).append(to_string(status)).append("/");
 }
 
-/// Sorts the newest first: the complement of the time, most significant byte first.
-bytes place_of(const saga_row& row) {
+/// `<table>/<parts>/<newest first><id>`. The complement of the time, most significant byte first, sorts the newest first.
+common::key_buffer saga_index_key(char table, std::initializer_list<std::string_view> parts, const saga_row& row) {
   auto number = ~static_cast<std::uint64_t>(row.started_at.ns);
-  bytes place(time_size_bytes, '\0');
-  for (std::size_t i = time_size_bytes; i-- > 0; number >>= 8) place[i] = static_cast<char>(number & 0xff);
-  return place + row.id;
+  bytes time(time_size_bytes, '\0');
+  for (std::size_t i = time_size_bytes; i-- > 0; number >>= 8) time[i] = static_cast<char>(number & 0xff);
+  common::key_buffer key(table, parts);
+  key.append("/").append(time).append(row.id);
+  return key;
 }
 
 // What each event says about a row; false if nothing.
@@ -104,24 +106,23 @@ class saga_list_projection final : public runtime::projection {
     run::event happened;
     BV_TRY(run::contract::decode(logged.payload, happened));
     const auto tenant = logged.entity.tenant();
-    auto key = row_key(tenant, logged.entity.id());
-    BV_ASSIGN(const auto copy, common::copy_entity_row<saga_row>(rows, key, logged));
-    auto& row = copy->value;
-    const bool stored = copy->existed;
-    row.id = logged.entity.id();
+    const common::key_buffer key('r', {tenant, logged.entity.id()});
+    BV_ASSIGN(const auto edited, common::edit_entity_row<saga_row>(rows, key.view(), logged));
+    auto& row = edited->value;
+    const bool stored = edited->existed;
+    if (!stored) row.id = logged.entity.id();
     const auto before = row.status;
     if (!std::visit([&](const auto& fact) { return tell(row, fact); }, happened)) return {};
     if (!stored && !std::holds_alternative<run::started>(happened))
       return failure(error_kind::internal, "projection_gap", "an event of a saga came before it was started",
                      logged.entity.text());
 
-    const auto place = place_of(row);
-    if (!stored) rows.put(key_in('a', tenant) + place, row.id);
+    if (!stored) rows.insert(saga_index_key('a', {tenant}, row).view(), row.id);
     if (row.status != before) {
-      if (stored) rows.remove(status_prefix(tenant, before) + place);
-      rows.insert(status_prefix(tenant, row.status) + place, row.id);
+      if (stored) rows.remove(bytes(saga_index_key('s', {tenant, to_string(before)}, row).view()));
+      rows.insert(saga_index_key('s', {tenant, to_string(row.status)}, row).view(), row.id);
     }
-    rows.put_decoded(std::move(key), copy);
+    rows.put_decoded(key.view(), edited);
     return {};
   }
 };

@@ -23,9 +23,12 @@ class rocks_table final : public table {
   rocks_table(std::shared_ptr<derived_db> db, std::string name, std::uint32_t number)
       : db_(std::move(db)), name_(std::move(name)), prefix_(row_prefix(number)), end_(row_prefix(number + 1)) {}
 
-  result<void> write(const std::vector<table_write>& changes) override {
+  result<void> write_borrowed(std::span<const borrowed_write> changes) override {
     if (dropped_) return table_dropped(name_);
-    rocksdb::WriteBatch batch;
+    constexpr std::size_t overhead_bytes = 16;  // of a row in the batch, with its prefix
+    std::size_t size_bytes = overhead_bytes;
+    for (const auto& [key, value] : changes) size_bytes += overhead_bytes + key.size() + (value ? value->size() : 0);
+    rocksdb::WriteBatch batch(size_bytes);
     bytes prefixed = prefix_;
     for (const auto& [key, value] : changes) {
       prefixed.resize(prefix_.size());

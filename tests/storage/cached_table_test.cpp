@@ -16,13 +16,13 @@ class counting_table final : public table {
   mutable int reads = 0;
   mutable std::function<void()> after_read;
 
-  result<void> write(const std::vector<table_write>& changes) override {
+  result<void> write_borrowed(std::span<const borrowed_write> changes) override {
     if (full) return failure(error_kind::unavailable, "disk_full", "no room");
     for (const auto& change : changes)
       if (change.value)
-        rows.insert_or_assign(change.key, *change.value);
+        rows.insert_or_assign(bytes(change.key), bytes(*change.value));
       else
-        rows.erase(change.key);
+        rows.erase(bytes(change.key));
     return {};
   }
   result<std::optional<bytes>> get(bytes_view key) const override {

@@ -16,7 +16,7 @@
 namespace bv::runtime {
 
 /// A row that is kept as an object between events, and encoded only when it is read or written. It must not change
-/// once it has been stored. Threads: any.
+/// once its page has been committed. Threads: any.
 class decoded_row {
  public:
   virtual ~decoded_row() = default;
@@ -45,13 +45,19 @@ class projection_rows {
   virtual void remove(bytes key) = 0;
 
   /// As put(), for a key that must be absent. If the row is removed soon, neither change is written.
-  virtual void insert(bytes key, bytes value) { put(std::move(key), std::move(value)); }
+  virtual void insert(bytes_view key, bytes_view value) { put(bytes(key), bytes(value)); }
   /// As put(). The row must not grow by much more than the size of the event, which stands for it in memory limits.
-  virtual void put_decoded(bytes key, const std::shared_ptr<const decoded_row>& row) {
-    put(std::move(key), row->to_bytes());
+  virtual void put_decoded(bytes_view key, const std::shared_ptr<decoded_row>& row) {
+    put(bytes(key), row->to_bytes());
   }
-  /// The row as put_decoded() stored it, valid until the next change. Null if the caller has to use get().
-  [[nodiscard]] virtual const decoded_row* find_decoded(bytes_view /*key*/) const { return nullptr; }
+
+  struct kept_row {
+    std::shared_ptr<decoded_row> row;  ///< null if the caller has to use get()
+    /// This page has stored it, so no reader has it. The caller may change it, and must then pass it to put_decoded().
+    bool is_uncommitted = false;
+  };
+  /// The row as put_decoded() stored it.
+  [[nodiscard]] virtual kept_row find_decoded(bytes_view /*key*/) const { return {}; }
 };
 
 /// The order in which a read model needs its events.

@@ -1,5 +1,7 @@
 #include "actors/runtime/read_models/row_buffer.hpp"
 
+#include <algorithm>
+
 #include "base/mutation.hpp"
 
 namespace bv::runtime {
@@ -7,21 +9,24 @@ namespace {
 
 using row_visitor = std::function<bool(bytes_view, bytes_view)>;
 
-std::size_t buffered_size_of(bytes_view key, const row_value& value) {
-  constexpr std::size_t overhead_bytes = sizeof(changed_rows::value_type) + 64;  // tree links and the allocator
-  return overhead_bytes + key.size() + (value.encoded ? value.encoded->size() : 0) +
-         (value.decoded ? value.decoded->size_bytes() : 0);
-}
-
-/// Null if the row was first changed after that page.
-const row_value* value_at_page(const changed_row& row, std::uint64_t page) {
-  if (row.page <= page) return &row.value;
-  for (auto version = row.older.rbegin(); version != row.older.rend(); ++version)
-    if (version->first <= page) return &version->second;
-  return nullptr;
+std::size_t owned_size_of(const row_value& value) {
+  return (value.encoded ? value.encoded->size() : 0) + (value.decoded ? value.decoded->size_bytes() : 0);
 }
 
 }  // namespace
+
+bytes_view copy_key_to(std::pmr::monotonic_buffer_resource& memory, bytes_view key) {
+  auto* const copy = static_cast<char*>(memory.allocate(key.size(), 1));
+  std::ranges::copy(key, copy);
+  return {copy, key.size()};
+}
+
+const row_value* row_buffer::buffered_row::value_at(std::uint64_t last_page) const {
+  if (page <= last_page) return &value;
+  for (auto version = older.rbegin(); version != older.rend(); ++version)
+    if (version->first <= last_page) return &version->second;
+  return nullptr;
+}
 
 /// The buffered rows of a range as they were at its construction, in the order of a scan. It holds the lock only while
 /// it moves to the next row, so a visitor may be slow and may read the buffer.
@@ -80,7 +85,7 @@ class row_buffer::snapshot {
       const auto row = reverse_ ? --position_ : position_++;
       const bytes_view key = row->first;
       if (reverse_ ? key < from_ : (!until_.empty() && key >= until_)) return;
-      if (const auto* const value = value_at_page(row->second, page_)) {
+      if (const auto* const value = row->second.value_at(page_)) {
         key_ = key;
         value_ = *value;
         return;
@@ -93,48 +98,56 @@ class row_buffer::snapshot {
   const bool reverse_;
   std::shared_ptr<generation> generation_;
   std::uint64_t page_ = 0, flushes_begun_ = 0;
-  changed_rows::const_iterator position_;
+  buffered_rows::const_iterator position_;
   std::optional<bytes_view> key_;  ///< of the next row; absent at the end
   row_value value_;
 };
 
-void row_buffer::commit(changed_rows changes, std::size_t decoded_bytes) {
+void row_buffer::commit(changed_rows& changes, std::size_t decoded_bytes) {
+  constexpr std::size_t node_bytes = sizeof(buffered_rows::value_type) + 4 * sizeof(void*);
   const std::lock_guard lock(mutex_);
   ++pages_;
   size_bytes_ += decoded_bytes;
   auto& rows = current_->rows;
   const bool is_scanned = current_->scans > 0;
-  while (!changes.empty()) {
-    auto change = changes.extract(changes.begin());
-    change.mapped().page = pages_;
-    size_bytes_ += buffered_size_of(change.key(), change.mapped().value);
-    auto outcome = rows.insert(std::move(change));
-    if (outcome.inserted) continue;
-    auto& [key, row] = *outcome.position;
-    if (is_scanned)
-      row.older.emplace_back(row.page, std::move(row.value));
-    else
-      size_bytes_ -= buffered_size_of(key, row.value);
-    row.value = std::move(outcome.node.mapped().value);
+  for (auto& [key, change] : changes) {
+    size_bytes_ += owned_size_of(change.value);
+    const auto position = rows.lower_bound(key);
+    if (position == rows.end() || position->first != key) {
+      size_bytes_ += node_bytes + key.size();
+      rows.emplace_hint(position, copy_key_to(current_->memory, key), buffered_row{std::move(change), pages_, {}});
+      continue;
+    }
+    auto& row = position->second;
+    std::swap(row.value, change.value);
+    if (is_scanned) {
+      size_bytes_ += sizeof(row.older.front());
+      row.older.emplace_back(row.page, std::move(change.value));
+    } else {
+      size_bytes_ -= owned_size_of(change.value);
+    }
     row.page = pages_;
-    if (is_scanned || !row.is_new || !row.value.is_removal()) continue;
-    size_bytes_ -= buffered_size_of(key, row.value);
-    rows.erase(outcome.position);
+    if (!is_scanned && row.is_new && row.value.is_removal()) rows.erase(position);
   }
 }
 
 result<void> row_buffer::flush() {
-  std::vector<storage::table_write> changes;
+  std::vector<storage::borrowed_write> changes;
+  std::vector<bytes> encodings;
   changes.reserve(row_count());
+  encodings.reserve(row_count());  // `changes` refers to its elements
   for (const auto& [key, row] : current_->rows) {
     if (row.value.is_removal() && (row.is_new || mutated("removal-not-written"))) continue;
     if (key.starts_with('\0') && mutated("rows-written-without-cursors")) continue;
-    changes.push_back({key, row.value.decoded ? std::optional(row.value.decoded->to_bytes()) : row.value.encoded});
+    if (row.value.decoded)
+      changes.push_back({key, encodings.emplace_back(row.value.decoded->to_bytes())});
+    else
+      changes.push_back({key, row.value.encoded});
   }
   std::unique_lock lock(mutex_);
   ++flushes_begun_;
   lock.unlock();
-  auto written = changes.empty() ? result<void>() : stored_->write(changes);
+  auto written = changes.empty() ? result<void>() : stored_->write_borrowed(changes);
   auto replaced = std::make_shared<generation>();
   lock.lock();
   if (written) {
@@ -153,10 +166,10 @@ const row_value* row_buffer::find(bytes_view key) const {
   return found == current_->rows.end() ? nullptr : &found->second.value;
 }
 
-result<void> row_buffer::write(const std::vector<storage::table_write>& changes) {
+result<void> row_buffer::write_borrowed(std::span<const storage::borrowed_write> changes) {
   changed_rows rows;
   for (const auto& change : changes) rows[change.key].value.encoded = change.value;
-  commit(std::move(rows), 0);
+  commit(rows, 0);
   return {};
 }
 

@@ -13,8 +13,11 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <memory_resource>
 #include <mutex>
 #include <optional>
+#include <span>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -26,19 +29,20 @@ namespace bv::runtime {
 /// An encoded row, a decoded row, or with neither, a removal.
 struct row_value {
   std::optional<bytes> encoded = {};
-  std::shared_ptr<const decoded_row> decoded = {};
+  std::shared_ptr<decoded_row> decoded = {};
 
   [[nodiscard]] bool is_removal() const { return !encoded && !decoded; }
-  [[nodiscard]] std::optional<bytes> read() const { return decoded ? std::optional(decoded->cached_bytes()) : encoded; }
 };
 
 struct changed_row {
   row_value value;
-  bool is_new = false;     ///< the key was absent before its first change here, so a removal need not be passed on
-  std::uint64_t page = 0;  ///< number of the commit that set `value`
-  std::vector<std::pair<std::uint64_t, row_value>> older = {};  ///< replaced during scans, by ascending page
+  bool is_new = false;  ///< the key was absent before its first change here, so a removal need not be passed on
 };
-using changed_rows = std::map<bytes, changed_row, std::less<>>;
+/// The result of a commit does not depend on their order.
+using changed_rows = std::pmr::unordered_map<bytes_view, changed_row>;
+
+/// A copy of `key` that lives as long as `memory`.
+bytes_view copy_key_to(std::pmr::monotonic_buffer_resource& memory, bytes_view key);
 
 /// Threads: get() and scan() on any; everything else on the read model's actor.
 class row_buffer final : public storage::table {
@@ -47,7 +51,8 @@ class row_buffer final : public storage::table {
   explicit row_buffer(std::shared_ptr<storage::table> stored) : stored_(std::move(stored)) {}
 
   /// Makes the changes visible atomically. `decoded_bytes` estimates the memory that their decoded rows have gained.
-  void commit(changed_rows changes, std::size_t decoded_bytes);
+  /// `changes` is left with the values that were replaced, so that they are freed without the lock.
+  void commit(changed_rows& changes, std::size_t decoded_bytes);
   /// Writes all changes to the table atomically. After an error they stay in the buffer.
   result<void> flush();
 
@@ -58,7 +63,7 @@ class row_buffer final : public storage::table {
   [[nodiscard]] std::size_t size_bytes() const { return size_bytes_; }
 
   /// As commit().
-  result<void> write(const std::vector<storage::table_write>& changes) override;
+  result<void> write_borrowed(std::span<const storage::borrowed_write> changes) override;
   result<std::optional<bytes>> get(bytes_view key) const override;
   /// Also fails with `overloaded`, if flushes overtake it `scan_attempts_max` times.
   result<void> scan(bytes_view from, bytes_view until, bool reverse,
@@ -67,9 +72,19 @@ class row_buffer final : public storage::table {
  private:
   static constexpr int scan_attempts_max = 16;
 
+  struct buffered_row : changed_row {
+    std::uint64_t page = 0;                                  ///< number of the commit that set `value`
+    std::vector<std::pair<std::uint64_t, row_value>> older;  ///< replaced during scans, by ascending page
+
+    /// Null if the row was first changed after that page.
+    [[nodiscard]] const row_value* value_at(std::uint64_t last_page) const;
+  };
+  using buffered_rows = std::pmr::map<bytes_view, buffered_row>;
+
   /// The changes between two flushes. A scan keeps its generation alive.
   struct generation {
-    changed_rows rows;
+    std::pmr::monotonic_buffer_resource memory;  ///< of keys and nodes; erasing a row frees nothing here
+    buffered_rows rows{&memory};
     std::size_t scans = 0;  ///< while there are any, no row is erased
   };
   class snapshot;

@@ -24,9 +24,9 @@ class memory_rows final : public runtime::projection_rows, public runtime::proje
     REQUIRE(key[0] != '\0');  // those belong to the runtime
     rows_[std::move(key)] = std::move(value);
   }
-  void insert(bytes key, bytes value) override {
-    REQUIRE_FALSE(rows_.contains(key));
-    put(std::move(key), std::move(value));
+  void insert(bytes_view key, bytes_view value) override {
+    REQUIRE_FALSE(rows_.contains(bytes(key)));
+    put(bytes(key), bytes(value));
   }
   void remove(bytes key) override { rows_.erase(key); }
 

@@ -59,33 +59,42 @@ result<void> decode(bytes_view data, stored_order& row) {
   return decode(data.substr(schema::first_message_size(data)), row.kept);
 }
 
-/// The keys that find the order, of those that may change.
-std::vector<bytes> changing_keys(std::string_view tenant, const order::state& now, bytes_view place) {
-  std::vector<bytes> keys;
-  if (now.id.empty()) return keys;
-  keys.push_back(row_key(order_table::status, {tenant, to_string(now.status), place}));
-  if (now.request != order::request::none)
-    keys.push_back(row_key(order_table::request, {tenant, to_string(now.request), place}));
-  if (std::ranges::any_of(now.returns, waits_for_staff)) keys.push_back(row_key(order_table::returns, {tenant, place}));
-  return keys;
+/// `<table>/<parts>/<newest first><id>`
+common::key_buffer order_index_key(char table, std::initializer_list<std::string_view> parts, const order::state& now) {
+  common::key_buffer key(table, parts);
+  key.append("/").append(common::newest_first(now.placed_at)).append(now.id);
+  return key;
 }
 
 void evolve_and_index(std::string_view tenant, order::state& whole, const order::event& happened,
                       runtime::projection_rows& rows) {
-  const auto place_in_lists = [&] { return common::newest_first(whole.placed_at) + whole.id; };
+  const auto enter = [&](char table, std::initializer_list<std::string_view> parts) {
+    rows.insert(order_index_key(table, parts, whole).view(), whole.id);
+  };
+  const auto leave = [&](char table, std::initializer_list<std::string_view> parts) {
+    rows.remove(bytes(order_index_key(table, parts, whole).view()));
+  };
   const bool is_new = whole.id.empty();
-  const auto old_keys = changing_keys(tenant, whole, place_in_lists());
+  const auto old_status = whole.status;
+  const auto old_request = whole.request;
+  const bool had_returns = std::ranges::any_of(whole.returns, waits_for_staff);
   evolve(whole, happened);
-  const auto place = place_in_lists();
   if (is_new) {
-    rows.put(row_key(order_table::customer, {tenant, whole.customer, place}), whole.id);
-    rows.put(row_key(order_table::all, {tenant, place}), whole.id);
-    if (!whole.number.empty()) rows.put(row_key(order_table::number, {tenant, whole.number, place}), whole.id);
+    enter(order_table::customer, {tenant, whole.customer});
+    enter(order_table::all, {tenant});
+    if (!whole.number.empty()) enter(order_table::number, {tenant, whole.number});
   }
-  auto new_keys = changing_keys(tenant, whole, place);
-  for (const auto& key : old_keys)
-    if (std::erase(new_keys, key) == 0) rows.remove(key);
-  for (auto& key : new_keys) rows.insert(std::move(key), whole.id);
+  if (whole.status != old_status) {
+    if (!is_new) leave(order_table::status, {tenant, to_string(old_status)});
+    enter(order_table::status, {tenant, to_string(whole.status)});
+  }
+  if (whole.request != old_request) {
+    if (old_request != order::request::none) leave(order_table::request, {tenant, to_string(old_request)});
+    if (whole.request != order::request::none) enter(order_table::request, {tenant, to_string(whole.request)});
+  }
+  const bool has_returns = std::ranges::any_of(whole.returns, waits_for_staff);
+  if (has_returns && !had_returns) enter(order_table::returns, {tenant});
+  if (had_returns && !has_returns) leave(order_table::returns, {tenant});
 }
 
 result<void> enter_order(const runtime::logged_event& logged, runtime::projection_rows& rows) {
@@ -94,9 +103,9 @@ result<void> enter_order(const runtime::logged_event& logged, runtime::projectio
   if (std::holds_alternative<order::invoice_due>(happened) || std::holds_alternative<order::customer_due>(happened))
     return {};
   const auto tenant = logged.entity.tenant();
-  auto key = row_key(order_table::row, {tenant, logged.entity.id()});
-  BV_ASSIGN(const auto copy, common::copy_entity_row<stored_order>(rows, key, logged));
-  auto& kept = copy->value.kept;
+  const common::key_buffer key(order_table::row, {tenant, logged.entity.id()});
+  BV_ASSIGN(const auto edited, common::edit_entity_row<stored_order>(rows, key.view(), logged));
+  auto& kept = edited->value.kept;
   auto& whole = kept.order;
   if (whole.id.empty() && !std::holds_alternative<order::placed>(happened))
     return failure(error_kind::internal, "projection_gap", "an event of an order came before it was placed",
@@ -105,7 +114,7 @@ result<void> enter_order(const runtime::logged_event& logged, runtime::projectio
     made->parts = refund_parts(whole, made->refund_id, made->amount.minor);
   BV_TRY(count_sales(tenant, kept, happened, rows));
   evolve_and_index(tenant, whole, happened, rows);
-  rows.put_decoded(std::move(key), copy);
+  rows.put_decoded(key.view(), edited);
   return {};
 }
 
@@ -155,7 +164,7 @@ class orders_projection final : public runtime::projection {
 }  // namespace
 
 std::optional<order_row> find_order(const runtime::context& about, std::string_view id) {
-  return about.find<order_row>(orders_name, row_key(order_table::row, {about.self.tenant(), id}));
+  return about.find<order_row>(orders_name, common::key_buffer(order_table::row, {about.self.tenant(), id}).view());
 }
 
 bool was_guest(const runtime::context& about, std::string_view guest) {

@@ -92,16 +92,17 @@ class payments_projection final : public runtime::projection {
     payment::event happened;
     BV_TRY(payment::contract::decode(logged.payload, happened));
     const auto tenant = logged.entity.tenant();
-    auto key = payment_key(tenant, logged.entity.id());
-    BV_ASSIGN(const auto copy, common::copy_entity_row<payment_row>(rows, key, logged));
-    auto& row = copy->value;
+    const common::key_buffer key('p', {tenant, logged.entity.id()});
+    BV_ASSIGN(const auto edited, common::edit_entity_row<payment_row>(rows, key.view(), logged));
+    auto& row = edited->value;
     // One that was voided before it was asked for is nobody's.
-    if (!copy->existed && !std::holds_alternative<payment::requested>(happened)) return {};
+    if (!edited->existed && !std::holds_alternative<payment::requested>(happened)) return {};
     std::visit([&](const auto& fact) { apply_to(row, fact); }, happened);
-    if (!copy->existed)
-      rows.put(customer_payments(tenant, row.customer) + newest_first(row.requested_at) + row.id, row.id);
+    if (!edited->existed)
+      rows.insert(common::key_buffer('c', {tenant, row.customer, newest_first(row.requested_at)}).append(row.id).view(),
+                  row.id);
     index_repayment(row, tenant, rows);
-    rows.put_decoded(std::move(key), copy);
+    rows.put_decoded(key.view(), edited);
     return {};
   }
 };

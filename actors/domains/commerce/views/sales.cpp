@@ -56,7 +56,12 @@ bytes quarter_of(timestamp moment) {
 class booking {
  public:
   booking(std::string_view tenant, const order::state& of, timestamp at, runtime::projection_rows& rows)
-      : tenant_(tenant), of_(of), bill_(bill_of(of)), at_(at), rows_(rows) {}
+      : tenant_(tenant),
+        of_(of),
+        plain_bill_(of.particulars ? bill{} : bill_of(of)),
+        bill_(of.particulars ? of.particulars->bill : plain_bill_),
+        at_(at),
+        rows_(rows) {}
 
   result<void> sale() {
     for (const auto& one : bill_.lines)
@@ -88,28 +93,29 @@ class booking {
 
   result<void> part(const std::string& sku, const figures& more) {
     add(all_, more);
-    if (sku.empty()) return write(grouping::product, std::string(shipping_key) + "/" + std::string(shipping_key), more);
-    return write(grouping::product, sku + "/" + bill_.lines.find(sku)->category, more);
+    if (sku.empty()) return write("p", {shipping_key, "/", shipping_key}, more);
+    return write("p", {sku, "/", bill_.lines.find(sku)->category}, more);
   }
   result<void> close() {
-    const auto named = of_.particulars ? of_.particulars->channel : "";
-    return write(grouping::channel, named.empty() ? "web" : named, std::exchange(all_, {}));
+    const auto named = of_.particulars ? std::string_view(of_.particulars->channel) : std::string_view();
+    return write("c", {named.empty() ? "web" : named}, std::exchange(all_, {}));
   }
-  result<void> write(grouping by, const std::string& name, const figures& more) {
-    const auto key = figures_of(tenant_, by) + quarter_of(at_) + of_.total.currency + name;
-    return change_row<figures>(rows_, key, [&](figures& row) { add(row, more); });
+  result<void> write(std::string_view table, std::initializer_list<std::string_view> name, const figures& more) {
+    common::key_buffer key(order_table::figures, {tenant_, table, quarter_of(at_)});
+    key.append(of_.total.currency);
+    for (const auto text : name) key.append(text);
+    return change_row<figures>(rows_, key.view(), [&](figures& row) { add(row, more); });
   }
   result<void> write_tax(std::string percent, const figures& more) {
     // "19" and "19.0" are one rate.
     while (percent.find('.') != percent.npos && (percent.ends_with('0') || percent.ends_with('.'))) percent.pop_back();
-    const auto key = tax_figures_of(tenant_) + quarter_of(at_) + of_.total.currency + tax_country_of(of_) + "/" +
-                     percent + "/" + bill_.tax_region;
-    return change_row<figures>(rows_, key, [&](figures& row) { add(row, more); });
+    return write("t", {tax_country_of(of_), "/", percent, "/", bill_.tax_region}, more);
   }
 
   const std::string_view tenant_;
   const order::state& of_;
-  const bill bill_;
+  const bill plain_bill_;  ///< of an order without particulars
+  const bill& bill_;
   const timestamp at_;
   runtime::projection_rows& rows_;
   figures all_;

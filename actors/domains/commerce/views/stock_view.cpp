@@ -28,6 +28,8 @@ using common::query_of;
 
 using stock_view::stock_row;
 
+common::key_buffer stock_row_key(std::string_view tenant, std::string_view sku) { return {'s', {tenant, sku}}; }
+
 /// Of a product no more than what selling it takes: each addition to a cart reads the row.
 template <class Fact>
 void copy_terms(stock_row& row, const Fact& fact) {
@@ -130,29 +132,29 @@ class stock_projection final : public runtime::projection {
     product::event happened;
     BV_TRY(product::contract::decode(logged.payload, happened));
     const auto& sku = std::visit([](const auto& fact) -> const std::string& { return fact.sku; }, happened);
-    auto key = stock_key(logged.entity.tenant(), sku);
-    BV_ASSIGN(const auto copy, common::copy_row<stock_row>(rows, key));
-    auto& row = copy->value;
+    const auto key = stock_row_key(logged.entity.tenant(), sku);
+    BV_ASSIGN(const auto edited, common::edit_row<stock_row>(rows, key.view()));
+    auto& row = edited->value;
     row.sku = sku;
     std::visit([&](const auto& fact) { describe(row, fact); }, happened);
     if (const auto* made = std::get_if<product::created>(&happened))
       BV_TRY(stock(row, logged.entity.tenant(), made->id, made->initial_stock, teller::catalogue, rows));
-    rows.put_decoded(std::move(key), copy);
+    rows.put_decoded(key.view(), edited);
     return {};
   }
 
   static result<void> on_inventory(const runtime::logged_event& logged, runtime::projection_rows& rows) {
     inventory::event happened;
     BV_TRY(inventory::contract::decode(logged.payload, happened));
-    auto key = stock_key(logged.entity.tenant(), logged.entity.id());
-    BV_ASSIGN(const auto copy, common::copy_row<stock_row>(rows, key));
-    auto& row = copy->value;
+    const auto key = stock_row_key(logged.entity.tenant(), logged.entity.id());
+    BV_ASSIGN(const auto edited, common::edit_row<stock_row>(rows, key.view()));
+    auto& row = edited->value;
     row.sku = logged.entity.id();
     if (const auto* brought = std::get_if<inventory::initialised>(&happened))
       BV_TRY(stock(row, logged.entity.tenant(), brought->product_id, brought->quantity, teller::inventory, rows));
     std::visit([&](const auto& fact) { count(row, fact); }, happened);
     row.low = row.low && !row.untracked && row.available <= row.reorder_point;
-    rows.put_decoded(std::move(key), copy);
+    rows.put_decoded(key.view(), edited);
     return {};
   }
 };
@@ -175,14 +177,10 @@ result<stock_view::stock_page> list_stock(const stock_view::list_stock& query, c
 
 }  // namespace
 
-bytes stock_key(std::string_view tenant, std::string_view sku) {
-  bytes key("s/");
-  key.append(tenant).append("/").append(sku);
-  return key;
-}
+bytes stock_key(std::string_view tenant, std::string_view sku) { return bytes(stock_row_key(tenant, sku).view()); }
 
 std::optional<stock_view::stock_row> find_stock(const runtime::context& about, std::string_view sku) {
-  return about.find<stock_view::stock_row>(stock_view_name, stock_key(about.self.tenant(), sku));
+  return about.find<stock_view::stock_row>(stock_view_name, stock_row_key(about.self.tenant(), sku).view());
 }
 
 std::optional<stock_view::stock_row> find_stock(const runtime::asking& from, std::string_view tenant,

@@ -27,7 +27,7 @@ result<void> note_payment(const runtime::logged_event& logged, runtime::projecti
   const auto tenant = logged.entity.tenant();
   const bytes id(logged.entity.id());
   if (const auto* fact = std::get_if<payment::captured>(&happened))
-    rows.put(captures_prefix(tenant) + sortable_time(fact->at) + id, id);
+    rows.insert(common::key_buffer('c', {tenant, sortable_time(fact->at)}).append(id).view(), id);
   if (const auto* fact = std::get_if<payment::dispute_recorded>(&happened))
     rows.put(correction_key(tenant, id), encode(failed_refunds::correction{fact->correction_minor, fact->at}));
   if (const auto* fact = std::get_if<payment::refund_updated>(&happened)) {

@@ -8,6 +8,7 @@
 #include <mutex>
 #include <thread>
 
+#include "actors/common/rows.hpp"
 #include "actors/runtime/random.hpp"
 #include "actors/runtime/read_models/page_rows.hpp"
 #include "storage/memory_store.hpp"
@@ -19,10 +20,10 @@ using row_list = std::vector<std::pair<bytes, bytes>>;
 
 /// A table in memory that counts what is written, and can fail.
 struct observed_table final : storage::table {
-  result<void> write(const std::vector<storage::table_write>& changes) override {
+  result<void> write_borrowed(std::span<const storage::borrowed_write> changes) override {
     const std::lock_guard lock(mutex);
     written += changes.size();
-    BV_TRY(rows->write(changes));
+    BV_TRY(rows->write_borrowed(changes));
     if (reports_error) return failure(error_kind::unavailable, "disk_full", "no space");
     return {};
   }
@@ -54,6 +55,15 @@ struct text_row final : decoded_row {
   bytes text;
   mutable int encodings = 0;
 };
+
+struct appended_text {
+  bytes text;
+};
+bytes encode(const appended_text& row) { return row.text; }
+result<void> decode(bytes_view data, appended_text& row) {
+  row.text = data;
+  return {};
+}
 
 struct buffer_world {
   std::shared_ptr<observed_table> stored = std::make_shared<observed_table>();
@@ -147,7 +157,7 @@ TEST_CASE("row buffer: a row is written and encoded once, and one that is insert
   world.page.put_decoded("order", first);
   world.page.insert("pending/order", "");
   world.page.commit();
-  CHECK(world.page.find_decoded("order") == first.get());
+  CHECK(world.page.find_decoded("order").row.get() == first.get());
   world.page.put_decoded("order", last);
   world.page.remove("pending/order");
   world.page.commit();
@@ -156,6 +166,32 @@ TEST_CASE("row buffer: a row is written and encoded once, and one that is insert
   CHECK(first->encodings == 0);
   CHECK(last->encodings == 1);
   CHECK(world.buffer.get("order").value() == "paid");
+}
+
+TEST_CASE("row buffer: a page changes its own decoded rows in place, and never one that readers have") {
+  buffer_world world;
+  const auto append = [&](bytes_view text) {
+    REQUIRE(common::change_row<appended_text>(world.page, "row", [&](appended_text& row) { row.text += text; }));
+    return world.page.find_decoded("row").row;
+  };
+  const auto first = append("a");
+  CHECK(world.page.get("row").value() == "a");
+  CHECK(append("b").get() == first.get());
+  world.page.commit();
+  append("lost");
+  CHECK(world.buffer.get("row").value() == "ab");
+  world.page.discard();
+  append("c");
+  world.page.commit();
+  CHECK(world.buffer.get("row").value() == "abc");
+}
+
+TEST_CASE("key buffer: equals row_key() at any length") {
+  for (std::size_t size = 0; size < 300; ++size) {
+    const bytes part(size, 'x');
+    CHECK(bytes(common::key_buffer('k', {"tenant", part, "", "id"}).view()) ==
+          common::row_key('k', {"tenant", part, "", "id"}));
+  }
 }
 
 TEST_CASE("row buffer: a scan that a flush overtakes starts again") {

@@ -49,6 +49,16 @@ result<void> check_parts(std::string_view tenant, std::string_view type, std::st
   return check_part("id", id, of_ids);
 }
 
+result<void> check_canonical(std::string_view canonical) {
+  const auto first = canonical.find('/');
+  const auto second = first == canonical.npos ? first : canonical.find('/', first + 1);
+  if (second == canonical.npos)
+    return failure(error_kind::invalid, "bad_address",
+                   "'" + std::string(canonical) + "' is not of the form tenant/type/id");
+  return check_parts(canonical.substr(0, first), canonical.substr(first + 1, second - first - 1),
+                     canonical.substr(second + 1));
+}
+
 std::string join(std::string_view tenant, std::string_view type, std::string_view id) {
   std::string text;
   text.reserve(tenant.size() + type.size() + id.size() + 2);
@@ -72,14 +82,14 @@ entity_key entity_key::trusted(std::string_view tenant, std::string_view type, s
 bool entity_key::is_id(std::string_view id) { return check_part("id", id, of_ids).has_value(); }
 
 result<entity_key> entity_key::parse(std::string_view canonical) {
-  const auto first = canonical.find('/');
-  const auto second = first == canonical.npos ? first : canonical.find('/', first + 1);
-  if (second == canonical.npos)
-    return failure(error_kind::invalid, "bad_address",
-                   "'" + std::string(canonical) + "' is not of the form tenant/type/id");
-  BV_TRY(check_parts(canonical.substr(0, first), canonical.substr(first + 1, second - first - 1),
-                     canonical.substr(second + 1)));
+  BV_TRY(check_canonical(canonical));
   return entity_key(std::string(canonical));
+}
+
+result<void> entity_key::assign(std::string_view canonical) {
+  BV_TRY(check_canonical(canonical));
+  text_ = canonical;
+  return {};
 }
 
 std::string_view entity_key::tenant() const { return std::string_view(text_).substr(0, text_.find('/')); }

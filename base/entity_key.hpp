@@ -30,6 +30,8 @@ class entity_key {
 
   /// Reads the canonical form.
   static result<entity_key> parse(std::string_view canonical);
+  /// As parse(), reusing this key's memory. After an error the key is unchanged.
+  result<void> assign(std::string_view canonical);
 
   [[nodiscard]] const std::string& text() const { return text_; }
   [[nodiscard]] std::string_view tenant() const;

@@ -20,7 +20,7 @@ runtime_sources = files(
   'node/membership_keeper.cpp', 'node/node.cpp', 'node/node_end.cpp', 'node/node_metrics.cpp', 'node/node_spawn.cpp',
   'node/retention_runner.cpp', 'node/router.cpp', 'node/scheduler.cpp', 'node/time_closer.cpp',
   'order/commit_order.cpp', 'order/stamp_tracker.cpp', 'order/stored_stamps.cpp',
-  'read_models/control.cpp', 'read_models/page_cache.cpp', 'read_models/projection_runner.cpp',
+  'read_models/control.cpp', 'read_models/projection_runner.cpp',
   'read_models/members_projection.cpp', 'read_models/membership_periods.cpp',
   'read_models/page_rows.cpp', 'read_models/row_buffer.cpp',
   'read_models/projection_track.cpp', 'read_models/resumptions.cpp', 'read_models/stamp_merge.cpp',

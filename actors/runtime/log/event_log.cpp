@@ -25,7 +25,25 @@ borrowed_event borrowed_from(const logged_event& event) {
           .trace = event.trace,
           .correlation = event.correlation,
           .stamp = event.stamp,
-          .epoch = event.epoch};
+          .epoch = event.epoch,
+          .upcast_fault = event.upcast_fault.get()};
+}
+
+result<void> copy_event(const borrowed_event& event, logged_event& copy) {
+  BV_TRY(copy.entity.assign(event.entity));
+  copy.shard = event.shard;
+  copy.offset = event.offset;
+  copy.version = event.version;
+  copy.ordinal = event.ordinal;
+  copy.payload = event.payload;
+  copy.at = event.at;
+  copy.principal = event.principal;
+  copy.trace = event.trace;
+  copy.correlation = event.correlation;
+  copy.stamp = event.stamp;
+  copy.epoch = event.epoch;
+  copy.upcast_fault = event.upcast_fault ? std::make_shared<const error>(*event.upcast_fault) : nullptr;
+  return {};
 }
 
 borrowed_page borrowed_from(event_page page) {
@@ -42,8 +60,15 @@ result<borrowed_page> event_log::borrow(storage::shard_id shard, storage::event_
   return borrowed_from(std::move(page));
 }
 
+result<borrowed_page> event_log::borrow_kept(storage::shard_id shard, storage::event_offset after,
+                                             std::size_t size_bytes_max, std::span<const event_interest> wanted) {
+  BV_ASSIGN(auto page, read_kept(shard, after, size_bytes_max, wanted));
+  return borrowed_from(std::move(page));
+}
+
 log_cursor ends_of(const event_log& log) {
   log_cursor all{{}, log.epoch()};
+  all.offsets.reserve(log.shard_count());
   for (std::uint16_t i = 0; i < log.shard_count(); ++i) all.offsets.push_back(log.end(storage::shard_id{i}));
   return all;
 }

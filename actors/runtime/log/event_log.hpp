@@ -46,10 +46,13 @@ struct borrowed_event {
   std::string_view principal, trace, correlation;
   timestamp stamp = {};
   std::uint64_t epoch = 0;
+  const error* upcast_fault = nullptr;
 
   [[nodiscard]] std::string_view type_and_id() const { return entity.substr(tenant.size() + 1); }
 };
 borrowed_event borrowed_from(const logged_event& event);
+/// Reuses the memory of `copy`. Error: `bad_address`.
+result<void> copy_event(const borrowed_event& event, logged_event& copy);
 
 /// A position in the logs of all shards: for each the offset of the last event dealt with. Its text form is
 /// opaque to clients and fits a header.
@@ -103,6 +106,9 @@ class event_log {
   /// As read(), for a reader that does not keep the events.
   virtual result<borrowed_page> borrow(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
                                        std::span<const event_interest> wanted);
+  /// As read_kept(), for such a reader.
+  virtual result<borrowed_page> borrow_kept(storage::shard_id shard, storage::event_offset after,
+                                            std::size_t size_bytes_max, std::span<const event_interest> wanted);
   /// Offset of the last committed event.
   virtual storage::event_offset end(storage::shard_id shard) const = 0;
   /// The current restore epoch; 0 if the log was never restored.

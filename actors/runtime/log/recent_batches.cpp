@@ -55,7 +55,11 @@ std::optional<std::vector<committed_batch>> recent_batches::read(storage::event_
   auto last = first;
   for (std::size_t size_bytes = 0; last != batches_.end() && size_bytes < size_bytes_max; ++last)
     if (last->kinds.may_share(wanted)) size_bytes += last->data->size();
-  return std::vector(first, last);
+  std::vector<committed_batch> batches;
+  batches.reserve(static_cast<std::size_t>(last - first));
+  for (auto batch = first; batch != last; ++batch)
+    if (batch->kinds.may_share(wanted) || batch + 1 == last) batches.push_back(*batch);
+  return batches;
 }
 
 }  // namespace bv::runtime

@@ -46,7 +46,7 @@ class recent_batches {
   shared_bytes find(storage::log_index index) const;
 
   /// What follows `after`: batches until `size_bytes_max` of what `wanted` may be in is reached; nothing if the event
-  /// after `after` is no longer here.
+  /// after `after` is no longer here. Of the batches that have nothing of `wanted`, only the last one can be returned.
   std::optional<std::vector<committed_batch>> read(storage::event_offset after, std::size_t size_bytes_max,
                                                    const event_kinds& wanted) const;
 

@@ -65,21 +65,7 @@ void append_events(std::vector<borrowed_event>& to, storage::shard_id shard, sto
 }
 
 result<void> append_copies(std::vector<logged_event>& to, const std::vector<borrowed_event>& events) {
-  for (const auto& event : events) {
-    BV_ASSIGN(auto entity, entity_key::parse(event.entity));
-    to.push_back({.shard = event.shard,
-                  .offset = event.offset,
-                  .entity = std::move(entity),
-                  .version = event.version,
-                  .ordinal = event.ordinal,
-                  .payload = bytes(event.payload),
-                  .at = event.at,
-                  .principal = std::string(event.principal),
-                  .trace = std::string(event.trace),
-                  .correlation = std::string(event.correlation),
-                  .stamp = event.stamp,
-                  .epoch = event.epoch});
-  }
+  for (const auto& event : events) BV_TRY(copy_event(event, to.emplace_back()));
   return {};
 }
 
@@ -268,7 +254,12 @@ result<event_page> committed_log::read(storage::shard_id shard, storage::event_o
 
 result<event_page> committed_log::read_kept(storage::shard_id shard, storage::event_offset after,
                                             std::size_t size_bytes_max, std::span<const event_interest> wanted) {
-  return copy_of(borrow(shard, after, size_bytes_max, selection{wanted, true}));
+  return copy_of(borrow_kept(shard, after, size_bytes_max, wanted));
+}
+
+result<borrowed_page> committed_log::borrow_kept(storage::shard_id shard, storage::event_offset after,
+                                                 std::size_t size_bytes_max, std::span<const event_interest> wanted) {
+  return borrow(shard, after, size_bytes_max, selection{wanted, true});
 }
 
 result<borrowed_page> committed_log::borrow(storage::shard_id shard, storage::event_offset after,

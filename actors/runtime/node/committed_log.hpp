@@ -40,6 +40,8 @@ class committed_log final : public event_log, public commit_listener, public sto
                                std::span<const event_interest> wanted) override;
   result<borrowed_page> borrow(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
                                std::span<const event_interest> wanted) override;
+  result<borrowed_page> borrow_kept(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
+                                    std::span<const event_interest> wanted) override;
   storage::event_offset end(storage::shard_id shard) const override;
   std::uint64_t epoch() const override { return epochs_.current(); }
   result<storage::event_offset> end_of_epoch(storage::shard_id shard, std::uint64_t epoch) override {

@@ -21,7 +21,6 @@
 #include "actors/runtime/node/node.hpp"
 #include "actors/runtime/node/router.hpp"
 #include "actors/runtime/read_models/control.hpp"
-#include "actors/runtime/read_models/page_cache.hpp"
 #include "actors/runtime/replicas/shard_actor.hpp"
 #include "actors/runtime/stored_data/upcasting_log.hpp"
 #include "actors/runtime/tracing/tracer.hpp"
@@ -44,7 +43,6 @@ struct node::parts {
   storage::cursor_writer cursors{*store.log, [this] { return std::max(log.stamps().clock().latest(), time.now()); }};
   served_facts known{options.settings};
   upcasting_log upcast_log{log, options.aggregates};  ///< what read models and subscriptions read
-  page_cache pages{upcast_log, options.projections};
   const read_model_control read_models{ways, [this] { return known.statuses(); }};
   caf::actor closer;
   const inspector inside{{store, log, types, known, time, options.bounds}};

@@ -198,7 +198,7 @@ result<void> node::parts::spawn_followers() {
     projection_runners.emplace(
         rules->name(),
         system.spawn<projection_runner>(rules, known.by_name.at(rules->name()),
-                                        projection_runner::environment{options.bounds, *store.tables, pages,
+                                        projection_runner::environment{options.bounds, *store.tables, upcast_log,
                                                                        log.stamps(), close, options.notes, *flight}));
   const handler_host host{[this](std::string_view name) -> std::shared_ptr<const projection_view> {
     const auto found = known.by_name.find(name);

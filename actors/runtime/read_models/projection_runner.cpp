@@ -24,8 +24,7 @@ projection_runner::projection_runner(caf::actor_config& config, std::shared_ptr<
       rules_(std::move(rules)),
       bounds_(around.bounds),
       tables_(around.tables),
-      log_(around.pages.log()),
-      pages_(around.pages),
+      log_(around.log),
       stamps_(around.stamps),
       close_(std::move(around.close)),
       resumptions_(log_, rules_->name()),
@@ -102,7 +101,7 @@ std::string projection_runner::table_name(std::uint64_t generation) const {
 result<std::unique_ptr<projection_track>> projection_runner::open_track(std::uint64_t generation) {
   return projection_track::open(
       tables_, table_name(generation),
-      {*rules_, pages_, stamps_.clock(), bounds_.projection_unwritten_rows_max,
+      {*rules_, log_, stamps_.clock(), bounds_.projection_unwritten_rows_max,
        std::bind_front(&projection_runner::apply, this), std::bind_front(&projection_runner::skips, this),
        mail_back(*this, [this] { step(); })});
 }

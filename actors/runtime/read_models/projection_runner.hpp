@@ -36,7 +36,7 @@ class projection_runner final : public yielding_actor {
   struct environment {
     const limits& bounds;
     storage::table_store& tables;
-    page_cache& pages;
+    event_log& log;
     stamp_tracker& stamps;
     /// Asks for a time to be closed; `urgent` if a request is waiting.
     std::function<void(timestamp, bool urgent)> close;
@@ -88,7 +88,6 @@ class projection_runner final : public yielding_actor {
   const limits& bounds_;
   storage::table_store& tables_;
   event_log& log_;
-  page_cache& pages_;
   stamp_tracker& stamps_;
   const std::function<void(timestamp, bool)> close_;
   resumptions::reader resumptions_;

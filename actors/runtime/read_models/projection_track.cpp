@@ -23,7 +23,7 @@ projection_track::projection_track(std::string name, std::shared_ptr<storage::ta
       rows_(std::make_shared<row_buffer>(std::move(table))),
       around_(std::move(around)),
       causal_(around_.rules.order() == event_order::causal),
-      merge_(around_.pages, around_.clock, around_.rules.interests(),
+      merge_(around_.log, around_.clock, around_.rules.interests(),
              around_.rules.tolerates_retention() || around_.rules.interests().empty()) {}
 
 result<std::unique_ptr<projection_track>> projection_track::open(storage::table_store& tables, std::string table_name,
@@ -37,7 +37,7 @@ result<std::unique_ptr<projection_track>> projection_track::open(storage::table_
 }
 
 result<void> projection_track::load() {
-  for (std::uint16_t i = 0; i < around_.pages.log().shard_count(); ++i) {
+  for (std::uint16_t i = 0; i < around_.log.shard_count(); ++i) {
     BV_ASSIGN(const auto cursor, rows_->get(cursor_key(storage::shard_id{i})));
     cursors_.offsets.emplace_back(cursor ? std::stoull(*cursor) : 0);
   }
@@ -59,24 +59,39 @@ result<projection_track::outcome> projection_track::advance(timestamp closed, st
   if (remote_page_) return advance_remote_page();
   auto step = merge_.next(causal_ ? closed : end_of_time, page_size_bytes_max);
   if (step && !step->events.empty() && around_.rules.is_remote() && !step->events.front()->upcast_fault) {
-    remote_step_ = *std::move(step);
-    auto& events = remote_step_.events;
-    const auto unconverted =
-        std::ranges::find_if(events, [](const auto* event) { return event->upcast_fault != nullptr; });
-    remote_page_ = around_.rules.open_page({events.begin(), unconverted}, around_.wake);
-    return advance_remote_page();
+    const auto opened = open_remote_page(*step);
+    if (opened) {
+      remote_step_ = *std::move(step);
+      return advance_remote_page();
+    }
+    step = failure(opened.error());
   }
   auto applied = step ? apply(*std::move(step), nullptr) : failure(step.error());
   if (merge_.cursor() != cursors_ || !applied) merge_.seek(cursors_);
   return applied;
 }
 
+/// The page ends before the first event that could not be converted.
+result<void> projection_track::open_remote_page(const stamp_merge::step& step) {
+  remote_events_.clear();
+  remote_events_.reserve(step.events.size());  // `events` refers to its elements
+  std::vector<const logged_event*> events;
+  events.reserve(step.events.size());
+  for (const auto* const event : step.events) {
+    if (event->upcast_fault) break;
+    BV_TRY(copy_event(*event, remote_events_.emplace_back()));
+    events.push_back(&remote_events_.back());
+  }
+  remote_page_ = around_.rules.open_page(events, around_.wake);
+  return {};
+}
+
 result<projection_track::outcome> projection_track::advance_remote_page() {
   BV_ASSIGN(const bool computed, remote_page_->advance(page_rows(*rows_)));
   if (!computed) return outcome{.pending = true};
-  auto applied = apply(remote_step_, remote_page_.get());
+  auto applied = apply(std::exchange(remote_step_, {}), remote_page_.get());
   remote_page_.reset();
-  remote_step_ = {};
+  remote_events_.clear();
   if (merge_.cursor() != cursors_ || !applied) merge_.seek(cursors_);
   around_.wake();  // the log may have grown meanwhile
   return applied;
@@ -87,7 +102,8 @@ result<projection_track::outcome> projection_track::apply(stamp_merge::step step
   auto cursors = merge_.cursor();
   page_rows rows(*rows_);
   for (auto next = step.events.begin(); next != step.events.end();) {
-    const auto& event = **next;
+    BV_TRY(copy_event(**next, event_));
+    const auto& event = event_;
     rows.begin_event(event.payload.size());
     result<void> done;
     if (event.upcast_fault)
@@ -113,14 +129,15 @@ result<projection_track::outcome> projection_track::apply(stamp_merge::step step
     rows.discard();
   }
   for (const auto* const event : step.events) check_order(*event);
-  if (mutated("projection-cursor-ahead")) cursors = ends_of(around_.pages.log());
+  applied.event_count = step.events.size();
+  if (mutated("projection-cursor-ahead")) cursors = ends_of(around_.log);
   commit(rows, cursors);
   cursors_ = std::move(cursors);
   return applied;
 }
 
 /// Within one shard a smaller stamp is in order: versions without stamps stored a wall time that could step back.
-void projection_track::check_order(const logged_event& event) {
+void projection_track::check_order(const borrowed_event& event) {
   const auto key = merge_.key_of(event);
   if (key < greatest_ && key.second != greatest_.second && key.first != timestamp{}) misordered_ = true;
   greatest_ = std::max(greatest_, key);
@@ -129,7 +146,7 @@ void projection_track::check_order(const logged_event& event) {
 void projection_track::commit(page_rows& rows, const log_cursor& cursors) {
   // Cursors alone are worth a write once in a while only: after a restart a few events are skipped again.
   if (rows.empty() && total_of(cursors) - total_of(committed_) < unwritten_events_max) return;
-  for (std::uint16_t i = 0; i < around_.pages.log().shard_count(); ++i)
+  for (std::uint16_t i = 0; i < around_.log.shard_count(); ++i)
     if (const auto at = cursors.offsets[i]; at != committed_.offsets[i])
       rows.put(cursor_key(storage::shard_id{i}), std::to_string(at.value));
   if (causal_ && !misordered_)

@@ -16,7 +16,7 @@ class projection_track {
  public:
   struct environment {
     const projection& rules;
-    page_cache& pages;
+    event_log& log;
     const hybrid_clock& clock;
     std::size_t unwritten_rows_max;
     /// Applies an event with `rules`; does not throw.
@@ -32,7 +32,8 @@ class projection_track {
     std::optional<timestamp> waits_for;  ///< the time that has to be closed before the next event
     /// The table has every event before this one, and nothing of this one.
     std::optional<std::pair<failed_event, error>> failed;
-    bool pending = false;  ///< the page is with a remote handler; nothing has changed
+    std::size_t event_count = 0;  ///< applied
+    bool pending = false;         ///< the page is with a remote handler; nothing has changed
   };
 
   static result<std::unique_ptr<projection_track>> open(storage::table_store& tables, std::string table_name,
@@ -65,8 +66,9 @@ class projection_track {
 
   result<void> load();
   result<outcome> apply(stamp_merge::step step, const remote_page* computed);
+  result<void> open_remote_page(const stamp_merge::step& step);
   result<outcome> advance_remote_page();
-  void check_order(const logged_event& event);
+  void check_order(const borrowed_event& event);
   void commit(page_rows& rows, const log_cursor& cursors);
 
   std::string name_;
@@ -78,8 +80,10 @@ class projection_track {
   log_cursor committed_;  ///< what the cursor rows say
   order_key greatest_;    ///< of the applied events
   bool misordered_ = false;
+  logged_event event_;  ///< the one being applied; a member, so that its memory is reused
   /// The step that a remote read model is computing. Neither the merge nor the table moves meanwhile.
   stamp_merge::step remote_step_;
+  std::vector<logged_event> remote_events_;
   std::unique_ptr<remote_page> remote_page_;
 };
 

@@ -10,19 +10,20 @@ void stamp_merge::seek(log_cursor cursor) {
   positions_.assign(cursor_.offsets.size(), {});
 }
 
-result<const logged_event*> stamp_merge::head(std::uint16_t shard, step& current, std::size_t size_bytes_max) {
+result<const borrowed_event*> stamp_merge::head(std::uint16_t shard, step& current, std::size_t size_bytes_max) {
   auto& [page, index] = positions_[shard];
   auto& offset = cursor_.offsets[shard];
   while (true) {
     for (; page && index < page->events.size(); ++index) {
       const auto& event = page->events[index];
-      if (event.offset <= offset || !wanted(wanted_, event.entity.type(), event.ordinal)) continue;
+      if (event.offset <= offset || !wanted(wanted_, event.type, event.ordinal)) continue;
       offset.value = event.offset.value - 1;
       return &event;
     }
     if (page) {
       offset = page->through;
-      current.pages.push_back(std::exchange(page, nullptr));
+      if (!page->events.empty()) current.pages.push_back(*std::move(page));  // the events stay where they are
+      page.reset();
     }
     if (offset >= ends_.offsets[shard]) return nullptr;
     if (read_bytes_ >= size_bytes_max) {
@@ -31,14 +32,16 @@ result<const logged_event*> stamp_merge::head(std::uint16_t shard, step& current
     }
     const auto page_bytes =
         std::min(std::max(pages_held * size_bytes_max / positions_.size(), page_bytes_min), size_bytes_max);
-    BV_ASSIGN(page, pages_.read(storage::shard_id{shard}, offset, page_bytes, wanted_, passes_dropped_));
-    index = page->kinds.may_share(wanted_kinds_) ? 0 : page->events.size();
+    const storage::shard_id id{shard};
+    BV_ASSIGN(page, passes_dropped_ ? log_.borrow_kept(id, offset, page_bytes, wanted_)
+                                    : log_.borrow(id, offset, page_bytes, wanted_));
+    index = 0;
     if (!page->at_end) read_bytes_ += page_bytes;
   }
 }
 
 result<stamp_merge::step> stamp_merge::next(timestamp closed, std::size_t size_bytes_max) {
-  ends_ = ends_of(pages_.log());
+  ends_ = ends_of(log_);
   read_bytes_ = 0;
   step current;
   std::priority_queue<order_key, std::vector<order_key>, std::greater<>> heads;

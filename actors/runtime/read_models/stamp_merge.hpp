@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "actors/runtime/log/event_log.hpp"
 #include "actors/runtime/order/hybrid_clock.hpp"
-#include "actors/runtime/read_models/page_cache.hpp"
 
 namespace bv::runtime {
 
@@ -17,15 +17,15 @@ using order_key = std::pair<timestamp, std::uint16_t>;
 class stamp_merge {
  public:
   struct step {
-    std::vector<const logged_event*> events;
-    std::vector<page_cache::shared_page> pages;  ///< own the events, together with the merge
-    bool more = false;                           ///< the size limit ended the step
-    std::optional<timestamp> waits_for;          ///< the stamp of the next event, which is not closed
+    std::vector<const borrowed_event*> events;
+    std::vector<borrowed_page> pages;    ///< own the events, together with the merge
+    bool more = false;                   ///< the size limit ended the step
+    std::optional<timestamp> waits_for;  ///< the stamp of the next event, which is not closed
   };
 
-  stamp_merge(page_cache& pages, const hybrid_clock& clock, std::vector<event_interest> wanted,
+  stamp_merge(event_log& log, const hybrid_clock& clock, std::vector<event_interest> wanted,
               bool passes_dropped = false)
-      : pages_(pages), clock_(clock), wanted_(std::move(wanted)), passes_dropped_(passes_dropped) {}
+      : log_(log), clock_(clock), wanted_(std::move(wanted)), passes_dropped_(passes_dropped) {}
 
   /// Continues after `cursor`. Must be called first, and after an error.
   void seek(log_cursor cursor);
@@ -36,7 +36,7 @@ class stamp_merge {
 
   /// Versions without stamps stored wall time, which may be far in the future. Such a batch gets the stamp 0, so that it
   /// does not hold back the rest of its shard.
-  [[nodiscard]] order_key key_of(const logged_event& event) const {
+  [[nodiscard]] order_key key_of(const borrowed_event& event) const {
     return {event.stamp > clock_.latest() ? timestamp{} : event.stamp, event.shard.value};
   }
 
@@ -46,17 +46,16 @@ class stamp_merge {
   static constexpr std::size_t page_bytes_min = std::size_t{16} << 10;
 
   struct shard_position {
-    page_cache::shared_page page;
+    std::optional<borrowed_page> page;
     std::size_t index = 0;
   };
 
   /// The next wanted event of the shard. Null at its end, or if `current.more` was set because enough was read.
-  result<const logged_event*> head(std::uint16_t shard, step& current, std::size_t size_bytes_max);
+  result<const borrowed_event*> head(std::uint16_t shard, step& current, std::size_t size_bytes_max);
 
-  page_cache& pages_;
+  event_log& log_;
   const hybrid_clock& clock_;
   const std::vector<event_interest> wanted_;
-  const event_kinds wanted_kinds_ = event_kinds::of(wanted_);
   const bool passes_dropped_;  ///< events that retention has dropped are skipped, and no error
   log_cursor cursor_, ends_;
   std::vector<shard_position> positions_;

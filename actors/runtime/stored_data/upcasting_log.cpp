@@ -1,5 +1,7 @@
 #include "actors/runtime/stored_data/upcasting_log.hpp"
 
+#include <algorithm>
+
 #include "actors/runtime/entities/upcast.hpp"
 #include "base/mutation.hpp"
 #include "protocols/schema/contract.hpp"
@@ -31,6 +33,10 @@ result<void> upcasting_log::check_interests(const std::string& reader, std::span
   return {};
 }
 
+bool upcasting_log::may_convert(std::span<const event_interest> wanted) const {
+  return std::ranges::any_of(types_, [&](const auto& type) { return runtime::wanted(wanted, type.first); });
+}
+
 std::vector<event_interest> upcasting_log::with_replaced(std::span<const event_interest> wanted) const {
   std::vector<event_interest> all(wanted.begin(), wanted.end());
   for (auto& interest : all) {
@@ -58,19 +64,31 @@ result<event_page> upcasting_log::converted(result<event_page> page) const {
 
 result<event_page> upcasting_log::read(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
                                        std::span<const event_interest> wanted) {
-  if (types_.empty()) return stored_.read(shard, after, size_bytes_max, wanted);
+  if (!may_convert(wanted)) return stored_.read(shard, after, size_bytes_max, wanted);
   return converted(stored_.read(shard, after, size_bytes_max, with_replaced(wanted)));
 }
 
 result<event_page> upcasting_log::read_kept(storage::shard_id shard, storage::event_offset after,
                                             std::size_t size_bytes_max, std::span<const event_interest> wanted) {
-  if (types_.empty()) return stored_.read_kept(shard, after, size_bytes_max, wanted);
+  if (!may_convert(wanted)) return stored_.read_kept(shard, after, size_bytes_max, wanted);
   return converted(stored_.read_kept(shard, after, size_bytes_max, with_replaced(wanted)));
+}
+
+result<borrowed_page> upcasting_log::borrow(storage::shard_id shard, storage::event_offset after,
+                                            std::size_t size_bytes_max, std::span<const event_interest> wanted) {
+  if (!may_convert(wanted)) return stored_.borrow(shard, after, size_bytes_max, wanted);
+  return event_log::borrow(shard, after, size_bytes_max, wanted);
+}
+
+result<borrowed_page> upcasting_log::borrow_kept(storage::shard_id shard, storage::event_offset after,
+                                                 std::size_t size_bytes_max, std::span<const event_interest> wanted) {
+  if (!may_convert(wanted)) return stored_.borrow_kept(shard, after, size_bytes_max, wanted);
+  return event_log::borrow_kept(shard, after, size_bytes_max, wanted);
 }
 
 result<event_page> upcasting_log::read_appended(storage::shard_id shard, storage::event_offset after,
                                                 std::size_t size_bytes_max, std::span<const event_interest> wanted) {
-  if (types_.empty()) return stored_.read_appended(shard, after, size_bytes_max, wanted);
+  if (!may_convert(wanted)) return stored_.read_appended(shard, after, size_bytes_max, wanted);
   return converted(stored_.read_appended(shard, after, size_bytes_max, with_replaced(wanted)));
 }
 

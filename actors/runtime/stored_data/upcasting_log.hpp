@@ -12,7 +12,7 @@
 
 namespace bv::runtime {
 
-/// The log as read models and subscriptions read it: read() and read_kept() convert replaced events, and an interest in
+/// The log as read models and subscriptions read it: its pages have replaced events converted, and an interest in
 /// an event includes the events that it replaces. A failed conversion sets `logged_event::upcast_fault`, so that it
 /// affects only the readers of that event. Threads: any.
 class upcasting_log final : public event_log {
@@ -28,6 +28,10 @@ class upcasting_log final : public event_log {
                           std::span<const event_interest> wanted) override;
   result<event_page> read_kept(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
                                std::span<const event_interest> wanted) override;
+  result<borrowed_page> borrow(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
+                               std::span<const event_interest> wanted) override;
+  result<borrowed_page> borrow_kept(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
+                                    std::span<const event_interest> wanted) override;
   result<event_page> read_appended(storage::shard_id shard, storage::event_offset after, std::size_t size_bytes_max,
                                    std::span<const event_interest> wanted) override;
   storage::event_offset appended_end(storage::shard_id shard) const override { return stored_.appended_end(shard); }
@@ -48,6 +52,7 @@ class upcasting_log final : public event_log {
 
  private:
   [[nodiscard]] const aggregate_type* find_type(std::string_view name) const;
+  [[nodiscard]] bool may_convert(std::span<const event_interest> wanted) const;
   [[nodiscard]] std::vector<event_interest> with_replaced(std::span<const event_interest> wanted) const;
   [[nodiscard]] result<event_page> converted(result<event_page> page) const;
 

@@ -82,7 +82,9 @@ TEST_CASE("recent batches: a page is bounded by what its reader wants of it") {
   for (std::uint64_t i = 1; i <= 6; ++i) recent.add(batch_of(i, i, i, 10, i % 2 ? "cart" : "order"));
   CHECK(indexes(recent.read(event_offset{0}, 15, everything)) == numbers{1, 2});
   const std::vector<event_interest> orders{{"order"}};
-  CHECK(indexes(recent.read(event_offset{0}, 15, event_kinds::of(orders))) == numbers{1, 2, 3, 4});
+  CHECK(indexes(recent.read(event_offset{0}, 15, event_kinds::of(orders))) == numbers{2, 4});
+  const std::vector<event_interest> carts{{"cart"}};
+  CHECK(indexes(recent.read(event_offset{2}, 100, event_kinds::of(carts))) == numbers{3, 5, 6});
 }
 
 TEST_CASE("recent batches: the oldest leave when there are too many bytes; batches without events never come in") {

@@ -1,9 +1,7 @@
 // covers: actors/runtime/read_models/control.cpp
-// covers: actors/runtime/read_models/page_cache.cpp
 // covers: actors/runtime/read_models/resumptions.cpp
 // covers: protocols/schema/cluster/resumptions.capnp
 #include "actors/runtime/read_models/control.hpp"
-#include "actors/runtime/read_models/page_cache.hpp"
 #include "actors/runtime/shard_of.hpp"
 #include "tests/actors/runtime/node_world.hpp"
 #include "tests/actors/runtime/sequence_view.hpp"
@@ -141,23 +139,6 @@ TEST_CASE("read model: after a crash, the events of unwritten rows are applied a
   node_world world(disk);
   world.start({std::make_shared<sequence_view>()}, {});
   CHECK(sequence_of(*world.node) == " 1 2 3 4 5 6");
-}
-
-TEST_CASE("page cache: read models at the end of the log share one parsed page") {
-  storage::memory_disk disk(4);
-  node_world world(disk);
-  world.start({}, {});
-  for (int i = 0; i < 3; ++i) world.add("a", 1);
-  const std::vector<std::shared_ptr<const runtime::projection>> read_models{std::make_shared<sums>()};
-  runtime::page_cache cache(world.node->events(), read_models);
-  const auto read = [&](std::uint64_t after) {
-    return cache.read(runtime::shard_of(counter_key("a"), 4), storage::event_offset{after}, 4096, {}).value();
-  };
-  const auto page = read(1);
-  CHECK(page->events.size() == 2);
-  CHECK(read(0)->events.size() == 3);
-  CHECK(read(1) == page);
-  CHECK(read(2) == page);
 }
 
 }  // namespace

@@ -47,6 +47,9 @@ class log_waker {
                    }});
   }
 
+  /// Applies from the end of the current turn. Call it on the follower.
+  void set_rest(duration rest) { state_->rest = rest; }
+
   /// A callback for any thread that has the same effect as growth that the follower wants.
   [[nodiscard]] std::function<void()> callback() const {
     return [weak = std::weak_ptr(state_)] {

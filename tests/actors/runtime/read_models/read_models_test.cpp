@@ -122,6 +122,27 @@ TEST_CASE("read model: rows are served at once, and written after a delay, when 
   if (stopped) world.node.reset();
 }
 
+TEST_CASE("read model: it rests longer under sustained load, and only then") {
+  using std::chrono::milliseconds;
+  storage::memory_disk disk(4);
+  node_world world(disk);
+  world.projections_rest = milliseconds{5};
+  world.start({std::make_shared<sums>()}, {});
+  for (int step = 1; step <= 4; ++step) {
+    for (int i = 0; i < 10; ++i) world.add("a", 1);
+    world.advance(milliseconds{5});
+    REQUIRE(world.row("a") == std::to_string(step * 10));
+  }
+  world.add("a", 1);
+  world.advance(milliseconds{5});
+  CHECK(world.row("a") == "40");
+  world.advance(milliseconds{20});
+  CHECK(world.row("a") == "41");
+  world.add("a", 1);
+  world.advance(milliseconds{5});
+  CHECK(world.row("a") == "42");
+}
+
 TEST_CASE("read model: after a crash, the events of unwritten rows are applied again, once") {
   storage::memory_disk disk(4);
   {

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <span>
+#include <vector>
 
 #include "actors/runtime/log/event_log.hpp"
 #include "actors/runtime/run_action.hpp"
@@ -16,6 +17,8 @@ namespace bv::runtime {
 /// Sends an actor one run_action when the log has grown, however often it grows before the actor gets to it: at once
 /// if there may be something for it, else a little later, so that its cursor keeps up with what is not for it at
 /// little cost. After each turn the follower may rest, so that under load a turn brings many events.
+///
+/// A shard is marked before the turn that its growth causes, so a follower may leave unmarked shards for a later turn.
 class log_waker {
  public:
   /// `action` runs on `follower`; the first time at once, without growth.
@@ -26,11 +29,12 @@ class log_waker {
     state_->action = std::move(action);
     state_->wanted = event_kinds::of(wanted);
     state_->rest = rest;
-    following_ = log.follow([state = state_](storage::shard_id, const event_kinds& grown) {
-      if (grown.may_share(state->wanted))
-        wake(state);
-      else
-        wake_later(state);
+    state_->marks = std::vector<std::atomic<bool>>(log.shard_count());
+    mark_all(*state_);
+    following_ = log.follow([state = state_](storage::shard_id shard, const event_kinds& grown) {
+      if (!grown.may_share(state->wanted)) return wake_later(state);
+      state->marks[shard.value] = true;
+      wake(state);
     });
     wake(state_);
   }
@@ -46,6 +50,12 @@ class log_waker {
                      act(to);
                    }});
   }
+
+  /// Causes no turn. Threads: any.
+  void mark(storage::shard_id shard) { state_->marks[shard.value] = true; }
+  [[nodiscard]] bool is_marked(storage::shard_id shard) const { return state_->marks[shard.value]; }
+  /// Call it before reading the shard's end. False if the shard was not marked.
+  bool take_mark(storage::shard_id shard) { return state_->marks[shard.value].exchange(false); }
 
   /// Applies from the end of the current turn. Call it on the follower.
   void set_rest(duration rest) { state_->rest = rest; }
@@ -69,12 +79,17 @@ class log_waker {
     std::function<void()> action;
     event_kinds wanted;
     duration rest;
-    std::atomic<bool> grown{false};   ///< since the last turn began
-    std::atomic<bool> mailed{false};  ///< a turn is on its way or being rested from
+    std::vector<std::atomic<bool>> marks;  ///< by shard
+    std::atomic<bool> grown{false};        ///< since the last turn began
+    std::atomic<bool> mailed{false};       ///< a turn is on its way or being rested from
     std::atomic<bool> mailed_for_later{false}, mailed_again{false};
     std::atomic<bool> closed{false};
   };
   using shared_state = std::shared_ptr<state>;
+
+  static void mark_all(state& of) {
+    for (auto& mark : of.marks) mark = true;
+  }
 
   static void act(const shared_state& of) {
     if (!of->closed) of->action();
@@ -97,9 +112,11 @@ class log_waker {
   }
 
   static void wake_later(const shared_state& to) {
-    if (to->mailed_for_later.exchange(true)) return;
+    // Every commit calls this for most followers, and a load is much cheaper than an exchange.
+    if (to->mailed_for_later || to->mailed_for_later.exchange(true)) return;
     caf::delayed_anon_send(to->follower, lag_at_most, run_action{[to] {
                              to->mailed_for_later = false;
+                             mark_all(*to);
                              act(to);
                            }});
   }

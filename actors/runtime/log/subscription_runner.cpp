@@ -45,10 +45,12 @@ caf::behavior subscription_runner::make_behavior() {
 /// The journal expects the handler's commands until the step has run, so that they can share an fsync with the event.
 void subscription_runner::follow_appends() {
   following_appends_ = log_.follow_appended(
-      [this, weak = address(), kinds = event_kinds::of(wanted_)](storage::shard_id, const event_kinds& grown) {
+      [this, weak = address(), kinds = event_kinds::of(wanted_)](storage::shard_id shard, const event_kinds& grown) {
         if (!grown.may_share(kinds)) return;
         const auto self = caf::actor_cast<caf::actor>(weak);
-        if (!self || append_mailed_.exchange(true)) return;
+        if (!self) return;
+        waker_->mark(shard);
+        if (append_mailed_.exchange(true)) return;
         log_store_.expect(+1);
         caf::anon_send(self, run_action{[this] {
                          append_mailed_ = false;
@@ -60,13 +62,14 @@ void subscription_runner::follow_appends() {
 
 void subscription_runner::step() {
   for (auto& shard : shards_)
-    if (!step(shard)) return;
+    if (waker_->is_marked(shard.id) && !step(shard)) return;
 }
 
 /// False if the log can't be read now: all is tried again later.
 bool subscription_runner::step(followed_shard& of) {
   const auto stepped = read_and_hand_over(of);
   if (stepped) return true;
+  waker_->mark(of.id);
   notes_({note_level::error,
           "the subscription " + handler_->name() + " can't read the log: " + describe(stepped.error())});
   caf::delayed_anon_send(caf::actor_cast<caf::actor>(this), longest_pause, run_action{[this] { step(); }});
@@ -92,9 +95,17 @@ result<void> subscription_runner::read_and_hand_over(followed_shard& of) {
     return {};
   }
   if (!of.led) BV_TRY(take_over(of));
-  if (of.events.has_room() && of.events.read_until() < log_.end(of.id)) {
+  if (of.events.has_room() && waker_->take_mark(of.id)) BV_TRY(read_new_events(of));
+  store_cursor(of);
+  of.events.hand_over([&](auto& what) { hand_over(what, of.events.place_of(what)); });
+  return {};
+}
+
+result<void> subscription_runner::read_new_events(followed_shard& of) {
+  if (of.events.read_until() < log_.end(of.id)) {
     BV_ASSIGN(auto page, log_.read_kept(of.id, of.events.read_until(), bounds_.log_page_size_bytes_max, wanted_));
     if (!page.at_end) {
+      waker_->mark(of.id);
       give_way();
       waker_->again();
     }
@@ -105,8 +116,6 @@ result<void> subscription_runner::read_and_hand_over(followed_shard& of) {
     BV_ASSIGN(auto page, log_.read_appended(of.id, position, bounds_.log_page_size_bytes_max, wanted_));
     add_page(of, std::move(page));
   }
-  store_cursor(of);
-  of.events.hand_over([&](auto& what) { hand_over(what, of.events.place_of(what)); });
   return {};
 }
 

@@ -66,6 +66,7 @@ class subscription_runner final : public yielding_actor {
   void step();
   bool step(followed_shard& of);
   result<void> read_and_hand_over(followed_shard& of);
+  result<void> read_new_events(followed_shard& of);
   void add_page(followed_shard& of, event_page page);
   void hand_over(event_window::entry& what, const event_window::place& at);
   void on_done(const event_window::place& at, const result<void>& outcome);

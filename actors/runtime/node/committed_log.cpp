@@ -181,7 +181,7 @@ committed_log::committed_log(storage::store& store, std::uint16_t shard_count, b
 }
 
 storage::event_offset committed_log::end(storage::shard_id shard) const {
-  return storage::event_offset{shards_[shard.value]->committed.load(std::memory_order_acquire)};
+  return storage::event_offset{shards_[shard.value]->committed.load()};
 }
 
 void committed_log::on_committed(storage::shard_id shard, committed_batch batch) {
@@ -194,7 +194,7 @@ void committed_log::on_committed(storage::shard_id shard, committed_batch batch)
   end.kinds.learn(batch);
   end.recent.add(std::move(batch));
   // A batch of remembered rejections holds no events: then nothing has moved.
-  const bool moved = end.committed.exchange(last, std::memory_order_acq_rel) != last;
+  const bool moved = end.committed.exchange(last) != last;  // sequentially consistent with log_waker's flags
   stamps_.commit(shard, index, stamp);
   if (moved) followers_->notify(shard, kinds);
 }

@@ -1,7 +1,5 @@
 #include "base/hash.hpp"
 
-#include <fmt/format.h>
-
 #include <xxhash.h>
 
 namespace bv {
@@ -13,6 +11,15 @@ hash128_value hash128(bytes_view data) {
   return {h.high64, h.low64};
 }
 
-std::string to_hex(hash128_value value) { return fmt::format("{:016x}{:016x}", value.high, value.low); }
+std::string to_hex(hash128_value value) {
+  constexpr std::string_view digits = "0123456789abcdef";
+  constexpr std::size_t half_size = 16;
+  std::string text(2 * half_size, '0');
+  for (std::size_t at = half_size; at > 0; --at, value.high >>= 4U, value.low >>= 4U) {
+    text[at - 1] = digits[value.high & 0xfU];
+    text[half_size + at - 1] = digits[value.low & 0xfU];
+  }
+  return text;
+}
 
 }  // namespace bv

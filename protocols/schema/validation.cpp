@@ -2,7 +2,11 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
+#include <array>
+#include <atomic>
 #include <cstring>
+#include <limits>
 
 #include "base/assert.hpp"
 
@@ -49,14 +53,53 @@ tl::unexpected<error> too_long(std::string_view field, std::uint32_t max, std::s
       field);
 }
 
-pattern::pattern(const char* expression) : compiled_(new re2::RE2(expression, re2::RE2::Quiet)) {
+/// Most patterns are one character class with a count, such as `[A-Z]{3}`, and a call of RE2 costs far more than their
+/// short texts. This remembers the ASCII characters that RE2 has accepted. It never rejects a text. Threads: any.
+class pattern::repeated_class {
+ public:
+  /// Null if the expression has another form.
+  static repeated_class* make(const char* expression) {
+    static const re2::RE2 form(R"(\[[^\[\]]+\](?:([*+])|\{([1-9][0-9]{0,2})\}))");
+    std::string quantifier;
+    std::string count;
+    if (!re2::RE2::FullMatch(expression, form, &quantifier, &count)) return nullptr;
+    if (quantifier.empty()) return new repeated_class(std::stoul(count), std::stoul(count));
+    return new repeated_class(quantifier == "+" ? 1 : 0, std::numeric_limits<std::size_t>::max());
+  }
+
+  [[nodiscard]] bool accepts(std::string_view text) const {
+    return text.size() >= size_min_ && text.size() <= size_max_ && std::ranges::all_of(text, [this](unsigned char c) {
+             return c < members_.size() && members_[c].load(std::memory_order_relaxed);
+           });
+  }
+  void learn(std::string_view matching_text) {
+    for (const unsigned char c : matching_text)
+      if (c < members_.size() && !members_[c].load(std::memory_order_relaxed))
+        members_[c].store(true, std::memory_order_relaxed);
+  }
+
+ private:
+  repeated_class(std::size_t size_min, std::size_t size_max) : size_min_(size_min), size_max_(size_max) {}
+
+  const std::size_t size_min_, size_max_;
+  std::array<std::atomic<bool>, 128> members_{};
+};
+
+pattern::pattern(const char* expression)
+    : compiled_(new re2::RE2(expression, re2::RE2::Quiet)), shortcut_(repeated_class::make(expression)) {
   BV_ASSERT(compiled_->ok(), "a contract has a pattern that is no regular expression");
 }
 
-pattern::~pattern() { delete compiled_; }
+pattern::~pattern() {
+  delete compiled_;
+  delete shortcut_;
+}
 
 bool pattern::matches(std::string_view text) const {
-  return re2::RE2::FullMatch(re2::StringPiece(text.data(), text.size()), *compiled_);
+  if (shortcut_ && shortcut_->accepts(text)) return true;
+  const bool matched = re2::RE2::FullMatch(re2::StringPiece(text.data(), text.size()), *compiled_);
+  if (matched && shortcut_) shortcut_->learn(text);
+  return matched;
 }
 
 const std::string& pattern::expression() const { return compiled_->pattern(); }

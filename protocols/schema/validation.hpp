@@ -37,7 +37,10 @@ class pattern {
   [[nodiscard]] const std::string& expression() const;
 
  private:
+  class repeated_class;
+
   re2::RE2* compiled_;
+  repeated_class* shortcut_;  ///< null unless the expression has that form
 };
 
 /// Unicode code points of a text that is UTF-8: what JSON Schema calls its length.

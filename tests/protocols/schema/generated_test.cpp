@@ -198,3 +198,15 @@ TEST_CASE("utf-8: accepts what RFC 3629 accepts and nothing else") {
     CHECK_FALSE(is_utf8(bad));
   CHECK(is_utf8(std::string(1, '\0')));
 }
+
+TEST_CASE("pattern: a result does not depend on the texts that were matched before") {
+  const std::vector<std::string> texts{"AB", "BA", "", "A", "ABA", "ab", "A-", "-A", "é", "Aé", "A\n", "\xc3"};
+  for (const auto* expression : {"[A-Z]{2}", "[A-Z-]+", "[^\\x00-\\x1f]*", "[^a]{2}", "[A-Z][A-Z-]*", "[A]*|[B]*"}) {
+    const schema::pattern reused(expression);
+    for (int round = 0; round < 2; ++round)
+      for (const auto& text : texts)
+        CHECK_MESSAGE(
+            reused.matches(text) == schema::pattern(("(?:" + std::string(expression) + ")").c_str()).matches(text),
+            expression, " on ", text);
+  }
+}

@@ -97,6 +97,12 @@ std::string trimmed(std::string text) {
   return text;
 }
 
+result<void> require_known_country(const std::string& country, const std::string& where) {
+  if (common::is_country(country)) return {};
+  return common::malformed("address_invalid", "there is no country " + country + (country == "UK" ? "; write GB" : ""),
+                           where + ".country");
+}
+
 std::string in_one_line(std::initializer_list<std::string_view> parts) {
   std::string line;
   for (const auto part : parts)
@@ -147,15 +153,13 @@ bool is_in_postal_zone(const destination& to, std::string_view prefix) {
 
 result<destination> checked(destination typed, const std::string& where) {
   typed = destination_of({.region = typed.region, .postal_code = typed.postal_code, .country = typed.country});
-  if (!common::is_country(typed.country))
-    return common::malformed("address_invalid",
-                             "there is no country " + typed.country + (typed.country == "UK" ? "; write GB" : ""),
-                             where + ".country");
+  BV_TRY(require_known_country(typed.country, where));
   return typed;
 }
 
 result<address> checked(address typed, const std::string& where) {
-  BV_ASSIGN(const auto place, checked(destination_of(typed), where));
+  const auto place = destination_of(typed);
+  BV_TRY(require_known_country(place.country, where));
   const auto form = form_of(place.country);
   const auto fault = [&](const std::string& needs, const char* field) {
     return common::malformed("address_invalid", "an address in " + place.country + " needs " + needs, where + field);

@@ -52,17 +52,26 @@ result<std::vector<bill>> with_shipping(const bill& of_goods, std::span<const go
                                                    to.postal_code);
 }
 
-/// There is at least one choice. The last one takes `before` itself, so that the usual single choice copies nothing.
-bill best_of(const std::vector<promotions>& choices, bill before, std::span<const goods> bought) {
-  std::optional<bill> best;
-  for (const auto& some : choices) {
-    auto with = &some == &choices.back() ? std::exchange(before, {}) : before;
-    add_discounts(with, bought, some);
-    sum_up(with);
-    record_promotion_rules(with, bought, some);
-    if (!best || with.total.minor < best->total.minor) best = std::move(with);
-  }
-  return std::move(*best);
+/// There is at least one choice. Of equally good ones, the first applies.
+void apply_best_choice(bill& to_pay, const std::vector<promotions>& choices, std::span<const goods> bought) {
+  const auto apply = [&](bill& changed, const promotions& choice) {
+    add_discounts(changed, bought, choice);
+    sum_up(changed);
+    record_promotion_rules(changed, bought, choice);
+  };
+  const auto total_with = [&](const promotions& choice) {
+    auto trial = to_pay;
+    apply(trial, choice);
+    return trial.total.minor;
+  };
+  std::size_t best = 0;
+  auto best_total = choices.size() > 1 ? total_with(choices.front()) : 0;
+  for (std::size_t at = 1; at < choices.size(); ++at)
+    if (const auto total = total_with(choices[at]); total < best_total) {
+      best = at;
+      best_total = total;
+    }
+  apply(to_pay, choices[best]);
 }
 
 /// The remainder is a discount on the largest line, or on the shipping if the goods are free. It does not change the tax.
@@ -102,7 +111,7 @@ result<std::vector<bill>> bills_for(std::span<const goods> bought, const shop::t
     BV_ASSIGN(all, with_shipping(all.front(), bought, *terms, *to));
   }
   for (auto& one : all) {
-    one = best_of(choices, std::move(one), bought);
+    apply_best_choice(one, choices, bought);
     if (terms) {
       const auto shipping_class = one.shipping ? terms->shipping.find(one.shipping->method)->tax_class : "";
       add_taxes(one, bought, shipping_class, *terms, to.value_or(destination{terms->seller.country}));
@@ -115,7 +124,8 @@ result<std::vector<bill>> bills_for(std::span<const goods> bought, const shop::t
     std::erase_if(all, [](const bill& one) { return one.total.minor == 0; });
   if (all.empty())
     return common::rejected("nothing_to_pay", "free orders are not possible until all nodes have been upgraded");
-  if (all.size() > 1) std::ranges::stable_sort(all, {}, [](const bill& one) { return one.total.minor; });
+  const auto total_of_bill = [](const bill& one) { return one.total.minor; };
+  if (!std::ranges::is_sorted(all, {}, total_of_bill)) std::ranges::stable_sort(all, {}, total_of_bill);
   return all;
 }
 

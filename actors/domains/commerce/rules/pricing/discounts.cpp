@@ -113,11 +113,14 @@ result<std::vector<promotions>> choices_of(std::span<const std::string> coupons,
   return choices;
 }
 
-void add_discounts(bill& to_pay, std::span<const goods> bought, promotions all) {
-  if (all.size() > 1)
-    std::ranges::stable_sort(
-        all, {}, [](const auto& one) { return std::pair(one.offer.kind != kind::take_and_pay, one.offer.kind); });
-  for (const auto& [id, offer, _] : all)
+void add_discounts(bill& to_pay, std::span<const goods> bought, const promotions& all) {
+  const auto rank = [](const auto& one) { return std::pair(one.offer.kind != kind::take_and_pay, one.offer.kind); };
+  promotions sorted;
+  if (!std::ranges::is_sorted(all, {}, rank)) {
+    sorted = all;
+    std::ranges::stable_sort(sorted, {}, rank);
+  }
+  for (const auto& [id, offer, _] : sorted.empty() ? all : sorted)
     if (const auto taken = take_off(to_pay, bought, offer); taken > 0)
       to_pay.discounts.push_back({id, offer.name, taken, offer.uses_max > 0 || offer.uses_per_customer_max > 0});
 }

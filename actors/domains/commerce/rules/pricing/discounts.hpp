@@ -24,6 +24,6 @@ result<std::vector<promotions>> choices_of(std::span<const std::string> coupons,
 
 /// Takes them off a bill without taxes whose lines are those of `bought`: free units first, then percent, then amounts,
 /// each of what is left.
-void add_discounts(bill& to_pay, std::span<const goods> bought, promotions all);
+void add_discounts(bill& to_pay, std::span<const goods> bought, const promotions& all);
 
 }  // namespace bv::commerce

@@ -94,7 +94,7 @@ std::optional<bill> bill_of_kept_goods(const bill& original, const lines& kept) 
     if (applies) earned.push_back({"", std::move(offer)});
   }
   if (!changed) return std::nullopt;
-  add_discounts(made, items, std::move(earned));
+  add_discounts(made, items, earned);
   add_taxes_as_in(made, items, original);
   sum_up(made);
   return made;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <caf/actor.hpp>
 #include <caf/send.hpp>
@@ -17,6 +18,7 @@ namespace bv::runtime {
 /// Sends an actor one run_action when the log has grown, however often it grows before the actor gets to it: at once
 /// if there may be something for it, else a little later, so that its cursor keeps up with what is not for it at
 /// little cost. After each turn the follower may rest, so that under load a turn brings many events.
+/// The rest is longer under sustained load, because a turn has a fixed cost.
 ///
 /// A shard is marked before the turn that its growth causes, so a follower may leave unmarked shards for a later turn.
 class log_waker {
@@ -57,9 +59,6 @@ class log_waker {
   /// Call it before reading the shard's end. False if the shard was not marked.
   bool take_mark(storage::shard_id shard) { return state_->marks[shard.value].exchange(false); }
 
-  /// Applies from the end of the current turn. Call it on the follower.
-  void set_rest(duration rest) { state_->rest = rest; }
-
   /// A callback for any thread that has the same effect as growth that the follower wants.
   [[nodiscard]] std::function<void()> callback() const {
     return [weak = std::weak_ptr(state_)] {
@@ -73,12 +72,16 @@ class log_waker {
  private:
   /// How far a cursor may trail events that its follower does not want.
   static constexpr std::chrono::milliseconds lag_at_most{100};
+  /// The load is sustained after this many consecutive rests with wanted growth.
+  static constexpr int busy_rests_min = 8, busy_rest_factor = 5;
+  static constexpr duration busy_rest_max = std::chrono::milliseconds{25};
 
   struct state {
     caf::actor follower;
     std::function<void()> action;
     event_kinds wanted;
     duration rest;
+    int busy_rests = 0;                    ///< only the follower uses it
     std::vector<std::atomic<bool>> marks;  ///< by shard
     std::atomic<bool> grown{false};        ///< since the last turn began
     std::atomic<bool> mailed{false};       ///< a turn is on its way or being rested from
@@ -102,11 +105,17 @@ class log_waker {
                      to->grown = false;
                      act(to);
                      if (to->rest <= duration::zero()) return rested(to);
-                     caf::delayed_anon_send(to->follower, to->rest, run_action{[to] { rested(to); }});
+                     caf::delayed_anon_send(to->follower, next_rest(*to), run_action{[to] { rested(to); }});
                    }});
   }
 
+  static duration next_rest(const state& of) {
+    if (of.busy_rests < busy_rests_min) return of.rest;
+    return std::max(of.rest, std::min(of.rest * busy_rest_factor, busy_rest_max));
+  }
+
   static void rested(const shared_state& from) {
+    from->busy_rests = from->grown ? std::min(from->busy_rests + 1, busy_rests_min) : 0;
     from->mailed = false;
     if (from->grown && !from->closed) wake(from);
   }

@@ -217,7 +217,6 @@ result<projection_track::outcome> projection_runner::advance() {
   if (!building_) return served;
   BV_ASSIGN(auto built, building_->advance(closed, bounds_.log_page_size_bytes_max));
   if (!built.more && !built.failed && building_->has_reached(build_target_)) BV_TRY(switch_over());
-  built.event_count = served.event_count;
   built.more = built.more || served.more;
   built.pending = built.pending || served.pending;
   built.waits_for = std::max(built.waits_for, served.waits_for);
@@ -236,7 +235,6 @@ void projection_runner::step() {
     return fail(advanced->failed->second);
   }
   flight_.note(flight_kind::read_model, began, flight_.now(), [&] { return flight_subject{{}, rules_->name()}; });
-  adapt_rest(advanced->event_count);
   if (!advanced->pending) stumbled_.clear();
   publish();
   tell_level();
@@ -244,13 +242,6 @@ void projection_runner::step() {
   if (!advanced->more) return;
   give_way();
   waker_->again();
-}
-
-void projection_runner::adapt_rest(std::size_t event_count) {
-  busy_steps_ = event_count < busy_events_min ? 0 : std::min(busy_steps_ + 1, busy_steps_min);
-  const auto rest = bounds_.projection_rest;
-  const auto busy_rest = std::max(rest, std::min(rest * busy_rest_factor, busy_rest_max));
-  waker_->set_rest(busy_steps_ == busy_steps_min ? busy_rest : rest);
 }
 
 void projection_runner::wait_until_closed(timestamp time) {

@@ -55,12 +55,6 @@ class projection_runner final : public yielding_actor {
   static constexpr duration query_wait_max = std::chrono::seconds{5};
   static constexpr duration between_query_checks = std::chrono::milliseconds{100};
 
-  /// After this many consecutive steps with this many events each, the rest is longer. A step has a fixed cost, and
-  /// events of one step change a row in place. Queries do not wait for a rest.
-  static constexpr int busy_steps_min = 4, busy_rest_factor = 5;
-  static constexpr std::size_t busy_events_min = 8;
-  static constexpr duration busy_rest_max = std::chrono::milliseconds{25};
-
   struct waiting_query {
     log_cursor target;
     caf::actor_clock::time_point until;
@@ -75,7 +69,6 @@ class projection_runner final : public yielding_actor {
   void flush_later(duration delay);
   void report_flush(const result<void>& flushed);
   void step();
-  void adapt_rest(std::size_t event_count);
   result<projection_track::outcome> advance();
   result<std::unique_ptr<projection_track>> open_track(std::uint64_t generation);
   result<void> apply(const logged_event& event, projection_rows& rows) const;
@@ -111,7 +104,6 @@ class projection_runner final : public yielding_actor {
   std::optional<failed_event> stopped_at_;
   std::string stumbled_;  ///< why the last page could not be read
   bool retries_ = false;
-  int busy_steps_ = 0;
   bool flush_scheduled_ = false, flush_failed_ = false;
   /// Oldest first: the end of the log when a tell_when_level came, and its callback.
   std::deque<std::pair<log_cursor, std::function<void()>>> waiting_;

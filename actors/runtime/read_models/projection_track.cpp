@@ -129,7 +129,6 @@ result<projection_track::outcome> projection_track::apply(stamp_merge::step step
     rows.discard();
   }
   for (const auto* const event : step.events) check_order(*event);
-  applied.event_count = step.events.size();
   if (mutated("projection-cursor-ahead")) cursors = ends_of(around_.log);
   commit(rows, cursors);
   cursors_ = std::move(cursors);

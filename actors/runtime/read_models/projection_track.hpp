@@ -32,8 +32,7 @@ class projection_track {
     std::optional<timestamp> waits_for;  ///< the time that has to be closed before the next event
     /// The table has every event before this one, and nothing of this one.
     std::optional<std::pair<failed_event, error>> failed;
-    std::size_t event_count = 0;  ///< applied
-    bool pending = false;         ///< the page is with a remote handler; nothing has changed
+    bool pending = false;  ///< the page is with a remote handler; nothing has changed
   };
 
   static result<std::unique_ptr<projection_track>> open(storage::table_store& tables, std::string table_name,

@@ -128,19 +128,24 @@ TEST_CASE("read model: it rests longer under sustained load, and only then") {
   node_world world(disk);
   world.projections_rest = milliseconds{5};
   world.start({std::make_shared<sums>()}, {});
-  for (int step = 1; step <= 4; ++step) {
-    for (int i = 0; i < 10; ++i) world.add("a", 1);
-    world.advance(milliseconds{5});
-    REQUIRE(world.row("a") == std::to_string(step * 10));
+  world.advance(std::chrono::seconds{1});
+  const auto sum_after = [&](int delay_ms) {
+    world.advance(milliseconds{delay_ms});
+    return world.row("a");
+  };
+  world.add("a", 1);
+  for (int sum = 2; sum <= 9; ++sum) {
+    world.add("a", 1);
+    REQUIRE(sum_after(5) == std::to_string(sum));
   }
   world.add("a", 1);
-  world.advance(milliseconds{5});
-  CHECK(world.row("a") == "40");
-  world.advance(milliseconds{20});
-  CHECK(world.row("a") == "41");
+  CHECK(sum_after(5) == "9");
+  CHECK(sum_after(20) == "10");
+  world.advance(milliseconds{25});
   world.add("a", 1);
-  world.advance(milliseconds{5});
-  CHECK(world.row("a") == "42");
+  world.add("a", 1);
+  CHECK(world.row("a") == "11");
+  CHECK(sum_after(5) == "12");
 }
 
 TEST_CASE("read model: after a crash, the events of unwritten rows are applied again, once") {

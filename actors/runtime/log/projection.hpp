@@ -107,6 +107,8 @@ class projection {
   virtual bool handles_deletion() const { return false; }
   /// False for large rows that are rarely read twice: get() then reads written rows from the table.
   virtual bool caches_rows() const { return true; }
+  /// True if readers compare the rows with the cursor rows. Otherwise those are updated only when rows are written.
+  virtual bool serves_cursors() const { return false; }
   /// An error or an exception stops the read model at this event; the rest of the node continues.
   virtual result<void> apply(const logged_event& event, projection_rows& rows) const = 0;
 

@@ -4,6 +4,17 @@
 #include <utility>
 
 namespace bv::runtime {
+namespace {
+
+/// As std::partition_point. Most readers are near the end, and only those batches are in the processor's cache.
+template <class Batches, class Predicate>
+auto partition_point_near_end(Batches& batches, Predicate is_before) {
+  constexpr std::ptrdiff_t near_count = 32;
+  const bool is_near = std::ssize(batches) > near_count && is_before(*(batches.end() - near_count));
+  return std::partition_point(is_near ? batches.end() - near_count : batches.begin(), batches.end(), is_before);
+}
+
+}  // namespace
 
 void recent_batches::add(committed_batch batch) {
   // One of remembered rejections only: nobody reads it.
@@ -18,7 +29,7 @@ void recent_batches::add(committed_batch batch) {
 }
 
 committed_batch* recent_batches::batch_at(storage::log_index index) {
-  const auto found = std::ranges::lower_bound(batches_, index, {}, &committed_batch::index);
+  const auto found = partition_point_near_end(batches_, [&](const auto& batch) { return batch.index < index; });
   return found != batches_.end() && found->index == index ? &*found : nullptr;
 }
 
@@ -51,7 +62,7 @@ std::optional<std::vector<committed_batch>> recent_batches::read(storage::event_
                                                                  const event_kinds& wanted) const {
   const std::lock_guard lock(mutex_);
   if (batches_.empty() || after.next() < batches_.front().first_offset) return std::nullopt;
-  const auto first = std::ranges::upper_bound(batches_, after, {}, &committed_batch::last_offset);
+  const auto first = partition_point_near_end(batches_, [&](const auto& batch) { return batch.last_offset <= after; });
   auto last = first;
   for (std::size_t size_bytes = 0; last != batches_.end() && size_bytes < size_bytes_max; ++last)
     if (last->kinds.may_share(wanted)) size_bytes += last->data->size();

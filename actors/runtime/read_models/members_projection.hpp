@@ -42,6 +42,7 @@ class members_projection final : public projection {
   [[nodiscard]] event_order order() const override { return event_order::per_entity; }
   /// Readers compare rows with the cursor, and the cache does not update them atomically.
   [[nodiscard]] bool caches_rows() const override { return false; }
+  [[nodiscard]] bool serves_cursors() const override { return true; }
   [[nodiscard]] bool handles_deletion() const override { return true; }
   result<void> apply(const logged_event& event, projection_rows& rows) const override;
 

@@ -130,8 +130,8 @@ result<projection_track::outcome> projection_track::apply(stamp_merge::step step
   }
   for (const auto* const event : step.events) check_order(*event);
   if (mutated("projection-cursor-ahead")) cursors = ends_of(around_.log);
-  commit(rows, cursors);
   cursors_ = std::move(cursors);
+  commit(rows);
   return applied;
 }
 
@@ -142,18 +142,33 @@ void projection_track::check_order(const borrowed_event& event) {
   greatest_ = std::max(greatest_, key);
 }
 
-void projection_track::commit(page_rows& rows, const log_cursor& cursors) {
+void projection_track::commit(page_rows& rows) {
+  const auto committed = total_of(committed_);
   // Cursors alone are worth a write once in a while only: after a restart a few events are skipped again.
-  if (rows.empty() && total_of(cursors) - total_of(committed_) < unwritten_events_max) return;
+  const bool is_due = through() - committed >= unwritten_events_max;
+  // The first rows come with the table's identity.
+  if (is_due || (!rows.empty() && (committed == 0 || around_.rules.serves_cursors()))) put_cursors(rows);
+  if (!rows.empty()) rows.commit();
+}
+
+result<void> projection_track::flush() {
+  if (has_unwritten_rows()) {
+    page_rows rows(*rows_);
+    put_cursors(rows);
+    rows.commit();
+  }
+  return rows_->flush();
+}
+
+void projection_track::put_cursors(page_rows& rows) {
   for (std::uint16_t i = 0; i < around_.log.shard_count(); ++i)
-    if (const auto at = cursors.offsets[i]; at != committed_.offsets[i])
+    if (const auto at = cursors_.offsets[i]; at != committed_.offsets[i])
       rows.put(cursor_key(storage::shard_id{i}), std::to_string(at.value));
   if (causal_ && !misordered_)
     rows.put(order_row_key(), std::to_string(greatest_.first.ns) + " " + std::to_string(greatest_.second) + " " +
-                                  std::to_string(total_of(cursors)));
+                                  std::to_string(through()));
   if (total_of(committed_) == 0) rows.put(bytes(table_identity_key), name_);
-  rows.commit();
-  committed_ = cursors;
+  committed_ = cursors_;
 }
 
 }  // namespace bv::runtime

@@ -38,11 +38,11 @@ class projection_track {
   static result<std::unique_ptr<projection_track>> open(storage::table_store& tables, std::string table_name,
                                                         environment around);
 
-  /// Applies about a page of the events stamped up to `closed`, and shows rows and cursors to readers
-  /// atomically. If the buffer of unwritten rows is full, it is flushed first.
+  /// Applies about a page of the events stamped up to `closed`, and shows its rows to readers atomically.
+  /// If the buffer of unwritten rows is full, it is flushed first.
   result<outcome> advance(timestamp closed, std::size_t page_size_bytes_max);
   /// Writes the rows and cursors of all applied pages atomically.
-  result<void> flush() { return rows_->flush(); }
+  result<void> flush();
   [[nodiscard]] bool has_unwritten_rows() const { return rows_->row_count() > 0; }
 
   /// Includes the unwritten rows.
@@ -68,7 +68,8 @@ class projection_track {
   result<void> open_remote_page(const stamp_merge::step& step);
   result<outcome> advance_remote_page();
   void check_order(const borrowed_event& event);
-  void commit(page_rows& rows, const log_cursor& cursors);
+  void commit(page_rows& rows);
+  void put_cursors(page_rows& rows);
 
   std::string name_;
   const std::shared_ptr<row_buffer> rows_;

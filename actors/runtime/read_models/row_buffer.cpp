@@ -104,21 +104,23 @@ class row_buffer::snapshot {
 };
 
 void row_buffer::commit(changed_rows& changes, std::size_t decoded_bytes) {
-  constexpr std::size_t node_bytes = sizeof(buffered_rows::value_type) + 4 * sizeof(void*);
+  constexpr std::size_t node_bytes = sizeof(buffered_rows::value_type) + 96;  // tree links and `by_key`
   const std::lock_guard lock(mutex_);
   ++pages_;
   size_bytes_ += decoded_bytes;
   auto& rows = current_->rows;
+  auto& by_key = current_->by_key;
   const bool is_scanned = current_->scans > 0;
   for (auto& [key, change] : changes) {
     size_bytes_ += owned_size_of(change.value);
-    const auto position = rows.lower_bound(key);
-    if (position == rows.end() || position->first != key) {
+    const auto found = by_key.find(key);
+    if (found == by_key.end()) {
       size_bytes_ += node_bytes + key.size();
-      rows.emplace_hint(position, copy_key_to(current_->memory, key), buffered_row{std::move(change), pages_, {}});
+      const auto copy = copy_key_to(current_->memory, key);
+      by_key.emplace(copy, rows.try_emplace(copy, buffered_row{std::move(change), pages_, {}}).first);
       continue;
     }
-    auto& row = position->second;
+    auto& row = found->second->second;
     std::swap(row.value, change.value);
     if (is_scanned) {
       size_bytes_ += sizeof(row.older.front());
@@ -127,7 +129,9 @@ void row_buffer::commit(changed_rows& changes, std::size_t decoded_bytes) {
       size_bytes_ -= owned_size_of(change.value);
     }
     row.page = pages_;
-    if (!is_scanned && row.is_new && row.value.is_removal()) rows.erase(position);
+    if (is_scanned || !row.is_new || !row.value.is_removal()) continue;
+    rows.erase(found->second);
+    by_key.erase(found);
   }
 }
 
@@ -162,8 +166,8 @@ result<void> row_buffer::flush() {
 }
 
 const row_value* row_buffer::find(bytes_view key) const {
-  const auto found = current_->rows.find(key);
-  return found == current_->rows.end() ? nullptr : &found->second.value;
+  const auto found = current_->by_key.find(key);
+  return found == current_->by_key.end() ? nullptr : &found->second->second.value;
 }
 
 result<void> row_buffer::write_borrowed(std::span<const storage::borrowed_write> changes) {

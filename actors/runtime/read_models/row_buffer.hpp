@@ -2,7 +2,7 @@
 //
 //     page_rows ── commit() ──▶ row_buffer ── flush() ──▶ table
 //
-// A page commits its rows together with its cursors, and a flush writes all committed pages atomically. The table is
+// The cursors are committed before each flush, and a flush writes all committed pages atomically. The table is
 // therefore always the result of a prefix of the pages, and after a crash the log supplies the others.
 //
 // A flush removes rows from the buffer only after the table has them, so get() never returns an older row than before.
@@ -85,6 +85,8 @@ class row_buffer final : public storage::table {
   struct generation {
     std::pmr::monotonic_buffer_resource memory;  ///< of keys and nodes; erasing a row frees nothing here
     buffered_rows rows{&memory};
+    /// All of `rows`. A search of the tree misses the processor's cache at most levels.
+    std::pmr::unordered_map<bytes_view, buffered_rows::iterator> by_key{&memory};
     std::size_t scans = 0;  ///< while there are any, no row is erased
   };
   class snapshot;

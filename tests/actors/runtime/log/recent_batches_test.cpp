@@ -77,6 +77,13 @@ TEST_CASE("recent batches: a reader goes on where it stopped, inside a batch too
   CHECK_FALSE(recent.read(event_offset{19}, 100, everything).has_value());
 }
 
+TEST_CASE("recent batches: a reader finds its place at any distance from the end") {
+  recent_batches recent(10'000);
+  for (std::uint64_t i = 1; i <= 100; ++i) recent.add(batch_of(i, i, i));
+  for (std::uint64_t i = 1; i <= 100; ++i)
+    CHECK(indexes(recent.read(event_offset{i - 1}, 1, everything)) == numbers{i});
+}
+
 TEST_CASE("recent batches: a page is bounded by what its reader wants of it") {
   recent_batches recent(1000);
   for (std::uint64_t i = 1; i <= 6; ++i) recent.add(batch_of(i, i, i, 10, i % 2 ? "cart" : "order"));

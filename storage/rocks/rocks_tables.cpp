@@ -47,7 +47,8 @@ class rocks_table final : public table {
     bytes value;
     rocksdb::ReadOptions options;
     if (memory_only_reads::is_active()) options.read_tier = rocksdb::kBlockCacheTier;
-    const auto status = db_->db().Get(options, prefix_ + bytes(key), &value);
+    thread_local bytes prefixed;  // keeps its memory
+    const auto status = db_->db().Get(options, prefixed.assign(prefix_).append(key), &value);
     if (status.IsIncomplete() && memory_only_reads::is_active()) return memory_only_reads::miss();
     if (status.IsNotFound()) return std::optional<bytes>{};
     BV_TRY(checked(status, "can't read table " + name_));

@@ -1,8 +1,6 @@
 #include "actors/runtime/log/event_window.hpp"
 
 #include <algorithm>
-#include <set>
-#include <string_view>
 #include <utility>
 
 #include "base/mutation.hpp"
@@ -21,11 +19,13 @@ void event_window::add(event_page page) {
 }
 
 void event_window::hand_over(const std::function<void(entry&)>& give) {
-  std::set<std::string_view> busy;  // entities, if each is given its events one by one
-  for (std::size_t i = 0; i < std::min(rules_.under_way_max, entries_.size()); ++i) {
-    auto& one = entries_[i];
-    if (rules_.one_by_one && !one.done && !busy.insert(one.event.entity.text()).second) continue;
-    if (!one.given) give(one);
+  const auto end = entries_.begin() + static_cast<std::ptrdiff_t>(std::min(rules_.under_way_max, entries_.size()));
+  for (auto next = entries_.begin(); next != end; ++next) {
+    if (next->given) continue;
+    const auto holds_back = [&](const entry& earlier) {
+      return !earlier.done && earlier.event.entity == next->event.entity;
+    };
+    if (!rules_.one_by_one || std::none_of(entries_.begin(), next, holds_back)) give(*next);
   }
 }
 

@@ -105,7 +105,7 @@ result<void> committed_log::append_batch(borrowed_page& page, storage::batch_rea
                                          const selection& of, event_kinds* held) {
   auto offset = reader.first_offset();
   storage::record_view record;
-  std::vector<storage::event_view> events;
+  thread_local std::vector<storage::event_view> events;  // keeps its memory
   while (true) {
     BV_ASSIGN(const bool more, reader.next(record, events));
     if (!more) break;

@@ -16,7 +16,12 @@ using order_key = std::pair<timestamp, std::uint16_t>;
 /// order_key. Up to a closed time the sequence does not depend on when, or in how many steps, it is read.
 class stamp_merge {
  public:
+  /// Not copyable, because `events` points into `pages`.
   struct step {
+    step() = default;
+    step(step&&) = default;
+    step& operator=(step&&) = default;
+
     std::vector<const borrowed_event*> events;
     std::vector<borrowed_page> pages;    ///< own the events, together with the merge
     bool more = false;                   ///< the size limit ended the step

@@ -143,6 +143,7 @@ TEST_CASE("orders by customer: one row holds the summary and the state, also if 
     model.happen("o-1", order::cancelled{reason, start});
     CHECK(model.rows->all().size() == 4);  // the row, and its keys by time, customer and status
     CHECK(model.mine({})->items.at(0).reason == reason);
+    CHECK(row_or_empty<order_row>(*model.rows, "o/default/o-1").value().customer == "alice");  // as the contract states
     CHECK(whole_order(*model.rows, "default", "o-1").value().reason == reason);
     CHECK(whole_order(*model.rows, "default", "o-2").value().id.empty());
   }

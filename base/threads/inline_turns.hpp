@@ -33,11 +33,15 @@ class inline_turns {
   inline_turns& operator=(const inline_turns&) = delete;
 
   /// Whether defer() may be called: the thread has an object, and it has room.
-  [[nodiscard]] static bool accepts() { return current_ != nullptr && current_->turns_.size() < turns_max; }
+  [[nodiscard]] static bool accepts() {
+    return current_ != nullptr && current_->turns_.size() + current_->last_.size() < turns_max;
+  }
   /// Needs accepts(). The turn runs exactly once.
   static void defer(turn work) { current_->turns_.push_back(std::move(work)); }
+  /// Needs accepts(). `action` runs exactly once, after all turns. It must not block or defer anything.
+  static void defer_last(std::function<void()> action) { current_->last_.push_back(std::move(action)); }
 
-  [[nodiscard]] bool empty() const { return turns_.empty(); }
+  [[nodiscard]] bool empty() const { return turns_.empty() && last_.empty(); }
 
   /// Runs the turns in the order of defer(), including those that they defer. Call it with no lock held.
   void run() {
@@ -49,12 +53,15 @@ class inline_turns {
       messages_left -= work(std::min(messages_left, messages_per_turn_max));
     }
     turns_.clear();
+    for (const auto& action : last_) action();
+    last_.clear();
   }
 
  private:
   static inline thread_local inline_turns* current_ = nullptr;
   inline_turns* const outer_;
   std::vector<turn> turns_;
+  std::vector<std::function<void()>> last_;
 };
 
 }  // namespace bv

@@ -63,11 +63,9 @@ void rocks_journal::append(shard_id shard, log_index index, shared_bytes data) {
   lock.unlock();
   if (!wake) return;
   if (!inline_turns::accepts()) return wake_writer_.notify_one();
-  // Woken now, the writer would find that this thread's shards are still expected, and wait again.
-  inline_turns::defer([this](std::size_t) {
-    wake_writer_.notify_one();
-    return std::size_t{0};
-  });
+  // Woken now, the writer would find that this thread's shards are still expected, and wait again. In a cluster, the
+  // batch also goes to the followers first, because their path is the longer one.
+  inline_turns::defer_last([this] { wake_writer_.notify_one(); });
 }
 
 result<void> rocks_journal::change(std::function<void(log_db&)> add) {

@@ -25,6 +25,8 @@ TEST_CASE("inline turns: each turn runs once, in order, and may not block") {
   };
   {
     inline_turns turns;
+    inline_turns::defer_last([&] { order += 'z'; });
+    CHECK_FALSE(turns.empty());
     inline_turns::defer([&](std::size_t) {
       inline_turns::defer(append('b'));
       return std::size_t{0};
@@ -32,11 +34,11 @@ TEST_CASE("inline turns: each turn runs once, in order, and may not block") {
     inline_turns::defer(append('a'));
     CHECK(order.empty());
     turns.run();
-    CHECK(order == "ab");
+    CHECK(order == "abz");
     CHECK(bv::may_block());
     inline_turns::defer(append('c'));
   }
-  CHECK(order == "abc");
+  CHECK(order == "abzc");
 }
 
 TEST_CASE("inline turns: a run is bounded, and turns beyond the bound are still called") {

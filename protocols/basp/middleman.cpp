@@ -17,7 +17,7 @@
 #include <random>
 
 #include "base/assert.hpp"
-#include "protocols/edge/threads/loop_mutex.hpp"
+#include "protocols/threads/loop_mutex.hpp"
 
 namespace bv::basp {
 
@@ -46,7 +46,7 @@ class asio_multiplexer final : public network::multiplexer {
       return system().scheduler().enqueue(job);
     job_ptr owned(job, false);  // the caller passes its reference
     if (io_.get_executor().running_in_this_thread() && turns_ > 0) return ready_.push_back(std::move(owned));
-    asio::post(io_, edge::locked(io_, [this, owned = std::move(owned)]() mutable {
+    asio::post(io_, threads::locked(io_, [this, owned = std::move(owned)]() mutable {
                  begin_turn();
                  ready_.push_back(std::move(owned));
                  end_turn();

@@ -10,7 +10,7 @@
 
 #include "protocols/cluster/address.hpp"
 #include "protocols/cluster/connection.hpp"
-#include "protocols/edge/threads/loop_mutex.hpp"
+#include "protocols/threads/loop_mutex.hpp"
 
 namespace bv::cluster {
 namespace {
@@ -70,7 +70,7 @@ class tcp_dialed_link final : public dialed_link, public std::enable_shared_from
 
 template <class Handle>
 auto tcp_dialed_link::of_this_attempt(Handle handle) {
-  auto& mutex = edge::loop_mutex::of(world_.place.io);
+  auto& mutex = threads::loop_mutex::of(world_.place.io);
   return [&mutex, self = shared_from_this(), attempt = attempt_, handle](const error_code& why, auto&&... what) {
     const std::lock_guard lock(mutex);
     if (attempt == self->attempt_) handle(*self, why, what...);

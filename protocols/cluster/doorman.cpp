@@ -9,7 +9,7 @@
 
 #include "protocols/cluster/address.hpp"
 #include "protocols/cluster/connection.hpp"
-#include "protocols/edge/threads/loop_mutex.hpp"
+#include "protocols/threads/loop_mutex.hpp"
 
 namespace bv::cluster {
 namespace {
@@ -77,7 +77,7 @@ result<void> tcp_doorman::listen(const std::string& where) {
 }
 
 void tcp_doorman::accept() {
-  auto& mutex = edge::loop_mutex::of(world_->place.io);
+  auto& mutex = threads::loop_mutex::of(world_->place.io);
   acceptor_.async_accept([this, &mutex, open = std::weak_ptr(open_)](const error_code& why, tcp::socket socket) {
     const std::lock_guard lock(mutex);
     if (open.expired()) return;

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "protocols/edge/threads/loop_mutex.hpp"
+#include "protocols/threads/loop_mutex.hpp"
 
 namespace bv::cluster {
 namespace {
@@ -24,7 +24,7 @@ class legacy_link final : public carrier {
 
   void report_up(const std::weak_ptr<legacy_link>& self) {
     const auto wake = [&io = world_.place.io, self] {
-      boost::asio::post(io, edge::locked(io, [self] {
+      boost::asio::post(io, threads::locked(io, [self] {
                           if (const auto link = self.lock(); link && link->line_) link->line_->wake();
                         }));
     };

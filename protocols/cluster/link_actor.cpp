@@ -14,7 +14,7 @@
 #include "protocols/basp/middleman.hpp"
 #include "protocols/basp/session.hpp"
 #include "protocols/cluster/credit_account.hpp"
-#include "protocols/edge/threads/loop_mutex.hpp"
+#include "protocols/threads/loop_mutex.hpp"
 
 namespace bv::cluster {
 namespace {
@@ -134,7 +134,7 @@ void link_actor::open(const std::shared_ptr<link_actor>& self, basp::role role) 
   self_ = self;
   deadline_ = std::chrono::steady_clock::now() + world_->options.handshake_timeout;
   credit_ = std::make_shared<credit_account>(on_event_loop(&link_actor::send_credit));
-  sender_ = std::make_shared<frame_sender>(self_, edge::loop_mutex::of(world_->place.io),
+  sender_ = std::make_shared<frame_sender>(self_, threads::loop_mutex::of(world_->place.io),
                                            on_event_loop(&link_actor::send_frames));
   session_.emplace(basp::session_options{.own_role = role,
                                          .local_actor = ctrl(),
@@ -146,7 +146,7 @@ void link_actor::open(const std::shared_ptr<link_actor>& self, basp::role role) 
 
 std::function<void()> link_actor::on_event_loop(void (link_actor::*member)()) {
   return [&io = world_->place.io, self = self_, member] {
-    boost::asio::post(io, edge::locked(io, [self, member] {
+    boost::asio::post(io, threads::locked(io, [self, member] {
                         const auto actor = self.lock();
                         if (actor && actor->line_) (*actor.*member)();
                       }));

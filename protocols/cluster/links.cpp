@@ -13,7 +13,7 @@
 #include "protocols/cluster/connection.hpp"
 #include "protocols/cluster/dialed_link.hpp"
 #include "protocols/cluster/doorman.hpp"
-#include "protocols/edge/threads/loop_mutex.hpp"
+#include "protocols/threads/loop_mutex.hpp"
 
 namespace bv::cluster {
 namespace {
@@ -56,7 +56,7 @@ struct links::parts : std::enable_shared_from_this<parts> {
   template <class Job>
   void post(Job job) {
     auto& io = world->place.io;
-    asio::post(io, edge::locked(io, [self = shared_from_this(), job = std::move(job)] {
+    asio::post(io, threads::locked(io, [self = shared_from_this(), job = std::move(job)] {
                  if (!self->ended) job(*self);
                }));
   }
@@ -76,7 +76,7 @@ void links::parts::tick() {
     return true;
   });
   tick_timer.expires_after(tick_of(world->options));
-  tick_timer.async_wait(edge::locked(world->place.io, [self = shared_from_this()](const boost::system::error_code&) {
+  tick_timer.async_wait(threads::locked(world->place.io, [self = shared_from_this()](const boost::system::error_code&) {
     if (!self->ended) self->tick();
   }));
   std::vector<dialed_status> seen;

@@ -12,7 +12,7 @@
 #include <optional>
 #include <utility>
 
-#include "protocols/edge/threads/loop_mutex.hpp"
+#include "protocols/threads/loop_mutex.hpp"
 
 namespace bv::cluster {
 namespace {
@@ -93,7 +93,7 @@ void tcp_wire::read_some() {
     self->reading_ = false;
     self->on_read(why, size);
   };
-  socket_.async_read_some(asio::buffer(came_), edge::locked(io(), received));
+  socket_.async_read_some(asio::buffer(came_), threads::locked(io(), received));
 }
 
 void tcp_wire::on_read(const error_code& why, std::size_t size) {
@@ -146,7 +146,7 @@ bool tcp_wire::send_at_once() {
   if (why && why != asio::error::would_block) {
     // The kernel reports an error only once, and the caller does not expect on_broken() during write().
     sending_ = true;
-    asio::post(socket_.get_executor(), edge::locked(io(), [self = shared_from_this(), why] { self->on_sent(why); }));
+    asio::post(socket_.get_executor(), threads::locked(io(), [self = shared_from_this(), why] { self->on_sent(why); }));
   }
   return encrypted_.empty() && next_part_ == parts_.size();
 }
@@ -171,7 +171,7 @@ void tcp_wire::send() {
     for (const auto& part : parts_) all.emplace_back(part.data(), part.size());
     next_part_ = parts_.size();
     sending_ = true;
-    return asio::async_write(socket_, all, edge::locked(io(), sent));
+    return asio::async_write(socket_, all, threads::locked(io(), sent));
   }
   if (tls_) {
     tls_->take_output(encrypted_);
@@ -180,7 +180,7 @@ void tcp_wire::send() {
   if (phase_ == phase::lingering && next_part_ == parts_.size()) encrypted_ += std::exchange(last_words_, {});
   if (!encrypted_.empty()) {
     sending_ = true;
-    return asio::async_write(socket_, asio::buffer(encrypted_), edge::locked(io(), sent));
+    return asio::async_write(socket_, asio::buffer(encrypted_), threads::locked(io(), sent));
   }
   if (phase_ == phase::lingering) {
     error_code ignored;

@@ -20,7 +20,7 @@ constexpr std::string_view answer_in_the_clear =
 }  // namespace
 
 client_socket::client_socket(boost::asio::io_context& io, int accepted, openssl::session secured)
-    : loop_mutex_(edge::loop_mutex::of(io)), socket_(std::in_place, io), tls_(std::move(secured)) {
+    : loop_mutex_(threads::loop_mutex::of(io)), socket_(std::in_place, io), tls_(std::move(secured)) {
   boost::system::error_code ignored;
   socket_->assign(boost::asio::ip::tcp::v4(), accepted, ignored);
   socket_->non_blocking(true, ignored);

@@ -9,13 +9,13 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/edge/threads/loop_mutex.hpp"
+#include "protocols/threads/loop_mutex.hpp"
 #include "protocols/tls/openssl.hpp"
 
 namespace bv::http {
 
 /// Bytes from and to one client, in the clear or by TLS; the handshake is part of the first read. Never blocks. Its
-/// user holds the edge::loop_mutex, as its callbacks do, and whoever waits for it keeps it alive.
+/// user holds the threads::loop_mutex, as its callbacks do, and whoever waits for it keeps it alive.
 class client_socket {
  public:
   /// Takes over an accepted socket. `secured` is null in the clear.
@@ -27,16 +27,16 @@ class client_socket {
     if (!tls_) {
       auto received = [done = std::move(done)](const boost::system::error_code&, std::size_t count) { done(count); };
       return socket_->async_read_some(boost::asio::buffer(into.data(), into.size()),
-                                      edge::locked(loop_mutex_, std::move(received)));
+                                      threads::locked(loop_mutex_, std::move(received)));
     }
     const auto [count, awaited] = decrypt(into);
     if (!awaited)
       return boost::asio::post(socket_->get_executor(),
-                               edge::locked(loop_mutex_, [done = std::move(done), count = count] { done(count); }));
+                               threads::locked(loop_mutex_, [done = std::move(done), count = count] { done(count); }));
     auto ready = [this, into, done = std::move(done)](const boost::system::error_code& why) mutable {
       why || !socket_ ? done(0) : read(into, std::move(done));
     };
-    socket_->async_wait(*awaited, edge::locked(loop_mutex_, std::move(ready)));
+    socket_->async_wait(*awaited, threads::locked(loop_mutex_, std::move(ready)));
   }
 
   /// Hands some of both parts to the kernel, and says how much; nothing if the client is gone. After 0 the same bytes
@@ -46,7 +46,7 @@ class client_socket {
   template <class Then>
   void when_writable(Then then) {
     auto ready = [this, then = std::move(then)](const boost::system::error_code& why) { then(!why && socket_); };
-    socket_->async_wait(tcp_socket::wait_write, edge::locked(loop_mutex_, std::move(ready)));
+    socket_->async_wait(tcp_socket::wait_write, threads::locked(loop_mutex_, std::move(ready)));
   }
 
   [[nodiscard]] bool secured() const { return tls_ != nullptr; }

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "base/threads/inline_turns.hpp"
-#include "protocols/edge/threads/loop_mutex.hpp"
+#include "protocols/threads/loop_mutex.hpp"
 
 namespace bv::http {
 namespace {
@@ -60,7 +60,7 @@ struct loop::parts {
   edge::server_watch* const watch;
   tls::server_certificate* const certificate;
   boost::asio::io_context io{1};
-  std::recursive_mutex& mutex = edge::loop_mutex::of(io);
+  std::recursive_mutex& mutex = threads::loop_mutex::of(io);
   boost::asio::steady_timer timer;
   std::shared_ptr<mailbox> box;
   std::thread thread;
@@ -75,7 +75,7 @@ struct loop::parts {
 
   template <class Job>
   void post(Job job) {
-    boost::asio::post(io, edge::locked(mutex, std::move(job)));
+    boost::asio::post(io, threads::locked(mutex, std::move(job)));
   }
   void add(std::shared_ptr<connection> one);
   void wait_for_tick();
@@ -94,7 +94,7 @@ void loop::parts::add(std::shared_ptr<connection> one) {
 void loop::parts::wait_for_tick() {
   ticking = true;
   timer.expires_after(tick_for(bounds));
-  timer.async_wait(edge::locked(mutex, [this](const boost::system::error_code& why) {
+  timer.async_wait(threads::locked(mutex, [this](const boost::system::error_code& why) {
     if (!why) tick();
   }));
 }

@@ -34,7 +34,7 @@ class connection {
 };
 
 /// A thread with its event loop and its share of the connections. A connection lives on one loop, and the
-/// loop's edge::loop_mutex guards it.
+/// loop's threads::loop_mutex guards it.
 class loop {
  public:
   /// `watch` and `certificate` may be null.

@@ -230,7 +230,8 @@ void multiplexed::take_in(std::size_t count) {
 
 void multiplexed::flush_soon() {
   if (!std::exchange(flush_comes_, true))
-    boost::asio::post(home_.context(), edge::locked(home_.context(), [self = shared_from_this()] { self->flush(); }));
+    boost::asio::post(home_.context(),
+                      threads::locked(home_.context(), [self = shared_from_this()] { self->flush(); }));
 }
 
 /// Fills `out_` with what the session has to say. False if it can't go on.

@@ -5,7 +5,7 @@
 #include <mutex>
 #include <utility>
 
-namespace bv::edge {
+namespace bv::threads {
 
 /// The mutex of an event loop. Every handler that uses the loop's connections holds it, so another thread that gets it
 /// may act as the loop's thread (ADR 0048). Other threads only ever try to lock it. It is recursive, because a handler
@@ -41,4 +41,4 @@ auto locked(boost::asio::io_context& io, Handler handler) {
   return locked(loop_mutex::of(io), std::move(handler));
 }
 
-}  // namespace bv::edge
+}  // namespace bv::threads

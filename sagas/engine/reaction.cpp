@@ -288,7 +288,7 @@ class reactions final : public runtime::event_handler {
     if (!request) return on_failure(std::move(pending), request.error());
     if (!pending.with_command_id) request->command_id.clear();
     // The response moves the cursor, so it has to wait for the commit.
-    if (mutated("cursor-before-commit")) request->responds_at_append = true;
+    if (mutated("reaction-answered-at-append")) request->responds_at_append = true;
     job->entities.ask(*std::move(request),
                       [this, pending = std::move(pending)](const result<runtime::receipt>& outcome) {
                         if (pending.deferred_signal && (outcome || outcome.error().code == "saga_exists"))

@@ -123,6 +123,7 @@ std::vector<mutant_hint> shop_mutant_hints() {
       {"saga-answered-at-decision", {"lost_log_tail", "swarm"}},
       {"barrier-only-at-point-of-no-return", {"crash_before_fsync"}},
       {"cursor-before-commit", {"lost_log_tail", "crash_at_every_write", "swarm"}},
+      {"reaction-answered-at-append", {"lost_log_tail", "swarm"}},
       {"cluster-continues-at-append", {"cluster_isolated_checkout", "cluster_partitions", "cluster_storm"}},
       {"published-out-of-order", {"lost_log_tail", "swarm"}},
       {"saga-span-per-leader", {"traced_failover"}},

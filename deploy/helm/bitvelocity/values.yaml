@@ -39,8 +39,9 @@ storage:
   # Empty selects the default storage class.
   class: ""
 
+# The memory is the default entity budget plus 1 GiB. Change both together: see docs/operating/memory.md.
 resources:
-  requests: {cpu: "1", memory: 1Gi}
+  requests: {cpu: "1", memory: 2Gi}
 
 # Pod anti-affinity: true requires separate hosts, and false only prefers them.
 apart: true

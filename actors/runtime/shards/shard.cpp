@@ -342,8 +342,9 @@ void shard::execute(entity& who, admitted_view view) {
     if (stopping_) return reply(view.answer, failure(stopping_error()), view.admitted);
     return await_version(std::move(view));
   }
-  if (!pipeline_.committed(who.last) && !pipeline_.has_room_for_view())
-    return reply(view.answer, failure(too_many_views()), view.admitted);
+  // Without room for its own copy of the state, it is executed again after the entity's next commit.
+  const bool holds_state = !pipeline_.committed(who.last) && !view.request.without_state;
+  if (holds_state && !stopping_ && !pipeline_.has_room_for_view()) return await_version(std::move(view));
   live_.used(who, around_.time.now());
   around_.measured.views.add();
   auto answer = view.request.without_state ? view_without_state(who) : view_of_entity(who);

@@ -241,7 +241,6 @@ class shard {
   void start_loads();
   void start_load(const entity_key& who);
   void time_out_waiting_loads(timestamp now);
-  [[nodiscard]] error too_many_views() const;
 
   // Faults in the rules (shard_rules.cpp).
   result<std::vector<encoded_event>> run_rules(entity& who, const command_request& request, const context& ctx);

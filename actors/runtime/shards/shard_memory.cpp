@@ -108,12 +108,4 @@ void shard::time_out_waiting_loads(timestamp now) {
   if (!expired.empty()) stop_if_idle();
 }
 
-error shard::too_many_views() const {
-  return {error_kind::overloaded,
-          "overloaded",
-          "too many reads are waiting for a commit; retry shortly",
-          {},
-          around_.bounds.overloaded_retry_after_ms};
-}
-
 }  // namespace bv::runtime

@@ -98,10 +98,12 @@ void shard::time_out_awaited(timestamp now) {
   for (auto at = awaited_.begin(); at != awaited_.end();) {
     std::erase_if(at->second, [&](const admitted_view& one) {
       if (one.request.deadline > now) return false;
-      reply(
-          one.answer,
-          failure(error_kind::timeout, "deadline_passed", "the entity did not reach that version before the deadline"),
-          one.admitted);
+      const bool wants_version = one.request.at_least > 0 || one.request.when_finished;
+      reply(one.answer,
+            failure(error_kind::timeout, "deadline_passed",
+                    wants_version ? "the entity did not reach that version before the deadline"
+                                  : "the entity's state was not committed before the deadline"),
+            one.admitted);
       return true;
     });
     for (const auto& one : at->second) next = std::min(next.value_or(one.request.deadline), one.request.deadline);

@@ -172,13 +172,15 @@ TEST_CASE_FIXTURE(budget_fixture, "memory budget: the states of reads that wait 
   type->padding_bytes = runtime::commit_pipeline::withheld_states_bytes_max / 2;
   world.send("a", counter::add{1});
   const auto first = world.look("a"), second = world.look("a"), third = world.look("a");
-  REQUIRE(third->has_value());
-  REQUIRE_FALSE(third->value().has_value());
-  CHECK(third->value().error().code == "overloaded");
+  CHECK_FALSE(third->has_value());
+  world.send("a", counter::add{1});
   world.settle();
-  CHECK(first->value().has_value());
-  CHECK(second->value().has_value());
-  CHECK(world.look("a")->value().has_value());
+  // The third read has waited without a state, so it shows the later one.
+  for (const auto& [view, version] : {std::pair{first, 1U}, {second, 1U}, {third, 2U}}) {
+    REQUIRE(view->has_value());
+    REQUIRE(view->value().has_value());
+    CHECK(view->value()->version == version);
+  }
 }
 
 TEST_CASE("size estimate: small events rarely measure a large state") {

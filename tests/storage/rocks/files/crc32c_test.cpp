@@ -18,4 +18,15 @@ TEST_CASE("crc32c: the examples of RFC 3720, appendix B.4") {
   CHECK(crc32c("") == 0);
 }
 
+TEST_CASE("crc32c: both implementations agree, wherever the data is split") {
+  bytes data;
+  for (unsigned i = 0; i < 300; ++i) data.push_back(static_cast<char>(i * i * 31));
+  const auto expected = crc32c_by_tables(data);
+  for (std::size_t size = 0; size <= data.size(); ++size) {
+    const auto front = bytes_view(data).substr(0, size), back = bytes_view(data).substr(size);
+    CHECK(crc32c(back, crc32c_by_tables(front)) == expected);
+    CHECK(crc32c_by_tables(back, crc32c(front)) == expected);
+  }
+}
+
 }  // namespace bv::storage

@@ -39,7 +39,8 @@ storage:
   # Empty selects the default storage class.
   class: ""
 
-# The memory is the default entity budget plus 1 GiB. Change both together: see docs/operating/memory.md.
+# The memory is the default entity budget of 1 GiB, 512 MiB of buffers, and 512 MiB for connections and requests.
+# See docs/operating/memory.md.
 resources:
   requests: {cpu: "1", memory: 2Gi}
 

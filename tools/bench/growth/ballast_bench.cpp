@@ -126,7 +126,7 @@ result<bench_result> run_growth_journal(const bench_options& options) {
 }
 
 result<bench_result> run_memory_budget(const bench_options& options) {
-  constexpr std::uint64_t state_bytes = 100 * kib, mib = kib * kib, buffers_mib = 1024, between_samples = 128;
+  constexpr std::uint64_t state_bytes = 100 * kib, mib = kib * kib, buffers_mib = 512, between_samples = 128;
   constexpr std::uint32_t in_flight = 16;
   const auto budget_bytes = std::max(options.scale / 4 * kib, 8 * mib), count = 10 * budget_bytes / state_bytes;
   auto config = quiet_config(options.folder + "/node");

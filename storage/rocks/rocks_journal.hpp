@@ -69,7 +69,6 @@ class rocks_journal final : public journal {
   struct work {
     std::vector<queued_batch> batches;
     std::vector<queued_change> changes;
-    std::map<std::pair<std::string, std::uint16_t>, event_offset> cursors;
     std::optional<error> failed;
     bool stop = false;
   };
@@ -99,7 +98,8 @@ class rocks_journal final : public journal {
   std::size_t queued_bytes_ = 0;
   std::vector<queued_change> changes_;
   std::map<std::pair<std::string, std::uint16_t>, event_offset> cursors_;  ///< waiting for a commit
-  std::map<std::pair<std::string, std::uint16_t>, event_offset> writing_;  ///< in the commit that is under way
+  /// In the commit that is under way. Only the writer changes it, so the writer reads it without the mutex.
+  std::map<std::pair<std::string, std::uint16_t>, event_offset> writing_;
   std::vector<log_index> appended_;
   std::vector<journal_listener*> listeners_;
   std::optional<error> failed_;

@@ -1,8 +1,8 @@
 // Natural batching: append() only queues. The writer takes all that is queued, makes one RocksDB write of it
 // (one fsync), tells each shard once how far it is durable, and looks again. An idle journal commits a lone
 // append at once; a busy one commits as much as arrives in the time of one fsync. While more is known
-// to be on its way (expect()) the writer waits for it, about as long as a write takes at most: the four commands of a
-// saga's step then need one fsync instead of two, and a node that is short of processors spends half as much on them.
+// to be on its way (expect()) the writer waits for it, about as long as a write takes. It waits longer while only a few
+// batches are queued: the consecutive commands of a lone saga then share one fsync, however fast the disk is.
 //
 // A failed write or fsync is final: after it nobody knows what the page cache still holds (see "Can
 // Applications Recover from fsync Failures?", USENIX ATC 2020), so nothing is retried, and what was being
@@ -26,6 +26,10 @@ constexpr std::size_t commit_size_bytes_max = std::size_t{8} << 20;
 constexpr std::size_t idle_commit_batches_max = 4;
 /// However slow the disk is.
 constexpr duration linger_max = std::chrono::milliseconds{1};
+/// While at most so many batches are queued, the writer waits again and again, up to small_commit_linger_max in all.
+constexpr std::size_t small_commit_batches_max = 12;
+constexpr duration small_commit_linger_max = std::chrono::milliseconds{2};
+constexpr duration repeated_linger_min = std::chrono::microseconds{200};
 /// With durability "os": how much a power cut may take.
 constexpr std::chrono::milliseconds background_sync_interval{100};
 
@@ -38,10 +42,19 @@ void rocks_journal::expect(int change) {
 }
 
 void rocks_journal::linger(std::unique_lock<std::mutex>& lock) {
-  lingers_ = true;
-  wake_writer_.wait_for(lock, std::min(usual_write_, linger_max), [this] {
+  const auto is_complete = [this] {
     return expected_ <= 0 || !changes_.empty() || closing_ || queued_bytes_ >= commit_size_bytes_max;
-  });
+  };
+  if (is_complete()) return;
+  using clock = std::chrono::steady_clock;  // tidy-allow: clock: decides only which batches share a write
+  const auto deadline = clock::now() + small_commit_linger_max;
+  const auto may_repeat = [&] {
+    return durable_ == durability::fsync && batches_.size() <= small_commit_batches_max && clock::now() < deadline;
+  };
+  lingers_ = true;
+  auto period = std::min(usual_write_, linger_max);
+  while (!wake_writer_.wait_for(lock, period, is_complete) && may_repeat())
+    period = std::min<duration>(std::max(period, repeated_linger_min), deadline - clock::now());
   lingers_ = false;
 }
 
@@ -56,6 +69,7 @@ rocks_journal::work rocks_journal::next_work() {
   writer_waits_ = false;
   linger(lock);
   std::size_t size_bytes = 0;
+  todo.batches.reserve(batches_.size());
   while (!batches_.empty() && size_bytes < commit_size_bytes_max) {
     size_bytes += batches_.front().data->size();
     todo.batches.push_back(std::move(batches_.front()));
@@ -63,8 +77,7 @@ rocks_journal::work rocks_journal::next_work() {
   }
   queued_bytes_ -= size_bytes;
   todo.changes.swap(changes_);
-  todo.cursors.swap(cursors_);
-  writing_ = todo.cursors;
+  writing_.swap(cursors_);
   todo.failed = failed_;
   todo.stop = closing_ && batches_.empty();
   return todo;
@@ -76,7 +89,7 @@ void rocks_journal::run_writer() {
     stop = todo.stop;
     if (todo.failed)
       report(todo, todo.failed);
-    else if (!todo.batches.empty() || !todo.changes.empty() || !todo.cursors.empty())
+    else if (!todo.batches.empty() || !todo.changes.empty() || !writing_.empty())
       commit(todo);
     for (auto& change : todo.changes)
       if (todo.failed)
@@ -90,7 +103,7 @@ result<void> rocks_journal::write(const work& todo) {
   db_->begin();
   for (const auto& [shard, index, data] : todo.batches) db_->put_batch(shard, index, *data);
   for (const auto& change : todo.changes) change.add(*db_);
-  for (const auto& [key, offset] : todo.cursors) db_->put_cursor(key.first, shard_id{key.second}, offset);
+  for (const auto& [key, offset] : writing_) db_->put_cursor(key.first, shard_id{key.second}, offset);
   return db_->write(durable_ == durability::fsync || !todo.changes.empty());
 }
 

@@ -37,5 +37,15 @@ TEST_CASE("rocks journal: the writer accepts inline turns only while nothing els
   n.now.log->expect(-1);
 }
 
+TEST_CASE("rocks journal: a small commit waits 2 ms for what is expected, however fast the disk is") {
+  node n;
+  n.must_open();
+  n.now.log->expect(+1);
+  const auto began = std::chrono::steady_clock::now();
+  n.fill(1, 1);
+  CHECK(std::chrono::steady_clock::now() - began >= std::chrono::milliseconds{2});
+  n.now.log->expect(-1);
+}
+
 }  // namespace
 }  // namespace bv::storage

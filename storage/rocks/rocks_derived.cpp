@@ -32,11 +32,11 @@ constexpr std::uint64_t updates_between_flushes = 150'000;
 /// they are being written, before something else must be wrong.
 constexpr int looks_max = 1000;
 
-bytes row_key(char kind, shard_id shard, std::string_view entity) {
-  bytes key(1, kind);
-  put_key16(key, shard.value);
-  key.append(entity);
-  return key;
+/// Valid until the thread's next call.
+const bytes& row_key(char kind, shard_id shard, std::string_view entity) {
+  thread_local bytes key;
+  put_key16(key.assign(1, kind), shard.value);
+  return key.append(entity);
 }
 
 bytes timer_key(shard_id shard, timestamp due, std::string_view entity) {
@@ -361,7 +361,7 @@ result<std::vector<entity_key>> rocks_derived::scan(shard_id shard, std::string_
 result<std::vector<entity_key>> rocks_derived::keys_with(shard_id shard, std::string_view key_prefix,
                                                          std::string_view after, std::size_t count_max) {
   BV_TRY(drain(shard));
-  const auto prefix = row_key('e', shard, key_prefix);
+  const auto prefix = row_key('e', shard, {}) + std::string(key_prefix);
   const auto start = prefix + std::string(after);
   const std::unique_ptr<rocksdb::Iterator> at(db_->db().NewIterator(walk_options()));
   std::vector<entity_key> found;

@@ -9,7 +9,7 @@ storage_lib = static_library('storage',
   'rocks/rocks_store.cpp', 'rocks/rocks_tables.cpp',
   'rocks/state_places.cpp', 'rocks/status.cpp', 'rocks/waypoints.cpp',
   'rocks/files/crc32c.cpp', 'rocks/files/data_folder.cpp', 'rocks/files/encrypted_files.cpp', 'rocks/files/file_system.cpp',
-  'rocks/files/folder_lock.cpp', 'rocks/files/wal.cpp', 'rocks/memtable/memtable.cpp',
+  'rocks/files/folder_lock.cpp', 'rocks/files/prewritten_wal.cpp', 'rocks/files/wal.cpp', 'rocks/memtable/memtable.cpp',
   include_directories: root_inc,
   dependencies: [schema_dep, rocksdb_dep, openssl_dep, xxhash_dep, threads_dep])
 

@@ -58,7 +58,7 @@ log_db::log_db(const store_options& options, std::string folder)
     : folder_(std::move(folder)),
       access_{options.seam, options.cipher},
       on_background_(options.on_background),
-      env_(make_env(access_)),
+      env_(make_journal_env(access_)),
       bounds_(options.shards) {}
 
 log_db::~log_db() {

@@ -298,7 +298,7 @@ class node_test(unittest.TestCase):
         node.kill()
         victim = max((self.folder / "data" / "log").glob("*.log"), key=lambda path: path.stat().st_size)
         data = bytearray(victim.read_bytes())
-        middle = len(data) // 2
+        middle = len(data.rstrip(b"\0")) // 2  # without the prewritten zeros
         data[middle:middle + 64] = bytes(byte ^ 0xFF for byte in data[middle:middle + 64])
         victim.write_bytes(data)
         again = run_bv("node", BV_NODE_DATA_DIR=str(self.folder / "data"), BV_HTTP_LISTEN="127.0.0.1:0")

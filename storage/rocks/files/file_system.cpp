@@ -5,6 +5,7 @@
 #include <atomic>
 
 #include "storage/rocks/files/encrypted_files.hpp"
+#include "storage/rocks/files/prewritten_wal.hpp"
 
 namespace bv::storage {
 namespace {
@@ -124,6 +125,12 @@ std::unique_ptr<rocksdb::Env> make_env(const file_access& with) {
   if (with.seam) files = std::make_shared<watched_file_system>(std::move(files), *with.seam);
   if (with.cipher) files = make_encrypted_files(std::move(files), with.cipher);
   return rocksdb::NewCompositeEnv(files);
+}
+
+/// A seam models files that only grow at their end, and zeros in an encrypted file would look like a torn write.
+std::unique_ptr<rocksdb::Env> make_journal_env(const file_access& with) {
+  if (with.seam || with.cipher) return make_env(with);
+  return rocksdb::NewCompositeEnv(make_prewritten_wal(rocksdb::FileSystem::Default()));
 }
 
 }  // namespace bv::storage

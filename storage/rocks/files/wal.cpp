@@ -36,6 +36,7 @@
 #include "base/mutation.hpp"
 #include "storage/coding.hpp"
 #include "storage/rocks/files/crc32c.hpp"
+#include "storage/rocks/files/prewritten_wal.hpp"
 
 namespace bv::storage {
 namespace {
@@ -308,7 +309,9 @@ result<void> repair_wal(const std::string& folder, const file_access& with,
                    "data directory from a backup",
                    place);
   BV_ASSIGN(const auto size_bytes, cut(files, end, with));
-  if (on_note)
+  const bool only_prewritten = end.file + 1 == files.size() && end.data.size() % prewritten_page_bytes == 0 &&
+                               end.data.find_first_not_of('\0', end.at) == bytes::npos;
+  if (on_note && !only_prewritten)
     on_note("journal: the last write was torn; truncated " + std::to_string(size_bytes) +
             " bytes after the last complete write at " + place);
   return fix_all(folder, files, with.seam);

@@ -1,6 +1,7 @@
 // Torn tails and corruption, made with real files of a store whose process was stopped.
 #include "storage/rocks/files/wal.hpp"
 
+#include "storage/rocks/files/prewritten_wal.hpp"
 #include "storage/rocks/log_db.hpp"
 #include "tests/storage/rocks/damage.hpp"
 
@@ -215,6 +216,65 @@ TEST_CASE("wal: writes that were not synced may leave holes, synced ones may not
   const auto db = log_db::open(options);
   REQUIRE(db);
   CHECK((*db)->bounds(shard).last == log_index{2});
+}
+
+TEST_CASE("wal: prewritten zeros are removed without a note, and hide neither a torn write nor corruption") {
+  const auto wal = grow(4);
+  const auto prewritten = [](bytes content) {
+    content.resize(2 * prewritten_page_bytes);
+    return content;
+  };
+  for (auto size = wal.ends[2]; size <= wal.ends[3]; ++size) {
+    const auto file = prewritten(wal.data.substr(0, size));
+    const auto whole = file.starts_with(wal.data) ? wal.ends[3] : wal.ends[2];
+    const auto outcome = repair(file);
+    REQUIRE(outcome.outcome);
+    CHECK(outcome.data == wal.data.substr(0, whole));
+    CHECK(outcome.notes.empty() == (file == prewritten(outcome.data)));
+  }
+  auto zeroed = wal.data;
+  zeroed.replace(wal.ends[1], wal.ends[2] - wal.ends[1], wal.ends[2] - wal.ends[1], '\0');
+  CHECK_FALSE(repair(prewritten(zeroed)).outcome);
+  CHECK_FALSE(repair({prewritten(wal.data.substr(0, wal.ends[1])), wal.data.substr(wal.ends[2])}).outcome);
+}
+
+TEST_CASE("wal: only the newest file has prewritten zeros, and RocksDB does not see them") {
+  const scratch_folder folder;
+  const auto file_system = make_prewritten_wal(rocksdb::FileSystem::Default());
+  const auto older_path = folder.path + "/000004.log", newer_path = folder.path + "/000005.log";
+  std::unique_ptr<rocksdb::FSWritableFile> older, newer;
+  REQUIRE(file_system->NewWritableFile(older_path, {}, &older, nullptr).ok());
+  bytes content;
+  const auto commit = [&](std::size_t size) {
+    const bytes data(size, static_cast<char>('a' + content.size() % 26));
+    content += data;
+    REQUIRE(older->Append(data, {}, nullptr).ok());
+    REQUIRE(older->Sync({}, nullptr).ok());
+  };
+  commit(100'000);
+  CHECK(std::filesystem::file_size(older_path) == content.size());
+  commit(100);
+  if (std::filesystem::file_size(older_path) == content.size()) {
+    MESSAGE("skipped: the temporary directory's file system does not overwrite in place");
+    return;
+  }
+  for (const std::size_t size : {30'000U, 1U, 300'000U, 30'000U, 7U}) commit(size);
+  const auto stored = slurp(older_path);
+  REQUIRE(stored.size() > content.size());
+  CHECK(stored.size() % prewritten_page_bytes == 0);
+  CHECK((stored == content + bytes(stored.size() - content.size(), '\0')));
+  std::uint64_t size_bytes = 0;
+  REQUIRE(file_system->GetFileSize(older_path, {}, &size_bytes, nullptr).ok());
+  CHECK(size_bytes == content.size());
+
+  REQUIRE(file_system->NewWritableFile(newer_path, {}, &newer, nullptr).ok());
+  commit(5);
+  CHECK((slurp(older_path) == content));
+  REQUIRE(newer->Append("x", {}, nullptr).ok());
+  REQUIRE(newer->Sync({}, nullptr).ok());
+  REQUIRE(newer->Close({}, nullptr).ok());
+  CHECK(slurp(newer_path) == "x");
+  REQUIRE(older->Close({}, nullptr).ok());
 }
 
 TEST_CASE("wal: what failed can be cut off again") {

@@ -118,7 +118,9 @@ struct random_pages : buffer_world {
     expected = rows;
     if (random.below(6) != 0) return;
     stored->reports_error = random.below(3) == 0;
-    CHECK(buffer.flush().has_value() != stored->reports_error);
+    const auto written_before = stored->written;
+    const bool failed = !buffer.flush().has_value();
+    CHECK(failed == (stored->reports_error && stored->written > written_before));  // no changes, no write
     CHECK((scan_rows(*stored->rows) == row_list(expected.begin(), expected.end())));
   }
 

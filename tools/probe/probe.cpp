@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <cerrno>
 #include <cstdint>
@@ -25,12 +26,17 @@
 
 namespace {
 
-/// All zeros at first. The clock can be slowed once: the measuring process sets `slowdown`, then the two times.
+/// A period in which the clock is slow. The measuring process sets the members in their order.
+struct probe_slow_period {
+  std::atomic<double> slowdown;
+  std::atomic<std::int64_t> from_ns, until_ns;  ///< of the real CLOCK_MONOTONIC; 0: not yet
+};
+
+/// All zeros at first.
 struct probe_state {
   std::atomic<std::uint64_t> allocations, fsyncs;
-  std::atomic<double> slowdown;
-  std::atomic<std::int64_t> slow_from_ns, slow_until_ns;  ///< of the real CLOCK_MONOTONIC; 0: not yet
-  std::atomic<std::int64_t> skipped_ns;                   ///< is added to the clock, and only grows
+  std::atomic<std::int64_t> skipped_ns;  ///< is added to the clock, and only grows
+  std::array<probe_slow_period, 4> slow_periods;
 };
 
 constexpr std::int64_t probe_second_ns = 1'000'000'000;
@@ -81,13 +87,16 @@ probe_time probe_now(clockid_t clock) {
   else
     probe_real_clock(clock, &real);
   const std::int64_t now_ns = probe_ns_of(monotonic), real_ns = probe_ns_of(real);
-  const std::int64_t from_ns = probe_shared->slow_from_ns, until_ns = probe_shared->slow_until_ns;
-  const std::int64_t advanced_ns = real_ns + probe_shared->skipped_ns;
-  if (from_ns == 0 || now_ns <= from_ns) return {real_ns, advanced_ns, 1};
-  const bool is_slow = until_ns == 0 || now_ns < until_ns;
-  const double slowdown = probe_shared->slowdown;
-  const auto slow_ns = static_cast<double>((is_slow ? now_ns : until_ns) - from_ns);
-  return {real_ns, advanced_ns - static_cast<std::int64_t>(slow_ns - slow_ns / slowdown), is_slow ? slowdown : 1};
+  probe_time now{real_ns, real_ns + probe_shared->skipped_ns, 1};
+  for (const auto& period : probe_shared->slow_periods) {
+    const std::int64_t from_ns = period.from_ns, until_ns = period.until_ns;
+    if (from_ns == 0 || now_ns <= from_ns) break;
+    const bool has_ended = until_ns != 0 && now_ns >= until_ns;
+    const auto slow_ns = static_cast<double>((has_ended ? until_ns : now_ns) - from_ns);
+    now.shown_ns -= static_cast<std::int64_t>(slow_ns - slow_ns / period.slowdown);
+    if (!has_ended) now.slowdown = period.slowdown;
+  }
+  return now;
 }
 
 bool probe_changes(clockid_t clock) {

@@ -25,6 +25,7 @@ BUDGETS = {
 SHARDS, SKUS, CLIENTS = 16, 200, 128
 LONE_CHECKOUTS, WARM_UP_CHECKOUTS, MEASURED_CHECKOUTS = 40, 256, 1000
 NOMINAL_CHECKOUTS_PER_S = 4000  # the node's clock is slowed until it sees this rate
+CALLGRIND_WARM_UP_SLOWDOWN = 50  # at the real speed, requests would time out
 WRITE_DELAY_S_MAX = 10  # more than the time for which the node keeps derived rows in memory
 DRAIN_INTERVAL_S, CALLGRIND_DRAIN_INTERVAL_S, DRAIN_INTERVALS_MAX = 0.75, 5, 40
 LONE_CARTS, COMMANDS_PER_CART = 50, 8
@@ -85,9 +86,11 @@ class Shop:
         raise AssertionError("the read models did not drain")
 
     def counts_under_load(self) -> dict[str, float]:
-        began = time.monotonic()
-        self.clients.send(self.checkout_requests(WARM_UP_CHECKOUTS))
-        checkouts_per_s = WARM_UP_CHECKOUTS / (time.monotonic() - began)
+        with self.node.slow_clock(CALLGRIND_WARM_UP_SLOWDOWN if self.node.under_callgrind else 1):
+            self.clients.send(self.checkout_requests(CLIENTS))  # Callgrind translates the code, which is not the node's speed
+            began = time.monotonic()
+            self.clients.send(self.checkout_requests(WARM_UP_CHECKOUTS - CLIENTS))
+            checkouts_per_s = (WARM_UP_CHECKOUTS - CLIENTS) / (time.monotonic() - began)
         requests = self.checkout_requests(MEASURED_CHECKOUTS)
         before, _ = self.drain()
         with self.node.slow_clock(NOMINAL_CHECKOUTS_PER_S / checkouts_per_s):
@@ -116,8 +119,6 @@ def checkout_counts() -> dict[str, float]:
 def checkout_instructions() -> float:
     with open_shop(under_callgrind=True) as shop:
         shop.node.tell_callgrind("instrumentation", "on")
-        for request in shop.checkout_requests(3):  # Callgrind translates the code, which must not count as the node's speed
-            shop.clients.send([request])
         return shop.counts_under_load()["instructions"]
 
 

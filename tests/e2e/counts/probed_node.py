@@ -14,10 +14,14 @@ VGDB_TIMEOUT_S = 120
 CLOCK_NOTICE_S = 0.05  # a change of the clock's speed lies in the future, so that the node's clock never steps back
 
 
+class SlowPeriod(ctypes.Structure):
+    _fields_ = [("slowdown", ctypes.c_double), ("from_ns", ctypes.c_int64), ("until_ns", ctypes.c_int64)]
+
+
 class ProbeState(ctypes.Structure):
     """As in tools/probe/probe.cpp."""
-    _fields_ = [("allocations", ctypes.c_uint64), ("fsyncs", ctypes.c_uint64), ("slowdown", ctypes.c_double),
-                ("slow_from_ns", ctypes.c_int64), ("slow_until_ns", ctypes.c_int64), ("skipped_ns", ctypes.c_int64)]
+    _fields_ = [("allocations", ctypes.c_uint64), ("fsyncs", ctypes.c_uint64), ("skipped_ns", ctypes.c_int64),
+                ("slow_periods", SlowPeriod * 4)]
 
 
 class ProbedNode(Node):
@@ -66,15 +70,14 @@ class ProbedNode(Node):
 
     @contextmanager
     def slow_clock(self, factor: float) -> Iterator[None]:
-        """Once per node."""
-        assert not self.probe.slow_from_ns
-        self.probe.slowdown = factor
-        self.probe.slow_from_ns = time.monotonic_ns() + int(CLOCK_NOTICE_S * 1e9)
+        period = next(period for period in self.probe.slow_periods if not period.from_ns)
+        period.slowdown = factor
+        period.from_ns = time.monotonic_ns() + int(CLOCK_NOTICE_S * 1e9)
         pause(CLOCK_NOTICE_S)
         try:
             yield
         finally:
-            self.probe.slow_until_ns = time.monotonic_ns()
+            period.until_ns = time.monotonic_ns()
 
 
 def context_switches(node: Node) -> int:

@@ -30,9 +30,9 @@ result<std::vector<run::event>> decide(const definitions& known, run::state& now
 /// Needs no definition: a journal stays readable when the definition is gone.
 void evolve(run::state& now, const run::event& happened);
 
-/// What a finished step makes happen, for a supervisor that runs ahead: the same as decide() will find.
+/// Evolves `now` by a finished step, for a supervisor that runs ahead: the same as decide() will find.
 /// A workflow needs no definition.
-std::vector<run::event> on_finished(const definition* about, run::state& now, const run::finished& step, timestamp at);
+void on_finished(const definition* about, run::state& now, const run::finished& step, timestamp at);
 
 /// The earliest of the deadline, the current step's timeout and the end of a workflow's wait; 0 for never.
 timestamp wake_at(const run::state& now);
@@ -53,6 +53,7 @@ bool is_superseded(const run::follower& known, const run::follower& joining);
 
 /// An upper estimate of what they add to a command, an event or a snapshot.
 std::size_t stored_size_bytes(const run::plan& plan);
+std::size_t stored_size_bytes(const run::outcome& outcome);
 std::size_t stored_size_bytes(const std::vector<run::outcome>& outcomes);
 
 /// The command ID or idempotency key of a call in the current iteration. It is the same for every attempt, and changes

@@ -157,7 +157,6 @@ result<std::vector<branch>> branches_of(const definition& about, const void* inp
   const bool undoing = now.status == run::status::compensating;
   const story so_far(saga_id, now);
   std::vector<branch> found;
-  found.reserve(current.acts.size());
   std::size_t number = 0;
   for (const auto& act : current.acts) {
     BV_ASSIGN(auto forward, evaluate(act.forward, input, so_far, progress.name));
@@ -169,6 +168,7 @@ result<std::vector<branch>> branches_of(const definition& about, const void* inp
       BV_ASSIGN(backward, evaluate(act.backward, input, so_far, progress.name));
     }
     auto& asked = undoing ? backward : forward;
+    if (found.empty() && !asked.empty() && asked.front()) found.reserve(asked.size() + current.acts.size() - 1);
     for (std::size_t i = 0; i < asked.size() && i < forward.size(); ++i) {
       const auto at = static_cast<std::uint16_t>(number + i);
       const bool had_no_effect = std::ranges::find(progress.refused, at) != progress.refused.end();

@@ -272,6 +272,14 @@ bool awaited_sagas_decide(const run::state& now) {
   return ended == now.awaited_calls.size();
 }
 
+void append_number(std::string& text, std::uint64_t number, char suffix) {
+  if (number < 10)
+    text.push_back(static_cast<char>('0' + number));
+  else
+    text += std::to_string(number);
+  text.push_back(suffix);
+}
+
 /// 0 means never.
 timestamp earlier_of(timestamp first, timestamp second) {
   return first == timestamp{} || second == timestamp{} ? std::max(first, second) : std::min(first, second);
@@ -346,12 +354,15 @@ std::size_t stored_size_bytes(const run::plan& plan) {
   return size;
 }
 
+std::size_t stored_size_bytes(const run::outcome& outcome) {
+  auto size = struct_overhead_bytes + outcome.body.size() + outcome.name.size() + fault_size_bytes(outcome.fault);
+  for (const auto& event : outcome.events) size += element_overhead_bytes + event.size();
+  return size;
+}
+
 std::size_t stored_size_bytes(const std::vector<run::outcome>& outcomes) {
   std::size_t size = 0;
-  for (const auto& outcome : outcomes) {
-    size += struct_overhead_bytes + outcome.body.size() + outcome.name.size() + fault_size_bytes(outcome.fault);
-    for (const auto& event : outcome.events) size += element_overhead_bytes + event.size();
-  }
+  for (const auto& outcome : outcomes) size += stored_size_bytes(outcome);
   return size;
 }
 
@@ -361,9 +372,10 @@ std::string call_id(std::string_view saga, const run::state& now, std::size_t st
   std::string id(own_id);
   if (id.empty()) {
     id.reserve(saga.size() + usual_suffix_size);
-    id.append(saga).append("#");
-    if (now.iteration > 0 && !mutated("call-id-without-iteration")) id += std::to_string(now.iteration) + ":";
-    id += std::to_string(step) + "." + std::to_string(branch) + (compensation ? "u" : "a");
+    id.append(saga).push_back('#');
+    if (now.iteration > 0 && !mutated("call-id-without-iteration")) append_number(id, now.iteration, ':');
+    append_number(id, step, '.');
+    append_number(id, branch, compensation ? 'u' : 'a');
   }
   const auto renewals = step < now.steps.size() ? std::ranges::count(now.steps[step].renewed, branch) : 0;
   if (renewals > 0) id += "." + std::to_string(renewals);

@@ -5,6 +5,7 @@
 #include "actors/runtime/handler_fault.hpp"
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
+#include "sagas/engine/core.hpp"
 #include "sagas/engine/dead_letter.hpp"
 
 namespace bv::sagas {
@@ -38,12 +39,12 @@ run::outcome to_outcome(call_result answer, const std::string& step_name) {
 }
 
 step_run::step_run(std::vector<branch> branches, const step& options)
-    : at_once_max_(std::max<std::size_t>(1, options.at_once_max)), returns_faults_(options.returns_faults) {
-  entries_.reserve(branches.size());
-  for (auto& one : branches) entries_.push_back({std::move(one), stage::unasked, {}});
+    : branches_(std::move(branches)), at_once_max_(std::max<std::size_t>(1, options.at_once_max)), returns_faults_(options.returns_faults) {
+  entries_.reserve(branches_.size());
+  for (auto& one : branches_) entries_.emplace_back(one);
 }
 
-const branch* step_run::next() {
+branch* step_run::next() {
   // What has failed is taken back as a whole: no reason to begin more of it.
   if ((failed() && !returns_faults_) || next_ == entries_.size() || under_way_ == at_once_max_) return nullptr;
   if (next_ > 0 && entries_[next_ - 1].of.asked.blocks_later_calls && entries_[next_ - 1].at != stage::done)
@@ -111,6 +112,13 @@ std::vector<run::outcome> step_run::outcomes(const std::string& step_name) const
     found.push_back(to_outcome(abandoned ? call_result{.fault = failed_entry->answer.fault} : one.answer, step_name));
   }
   return found;
+}
+
+std::size_t step_run::outcomes_size_bytes(const std::string& step_name) const {
+  std::size_t size = 0;
+  for (const auto& one : entries_)
+    size += one.answer.fault ? stored_size_bytes(to_outcome(one.answer, step_name)) : stored_size_bytes(one.answer.outcome);
+  return size;
 }
 
 std::vector<std::uint16_t> step_run::waiting() const {

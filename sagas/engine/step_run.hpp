@@ -33,9 +33,12 @@ class step_run {
  public:
   /// With step::returns_faults, a rejected call counts as done, and a failure does not hold back the other calls.
   step_run(std::vector<branch> branches, const step& options);
+  step_run(const step_run&) = delete;
+  step_run& operator=(const step_run&) = delete;
 
   /// The next call to make, or null if none can start now. Must then be answered or left waiting.
-  const branch* next();
+  /// The caller may move the texts and the value out of the call.
+  branch* next();
   /// The call is accepted and its outcome comes with the saga's state.
   void waits(std::uint16_t branch_number);
   void answered(std::uint16_t branch_number, call_result answer);
@@ -50,6 +53,8 @@ class step_run {
   [[nodiscard]] std::map<std::uint16_t, call_result> done() const;
   /// One for each call, in order. After a failure, the calls that are still waiting have its fault.
   [[nodiscard]] std::vector<run::outcome> outcomes(const std::string& step_name) const;
+  /// The stored_size_bytes() of outcomes(), after success.
+  [[nodiscard]] std::size_t outcomes_size_bytes(const std::string& step_name) const;
   /// The branch numbers of the calls that wait for a saga, in order.
   [[nodiscard]] std::vector<std::uint16_t> waiting() const;
   /// What went wrong, with the fault of the lowest branch. After failure.
@@ -58,12 +63,14 @@ class step_run {
  private:
   enum class stage : std::uint8_t { unasked, asked, waiting, done, refused, failed };
   struct entry {
-    branch of;
+    explicit entry(branch& planned) : of(planned) {}
+    branch& of;  ///< in branches_
     stage at = stage::unasked;
     call_result answer;
   };
   entry& find(std::uint16_t branch_number);
 
+  std::vector<branch> branches_;
   std::vector<entry> entries_;
   std::size_t at_once_max_;
   bool returns_faults_;

@@ -156,7 +156,7 @@ list_reader struct_reader::get_elements(std::size_t slot, element_size expected)
   if (pointer == 0) return {};
   const auto found = follow(slot, pointer, pointer_kind::list);
   const auto size = element_size_of_pointer(found.pointer);
-  list_reader list{*this, count_of_pointer(found.pointer), size == element_size::bit};
+  list_reader list{*this, count_of_pointer(found.pointer)};
   auto& element = list.element;
   element.segment_ = found.segment;
   auto data_bits = data_bits_of(size);
@@ -176,21 +176,20 @@ list_reader struct_reader::get_elements(std::size_t slot, element_size expected)
     const auto bits = list.count * (data_bits + element.pointer_count_ * 64);
     element.data_ = message_->claim(*found.segment, found.word, (bits + 63) / 64);
   }
-  element.data_size_bytes_ = list.has_bits ? static_cast<std::uint32_t>((list.count + 7) / 8) : data_bits / 8;
+  element.data_size_bytes_ = expected == element_size::bit ? static_cast<std::uint32_t>((list.count + 7) / 8) : data_bits / 8;
   if (data_bits == 0 && element.pointer_count_ == 0) message_->count_as_read(list.count);  // they take no space
-  const bool fits = expected == element_size::bit ? data_bits > 0 && size != element_size::composite : !list.has_bits;
+  const bool fits = expected == element_size::bit ? size != element_size::composite : size != element_size::bit;
   if (!fits || data_bits < data_bits_of(expected) || (expected == element_size::pointer && element.pointer_count_ == 0))
     throw_malformed("a list has the wrong type of elements");
   return list;
 }
 
 void struct_reader::get_list(std::size_t slot, std::vector<bool>& to) const {
-  auto list = get_elements(slot, element_size::bit);
+  const auto list = get_elements(slot, element_size::bit);
   to.resize(list.count);
   for (std::size_t i = 0; i < list.count; ++i) {
     bool flag = false;
-    list.element.get(list.has_bits ? i : 0, flag);
-    if (!list.has_bits) list.element.next_element();
+    list.element.get(i, flag);
     to[i] = flag;
   }
 }

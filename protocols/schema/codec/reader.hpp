@@ -41,7 +41,8 @@ class struct_reader {
   void get_data_list(std::size_t slot, std::vector<bytes>& to) const;
 
   [[nodiscard]] struct_reader get_struct(std::size_t slot) const;
-  /// Any list whose elements are at least as large as `expected`. An element reads as a struct with it in slot 0.
+  /// Any list whose elements are at least as large as `expected`. An element reads as a struct with it in slot 0;
+  /// a list of bits reads as one struct with all of them.
   [[nodiscard]] list_reader get_elements(std::size_t slot, element_size expected = element_size::composite) const;
   void next_element() { data_ += data_size_bytes_ + pointer_count_ * word_size_bytes; }
 
@@ -66,7 +67,6 @@ class struct_reader {
 struct list_reader {
   struct_reader element;  ///< the first; see struct_reader::next_element()
   std::size_t count = 0;
-  bool has_bits = false;  ///< `element` then has all of them as its data
 };
 
 template <class Number>

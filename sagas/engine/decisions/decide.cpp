@@ -278,10 +278,9 @@ result<std::vector<run::event>> decide(const definitions& known, run::state& now
   return std::visit([&](const auto& one) { return decisions::on(known, now, one, about); }, asked);
 }
 
-std::vector<run::event> on_finished(const definition* about, run::state& now, const run::finished& step, timestamp at) {
-  decisions::unfolding out(now);
+void on_finished(const definition* about, run::state& now, const run::finished& step, timestamp at) {
+  decisions::unfolding out(now, /*keeps_events=*/false);
   decisions::finish_step(about, now, out, step, at);
-  return out.take();
 }
 
 bool needs_journal_before(const definition& about, std::size_t step) {

@@ -16,8 +16,9 @@ using decision = result<std::vector<run::event>>;
 /// Collects events and applies each to the state.
 class unfolding {
  public:
-  explicit unfolding(run::state& now) : now_(now) {}
+  explicit unfolding(run::state& now, bool keeps_events = true) : now_(now), keeps_events_(keeps_events) {}
   void happened(run::event fact) {
+    if (!keeps_events_) return evolve(now_, fact);
     if (events_.empty()) events_.reserve(usual_events_max);
     events_.push_back(std::move(fact));
     evolve(now_, events_.back());
@@ -28,6 +29,7 @@ class unfolding {
   static constexpr std::size_t usual_events_max = 4;
 
   run::state& now_;
+  const bool keeps_events_;
   std::vector<run::event> events_;
 };
 

@@ -41,7 +41,8 @@ bool has_nothing_left(const run::state& state) { return is_over(state.status) &&
 
 /// Releases the memory of `to`, and keeps what a supervisor needs of a run that has nothing left to do.
 void keep_only_end(run::state& to, const run::state& ended) {
-  run::state summary{.status = ended.status, .trace = ended.trace, .correlation = ended.correlation};
+  run::state summary{.status = ended.status, .trace = std::move(to.trace), .correlation = std::move(to.correlation)};
+  if (&to != &ended) std::tie(summary.trace, summary.correlation) = std::tie(ended.trace, ended.correlation);
   summary.iteration = ended.iteration;
   std::swap(to, summary);
 }
@@ -173,7 +174,7 @@ bool supervisor::open_step() {
     return false;
   }
   const auto& step = definition_->steps[working_.current];
-  if (working_.steps[working_.current].retry_at > services_.now()) return false;
+  if (is_to_come(working_.steps[working_.current].retry_at)) return false;
   if (!step.signal.empty() && working_.status == run::status::running) {
     const auto came = std::ranges::find(working_.signals, step.signal, &run::signal::name);
     if (came == working_.signals.end()) return false;
@@ -199,36 +200,23 @@ bool supervisor::may_begin() const {
                                                  : definition_->journaled == progress::checkpoints;
 }
 
-/// Error `saga_step_too_large`: they would not fit into a command. A step list's advance has no plan beside them.
-result<std::vector<run::outcome>> supervisor::storable_outcomes() const {
-  auto outcomes = open_->outcomes(working_.steps[working_.current].name);
-  const auto size_max = workflow_step_size_bytes_max * (working_.is_workflow ? 1 : 2);
-  if (stored_size_bytes(outcomes) <= size_max) return outcomes;
-  return failure(error_kind::internal, "saga_step_too_large",
-                 "the results of a step must not exceed " + std::to_string(size_max) + " bytes in total");
-}
-
 /// False if the run is being parked instead.
 bool supervisor::finish_step() {
   run::finished done{static_cast<std::uint16_t>(working_.current), {}};
   if (working_.status == run::status::running) {
-    const auto filled = storable_outcomes().and_then([&](std::vector<run::outcome> outcomes) -> result<void> {
-      if (!working_.is_workflow) {
-        done.results = open_->results();
-        return {};
-      }
-      done.outcomes = std::move(outcomes);
-      done.at = services_.now();
-      return create_callback(done);
-    });
+    const auto filled = add_results(done);
     if (!filled) {
       give_up(filled.error());
       return false;
     }
   }
   open_.reset();
-  if (pending_.empty()) pending_since_ = services_.now();
-  on_finished(definition_, working_, done, services_.now());
+  const auto now = services_.now();
+  if (pending_.empty()) {
+    pending_since_ = now;
+    if (!working_.is_workflow) pending_.reserve(working_.steps.size());
+  }
+  on_finished(definition_, working_, done, now);
   if (trace_) trace_->on_working(working_);
   pending_.push_back(std::move(done));
   return true;
@@ -332,7 +320,7 @@ void supervisor::arm() {
   if (!pending_.empty() && !flushing_) wish(pending_since_ + unjournaled_max);
   wish(slow_calls_due());
   const bool before_step = at_work() && !open_ && working_.current < working_.steps.size();
-  if (before_step && working_.steps[working_.current].retry_at > services_.now() && !mutated("retry-not-armed"))
+  if (before_step && is_to_come(working_.steps[working_.current].retry_at) && !mutated("retry-not-armed"))
     wish(working_.steps[working_.current].retry_at);
   if (next == timestamp{} || (armed_ != timestamp{} && armed_ <= next)) return;
   armed_ = next;

@@ -60,6 +60,12 @@ class supervisor final : public runtime::companion {
     friend bool operator==(const position&, const position&) = default;
   };
 
+  /// Identifies a call to its response. With `this`, it is small enough for a std::function to hold without allocating.
+  struct call_ticket {
+    std::uint64_t epoch : 48;
+    std::uint16_t branch_number : 16;
+  };
+
   // The saga's way.
   void settle();
   void adopt();
@@ -70,7 +76,9 @@ class supervisor final : public runtime::companion {
   const step& options() const;
   bool may_begin() const;
   bool finish_step();
+  result<void> check_outcomes_size(std::size_t size_bytes) const;
   result<std::vector<run::outcome>> storable_outcomes() const;
+  result<void> add_results(run::finished& done) const;
   void fail_step();
   bool at_work() const;
   void let_go();
@@ -93,13 +101,13 @@ class supervisor final : public runtime::companion {
   bool is_overdue() const;
   static error unknown_service(const call& asked, error_kind kind);
   std::optional<call_result> known_answer(const branch& one) const;
-  void ask(const branch& one);
+  void ask(branch& one);
   bool needs_barrier(const call& asked) const;
-  void ask_after_barrier(const branch& one);
-  void send_call(const branch& one);
-  void ask_entity(const branch& one);
+  void ask_after_barrier(branch& one);
+  void send_call(branch& one);
+  void ask_entity(branch& one);
   void ask_redriven(const branch& one, bool under_first_id);
-  void ask_service(const branch& one);
+  void ask_service(branch& one);
   void ask_query(const branch& one);
   void ask_state(const branch& one);
   void ask_saga(const branch& one);
@@ -120,6 +128,7 @@ class supervisor final : public runtime::companion {
   void trace_committed(const run::state& state, bool recovered);
 
   // Time and others.
+  bool is_to_come(timestamp moment) const { return moment != timestamp{} && moment > services_.now(); }
   void arm();
   void tick();
   void wake();

@@ -25,7 +25,7 @@ std::string truncated_reason(std::string_view reason) {
   return std::string(reason.substr(0, size));
 }
 
-call_result result_of_receipt(result<runtime::receipt> done) {
+call_result result_of_receipt(result<runtime::receipt>&& done) {
   if (!done) return {.fault = std::move(done).error()};
   const bool events_unavailable = done->payloads.size() != done->events.size();
   return {{.version = done->version, .events = std::move(done->payloads), .events_unavailable = events_unavailable}};
@@ -80,7 +80,7 @@ const run::member* supervisor::member_of(const branch& one) const {
 }
 
 void supervisor::launch() {
-  while (const auto* one = open_->next()) {
+  while (auto* const one = open_->next()) {
     if (auto known = known_answer(*one))
       open_->answered(one->number, *std::move(known));
     else if (withheld_ || is_overdue())
@@ -93,6 +93,30 @@ void supervisor::launch() {
 bool supervisor::is_overdue() const {
   const auto due = wake_at(working_);
   return due != timestamp{} && due <= services_.now();
+}
+
+/// Error `saga_step_too_large`: they would not fit into a command. A step list's advance has no plan beside them.
+result<void> supervisor::check_outcomes_size(std::size_t size_bytes) const {
+  const auto size_max = workflow_step_size_bytes_max * (working_.is_workflow ? 1 : 2);
+  if (size_bytes <= size_max) return {};
+  return failure(error_kind::internal, "saga_step_too_large",
+                 "the results of a step must not exceed " + std::to_string(size_max) + " bytes in total");
+}
+
+result<std::vector<run::outcome>> supervisor::storable_outcomes() const {
+  auto outcomes = open_->outcomes(working_.steps[working_.current].name);
+  BV_TRY(check_outcomes_size(stored_size_bytes(outcomes)));
+  return outcomes;
+}
+
+result<void> supervisor::add_results(run::finished& done) const {
+  if (!working_.is_workflow) {
+    done.results = open_->results();
+    return check_outcomes_size(open_->outcomes_size_bytes(working_.steps[working_.current].name));
+  }
+  BV_ASSIGN(done.outcomes, storable_outcomes());
+  done.at = services_.now();
+  return create_callback(done);
 }
 
 /// The step stays open, and settled, until the saga has decided what follows.
@@ -150,7 +174,7 @@ runtime::command_request supervisor::request_to(entity_key who, bytes command, s
           .responds_at_append = true};
 }
 
-void supervisor::ask(const branch& one) {
+void supervisor::ask(branch& one) {
   ++under_way_;
   needs_barrier(one.asked) ? ask_after_barrier(one) : send_call(one);
 }
@@ -164,8 +188,8 @@ bool supervisor::needs_barrier(const call& asked) const {
 }
 
 /// The call counts as under way, but is not sent if the run has changed or become overdue meanwhile.
-void supervisor::ask_after_barrier(const branch& one) {
-  services_.when_committed([this, epoch = epoch_, one] {
+void supervisor::ask_after_barrier(branch& one) {
+  services_.when_committed([this, epoch = epoch_, one = std::move(one)]() mutable {
     if (epoch < abandoned_before_) return;
     if (epoch == epoch_) {
       withheld_ = withheld_ || is_overdue();
@@ -176,7 +200,7 @@ void supervisor::ask_after_barrier(const branch& one) {
   });
 }
 
-void supervisor::send_call(const branch& one) {
+void supervisor::send_call(branch& one) {
   engine_->measured.calls.add();
   switch (one.asked.to) {
     case call::target::entity: return one.asked.command_id.empty() ? ask_entity(one) : ask_redriven(one, true);
@@ -194,14 +218,14 @@ void supervisor::fail_later(const branch& one, const error& why) {
   services_.after({}, [this, epoch = epoch_, number = one.number, why] { answered(epoch, number, {.fault = why}); });
 }
 
-void supervisor::ask_entity(const branch& one) {
+void supervisor::ask_entity(branch& one) {
   auto who = entity_key::make(self_.tenant(), one.asked.name, one.asked.id);
   if (!who) return fail_later(one, who.error());
-  auto request = request_for(one, *std::move(who), one.asked.body);
-  request.value = one.asked.value;
+  auto request = request_for(one, *std::move(who), std::move(one.asked.body));
+  request.value = std::move(one.asked.value);
   request.wants_events = working_.is_workflow && working_.status == run::status::running;
-  services_.ask(std::move(request), [this, epoch = epoch_, number = one.number](result<runtime::receipt> done) {
-    answered(epoch, number, result_of_receipt(std::move(done)));
+  services_.ask(std::move(request), [this, ticket = call_ticket{epoch_, one.number}](result<runtime::receipt> done) {
+    answered(ticket.epoch, ticket.branch_number, result_of_receipt(std::move(done)));
   });
 }
 
@@ -226,7 +250,7 @@ error supervisor::unknown_service(const call& asked, error_kind kind) {
   return {kind, "service_unknown", "this node has no service '" + asked.name + "'" + hint, asked.name};
 }
 
-void supervisor::ask_service(const branch& one) {
+void supervisor::ask_service(branch& one) {
   const bool is_http = one.asked.to == call::target::http;
   const auto at = current_position();
   const auto traced = trace_ ? trace_->start_call(one.asked.name, one.number) : nullptr;
@@ -246,7 +270,7 @@ void supervisor::ask_service(const branch& one) {
   if (service == engine_->services.end()) return deliver(failure(unknown_service(one.asked, error_kind::unavailable)));
   const bool may_have_run_ahead =
       recovered_ && !working_.is_workflow && definition_->journaled == progress::checkpoints;
-  service->second->call({.body = one.asked.body,
+  service->second->call({.body = std::move(one.asked.body),
                          .idempotency_key = command_id(one, working_.status),
                          .trace = traced ? traced->traceparent() : latest_.trace,
                          .deadline = service->second->policy().backpressure ? wake_at(working_) : attempt_deadline(),

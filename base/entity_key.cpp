@@ -1,5 +1,6 @@
 #include "base/entity_key.hpp"
 
+#include <algorithm>
 #include <array>
 
 #include "base/assert.hpp"
@@ -29,48 +30,41 @@ constexpr alphabet of_names("._:~-");
 /// separates (slash, comma, space), quotes, or stands for other characters (* ? %) is in none.
 constexpr alphabet of_ids("._:~-@+|'&=#");
 
-result<void> check_part(std::string_view name, std::string_view part, const alphabet& allowed) {
+bool is_valid_part(std::string_view part, const alphabet& allowed) {
+  return !part.empty() && part.size() <= entity_key::part_size_max &&
+         std::all_of(part.begin(), part.end(), [&](char c) { return allowed.has(c); });
+}
+
+tl::unexpected<error> invalid_part(std::string_view name, std::string_view part, const alphabet& allowed) {
   if (part.empty() || part.size() > entity_key::part_size_max)
     return failure(error_kind::invalid, "bad_address",
                    std::string(name) + " must have 1 to 128 characters, it has " + std::to_string(part.size()),
                    std::string(name));
-  for (const char c : part)
-    if (!allowed.has(c)) {
-      auto message = std::string(name) + " may hold letters, digits and";
-      for (const char other : allowed.others()) message.append(1, ' ').append(1, other);
-      return failure(error_kind::invalid, "bad_address", message + " only", std::string(name));
-    }
-  return {};
+  auto message = std::string(name) + " may hold letters, digits and";
+  for (const char other : allowed.others()) message.append(1, ' ').append(1, other);
+  return failure(error_kind::invalid, "bad_address", message + " only", std::string(name));
 }
 
 result<void> check_parts(std::string_view tenant, std::string_view type, std::string_view id) {
-  BV_TRY(check_part("tenant", tenant, of_names));
-  BV_TRY(check_part("type", type, of_names));
-  return check_part("id", id, of_ids);
-}
-
-result<void> check_canonical(std::string_view canonical) {
-  const auto first = canonical.find('/');
-  const auto second = first == canonical.npos ? first : canonical.find('/', first + 1);
-  if (second == canonical.npos)
-    return failure(error_kind::invalid, "bad_address",
-                   "'" + std::string(canonical) + "' is not of the form tenant/type/id");
-  return check_parts(canonical.substr(0, first), canonical.substr(first + 1, second - first - 1),
-                     canonical.substr(second + 1));
-}
-
-std::string join(std::string_view tenant, std::string_view type, std::string_view id) {
-  std::string text;
-  text.reserve(tenant.size() + type.size() + id.size() + 2);
-  text.append(tenant).append(1, '/').append(type).append(1, '/').append(id);
-  return text;
+  if (!is_valid_part(tenant, of_names)) return invalid_part("tenant", tenant, of_names);
+  if (!is_valid_part(type, of_names)) return invalid_part("type", type, of_names);
+  if (!is_valid_part(id, of_ids)) return invalid_part("id", id, of_ids);
+  return {};
 }
 
 }  // namespace
 
 result<entity_key> entity_key::make(std::string_view tenant, std::string_view type, std::string_view id) {
   BV_TRY(check_parts(tenant, type, id));
-  return entity_key(join(tenant, type, id));
+  result<entity_key> key;
+  key->text_.assign(tenant.size() + type.size() + id.size() + 2, '/');
+  char* const text = key->text_.data();
+  tenant.copy(text, tenant.size());
+  type.copy(text + tenant.size() + 1, type.size());
+  id.copy(text + tenant.size() + type.size() + 2, id.size());
+  key->tenant_size_ = static_cast<std::uint8_t>(tenant.size());
+  key->type_size_ = static_cast<std::uint8_t>(type.size());
+  return key;
 }
 
 entity_key entity_key::trusted(std::string_view tenant, std::string_view type, std::string_view id) {
@@ -79,36 +73,26 @@ entity_key entity_key::trusted(std::string_view tenant, std::string_view type, s
   return *std::move(key);
 }
 
-bool entity_key::is_id(std::string_view id) { return check_part("id", id, of_ids).has_value(); }
+bool entity_key::is_id(std::string_view id) { return is_valid_part(id, of_ids); }
 
 result<entity_key> entity_key::parse(std::string_view canonical) {
-  BV_TRY(check_canonical(canonical));
-  return entity_key(std::string(canonical));
+  entity_key key;
+  BV_TRY(key.assign(canonical));
+  return key;
 }
 
 result<void> entity_key::assign(std::string_view canonical) {
-  BV_TRY(check_canonical(canonical));
+  const auto first = canonical.find('/');
+  const auto second = first == canonical.npos ? first : canonical.find('/', first + 1);
+  if (second == canonical.npos)
+    return failure(error_kind::invalid, "bad_address",
+                   "'" + std::string(canonical) + "' is not of the form tenant/type/id");
+  const auto type_size = second - first - 1;
+  BV_TRY(check_parts(canonical.substr(0, first), canonical.substr(first + 1, type_size), canonical.substr(second + 1)));
   text_ = canonical;
+  tenant_size_ = static_cast<std::uint8_t>(first);
+  type_size_ = static_cast<std::uint8_t>(type_size);
   return {};
-}
-
-std::string_view entity_key::tenant() const { return std::string_view(text_).substr(0, text_.find('/')); }
-
-std::string_view entity_key::type() const {
-  const auto rest = type_and_id();
-  return rest.substr(0, rest.find('/'));
-}
-
-std::string_view entity_key::id() const {
-  const auto rest = type_and_id();
-  const auto slash = rest.find('/');
-  return slash == rest.npos ? rest.substr(rest.size()) : rest.substr(slash + 1);
-}
-
-std::string_view entity_key::type_and_id() const {
-  const std::string_view all = text_;
-  const auto slash = all.find('/');
-  return slash == all.npos ? all : all.substr(slash + 1);
 }
 
 }  // namespace bv

@@ -1,6 +1,8 @@
 #pragma once
 
+#include <algorithm>
 #include <compare>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -34,18 +36,27 @@ class entity_key {
   result<void> assign(std::string_view canonical);
 
   [[nodiscard]] const std::string& text() const { return text_; }
-  [[nodiscard]] std::string_view tenant() const;
-  [[nodiscard]] std::string_view type() const;
-  [[nodiscard]] std::string_view id() const;
+  [[nodiscard]] std::string_view tenant() const { return slice(0, tenant_size_); }
+  [[nodiscard]] std::string_view type() const { return slice(tenant_size_ + 1U, type_size_); }
+  [[nodiscard]] std::string_view id() const { return slice(tenant_size_ + type_size_ + 2U, text_.size()); }
   /// `type/id`: what the shard is chosen by.
-  [[nodiscard]] std::string_view type_and_id() const;
+  [[nodiscard]] std::string_view type_and_id() const { return slice(tenant_size_ + 1U, text_.size()); }
   [[nodiscard]] bool empty() const { return text_.empty(); }
 
-  friend auto operator<=>(const entity_key&, const entity_key&) = default;
+  friend bool operator==(const entity_key& left, const entity_key& right) { return left.text_ == right.text_; }
+  friend std::strong_ordering operator<=>(const entity_key& left, const entity_key& right) {
+    return left.text_ <=> right.text_;
+  }
 
  private:
-  explicit entity_key(std::string text) : text_(std::move(text)) {}
+  /// Empty for an empty key, also one that was moved from.
+  [[nodiscard]] std::string_view slice(std::size_t begin, std::size_t size_max) const {
+    begin = std::min(begin, text_.size());
+    return {text_.data() + begin, std::min(size_max, text_.size() - begin)};
+  }
+
   std::string text_;
+  std::uint8_t tenant_size_ = 0, type_size_ = 0;
 };
 
 }  // namespace bv

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -27,6 +28,14 @@ struct caller {
   std::string correlation;   ///< as the client sent it, or empty
   bool is_operator = false;  ///< runs the platform; said only where a command's rules want to know ($Bv.sender(maker))
   origin source = origin::unsaid;  ///< without a name it has to be said: nobody is the system by default
+  /// Optional, within a node: supplies `trace` and `correlation` where they are empty, so that the many commands of a
+  /// saga share one copy. What executes or forwards a command must use the two functions below.
+  std::shared_ptr<const caller> cause = {};
+
+  [[nodiscard]] const std::string& effective_trace() const { return cause && trace.empty() ? cause->trace : trace; }
+  [[nodiscard]] const std::string& effective_correlation() const {
+    return cause && correlation.empty() ? cause->correlation : correlation;
+  }
 };
 
 /// What begins a command's id if it stands for the id that the client gave to what the

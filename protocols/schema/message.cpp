@@ -47,7 +47,8 @@ error unknown_member(std::string_view of) {
 
 result<void> read_message_into(bytes_view data, void* value, void (*read)(capnp::MessageReader&, void* value),
                                std::size_t passes) {
-  if (data.size() % sizeof(capnp::word) != 0 || data.empty()) return failure(malformed_message("its size is not a multiple of 8 bytes"));
+  if (data.size() % sizeof(capnp::word) != 0 || data.empty())
+    return failure(malformed_message("its size is not a multiple of 8 bytes"));
   const std::size_t count = data.size() / sizeof(capnp::word);
   // Views into journal batches are not aligned, and Cap'n Proto insists.
   std::array<capnp::word, stack_words> on_stack;

@@ -11,6 +11,7 @@
 #include "base/decoded_value.hpp"
 #include "base/entity_key.hpp"
 #include "base/hash.hpp"
+#include "base/heap_size.hpp"
 #include "protocols/schema/contract.hpp"
 
 namespace bv::sagas {
@@ -67,7 +68,8 @@ call to(std::string id, Command command) {
   typename Contract::command_type member(std::move(command));
   call made{call::target::entity, Contract::reflection().name(), std::move(id), Contract::encode(member)};
   made.label = Contract::reflection().commands().at(member.index()).name;
-  made.value = decoded_value(std::move(member), made.body);
+  // Decoding a command that owns no memory is cheaper than sharing its value.
+  if (heap_size(member) > 0) made.value = decoded_value(std::move(member), made.body);
   return made;
 }
 

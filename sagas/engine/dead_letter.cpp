@@ -168,9 +168,9 @@ definition dead_letter_definition(std::string_view source, std::vector<const sch
   auto& only = made.steps.emplace_back();
   only.point_of_no_return = true;
   only.at_once_max = calls_per_step_max;  // a rejected call must not keep the others from being sent
-  only.acts.emplace_back().forward = [retry = std::move(retry)](const void* input, const story&) {
+  only.acts.emplace_back().forward = [retry = std::move(retry)](const void* input, const story&, calls& requests) {
     const auto& letter = *static_cast<const dead_letter*>(input);
-    return letter.blocking || !retry ? calls{} : retry(letter);
+    if (!letter.blocking && retry) requests = retry(letter);
   };
   return made;
 }

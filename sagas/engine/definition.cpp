@@ -69,6 +69,8 @@ bool same_entity(const call& one, const call& other) {
 
 namespace {
 
+constexpr std::size_t usual_calls_per_act_max = 3;
+
 /// A saga that was started as a part of this one is cancelled if its step says nothing else.
 calls cancel_sagas(const calls& forward, const std::string& reason) {
   calls undone;
@@ -79,14 +81,16 @@ calls cancel_sagas(const calls& forward, const std::string& reason) {
   return undone;
 }
 
-result<calls> evaluate(const decltype(act::forward)& function, const void* input, const story& so_far,
-                       const std::string& step) {
+/// Replaces the content of `made`, so that a step's functions can share one list.
+result<void> evaluate(const step_function& function, const void* input, const story& so_far, const std::string& step,
+                      calls& made) {
   const auto name = [&] { return "step '" + step + "' of saga " + std::string(so_far.saga_id()); };
-  return runtime::run_user_code(name, [&]() -> result<calls> {
-    auto made = function(input, so_far);
+  made.clear();
+  return runtime::run_user_code(name, [&]() -> result<void> {
+    function(input, so_far, made);
     for (const auto& one : made)
       if (one && one->fault && one->fault->kind == error_kind::internal) return failure(*one->fault);
-    return made;
+    return {};
   });
 }
 
@@ -157,16 +161,16 @@ result<std::vector<branch>> branches_of(const definition& about, const void* inp
   const bool undoing = now.status == run::status::compensating;
   const story so_far(saga_id, now);
   std::vector<branch> found;
+  calls forward;
+  forward.reserve(std::min(current.acts.size(), usual_calls_per_act_max));
   std::size_t number = 0;
   for (const auto& act : current.acts) {
-    BV_ASSIGN(auto forward, evaluate(act.forward, input, so_far, progress.name));
+    BV_TRY(evaluate(act.forward, input, so_far, progress.name, forward));
     if (number + forward.size() > calls_per_step_max)
       return failure(error_kind::internal, "saga_step_too_wide",
                      "a step makes at most " + std::to_string(calls_per_step_max) + " calls", current.name);
     auto backward = undoing ? cancel_sagas(forward, so_far.reason()) : calls();
-    if (undoing && act.backward) {
-      BV_ASSIGN(backward, evaluate(act.backward, input, so_far, progress.name));
-    }
+    if (undoing && act.backward) BV_TRY(evaluate(act.backward, input, so_far, progress.name, backward));
     auto& asked = undoing ? backward : forward;
     if (found.empty() && !asked.empty() && asked.front()) found.reserve(asked.size() + current.acts.size() - 1);
     for (std::size_t i = 0; i < asked.size() && i < forward.size(); ++i) {
@@ -183,7 +187,8 @@ result<std::vector<branch>> branches_of(const definition& about, const void* inp
 
 result<calls> slow_calls_of(const definition& saga, const void* input, std::string_view saga_id,
                             const run::state& now) {
-  BV_ASSIGN(auto made, evaluate(saga.when_slow, input, story(saga_id, now), "when_slow"));
+  calls made;
+  BV_TRY(evaluate(saga.when_slow, input, story(saga_id, now), "when_slow", made));
   for (const auto& one : made)
     if (one && (one->fault || one->to != call::target::entity))
       return failure(error_kind::internal, "handler_failed", "when_slow can only send commands");

@@ -69,10 +69,13 @@ using saga_input = std::shared_ptr<const void>;
 /// Calls of a step that belong together. An element may be absent: that branch has nothing to do.
 using calls = std::vector<std::optional<call>>;
 
+/// Adds its calls to `made`, which is empty.
+using step_function = std::function<void(const void* input, const story&, calls& made)>;
+
 struct act {
-  std::function<calls(const void* input, const story&)> forward;
+  step_function forward;
   /// The undo of each call of `forward`, at the same place; empty if there is none.
-  std::function<calls(const void* input, const story&)> backward;
+  step_function backward;
   std::set<std::string, std::less<>> tolerated;  ///< rejections that are as good as done
 };
 
@@ -130,7 +133,7 @@ struct definition {
   std::function<result<bytes>(std::string_view json)> input_from_json = {};
   std::function<result<std::string>(bytes_view input)> input_to_json = {};
   /// The commands that a step list sends if it is still running `slow_after` after its start. Null: none.
-  std::function<calls(const void* input, const story&)> when_slow = {};
+  step_function when_slow = {};
   duration slow_after{};
 };
 

@@ -55,13 +55,10 @@ definition definition_with_input(std::string name, version v) {
   return made;
 }
 
-/// What a step function has returned, as a list. A braced list would copy the call.
-inline calls as_calls(calls several) { return several; }
-inline calls as_calls(std::optional<call> one) {
-  calls made;
-  made.push_back(std::move(one));
-  return made;
-}
+/// Puts what a step function has returned into an empty list.
+inline void add_calls(calls& made, calls&& several) { made = std::move(several); }
+inline void add_calls(calls& made, call&& one) { made.emplace_back(std::move(one)); }
+inline void add_calls(calls& made, std::optional<call>&& one) { made.push_back(std::move(one)); }
 
 template <class Input>
 class saga_builder {
@@ -131,7 +128,7 @@ class saga_builder {
   /// An additional call to make when the saga is compensated, whether or not this step had any effect.
   template <class Made, class... Args>
   saga_builder& on_compensation(Made (*ask)(Args...)) {
-    current().acts.push_back({[](const void*, const story&) { return calls(1); }, single(ask), {}});
+    current().acts.push_back({[](const void*, const story&, calls& made) { made.emplace_back(); }, single(ask), {}});
     return *this;
   }
 
@@ -213,21 +210,20 @@ class saga_builder {
 
   template <class Made, class... Args>
   static auto single(Made (*ask)(Args...)) {
-    return [ask](const void* input, const story& so_far) -> calls {
+    return [ask](const void* input, const story& so_far, calls& made) {
       const auto& typed = *static_cast<const Input*>(input);
       if constexpr (sizeof...(Args) == 1)
-        return sagas::as_calls(ask(typed));
+        sagas::add_calls(made, ask(typed));
       else
-        return sagas::as_calls(ask(typed, so_far));
+        sagas::add_calls(made, ask(typed, so_far));
     };
   }
 
   template <class Made, class Element, class... Args>
   auto each(Made (*ask)(const Input&, const Element&, Args...)) const {
     BV_ASSERT(elements_.type == typeid(Element), "the compensation of a for_each must take the same element type");
-    return [ask, visit = elements_.visit](const void* input, const story& so_far) -> calls {
+    return [ask, visit = elements_.visit](const void* input, const story& so_far, calls& made) {
       const auto& typed = *static_cast<const Input*>(input);
-      calls made;
       const auto add = [&](const void* element) {
         const auto& one = *static_cast<const Element*>(element);
         if constexpr (sizeof...(Args) == 0)
@@ -236,7 +232,6 @@ class saga_builder {
           made.push_back(ask(typed, one, so_far));
       };
       visit(input, std::cref(add));
-      return made;
     };
   }
 

@@ -39,7 +39,9 @@ run::outcome to_outcome(call_result answer, const std::string& step_name) {
 }
 
 step_run::step_run(std::vector<branch> branches, const step& options)
-    : branches_(std::move(branches)), at_once_max_(std::max<std::size_t>(1, options.at_once_max)), returns_faults_(options.returns_faults) {
+    : branches_(std::move(branches)),
+      at_once_max_(std::max<std::size_t>(1, options.at_once_max)),
+      returns_faults_(options.returns_faults) {
   entries_.reserve(branches_.size());
   for (auto& one : branches_) entries_.emplace_back(one);
 }
@@ -117,7 +119,8 @@ std::vector<run::outcome> step_run::outcomes(const std::string& step_name) const
 std::size_t step_run::outcomes_size_bytes(const std::string& step_name) const {
   std::size_t size = 0;
   for (const auto& one : entries_)
-    size += one.answer.fault ? stored_size_bytes(to_outcome(one.answer, step_name)) : stored_size_bytes(one.answer.outcome);
+    size +=
+        one.answer.fault ? stored_size_bytes(to_outcome(one.answer, step_name)) : stored_size_bytes(one.answer.outcome);
   return size;
 }
 

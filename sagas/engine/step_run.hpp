@@ -39,6 +39,8 @@ class step_run {
   /// The next call to make, or null if none can start now. Must then be answered or left waiting.
   /// The caller may move the texts and the value out of the call.
   branch* next();
+  /// A call that next() has returned, and that is neither answered nor waiting.
+  branch& asked(std::uint16_t branch_number) { return find(branch_number).of; }
   /// The call is accepted and its outcome comes with the saga's state.
   void waits(std::uint16_t branch_number);
   void answered(std::uint16_t branch_number, call_result answer);

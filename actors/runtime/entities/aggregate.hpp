@@ -86,8 +86,10 @@ class aggregate_type {
   virtual result<std::vector<encoded_event>> handle(entity_state& state, bytes_view command,
                                                     const context& about) const = 0;
   /// handle(), but without decoding if `value` has the command. It is still validated, and the result is the same.
+  /// `spare` is an empty list whose memory the result may use.
   virtual result<std::vector<encoded_event>> handle_value(entity_state& state, bytes_view command,
-                                                          const decoded_value& /*value*/, const context& about) const {
+                                                          const decoded_value& /*value*/, const context& about,
+                                                          std::vector<encoded_event>&& /*spare*/) const {
     return handle(state, command, about);
   }
   /// Evolves by an event read back from the journal.
@@ -223,15 +225,17 @@ class typed_aggregate final : public aggregate_type {
 
   result<std::vector<encoded_event>> handle(entity_state& state, bytes_view command,
                                             const context& about) const override {
-    command_type typed;
-    BV_TRY(Contract::decode(command, typed));
-    return handle_typed(state, typed, about);
+    return handle_value(state, command, {}, about, {});
   }
 
   result<std::vector<encoded_event>> handle_value(entity_state& state, bytes_view command, const decoded_value& value,
-                                                  const context& about) const override {
-    const auto* const typed = value.get_if<command_type>(command);
-    return typed ? handle_typed(state, *typed, about) : handle(state, command, about);
+                                                  const context& about,
+                                                  std::vector<encoded_event>&& spare) const override {
+    if (const auto* const typed = value.get_if<command_type>(command))
+      return handle_typed(state, *typed, about, std::move(spare));
+    command_type decoded;
+    BV_TRY(Contract::decode(command, decoded));
+    return handle_typed(state, decoded, about, std::move(spare));
   }
 
   result<void> replay(entity_state& state, bytes_view payload) const override {
@@ -284,12 +288,11 @@ class typed_aggregate final : public aggregate_type {
 
  private:
   static result<std::vector<encoded_event>> handle_typed(entity_state& state, const command_type& typed,
-                                                         const context& about) {
+                                                         const context& about, std::vector<encoded_event> encoded) {
     auto& current = static_cast<holder&>(state).value;
     BV_TRY(Contract::validate(typed));
     auto events = rules::call_decide<Contract>(std::as_const(current), typed, about);
     if (!events) return tl::unexpected<error>(std::move(events).error());
-    std::vector<encoded_event> encoded;
     encoded.reserve(events->size());
     state.half_evolved = true;
     for (const event_type& event : *events) {

@@ -52,23 +52,25 @@ shard_actor::shard_actor(caf::actor_config& config, storage::shard_id id, std::u
   if (member_) member_->attach(*shard_);
 }
 
+/// CAF tries the handlers in their order, so the frequent messages come first.
 caf::behavior shard_actor::make_behavior() { return member_ ? member_behavior() : lone_behavior(); }
 
 caf::behavior shard_actor::lone_behavior() {
   return {
-      [this](start_shard& mail) { mail.started(shard_->start()); },
       [this](admitted_command& command) {
         shard_->deliver(std::move(command));
         journal_.expect(-1);
       },
-      [this](admitted_view& view) { shard_->deliver(std::move(view)); },
-      [this](const batch_durable& mail) { shard_->on_durable(mail.index); },
+      [](companion_response& response) { response.deliver(); },
       [](const seal_batch& mail) { mail.action(); },
+      [this](const batch_durable& mail) { shard_->on_durable(mail.index); },
+      [](const run_action& mail) { mail.action(); },
+      [this](admitted_view& view) { shard_->deliver(std::move(view)); },
+      [this](start_shard& mail) { mail.started(shard_->start()); },
       [this](const journal_failed& mail) { shard_->on_failed(mail.why); },
       [](const log_corrupted&) {},
       [this](recovery_done& mail) { on_recovered(mail); },
       [this](record_state& mail) { shard_->record_state(mail.who, std::move(mail.done), std::move(mail.first)); },
-      [](const run_action& mail) { mail.action(); },
       [this](stop_shard& mail) { shard_->stop(std::move(mail.stopped)); },
   };
 }
@@ -76,24 +78,25 @@ caf::behavior shard_actor::lone_behavior() {
 caf::behavior shard_actor::member_behavior() {
   auto& replica = member_->replica();
   return {
-      [this, &replica](start_shard& mail) { replica.start(beginning_, std::move(mail.started)); },
+      [this](peer_frame& mail) { member_->on_frame(mail.from, std::move(mail.content), mail.in_heartbeat); },
       [this](admitted_command& command) {
         member_->deliver(std::move(command));
         journal_.expect(-1);
       },
-      [this](admitted_view& view) { member_->deliver(std::move(view)); },
       [&replica](const batch_durable& mail) { replica.on_durable(mail.index); },
+      [](companion_response& response) { response.deliver(); },
       [](const seal_batch& mail) { mail.action(); },
+      [](const run_action& mail) { mail.action(); },
+      [this](admitted_view& view) { member_->deliver(std::move(view)); },
+      [this](const group_tick&) { member_->tick(true); },
+      [this, &replica](start_shard& mail) { replica.start(beginning_, std::move(mail.started)); },
       [&replica](const journal_failed& mail) { replica.on_journal_failed(mail.why); },
       [&replica](const log_corrupted& mail) { replica.on_corruption(mail.index, mail.why); },
       [this](recovery_done& mail) { on_recovered(mail); },
       [this](record_state& mail) { shard_->record_state(mail.who, std::move(mail.done), std::move(mail.first)); },
-      [](const run_action& mail) { mail.action(); },
       [this](stop_shard& mail) { member_->stop(std::move(mail.stopped)); },
-      [this](const group_tick&) { member_->tick(true); },
       [this](level_shard& mail) { member_->level(mail.at_most_ms, std::move(mail.done)); },
       [this](const facts_level& mail) { member_->on_facts_level(mail.told); },
-      [this](peer_frame& mail) { member_->on_frame(mail.from, std::move(mail.content), mail.in_heartbeat); },
       [this](const peer_link& mail) { member_->on_link(mail.peer, mail.up); },
       [this](const peer_silent& mail) { member_->on_silence(mail.peer, mail.silent_ms); },
       [this](const members_changed& mail) { member_->on_members(*mail.now); },
@@ -107,6 +110,9 @@ class actor_door final : public shard_door {
   explicit actor_door(caf::weak_actor_ptr to) : to_(std::move(to)) {}
   void post(std::function<void()> action) const override {
     if (const auto there = caf::actor_cast<caf::actor>(to_)) caf::anon_send(there, run_action{std::move(action)});
+  }
+  void post_response(companion_response&& response) const override {
+    if (const auto there = caf::actor_cast<caf::actor>(to_)) caf::anon_send(there, std::move(response));
   }
 
  private:

@@ -71,7 +71,7 @@ struct stop_shard {
 };
 
 /// Runs one shard, on CAF's scheduler or on the thread of a sender.
-/// Takes: start_shard, admitted_command, admitted_view, seal_batch, batch_durable,
+/// Takes: start_shard, admitted_command, admitted_view, companion_response, seal_batch, batch_durable,
 /// journal_failed, log_corrupted, record_state, recovery_done, run_action, stop_shard; in a cluster also facts_level,
 /// group_tick, level_shard, peer_frame, peer_link, peer_silent, members_changed. Answers go through the handlers in the
 /// mail, never as CAF responses. Lives until the node is destroyed, so that no handler is lost in a dead mailbox.
@@ -176,3 +176,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::members_changed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::background_work)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::admitted_command)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::admitted_view)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::companion_response)

@@ -155,7 +155,9 @@ void shard_member::serve(request_forwarder::request what) {
 }
 
 void shard_member::announce_when_committed(admitted_command& command) {
-  if (!command.request.from.principal.empty() || command.request.from.correlation != prompt_commit_correlation) return;
+  if (!command.request.from.principal.empty() ||
+      command.request.from.effective_correlation() != prompt_commit_correlation)
+    return;
   command.answer = [this, answer = std::move(command.answer)](result<receipt> said) {
     if (said && replica_.serving())
       for (const auto& server : replica_.status().members.servers) {

@@ -24,19 +24,22 @@ void commit_pipeline::resume() {
 commit_pipeline::open_batch& commit_pipeline::opened() {
   if (open_) return *open_;
   auto& batch = open_.emplace(log_.next());
-  batch.waiting.touched.swap(spare_touched_);
-  batch.waiting.receipts.swap(spare_receipts_);
+  if (spares_.empty()) return batch;
+  batch.waiting.touched.swap(spares_.back().touched);
+  batch.waiting.receipts.swap(spares_.back().receipts);
+  spares_.pop_back();
   return batch;
 }
 
 void commit_pipeline::recycle(pipelined_batch& finished) {
-  constexpr std::size_t spare_entries_max = 256;
-  const auto keep = [](auto& list, auto& spare) {
-    list.clear();
-    if (list.capacity() > spare.capacity() && list.capacity() <= spare_entries_max) list.swap(spare);
-  };
-  keep(finished.touched, spare_touched_);
-  keep(finished.receipts, spare_receipts_);
+  constexpr std::size_t spares_max = 4, spare_entries_max = 256;
+  const auto entries = std::max(finished.touched.capacity(), finished.receipts.capacity());
+  if (spares_.size() == spares_max || entries > spare_entries_max) return;
+  finished.touched.clear();
+  finished.receipts.clear();
+  auto& spare = spares_.emplace_back();
+  spare.touched.swap(finished.touched);
+  spare.receipts.swap(finished.receipts);
 }
 
 storage::log_index commit_pipeline::add(entity& who, storage::record_view record,

@@ -95,7 +95,7 @@ class commit_pipeline {
   /// The batches up to `index`, in order; they are no longer in flight.
   std::vector<pipelined_batch> take_committed(storage::log_index index);
 
-  /// Keeps the memory of a finished batch's lists for the next batch, and empties them.
+  /// Keeps the memory of a finished batch's lists for a later batch.
   void recycle(pipelined_batch& finished);
 
   /// Everything that is not committed, the open batch included, after the journal failed.
@@ -133,10 +133,9 @@ class commit_pipeline {
   shard_metrics& measured_;
   const stamper stamp_;
   storage::log_index committed_;
-  std::deque<pipelined_batch> in_flight_;      ///< ascending, not without gaps
-  std::optional<open_batch> open_;             ///< with a record at least
-  std::vector<touched_entity> spare_touched_;  ///< empty; see recycle()
-  std::vector<withheld_receipt> spare_receipts_;
+  std::deque<pipelined_batch> in_flight_;  ///< ascending, not without gaps
+  std::optional<open_batch> open_;         ///< with a record at least
+  std::vector<pipelined_batch> spares_;    ///< with empty lists; see recycle()
 };
 
 }  // namespace bv::runtime

@@ -28,10 +28,6 @@ class companion_host final : public companion_services {
   void when_committed(std::function<void()> action) override;
 
  private:
-  template <class Answer>
-  std::function<void(result<Answer>)> guarded(std::function<void(result<Answer>)> handler);
-  receipt_handler guarded_and_expected(receipt_handler handler);
-
   const shard::environment& around_;
   random_source& random_;
   const std::shared_ptr<const shard_door> door_;

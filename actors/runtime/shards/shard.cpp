@@ -84,8 +84,8 @@ void shard::deliver(admitted_command command) {
   if (request.deadline <= now) return reply(command.answer, failure(deadline_error()), command.admitted);
   if (const auto* remote = remote_.of(request.entity); remote && !admit_remote(*remote, command)) return;
   if (auto* who = live_.find(request.entity)) return execute(*who, std::move(command));
-  const auto who = request.entity;
-  stash(who, std::move(command));
+  auto who = request.entity;
+  stash(std::move(who), std::move(command));
 }
 
 void shard::deliver(admitted_view view) {
@@ -121,8 +121,8 @@ void shard::look(admitted_view view) {
     const auto& type = *type_of(view.request.entity);
     return reply(view.answer, entity_view{.version = 0, .state = type.encode(*type.create())}, view.admitted);
   }
-  const auto who = view.request.entity;
-  stash(who, std::move(view));
+  auto who = view.request.entity;
+  stash(std::move(who), std::move(view));
 }
 
 void shard::look_at_committed(admitted_view view) {
@@ -150,19 +150,17 @@ void shard::look_at_committed(admitted_view view) {
        }});
 }
 
-void shard::stash(const entity_key& who, stashed what) {
-  BV_ASSERT(type_of(who), "an entity of an unknown type got past the router");
+void shard::stash(entity_key who, stashed what) {
+  const auto* const type = type_of(who);
+  BV_ASSERT(type, "an entity of an unknown type got past the router");
   if (const auto line = lines_.find(who); line != lines_.end()) return line->second.waiting.push_back(std::move(what));
+  if (!recovering_.contains(who) && around_.store.derived->certainly_absent(id_, who))
+    return make_live(std::move(who), *type, {.state = type->create()}, {&what, 1});
   auto [waiting, first] = recovering_.try_emplace(who);
   if (first || !mutated("stashed-command-forgotten")) waiting->second.push_back(std::move(what));
   if (!first) return;
-  if (!around_.store.derived->certainly_absent(id_, who)) {
-    loads_.waiting.push_back(who);
-    return start_loads();
-  }
-  recovered_entity fresh;
-  fresh.state = type_of(who)->create();
-  host_entity(who, std::move(fresh));
+  loads_.waiting.push_back(std::move(who));
+  start_loads();
 }
 
 void shard::with_entity(const entity_key& who, entity_task task) {
@@ -194,21 +192,24 @@ void shard::host_entity(const entity_key& who, result<recovered_entity> found) {
     ask_to_evolve(who, *remote, std::move(waiting.mapped()), *std::move(found));
     return stop_if_idle();
   }
+  make_live(std::move(waiting.key()), *type_of(who), *std::move(found), waiting.mapped());
+}
 
+void shard::make_live(entity_key who, const aggregate_type& type, recovered_entity found, std::span<stashed> waiting) {
   auto made = std::make_unique<entity>();
-  made->key = who;
-  made->type = type_of(who);
+  made->type = &type;
   made->type_tag = event_kinds::tag_of(who.type());
-  made->state = std::move(found->state);
-  made->remembered = std::move(found->remembered);
-  made->deleted = found->deleted;
-  made->version = found->version;
-  made->last = found->last;
-  made->wake_registered = found->wake_registered;
-  made->events_since_snapshot = found->events_since_snapshot;
-  made->batches_since_snapshot = found->batches_since_snapshot;
-  made->bytes_since_snapshot = found->bytes_since_snapshot;
-  made->snapshot_size_bytes = found->snapshot_size_bytes;
+  made->key = std::move(who);
+  made->state = std::move(found.state);
+  made->remembered = std::move(found.remembered);
+  made->deleted = found.deleted;
+  made->version = found.version;
+  made->last = found.last;
+  made->wake_registered = found.wake_registered;
+  made->events_since_snapshot = found.events_since_snapshot;
+  made->batches_since_snapshot = found.batches_since_snapshot;
+  made->bytes_since_snapshot = found.bytes_since_snapshot;
+  made->snapshot_size_bytes = found.snapshot_size_bytes;
   const auto now = around_.time.now();
   auto& live = live_.insert(std::move(made), now);
   around_.measured.entities_loaded.add();
@@ -217,10 +218,10 @@ void shard::host_entity(const entity_key& who, result<recovered_entity> found) {
   if (live.version > 0) tell_companion(live);
 
   const bool too_many = live_.size() > around_.bounds.live_entities_per_shard_max;
-  for (auto& request : waiting.mapped()) {
+  for (auto& request : waiting) {
     if (mutated("passivation-drops-pending-command") && too_many) break;
     if (live.state->half_evolved) {
-      stash(who, std::move(request));  // an earlier request made the shard discard it
+      stash(live.key, std::move(request));  // an earlier request made the shard discard it
     } else if (auto* command = std::get_if<admitted_command>(&request)) {
       // Not deliver(): what was accepted before a stop is finished. The deadline still counts.
       if (failed_)
@@ -277,8 +278,8 @@ void shard::execute(entity& who, admitted_command command) {
                                   .random = random_.next(),
                                   .known = known,
                                   .by_operator = request.from.is_operator,
-                                  .trace = request.from.trace,
-                                  .correlation = request.from.correlation});
+                                  .trace = request.from.effective_trace(),
+                                  .correlation = request.from.effective_correlation()});
   if (!events && needs_worker(who, events.error())) return postpone(std::move(command));
   note_decision(who, events, now);
   if (!events) {
@@ -292,6 +293,8 @@ void shard::execute(entity& who, admitted_command command) {
                   rests_on_facts ? for_now(failure(events.error())) : failure(events.error()));
   }
   accept(who, command, id, body_hash, *events);
+  events->clear();
+  if (events->capacity() <= spare_events_max) spare_events_ = *std::move(events);
 }
 
 void shard::reject(entity& who, admitted_command& command, hash128_value id, std::uint64_t body_hash,

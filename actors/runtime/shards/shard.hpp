@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <variant>
@@ -37,6 +38,17 @@ namespace bv::runtime {
 /// The aggregate types of a node by name.
 using aggregate_types = std::map<std::string, std::shared_ptr<const aggregate_type>, std::less<>>;
 
+/// The response to a companion's command, on its way to the companion's shard.
+struct companion_response {
+  std::weak_ptr<const bool> alive;  ///< expires with the companion
+  receipt_handler handler;
+  result<receipt> outcome;
+  storage::journal* expecting = nullptr;  ///< if set, it expects more commands until the handler has run
+
+  /// On the shard's actor.
+  void deliver();
+};
+
 /// The way back to a shard for whoever outside was asked something: it may be kept for as long as one likes, also when
 /// the shard and its node are gone. Threads: any.
 class shard_door {
@@ -44,6 +56,10 @@ class shard_door {
   virtual ~shard_door() = default;
   /// Runs `action` on the shard's actor, or drops it if the actor has ended.
   virtual void post(std::function<void()> action) const = 0;
+  /// As post(), for the most frequent action, which then needs no std::function.
+  virtual void post_response(companion_response&& response) const {
+    post([response = std::move(response)]() mutable { response.deliver(); });
+  }
 };
 
 /// Snapshots that another node took of entities in a batch.
@@ -191,6 +207,7 @@ class shard {
 
   static constexpr duration tick_interval = std::chrono::seconds{1};
   static constexpr std::size_t wake_ups_per_turn_max = 256;
+  static constexpr std::size_t spare_events_max = 64;
   static constexpr duration wake_retry = std::chrono::milliseconds{50};
   /// An aggregate that refuses its own wake-up is asked again after this.
   static constexpr duration refused_wake_retry = std::chrono::seconds{60};
@@ -201,9 +218,10 @@ class shard {
   [[nodiscard]] bool serving() const { return !stopping_ && !failed_ && !not_serving_; }
 
   // Requests.
-  void stash(const entity_key& who, stashed what);
+  void stash(entity_key who, stashed what);
   void refuse(const entity_key& who, stashed& what, const error& why);
   void host_entity(const entity_key& who, result<recovered_entity> found);
+  void make_live(entity_key who, const aggregate_type& type, recovered_entity found, std::span<stashed> waiting);
   void execute(entity& who, admitted_command command);
   void accept(entity& who, admitted_command& command, hash128_value id, std::uint64_t body_hash,
               const std::vector<encoded_event>& events);
@@ -356,6 +374,7 @@ class shard {
   std::size_t confirming_ = 0;  ///< answers that wait until it is certain that nobody else leads
   std::optional<admitted_command> postponed_;
   std::vector<storage::event_view> event_views_;        ///< reused by record(); not valid outside of it
+  std::vector<encoded_event> spare_events_;             ///< empty; its memory is for the next decision
   std::unique_ptr<companion_services> spare_services_;  ///< for the next entity that turns out to have a companion
   bool seal_posted_ = false;
   bool saga_awaits_seal_ = false;  ///< the open batch has a command of a saga or reaction

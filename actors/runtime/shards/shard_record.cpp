@@ -55,8 +55,8 @@ void shard::record(entity& who, const admitted_command& command, hash128_value i
                                    .body_hash = body_hash,
                                    .reply = stored_reply,
                                    .principal = request.from.principal,
-                                   .trace = request.from.trace,
-                                   .correlation = request.from.correlation,
+                                   .trace = request.from.effective_trace(),
+                                   .correlation = request.from.effective_correlation(),
                                    .event_count = 0};
   const auto index = pipeline_.add(who, entry, event_views_);
   who.wake_registered = wake;

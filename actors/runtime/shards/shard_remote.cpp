@@ -99,7 +99,7 @@ void shard::ask_to_decide(entity& who, const remote_type& type, admitted_command
                                  .command_id = request.command_id,
                                  .random = random_.next(),
                                  .by_operator = request.from.is_operator,
-                                 .trace = request.from.trace};
+                                 .trace = request.from.effective_trace()};
   const bool traced = is_traced(around_.tracing, request);
   remote_line line;
   line.waiting.emplace_back(std::move(command));

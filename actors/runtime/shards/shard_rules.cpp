@@ -15,7 +15,8 @@ namespace bv::runtime {
 result<std::vector<encoded_event>> shard::run_rules(entity& who, const command_request& request, const context& ctx) {
   const auto name = [&] { return describe_command(who.type->contract(), who.key, request.command); };
   auto events = run_user_code(name, [&]() -> result<std::vector<encoded_event>> {
-    auto decided = who.type->handle_value(*who.state, request.command, request.value, ctx);
+    auto decided =
+        who.type->handle_value(*who.state, request.command, request.value, ctx, std::exchange(spare_events_, {}));
     if (decided && !decided->empty()) {
       who.state->half_evolved = true;  // a state whose timer cannot be computed is not stored
       BV_TRY(check_deletion(*who.type, *decided, around_.known));
@@ -42,8 +43,8 @@ void shard::note_failure(const entity_key& who, const std::string& what, const e
   limited_notes_.write({.level = note_level::error,
                         .message = what + " failed: " + describe(why),
                         .entity = who.text(),
-                        .trace = from.trace,
-                        .correlation = from.correlation,
+                        .trace = from.effective_trace(),
+                        .correlation = from.effective_correlation(),
                         .user_fault = is_handler_fault(why)},
                        around_.time.now());
 }

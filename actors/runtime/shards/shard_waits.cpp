@@ -68,9 +68,9 @@ bool shard::must_wait(const entity& who, const view_request& request) {
 }
 
 void shard::await_version(admitted_view view) {
-  const auto who = view.request.entity;
   look_at_awaited(view.request.deadline);
-  awaited_[who].push_back(std::move(view));
+  auto& waiting = awaited_[view.request.entity];
+  waiting.push_back(std::move(view));
 }
 
 void shard::look_at_awaited(timestamp at) {

@@ -12,8 +12,8 @@ namespace {
 /// so that its span has the same ID on either path.
 open_span start_command_span(tracer& tracing, const command_request& request, int levels, std::string name,
                              span_kind kind) {
-  if (request.command_id.empty()) return tracing.start_child(request.from.trace, std::move(name), kind);
-  const auto parent = parse_traceparent(request.from.trace);
+  if (request.command_id.empty()) return tracing.start_child(request.from.effective_trace(), std::move(name), kind);
+  const auto parent = parse_traceparent(request.from.effective_trace());
   if (!parent) return nullptr;
   const auto key = request.entity.text() + " " + request.command_id;
   auto context = *parent;
@@ -66,7 +66,7 @@ void trace_command(tracer& tracing, const schema::aggregate_contract& contract, 
 }
 
 void trace_commit(tracer& tracing, const command_request& request, receipt_handler& answer) {
-  auto started = tracing.start_child(request.from.trace, "commit");
+  auto started = tracing.start_child(request.from.effective_trace(), "commit");
   if (!started) return;
   started->set_entity(request.entity);
   finish_with_answer(tracing, std::move(started), answer);

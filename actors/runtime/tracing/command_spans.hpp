@@ -21,7 +21,7 @@ namespace bv::runtime {
 
 /// Whether `tracing`, which may be null, records the request.
 inline bool is_traced(const tracer* tracing, const command_request& request) {
-  return tracing != nullptr && tracing->records(request.from.trace);
+  return tracing != nullptr && tracing->records(request.from.effective_trace());
 }
 
 /// How a command has reached its shard.

@@ -62,7 +62,7 @@ class sealing_gateway final : public runtime::gateway {
     const auto* const contract = contracts_.find(request.entity.type());
     if (!contract || !holds_personal(contract->command_root(), request.command))
       return behind_.ask(std::move(request), std::move(answer));
-    seal(behind_, all_, *contract, keys_, request,
+    seal(behind_, all_, *contract, keys_, std::move(request),
          [&behind = behind_, answer = std::move(answer)](result<runtime::command_request> sealed) mutable {
            sealed ? behind.ask(*std::move(sealed), std::move(answer)) : answer(failure(sealed.error()));
          });
@@ -136,21 +136,21 @@ class opening_log final : public runtime::event_log {
 }  // namespace
 
 void seal(runtime::gateway& behind, const contract_book& contracts, const schema::aggregate_contract& contract,
-          std::shared_ptr<personal_keys> keys, const runtime::command_request& request,
+          std::shared_ptr<personal_keys> keys, runtime::command_request request,
           std::function<void(result<runtime::command_request>)> then) {
-  if (!holds_personal(contract.command_root(), request.command)) return then(request);
+  if (!holds_personal(contract.command_root(), request.command)) return then(std::move(request));
   const auto has_text = check_personal_texts(contract.command_root(), request.command);
   if (!has_text) return then(failure(has_text.error()));
   const auto seal_as = [keys, tenant = std::string(request.entity.tenant())](
                            std::string_view key_owner, std::string_view text) -> result<std::string> {
     return keys ? keys->seal(tenant, key_owner, text) : std::string(text);
   };
-  if (!*has_text)  // such as a transfer without a memo, which needs neither the owner nor a rebuilt message
-    return then(with_fingerprints(contract.command_root(), request, seal_as).map([&](bytes command) {
-      auto changed = request;
-      changed.command = std::move(command);
-      return changed;
-    }));
+  if (!*has_text) {  // such as a transfer without a memo, which needs neither the owner nor a rebuilt message
+    auto command = with_fingerprints(contract.command_root(), request, seal_as);
+    if (!command) return then(failure(command.error()));
+    request.command = *std::move(command);
+    return then(std::move(request));
+  }
   const auto seal_for = [=, &contract](std::string_view owner) -> result<runtime::command_request> {
     const auto sender = signature::of(request.from.principal).principal;
     const auto whose = !owner.empty() ? owner : contract.owned_by_id() ? request.entity.id() : sender;

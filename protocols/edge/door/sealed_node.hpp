@@ -22,7 +22,7 @@ std::unique_ptr<runtime::event_log> opening(runtime::event_log& behind, const co
 /// for, or of the owner of the entity that it is `$Bv.about`. If there is no owner, or the owner is erased, it is the
 /// sender's.
 void seal(runtime::gateway& behind, const contract_book& contracts, const schema::aggregate_contract& contract,
-          std::shared_ptr<personal_keys> keys, const runtime::command_request& request,
+          std::shared_ptr<personal_keys> keys, runtime::command_request request,
           std::function<void(result<runtime::command_request>)> then);
 /// For clients.
 result<bytes> opened(const schema::struct_type& type, bytes_view message, personal_keys& keys);

@@ -32,7 +32,7 @@ bool has_only_spaces(std::string_view text) {
 
 result<bytes> with_fingerprints(const schema::struct_type& root, const runtime::command_request& request,
                                 const text_sealer& seal) {
-  bytes changed = request.command;
+  bytes changed;
   BV_TRY(schema::read_message(request.command, [&](capnp::MessageReader& reader) {
     const auto which = schema::read_discriminant(reader.getRoot<capnp::AnyStruct>().getDataSection(), root);
     if (which >= root.fields().size()) return;  // the aggregate rejects it
@@ -40,7 +40,10 @@ result<bytes> with_fingerprints(const schema::struct_type& root, const runtime::
     if (!member.structure) return;
     const auto& fields = member.structure->fields();
     const auto sent = schema::pointer_of(reader.getRoot<capnp::AnyStruct>(), member).getAs<capnp::AnyStruct>();
-    capnp::MallocMessageBuilder draft;
+    constexpr std::size_t fingerprint_words = 5;
+    const auto words = request.command.size() / sizeof(capnp::word) + fields.size() * fingerprint_words;
+    capnp::MallocMessageBuilder draft(
+        static_cast<unsigned>(std::min<std::size_t>(words, capnp::SUGGESTED_FIRST_SEGMENT_WORDS)));
     bool copied = false;
     for (const auto& target : fields) {
       if (target.fingerprint_of.empty()) continue;
@@ -60,6 +63,7 @@ result<bytes> with_fingerprints(const schema::struct_type& root, const runtime::
     }
     if (copied) changed = schema::to_bytes(draft);
   }));
+  if (changed.empty()) return request.command;
   return changed;
 }
 

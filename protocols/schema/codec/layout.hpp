@@ -14,6 +14,8 @@ namespace bv::schema::codec {
 static_assert(std::endian::native == std::endian::little);
 
 inline constexpr std::size_t word_size_bytes = 8;
+/// Offsets and counts have 29 bits.
+inline constexpr std::size_t count_max = (std::size_t{1} << 29) - 1;
 
 /// The sections of a struct.
 struct struct_size {

@@ -108,17 +108,20 @@ class message_reader {
 
 inline struct_reader::target struct_reader::follow(std::size_t slot, std::uint64_t pointer,
                                                    pointer_kind expected) const {
-  const auto after_pointer = static_cast<std::size_t>(data_ + data_size_bytes_ - segment_->data()) / word_size_bytes + slot + 1;
-  const auto found = kind_of_pointer(pointer) == pointer_kind::far
-                         ? message_->follow_far(pointer)
-                         : target{pointer, segment_, static_cast<std::int64_t>(after_pointer) + offset_of_pointer(pointer)};
+  const auto after_pointer =
+      static_cast<std::size_t>(data_ + data_size_bytes_ - segment_->data()) / word_size_bytes + slot + 1;
+  const auto found =
+      kind_of_pointer(pointer) == pointer_kind::far
+          ? message_->follow_far(pointer)
+          : target{pointer, segment_, static_cast<std::int64_t>(after_pointer) + offset_of_pointer(pointer)};
   if (kind_of_pointer(found.pointer) != expected) throw_malformed("a pointer has the wrong kind");
   return found;
 }
 
 inline bytes_view struct_reader::get_bytes(std::size_t slot, std::uint64_t pointer) const {
   const auto found = follow(slot, pointer, pointer_kind::list);
-  if (element_size_of_pointer(found.pointer) != element_size::byte) throw_malformed("a text or data is no list of bytes");
+  if (element_size_of_pointer(found.pointer) != element_size::byte)
+    throw_malformed("a text or data is no list of bytes");
   const auto size = count_of_pointer(found.pointer);
   return {message_->claim(*found.segment, found.word, (size + word_size_bytes - 1) / word_size_bytes), size};
 }
@@ -165,7 +168,7 @@ list_reader struct_reader::get_elements(std::size_t slot, element_size expected)
     const char* const tag_at = message_->claim(*found.segment, found.word, words + 1);
     const auto tag = load_integer<std::uint64_t>(tag_at);
     const auto sections = struct_size_of_pointer(tag);
-    list.count = static_cast<std::uint32_t>(tag) >> 2;
+    list.count = tag >> 2 & count_max;
     if (kind_of_pointer(tag) != pointer_kind::structure || list.count * sections.words() > words)
       throw_malformed("the elements of a list do not fit its size");
     element.data_ = tag_at + word_size_bytes;
@@ -176,7 +179,8 @@ list_reader struct_reader::get_elements(std::size_t slot, element_size expected)
     const auto bits = list.count * (data_bits + element.pointer_count_ * 64);
     element.data_ = message_->claim(*found.segment, found.word, (bits + 63) / 64);
   }
-  element.data_size_bytes_ = expected == element_size::bit ? static_cast<std::uint32_t>((list.count + 7) / 8) : data_bits / 8;
+  element.data_size_bytes_ =
+      expected == element_size::bit ? static_cast<std::uint32_t>((list.count + 7) / 8) : data_bits / 8;
   if (data_bits == 0 && element.pointer_count_ == 0) message_->count_as_read(list.count);  // they take no space
   const bool fits = expected == element_size::bit ? size != element_size::composite : size != element_size::bit;
   if (!fits || data_bits < data_bits_of(expected) || (expected == element_size::pointer && element.pointer_count_ == 0))

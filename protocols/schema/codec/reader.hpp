@@ -23,7 +23,8 @@ class struct_reader {
   template <class Number>
   void get(std::size_t slot, Number& to, Number initial = {}) const {
     bits_of<Number> stored = 0;
-    if ((slot + 1) * sizeof stored <= data_size_bytes_) std::memcpy(&stored, data_ + slot * sizeof stored, sizeof stored);
+    if ((slot + 1) * sizeof stored <= data_size_bytes_)
+      std::memcpy(&stored, data_ + slot * sizeof stored, sizeof stored);
     to = toggle_default(std::bit_cast<Number>(stored), initial);
   }
   void get(std::size_t slot, bool& to, bool initial = false) const {

@@ -25,9 +25,6 @@ struct written_segment {
 
 namespace {
 
-/// Offsets and counts have 29 bits.
-constexpr std::size_t encoded_count_max = (std::size_t{1} << 29) - 1;
-
 void store_word(char* at, std::uint64_t word) { std::memcpy(at, &word, sizeof word); }
 
 std::uint64_t pointer_word(pointer_kind kind, std::ptrdiff_t offset, std::uint64_t shape) {
@@ -50,9 +47,9 @@ class message_writer {
 
   /// The last segment, or a new one that doubles the message.
   written_segment& segment_with_room_for(std::size_t words) {
-    BV_ASSERT(words <= encoded_count_max, "a list is too large for a message");
+    BV_ASSERT(words <= count_max, "a list is too large for a message");
     if (!others_.empty() && others_.back().segment.has_room_for(words)) return others_.back().segment;
-    const auto words_max = std::max(words, std::min(capacity_words_, encoded_count_max));
+    const auto words_max = std::max(words, std::min(capacity_words_, count_max));
     capacity_words_ += words_max;
     auto& added = others_.emplace_back();
     added.memory = std::make_unique_for_overwrite<char[]>(words_max * word_size_bytes);
@@ -109,7 +106,7 @@ struct_writer struct_writer::allocate(std::size_t slot, pointer_kind kind, std::
 
 struct_writer struct_writer::allocate_list(std::size_t slot, element_size size, std::size_t count,
                                            std::size_t words) const {
-  BV_ASSERT(count <= encoded_count_max, "a list is too long for a message");
+  BV_ASSERT(count <= count_max, "a list is too long for a message");
   return allocate(slot, pointer_kind::list, static_cast<std::uint64_t>(size) | count << 3,
                   size == element_size::composite ? words + 1 : words);
 }
@@ -159,7 +156,7 @@ struct_writer struct_writer::add_struct(std::size_t slot, struct_size size) cons
 }
 
 struct_writer struct_writer::add_struct_list(std::size_t slot, struct_size size, std::size_t count) const {
-  BV_ASSERT(count <= encoded_count_max, "a list is too long for a message");
+  BV_ASSERT(count <= count_max, "a list is too long for a message");
   const auto words = size.words() * count;
   auto first = allocate_list(slot, element_size::composite, words, words);
   store_word(first.data_, pointer_word(pointer_kind::structure, static_cast<std::ptrdiff_t>(count), shape_of(size)));

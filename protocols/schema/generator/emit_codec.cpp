@@ -65,9 +65,10 @@ std::string enum_check(const type& of, const std::string& value) {
 
 std::string read_struct_list(const field& member, const std::string& place) {
   const bool is_keyed = !member.of.key.empty();
-  const auto add = is_keyed ? fmt::format("{} one; read(list.element, one); if (!{}.insert(std::move(one))) "
-                                          "::bv::schema::codec::throw_duplicate_key(\"{}\");",
-                                          member.of.element[0].cpp, place, member.name)
+  const auto add = is_keyed ? fmt::format(
+                                  "{} one; read(list.element, one); if (!{}.insert(std::move(one))) "
+                                  "::bv::schema::codec::throw_duplicate_key(\"{}\");",
+                                  member.of.element[0].cpp, place, member.name)
                             : fmt::format("read(list.element, {}.emplace_back());", place);
   return fmt::format(
       "{{ auto list = from.get_elements({}); {}.clear(); {}for (; list.count > 0; --list.count) {{ {} "
@@ -89,10 +90,11 @@ std::string read_statement(const field& member, const std::string& place) {
 std::string read_body(const structure& one) {
   std::string out;
   if (one.is_union) {
-    out += fmt::format("  std::uint16_t which = 0;\n  from.get({}, which);\n  switch (which) {{\n",
-                       one.discriminant_slot);
+    out +=
+        fmt::format("  std::uint16_t which = 0;\n  from.get({}, which);\n  switch (which) {{\n", one.discriminant_slot);
     for (std::size_t i = 0; i < one.fields.size(); ++i)
-      out += fmt::format("    case {}: return {}\n", i, read_statement(one.fields[i], fmt::format("to.emplace<{}>()", i)));
+      out +=
+          fmt::format("    case {}: return {}\n", i, read_statement(one.fields[i], fmt::format("to.emplace<{}>()", i)));
     return out + fmt::format("  }}\n  ::bv::schema::codec::throw_unknown_member(\"{}\");\n", one.name);
   }
   for (const auto& member : one.fields) {
@@ -112,8 +114,8 @@ std::string write_signature(const structure& one) {
 }
 
 std::string read_signature(const structure& one) {
-  return fmt::format("void read([[maybe_unused]] const ::bv::schema::codec::struct_reader& from, [[maybe_unused]] {}& to)",
-                     one.cpp);
+  return fmt::format(
+      "void read([[maybe_unused]] const ::bv::schema::codec::struct_reader& from, [[maybe_unused]] {}& to)", one.cpp);
 }
 
 }  // namespace
@@ -125,8 +127,9 @@ void declare_codec(std::string& out, const structure& one) {
 void define_codec(std::string& out, const structure& one) {
   out += fmt::format("{} {{\n{}}}\n{} {{\n{}}}\n", write_signature(one), write_body(one), read_signature(one),
                      read_body(one));
-  out += fmt::format("::bv::bytes encode(const {}& value) {{\n  return ::bv::schema::codec::encode_value(value, {});\n}}\n",
-                     one.cpp, size_literal(one.size));
+  out += fmt::format(
+      "::bv::bytes encode(const {}& value) {{\n  return ::bv::schema::codec::encode_value(value, {});\n}}\n", one.cpp,
+      size_literal(one.size));
   out += fmt::format(
       "::bv::result<void> decode(::bv::bytes_view data, {}& value) {{\n  return "
       "::bv::schema::codec::decode_value(data, value);\n}}\n",

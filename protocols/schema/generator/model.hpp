@@ -38,8 +38,8 @@ struct type {
 };
 
 struct field {
-  std::string name;        ///< in the schema: unitPrice
-  std::string cpp;         ///< unit_price
+  std::string name;   ///< in the schema: unitPrice
+  std::string cpp;    ///< unit_price
   unsigned slot = 0;  ///< its offset in its section, in units of its size
   type of;
   bool optional = false;

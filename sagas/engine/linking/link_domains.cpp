@@ -19,13 +19,12 @@ result<void> link_part(std::shared_ptr<const Part>& part, const shared_directory
   return {};
 }
 
-void link_step_function(decltype(act::forward)& function, const shared_directory& contracts) {
+void link_step_function(step_function& function, const shared_directory& contracts) {
   if (!function) return;
-  function = [inner = std::move(function), contracts](const void* input, const step_results& results) {
-    auto requests = inner(input, results);
+  function = [inner = std::move(function), contracts](const void* input, const step_results& results, calls& requests) {
+    inner(input, results, requests);
     for (auto& request : requests)
       if (request) contracts->encode_body(*request);
-    return requests;
   };
 }
 

@@ -24,16 +24,17 @@ class saga_aggregate final : public runtime::aggregate_type {
 
   result<std::vector<runtime::encoded_event>> handle(runtime::entity_state& state, bytes_view command,
                                                      const runtime::context& about) const override {
-    run::command typed;
-    BV_TRY(run::contract::decode(command, typed));
-    return handle_typed(state, typed, about);
+    return handle_value(state, command, {}, about, {});
   }
 
   result<std::vector<runtime::encoded_event>> handle_value(runtime::entity_state& state, bytes_view command,
-                                                           const decoded_value& value,
-                                                           const runtime::context& about) const override {
-    const auto* const typed = value.get_if<run::command>(command);
-    return typed ? handle_typed(state, *typed, about) : handle(state, command, about);
+                                                           const decoded_value& value, const runtime::context& about,
+                                                           std::vector<runtime::encoded_event>&& spare) const override {
+    if (const auto* const typed = value.get_if<run::command>(command))
+      return handle_typed(state, *typed, about, std::move(spare));
+    run::command decoded;
+    BV_TRY(run::contract::decode(command, decoded));
+    return handle_typed(state, decoded, about, std::move(spare));
   }
 
   result<void> replay(runtime::entity_state& state, bytes_view payload) const override {
@@ -82,14 +83,14 @@ class saga_aggregate final : public runtime::aggregate_type {
 
  private:
   result<std::vector<runtime::encoded_event>> handle_typed(runtime::entity_state& state, const run::command& typed,
-                                                           const runtime::context& about) const {
+                                                           const runtime::context& about,
+                                                           std::vector<runtime::encoded_event> encoded) const {
     BV_TRY(run::contract::validate(typed));
     state.half_evolved = true;
     const auto decided = decide(engine_->known, state_of(state), typed, about, &static_cast<saga_entity&>(state).input);
     state.half_evolved = false;
     if (!decided) return failure(decided.error());
     const auto& events = *decided;
-    std::vector<runtime::encoded_event> encoded;
     encoded.reserve(events.size());
     for (const auto& event : events)
       encoded.push_back({static_cast<std::uint16_t>(event.index()), run::contract::encode(event)});

@@ -145,6 +145,7 @@ void supervisor::let_go() {
   keep_only_end(working_, working_);
   std::exchange(pending_, {});
   input_.reset();
+  cause_.reset();
 }
 
 /// False if the run is being parked.
@@ -240,25 +241,25 @@ void supervisor::flush(std::optional<run::broken> broken) {
   const bool reread = broken || proposal_;
   run::command found =
       run::advance{working_.is_workflow ? known_progress_ : known_version_, pending_, std::move(broken), proposal_};
-  auto command = run::contract::encode(found);
-  decoded_value value(std::move(found), command);
-  send_advance(std::move(command), std::move(value), reread);
+  advance_ = run::contract::encode(found);
+  send_advance(decoded_value(std::move(found), advance_), reread);
 }
 
-void supervisor::send_advance(bytes command, decoded_value value, bool reread) {
+void supervisor::send_advance(decoded_value value, bool reread) {
   // Without a command id: at another version it is without effect, so it needs no memory to be safe.
-  auto request = request_to(self_, command, {});
+  auto request = request_to(self_, advance_, {});
   request.value = std::move(value);
-  services_.ask(std::move(request), [this, command = std::move(command), reread](result<runtime::receipt> done) {
+  services_.ask(std::move(request), [this, reread](const result<runtime::receipt>& done) {
     if (done) return advanced(*done, reread);
     if (is_refusal(done.error().kind))
       engine_->notes({runtime::note_level::error, "a saga can't record its progress: " + describe(done.error()),
                       self_.text(), latest_.trace, latest_.correlation});
-    services_.after(own_retry, [this, command, reread] { send_advance(command, {}, reread); });
+    services_.after(own_retry, [this, reread] { send_advance({}, reread); });
   });
 }
 
 void supervisor::advanced(const runtime::receipt& done, bool reread) {
+  bytes().swap(advance_);
   if (done.events.empty()) {
     // Somebody else was first: what they did is in latest_. If nobody was, asking at once would change nothing.
     const auto again = [this] {

@@ -103,7 +103,7 @@ class supervisor final : public runtime::companion {
   std::optional<call_result> known_answer(const branch& one) const;
   void ask(branch& one);
   bool needs_barrier(const call& asked) const;
-  void ask_after_barrier(branch& one);
+  void ask_after_barrier(const branch& one);
   void send_call(branch& one);
   void ask_entity(branch& one);
   void ask_redriven(const branch& one, bool under_first_id);
@@ -117,12 +117,12 @@ class supervisor final : public runtime::companion {
   std::uint16_t place_of(const branch& one) const;
   void answered(std::uint64_t epoch, std::uint16_t branch_number, call_result answer);
   std::string command_id(const branch& one, run::status direction) const;
-  runtime::command_request request_for(const branch& one, entity_key who, bytes command) const;
-  runtime::command_request request_to(entity_key who, bytes command, std::string id) const;
+  runtime::command_request request_for(const branch& one, entity_key who, bytes command);
+  runtime::command_request request_to(entity_key who, bytes command, std::string id);
 
   // The journal.
   void flush(std::optional<run::broken> broken = {});
-  void send_advance(bytes command, decoded_value value, bool reread);
+  void send_advance(decoded_value value, bool reread);
   void advanced(const runtime::receipt& done, bool reread);
   void count_status();
   void trace_committed(const run::state& state, bool recovered);
@@ -142,7 +142,8 @@ class supervisor final : public runtime::companion {
   const std::shared_ptr<engine_parts> engine_;
   const definition* definition_ = nullptr;
   saga_input input_;
-  std::unique_ptr<saga_trace> trace_;  ///< null unless the run is traced
+  std::shared_ptr<const runtime::caller> cause_;  ///< the trace and correlation of latest_, for its commands
+  std::unique_ptr<saga_trace> trace_;             ///< null unless the run is traced
 
   run::state latest_;
   std::uint64_t latest_version_ = 0;
@@ -173,6 +174,7 @@ class supervisor final : public runtime::companion {
   std::uint64_t abandoned_before_ = 0;  ///< calls of earlier epochs are not waited for, and are not in under_way_
   bool withheld_ = false;               ///< a call of open_ was not sent, because a timeout or the deadline has passed
   bool flushing_ = false;
+  bytes advance_;            ///< the command that is under way, for a retry
   std::size_t flushed_ = 0;  ///< of pending_, in the advance that is under way
   bool reread_ = false;      ///< the advance decides more than this supervisor foresaw
   timestamp armed_;

@@ -146,7 +146,7 @@ std::string supervisor::command_id(const branch& one, run::status direction) con
 }
 
 /// A call that is undone may still be on its way, from this supervisor's predecessor on another node too.
-runtime::command_request supervisor::request_for(const branch& one, entity_key who, bytes command) const {
+runtime::command_request supervisor::request_for(const branch& one, entity_key who, bytes command) {
   auto request = request_to(std::move(who), std::move(command), command_id(one, working_.status));
   if (one.undoes_there)
     request.voids =
@@ -161,14 +161,17 @@ timestamp supervisor::attempt_deadline() const {
   return services_.now() + (own > duration::zero() ? own : default_attempt_timeout);
 }
 
-runtime::command_request supervisor::request_to(entity_key who, bytes command, std::string id) const {
+runtime::command_request supervisor::request_to(entity_key who, bytes command, std::string id) {
+  if (!cause_ || cause_->trace != latest_.trace || cause_->correlation != latest_.correlation)
+    cause_ = std::make_shared<runtime::caller>(runtime::caller{{}, latest_.trace, latest_.correlation});
   return {.entity = std::move(who),
           .command = std::move(command),
           .command_id = std::move(id),
           .from = {.principal = {},
-                   .trace = trace_ ? trace_->run_traceparent() : latest_.trace,
-                   .correlation = latest_.correlation,
-                   .source = runtime::origin::saga},
+                   .trace = trace_ ? trace_->run_traceparent() : std::string(),
+                   .correlation = {},
+                   .source = runtime::origin::saga,
+                   .cause = cause_},
           .deadline = {},
           .expected_version = {},
           .responds_at_append = true};
@@ -188,12 +191,12 @@ bool supervisor::needs_barrier(const call& asked) const {
 }
 
 /// The call counts as under way, but is not sent if the run has changed or become overdue meanwhile.
-void supervisor::ask_after_barrier(branch& one) {
-  services_.when_committed([this, epoch = epoch_, one = std::move(one)]() mutable {
-    if (epoch < abandoned_before_) return;
-    if (epoch == epoch_) {
+void supervisor::ask_after_barrier(const branch& one) {
+  services_.when_committed([this, ticket = call_ticket{epoch_, one.number}] {
+    if (ticket.epoch < abandoned_before_) return;
+    if (ticket.epoch == epoch_) {
       withheld_ = withheld_ || is_overdue();
-      if (!withheld_) return send_call(one);
+      if (!withheld_) return send_call(open_->asked(ticket.branch_number));
     }
     --under_way_;
     drive();

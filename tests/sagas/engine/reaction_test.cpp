@@ -57,7 +57,8 @@ struct held_calls : runtime::gateway {
 };
 
 TEST_CASE("reaction: the request for a command or a start carries the value of its message") {
-  const auto cancel = to_request(to<run::contract>("sale-1", run::cancel{"late"}), "default", "id", {});
+  const auto cancel =
+      to_request(to<run::contract>("sale-1", run::cancel{"the buyer no longer wants it"}), "default", "id", {});
   const auto start = to_request(to_saga("sale", "1", run::cancel{"input"}), "default", "id", {});
   for (const auto* request : {&cancel, &start}) {
     const auto* const value = request->value.get_if<run::command>(request->command);

@@ -200,7 +200,8 @@ result<runtime::receipt> saga_world::execute(const runtime::command_request& req
                                      .command_id = request.command_id,
                                      .random = hash64(request.entity.text() + std::to_string(++sequence_)) ^ seed_,
                                      .known = known,
-                                     .by_operator = request.from.is_operator});
+                                     .by_operator = request.from.is_operator},
+                                    {});
   result<runtime::receipt> answer = runtime::receipt{};
   if (!events) answer = failure(events.error());
   if (events) {

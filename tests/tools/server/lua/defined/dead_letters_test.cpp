@@ -35,8 +35,9 @@ struct relaying_node : scripted_node {
     sagas::definition flow;
     flow.name = "flow";
     flow.decode_input = [](bytes_view) { return sagas::saga_input(); };
-    flow.steps.emplace_back().acts.emplace_back().forward = [self](const void*, const sagas::step_results&) {
-      return sagas::calls{self->adding(std::stoi(self->step_input))};
+    flow.steps.emplace_back().acts.emplace_back().forward = [self](const void*, const sagas::step_results&,
+                                                                   sagas::calls& made) {
+      made.emplace_back(self->adding(std::stoi(self->step_input)));
     };
     all.push_back(domain("test").reaction(std::move(relay).ignore_rejection("saga_unknown")).delivery(post).saga(flow));
     return all;

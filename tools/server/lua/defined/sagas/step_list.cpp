@@ -109,12 +109,12 @@ result<sagas::act> act_of(const listed_step& step, const json::object& declared,
           return bad_declaration(where + "." + key, "it must be a list of codes, as in {\"seat_taken\"}");
         act.tolerated.emplace(code.get_string());
       }
-  act.forward = [step](const void* input, const sagas::story& so_far) {
-    return step.forward(*static_cast<const std::string*>(input), so_far);
+  act.forward = [step](const void* input, const sagas::story& so_far, sagas::calls& made) {
+    made = step.forward(*static_cast<const std::string*>(input), so_far);
   };
   if (compensated)
-    act.backward = [step](const void* input, const sagas::story& so_far) {
-      return step.backward(*static_cast<const std::string*>(input), so_far);
+    act.backward = [step](const void* input, const sagas::story& so_far, sagas::calls& made) {
+      made = step.backward(*static_cast<const std::string*>(input), so_far);
     };
   return act;
 }

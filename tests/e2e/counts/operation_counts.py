@@ -71,17 +71,17 @@ class Shop:
             counts["instructions"] = self.node.instructions()
         return counts, not any(value for name, value in metrics.items() if "_lag_events{" in name)
 
-    def drain(self) -> tuple[Counter[str], Counter[str]]:
+    def drain(self) -> tuple[Counter[str], Counter[str], int]:
         """Makes delayed writes due, again and again, until an interval passes in which the node has no work left.
 
-        Returns the counts, and the part of them that the wait itself has cost: each interval costs as much as the last, idle one."""
+        Returns the counts, the cost of that last, idle interval, and the number of intervals."""
         previous, was_caught_up = Counter(), False
         for intervals in range(1, DRAIN_INTERVALS_MAX + 1):
             self.node.advance_clock(WRITE_DELAY_S_MAX)
             pause(CALLGRIND_DRAIN_INTERVAL_S if self.node.under_callgrind else DRAIN_INTERVAL_S)
             counts, is_caught_up = self.read()
             if was_caught_up and counts["puts"] == previous["puts"]:
-                return counts, Counter({name: intervals * (counts[name] - previous[name]) for name in counts})
+                return counts, counts - previous, intervals
             previous, was_caught_up = counts, is_caught_up
         raise AssertionError("the read models did not drain")
 
@@ -92,13 +92,14 @@ class Shop:
             self.clients.send(self.checkout_requests(WARM_UP_CHECKOUTS - CLIENTS))
             checkouts_per_s = (WARM_UP_CHECKOUTS - CLIENTS) / (time.monotonic() - began)
         requests = self.checkout_requests(MEASURED_CHECKOUTS)
-        before, _ = self.drain()
+        before, idle_before, _ = self.drain()
         with self.node.slow_clock(NOMINAL_CHECKOUTS_PER_S / checkouts_per_s):
             self.clients.send(requests, b"200")
-        after, overhead = self.drain()
+        after, idle_after, intervals = self.drain()
+        idle = idle_before & idle_after  # the smaller one, because one of them can include a round of retention
         completed = after.pop("completed") - before["completed"]
         assert completed == MEASURED_CHECKOUTS, f"{completed:.0f} sagas completed for {MEASURED_CHECKOUTS} checkouts"
-        return {name: (after[name] - before[name] - overhead[name]) / MEASURED_CHECKOUTS for name in after}
+        return {name: (after[name] - before[name] - intervals * idle[name]) / MEASURED_CHECKOUTS for name in after}
 
 
 @contextmanager

@@ -87,6 +87,11 @@ TEST_CASE("entity_key: parts come back from the canonical form") {
   CHECK_FALSE(entity_key::make("default", "cart", std::string(129, 'x')));
   CHECK(entity_key::make("default", "cart", std::string(128, 'x')));
   CHECK_FALSE(entity_key::parse("a/b/c/d"));
+  const std::string longest(entity_key::part_size_max, 'x');
+  const auto parsed = entity_key::parse(longest + "/" + longest + "/id").value();
+  CHECK((parsed.tenant() == longest && parsed.type() == longest && parsed.id() == "id"));
+  const entity_key none;
+  CHECK((none.tenant().empty() && none.type().empty() && none.id().empty() && none.type_and_id().empty()));
 }
 
 TEST_CASE("entity_key: an id may be what people are called by others") {

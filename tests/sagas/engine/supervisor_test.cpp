@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <set>
 
 #include "sagas/engine/core.hpp"
 #include "tests/sagas/engine/saga_world.hpp"
@@ -26,6 +27,20 @@ TEST_CASE("supervisor: the steps of a saga happen in order, the calls of a step 
                                    "order/B1: ship paid with card 7", "mail/B1: thank"});
   CHECK(world.calls().front().id == "sale-B1#0.0a");
   CHECK(world.calls()[2].id == "sale-B1#0.2a");
+}
+
+TEST_CASE("supervisor: its commands have the correlation of the run") {
+  auto world = a_shop(sale());
+  world.add_service("bank");
+  REQUIRE(world.tell("sale-B1", run::start{.definition = "sale", .input = encode(two_fruits), .correlation = "c-7"}));
+  std::set<std::string> correlations;
+  world.loses_command = [&correlations](const runtime::command_request& request) {
+    correlations.insert(request.from.effective_correlation());
+    return false;
+  };
+  world.run_until_quiet();
+  CHECK(world.status("sale-B1") == run::status::completed);
+  CHECK(correlations == std::set<std::string>{"c-7"});
 }
 
 TEST_CASE("supervisor: the input is decoded at the start, and again only after a restart") {

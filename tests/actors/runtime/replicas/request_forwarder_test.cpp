@@ -265,6 +265,14 @@ TEST_CASE("forwarder: an answer of another kind than the question is a fault") {
   CHECK((**seen).error().code == "answer_malformed");
 }
 
+TEST_CASE("forwarder: a command keeps the trace and correlation of its cause, unless it has its own") {
+  admitted_command sent{{.entity = counter_key("a")}, {}, {}};
+  sent.request.from = {.trace = "own", .cause = std::make_shared<caller>(caller{{}, "trace", "corr"})};
+  const auto frame = std::get<frames::ask>(to_frame(5, sent, {}, {}));
+  CHECK(frame.trace == "own");
+  CHECK(frame.correlation == "corr");
+}
+
 TEST_CASE("forwarder: a command survives its frame, its deadline by what is left of it") {
   const timestamp there{1'700'000'000'000'000'000}, here{1'800'000'000'000'000'000};
   const admitted_command sent{{.entity = counter_key("a"),

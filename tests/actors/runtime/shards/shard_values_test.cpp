@@ -68,3 +68,17 @@ TEST_CASE("shard: a command with its value and its forwarded copy without one ar
         "command_id_reused");
   CHECK(world.sum_of("a") == 4);
 }
+
+TEST_CASE("shard: a record has the trace and correlation of its command's cause") {
+  shard_world world;
+  const auto cause = std::make_shared<runtime::caller>(runtime::caller{{}, "the-trace", "the-correlation"});
+  world.ask({.entity = counter_key("a"),
+             .command = add_message(1),
+             .from = {.cause = cause},
+             .deadline = world.time.now() + std::chrono::seconds{10}},
+            [](const result<runtime::receipt>&) {});
+  world.settle();
+  const auto batch = world.store().log->read(only_shard, storage::log_index{1}, 1).value().at(0).data;
+  CHECK(batch.find("the-trace") != bytes::npos);
+  CHECK(batch.find("the-correlation") != bytes::npos);
+}

@@ -56,9 +56,13 @@ definition definition_with_input(std::string name, version v) {
 }
 
 /// Puts what a step function has returned into an empty list.
-inline void add_calls(calls& made, calls&& several) { made = std::move(several); }
-inline void add_calls(calls& made, call&& one) { made.emplace_back(std::move(one)); }
-inline void add_calls(calls& made, std::optional<call>&& one) { made.push_back(std::move(one)); }
+template <class Returned>
+void add_calls(calls& made, Returned&& returned) {
+  if constexpr (std::is_same_v<std::remove_cvref_t<Returned>, calls>)
+    made = std::forward<Returned>(returned);
+  else
+    made.emplace_back(std::forward<Returned>(returned));
+}
 
 template <class Input>
 class saga_builder {

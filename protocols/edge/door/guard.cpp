@@ -106,6 +106,7 @@ result<guard::parts::admission> guard::parts::admit(const caller& who, const run
     command = &type->commands[ordinal];
     for (const auto* id : command->ids)
       if (ids_fit) ids_fit = check_own_id(*id, schema::read_member_text(root, commands, ordinal, *id));
+    texts.reserve(command->made_at.fields().size());
     for (const auto* field : command->made_at.fields())
       texts.emplace_back(schema::read_member_text(root, commands, ordinal, *field));
   }));

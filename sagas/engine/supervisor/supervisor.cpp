@@ -142,7 +142,7 @@ void supervisor::drive() {
 void supervisor::let_go() {
   const bool settled = !flushing_ && pending_.empty() && under_way_ == 0 && latest_version_ == known_version_;
   if (!settled || !has_nothing_left(working_)) return;
-  keep_only_end(working_, working_);
+  if (!working_.definition.empty()) keep_only_end(working_, working_);  // otherwise it is a summary already
   std::exchange(pending_, {});
   input_.reset();
   cause_.reset();

@@ -20,7 +20,6 @@ inner = {
   'actors/runtime/log': ['event_kinds.hpp', 'event_log.hpp', 'projection.hpp', 'retention_rule.hpp', 'subscription.hpp'],
   'base': ['assert.hpp', 'bytes.hpp', 'decoded_value.hpp', 'entity_key.hpp', 'hash.hpp', 'heap_size.hpp', 'keyed_list.hpp', 'mutation.hpp', 'overloaded.hpp', 'signature.hpp', 'strong.hpp', 'time.hpp'],
   'base/config': ['form.hpp', 'listen_address.hpp', 'table.hpp', 'texts.hpp', 'value.hpp', 'values.hpp'],
-  'protocols/schema/codec': ['layout.hpp', 'reader.hpp', 'writer.hpp'],
   'protocols/schema': ['bv.capnp', 'common.capnp', 'contract.hpp', 'contract_builder.hpp', 'message.hpp', 'ordinal.hpp', 'rejector.hpp', 'types.hpp', 'validation.hpp'],
   'protocols/schema/json': ['json.hpp', 'reflected.hpp'],
   'sagas/engine': ['call.hpp', 'definition.hpp', 'delivery.hpp', 'domain.hpp', 'domain_list.hpp', 'dsl.hpp', 'reaction.hpp'],

@@ -46,7 +46,7 @@ contracts_made = custom_target('contracts-made', input: schema_headers, output: 
 schema_sources += files(
   'contract.cpp', 'contract_builder.cpp', 'event_names.cpp', 'file_answer.cpp', 'message.cpp', 'nearest.cpp',
   'personal.cpp', 'tombstone.cpp', 'types.cpp', 'validation.cpp',
-  'codec/reader.cpp', 'codec/writer.cpp', 'evolution/stored_meaning.cpp',
+  'evolution/stored_meaning.cpp',
   'foreign/example.cpp', 'foreign/names.cpp', 'foreign/published_path.cpp',
   'json/base64.cpp', 'json/envelope.cpp', 'json/json_read.cpp', 'json/json_tape.cpp', 'json/json_values.cpp',
   'json/json_write.cpp', 'json/made_ids.cpp',

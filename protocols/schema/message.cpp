@@ -13,6 +13,10 @@ namespace {
 constexpr std::size_t stack_words = 512;
 constexpr int nesting_max = 32;
 
+tl::unexpected<error> malformed(std::string why) {
+  return failure(error_kind::invalid, "malformed_message", "not a Cap'n Proto message of this type: " + std::move(why));
+}
+
 }  // namespace
 
 bytes to_bytes(capnp::MessageBuilder& message) {
@@ -32,9 +36,9 @@ bytes to_bytes(capnp::MessageBuilder& message) {
   return bytes(reinterpret_cast<const char*>(all.begin()), all.size());
 }
 
-error malformed_message(std::string_view reason) {
-  return {error_kind::invalid, "malformed_message", "not a Cap'n Proto message of this type: " + std::string(reason)};
-}
+void read_string(capnp::Text::Reader from, std::string& to) { to.assign(from.begin(), from.size()); }
+
+void read_string(capnp::Data::Reader from, bytes& to) { to.assign(from.asChars().begin(), from.size()); }
 
 error duplicate_key(std::string_view list) {
   return {error_kind::invalid, "duplicate_key", "two elements have the same key", std::string(list)};
@@ -47,8 +51,7 @@ error unknown_member(std::string_view of) {
 
 result<void> read_message_into(bytes_view data, void* value, void (*read)(capnp::MessageReader&, void* value),
                                std::size_t passes) {
-  if (data.size() % sizeof(capnp::word) != 0 || data.empty())
-    return failure(malformed_message("its size is not a multiple of 8 bytes"));
+  if (data.size() % sizeof(capnp::word) != 0 || data.empty()) return malformed("its size is not a multiple of 8 bytes");
   const std::size_t count = data.size() / sizeof(capnp::word);
   // Views into journal batches are not aligned, and Cap'n Proto insists.
   std::array<capnp::word, stack_words> on_stack;
@@ -59,8 +62,9 @@ result<void> read_message_into(bytes_view data, void* value, void (*read)(capnp:
     words = on_heap.data();
   }
   std::memcpy(static_cast<void*>(words), data.data(), data.size());
+  // A message may point twice at one place, but not so often that reading it costs more than a few times its size.
   capnp::ReaderOptions bounds;
-  bounds.traversalLimitInWords = passes * traversal_words_max(count);
+  bounds.traversalLimitInWords = passes * (8 * count + 64);
   bounds.nestingLimit = nesting_max;
   try {
     capnp::FlatArrayMessageReader reader(kj::arrayPtr(words, count), bounds);
@@ -69,7 +73,7 @@ result<void> read_message_into(bytes_view data, void* value, void (*read)(capnp:
   } catch (const contract_breach& breach) {
     return tl::unexpected<error>(breach.why);
   } catch (const kj::Exception& e) {
-    return failure(malformed_message(e.getDescription().cStr()));
+    return malformed(e.getDescription().cStr());
   }
 }
 
@@ -86,6 +90,14 @@ std::size_t first_message_size(bytes_view data) {
   std::size_t words = segments / 2 + 1;
   for (std::size_t i = 1; i <= segments; ++i) words += entry(i);
   return std::min(words * sizeof(capnp::word), data.size());
+}
+
+bytes write_message_from(const void* value, void (*write)(capnp::MessageBuilder&, const void* value)) {
+  // The builder needs zeros, and its destructor restores those that it has overwritten.
+  alignas(8) thread_local std::byte scratch[scratch_words * sizeof(capnp::word)] = {};
+  capnp::MallocMessageBuilder message(kj::arrayPtr(reinterpret_cast<capnp::word*>(scratch), scratch_words));
+  write(message, value);
+  return to_bytes(message);
 }
 
 }  // namespace bv::schema

@@ -68,7 +68,7 @@ call to(std::string id, Command command) {
   typename Contract::command_type member(std::move(command));
   call made{call::target::entity, Contract::reflection().name(), std::move(id), Contract::encode(member)};
   made.label = Contract::reflection().commands().at(member.index()).name;
-  // Decoding a command that owns no memory is cheaper than sharing its value.
+  // Decoding a command that owns no memory allocates nothing, and sharing its value would.
   if (heap_size(member) > 0) made.value = decoded_value(std::move(member), made.body);
   return made;
 }

@@ -7,7 +7,6 @@ parsers = files(
   '../../protocols/http/core/http1/request_reader.cpp', '../../protocols/http/core/target.cpp', '../../protocols/http_client/answer_reader.cpp',
   '../../protocols/schema/json/json_read.cpp', '../../protocols/schema/json/json_tape.cpp', '../../protocols/schema/json/json_values.cpp',
   '../../protocols/schema/json/json_write.cpp', '../../protocols/schema/message.cpp', '../../protocols/schema/personal.cpp',
-  '../../protocols/schema/codec/reader.cpp',
   '../../protocols/graphql/language/lexer.cpp', '../../protocols/graphql/language/parser.cpp', '../../protocols/graphql/checks/merging.cpp',
   '../../protocols/graphql/checks/validation.cpp', '../../protocols/graphql/checks/values.cpp', '../../protocols/graphql/run/inputs.cpp',
   '../../protocols/graphql/run/plan.cpp', '../../protocols/grpc/protobuf/codec_read.cpp', '../../protocols/grpc/protobuf/wire.cpp',

@@ -6,6 +6,8 @@
 #include "actors/runtime/refusal.hpp"
 #include "base/heap_size.hpp"
 #include "base/mutation.hpp"
+#include "protocols/schema/message.hpp"
+#include "protocols/schema/runtime/stored.capnp.h"
 #include "protocols/schema/runtime/stored.hpp"
 
 namespace bv::runtime {
@@ -22,13 +24,20 @@ timestamp aging_time(std::span<const remembered_command> entries, timestamp now,
   return resumed->at - last_before > age_max / 2 ? last_before : now;
 }
 
-bytes encode_accepted_reply(const receipt& accepted) {
-  thread_local stored::reply reply{stored::accepted{}};  // keeps the memory of its lists
-  auto& fields = std::get<stored::accepted>(reply);
-  fields.version = accepted.version;
-  fields.events = accepted.events;
-  fields.payloads = accepted.payloads;
-  return stored::encode(reply);
+/// Writes what encoding a stored::accepted does, without first copying the lists into one.
+void write_accepted_reply(capnp::MessageBuilder& message, const void* value) {
+  const auto& from = *static_cast<const receipt*>(value);
+  auto to = message.initRoot<stored::wire::Reply>().initAccepted();
+  to.setVersion(from.version);
+  if (!from.events.empty()) {
+    auto events = to.initEvents(static_cast<unsigned>(from.events.size()));
+    for (unsigned i = 0; i < events.size(); ++i) events.set(i, from.events[i]);
+  }
+  if (from.payloads.empty()) return;
+  auto payloads = to.initPayloads(static_cast<unsigned>(from.payloads.size()));
+  for (unsigned i = 0; i < payloads.size(); ++i)
+    payloads.set(
+        i, capnp::Data::Reader(reinterpret_cast<const kj::byte*>(from.payloads[i].data()), from.payloads[i].size()));
 }
 
 }  // namespace
@@ -110,7 +119,7 @@ void remembered_commands::forget_oldest() {
 }
 
 bytes encode_reply(const result<receipt>& answer) {
-  if (answer) return encode_accepted_reply(*answer);
+  if (answer) return schema::write_message_from(&*answer, write_accepted_reply);
   const auto& why = answer.error();
   return stored::encode(
       stored::reply(stored::rejected{std::string(to_string(why.kind)), why.code, why.message, why.context,

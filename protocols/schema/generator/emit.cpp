@@ -4,7 +4,6 @@
 
 #include <stdexcept>
 
-#include "protocols/schema/generator/emit_codec.hpp"
 #include "protocols/schema/generator/emit_heap_size.hpp"
 
 namespace bv::generator {
@@ -47,6 +46,111 @@ void declare_struct(std::string& out, const std::string& space, const structure&
   // Qualified, because a member may have the struct's own name.
   out +=
       fmt::format("  friend bool operator==(const ::{0}::{1}&, const ::{0}::{1}&) = default;\n}};\n", space, one.cpp);
+}
+
+// --- Writing ---------------------------------------------------------------------------------------------
+
+std::string wire_value(const type& of, const std::string& value) {
+  switch (of.of) {
+    case kind::text: return fmt::format("::capnp::Text::Reader({0}.c_str(), {0}.size())", value);
+    case kind::data:
+      return fmt::format("::capnp::Data::Reader(reinterpret_cast<const ::kj::byte*>({0}.data()), {0}.size())", value);
+    case kind::enumeration: return fmt::format("static_cast<{}>({})", of.wire, value);
+    default: return of.instant ? value + ".ns" : value;
+  }
+}
+
+std::string write_present(const field& member, const std::string& value) {
+  switch (member.of.of) {
+    case kind::structure: return fmt::format("write({}, to.init{}());", value, member.accessor);
+    case kind::list: {
+      const auto& element = member.of.element[0];
+      const auto one = element.of == kind::structure ? "write(element, list[i++]);"
+                                                     : "list.set(i++, " + wire_value(element, "element") + ");";
+      return fmt::format(
+          "{{ auto list = to.init{}(static_cast<unsigned>({}.size())); unsigned i = 0; for (const auto& element : {}) "
+          "{} }}",
+          member.accessor, value, value, one);
+    }
+    default: return fmt::format("to.set{}({});", member.accessor, wire_value(member.of, value));
+  }
+}
+
+void define_write(std::string& out, const structure& one) {
+  out += fmt::format("void write([[maybe_unused]] const {}& from, [[maybe_unused]] {}::Builder to) {{\n", one.cpp,
+                     one.wire);
+  if (one.is_union) {
+    out += "  switch (from.index()) {\n";
+    for (std::size_t i = 0; i < one.fields.size(); ++i)
+      out += fmt::format("    case {0}: return write(std::get<{0}>(from), to.init{1}());\n", i, one.fields[i].accessor);
+    out += "  }\n}\n";
+    return;
+  }
+  for (const auto& member : one.fields) {
+    const auto place = "from." + member.cpp;
+    // What is empty is left out: readers see the same, and the message is smaller.
+    const bool skips_empty = member.of.of == kind::text || member.of.of == kind::data || member.of.of == kind::list;
+    if (member.optional)
+      out += fmt::format("  if ({}) {}\n", place, write_present(member, "(*" + place + ")"));
+    else if (skips_empty)
+      out += fmt::format("  if (!{}.empty()) {}\n", place, write_present(member, place));
+    else
+      out += "  " + write_present(member, place) + "\n";
+  }
+  out += "}\n";
+}
+
+// --- Reading ---------------------------------------------------------------------------------------------
+
+std::string read_scalar(const type& of, const std::string& from, const std::string& to) {
+  switch (of.of) {
+    case kind::text:
+    case kind::data: return fmt::format("::bv::schema::read_string({}, {});", from, to);
+    case kind::enumeration:
+    case kind::structure: return fmt::format("read({}, {});", from, to);
+    default: return of.instant ? fmt::format("{}.ns = {};", to, from) : fmt::format("{} = {};", to, from);
+  }
+}
+
+std::string read_field(const field& member, const std::string& place) {
+  const auto getter = fmt::format("from.get{}()", member.accessor);
+  if (member.of.of != kind::list) return read_scalar(member.of, getter, place);
+  const auto& element = member.of.element[0];
+  std::string add;
+  if (!member.of.key.empty())
+    add = fmt::format(
+        "{} one; {} if (!{}.insert(std::move(one))) throw ::bv::schema::contract_breach{{duplicate_key({})}};",
+        element.cpp, read_scalar(element, "element", "one"), place, string_literal(member.name));
+  else if (element.of == kind::structure || element.of == kind::text)
+    add = read_scalar(element, "element", place + ".emplace_back()");
+  else
+    add = fmt::format("{} one{{}}; {} {}.push_back(std::move(one));", element.cpp,
+                      read_scalar(element, "element", "one"), place);
+  const auto reserve = member.of.key.empty() ? place + ".reserve(list.size()); " : std::string();
+  return fmt::format("{{ const auto list = {}; {}for (const auto element : list) {{ {} }} }}", getter, reserve, add);
+}
+
+void define_read(std::string& out, const structure& one) {
+  out += fmt::format("void read([[maybe_unused]] {}::Reader from, [[maybe_unused]] {}& to) {{\n", one.wire, one.cpp);
+  if (one.is_union) {
+    out += "  switch (from.which()) {\n";
+    for (std::size_t i = 0; i < one.fields.size(); ++i)
+      out += fmt::format("    case {}::{}: return read(from.get{}(), to.emplace<{}>());\n", one.wire,
+                         one.fields[i].union_case, one.fields[i].accessor, i);
+    out += fmt::format("  }}\n  throw ::bv::schema::contract_breach{{unknown_member({})}};\n}}\n",
+                       string_literal(one.name));
+    return;
+  }
+  for (const auto& member : one.fields) {
+    if (member.optional)
+      out += fmt::format("  if (from.has{}()) {{ auto& present = to.{}.emplace(); {} }} else to.{}.reset();\n",
+                         member.accessor, member.cpp, read_field(member, "present"), member.cpp);
+    else {
+      if (member.of.of == kind::list) out += fmt::format("  to.{}.clear();\n", member.cpp);
+      out += "  " + read_field(member, "to." + member.cpp) + "\n";
+    }
+  }
+  out += "}\n";
 }
 
 // --- Validating --------------------------------------------------------------------------------------------
@@ -153,6 +257,11 @@ void define_enum(std::string& out, const enumeration& one) {
   for (const auto& [name, cpp] : one.values)
     out += fmt::format("    case {}::{}: return {};\n", one.cpp, cpp, string_literal(name));
   out += "  }\n  return \"unknown\";\n}\n";
+  out += fmt::format(
+      "void read({1} from, {0}& to) {{\n  const auto number = static_cast<std::uint16_t>(from);\n  if (number >= {2}) "
+      "throw "
+      "::bv::schema::contract_breach{{unknown_member({3})}};\n  to = static_cast<{0}>(number);\n}}\n",
+      one.cpp, one.wire, one.values.size(), string_literal(one.name));
 }
 
 std::string reflection_signature(const structure& one) {
@@ -231,11 +340,13 @@ std::string emit_header(const file& from) {
 
 std::string emit_wire_header(const file& from) {
   auto out = fmt::format(fmt::runtime(banner), from.path);
-  out += fmt::format(
-      "#pragma once\n\n#include \"{0}.capnp.h\"\n#include \"{0}.hpp\"\n#include \"protocols/schema/codec/reader.hpp\"\n"
-      "#include \"protocols/schema/codec/writer.hpp\"\n\nnamespace {1} {{\n\n",
-      base_name(from.path), from.cpp_space);
-  for (const auto& one : from.structs) declare_codec(out, one);
+  out += fmt::format("#pragma once\n\n#include \"{0}.capnp.h\"\n#include \"{0}.hpp\"\n\nnamespace {1} {{\n\n",
+                     base_name(from.path), from.cpp_space);
+  for (const auto& one : from.enums) out += fmt::format("void read({1} from, {0}& to);\n", one.cpp, one.wire);
+  for (const auto& one : from.structs) {
+    out += fmt::format("void write(const {}& from, {}::Builder to);\n", one.cpp, one.wire);
+    out += fmt::format("void read({}::Reader from, {}& to);\n", one.wire, one.cpp);
+  }
   return out + fmt::format("\n}}  // namespace {}\n", from.cpp_space);
 }
 
@@ -244,14 +355,25 @@ std::string emit_source(const file& from) {
   out += fmt::format("#include \"{0}.wire.hpp\"\n\n", base_name(from.path));
   for (const auto& import : from.imports) out += fmt::format("#include \"{}.wire.hpp\"\n", base_name(import));
   out +=
-      "#include \"protocols/schema/contract_builder.hpp\"\n"
+      "#include \"protocols/schema/contract_builder.hpp\"\n#include \"protocols/schema/message.hpp\"\n"
       "#include \"protocols/schema/validation.hpp\"\n#include \"base/heap_size.hpp\"\n";
-  out += fmt::format("\nnamespace {} {{\n\n", from.cpp_space);
+  out += fmt::format(
+      "\nnamespace {} {{\nnamespace {{\n\nusing ::bv::schema::duplicate_key;\nusing "
+      "::bv::schema::unknown_member;\n\n}}  // namespace\n\n",
+      from.cpp_space);
   for (const auto& one : from.enums) define_enum(out, one);
   for (const auto& one : from.structs) {
-    define_codec(out, one);
+    define_write(out, one);
+    define_read(out, one);
     define_validate(out, one);
     if (!one.is_union) define_heap_size(out, one);
+    out +=
+        fmt::format("::bv::bytes encode(const {0}& value) {{\n  return ::bv::schema::encode_message<{1}>(value);\n}}\n",
+                    one.cpp, one.wire);
+    out += fmt::format(
+        "::bv::result<void> decode(::bv::bytes_view data, {0}& value) {{\n  return "
+        "::bv::schema::decode_message<{1}>(data, value);\n}}\n",
+        one.cpp, one.wire);
     out += fmt::format("{} {{\n  return ::bv::schema::build_struct_type(pool, ::capnp::Schema::from<{}>());\n}}\n",
                        reflection_signature(one), one.wire);
     if (one.is_query)

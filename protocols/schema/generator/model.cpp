@@ -34,9 +34,15 @@ std::string cpp_name(std::string_view camel) {
   return name;
 }
 
-wire_size wire_size_of(const cs::Node::Reader& node) {
-  if (!node.isStruct()) return {};
-  return {node.getStruct().getDataWordCount(), node.getStruct().getPointerCount()};
+std::string upper_first(std::string name) {
+  name[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(name[0])));
+  return name;
+}
+
+std::string upper_snake(std::string_view camel) {
+  auto name = snake_case(camel);
+  std::transform(name.begin(), name.end(), name.begin(), [](unsigned char c) { return std::toupper(c); });
+  return name;
 }
 
 std::optional<cs::Value::Reader> annotation(capnp::List<cs::Annotation>::Reader all, std::uint64_t id) {
@@ -155,8 +161,6 @@ class reader {
       made.answer_cpp = cpp_name(answer->getText().cStr());
     }
     const auto fields = node.getStruct().getFields();
-    made.size = wire_size_of(node);
-    made.discriminant_slot = node.getStruct().getDiscriminantOffset();
     made.is_union = node.getStruct().getDiscriminantCount() > 0;
     if (made.is_union && node.getStruct().getDiscriminantCount() != fields.size())
       refuse(node, "", "a struct must either consist of one unnamed union or have no union");
@@ -179,7 +183,8 @@ class reader {
     field made;
     made.name = name;
     made.cpp = cpp_name(name);
-    made.slot = member.getSlot().getOffset();
+    made.accessor = upper_first(name);
+    made.union_case = upper_snake(name);
     made.of = read_type(node, name, member.getSlot().getType());
     if (member.getSlot().getHadExplicitDefault()) made.initial = read_default(node, made, member.getSlot());
     if (annotation(notes, words::instant)) {
@@ -274,8 +279,7 @@ class reader {
     return {.of = of,
             .cpp = "::" + cpp_space(home) + "::" + cpp_name(name),
             .wire = "::" + wire_space(home) + "::" + name,
-            .enumerant_count = node.isEnum() ? node.getEnum().getEnumerants().size() : 0,
-            .size = wire_size_of(node)};
+            .enumerant_count = node.isEnum() ? node.getEnum().getEnumerants().size() : 0};
   }
 
   static void mark_events(std::vector<structure>& found) {

@@ -20,11 +20,6 @@ struct limits {
 
 enum class kind { boolean, integer, floating, text, data, enumeration, structure, list };
 
-/// The sections of an encoded struct.
-struct wire_size {
-  unsigned data_words = 0, pointers = 0;
-};
-
 struct type {
   kind of = kind::integer;
   std::string cpp;   ///< value type, fully qualified
@@ -34,13 +29,13 @@ struct type {
   std::vector<type> element;  ///< one, of a list
   std::string key;            ///< of a keyed list: the C++ name of the element's key
   unsigned enumerant_count = 0;
-  wire_size size = {};  ///< of a struct
 };
 
 struct field {
-  std::string name;   ///< in the schema: unitPrice
-  std::string cpp;    ///< unit_price
-  unsigned slot = 0;  ///< its offset in its section, in units of its size
+  std::string name;        ///< in the schema: unitPrice
+  std::string cpp;         ///< unit_price
+  std::string accessor;    ///< UnitPrice, as in getUnitPrice()
+  std::string union_case;  ///< UNIT_PRICE, if it is a member of a union
   type of;
   bool optional = false;
   std::string initial;  ///< C++ expression of an explicit default; empty for zero
@@ -58,8 +53,6 @@ struct structure {
   std::string answer;      ///< wire type of a query's answer
   std::string answer_cpp;  ///< its value type
   std::vector<field> fields;
-  wire_size size;
-  unsigned discriminant_slot = 0;  ///< of a union
 };
 
 struct enumeration {

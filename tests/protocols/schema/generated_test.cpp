@@ -1,14 +1,11 @@
 // What the generator makes of a contract: values, encoding, validation.
-// Covers: protocols/schema/message.cpp protocols/schema/validation.cpp protocols/schema/codec/*.cpp
-#include <capnp/any.h>
+// Covers: protocols/schema/message.cpp protocols/schema/validation.cpp
 #include <capnp/message.h>
 #include <capnp/serialize.h>
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 
-#include <array>
 #include <cstring>
-#include <vector>
 
 #include "actors/domains/commerce/contracts/cart.hpp"
 #include "protocols/schema/contract.hpp"
@@ -27,13 +24,6 @@ template <class T>
 std::string breach(const T& value) {
   const auto checked = validate(value);
   return checked ? "" : checked.error().code + " " + checked.error().context;
-}
-
-/// The message as the library lays it out.
-bytes copy_by_library(bytes_view message, capnp::MallocMessageBuilder& copy) {
-  REQUIRE(schema::read_message(
-      message, [&](capnp::MessageReader& reader) { copy.setRoot(reader.getRoot<capnp::AnyStruct>()); }));
-  return schema::to_bytes(copy);
 }
 
 }  // namespace
@@ -190,39 +180,6 @@ TEST_CASE("generated: a message has no trace of the one that was encoded before 
             size_bytes);
     CHECK(sample::encode(small) == expected);
   }
-}
-
-TEST_CASE("generated: a message of any size has the bytes that the library gives it") {
-  bv::testing::property([] {
-    auto value = *any_everything();
-    value.blob.assign(*rc::gen::resize(100, rc::gen::inRange<std::size_t>(0, 5000)), 'b');
-    value.words.resize(*rc::gen::resize(100, rc::gen::inRange<std::size_t>(0, 600)), "word");
-    const auto encoded = sample::encode(value);
-    std::vector<capnp::word> first_segment(schema::scratch_words);
-    capnp::MallocMessageBuilder copy(kj::arrayPtr(first_segment.data(), first_segment.size()));
-    RC_ASSERT(copy_by_library(encoded, copy) == encoded);
-  });
-}
-
-TEST_CASE("generated: decode follows far pointers") {
-  bv::testing::property([] {
-    const auto value = *any_everything();
-    capnp::MallocMessageBuilder segment_per_object(1, capnp::AllocationStrategy::FIXED_SIZE);
-    sample::everything decoded;
-    RC_ASSERT(sample::decode(copy_by_library(sample::encode(value), segment_per_object), decoded));
-    RC_ASSERT(decoded == value);
-  });
-
-  // Three segments: a far pointer, a double landing pad, and a struct of one data word.
-  std::array<std::uint64_t, 6> words{2 | 1ULL << 32, 2 | 1ULL << 32, 6 | 1ULL << 32, 2 | 2ULL << 32, 1ULL << 32, 77};
-  const bytes_view message(reinterpret_cast<const char*>(words.data()), sizeof words);
-  sample::left decoded;
-  REQUIRE(sample::decode(message, decoded));
-  CHECK(decoded.weight == 77);
-  words[3] = 2 | 3ULL << 32;  // an unknown segment
-  CHECK(sample::decode(message, decoded).error().code == "malformed_message");
-  words[3] = 2 | 1ULL << 3 | 2ULL << 32;  // the end of the last segment
-  CHECK(sample::decode(message, decoded).error().code == "malformed_message");
 }
 
 TEST_CASE("generated: validate rejects the enum values that decode rejects") {

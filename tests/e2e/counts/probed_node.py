@@ -24,6 +24,15 @@ class ProbeState(ctypes.Structure):
                 ("slow_periods", SlowPeriod * 4)]
 
 
+def probe_instructions(profile: str) -> int:
+    """Those of the probe's own functions in a Callgrind profile, without what they call, such as malloc."""
+    probe = re.search(r"^c?ob=(\(\d+\)) .*/build-probe/probe-\d+\.so$", profile, re.M)
+    assert probe, "the profile does not mention the probe"
+    sections = [section for section in profile.split("\nob=") if section.startswith(probe[1])]
+    own_lines = re.sub(r"^calls=.*\n.*", "", "\n".join(sections), flags=re.M)  # the line after a call has the callee's cost
+    return sum(map(int, re.findall(r"^[-+*\d]\S* (\d+)$", own_lines, re.M)))
+
+
 class ProbedNode(Node):
     def __init__(self, folder: Path, under_callgrind: bool) -> None:
         super().__init__(folder, {"BV_NODE_SAMPLE_DATA": "false", "BV_HTTP_IDLE_TIMEOUT_MS": 3_600_000, "PROBE_FILE": folder / "probe"})
@@ -50,14 +59,15 @@ class ProbedNode(Node):
                        capture_output=True, timeout=VGDB_TIMEOUT_S)
 
     def instructions(self) -> int:
-        """In user space, since `instrumentation on`. Each dump has those since the previous dump."""
+        """In user space and outside the probe, since `instrumentation on`. Each dump has those since the previous dump."""
         self.tell_callgrind("dump")
         dumps = list(self.folder.glob("callgrind.out.*"))
         assert dumps, f"Callgrind wrote no profile:\n{self.log[-3000:]}"
         for dump in dumps:
-            totals = re.search(rb"^totals: (\d+)", dump.read_bytes(), re.M)
+            profile = dump.read_text(errors="replace")
+            totals = re.search(r"^totals: (\d+)", profile, re.M)
             assert totals, f"{dump.name} is incomplete"
-            self.dumped_instructions += int(totals[1])
+            self.dumped_instructions += int(totals[1]) - probe_instructions(profile)
             dump.unlink()
         return self.dumped_instructions
 

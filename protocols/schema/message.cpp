@@ -93,11 +93,16 @@ std::size_t first_message_size(bytes_view data) {
 }
 
 bytes write_message_from(const void* value, void (*write)(capnp::MessageBuilder&, const void* value)) {
-  // The builder needs zeros, and its destructor restores those that it has overwritten.
-  alignas(8) thread_local std::byte scratch[scratch_words * sizeof(capnp::word)] = {};
-  capnp::MallocMessageBuilder message(kj::arrayPtr(reinterpret_cast<capnp::word*>(scratch), scratch_words));
+  // The builder needs zeros, and its destructor restores those that it has overwritten. The word before its segment is
+  // for the segment table, so that a message of one segment is copied in one piece.
+  alignas(8) thread_local char scratch[(1 + scratch_words) * sizeof(capnp::word)] = {};
+  capnp::MallocMessageBuilder message(kj::arrayPtr(reinterpret_cast<capnp::word*>(scratch) + 1, scratch_words));
   write(message, value);
-  return to_bytes(message);
+  const auto segments = message.getSegmentsForOutput();
+  if (segments.size() != 1) return to_bytes(message);
+  const std::array<std::uint32_t, 2> table{0, static_cast<std::uint32_t>(segments[0].size())};
+  std::memcpy(scratch, table.data(), sizeof table);
+  return {scratch, sizeof table + segments[0].asBytes().size()};
 }
 
 }  // namespace bv::schema

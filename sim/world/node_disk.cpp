@@ -45,6 +45,7 @@ result<storage::store> node_disk::open_store() {
                                                  .on_note = {},
                                                  .seam = &files_}));
     opened.derived = make_exact_derived(std::move(opened.derived));
+    opened.tables = make_exact_tables(std::move(opened.tables));
   }
   return opened;
 }

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "base/threads/memory_only_reads.hpp"
+
 namespace bv::sim {
 namespace {
 
@@ -46,7 +48,46 @@ class exact_derived final : public storage::derived_store {
   const std::unique_ptr<storage::derived_store> behind_;
 };
 
+class exact_table final : public storage::table {
+ public:
+  explicit exact_table(std::shared_ptr<storage::table> behind) : behind_(std::move(behind)) {}
+
+  result<void> write_borrowed(std::span<const storage::borrowed_write> changes) override {
+    return behind_->write_borrowed(changes);
+  }
+  [[nodiscard]] result<std::optional<bytes>> get(bytes_view key) const override {
+    if (memory_only_reads::is_active()) return memory_only_reads::miss();
+    return behind_->get(key);
+  }
+  [[nodiscard]] result<void> scan(bytes_view from, bytes_view until, bool reverse,
+                                  const std::function<bool(bytes_view, bytes_view)>& visit) const override {
+    return behind_->scan(from, until, reverse, visit);
+  }
+
+ private:
+  const std::shared_ptr<storage::table> behind_;
+};
+
+class exact_tables final : public storage::table_store {
+ public:
+  explicit exact_tables(std::unique_ptr<storage::table_store> behind) : behind_(std::move(behind)) {}
+
+  result<std::shared_ptr<storage::table>> open(std::string_view name) override {
+    BV_ASSIGN(auto opened, behind_->open(name));
+    return std::make_shared<exact_table>(std::move(opened));
+  }
+  [[nodiscard]] result<std::vector<std::string>> names() const override { return behind_->names(); }
+  result<void> drop(std::string_view name) override { return behind_->drop(name); }
+
+ private:
+  const std::unique_ptr<storage::table_store> behind_;
+};
+
 }  // namespace
+
+std::unique_ptr<storage::table_store> make_exact_tables(std::unique_ptr<storage::table_store> behind) {
+  return std::make_unique<exact_tables>(std::move(behind));
+}
 
 std::unique_ptr<storage::derived_store> make_exact_derived(std::unique_ptr<storage::derived_store> behind) {
   return std::make_unique<exact_derived>(std::move(behind));

@@ -44,7 +44,7 @@ TEST_CASE("write: nothing that a plan can say is forgotten") {
   what.scenario = "odd";
   what.seed = 3;
   what.where = {5, 7, storage_tier::rocks, 3};
-  what.bounds = {11, 12, 13, 14, 15s, 16s, 17, 18s, 19ms, 20, 21, 22, 23};
+  what.bounds = {11, 12, 81, 13, 14, 82, 15s, 16s, 17, 18s, 19ms, 83s, 84, 20, 21, 22, 23, 85, 86};
   what.shuffle_turns = false;
   what.journal_write = {24us, 25us};
   what.network = {{26ms, 27ms}, 28, 29, true};

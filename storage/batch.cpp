@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 #include "base/assert.hpp"
 #include "storage/coding.hpp"
@@ -43,30 +44,53 @@ std::uint8_t flags_of(const record_view& record) {
   return flags;
 }
 
-void put_record(bytes& out, const record_view& record, std::span<const event_view> events) {
+/// The most that put_record() appends.
+std::size_t record_size_max(const record_view& record, std::span<const event_view> events) {
+  constexpr std::size_t varint_size_max = 10, record_numbers_size = 1 + 9 * varint_size_max + 6 * sizeof(std::uint64_t);
+  auto size = record_numbers_size + record.entity.size() + record.reply.size() + record.principal.size() +
+              record.trace.size() + record.correlation.size() + record.state.size();
+  for (const auto& event : events) size += 2 * varint_size_max + event.payload.size();
+  return size;
+}
+
+/// Resizes `out` once: appending field by field costs more than twice as much.
+[[gnu::flatten]] void put_record(bytes& out, const record_view& record, std::span<const event_view> events) {
+  const auto start = out.size();
+  out.resize(start + record_size_max(record, events));
+  char* at = out.data() + start;
+  const auto fixed = [&](auto number) { std::memcpy(std::exchange(at, at + sizeof number), &number, sizeof number); };
+  const auto varint = [&](std::uint64_t number) {
+    for (; number >= 0x80; number >>= 7) fixed(static_cast<std::uint8_t>(number | 0x80));
+    fixed(static_cast<std::uint8_t>(number));
+  };
+  const auto prefixed = [&](bytes_view data) {
+    varint(data.size());
+    at += data.copy(at, data.size());
+  };
   const auto flags = flags_of(record);
-  out.push_back(static_cast<char>(flags));
-  put_prefixed(out, record.entity);
-  put_varint(out, record.version);
-  put_varint(out, record.previous.value);
-  put_fixed(out, record.at.ns);
-  if (flags & has_wake_before) put_fixed(out, record.wake_before.ns);
-  if (flags & has_wake_after) put_fixed(out, record.wake_after.ns);
+  fixed(flags);
+  prefixed(record.entity);
+  varint(record.version);
+  varint(record.previous.value);
+  fixed(record.at.ns);
+  if (flags & has_wake_before) fixed(record.wake_before.ns);
+  if (flags & has_wake_after) fixed(record.wake_after.ns);
   if (flags & has_command_id) {
-    put_fixed(out, record.command_id.high);
-    put_fixed(out, record.command_id.low);
+    fixed(record.command_id.high);
+    fixed(record.command_id.low);
   }
-  if (flags & has_body_hash) put_fixed(out, record.body_hash);
-  put_prefixed(out, record.reply);
-  put_prefixed(out, record.principal);
-  put_prefixed(out, record.trace);
-  put_prefixed(out, record.correlation);
-  if (flags & has_state) put_prefixed(out, record.state);
-  put_varint(out, events.size());
+  if (flags & has_body_hash) fixed(record.body_hash);
+  prefixed(record.reply);
+  prefixed(record.principal);
+  prefixed(record.trace);
+  prefixed(record.correlation);
+  if (flags & has_state) prefixed(record.state);
+  varint(events.size());
   for (const auto& event : events) {
-    put_varint(out, event.ordinal);
-    put_prefixed(out, event.payload);
+    varint(event.ordinal);
+    prefixed(event.payload);
   }
+  out.erase(static_cast<std::size_t>(at - out.data()));
 }
 
 /// Records of one type that were dropped, one behind the other.
@@ -95,7 +119,8 @@ bool take_dropped(decoder& in, std::uint32_t events_max, record_view& record, st
 }
 
 /// `events_max`: what the batch says that it has.
-bool take_record(bytes_view body, std::uint32_t events_max, record_view& record, std::vector<event_view>& events) {
+[[gnu::flatten]] bool take_record(bytes_view body, std::uint32_t events_max, record_view& record,
+                                  std::vector<event_view>& events) {
   decoder in(body);
   record = {};
   events.clear();
@@ -149,8 +174,7 @@ void write_header(bytes& batch, const header_fields& of) {
   BV_ASSERT(batch.size() >= header_size, "the batch has no room for its header");
   std::size_t at = 0;
   const auto put = [&](auto number) {
-    std::memcpy(batch.data() + at, &number, sizeof number);
-    at += sizeof number;
+    std::memcpy(&batch[std::exchange(at, at + sizeof number)], &number, sizeof number);
   };
   put(batch_magic);
   put(of.format);
@@ -163,15 +187,6 @@ void write_header(bytes& batch, const header_fields& of) {
   put(static_cast<std::uint32_t>(of.body_size));
   put(hash64(bytes_view(batch.data(), at)));
   BV_ASSERT(at == header_size, "the header's size does not match its fields");
-}
-
-/// Enough for the record with its head, unless its numbers are unusually long.
-std::size_t estimated_size_bytes(const record_view& record, std::span<const event_view> events) {
-  constexpr std::size_t record_numbers_size = 72, event_numbers_size = 4;
-  auto size = record_head_size + record_numbers_size + record.entity.size() + record.reply.size() +
-              record.principal.size() + record.trace.size() + record.correlation.size() + record.state.size();
-  for (const auto& event : events) size += event_numbers_size + event.payload.size();
-  return size;
 }
 
 std::uint64_t control_checksum(const control_view& content) {
@@ -212,7 +227,7 @@ batch_builder::batch_builder(log_index index, event_offset first_offset) : index
 void batch_builder::add(const record_view& record, std::span<const event_view> events) {
   // Most batches have one or two records, so growing field by field would be most of their cost.
   const auto start = size_bytes();
-  const auto needed = start + estimated_size_bytes(record, events);
+  const auto needed = start + record_head_size + record_size_max(record, events);
   if (needed > data_.capacity()) data_.reserve(std::max(needed, 2 * data_.capacity()));
   data_.resize(start + record_head_size);
   put_record(data_, record, events);

@@ -1,6 +1,10 @@
 #include "base/hash.hpp"
 
 #include <xxhash.h>
+// Replaces the XXH3 functions with ones that use the processor's widest vectors and return the same values.
+#if defined(__x86_64__) && __has_include(<xxh_x86dispatch.h>)
+#include <xxh_x86dispatch.h>
+#endif
 
 namespace bv {
 

@@ -8,7 +8,7 @@ bool event_interest::wants(std::string_view of_type, std::uint16_t ordinal) cons
   return type == of_type && (ordinals.empty() || std::ranges::find(ordinals, ordinal) != ordinals.end());
 }
 
-bool wanted(std::span<const event_interest> by, std::string_view type, std::uint16_t ordinal) {
+[[gnu::flatten]] bool wanted(std::span<const event_interest> by, std::string_view type, std::uint16_t ordinal) {
   return by.empty() || std::ranges::any_of(by, [&](const auto& one) { return one.wants(type, ordinal); });
 }
 

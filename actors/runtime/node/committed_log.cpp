@@ -15,10 +15,10 @@ struct committed_log::followers : std::enable_shared_from_this<followers> {
   std::shared_ptr<void> add(event_log::growth_handler grown) {
     const std::unique_lock lock(mutex);
     const auto ticket = next_ticket++;
-    by_ticket.emplace(ticket, std::move(grown));
+    by_ticket.emplace_back(ticket, std::move(grown));
     return std::shared_ptr<void>(nullptr, [all = shared_from_this(), ticket](void*) {
       const std::unique_lock leave(all->mutex);
-      all->by_ticket.erase(ticket);
+      std::erase_if(all->by_ticket, [&](const auto& entry) { return entry.first == ticket; });
     });
   }
 
@@ -28,7 +28,7 @@ struct committed_log::followers : std::enable_shared_from_this<followers> {
   }
 
   std::shared_mutex mutex;
-  std::map<std::uint64_t, event_log::growth_handler> by_ticket;
+  std::vector<std::pair<std::uint64_t, event_log::growth_handler>> by_ticket;  ///< contiguous: each commit calls all
   std::uint64_t next_ticket = 0;
 };
 
@@ -50,7 +50,7 @@ void append_events(std::vector<borrowed_event>& to, storage::shard_id shard, sto
     to.push_back({.shard = shard,
                   .offset = storage::event_offset{first.value + i},
                   .entity = record.entity,
-                  .tenant = record.entity.substr(0, record.entity.find('/')),
+                  .tenant = record.entity.substr(0, static_cast<std::size_t>(type.data() - record.entity.data()) - 1),
                   .type = type,
                   .version = record.version - (events.size() - 1 - i),
                   .ordinal = events[i].ordinal,
@@ -62,6 +62,13 @@ void append_events(std::vector<borrowed_event>& to, storage::shard_id shard, sto
                   .stamp = batch.written_at(),
                   .epoch = storage::epoch_of(batch.term())});
   }
+}
+
+/// Each follower runs this for each event, so wanted() is inlined.
+[[gnu::flatten]] void append_wanted(std::vector<borrowed_event>& to, const std::vector<borrowed_event>& events,
+                                    std::span<const event_interest> by) {
+  for (const auto& event : events)
+    if (wanted(by, event.type, event.ordinal)) to.push_back(event);
 }
 
 result<void> append_copies(std::vector<logged_event>& to, const std::vector<borrowed_event>& events) {
@@ -141,8 +148,7 @@ result<void> committed_log::append_recent(borrowed_page& page, committed_batch& 
     batch.events = std::make_shared<const std::vector<borrowed_event>>(std::move(whole.events));
     shards_[shard.value]->recent.keep_events(batch);
   }
-  for (const auto& event : *batch.events)
-    if (wanted(of.wanted, event.type, event.ordinal)) page.events.push_back(event);
+  append_wanted(page.events, *batch.events, of.wanted);
   page.through = std::max(page.through, batch.last_offset);
   return {};
 }

@@ -27,8 +27,9 @@ const row_value* page_rows::find(bytes_view key) const {
 }
 
 changed_rows::iterator page_rows::find_or_add(bytes_view key, bool is_new) {
-  if (const auto found = changes_.find(key); found != changes_.end()) return found;
-  return changes_.emplace(copy_key_to(memory_, key), changed_row{.value = {}, .is_new = is_new}).first;
+  // A new row is rarely here already, so one lookup is enough for it.
+  if (const auto found = is_new ? changes_.end() : changes_.find(key); found != changes_.end()) return found;
+  return changes_.try_emplace(copy_key_to(memory_, key), changed_row{.value = {}, .is_new = is_new}).first;
 }
 
 result<std::optional<bytes>> page_rows::get(bytes_view key) const {

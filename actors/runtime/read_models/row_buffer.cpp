@@ -1,7 +1,5 @@
 #include "actors/runtime/read_models/row_buffer.hpp"
 
-#include <algorithm>
-
 #include "base/mutation.hpp"
 
 namespace bv::runtime {
@@ -17,8 +15,7 @@ std::size_t owned_size_of(const row_value& value) {
 
 bytes_view copy_key_to(std::pmr::monotonic_buffer_resource& memory, bytes_view key) {
   auto* const copy = static_cast<char*>(memory.allocate(key.size(), 1));
-  std::ranges::copy(key, copy);
-  return {copy, key.size()};
+  return {copy, key.copy(copy, key.size())};
 }
 
 const row_value* row_buffer::buffered_row::value_at(std::uint64_t last_page) const {

@@ -21,14 +21,15 @@ std::string cursor_name_of(const retention_rule& rule) {
   return rule.name.empty() ? rule.type : rule.type + "/" + rule.name;
 }
 
-/// Keys are sorted by tenant first, so this takes two seeks per tenant.
+/// Keys are sorted by tenant first, so this takes at most two seeks per tenant.
 result<bool> shard_has_type(storage::derived_store& derived, storage::shard_id shard, std::string_view type) {
   for (std::string after;;) {
     BV_ASSIGN(const auto first, derived.scan(shard, after, 1));
     if (first.empty()) return false;
-    BV_ASSIGN(const auto of_type, derived.list(shard, first.front().tenant(), type, {}, 1));
-    if (!of_type.empty()) return true;
-    after = std::string(first.front().tenant()) + static_cast<char>('/' + 1);
+    const auto& key = first.front();
+    if (key.type() == type) return true;
+    after.assign(key.tenant()).append("/").append(type).append("/");
+    if (after < key.text()) after.assign(key.tenant()).push_back('/' + 1);
   }
 }
 

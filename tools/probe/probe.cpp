@@ -47,7 +47,8 @@ constexpr time_t probe_calendar_seconds_min = 1'000'000'000, probe_deadline_seco
 
 probe_state probe_private_state;
 probe_state* probe_shared = &probe_private_state;
-thread_local std::uint64_t probe_thread_allocations = 0;
+// The probe is preloaded, so this model works. It saves a call into the loader, which would count as work of the node.
+[[gnu::tls_model("initial-exec")]] thread_local std::uint64_t probe_thread_allocations = 0;
 
 int probe_clock_by_system_call(clockid_t clock, timespec* time) {
   return static_cast<int>(::syscall(SYS_clock_gettime, clock, time));

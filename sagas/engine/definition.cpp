@@ -172,13 +172,16 @@ result<std::vector<branch>> branches_of(const definition& about, const void* inp
     auto backward = undoing ? cancel_sagas(forward, so_far.reason()) : calls();
     if (undoing && act.backward) BV_TRY(evaluate(act.backward, input, so_far, progress.name, backward));
     auto& asked = undoing ? backward : forward;
-    if (found.empty() && !asked.empty() && asked.front()) found.reserve(asked.size() + current.acts.size() - 1);
+    if (found.empty() && !asked.empty() && asked.front()) found.reserve(asked.size() + 2 * (current.acts.size() - 1));
     for (std::size_t i = 0; i < asked.size() && i < forward.size(); ++i) {
       const auto at = static_cast<std::uint16_t>(number + i);
       const bool had_no_effect = std::ranges::find(progress.refused, at) != progress.refused.end();
       if (!asked[i] || (undoing && had_no_effect)) continue;
-      const bool undoes_there = undoing && forward[i] && same_entity(*forward[i], *asked[i]);
-      found.push_back({at, std::move(*asked[i]), &act.tolerated, undoes_there});
+      auto& added = found.emplace_back();
+      added.number = at;
+      added.tolerated = &act.tolerated;
+      added.undoes_there = undoing && forward[i] && same_entity(*forward[i], *asked[i]);
+      added.asked = std::move(*asked[i]);
     }
     number += forward.size();
   }

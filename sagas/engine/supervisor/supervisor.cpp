@@ -1,6 +1,7 @@
 #include "sagas/engine/supervisor/supervisor.hpp"
 
 #include <algorithm>
+#include <memory>
 #include <tuple>
 #include <utility>
 
@@ -41,10 +42,16 @@ bool has_nothing_left(const run::state& state) { return is_over(state.status) &&
 
 /// Releases the memory of `to`, and keeps what a supervisor needs of a run that has nothing left to do.
 void keep_only_end(run::state& to, const run::state& ended) {
-  run::state summary{.status = ended.status, .trace = std::move(to.trace), .correlation = std::move(to.correlation)};
-  if (&to != &ended) std::tie(summary.trace, summary.correlation) = std::tie(ended.trace, ended.correlation);
-  summary.iteration = ended.iteration;
-  std::swap(to, summary);
+  const auto status = ended.status;
+  const auto iteration = ended.iteration;
+  auto trace = std::move(to.trace), correlation = std::move(to.correlation);
+  if (&to != &ended) std::tie(trace, correlation) = std::tie(ended.trace, ended.correlation);
+  std::destroy_at(&to);  // an assignment would keep the capacity of its strings
+  std::construct_at(&to);
+  to.status = status;
+  to.iteration = iteration;
+  to.trace = std::move(trace);
+  to.correlation = std::move(correlation);
 }
 
 }  // namespace

@@ -224,10 +224,13 @@ void supervisor::fail_later(const branch& one, const error& why) {
 void supervisor::ask_entity(branch& one) {
   auto who = entity_key::make(self_.tenant(), one.asked.name, one.asked.id);
   if (!who) return fail_later(one, who.error());
-  auto request = request_for(one, *std::move(who), std::move(one.asked.body));
-  request.value = std::move(one.asked.value);
-  request.wants_events = working_.is_workflow && working_.status == run::status::running;
-  services_.ask(std::move(request), [this, ticket = call_ticket{epoch_, one.number}](result<runtime::receipt> done) {
+  const auto make_request = [&] {  // its result is constructed in the parameter, without a move
+    auto request = request_for(one, *std::move(who), std::move(one.asked.body));
+    request.value = std::move(one.asked.value);
+    request.wants_events = working_.is_workflow && working_.status == run::status::running;
+    return request;
+  };
+  services_.ask(make_request(), [this, ticket = call_ticket{epoch_, one.number}](result<runtime::receipt>&& done) {
     answered(ticket.epoch, ticket.branch_number, result_of_receipt(std::move(done)));
   });
 }

@@ -19,7 +19,7 @@ void companion_response::deliver() {
 void companion_host::ask(command_request request, receipt_handler answer) {
   auto* const journal = request.responds_at_append && around_.order ? around_.store.log.get() : nullptr;
   around_.entities.ask(std::move(request), [door = door_, alive = std::weak_ptr(alive_), journal,
-                                            answer = std::move(answer)](result<receipt> outcome) mutable {
+                                            answer = std::move(answer)](result<receipt>&& outcome) mutable {
     if (journal) journal->expect(+1);
     door->post_response({std::move(alive), std::move(answer), std::move(outcome), journal});
   });

@@ -320,11 +320,12 @@ void shard::accept(entity& who, admitted_command& command, hash128_value id, std
                    const std::vector<encoded_event>& events) {
   around_.measured.commands_accepted.add();
   around_.measured.events.add(events.size());
-  receipt done{.version = who.version + events.size(), .events = {}};
+  result<receipt> answer;
+  auto& done = *answer;
+  done.version = who.version + events.size();
   done.events.reserve(events.size());
   for (const auto& event : events) done.events.push_back(event.ordinal);
   if (command.request.wants_events) done.payloads = payloads_of(events);
-  result<receipt> answer = std::move(done);
   if (events.empty() && id == hash128_value{}) return answer_unwritten(who, command, std::move(answer));
   record(who, command, id, body_hash, events, answer);
   answer_when_committed(who, command, std::move(answer));

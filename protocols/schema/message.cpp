@@ -36,9 +36,13 @@ bytes to_bytes(capnp::MessageBuilder& message) {
   return bytes(reinterpret_cast<const char*>(all.begin()), all.size());
 }
 
-void read_string(capnp::Text::Reader from, std::string& to) { to.assign(from.begin(), from.size()); }
+void read_string(capnp::Text::Reader from, std::string& to) { read_string(capnp::Data::Reader(from.asBytes()), to); }
 
-void read_string(capnp::Data::Reader from, bytes& to) { to.assign(from.asChars().begin(), from.size()); }
+/// Not assign(), which is slower because it allows for overlap.
+void read_string(capnp::Data::Reader from, bytes& to) {
+  to.clear();
+  if (from.size() > 0) to.append(from.asChars().begin(), from.size());
+}
 
 error duplicate_key(std::string_view list) {
   return {error_kind::invalid, "duplicate_key", "two elements have the same key", std::string(list)};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <tuple>
 #include <utility>
 
 #include "actors/domains/telemetry/contracts/partition.hpp"
@@ -171,7 +172,10 @@ void ingestor::ingest_authorized(std::string_view tenant, const topic_match& top
     return failure(error_kind::invalid, "device_mismatch", "a will can have points only of its topic's device");
   };
   checking_sink sink(tenant, parts_->now(), parts_->keep_points, parts_->arrivals, only_topic_device);
-  parts_->parse_topic(topic, payload, from_ms(to_ms(at)), sink);
+  // A repeated will needs the same time, so the clock cannot choose it. Messages just before and after it keep theirs.
+  const auto will_ms = to_ms(at) + 1;
+  std::ignore = parts_->arrivals.next_ms(tenant, topic.device, will_ms);
+  parts_->parse_topic(topic, payload, from_ms(will_ms), sink);
   parts_->queue.write(std::string(tenant), sink.take(), std::move(done));
 }
 

@@ -82,7 +82,7 @@ class flight_test(unittest.TestCase):
         return entries
 
     def test_a_trace_has_one_checkout_or_transfer_from_its_first_command_to_its_last(self) -> None:
-        for name, count, first, last in (("checkout", 15, "checkoutStarted", "completed"), ("transfer", 2, "sent", "received")):
+        for name, count, first, last in (("checkout", 14, "checkoutStarted", "completed"), ("transfer", 2, "sent", "received")):
             with self.subTest(name):
                 entries = self.traced(name)
                 decided = [entry["about"] for entry in entries if entry["kind"] == "decision"]

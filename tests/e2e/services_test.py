@@ -348,6 +348,8 @@ distinct = true
     def test_a_scripted_service_calls_back_through_a_crash(self) -> None:
         done = self.simulate("""name = "callback"
 seeds = "1..5"
+[phases]
+chaos = "30m"  # the service repeats a lost callback after a growing delay
 [network]
 loss_percent = 10
 duplicate_percent = 10

@@ -11,6 +11,7 @@
 #include "actors/domains/devices/contracts/device_principal.hpp"
 #include "actors/domains/devices/contracts/group.hpp"
 #include "actors/runtime/refusal.hpp"
+#include "base/assert.hpp"
 #include "protocols/access/crypto/device_secrets.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
 #include "protocols/edge/principal.hpp"

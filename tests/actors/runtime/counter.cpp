@@ -49,3 +49,7 @@ std::optional<runtime::wake_up_at<command>> wake_up(const state& now) {
 std::shared_ptr<const bv::runtime::aggregate_type> bv::test::make_counter() {
   return std::make_shared<runtime::typed_aggregate<counter::contract>>();
 }
+
+std::shared_ptr<const bv::runtime::aggregate_type> bv::test::make_brief_counter() {
+  return std::make_shared<runtime::typed_aggregate<counter::contract>>(runtime::brief_rules{});
+}

@@ -12,5 +12,7 @@ inline constexpr std::int64_t sum_that_is_not_reminded = 913;
 
 /// The aggregate type of counter.capnp.
 std::shared_ptr<const runtime::aggregate_type> make_counter();
+/// The same, with rules that an I/O thread may run.
+std::shared_ptr<const runtime::aggregate_type> make_brief_counter();
 
 }  // namespace bv::test

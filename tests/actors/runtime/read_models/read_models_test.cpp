@@ -128,7 +128,7 @@ TEST_CASE("read model: it rests longer under sustained load, and only then") {
   node_world world(disk);
   world.projections_rest = milliseconds{5};
   world.start({std::make_shared<sums>()}, {});
-  world.advance(std::chrono::seconds{1});
+  for (int rests = 0; rests < 2; ++rests) world.advance(std::chrono::seconds{1});  // those of the start
   const auto sum_after = [&](int delay_ms) {
     world.advance(milliseconds{delay_ms});
     return world.row("a");

@@ -16,10 +16,6 @@ using namespace bv::test;
 
 namespace {
 
-std::shared_ptr<const runtime::aggregate_type> make_brief_counter() {
-  return std::make_shared<runtime::typed_aggregate<counter::contract>>(runtime::brief_rules{});
-}
-
 runtime::command_request counter_request(std::string_view id, const counter::command& command) {
   return {.entity = counter_key(id),
           .command = counter::contract::encode(command),
@@ -135,7 +131,7 @@ TEST_CASE("inline actor: senders and workers on real threads lose nothing and do
   node.start([&](result<void> outcome) { ready.set_value(std::move(outcome)); });
   REQUIRE(ready.get_future().get().has_value());
 
-  std::latch responses(senders * commands_each);
+  std::latch responses(std::ptrdiff_t{senders} * commands_each);
   std::atomic<std::uint64_t> sum_of_versions{0};
   const auto send_all = [&] {
     for (int i = 0; i < commands_each; ++i) {

@@ -165,8 +165,9 @@ TEST_CASE("upgrade: versions 1 and 2 cause the same events, however the checkout
     const auto results_of = [&](std::uint32_t version) {
       shop_world shop;
       shop.stock("MUG", 1);
+      constexpr std::int64_t price = 12'50;
       const purchase bought{
-          id, "ann", {{"MUG", "MUG", expected.quantity, {12'50, "USD"}}}, {12'50 * expected.quantity, "USD"}};
+          id, "ann", {{"MUG", "MUG", expected.quantity, {price, "USD"}}}, {price * expected.quantity, "USD"}};
       REQUIRE(shop.sagas.tell("checkout-" + id, sagas::run::start{"checkout", version, encode(bought)}));
       shop.sagas.run_for(2min);
       CHECK(shop.payment(id).status == expected.status);

@@ -344,7 +344,7 @@ void supervisor::ask_saga(const branch& one) {
 
 /// 0 if there is nothing to send.
 timestamp supervisor::slow_calls_due() const {
-  if (!definition_ || !definition_->when_slow || slow_calls_sent_ || working_.status != run::status::running) return {};
+  if (!definition_ || !definition_->when_slow || slow_calls_sent_ || !at_work()) return {};
   return working_.started_at + definition_->slow_after;
 }
 

@@ -127,6 +127,7 @@ call before_order_changes(call to_payment) {
 
 std::string failure_reason(const purchase& of, const story& so_far) {
   const auto reason = so_far.reason();
+  if (reason == "order_request_pending") return "cancelled_by_customer";  // the cancellation preceded `confirm`
   return of.waits && reason == "saga_deadline" ? "payment_abandoned" : reason_or(reason, "checkout_failed");
 }
 

@@ -136,6 +136,17 @@ TEST_CASE("checkout: a payment is visible as requested while its authorization i
   }
 }
 
+TEST_CASE("checkout: a payment is also visible while a cancellation waits for the authorization") {
+  shop_world shop;
+  ann_buys(shop, "O1~hang");
+  shop.sagas.run_for(300ms);
+  REQUIRE(shop.tell<orders::contract>("O1~hang", orders::request_cancellation{}, "ann"));
+  shop.sagas.run_for(800ms);
+  CHECK(shop.payment("O1~hang").status == payments::status::requested);
+  shop.sagas.run_for(1min);
+  CHECK(shop.payment("O1~hang").status == payments::status::voided);
+}
+
 TEST_CASE("checkout: an order stays pending until its payment is recorded") {
   for (const std::string id : {"O1", "O1~decline", "sold-out"}) {
     CAPTURE(id);
@@ -183,6 +194,7 @@ TEST_CASE("checkout: an order that its customer cancels meanwhile comes to nothi
       continue;
     }
     CHECK(shop.order("O1").status == orders::status::cancelled);
+    CHECK(shop.order("O1").reason != "order_request_pending");
     CHECK(shop.order("O1").request == orders::request::none);
     CHECK(shop.shelf("MUG").available == 10);
     CHECK(shop.shelf("TEA").available == 10);

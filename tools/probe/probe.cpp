@@ -5,7 +5,7 @@
 // of it. Slowing the clock by the right factor makes the counts independent of the machine's speed. Advancing it makes
 // delayed work due, so that it can be counted without a long wait.
 //
-// If PROBE_FILE names a file, the process shares a probe_state with whoever measures it (tests/e2e/counts).
+// If PROBE_FILE names a file, the process shares a probe_state with the measuring program (tests/e2e/counts).
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <pthread.h>

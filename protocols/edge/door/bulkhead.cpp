@@ -31,15 +31,15 @@ result<bulkhead::place> bulkhead::take(const caller& who) {
   const place wanted{hash64(who.actor()) + 31 * hash64(who.tenant()), hash64(who.wire()), true};
   const std::lock_guard lock(guard_);
   auto& of_wire = of_wires_[wanted.wire];
-  auto his = of_callers_.find(wanted.caller);
-  if (his != of_callers_.end() && his->second >= of_caller_max_) return used_up("from " + who.principal() + " ");
+  auto entry = of_callers_.find(wanted.caller);
+  if (entry != of_callers_.end() && entry->second >= of_caller_max_) return used_up("from " + who.principal() + " ");
   if (of_wire >= of_wire_max_) return used_up("over " + who.wire() + " ");
   if (of_all_ >= of_all_max_) return used_up("");
-  if (his == of_callers_.end() && spare_) {
+  if (entry == of_callers_.end() && spare_) {
     spare_.key() = wanted.caller;
-    his = of_callers_.insert(std::exchange(spare_, {})).position;
+    entry = of_callers_.insert(std::exchange(spare_, {})).position;
   }
-  ++(his == of_callers_.end() ? of_callers_[wanted.caller] : his->second);
+  ++(entry == of_callers_.end() ? of_callers_[wanted.caller] : entry->second);
   ++of_wire;
   ++of_all_;
   return wanted;
@@ -48,7 +48,7 @@ result<bulkhead::place> bulkhead::take(const caller& who) {
 void bulkhead::give_back(const place& taken) {
   if (!taken.counted) return;
   const std::lock_guard lock(guard_);
-  if (const auto his = of_callers_.find(taken.caller); --his->second == 0) spare_ = of_callers_.extract(his);
+  if (const auto entry = of_callers_.find(taken.caller); --entry->second == 0) spare_ = of_callers_.extract(entry);
   --of_wires_[taken.wire];
   --of_all_;
 }

@@ -15,7 +15,7 @@
 namespace bv::http {
 
 /// Bytes from and to one client, in the clear or by TLS; the handshake is part of the first read. Never blocks. Its
-/// user holds the threads::loop_mutex, as its callbacks do, and whoever waits for it keeps it alive.
+/// user holds the threads::loop_mutex, as its callbacks do, and keeps it alive while an operation is pending.
 class client_socket {
  public:
   /// Takes over an accepted socket. `secured` is null in the clear.

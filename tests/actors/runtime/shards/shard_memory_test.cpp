@@ -136,6 +136,7 @@ TEST_CASE_FIXTURE(budget_fixture, "memory budget: many entities that must stay d
 TEST_CASE_FIXTURE(budget_fixture, "memory budget: loads in progress take a quarter of the share at most") {
   fill(30);
   std::vector<shard_world::view_answer> answers;
+  answers.reserve(20);
   for (int i = 0; i < 20; ++i) answers.push_back(world.look(std::to_string(i)));
   CHECK(world.recoveries_waiting() == 3);  // of 64 KiB each, which is assumed until one has been loaded
   world.settle();

@@ -139,7 +139,10 @@ void add_paperwork(const state& before, std::vector<event>& events, timestamp no
   std::vector<event> papers;
   bool in_parcels = !before.parcels.empty();
   for (const auto& one : events) {
-    if (who.seller && std::holds_alternative<paid>(one)) papers.push_back(invoice_due{"", now});
+    if (who.seller && std::holds_alternative<paid>(one)) {
+      papers.push_back(invoice_due{"", now});
+      for (const auto& earlier : before.refunds) papers.push_back(invoice_due{earlier.id, now});
+    }
     if (const auto* made = std::get_if<refund_recorded>(&one); made && before.invoiced)
       papers.push_back(invoice_due{made->refund_id, now});
     in_parcels = in_parcels || std::holds_alternative<parcel_sent>(one);

@@ -1,44 +1,18 @@
 #pragma once
 
-#include <poll.h>
-
-#include <atomic>
-#include <chrono>
 #include <cstddef>
-#include <initializer_list>
 #include <memory>
 #include <span>
 #include <string>
 #include <string_view>
 
 #include "protocols/amqp/settings.hpp"
+#include "protocols/connector/poller.hpp"
 #include "protocols/tls/openssl.hpp"
 
 namespace bv::amqp {
 
-using instant = std::chrono::steady_clock::time_point;
-inline instant steady_now() { return std::chrono::steady_clock::now(); }
-
-/// The only place where a connector's thread waits, so that other threads can always interrupt it.
-class poller {
- public:
-  poller();
-  poller(const poller&) = delete;
-  poller& operator=(const poller&) = delete;
-  ~poller();
-
-  /// Threads: any.
-  void wake() const;
-  void stop();
-  [[nodiscard]] bool stopping() const { return stopping_; }
-
-  /// Returns when one of at most two sockets is ready, after wake() or stop(), or at the deadline. True if a socket is.
-  bool wait(std::initializer_list<pollfd> sockets, instant deadline) const;
-
- private:
-  const int event_;
-  std::atomic<bool> stopping_ = false;
-};
+using connector::instant, connector::poller, connector::steady_now;
 
 /// Verifies that the broker is `host`, and presents the client certificate if there is one. Reads the files again.
 /// Errors: `tls_failed`, `certificate_unreadable`, `key_unreadable`, `key_mismatch`.

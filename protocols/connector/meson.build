@@ -7,9 +7,9 @@ access_sources += files(
   'node/task_thread.cpp', 'outbound/lag.cpp',
 )
 connector_sources += files(
-  'headers.cpp', 'settings.cpp', 'node/service.cpp',
+  'headers.cpp', 'poller.cpp', 'settings.cpp', 'node/service.cpp',
   'entity/entity_link.cpp', 'entity/incoming_status.cpp', 'entity/undeclared_watch.cpp',
-  'outbound/envelopes.cpp', 'outbound/outgoing_connector.cpp', 'outbound/producer_spans.cpp',
+  'outbound/envelopes.cpp', 'outbound/outgoing_connector.cpp', 'outbound/producer_spans.cpp', 'outbound/stored_position.cpp',
 )
 connector_sources += files(
   'inbound/command_sender.cpp', 'inbound/consumer.cpp', 'inbound/offset_tracker.cpp', 'inbound/record.cpp',

@@ -18,6 +18,7 @@ struct outgoing_declaration {
   sink_limits limits;
   sink_factory make_sink;
   std::string messaging_system = {}, destination = {};  ///< for spans: "kafka" and the topic
+  body_writer write_body = {};                          ///< null: the envelope of `settings`
 };
 
 struct incoming_declaration {

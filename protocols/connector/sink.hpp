@@ -4,13 +4,16 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "actors/runtime/log/event_log.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
+#include "protocols/schema/contract.hpp"
 
 namespace bv::connector {
 
@@ -26,6 +29,30 @@ struct message {
   std::string_view traceparent, correlation_id;  ///< may be empty
   std::uint64_t version = 0;                     ///< of the entity
   timestamp time;
+  storage::shard_id shard = {};
+  storage::event_offset offset = {};
+};
+
+/// An event that is about to be rendered.
+struct outgoing_event {
+  const runtime::borrowed_event& logged;
+  const schema::aggregate_contract& contract;
+  std::string_view id, type;
+  bytes_view payload;  ///< with its fields decrypted or emptied
+};
+/// Appends a message's body.
+using body_writer = std::function<result<void>(std::string& out, const outgoing_event& event)>;
+
+/// What a database stores in the same transaction as its messages. A new database has cursors without offsets.
+struct sink_position {
+  runtime::log_cursor cursor;  ///< the database has every selected event up to here
+  /// It has no event after this, so only a message up to here can be a repetition. It is never before `cursor`.
+  runtime::log_cursor written;
+  /// One event that the database has. Another log has another time for that ID.
+  std::string event_id = {};
+  timestamp event_time = {};
+
+  friend bool operator==(const sink_position&, const sink_position&) = default;
 };
 
 enum class verdict : std::uint8_t {
@@ -55,6 +82,8 @@ struct sink_status {
   sink_state state = sink_state::ready;
   /// Why it is `unavailable` or has `failed`. Operators see both texts, so they must contain no secret.
   std::string code = {}, detail = {};
+  /// What a database has stored. Its sink reports this once, and stays `connecting` until it has executed a commit().
+  std::optional<sink_position> stored = {};
 };
 
 /// One session with a broker. All calls, including the factory and the destructor, are made on the connector's own
@@ -66,6 +95,10 @@ class sink {
   virtual void send(std::span<const message* const> batch) = 0;
   /// Appends the outcomes since the last call: at most one for each message, in any order.
   virtual sink_status poll(std::vector<outcome>& outcomes) = 0;
+  /// Only for a sink that has reported a stored position. It stores this position and all messages sent so far in one
+  /// transaction, and fails if the database no longer has the previous position. It may combine several commits.
+  /// If `written` moves back, a restore has undone the events after it, and the sink deletes them.
+  virtual void commit(const sink_position&) {}
 };
 
 /// Makes a sink. It calls `wake`, on any thread and until its destructor returns, when poll() has something new. An

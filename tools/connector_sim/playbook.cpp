@@ -34,6 +34,14 @@ std::vector<sim::mutant> connector_mutants() {
        "Retention drops events that a connector has not delivered.",
        events_delivered.name,
        {retention}},
+      {"connector-stored-position-ignored",
+       "Delivery to a database resumes at the connector's cursor, not at the database's position.",
+       stored_once.name,
+       {"connector_database"}},
+      {"connector-position-passes-unsent",
+       "A database's position passes events that have been read, but not yet sent.",
+       stored_once.name,
+       {"connector_database"}},
       {"connector-acknowledged-before-commit",
        "An incoming record is acknowledged before its command is committed.",
        records_applied_once.name,
@@ -64,7 +72,7 @@ std::shared_ptr<const sim::playbook> connector_playbook() {
   book.check = check_tables;
   book.make_workload = make_connector_workload;
   book.invariants = {{records_applied_once, make_applied_once_checker}};
-  for (const auto& about : {events_delivered, events_in_order, ids_stable, window_bounded})
+  for (const auto& about : {events_delivered, events_in_order, ids_stable, stored_once, window_bounded})
     book.invariants.push_back(
         {about, [name = about.name](const sim::plan&) { return std::make_unique<reported_by_broker>(name); }});
   book.mutants = connector_mutants;

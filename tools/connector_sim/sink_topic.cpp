@@ -130,8 +130,9 @@ connector::outgoing_declaration sink_topic::declaration(const std::string& node)
           .settings = {.events = {"cart"},
                        .envelope = connector::envelope_format::cloudevents,
                        .start = connector::start_position::beginning},
-          .limits = {.keeps_order = table_.keeps_order, .window_messages = table_.window},
+          .limits = {.keeps_order = table_.keeps_order || table_.is_database, .window_messages = table_.window},
           .make_sink = [this, node](std::function<void()> wake) -> result<std::unique_ptr<connector::sink>> {
+            if (table_.is_database) return database_.connect(std::move(wake));
             return std::make_unique<session>(*this, node, std::move(wake));
           }};
 }
@@ -169,6 +170,10 @@ void sink_topic::check_identity(const received_message& message, entity_log& log
 }
 
 std::uint64_t sink_topic::first_missing(const std::string& entity, std::uint64_t last_version) const {
+  if (table_.is_database) {
+    const auto stored = database_.last_version(entity);
+    return stored < last_version ? stored + 1 : 0;
+  }
   const auto log = entities_.find(entity);
   for (std::uint64_t version = 1; version <= last_version; ++version)
     if (log == entities_.end() || !log->second.stored.contains(version)) return version;

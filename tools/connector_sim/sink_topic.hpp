@@ -6,6 +6,7 @@
 
 #include "protocols/connector/registry.hpp"
 #include "tools/connector_sim/broker.hpp"
+#include "tools/connector_sim/sink_database.hpp"
 
 namespace bv::connector_sim {
 
@@ -38,6 +39,7 @@ class sink_topic {
   const sim::workload_environment& env_;
   const sink_table table_;
   broker broker_;
+  sink_database database_{env_, broker_, table_.restore_percent};  ///< replaces the topic if the table says so
   std::map<std::string, entity_log> entities_;
   std::set<std::string> ids_;
 };

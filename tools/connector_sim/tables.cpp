@@ -32,8 +32,11 @@ sim::prop_kind table_kind(std::string_view word) {
                        {"lost_ack_percent", 0, 0, 50}},
                       word == sink_word ? no_setup : create_product};
   if (word == sink_word)
-    kind.numbers.insert(kind.numbers.end(),
-                        {{"keeps_order", 1, 0, 1}, {"retry_percent", 0, 0, 50}, {"reject_percent", 0, 0, 50}});
+    kind.numbers.insert(kind.numbers.end(), {{"keeps_order", 1, 0, 1},
+                                             {"retry_percent", 0, 0, 50},
+                                             {"reject_percent", 0, 0, 50},
+                                             {"database", 0, 0, 1},
+                                             {"restore_percent", 0, 0, 50}});
   else
     kind.numbers.insert(kind.numbers.end(), {{"carts", 3, 1, 1000},
                                              {"records_per_cart", 50, 1, 10'000},
@@ -78,7 +81,8 @@ std::vector<sink_table> sinks_of(const sim::plan& plan) {
   for (const auto& table : plan.props)
     if (table.kind == sink_word)
       sinks.push_back({table.name, faults_of(table), number_of(table, "window"), number_of(table, "keeps_order") == 1,
-                       number_of(table, "retry_percent"), number_of(table, "reject_percent")});
+                       number_of(table, "retry_percent"), number_of(table, "reject_percent"),
+                       number_of(table, "database") == 1, number_of(table, "restore_percent")});
   return sinks;
 }
 

@@ -21,6 +21,8 @@ struct sink_table {
   std::size_t window = 0;
   bool keeps_order = true;
   std::uint32_t retry_percent = 0, reject_percent = 0;
+  bool is_database = false;
+  std::uint32_t restore_percent = 0;
 
   [[nodiscard]] std::string id() const { return "sink." + name; }
 };

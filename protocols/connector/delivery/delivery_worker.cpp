@@ -184,6 +184,11 @@ void delivery_worker::rewind() {
   in_flight_ = in_flight_bytes_ = 0;
 }
 
+void delivery_worker::seek(const runtime::log_cursor& cursor) {
+  changed_ |= cursor.offsets != live_->cursor().offsets;
+  live_->seek(cursor);
+}
+
 bool delivery_worker::has_news() const {
   return changed_ || findings_.retries_changed || !findings_.loss.empty() || (replay_ && replay_->has_ended()) ||
          total_of(live_->cursor()) >= reported_total_ + (findings_.skipped_held_events ? 1 : unreported_events_max);

@@ -46,6 +46,10 @@ class delivery_worker {
   void withdraw(const message& taken) { release(taken); }
   /// No message in flight will get an outcome. They are read and sent again.
   void rewind();
+  /// New events continue at this cursor, which can be earlier or later. No message may be in flight.
+  void seek(const runtime::log_cursor& cursor);
+  /// Every new event up to here has been taken. It has no epoch.
+  [[nodiscard]] runtime::log_cursor sent_cursor() const { return live_->sent_cursor(); }
 
   /// One report at a time, and at most one a second unless it is `urgent`.
   std::optional<model::report> report_due(timestamp now, bool urgent = false);

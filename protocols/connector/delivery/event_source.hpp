@@ -24,9 +24,7 @@ enum class message_state : std::uint8_t {
 
 /// A message, with what its lane records about it.
 struct lane_message : message {
-  std::string_view entity;  ///< "default/order/o-17"
-  storage::shard_id shard;
-  storage::event_offset offset;
+  std::string_view entity;       ///< "default/order/o-17"
   message_page* page = nullptr;  ///< null if it was read from its entity's history
   message_state state = message_state::queued;
   bool replayed = false;
@@ -48,16 +46,6 @@ struct event_store {
   const edge::contract_book& contracts;
   std::shared_ptr<edge::personal_keys> keys = {};  ///< null: nothing is encrypted
 };
-
-/// An event that is about to be rendered.
-struct outgoing_event {
-  const runtime::borrowed_event& logged;
-  const schema::aggregate_contract& contract;
-  std::string_view id, type;
-  bytes_view payload;  ///< with its fields decrypted or emptied
-};
-/// Appends a message's body.
-using body_writer = std::function<result<void>(std::string& out, const outgoing_event& event)>;
 
 /// Whether events of this type may leave at all. The platform's own hold secrets, and progress reports would cause more
 /// reports.

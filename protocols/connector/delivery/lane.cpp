@@ -45,6 +45,11 @@ bool holds_cursor(const lane_message& entry) {
   return entry.state != message_state::settled;
 }
 
+bool is_unsent(const lane_message& entry) {
+  if (mutated("connector-position-passes-unsent")) return false;
+  return entry.state != message_state::settled && !is_with_sink(entry);
+}
+
 }  // namespace
 
 lane::lane(const event_source& source, lane_position position, sink_limits limits, read_findings& findings,
@@ -265,6 +270,11 @@ void lane::drop_pages() {
   rewind_due_ = false;
 }
 
+void lane::seek(const runtime::log_cursor& cursor) {
+  drop_pages();
+  read_.offsets = cursor.offsets;
+}
+
 void lane::rewind() {
   // The oldest message in flight may have caused the failure. If it is sent first, nothing is repeated before it fails again.
   const lane_message* oldest = nullptr;
@@ -304,11 +314,15 @@ std::optional<timestamp> lane::wakes_at(timestamp now) const {
   return first;
 }
 
-runtime::log_cursor lane::cursor() const {
+runtime::log_cursor lane::cursor() const { return cursor_before(holds_cursor); }
+
+runtime::log_cursor lane::sent_cursor() const { return cursor_before(is_unsent); }
+
+runtime::log_cursor lane::cursor_before(bool (*holds)(const lane_message&)) const {
   auto settled = read_;
   for (std::size_t shard = 0; shard < pages_.size(); ++shard)
     for (const auto& page : pages_[shard]) {
-      const auto first = std::ranges::find_if(page->messages, holds_cursor);
+      const auto first = std::ranges::find_if(page->messages, holds);
       if (first == page->messages.end()) continue;
       settled.offsets[shard].value = first->offset.value - 1;
       break;

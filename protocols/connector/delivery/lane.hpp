@@ -52,6 +52,8 @@ class lane {
   void put_back(lane_message& sent);
   /// Forgets all messages, including those in flight. Reading restarts at the cursor.
   void rewind();
+  /// Continues at another cursor. No message may be in flight.
+  void seek(const runtime::log_cursor& cursor);
   /// Rewinds before the next read, once no new message is in flight.
   void rewind_later() { rewind_due_ = true; }
 
@@ -66,6 +68,8 @@ class lane {
   [[nodiscard]] std::optional<timestamp> wakes_at(timestamp now) const;
   /// Every event up to here is settled, or among the retries. It has no epoch.
   [[nodiscard]] runtime::log_cursor cursor() const;
+  /// The same, but it also passes the messages in flight.
+  [[nodiscard]] runtime::log_cursor sent_cursor() const;
   [[nodiscard]] model::progress progress(std::uint64_t epoch) const;
 
  private:
@@ -78,6 +82,7 @@ class lane {
   using held_map = std::map<std::string, held_entity, std::less<>>;
 
   [[nodiscard]] bool has_room() const;
+  [[nodiscard]] runtime::log_cursor cursor_before(bool (*holds)(const lane_message&)) const;
   void add_page(storage::shard_id shard, std::unique_ptr<message_page> page, std::uint64_t until);
   bool enqueue(lane_message& entry);
   void settle(lane_message& entry);

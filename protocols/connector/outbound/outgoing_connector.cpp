@@ -3,14 +3,19 @@
 //
 // A new sink starts at the cursor. Whatever an old connection still delivers is a repetition, or directly follows what
 // was delivered before, so first deliveries stay in order. The same holds for a former leader.
+//
+// If the sink is a database that stores its own position, a new sink starts there instead (stored_position.hpp).
 #include "protocols/connector/outbound/outgoing_connector.hpp"
 
 #include <algorithm>
 
 #include "actors/domains/connectors/contracts/positions.hpp"
+#include "base/mutation.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
 #include "protocols/connector/outbound/envelopes.hpp"
+#include "protocols/connector/outbound/stored_position.hpp"
 #include "protocols/schema/event_names.hpp"
+#include "protocols/schema/tables/event_table.hpp"
 
 namespace bv::connector {
 namespace {
@@ -23,17 +28,16 @@ constexpr duration recovered_after = std::chrono::seconds{5};
 /// Longer than a lane waits before it repeats a failed read.
 constexpr duration trouble_lasts = std::chrono::seconds{12};
 constexpr duration worker_retry_delay = std::chrono::seconds{1};
-
-/// Sagas store other entities' commands as bytes, in which personal fields cannot be found.
-bool may_reach_broker(const schema::aggregate_contract& contract) {
-  return may_be_sent(contract) && contract.name() != "saga" && contract.name() != "cluster";
-}
+/// A new leader may not have all events yet that its predecessor has written to a database.
+constexpr duration replication_wait_max = std::chrono::seconds{5};
+constexpr duration replication_check_interval = std::chrono::milliseconds{100};
 
 }  // namespace
 
 result<model::declaration> declaration_of(const outgoing_declaration& declared, const edge::contract_book& contracts) {
   auto known = contracts.all();
-  std::erase_if(known, [](const auto* contract) { return !may_reach_broker(*contract); });
+  // Brokers get the same types as databases.
+  std::erase_if(known, [](const auto* contract) { return !schema::has_tables(*contract); });
   BV_ASSIGN(const auto found, schema::find_events(known, declared.settings.events));
   model::declaration resolved{model::bv_connector_direction::outgoing, declared.target, declared.settings.events,
                               declared.settings.tenant};
@@ -72,6 +76,7 @@ std::optional<timestamp> outgoing_connector::turn(timestamp now) {
   if (worker_ && link_.can_send()) report(now);
   if (worker_ && link_.can_send()) keep_earliest(due, worker_->reports_at(now));
   if (should_send() && !sink_) keep_earliest(due, reconnect_at_);
+  if (stored_) keep_earliest(due, now + replication_check_interval);
   if (should_send() && is_ready() && link_.is_current()) keep_earliest(due, worker_->sends_at(now));
   return due;
 }
@@ -85,10 +90,9 @@ void outgoing_connector::adopt(const model::state& state, timestamp now) {
   stop_worker();
   const auto& settings = declared_.settings;
   const auto emptied = settings.personal_fields ? emptied_fields::secret : emptied_fields::secret_and_personal;
+  const auto write_body = declared_.write_body ? declared_.write_body : envelope_writer(settings, host_.node_name);
   auto worker = delivery_worker::make(
-      {host_.store, model::selection_of(state.declaration), emptied, envelope_writer(settings, host_.node_name),
-       /*holds_retention=*/true},
-      state,
+      {host_.store, model::selection_of(state.declaration), emptied, write_body, /*holds_retention=*/true}, state,
       {.limits = declared_.limits, .dead_letters_max = dead_letters_max, .tracks_epoch = true, .seed = random_.next()});
   if (!worker) {
     note_trouble(worker.error(), now);
@@ -133,6 +137,8 @@ void outgoing_connector::drive_sink(timestamp now) {
     const bool drains = is_ready() && worker_->in_flight() > 0 && now < progress_at_ + stalled_after;
     if (!drains) close_sink();
     sink_problem_.reset();
+  } else if (stored_) {
+    resume_sink(now);
   } else if (is_ready() && link_.is_current()) {
     send_batch(now);
   }
@@ -161,6 +167,7 @@ void outgoing_connector::poll_sink(timestamp now) {
   }
   window_ = std::min(window_ + outcomes_.size(), declared_.limits.window_messages);
   if (std::exchange(sink_state_, status.state) != status.state || !outcomes_.empty()) progress_at_ = now;
+  if (status.stored) stored_ = std::move(status.stored);
   if (status.state == sink_state::ready) {
     if (!outcomes_.empty() && recovering_since_ == timestamp{}) recovering_since_ = now;
     return;
@@ -169,6 +176,26 @@ void outgoing_connector::poll_sink(timestamp now) {
   error why{error_kind::unavailable, std::move(status.code), std::move(status.detail)};
   if (status.state == sink_state::failed) return fail_sink(std::move(why), now);
   if (status.state == sink_state::unavailable) sink_problem_ = std::move(why);
+}
+
+void outgoing_connector::resume_sink(timestamp now) {
+  auto resumed = resume_position(worker_->source(), *stored_, link_.state().start_at);
+  if (!resumed) {
+    if (resumed.error().code == "position_ahead" && now < progress_at_ + replication_wait_max) return;
+    return fail_sink(resumed.error(), now);
+  }
+  if (!stored_->cursor.offsets.empty()) {
+    if (!link_.state().replay) starts_at_oldest_ = false;
+    if (const auto undone = total_of(stored_->written) - total_of(resumed->written); undone > 0) {
+      const error why{error_kind::conflict, "events_undone",
+                      "a restore or promotion undid up to " + std::to_string(undone) + " events that the database has"};
+      host_.log("a connector deletes rows", link_.id(), &why);
+    }
+  }
+  stored_.reset();
+  position_ = *std::move(resumed);
+  if (!mutated("connector-stored-position-ignored")) worker_->seek(position_->cursor);
+  sink_->commit(*position_);
 }
 
 void outgoing_connector::send_batch(timestamp now) {
@@ -181,6 +208,7 @@ void outgoing_connector::send_batch(timestamp now) {
   worker_->take(now, window_, batch_);
   spans_.start(batch_);
   if (!batch_.empty()) sink_->send(batch_);
+  if (position_ && advance_position(*position_, worker_->sent_cursor(), batch_)) sink_->commit(*position_);
   const bool caught_up = worker_->in_flight() == 0 && worker_->sends_at(now) != now;
   if (caught_up || (recovering_since_ != timestamp{} && now >= recovering_since_ + recovered_after)) {
     sink_problem_.reset();
@@ -202,6 +230,8 @@ void outgoing_connector::fail_sink(error why, timestamp now) {
 void outgoing_connector::close_sink() {
   if (!sink_) return;
   sink_.reset();
+  stored_.reset();
+  position_.reset();
   spans_.abandon();
   recovering_since_ = {};
   worker_->rewind();

@@ -37,6 +37,7 @@ class outgoing_connector final : public connector_task {
   void drive_sink(timestamp now);
   void open_sink(timestamp now);
   void poll_sink(timestamp now);
+  void resume_sink(timestamp now);
   void send_batch(timestamp now);
   void fail_sink(error why, timestamp now);
   void close_sink();
@@ -66,6 +67,8 @@ class outgoing_connector final : public connector_task {
   producer_spans spans_{host_.tracer, declared_.messaging_system, declared_.destination};
   std::unique_ptr<sink> sink_;  ///< after the worker and the spans, whose messages it may use until it is destroyed
   sink_state sink_state_ = sink_state::connecting;
+  /// Of a database: what it has reported, until delivery has resumed; and then what it was last told to commit.
+  std::optional<sink_position> stored_, position_;
   std::optional<error> sink_problem_;
   timestamp reconnect_at_, progress_at_, recovering_since_;
   duration backoff_{};

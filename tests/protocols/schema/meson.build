@@ -6,6 +6,7 @@ schema_test = executable('schema_test', schema_fixtures,
   'evolution/compatibility_test.cpp',
   'json/envelope_test.cpp', 'json/json_read_test.cpp', 'json/json_write_test.cpp',
   'openapi/openapi_test.cpp',
+  'tables/event_table_test.cpp',
   include_directories: root_inc, dependencies: [schema_compatibility_dep, schema_dep, commerce_dep, test_dep, boost_dep])
 test('schema', schema_test, suite: 'protocols/schema')
 

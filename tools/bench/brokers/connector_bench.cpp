@@ -12,14 +12,6 @@ namespace {
 constexpr double broker_patience_s = 30;
 constexpr std::chrono::milliseconds broker_poll_interval{5};
 
-/// Retries, because the node declares its connectors and ends their replays in the background.
-result<void> control_connector(bench_nodes& world, const std::string& protocol, const std::string& action,
-                               const std::string& body = "{}") {
-  const auto request = http_request("POST /api/bv/connectors/" + protocol + ".bench/" + action, "bench", body);
-  for (const auto deadline = wall_seconds() + broker_patience_s;; let_pass(between_looks))
-    if (auto sent = ask_once(world.ports().front(), request); sent || wall_seconds() > deadline) return sent;
-}
-
 /// Messages per second while the broker's count rises from `first` to `last`. The time starts at the last poll before
 /// the first message, so it does not include connecting.
 result<double> arrival_rate(bench_broker& broker, std::uint64_t first, std::uint64_t last) {
@@ -79,6 +71,13 @@ struct round_rates {
 };
 
 }  // namespace
+
+result<void> control_connector(bench_nodes& world, const std::string& protocol, const std::string& action,
+                               const std::string& body) {
+  const auto request = http_request("POST /api/bv/connectors/" + protocol + ".bench/" + action, "bench", body);
+  for (const auto deadline = wall_seconds() + broker_patience_s;; let_pass(between_looks))
+    if (auto sent = ask_once(world.ports().front(), request); sent || wall_seconds() > deadline) return sent;
+}
 
 result<bench_result> run_connector_bench(const bench_options& options, const std::string& protocol,
                                          const std::string& reference, bench_broker& broker, unsigned round_count) {

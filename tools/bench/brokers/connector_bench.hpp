@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <string>
 
+#include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/bench_options.hpp"
 #include "tools/bench/harness/bench_result.hpp"
 
@@ -24,6 +25,11 @@ class bench_broker {
   /// confirmation. Runs on a thread of its own.
   virtual result<void> produce(std::uint64_t count) = 0;
 };
+
+/// Sends an action, such as "pause", to the connector `PROTOCOL.bench`. Retries, because the node declares its
+/// connectors and ends their replays in the background.
+result<void> control_connector(bench_nodes& world, const std::string& protocol, const std::string& action,
+                               const std::string& body = "{}");
 
 /// Fills a node's log and delivers it once. Each round then replays the log and runs the baseline, and measures the
 /// rates at which the broker receives them. Reports the round with the median ratio. `protocol` is also the name of the

@@ -1,1 +1,1 @@
-broker_bench_sources = files('amqp_bench.cpp', 'connector_bench.cpp', 'kafka_bench.cpp')
+broker_bench_sources = files('amqp_bench.cpp', 'connector_bench.cpp', 'kafka_bench.cpp', 'sink_bench.cpp')

@@ -23,6 +23,8 @@ using answer_handler = std::function<void(result<T>)>;
 struct follow_request {
   std::vector<runtime::event_interest> wanted;  ///< none: all
   std::string after;                            ///< runtime::log_cursor as text; empty: from now on
+  /// Passes over events that retention has deleted. Otherwise, and before protocol 1.5, they cause `offset_dropped`.
+  bool skips_dropped = false;
 };
 
 /// Events in the order of their shards' logs. `cursor` is the place

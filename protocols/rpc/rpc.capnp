@@ -15,7 +15,7 @@ using Schema = import "/capnp/schema.capnp";
 $Cxx.namespace("bv::rpc::wire");
 
 const major :UInt16 = 1;
-const minor :UInt16 = 4;
+const minor :UInt16 = 5;
 
 interface Door {
   hello @0 (major :UInt16, minor :UInt16, principal :Text, program :Text, token :Text) -> (greeting :Greeting);
@@ -47,8 +47,9 @@ interface Node {
   view @2 (entity :Text, patienceNs :UInt64, stale :Bool) -> (answer :View);
   query @3 (name :Text, parameters :Data) -> (answer :Answer);
   history @4 (entity :Text, afterVersion :UInt64, countMax :UInt32) -> (answer :History);
-  follow @5 (wanted :List(Interest), after :Text, follower :Follower) -> (following :Following);
+  follow @5 (wanted :List(Interest), after :Text, follower :Follower, skipsDropped :Bool) -> (following :Following);
   # `after`: a cursor that a Follower was told; empty: from now on. No interests: all events.
+  # `skipsDropped` (since 1.5): events that retention has deleted are passed over. Otherwise they end it with `offset_dropped`.
   cluster @6 () -> (answer :Answer);
   # JSON, as GET /api/cluster gives it.
   tryOut @7 (command :Command) -> (answer :Answer);

@@ -104,6 +104,13 @@ class opening_log final : public runtime::event_log {
     if (page) BV_TRY(open(page->events));
     return page;
   }
+  result<runtime::event_page> read_kept(storage::shard_id shard, storage::event_offset after,
+                                        std::size_t size_bytes_max,
+                                        std::span<const runtime::event_interest> wanted) override {
+    auto page = behind_.read_kept(shard, after, size_bytes_max, wanted);
+    if (page) BV_TRY(open(page->events));
+    return page;
+  }
   result<std::vector<runtime::logged_event>> history(const entity_key& entity, std::uint64_t after_version,
                                                      std::size_t count_max) override {
     auto events = behind_.history(entity, after_version, count_max);

@@ -237,6 +237,7 @@ void remote_client::parts::begin(std::uint64_t number) {
   auto asked = to_node->node().followRequest();
   write(one.what.wanted, asked.initWanted(static_cast<unsigned>(one.what.wanted.size())));
   asked.setAfter(one.what.after);
+  asked.setSkipsDropped(one.what.skips_dropped);
   asked.setFollower(kj::heap<told_follower>(loop, deliveries, one.who, [this, number](std::string cursor) {
     const auto still_there = followers.find(number);
     if (still_there != followers.end()) still_there->second.what.after = std::move(cursor);

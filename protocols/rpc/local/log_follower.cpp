@@ -30,6 +30,7 @@ struct log_follower::parts {
     std::shared_ptr<follower_call> who;
     std::shared_ptr<edge::stream_membership> members;  ///< of `wanted`
     bool greeted = false, moved = false;               // past events that are not wanted
+    bool skips_dropped = false;
   };
 
   explicit parts(edge::door& in) : door(in), events(in.log().events) {}
@@ -82,16 +83,16 @@ bool log_follower::parts::feed(following& one) {
   if (const auto known = one.members ? refresh(ends_of(events)) : result<void>(); !known)
     return !edge::is_members_lag(known.error()) && end(known.error());
   bool spoke = false;
-  const auto more = read_on(events, *one.at, page_size_bytes_max, one.wanted.interests(),
-                            [&](runtime::event_page& page) -> result<void> {
-                              BV_TRY(refresh(*one.at));
-                              std::erase_if(page.events, [&](const auto& event) { return !one.wanted.shows(event); });
-                              one.moved = page.events.empty();
-                              if (one.moved) return {};
-                              spoke = true;
-                              tell(std::move(page.events));
-                              return {};
-                            });
+  const auto take = [&](runtime::event_page& page) -> result<void> {
+    BV_TRY(refresh(*one.at));
+    std::erase_if(page.events, [&](const auto& event) { return !one.wanted.shows(event); });
+    one.moved = page.events.empty();
+    if (one.moved) return {};
+    spoke = true;
+    tell(std::move(page.events));
+    return {};
+  };
+  const auto more = read_on(events, *one.at, page_size_bytes_max, one.wanted.interests(), take, one.skips_dropped);
   if (!more) return end(more.error());
   if (!spoke && !*more && std::exchange(one.moved, false)) tell({});
   return *more;
@@ -106,6 +107,7 @@ std::shared_ptr<void> log_follower::follow(const edge::caller& who, follow_reque
   auto& p = *parts_;
   const auto made = std::make_shared<parts::following>(parts::following{who});
   made->who = std::make_shared<follower_call>(std::move(seen));
+  made->skips_dropped = what.skips_dropped;
   if (const auto cleared = p.door.clear(who, what.wanted)) {
     made->wanted = cleared->filter();
     made->members = made->wanted.track_membership();

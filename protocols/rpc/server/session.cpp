@@ -113,9 +113,9 @@ class session final : public wire::Node::Server {
             refusal.initWhy());
       return refusal.send().ignoreResult();
     }
-    const auto sender = std::make_shared<event_sender>(
-        node_.loop, client_, follow_request{read(asked.getWanted()), text_of(asked.getAfter())}, kj::mv(follower),
-        node_.bounds);
+    follow_request request{read(asked.getWanted()), text_of(asked.getAfter()), asked.getSkipsDropped()};
+    const auto sender =
+        std::make_shared<event_sender>(node_.loop, client_, std::move(request), kj::mv(follower), node_.bounds);
     sender->begin();
     context.getResults().setFollowing(kj::heap<following>(sender, load_, node_.counted));
     return kj::READY_NOW;

@@ -3,6 +3,7 @@ public_headers = files(
   'aggregate.hpp', 'calls.hpp', 'domain.hpp', 'happened.hpp', 'invariant.hpp', 'json.hpp', 'json_text.hpp',
   'memory_view.hpp', 'memory_workflow.hpp', 'mutation.hpp', 'parts.hpp', 'picture.hpp', 'program.hpp', 'rows.hpp',
   'saga.hpp', 'schedule.hpp', 'stamp.hpp', 'system_invariant.hpp', 'testing.hpp', 'text.hpp', 'view.hpp', 'workflow.hpp',
+  'window.hpp',
 )
 public_headers += configure_file(input: 'version.hpp.in', output: 'version.hpp',
   configuration: {'version': meson.project_version(), 'number': parts[0].to_int() * 10000 + parts[1].to_int() * 100 + parts[2].to_int()})

@@ -86,6 +86,7 @@ class rows {
 
  private:
   friend class table;
+  friend struct window_series;
   static bytes key_in(std::string_view tenant, std::string_view key) { return bytes(tenant).append("/").append(key); }
   template <class Row>
   static result<std::optional<Row>> decoded(const result<std::optional<bytes>>& stored) {
@@ -168,6 +169,7 @@ class table {
   }
 
  private:
+  friend struct window_series;
   using visitor = std::function<result<bool>(std::string_view key, bytes_view stored)>;
   template <class Row, class Visit>
   static visitor decoding(Visit& visit) {

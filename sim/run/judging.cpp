@@ -115,6 +115,7 @@ void runner::rebuild_read_models() {
       std::erase_if(members->second, [](const auto& row) {
         return row.first.starts_with("m/") && !runtime::membership_periods::decode(row.second).is_open();
       });
+    std::erase_if(*models, [this](const auto& model) { return loses_dropped_events(model.first); });
     for (const auto& [name, rows] : *models)
       if (!depends_on_arrival(name) || !regions_->may_have_followed(number)) see(name, rows);
   };

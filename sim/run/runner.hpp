@@ -56,6 +56,8 @@ class runner {
   void audit_timers(timestamp healthy_since);
   void audit_read_models();
   [[nodiscard]] bool depends_on_arrival(std::string_view read_model) const;
+  /// Whether it declares projection::loses_dropped_events(), and the scenario's retention drops events that it follows.
+  [[nodiscard]] bool loses_dropped_events(std::string_view read_model) const;
   void roll_back(std::uint16_t system, const backup_image& backup, timestamp begun);
   /// Fresh checkers see the remaining records as if nothing else had ever been committed.
   void discard_records(const std::function<bool(const observed_record&)>& lost);

@@ -50,6 +50,16 @@ bool runner::depends_on_arrival(std::string_view read_model) const {
   });
 }
 
+bool runner::loses_dropped_events(std::string_view read_model) const {
+  if (what_.ends.type.empty() || !what_.hosted) return false;
+  return std::ranges::any_of(*what_.hosted, [&](const auto& domain) {
+    return std::ranges::any_of(domain.views, [&](const auto& view) {
+      return view.rules->loses_dropped_events() && view.rules->name() == read_model &&
+             runtime::wanted(view.rules->interests(), what_.ends.type);
+    });
+  });
+}
+
 void runner::audit_read_models() {
   come_to_rest("before the read models are checked");
   if (restless_) return;
@@ -68,7 +78,8 @@ void runner::audit_read_models() {
       if (depends_on_arrival(model->name()) && regions_->may_have_followed(node->number())) continue;
       const auto [audit, is_new] = audits.try_emplace({system, model->name()}, *model, records_, system);
       auto problem = is_new ? audit->second.check_order_claim(what_.seed) : std::string();
-      if (problem.empty()) problem = audit->second.compare(live->at(model->name()));
+      if (problem.empty() && !loses_dropped_events(model->name()))
+        problem = audit->second.compare(live->at(model->name()));
       if (!problem.empty()) breached(breach::read_models_follow, node->name() + " " + model->name() + ": " + problem);
     }
   }

@@ -34,6 +34,7 @@ struct view_parts {
   bool handles_deletion = false;
   schema::contract_set types;
   const schema::struct_type* row = nullptr;
+  window_series_by_name windows;
   std::vector<followed_event> on;
   std::vector<declared_query> queries;
   std::unique_ptr<pure_functions> functions;
@@ -56,7 +57,8 @@ class lua_query final : public runtime::query_handler {
         running.error().message += ". Cause: " + status.failed;
       return failure(running.error());
     }
-    view_rows rows{.type = *of_->row, .tenant = tenant, .asked = table_.get()};
+    view_rows rows{
+        .type = *of_->row, .tenant = tenant, .windows = of_->windows, .now = from.now, .asked = table_.get()};
     bytes found;
     const auto done = of_->functions->run([&](lua_State* in) {
       ask(in, asked, rows, from);
@@ -126,7 +128,11 @@ class lua_view final : public runtime::projection {
       return one.ordinal == event.ordinal && one.of->name() == event.entity.type();
     });
     if (on == of_->on.end()) return {};
-    view_rows rows{.type = *of_->row, .tenant = event.entity.tenant(), .changed = &changed};
+    view_rows rows{.type = *of_->row,
+                   .tenant = event.entity.tenant(),
+                   .windows = of_->windows,
+                   .now = event.at,
+                   .changed = &changed};
     auto done = of_->functions->run([&](lua_State* in) {
       push_rows(in, rows);
       pure_functions::push(in, {"on", on->key});
@@ -199,8 +205,38 @@ result<declared_query> write_query(contract_writer& to, const std::string& view,
   return declared_query{key, paged};
 }
 
+result<void> read_view_windows(view_parts& into, const json::object& declaration) {
+  if (!declaration.contains("windows")) return {};
+  BV_ASSIGN(const auto windows, table_in(declaration, "windows", "a view"));
+  for (const auto& [key, value] : windows) {
+    const std::string name(key), where = "windows." + name;
+    const auto* options = value.if_object();
+    if (!is_name(name) || !options)
+      return bad_declaration(where, "write a series as in sales = {pane = minutes(1), keep = days(1)}");
+    BV_TRY(only_known(*options, {"pane", "keep", "lateness_max"}, "a series", where));
+    auto& [stored_name, series] = *into.windows.try_emplace(name).first;
+    series.name = stored_name;
+    BV_ASSIGN(series.pane, span_in(*options, "pane", {}, where + "."));
+    BV_ASSIGN(series.keep, span_in(*options, "keep", {}, where + "."));
+    BV_ASSIGN(series.lateness_max, span_in(*options, "lateness_max", series.keep, where + "."));
+    if (const auto valid = series.check(); !valid) return bad_declaration(where, valid.error().message);
+  }
+  return {};
+}
+
+/// The parts of the declaration that the stored rows depend on.
+std::string stored_shape_of(const json::object& declaration) {
+  std::string text;
+  for (const auto* part : {"row", "windows"})
+    if (const auto* value = declaration.if_contains(part)) text += json::serialize(*value);
+  return text;
+}
+
 result<void> read_view_types(view_parts& into, const json::object& declaration) {
-  BV_ASSIGN(const auto row, table_in(declaration, "row", "a view"));
+  json::object row;
+  if (into.windows.empty() || declaration.contains("row")) {
+    BV_ASSIGN(row, table_in(declaration, "row", "a view"));
+  }
   BV_ASSIGN(const auto queries, table_in(declaration, "queries", "a view"));
   const auto path = "protocols/schema/dev/views/" + into.name + ".capnp", row_name = type_name(into.name) + "Row";
   contract_writer writer;
@@ -228,7 +264,7 @@ result<domain_view> make_lua_view(const actor_definition& what, const contracts_
   if (!is_name(what.name) || what.name.size() > name_size_max ||
       std::ranges::any_of(what.name, [](char c) { return c >= 'A' && c <= 'Z'; }))
     return bad_declaration("name", "a view name must be up to 48 lowercase letters, digits and _");
-  BV_TRY(only_known(what.declaration, {"row", "order", "handles_deletion", "on", "queries"}, "a view"));
+  BV_TRY(only_known(what.declaration, {"row", "windows", "order", "handles_deletion", "on", "queries"}, "a view"));
   const auto made = std::make_shared<view_parts>();
   made->name = what.name;
   if (const auto* order = what.declaration.if_contains("order"); order && *order != "causal") {
@@ -239,8 +275,9 @@ result<domain_view> make_lua_view(const actor_definition& what, const contracts_
   BV_ASSIGN(const auto on, table_in(what.declaration, "on", "a view"));
   BV_ASSIGN(made->on, followed_events(on, aggregates, "on"));
   if (made->on.empty()) return bad_declaration("on", "a view must handle at least one event");
+  BV_TRY(read_view_windows(*made, what.declaration));
   BV_TRY(read_view_types(*made, what.declaration));
-  made->revision = static_cast<std::uint32_t>(hash64(json::serialize(what.declaration.at("row")) + what.rules.text));
+  made->revision = static_cast<std::uint32_t>(hash64(stored_shape_of(what.declaration) + what.rules.text));
   BV_ASSIGN(made->functions, pure_functions::load(what.name, what.rules));
   domain_view whole{std::make_shared<const lua_view>(made), {}};
   for (const auto& one : made->queries)

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <bitvelocity/window.hpp>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -11,11 +13,16 @@ struct lua_State;
 
 namespace bv::repl {
 
+/// The `windows` of a read model. The name of a series refers to its key.
+using window_series_by_name = std::map<std::string, window_series, std::less<>>;
+
 /// One tenant's rows of a read model, for the time of one call of a script. A row is kept as JSON, which has no
 /// numbers that another version of the script would give otherwise.
 struct view_rows {
   const schema::struct_type& type;
   std::string_view tenant;
+  const window_series_by_name& windows;
+  timestamp now;                                    ///< when the event was recorded, or the time of the query
   runtime::projection_rows* changed = nullptr;      ///< for an event: get, put, remove
   const runtime::projection_view* asked = nullptr;  ///< for a query: get, list, page
   std::size_t limit = 0;                            ///< of a page; 0: the query answers something else

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string_view>
 
@@ -14,6 +15,11 @@ class facts {
   virtual ~facts() = default;
   /// The encoded row of a projection, or nothing.
   virtual std::optional<bytes> find(std::string_view projection, std::string_view key) const = 0;
+
+  /// A cache for values that are expensive to derive from rows. A key must determine its value, as a digest of the rows
+  /// does, because all tenants share the cache and nothing invalidates it. Returns null if the value is not kept.
+  virtual std::shared_ptr<const void> find_cached(std::string_view /*key*/) const { return nullptr; }
+  virtual void cache(std::string_view /*key*/, const std::shared_ptr<const void>& /*value*/) const {}
 };
 
 /// A fact as a generated type.

@@ -16,6 +16,8 @@ class query_contract;
 
 namespace bv::runtime {
 
+class projection_view;
+
 /// A command with `$Bv.signal` that has not expired.
 struct active_signal {
   std::string principal;  ///< its sender
@@ -36,6 +38,8 @@ struct asking : caller {
   std::function<std::vector<active_signal>(const entity_key&, std::string_view name)> signals = {};
   /// Fails unless the caller may read the entity's whole state and all its events; null: it may read none.
   std::function<result<void>(const entity_key&)> may_read = {};
+  /// Another read model of the node, to scan it or to see its status; null, or returns null, if there is none.
+  std::function<const projection_view*(std::string_view name)> find_view = {};
 
   /// For a query whose result depends on the caller's permissions: "catalogue:read", "wallet:read:any".
   [[nodiscard]] bool has_scope(std::string_view scope) const { return grants && grants(scope); }

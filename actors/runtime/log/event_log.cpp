@@ -90,13 +90,14 @@ result<log_cursor> resume_cursor(event_log& log, std::string_view text) {
 }
 
 result<bool> read_on(event_log& log, log_cursor& at, std::size_t size_bytes_max, std::span<const event_interest> wanted,
-                     const std::function<result<void>(event_page&)>& take) {
+                     const std::function<result<void>(event_page&)>& take, bool skips_dropped) {
   bool more = false;
   for (std::uint16_t i = 0; i < at.offsets.size(); ++i) {
     const storage::shard_id shard{i};
     auto& offset = at.offsets[shard.value];
     if (offset >= log.end(shard)) continue;
-    BV_ASSIGN(auto page, log.read(shard, offset, size_bytes_max, wanted));
+    BV_ASSIGN(auto page, skips_dropped ? log.read_kept(shard, offset, size_bytes_max, wanted)
+                                       : log.read(shard, offset, size_bytes_max, wanted));
     offset = page.through;
     more = more || !page.at_end;
     BV_TRY(take(page));

@@ -148,8 +148,9 @@ result<log_cursor> resume_cursor(event_log& log, std::string_view text);
 
 /// The next page of each shard that has more, as event_log::read() gives it: `at` moves past it, then `take` has it. True
 /// if some shard has more still. After an error `at` may have moved; who must not miss anything reads on from a copy.
+/// With `skips_dropped`, it reads as event_log::read_kept() does.
 result<bool> read_on(event_log& log, log_cursor& at, std::size_t size_bytes_max, std::span<const event_interest> wanted,
-                     const std::function<result<void>(event_page&)>& take);
+                     const std::function<result<void>(event_page&)>& take, bool skips_dropped = false);
 
 /// Some kinds of events, of one tenant or of all.
 struct event_selection {

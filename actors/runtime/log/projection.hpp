@@ -102,6 +102,9 @@ class projection {
   /// True if the rows are right although retention has dropped any of the events that its rules allow it to drop. The
   /// read model is then given the remaining events, and its types may have retention rules.
   virtual bool tolerates_retention() const { return false; }
+  /// With tolerates_retention(): true if a rebuild lacks what the dropped events had added, and that is acceptable.
+  /// Where a scenario drops such events, the simulator does not compare this read model with a rebuild.
+  virtual bool loses_dropped_events() const { return false; }
   /// True if the read model removes an entity's rows on its `$Bv.deletes` event, whichever of the entity's earlier events
   /// it has received. Only then are those events erased from the log.
   virtual bool handles_deletion() const { return false; }

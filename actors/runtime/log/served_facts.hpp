@@ -4,10 +4,12 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "actors/runtime/entities/aggregate.hpp"
 #include "actors/runtime/log/served_projection.hpp"
@@ -43,8 +45,26 @@ class served_facts final : public facts {
     return row ? std::move(*row) : std::nullopt;
   }
 
+  /// Beyond this, the value that was cached first is dropped.
+  static constexpr std::size_t cached_values_max = 64;
+
+  std::shared_ptr<const void> find_cached(std::string_view key) const override {
+    const std::scoped_lock lock(cache_mutex_);
+    for (const auto& [cached_key, value] : cached_)
+      if (cached_key == key) return value;
+    return nullptr;
+  }
+  void cache(std::string_view key, const std::shared_ptr<const void>& value) const override {
+    const std::scoped_lock lock(cache_mutex_);
+    std::erase_if(cached_, [key](const auto& entry) { return entry.first == key; });
+    if (cached_.size() == cached_values_max) cached_.erase(cached_.begin());
+    cached_.emplace_back(key, value);
+  }
+
  private:
   const settings& settings_;
+  mutable std::mutex cache_mutex_;
+  mutable std::vector<std::pair<std::string, std::shared_ptr<const void>>> cached_;
 };
 
 }  // namespace bv::runtime

@@ -41,6 +41,10 @@ class informed_query final : public runtime::query_handler {
   result<bytes> answer(bytes_view parameters, const runtime::asking& from, std::string_view tenant) const override {
     auto informed = from;
     informed.known = views_.get();
+    informed.find_view = [this](std::string_view name) -> const runtime::projection_view* {
+      const auto found = views_->by_name.find(name);
+      return found == views_->by_name.end() ? nullptr : found->second.get();
+    };
     const auto title = [&] { return "query " + contract().name(); };
     auto response = runtime::run_user_code(title, [&] { return query_->answer(parameters, informed, tenant); });
     if (response || !runtime::is_handler_fault(response.error())) return response;

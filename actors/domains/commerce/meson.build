@@ -41,7 +41,7 @@ sim_sources = files(
   'sim/record/operators.cpp', 'sim/record/outage.cpp', 'sim/record/people.cpp', 'sim/record/processor.cpp',
   'sim/record/record_order.cpp', 'sim/record/session_shelves.cpp', 'sim/record/stock.cpp', 'sim/record/story.cpp',
 )
-needs = [identity_dep]
+needs = [identity_dep, risk_dep]
 scenarios = files('scenarios/cancel_while_paying.toml', 'scenarios/cart_expiry.toml', 'scenarios/carts_end.toml',
   'scenarios/cluster_answer_outlives_asker.toml',
   'scenarios/cluster_bad_moments.toml', 'scenarios/cluster_bit_rot.toml', 'scenarios/cluster_carts_end.toml',
@@ -66,7 +66,7 @@ scenarios = files('scenarios/cancel_while_paying.toml', 'scenarios/cart_expiry.t
   'scenarios/traced_failover.toml', 'scenarios/cancel_during_capture.toml', 'scenarios/checkout_reuses_offsets.toml',
   'scenarios/cluster_stop_with_reads.toml', 'scenarios/copies_of_a_rejection.toml',
   'scenarios/crash_under_overload.toml', 'scenarios/repeats_after_restart.toml')
-tests = files('tests/address_test.cpp', 'tests/lines_test.cpp', 'tests/order_properties_test.cpp', 'tests/orders_by_customer_test.cpp',
+tests = files('tests/address_test.cpp', 'tests/lines_test.cpp', 'tests/order_documents_test.cpp', 'tests/order_properties_test.cpp', 'tests/orders_by_customer_test.cpp',
   'tests/payments_by_customer_test.cpp', 'tests/product_search_test.cpp', 'tests/sample_data_test.cpp', 'tests/shop_rules_test.cpp',
   'tests/refunds_test.cpp',
   'tests/stock_properties_test.cpp', 'tests/stock_view_test.cpp')

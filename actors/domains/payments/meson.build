@@ -4,7 +4,7 @@ subdir('contracts')
 
 sources = files(
   'domain.cpp',
-  'rules/account_names.cpp', 'rules/spending.cpp', 'rules/wallet_limits.cpp',
+  'rules/account_names.cpp', 'rules/payment_risk.cpp', 'rules/spending.cpp', 'rules/wallet_limits.cpp',
   'sagas/deliveries.cpp', 'sagas/merchants.cpp', 'sagas/pay.cpp', 'sagas/reactions.cpp', 'sagas/top_up.cpp',
   'views/accounts.cpp', 'views/audit.cpp', 'views/barcode_drawing.cpp', 'views/barcodes.cpp', 'views/books.cpp',
   'views/statements.cpp',
@@ -18,4 +18,4 @@ tests = files('tests/account_names_test.cpp', 'tests/audit_test.cpp', 'tests/bar
   'tests/settlement_test.cpp', 'tests/statements_test.cpp', 'tests/wallet_limits_test.cpp')
 saga_tests = files('tests/sagas/payments_domain_test.cpp', 'tests/sagas/sagas_test.cpp')
 sim_tests = files('tests/sim/books_balance_test.cpp')
-needs = [identity_dep, zint_dep, dependency('libpng')]
+needs = [identity_dep, risk_dep, zint_dep, dependency('libpng')]

@@ -27,7 +27,11 @@ class budgets_test(unittest.TestCase):
             self.skipTest("the budget is that of a release build")
         if not shutil.which("valgrind"):
             self.skipTest("valgrind is missing")
-        self.check({"instructions": operation_counts.checkout_instructions()})
+        instructions = operation_counts.checkout_instructions()
+        self.check({"instructions": instructions})
+        scoring_percent = 100 * (operation_counts.scored_checkout_instructions() / instructions - 1)
+        print(f"instructions that fraud scoring adds: {scoring_percent:.1f} % of 5 %", flush=True)
+        self.assertLessEqual(scoring_percent, 5)
 
     @long_only
     def test_context_switches_of_a_lone_command(self) -> None:

@@ -48,6 +48,17 @@ class Shop:
         clients.send([post("/api/cart/items", {"sku": f"SKU-{(cart * 7 + line * 13) % SKUS}", "quantity": 1}, f"buyer-{cart}")
                       for line in range(2) for cart in carts])
 
+    def enable_fraud_scoring(self) -> None:
+        """With a logistic regression over all features, which allows every order."""
+        examples = "/api/bv/fraud/examples?maturityDays=0"
+        features = self.node.request("GET", examples, user="keeper").json["features"]
+        model = {"features": features, "intercept": -9, "weights": [0.1] * len(features), "means": [0] * len(features)}
+        for method, path, body in (("POST", "/api/bv/models/fraud/versions", {"definition": model}),
+                                   ("POST", "/api/bv/models/fraud/promote", {"number": 1}),
+                                   ("PUT", "/api/bv/fraud/policies/checkout", {"model": "fraud"}),
+                                   ("GET", examples, None)):  # waits for the read models
+            assert self.node.request(method, path, body, "keeper").ok, path
+
     def checkout_requests(self, count: int) -> list[bytes]:
         self.ordered += count
         return [post("/api/orders", {"orderId": f"order-{cart}"}, f"buyer-{cart}", "Prefer: wait=20\r\n")
@@ -121,6 +132,16 @@ def checkout_instructions() -> float:
     with open_shop(under_callgrind=True) as shop:
         shop.node.tell_callgrind("instrumentation", "on")
         return shop.counts_under_load()["instructions"]
+
+
+def scored_checkout_instructions() -> float:
+    with open_shop(under_callgrind=True) as shop:
+        shop.enable_fraud_scoring()
+        shop.node.tell_callgrind("instrumentation", "on")
+        instructions = shop.counts_under_load()["instructions"]
+        page = shop.node.request("GET", "/api/bv/fraud/examples?maturityDays=0&limit=1", user="keeper").json
+        assert page["items"][0]["scores"], "the checkouts were not scored"
+        return instructions
 
 
 def lone_command_switches(node_count: int) -> float:

@@ -11,6 +11,7 @@ import { useAnswer } from "../../shared/use_answer";
 import { may, me } from "../../shared/who";
 import { Card } from "../parts/lists";
 import { useLive } from "../parts/live";
+import { FraudCheck } from "../review/assessment";
 import { CasesOfOrder } from "../support/parts";
 import { Acts } from "./acts";
 import { BankTransfer } from "./bank_transfer";
@@ -108,6 +109,7 @@ export function OneOrder(): JSX.Element {
               <Notes orderId={id} />
             </div>
             <div class="stack">
+              {may("bv_fraud:read:any") && <FraudCheck orderId={id} status={known.status} />}
               <Customer order={known} />
               {may("bv_support:answer:any") && <CasesOfOrder orderId={id} />}
               {may("payment:read:any") && <Card title="Payment" acts={known.invoiced && may("invoice:read:any") && <Papers order={known} />}><PaymentFacts order={known} /></Card>}

@@ -11,6 +11,7 @@ using Particulars = import "/actors/domains/commerce/contracts/bill.capnp".Parti
 using Quote = import "/actors/domains/commerce/contracts/bill.capnp".Quote;
 using Means = import "/actors/domains/commerce/contracts/means.capnp".Means;
 using PaymentWait = import "/actors/domains/commerce/contracts/means.capnp".PaymentWait;
+using Risk = import "/actors/domains/risk/contracts/bv_risk.capnp";
 
 $Cxx.namespace("bv::commerce::cart::wire");
 $Bv.aggregate(name = "cart", domain = "ecommerce");
@@ -26,6 +27,7 @@ struct State $Bv.doc("The current state of the cart.")
   checkingOut @3 :Text $Bv.doc("ID of the order being checked out, if any. The cart is locked during checkout.");
   quotes @4 :List(Quote) $Bv.doc("The order total for each shipping method, cheapest first. Cleared when a line changes.");
   leftOut @5 :List(Line) $Bv.optional $Bv.doc("The units of a guest's cart that did not fit when the carts were merged at login. Absent after the next change or checkout.");
+  riskHistory @6 :Risk.History $Bv.optional $Bv.internal;
 }
 
 struct AddItem {
@@ -147,6 +149,7 @@ struct ItemAdded {
   added @1 :UInt32 $Bv.doc("Number of units added.");
   at @2 :Int64 $Bv.instant;
   leftOut @3 :List(Line) $Bv.optional $Bv.doc("On the last event of a merge with a guest's cart: the units that did not fit.");
+  opensCart @4 :Bool $Bv.doc("The shopper added it to an empty cart. False in a merge, and in the events of releases up to 0.2.");
 }
 struct QuantitySet { line @0 :Line $Bv.doc("The updated line."); at @1 :Int64 $Bv.instant; }
 struct ItemRemoved { sku @0 :Text; at @1 :Int64 $Bv.instant; }
@@ -162,12 +165,14 @@ struct CheckoutStarted {
   at @4 :Int64 $Bv.instant;
   particulars @5 :Particulars $Bv.optional;
   waits @6 :PaymentWait $Bv.optional $Bv.doc("Set if the payment waits for the customer.");
+  screening @7 :Risk.Screening $Bv.optional $Bv.internal;
 }
 struct Quoted { lines @0 :List(Line) $Bv.key("sku"); quotes @1 :List(Quote); at @2 :Int64 $Bv.instant; }
 struct CheckoutCompleted { orderId @0 :Text; at @1 :Int64 $Bv.instant; }
 struct CheckoutReopened { orderId @0 :Text; at @1 :Int64 $Bv.instant; }
 struct Expired { at @0 :Int64 $Bv.instant; }
 struct HandedOver { to @0 :Text; lines @1 :List(Line) $Bv.key("sku"); at @2 :Int64 $Bv.instant; }
+struct RiskAssessed { assessment @0 :Risk.Assessment $Bv.internal; at @1 :Int64 $Bv.instant; }
 
 struct Event {
   union {
@@ -181,5 +186,6 @@ struct Event {
     expired @7 :Expired;
     handedOver @8 :HandedOver;
     quoted @9 :Quoted;
+    riskAssessed @10 :RiskAssessed $Bv.doc("Emitted only while fraud scoring is on.");
   }
 }

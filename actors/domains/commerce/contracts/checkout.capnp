@@ -9,6 +9,7 @@ using Units = import "/actors/domains/commerce/contracts/order.capnp".Units;
 using Particulars = import "/actors/domains/commerce/contracts/bill.capnp".Particulars;
 using Means = import "/actors/domains/commerce/contracts/means.capnp".Means;
 using PaymentWait = import "/actors/domains/commerce/contracts/means.capnp".PaymentWait;
+using Risk = import "/actors/domains/risk/contracts/bv_risk.capnp";
 
 $Cxx.namespace("bv::commerce_sagas::wire");
 
@@ -29,6 +30,7 @@ struct Purchase {
   particulars @5 :Particulars $Bv.optional;
   shares @6 :List(Share);
   waits @7 :PaymentWait $Bv.optional;
+  screening @8 :Risk.Screening $Bv.optional;
 }
 
 # An order that its customer wants to be rid of, or of which the merchant gives money back.

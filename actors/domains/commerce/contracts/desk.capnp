@@ -33,7 +33,11 @@ struct Picking {
   lag @2 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
 
-struct KeptOrder { order @0 :Order; counted @1 :Bool $Bv.doc("The order is included in the sales figures."); }
+struct KeptOrder {
+  order @0 :Order;
+  counted @1 :Bool $Bv.doc("The order is included in the sales figures.");
+  countedAt @2 :Int64 $Bv.instant $Bv.doc("The time at which they count it.");
+}
 struct Documents { all @0 :List(Document); }
 
 struct ListInvoices $Bv.doc("Invoices and credit notes, newest first.") $Bv.rejects([.cursorInvalid])

@@ -10,6 +10,7 @@
 #include "actors/domains/commerce/rules/pricing/goods.hpp"
 #include "actors/domains/commerce/rules/shop_rules.hpp"
 #include "actors/domains/commerce/views/orders_by_customer.hpp"
+#include "actors/domains/risk/rules/history.hpp"
 #include "actors/runtime/refusal.hpp"
 #include "base/mutation.hpp"
 
@@ -94,7 +95,7 @@ decision on(const state& now, const add_item& wish, const runtime::context& abou
     return rejected("cart_full", "a cart holds at most " + std::to_string(most) + " lines");
   BV_ASSIGN(auto made, line_of(now, wish.sku, (held ? held->quantity : 0) + wish.quantity, rules, wish.currency,
                                wish.language, about));
-  return std::vector<event>{item_added{std::move(made), wish.quantity, about.now}};
+  return std::vector<event>{item_added{std::move(made), wish.quantity, about.now, {}, now.lines.empty()}};
 }
 
 decision on(const state& now, const set_quantity& wish, const runtime::context& about) {
@@ -126,8 +127,12 @@ decision on(const state& now, const checkout& wish, const runtime::context& abou
     return rejected("order_exists", "order " + wish.order_id + " already exists; choose another id, or omit it",
                     "orderId");
   BV_ASSIGN(auto started, checkout_of(now, wish, about));
+  auto verdict = assess_risk(now, started, about);
+  if (verdict) started.screening = std::move(verdict->screened);
   std::vector<event> events;  // an initializer list would copy the bill
+  events.reserve(verdict ? 2 : 1);
   events.emplace_back(std::move(started));
+  if (verdict) events.emplace_back(risk_assessed{std::move(verdict->assessed), about.now});
   return events;
 }
 
@@ -167,6 +172,7 @@ std::optional<item_added> add_what_fits(const state& now, const line& wanted, co
     const auto quantity = most - (most - accepted) / 2;
     if (const auto added = on(now, add_item{wanted.sku, quantity, wanted.unit_price.currency}, about)) {
       best = std::get<item_added>(added->front());
+      best->opens_cart = false;  // the guest has opened it
       accepted = quantity;
     } else {
       most = quantity - 1;
@@ -189,7 +195,7 @@ decision on(const state& now, const take_over& wish, const runtime::context& abo
   }
   if (left_out.empty()) return events;
   if (then.lines.empty()) return std::vector<event>{cleared{about.now, std::move(left_out)}};
-  if (events.empty()) events.emplace_back(item_added{*then.lines.begin(), 0, about.now});
+  if (events.empty()) events.emplace_back(item_added{*then.lines.begin(), 0, about.now, {}, false});
   std::get<item_added>(events.back()).left_out = std::move(left_out);
   return events;
 }
@@ -227,7 +233,14 @@ void apply(state& now, const checkout_completed&) {
   now.total.reset();
   now.quotes.clear();
 }
-void apply(state& now, const checkout_reopened&) { now.checking_out.clear(); }
+void apply(state& now, const checkout_reopened&) {
+  now.checking_out.clear();
+  if (now.risk_history) risk::mark_failed(*now.risk_history, now.touched_at);  // still the time of the checkout
+}
+void apply(state& now, const risk_assessed& fact) {
+  if (!now.risk_history) now.risk_history = risk::history{};
+  risk::add_attempt(*now.risk_history, fact.assessment);
+}
 void apply(state& now, const expired&) {
   now.lines.clear();
   refresh_total(now);

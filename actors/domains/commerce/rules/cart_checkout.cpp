@@ -182,4 +182,27 @@ result<checkout_started> checkout_of(const state& now, const checkout& wish, con
   return made;
 }
 
+std::optional<risk::verdict> assess_risk(const state& current, const checkout_started& started,
+                                         const runtime::context& ctx) {
+  const auto policy = risk::find_policy(ctx, risk::subject::checkout);
+  if (!policy || started.total.minor == 0) return std::nullopt;
+  risk::assessment checked{
+      .id = risk::assessment_id("order", started.order_id), .payer = started.customer, .amount = started.total};
+  risk::order_traits traits{.is_guest = started.customer.starts_with("guest-")};
+  for (const auto& ordered : started.lines) traits.units += ordered.quantity;
+  if (const auto& details = started.particulars) {
+    const auto method = details->means ? details->means->provider : provider::card;
+    if (method == provider::bank_transfer) return std::nullopt;
+    const auto &ship_to = details->parties.ship_to, &bill_to = details->parties.bill_to;
+    if (const auto& place = ship_to ? ship_to : bill_to)
+      checked.destination = place->region.empty() ? place->country : place->country + "-" + place->region;
+    traits.countries_differ = ship_to && bill_to && ship_to->country != bill_to->country;
+    traits.is_discounted = !details->bill.discounts.empty();
+    traits.pays_by_wallet = method == provider::wallet;
+  }
+  const risk::history first_checkout;
+  return risk::assess_checkout(*policy, std::move(checked), traits,
+                               current.risk_history ? *current.risk_history : first_checkout, ctx);
+}
+
 }  // namespace bv::commerce::cart

@@ -13,6 +13,7 @@
 #include "actors/domains/commerce/contracts/sale.hpp"
 #include "actors/domains/commerce/sagas/commerce_sagas.hpp"
 #include "actors/domains/commerce/sagas/money.hpp"
+#include "actors/domains/risk/sagas/screening.hpp"
 #include "sagas/engine/dsl.hpp"
 
 namespace bv::commerce_sagas {

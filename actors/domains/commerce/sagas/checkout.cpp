@@ -5,6 +5,9 @@
 //
 // A card or wallet payment is requested by the command that records its authorization or its failure, before the order
 // is confirmed or cancelled. Only a slow checkout requests it earlier. See docs/adr/0047-one-payment-command.md.
+//
+// An order that fraud scoring holds waits for its review after it is confirmed, when nothing expires any more, and before
+// the capture. See docs/adr/0054-fraud-scoring.md.
 
 #include "actors/domains/commerce/rules/orders/number.hpp"
 #include "actors/domains/commerce/sagas/calls.hpp"
@@ -100,8 +103,9 @@ constexpr duration authorized_within = 15min;
 constexpr duration payment_visible_within = 1s;
 
 std::optional<timestamp> end_of_wait(const purchase& of) {
-  if (!of.waits) return std::nullopt;
-  return of.waits->pay_by + processor::page_grace;
+  const auto paid_by = of.waits ? std::optional(of.waits->pay_by + processor::page_grace) : std::nullopt;
+  if (!risk::is_held(of.screening)) return paid_by;
+  return paid_by.value_or(of.ordered_at + authorized_within) + risk::review_allowance(of.screening.value());
 }
 
 /// An order that costs nothing has no payment.
@@ -157,6 +161,7 @@ call hold_line(const purchase& of, const commerce::line& line) {
 }
 
 std::optional<call> obtain_authorization(const purchase& of) {
+  if (risk::is_declined(of.screening)) return risk::decline_payment();
   if (!of.waits) return unless_free<authorize>(of);
   return sagas::to_saga(std::string(of.waits->account ? transfer_saga : processor::order_page_saga), of.order_id, of);
 }
@@ -164,7 +169,7 @@ std::optional<call> obtain_authorization(const purchase& of) {
 /// A rejected authorization holds nothing, but a child saga that failed may have left its page open.
 std::optional<call> release_money(const purchase& of, const story& so_far) {
   const bool needed = so_far.may_have_begun(authorization) && (of.waits || !so_far.was_rejected(authorization));
-  if (!needed || !has_provider(charge_for(of), of.total)) return std::nullopt;
+  if (!needed || risk::is_declined(of.screening) || !has_provider(charge_for(of), of.total)) return std::nullopt;
   return reverse(of);
 }
 
@@ -174,6 +179,20 @@ std::optional<call> record_immediate_authorization(const purchase& of, const sto
   return before_order_changes(to<payment::contract>(
       payment_of(of.order_id), payment::request_and_authorize{payment_request_for(of), authorization_in(so_far)}));
 }
+
+/// Staff are not asked about an order that has been cancelled.
+call confirm_before_review(const purchase& of) {
+  auto confirmation = confirm_order(of);
+  confirmation.blocks_later_calls = risk::is_held(of.screening);
+  return confirmation;
+}
+
+/// A review takes hours, and the customer may want to shop meanwhile.
+std::optional<call> empty_cart_if_held(const purchase& of) {
+  return risk::is_held(of.screening) ? std::optional(complete_cart(of)) : std::nullopt;
+}
+
+std::optional<call> await_fraud_review(const purchase& of) { return risk::await_review(of.screening); }
 
 std::optional<call> capture_at_provider(const purchase& of) {
   return has_provider(charge_for(of), of.total) ? std::optional(capture(of)) : std::nullopt;
@@ -206,8 +225,10 @@ sagas::definition checkout() {
 
       .step("confirm order")
           .call(record_immediate_authorization)
-          .call(confirm_order)
-          .retry(processor::until_answered)
+          .call(confirm_before_review)
+          .call(empty_cart_if_held)
+          .call(await_fraud_review)
+          .retry(processor::until_answered).retry_undo(processor::until_answered)
 
       .step("capture payment").point_of_no_return().compensate_if_rejected()
           .call(capture_at_provider)

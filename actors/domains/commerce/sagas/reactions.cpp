@@ -25,7 +25,7 @@ call start_checkout(cart::checkout_started& fact) {
   auto shares = shares_in(fact.particulars, fact.lines);
   auto start = sagas::to_saga("checkout", fact.order_id,
                               purchase{fact.order_id, fact.customer, std::move(fact.lines), fact.total, fact.at,
-                                       std::move(fact.particulars), std::move(shares), fact.waits});
+                                       std::move(fact.particulars), std::move(shares), fact.waits, fact.screening});
   start.otherwise =
       std::make_shared<const call>(to<cart::contract>(fact.customer, cart::reopen_after_checkout{fact.order_id}));
   return start;

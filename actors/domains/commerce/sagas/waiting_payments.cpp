@@ -1,5 +1,6 @@
 // The authorization of a checkout, if it waits for the customer. These sagas have neither a deadline nor compensations:
-// the checkout cancels them at its own deadline, and releases whatever they may have obtained.
+// the checkout cancels them at its own deadline, and releases whatever they may have obtained. Only the page of a held
+// order has a deadline, because that of its checkout includes the review.
 
 #include "actors/domains/commerce/rules/orders/number.hpp"
 #include "actors/domains/commerce/sagas/calls.hpp"
@@ -23,6 +24,11 @@ call ask_about_page(processor::operation operation, const purchase& bought, std:
                          .hosted = true,
                          .page_expires_at = bought.waits.value().pay_by,
                          .page_id = std::move(page_id)});
+}
+
+std::optional<timestamp> end_of_held_page(const purchase& bought) {
+  if (!risk::is_held(bought.screening)) return std::nullopt;
+  return bought.waits.value().pay_by + processor::page_grace;
 }
 
 call open_order_page(const purchase& bought) { return ask_about_page(processor::operation::open_page, bought, {}); }
@@ -75,7 +81,7 @@ call send_transfer_signal(const payment::transfer_received& /*evt*/, const payme
 // clang-format off
 sagas::definition hosted_payment() {
   return sagas::saga<purchase>(std::string(processor::order_page_saga), sagas::version{1})
-      .deadline(duration::zero())
+      .deadline(duration::zero()).deadline_from(end_of_held_page)
 
       .step(page_opening)
           .call(open_order_page)

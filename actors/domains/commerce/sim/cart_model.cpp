@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <string_view>
 
 #include "base/hash.hpp"
@@ -116,6 +117,7 @@ std::optional<cart_state> step(const cart_state& now, const cart_model::command&
                : std::nullopt;
   auto then = std::visit(wish(now), asked.what);
   if (!then && locked) then = std::visit(wish(emptied(now)), asked.what);
+  if (then && asked.is_assessed) ++then->version;
   const auto* said = std::get_if<cart_model::accepted>(&asked.answer);
   if (then && said && (then->version != said->version || then->version - now.version != said->events))
     return std::nullopt;
@@ -131,19 +133,19 @@ std::optional<cart_state> step(const cart_state& now, const cart_model::record& 
   auto then = now;
   then.version = what.version;
   for (const auto& event : what.events)
-    std::visit(
-        cases{[&](const cart::item_added& fact) { then.lines[fact.line.sku] = fact.line.quantity; },
-              [&](const cart::quantity_set& fact) { then.lines[fact.line.sku] = fact.line.quantity; },
-              [&](const cart::item_removed& fact) { then.lines.erase(fact.sku); },
-              [&](const cart::cleared&) { then.lines.clear(); },
-              [&](const cart::checkout_started& fact) { then.checking_out = fact.order_id; },
-              [&](const cart::checkout_completed&) {
-                then.lines.clear();
-                then.checking_out.clear();
-              },
-              [&](const cart::checkout_reopened&) { then.checking_out.clear(); }, [](const cart::quoted&) {},
-              [&](const cart::handed_over&) { then.lines.clear(); }, [&](const cart::expired&) { then.lines.clear(); }},
-        event);
+    std::visit(cases{[&](const cart::item_added& fact) { then.lines[fact.line.sku] = fact.line.quantity; },
+                     [&](const cart::quantity_set& fact) { then.lines[fact.line.sku] = fact.line.quantity; },
+                     [&](const cart::item_removed& fact) { then.lines.erase(fact.sku); },
+                     [&](const cart::cleared&) { then.lines.clear(); },
+                     [&](const cart::checkout_started& fact) { then.checking_out = fact.order_id; },
+                     [&](const cart::checkout_completed&) {
+                       then.lines.clear();
+                       then.checking_out.clear();
+                     },
+                     [&](const cart::checkout_reopened&) { then.checking_out.clear(); }, [](const cart::quoted&) {},
+                     [](const cart::risk_assessed&) {}, [&](const cart::handed_over&) { then.lines.clear(); },
+                     [&](const cart::expired&) { then.lines.clear(); }},
+               event);
   return then;
 }
 
@@ -172,7 +174,19 @@ cart_model::state cart_shown(std::uint64_t version, const cart::state& shown) {
 
 namespace {
 
-std::optional<cart_model::operation> cart_operation(const operation& asked) {
+std::set<std::string> assessed_orders(const entity_history& history) {
+  std::set<std::string> orders;
+  for (const auto& record : history.records) {
+    std::string order_id;
+    for_each_event<cart::contract>(*record.what, [&](const cart::event& event) {
+      if (const auto* started = std::get_if<cart::checkout_started>(&event)) order_id = started->order_id;
+      if (std::holds_alternative<cart::risk_assessed>(event)) orders.insert(order_id);
+    });
+  }
+  return orders;
+}
+
+std::optional<cart_model::operation> cart_operation(const operation& asked, const std::set<std::string>& assessed) {
   if (const auto* said = std::get_if<operation::seen>(&asked.outcome)) {
     commerce::cart::state shown;
     if (!decode(said->state, shown)) return std::nullopt;
@@ -180,6 +194,8 @@ std::optional<cart_model::operation> cart_operation(const operation& asked) {
   }
   cart_model::command made;
   if (asked.command.empty() || !decode(asked.body, made.what)) return std::nullopt;
+  if (const auto* checkout = std::get_if<cart::checkout>(&made.what))
+    made.is_assessed = assessed.contains(checkout->order_id);
   if (const auto* said = std::get_if<operation::accepted>(&asked.outcome))
     made.answer = cart_model::accepted{said->version, said->events.size()};
   if (const auto* said = std::get_if<operation::refused>(&asked.outcome))
@@ -195,8 +211,9 @@ history_verdict judge_cart(const entity_history& of) {
   std::erase_if(asked, [](const auto& one) {
     return one.command.empty() && std::holds_alternative<operation::unknown>(one.outcome);
   });
+  const auto assessed = assessed_orders(of);
   for (const auto& one : asked)
-    if (auto read = cart_operation(one)) made.add(*std::move(read), one);
+    if (auto read = cart_operation(one, assessed)) made.add(*std::move(read), one);
   const auto stands_for = [](const operation& one, const observed_record& record) {
     return answered_with(one, record) || std::holds_alternative<operation::unknown>(one.outcome);
   };

@@ -33,6 +33,7 @@ struct cart_model {
   struct command {
     commerce::cart::command what;
     std::variant<unheard, accepted, refused> answer;
+    bool is_assessed = false;  ///< a checkout that the log shows as scored for fraud, which adds an event
   };
   struct view {
     state shown;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/domains/risk/rules/history.hpp"
 #include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {
@@ -61,12 +62,21 @@ void fold(commerce::cart::state& now, const commerce::cart::event& happened) {
               now.lines.clear();
               now.checking_out.clear();
             },
-            [&](const handed_over&) { now.lines.clear(); }, [&](const checkout_reopened&) { now.checking_out.clear(); },
+            [&](const handed_over&) { now.lines.clear(); },
+            [&](const checkout_reopened&) {
+              now.checking_out.clear();
+              if (now.risk_history) risk::mark_failed(*now.risk_history, now.touched_at);
+            },
+            [&](const risk_assessed& fact) {
+              if (!now.risk_history) now.risk_history = risk::history{};
+              risk::add_attempt(*now.risk_history, fact.assessment);
+            },
             [&](const expired&) { now.lines.clear(); }, [&](const quoted& fact) { now.lines = fact.lines; }},
       happened);
   if (const auto* fact = std::get_if<quoted>(&happened))
     now.quotes = fact->quotes;
-  else if (!std::holds_alternative<checkout_started>(happened) && !std::holds_alternative<checkout_reopened>(happened))
+  else if (!std::holds_alternative<checkout_started>(happened) &&
+           !std::holds_alternative<checkout_reopened>(happened) && !std::holds_alternative<risk_assessed>(happened))
     now.quotes.clear();
   now.touched_at = std::visit([](const auto& fact) { return fact.at; }, happened);
   now.total = sum_of(now);

@@ -31,6 +31,9 @@ line line_of(const std::string& sku, std::uint32_t quantity, std::int64_t price,
 event added(const std::string& sku, std::uint32_t quantity, std::int64_t price) {
   return item_added{line_of(sku, quantity, price), quantity, start};
 }
+event added_first(const std::string& sku, std::uint32_t quantity, std::int64_t price, const char* currency = "USD") {
+  return item_added{line_of(sku, quantity, price, currency), quantity, start, {}, true};
+}
 std::vector<event> many_lines(int count, std::int64_t price) {
   std::vector<event> events;
   for (int i = 0; i < count; ++i) events.push_back(added("SKU-" + std::to_string(i), 1, price));
@@ -66,9 +69,13 @@ TEST_CASE("cart: a merged line is capped at the limit, and the cart reports the 
   story.when(take_over{lines{unknown_product}}).then({cleared{start, std::vector{unknown_product}}});
 }
 
+TEST_CASE("cart: a merge into an empty cart does not open it a second time") {
+  cart_story().when(take_over{lines{line_of("MUG-1", 2, 12'50)}}).then({added("MUG-1", 2, 12'50)});
+}
+
 TEST_CASE("cart: a product goes in at the price and name of the catalogue") {
   cart_story story;
-  story.when(add_item{"MUG-1", 2}).then({added("MUG-1", 2, 12'50)});
+  story.when(add_item{"MUG-1", 2}).then({added_first("MUG-1", 2, 12'50)});
   CHECK(story.now_held().total == money{25'00, "USD"});
 }
 
@@ -131,7 +138,7 @@ TEST_CASE("cart: it keeps to one currency until it is empty") {
   story.offer("EUR-1", 10'00, 5, "EUR");
   story.given({added("MUG-1", 1, 12'50)}).when(add_item{"EUR-1", 1}).rejected("currency_mixed");
   story.when(remove_item{"MUG-1"}).then({item_removed{"MUG-1", start}});
-  story.when(add_item{"EUR-1", 1}).then({item_added{line_of("EUR-1", 1, 10'00, "EUR"), 1, start}});
+  story.when(add_item{"EUR-1", 1}).then({added_first("EUR-1", 1, 10'00, "EUR")});
 }
 
 TEST_CASE("cart: only what is in it can change its quantity") {
@@ -231,7 +238,7 @@ TEST_CASE("cart: a completed checkout empties and unlocks it, once") {
   CHECK(story.now_held().lines.empty());
   CHECK(story.now_held().checking_out.empty());
   story.when(complete_checkout{"order-1"}).without_effect();
-  story.when(add_item{"MUG-1", 1}).then({added("MUG-1", 1, 12'50)});
+  story.when(add_item{"MUG-1", 1}).then({added_first("MUG-1", 1, 12'50)});
   story.when(reopen_after_checkout{"order-1"}).without_effect();
 }
 
@@ -249,7 +256,7 @@ TEST_CASE("cart: who has seen the order paid goes on shopping, before the cart h
   story.when(add_item{"PEN-1", 1}).rejected("cart_checking_out");
   seen(order::status::paid, "alice");
   story.when(set_quantity{"MUG-1", 1}).rejected("item_not_in_cart", error_kind::not_found);
-  story.when(add_item{"PEN-1", 1}).then({checkout_completed{"order-1", start}, added("PEN-1", 1, 24'00)});
+  story.when(add_item{"PEN-1", 1}).then({checkout_completed{"order-1", start}, added_first("PEN-1", 1, 24'00)});
   story.when(complete_checkout{"order-1"}).without_effect();
   CHECK(story.now_held().lines.size() == 1);
 }

@@ -148,7 +148,7 @@ result<void> enter_joined_guest(const runtime::logged_event& logged, runtime::pr
 class orders_projection final : public runtime::projection {
  public:
   std::string name() const override { return std::string(orders_name); }
-  std::uint32_t revision() const override { return 5; }
+  std::uint32_t revision() const override { return 6; }
   std::vector<runtime::event_interest> interests() const override {
     return {{"order"},
             {"invoice_book"},
@@ -181,8 +181,14 @@ result<bool> may_read_order(const runtime::projection_view& view, std::string_vi
 }
 
 result<order::state> whole_order(const runtime::projection_view& view, std::string_view tenant, std::string_view id) {
+  BV_ASSIGN(auto kept, kept_order_of(view, tenant, id));
+  return std::move(kept.order);
+}
+
+result<desk::kept_order> kept_order_of(const runtime::projection_view& view, std::string_view tenant,
+                                       std::string_view id) {
   BV_ASSIGN(const auto data, view.get(row_key(order_table::row, {tenant, id})));
-  if (!data) return order::state{};
+  if (!data) return desk::kept_order{};
   stored_order row;
   if (schema::first_message_size(*data) < data->size()) {
     BV_TRY(decode(*data, row));
@@ -190,7 +196,7 @@ result<order::state> whole_order(const runtime::projection_view& view, std::stri
     // The table of an earlier revision is served during a rebuild.
     BV_ASSIGN(row.kept, row_or_empty<desk::kept_order>(view, row_key(order_table::whole, {tenant, id})));
   }
-  return std::move(row.kept.order);
+  return std::move(row.kept);
 }
 
 std::unique_ptr<runtime::projection> make_orders_by_customer() { return std::make_unique<orders_projection>(); }

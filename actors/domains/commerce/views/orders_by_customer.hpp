@@ -30,6 +30,10 @@ result<bool> may_read_order(const runtime::projection_view& view, std::string_vi
 /// Without an id if there is none.
 result<order::state> whole_order(const runtime::projection_view& view, std::string_view tenant, std::string_view id);
 
+/// The same, with how the sales figures count it.
+result<desk::kept_order> kept_order_of(const runtime::projection_view& view, std::string_view tenant,
+                                       std::string_view id);
+
 /// Its tables. Those that find orders have `<newest first><id>` at the end of their keys, and the id as their value.
 namespace order_table {
 inline constexpr char row = 'o';    ///< <tenant>/<id>: what lists show, then its state with the parts of every refund

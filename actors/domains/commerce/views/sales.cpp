@@ -257,6 +257,18 @@ result<report_period> period_of(const std::optional<std::string>& first, const s
   return report_period{zone, days.first, days.second};
 }
 
+result<std::vector<figures>> sales_totals(const runtime::projection_view& view, std::string_view tenant, timestamp from,
+                                          timestamp until) {
+  std::vector<figures> totals;
+  BV_TRY(each_between(view, figures_of(tenant, grouping::day), from, until, [&](const stored_figures& row) {
+    auto total = std::ranges::lower_bound(totals, std::string(row.currency), {}, &figures::currency);
+    if (total == totals.end() || total->currency != row.currency)
+      total = totals.insert(total, figures{.currency = std::string(row.currency)});
+    add(*total, row.counted);
+  }));
+  return totals;
+}
+
 std::string tax_country_of(const order::state& sold) {
   if (!sold.particulars) return {};
   const auto& who = sold.particulars->parties;
@@ -273,7 +285,9 @@ result<void> count_sales(std::string_view tenant, desk::kept_order& kept, const 
   const auto* const ended = std::get_if<order::refunded>(&happened);
   const auto* const paid = std::get_if<order::paid>(&happened);
   if (!made && !ended && !paid) return {};
-  booking now(tenant, before, made ? made->at : ended ? ended->at : paid->at, rows);
+  const auto at = made ? made->at : ended ? ended->at : paid->at;
+  booking now(tenant, before, at, rows);
+  if (!kept.counted) kept.counted_at = at;
   // A customer may cancel between the taking of his money and the order's hearing of it: then the refund tells of the sale.
   if (!std::exchange(kept.counted, true)) BV_TRY(now.sale());
   if (made && (made->left.minor == 0 || !mutated("refund-not-reported"))) return now.refund(made->parts);

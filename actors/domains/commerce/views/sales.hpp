@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "actors/common/calendar.hpp"
 #include "actors/domains/commerce/contracts/desk.hpp"
@@ -23,6 +24,10 @@ struct report_period {
 /// Defaults to the last seven days. Error: `days_invalid`.
 result<report_period> period_of(const std::optional<std::string>& first, const std::optional<std::string>& last,
                                 const runtime::asking& from, std::string_view tenant);
+
+/// The report's totals, one for each currency. Both times must begin a quarter of an hour, as every midnight does.
+result<std::vector<desk::figures>> sales_totals(const runtime::projection_view& view, std::string_view tenant,
+                                                timestamp from, timestamp until);
 
 /// The country whose taxes applied to the order; empty if it has neither an address nor a seller.
 std::string tax_country_of(const order::state& sold);

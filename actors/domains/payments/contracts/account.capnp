@@ -16,6 +16,7 @@
 using Cxx = import "/capnp/c++.capnp";
 using Bv = import "/protocols/schema/bv.capnp";
 using Money = import "/protocols/schema/common.capnp".Money;
+using Risk = import "/actors/domains/risk/contracts/bv_risk.capnp";
 
 $Cxx.namespace("bv::payments::account::wire");
 $Bv.aggregate(name = "account", domain = "payments", snapshotEvery = 1000);
@@ -126,7 +127,7 @@ const currencyMixed :Bv.Rejection = (code = "currency_mixed", why = "The amounts
 const sameAccount :Bv.Rejection = (code = "same_account", why = "The source and destination accounts are the same.");
 const recipientUnknown :Bv.Rejection = (code = "recipient_unknown", why = "No account with this ID can receive money.");
 const insufficientFunds :Bv.Rejection = (code = "insufficient_funds", why = "The available balance is too low.");
-const approvalNeeded :Bv.Rejection = (code = "approval_needed", why = "This amount requires approval. Send it as a payment intent.");
+const approvalNeeded :Bv.Rejection = (code = "approval_needed", why = "This amount requires approval, or the payment a fraud check. Send it as a payment intent.");
 const aboveLimit :Bv.Rejection = (code = "above_limit", why = "The amount exceeds the per-transfer, daily or monthly limit.");
 const tooManyTransfers :Bv.Rejection = (code = "too_many_transfers", why = "The account has reached its limit of transfers per minute.");
 const holdConflict :Bv.Rejection = (code = "hold_conflict", why = "Another hold already has this ID.");
@@ -210,6 +211,7 @@ struct SettlementBegan {
   feeTo @4 :Text;
   payoutTo @5 :Text;
 }
+struct RiskAssessed { assessment @0 :Risk.Assessment $Bv.internal; at @1 :Int64 $Bv.instant; }
 
 struct Event {
   union {
@@ -220,5 +222,6 @@ struct Event {
     held @4 :Held;
     holdReleased @5 :HoldReleased;
     settlementBegan @6 :SettlementBegan $Bv.doc("The fee and payout are on hold and will be sent shortly.");
+    riskAssessed @7 :RiskAssessed $Bv.doc("Emitted only while fraud scoring is on.");
   }
 }

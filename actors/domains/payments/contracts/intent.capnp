@@ -10,6 +10,7 @@
 using Cxx = import "/capnp/c++.capnp";
 using Bv = import "/protocols/schema/bv.capnp";
 using Money = import "/protocols/schema/common.capnp".Money;
+using Risk = import "/actors/domains/risk/contracts/bv_risk.capnp";
 
 $Cxx.namespace("bv::payments::intent::wire");
 $Bv.aggregate(name = "intent", domain = "payments");
@@ -162,6 +163,7 @@ struct Asked {
   needsApproval @7 :Bool;
   at @8 :Int64 $Bv.instant;
   payBy @9 :Int64 $Bv.instant $Bv.doc("Set for a top-up on the provider's page.");
+  screening @10 :Risk.Screening $Bv.optional $Bv.internal;
 }
 struct CustomerAwaited { redirectUrl @0 :Text $Bv.secret; at @1 :Int64 $Bv.instant; }
 struct Approved { by @0 :Text; at @1 :Int64 $Bv.instant; }
@@ -171,6 +173,7 @@ struct Refused { reason @0 :Text; at @1 :Int64 $Bv.instant; }
 struct Collecting { reference @0 :Text; at @1 :Int64 $Bv.instant; }
 struct RefundAsked { refund @0 :Refund; from @1 :Text; to @2 :Text; currency @3 :Text; }
 struct RefundEnded { refundId @0 :Text; reason @1 :Text; at @2 :Int64 $Bv.instant; }
+struct RiskAssessed { assessment @0 :Risk.Assessment $Bv.internal; at @1 :Int64 $Bv.instant; }
 
 struct Event {
   union {
@@ -183,5 +186,6 @@ struct Event {
     refundAsked @6 :RefundAsked;
     refundEnded @7 :RefundEnded;
     customerAwaited @8 :CustomerAwaited;
+    riskAssessed @9 :RiskAssessed $Bv.doc("Emitted only while fraud scoring is on.");
   }
 }

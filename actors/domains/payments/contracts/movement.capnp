@@ -4,6 +4,7 @@
 using Cxx = import "/capnp/c++.capnp";
 using Bv = import "/protocols/schema/bv.capnp";
 using Money = import "/protocols/schema/common.capnp".Money;
+using Risk = import "/actors/domains/risk/contracts/bv_risk.capnp";
 
 $Cxx.namespace("bv::payments_sagas::wire");
 
@@ -16,6 +17,7 @@ struct Movement {
   memo @4 :Text $Bv.personal $Bv.maxLength(140);
   barcode @5 :Text $Bv.maxLength(128) $Bv.doc("The barcode number, if any.");
   payBy @6 :Int64 $Bv.instant $Bv.doc("Set for a top-up on the provider's page.");
+  screening @7 :Risk.Screening $Bv.optional;
 }
 
 struct GivingBack {

@@ -8,6 +8,7 @@
 #include "actors/common/money.hpp"
 #include "actors/domains/payments/contracts/account.hpp"
 #include "actors/domains/payments/payments.hpp"
+#include "actors/domains/payments/rules/payment_risk.hpp"
 #include "actors/domains/payments/rules/spending.hpp"
 #include "actors/domains/payments/views/accounts.hpp"
 #include "actors/runtime/refusal.hpp"
@@ -120,6 +121,17 @@ result<void> require_sendable(const state& now, const std::string& to, const mon
   return require_funds(now, amount, about);
 }
 
+/// Adds the fraud assessment of a payment that a wallet's owner makes directly. Such a payment cannot wait for a review.
+decision with_assessment(std::vector<event> events, const state& current, const std::string& id, const std::string& to,
+                         const money& amount, const runtime::context& ctx) {
+  if (ctx.principal.empty() || current.kind != kind::wallet) return events;
+  auto verdict = assess_payment(payment_route::direct, id, current.id, to, amount, ctx);
+  if (!verdict) return events;
+  if (verdict->screened) return rejected("approval_needed", "this payment must be checked; send a payment intent");
+  events.emplace_back(risk_assessed{std::move(verdict->assessed), ctx.now});
+  return events;
+}
+
 /// Nothing has moved, and nothing is promised: what was mistyped can still be put right.
 bool untouched(const state& now) { return now.balance == 0 && now.spent.day == 0 && now.holds.empty(); }
 
@@ -205,8 +217,9 @@ decision on(const state& now, const settle& wish, const runtime::context& about)
 
 decision on(const state& now, const transfer& wish, const runtime::context& about) {
   BV_TRY(require_sendable(now, wish.to, wish.amount, about));
-  return std::vector<event>{sent{
+  std::vector<event> events{sent{
       wish.transfer_id, wish.to, wish.amount, wish.memo.value_or(""), {}, now.balance - wish.amount.minor, about.now}};
+  return with_assessment(std::move(events), now, wish.transfer_id, wish.to, wish.amount, about);
 }
 
 decision on(const state& now, const put_on_hold& wish, const runtime::context& about) {
@@ -219,8 +232,9 @@ decision on(const state& now, const put_on_hold& wish, const runtime::context& a
   BV_TRY(require_sendable(now, wish.to, wish.amount, about));
   BV_TRY(require_room(now, about));
   const auto until = about.now + (is_order_refund(now, about) ? held_until_sent : std::chrono::seconds(wish.seconds));
-  return std::vector<event>{
+  std::vector<event> events{
       held{hold{wish.hold_id, wish.to, wish.amount.minor, until, about.principal.empty()}, about.now}};
+  return with_assessment(std::move(events), now, wish.hold_id, wish.to, wish.amount, about);
 }
 
 decision on(const state& now, const post& wish, const runtime::context& about) {
@@ -331,6 +345,7 @@ void apply(state& now, const held& fact) {
   move_to(now, now.balance, fact.at);
 }
 void apply(state& now, const settlement_began& fact) { now.updated_at = fact.at; }
+void apply(state&, const risk_assessed&) {}
 void apply(state& now, const hold_released& fact) {
   let_go(now, fact.hold_id);
   move_to(now, now.balance, fact.at);

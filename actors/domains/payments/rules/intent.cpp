@@ -9,6 +9,7 @@
 #include "actors/common/money.hpp"
 #include "actors/common/payment_page.hpp"
 #include "actors/domains/payments/payments.hpp"
+#include "actors/domains/payments/rules/payment_risk.hpp"
 #include "actors/domains/payments/views/accounts.hpp"
 #include "actors/domains/payments/views/barcodes.hpp"
 #include "actors/runtime/upgrading.hpp"
@@ -59,7 +60,10 @@ decision ask(const state& now, asked wish, const runtime::context& about) {
     return rejected("above_limit", to_text(money{rules.per_transfer, wallet.currency}) + " may be sent at a time",
                     "amount");
   wish.needs_approval = rules.approval_above > 0 && wish.amount.minor > rules.approval_above;
-  return std::vector<event>{std::move(wish)};
+  auto verdict = assess_payment(payment_route::intent, wish.id, wish.from, wish.to, wish.amount, about);
+  if (!verdict) return std::vector<event>{std::move(wish)};
+  wish.screening = std::move(verdict->screened);
+  return std::vector<event>{std::move(wish), risk_assessed{std::move(verdict->assessed), about.now}};
 }
 
 result<money> amount_of(const barcode_view::barcode_row& code, const pay_barcode& wish) {
@@ -240,6 +244,7 @@ void apply(state& now, const refused& fact) {
   if (now.reason.empty()) now.reason = fact.reason;
 }
 void apply(state&, const collecting&) {}
+void apply(state&, const risk_assessed&) {}
 void apply(state& now, const refund_asked& fact) {
   now.refunded += fact.refund.minor;
   now.refunds.put(fact.refund);

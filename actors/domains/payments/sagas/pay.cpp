@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/domains/payments/sagas/calls.hpp"
+#include "actors/domains/risk/sagas/screening.hpp"
 
 namespace bv::payments_sagas {
 namespace {
@@ -25,11 +26,24 @@ std::optional<call> complete_barcode(const movement& of) {
 }
 
 call hold(const movement& of) {
+  if (risk::is_declined(of.screening)) return risk::decline_payment();
   return to<account::contract>(of.from, account::put_on_hold{of.intent_id, of.to, of.amount, held_for_s});
 }
 call let_go(const movement& of) { return to<account::contract>(of.from, account::release{of.intent_id}); }
 call send(const movement& of) {
   return to<account::contract>(of.from, account::post{of.intent_id, std::nullopt, of.memo});
+}
+
+/// A payment that fraud scoring holds waits here, where the saga has no deadline and a rejection still undoes it. This
+/// is one list, so that `send` keeps its place, and with it its command ID, in the runs of earlier releases.
+sagas::calls send_after_review(const movement& of) {
+  sagas::calls made;
+  if (auto review = risk::await_review(of.screening)) {
+    review->blocks_later_calls = true;
+    made.push_back(std::move(review));
+  }
+  made.emplace_back(send(of));
+  return made;
 }
 
 call settle(const movement& of) { return to<intent::contract>(of.intent_id, intent::settle{}); }
@@ -54,8 +68,8 @@ sagas::definition payment(std::string name, duration deadline, bool with_approva
 
   return saga
       .step("send it").point_of_no_return().compensate_if_rejected()
-          .call(send)
-          .retry(processor::until_answered)
+          .call(send_after_review)
+          .retry(processor::until_answered).retry_undo(processor::until_answered)
 
       .step("settle")
           .call(complete_barcode)

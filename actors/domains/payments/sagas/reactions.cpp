@@ -10,8 +10,9 @@ call start_payment(const intent::asked& fact) {
   const auto* definition = fact.purpose == intent::purpose::top_up ? "top-up"
                            : fact.needs_approval                   ? "pay-when-approved"
                                                                    : "pay";
-  return sagas::to_saga(definition, fact.id,
-                        movement{fact.id, fact.from, fact.to, fact.amount, fact.memo, fact.barcode, fact.pay_by});
+  return sagas::to_saga(
+      definition, fact.id,
+      movement{fact.id, fact.from, fact.to, fact.amount, fact.memo, fact.barcode, fact.pay_by, fact.screening});
 }
 
 call say_approved(const intent::approved&, const intent::state& now) {

@@ -75,6 +75,7 @@ class books {
   void on(const std::string&, const account::held&) {}
   void on(const std::string&, const account::hold_released&) {}
   void on(const std::string&, const account::settlement_began&) {}
+  void on(const std::string&, const account::risk_assessed&) {}
   void change(const std::string& id, std::int64_t by, std::int64_t told);
   void move(const payment& what, int direction);
   void give(const std::string& transfer, gift what);

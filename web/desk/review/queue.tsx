@@ -1,0 +1,54 @@
+import type { JSX } from "preact";
+import { Link } from "wouter-preact";
+import { Page } from "../../design/page";
+import { Loaded } from "../../design/states";
+import type { BvRisk } from "../../shared/client";
+import { moment, money } from "../../shared/format";
+import { node } from "../../shared/node";
+import { useAnswer } from "../../shared/use_answer";
+import { addressOf, useQuery } from "../parts/address";
+import { List, Tabs, useChoice } from "../parts/lists";
+import { useLive } from "../parts/live";
+import { Decisions, Outcome, reasonsOf, referenceOf, scoreOf } from "./assessment";
+
+export const shield = "M12 3l7 2.5V11c0 4.5-2.8 8-7 10-4.2-2-7-5.5-7-10V5.5zM9 12l2.2 2.2L15 10";
+
+const lists = { waiting: "Waiting", flagged: "All held or declined" };
+const whenEmpty = { waiting: "No payment is waiting for a review.", flagged: "No payment has been held or declined." };
+
+const Payment = ({ assessment }: { assessment: BvRisk.Assessment }): JSX.Element => (
+  <>
+    {assessment.subject === "checkout"
+      ? <Link href={addressOf("orders", referenceOf(assessment))}>Order by {assessment.payer}</Link>
+      : <>{assessment.payer} to {assessment.destination}</>}
+    <p class="small muted">{reasonsOf(assessment)}</p>
+  </>
+);
+
+export function ReviewQueue(): JSX.Element {
+  const list = useChoice("list", lists), cursor = useQuery().get("cursor") || undefined, isQueue = list === "waiting";
+  const page = useAnswer((signal) => node.query("ListBvFraudAssessments", { list, cursor }, { signal }), [list, cursor]);
+  useLive({ types: ["bv_fraud_case"] }, 1, page.again);
+  return (
+    <Page title="Fraud review" about={<p>Payments are scored once an admin has set a fraud policy.</p>}>
+      <div class="stack">
+        <Tabs label="Payments" name="list" options={lists} />
+        <Loaded from={page}>
+          {(known) => (
+            <List label={lists[list]} heads={["Payment", "#Amount", "#Score", isQueue ? "Review by" : "Outcome", "_Decision"]} of={known} icon={shield} none={whenEmpty[list]}>
+              {(entry) => (
+                <tr key={entry.assessment.id}>
+                  <th scope="row" class="roomy"><Payment assessment={entry.assessment} /></th>
+                  <td class="number">{money(entry.assessment.amount)}</td>
+                  <td class="number">{scoreOf(entry.assessment)}</td>
+                  {isQueue ? <td class="whole muted">{moment(entry.dueAt!)}</td> : <td><Outcome entry={entry} /></td>}
+                  <td><Decisions entry={entry} onDone={page.again} /></td>
+                </tr>
+              )}
+            </List>
+          )}
+        </Loaded>
+      </div>
+    </Page>
+  );
+}

@@ -13,6 +13,7 @@ sim_sources = files('sim/mutants.cpp', 'sim/playbook.cpp', 'sim/reference_feed.c
 scenarios = files('scenarios/feed_blocks.toml', 'scenarios/feed_timelines.toml')
 tests = files(
   'tests/domain_test.cpp', 'tests/home_test.cpp', 'tests/lists_test.cpp', 'tests/reference_test.cpp',
-  'tests/regions_test.cpp',
+  'tests/ranking_test.cpp', 'tests/regions_test.cpp',
 )
-needs = [public_api_dep, commerce_dep, identity_dep]  # only for the contracts of sales, products and erasure
+# Only for the contracts of sales, products, erasure and experiments.
+needs = [public_api_dep, commerce_dep, identity_dep, experiments_dep]

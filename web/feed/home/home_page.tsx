@@ -6,6 +6,7 @@ import { Page } from "../../design/page";
 import { arrowUp } from "../../design/social/icons";
 import { Empty, Refusal } from "../../design/states";
 import { counted } from "../../shared/counted";
+import { recordExposure } from "../../shared/experiments";
 import { node, reachable } from "../../shared/node";
 import { throttled } from "../../shared/throttle";
 import { Composer } from "../posts/composer";
@@ -45,6 +46,8 @@ function Entries({ shown }: { shown: Timeline }): JSX.Element {
   const list = useRef<HTMLDivElement>(null), { entries, ticker, olderCursor, resumeCursor } = shown;
   const newPosts = shown.waiting.filter(({ post }) => post && currentOf(post)).length;
   const newLabel = shown.hasGap ? (newPosts >= waitingMax ? `More than ${waitingMax} new posts` : "Newest posts") : counted(newPosts, "new post");
+  const experiment = entries.length > 0 ? shown.experiment : undefined;
+  useEffect(() => void recordExposure(experiment), [experiment]);
   async function startAt(loading: Promise<void>): Promise<void> {
     await loading;
     scrollTo(0, 0);

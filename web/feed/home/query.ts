@@ -13,7 +13,7 @@ const statusOfKind: Record<string, number> = { invalid: 400, unauthenticated: 40
 const query = `query Home($order: BvFeedOrder, $cursor: String) {
   page: getBvFeedHome(order: $order, cursor: $cursor) {
     entries { promoted post { author postId authorName text at edited likes comments liked revision promoted link } sale { ...Sale } }
-    olderCursor newerCursor hasNewer resumeCursor ticker { ...Sale }
+    olderCursor newerCursor hasNewer resumeCursor experiment ticker { ...Sale }
   }
 }
 fragment Sale on BvFeedSale { saleId productId sku name price { minor currency } until quota left }`;

@@ -75,6 +75,7 @@ struct Home {
   ticker @5 :List(Sale) $Bv.doc("Up to ten running sales, by their end.");
   me @6 :Person $Bv.doc("Your profile. Its name is empty until you create one.");
   lag @7 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
+  experiment @8 :Text $Bv.optional $Bv.doc("The experiment that chose the ranking. Record an exposure when you show the posts.");
 }
 
 struct GetBvFeedProfile $Bv.doc("A user's profile and posts, newest first.") $Bv.rejects([User.profileUnknown, .cursorInvalid])

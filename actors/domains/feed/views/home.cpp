@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "actors/domains/experiments/contracts/assignment.hpp"
 #include "actors/domains/feed/views/home_cursor.hpp"
 #include "actors/domains/feed/views/read_model.hpp"
 #include "actors/domains/feed/views/timeline.hpp"
@@ -15,10 +16,18 @@ namespace {
 constexpr std::uint64_t first_promotion_place = 2, promotion_interval = 5;
 constexpr std::size_t promotions_max = 100, ticker_sales_max = 10;
 
-/// Ten times as many likes offset twelve hours of age. A comment counts as three likes.
-double score(const stored::item& item) {
-  constexpr double twelve_hours_ns = 12 * 3600e9;
-  return std::log10(1.0 + item.likes + 3.0 * item.comments) + static_cast<double>(item.at.ns) / twelve_hours_ns;
+struct ranking {
+  double tenfold_age_ns;  ///< the age that ten times as many likes offset
+  score_cache home_cache::*scores;
+};
+
+constexpr std::string_view ranking_experiment = "feed-ranking";
+constexpr ranking default_ranking{12 * 3600e9, &home_cache::scores};
+constexpr ranking fresh_ranking{3 * 3600e9, &home_cache::fresh_scores};
+
+/// A comment counts as three likes.
+double score(const stored::item& item, const ranking& chosen) {
+  return std::log10(1.0 + item.likes + 3.0 * item.comments) + static_cast<double>(item.at.ns) / chosen.tenfold_age_ns;
 }
 
 class page_builder {
@@ -35,6 +44,7 @@ class page_builder {
 
   result<pages::home> build(const home_cursor& cursor) {
     if (!cursor.pending.empty() && !ranked_) return invalid_cursor();
+    if (ranked_) choose_ranking();
     BV_TRY(load_promotions());
     BV_TRY(cursor.newer ? add_newer_posts(cursor.top) : add_older_posts(cursor));
     if (const auto position = viewer_.preferences().position; position != 0)
@@ -46,6 +56,13 @@ class page_builder {
   }
 
  private:
+  void choose_ranking() {
+    const auto variant = experiments::variant_of(all_, ranking_experiment);
+    if (!variant) return;
+    page_.experiment = std::string(ranking_experiment);
+    if (*variant == "fresh") ranking_ = fresh_ranking;
+  }
+
   /// Reads at most two batches. If too many of their posts are hidden, the page is short and the cursor continues.
   result<void> add_older_posts(home_cursor cursor) {
     std::size_t count = 0;
@@ -101,14 +118,16 @@ class page_builder {
   /// `numbers` is ascending, which is the chronological order already.
   result<void> sort_best_last(std::vector<std::uint64_t>& numbers) const {
     if (!ranked_) return {};
-    BV_ASSIGN(auto scores, cache_.with([&](home_cache& data) { return data.scores.find(all_, numbers, scores_max_); }));
+    BV_ASSIGN(auto scores,
+              cache_.with([&](home_cache& data) { return (data.*ranking_.scores).find(all_, numbers, scores_max_); }));
     for (const auto number : scores.missing) {
       BV_ASSIGN(const auto item, row_or_default<stored::item>(all_, keys::item(number)));
-      scores.known.push_back({score(item), number});
+      scores.known.push_back({score(item, ranking_), number});
     }
     const auto added = std::span(scores.known).last(scores.missing.size());
-    BV_TRY(cache_.with(
-        [&](home_cache& data) { return data.scores.insert(all_, added, scores.change_count, scores_max_); }));
+    BV_TRY(cache_.with([&](home_cache& data) {
+      return (data.*ranking_.scores).insert(all_, added, scores.change_count, scores_max_);
+    }));
     std::ranges::sort(scores.known);
     std::ranges::transform(scores.known, numbers.begin(), &scored_post::number);
     return {};
@@ -165,6 +184,7 @@ class page_builder {
   const std::size_t scores_max_;
   const std::size_t limit_;
   const bool ranked_;
+  ranking ranking_ = default_ranking;
   std::vector<stored::promotion> promotions_;
   pages::home page_;
 };

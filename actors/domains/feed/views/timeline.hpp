@@ -13,7 +13,7 @@ namespace bv::feed {
 
 struct home_cache {
   timeline_cache timelines;
-  score_cache scores;
+  score_cache scores, fresh_scores;  ///< one for each ranking
 };
 
 /// Up to `count` numbers between `above` and `below`, both excluded.

@@ -11,6 +11,7 @@ import { reachable } from "../../shared/node";
 import { t } from "../../shared/words";
 import { Promises } from "../catalogue/promises";
 import { arrow, bag } from "../icons";
+import { Recommended } from "../recommendations/recommended";
 import { lines, readCart, refused, setQuantity, told, unread, waiting } from "./cart";
 import { Goods, sumOf } from "./goods";
 import { Stepper } from "./stepper";
@@ -76,6 +77,7 @@ export function CartView(): JSX.Element {
             <Summary />
           </div>
         )}
+        {told.value && <Recommended skus={lines.value.map((line) => line.sku)} />}
       </Page>
     </div>
   );

@@ -9,6 +9,7 @@ import { count } from "../../shared/format";
 import { t } from "../../shared/words";
 import { Headline } from "../headline";
 import { sliders } from "../icons";
+import { ForYou } from "../recommendations/for_you";
 import { Spotlight } from "../sale/spotlight";
 import { term } from "../words/language";
 import { productAddress } from "./articles";
@@ -92,6 +93,7 @@ export function Catalogue(): JSX.Element {
       <div key={Boolean(page)} class="results stack loose">
         {page ? <Tiles list={list} page={page} wishes={wishes} /> : !list.problem && <p class="loading" role="status">{t("Loading…")}</p>}
         <Refusal why={list.problem} onAgain={list.again} />
+        {page && !String(wishes) && <ForYou />}
       </div>
     </div>
   );

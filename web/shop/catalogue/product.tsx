@@ -12,6 +12,7 @@ import { Added } from "../cart/added";
 import { add, lines, setQuantity } from "../cart/cart";
 import { Stepper } from "../cart/stepper";
 import { bag } from "../icons";
+import { Recommended } from "../recommendations/recommended";
 import { Claim, SaleBanner, useStanding } from "../sale/flash_sale";
 import { askSales, timeOf } from "../sale/sales";
 import { language, term } from "../words/language";
@@ -127,6 +128,7 @@ export function Product({ sku }: { sku: string }): JSX.Element {
           <Promises currency={article.price.currency} />
         </div>
       </div>
+      <Recommended skus={(variants.length > 0 ? variants : [article]).map((one) => one.sku)} />
     </div>
   );
 }

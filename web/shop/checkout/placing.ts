@@ -42,8 +42,10 @@ export function usePlacing(onPlaced: () => void): Placing {
   const outcome = useAnswer(async (signal) => (ended ? node.state(`order/${ended}`, { signal }) : { ok: true as const, value: undefined }), [ended]);
   useEffect(() => {
     const order = outcome.value;
-    // A failed checkout can unlock the cart just before it cancels the order. Only a bank transfer stays unpaid.
-    if (order && ["pending", "confirmed"].includes(order.status) && order.particulars?.means?.provider !== "bankTransfer") {
+    // A failed checkout can unlock the cart just before it cancels the order. Only a bank transfer stays unpaid, and an order
+    // that is held for review, which empties the cart.
+    const isHeld = order?.status === "confirmed" && told.value?.lines.length === 0;
+    if (order && !isHeld && ["pending", "confirmed"].includes(order.status) && order.particulars?.means?.provider !== "bankTransfer") {
       const timer = setTimeout(outcome.again, rereadMs);
       return () => clearTimeout(timer);
     }

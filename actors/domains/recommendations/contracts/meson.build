@@ -1,0 +1,1 @@
+contracts += custom_target('bv_recommendations.capnp', input: 'bv_recommendations.capnp', kwargs: contract)

@@ -1,0 +1,11 @@
+#pragma once
+
+#include <vector>
+
+#include "sim/hunt/mutants.hpp"
+
+namespace bv::recommendations {
+
+std::vector<sim::mutant> mutants();
+
+}  // namespace bv::recommendations

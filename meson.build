@@ -80,7 +80,7 @@ subdir('web')
 subdir('tools')
 
 if alone
-  bv = executable('bv', bv_sources, cpp_args: cold, dependencies: [bench_dep, jemalloc_dep], install: true)
+  bv = executable('bv', bv_sources, cpp_args: cold, dependencies: [own_dep, jemalloc_dep], install: true)
 endif
 if tested
   subdir('tests')

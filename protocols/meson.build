@@ -5,7 +5,7 @@ caf_net_sources = [] # BASP, and the links between nodes
 links_sources = []   # RPC's server, the admin socket and outgoing HTTP
 typed_sources = []   # GraphQL and gRPC
 access_sources = []  # authentication, and the outside services
-connector_sources = []  # connectors, and the protocols of brokers and gateways
+connector_sources = []  # connectors, and the protocols of brokers and gateways; compiled with each protocol.cpp
 connector_needs = []    # their third-party libraries
 embedded_files = []  # generated; they contain the build directory's path, so ccache never has them
 
@@ -37,6 +37,7 @@ protocols = [
   'connector',  # those behind it declare their connectors
   'kafka',
   'amqp',
+  'postgres',
   'webhook',
   'notifications',
   'card_provider',
@@ -82,9 +83,6 @@ caf_net_dep = declare_dependency(dependencies: caf_net_needs,
 links_dep = declare_dependency(dependencies: caf_net_dep,
   link_with: static_library('links', links_sources, cpp_args: http_args + kj_args + cold, dependencies: http_dep))
 
-caf_gateway_dep = declare_dependency(dependencies: caf_net_dep,
-  link_with: static_library('caf_gateway', caf_gateway_sources, cpp_args: http_args + cold, dependencies: caf_net_dep))
-
 typed_dep = declare_dependency(dependencies: http_dep,
   link_with: static_library('typed', typed_sources, cpp_args: cold, dependencies: http_dep))
 
@@ -92,17 +90,10 @@ access_needs = [links_dep, identity_dep, devices_dep, notifications_dep, webhook
 access_dep = declare_dependency(dependencies: access_needs, link_with: static_library('access', access_sources,
   dependencies: [access_needs, icu_dep, zint_dep, dependency('libargon2'), dependency('libcurl')]))
 
-mqtt_needs = [access_dep, mqtt_dep, ingestion_dep]
-mqtt_protocol_dep = declare_dependency(dependencies: mqtt_needs,
-  link_with: static_library('mqtt_protocol', mqtt_sources, cpp_args: http_args + cold, dependencies: mqtt_needs))
-
-connector_needs += access_dep
-connector_protocols_dep = declare_dependency(dependencies: connector_needs,
-  link_with: static_library('connectors', connector_sources, cpp_args: cold, dependencies: connector_needs))
-
-protocol_needs += [connector_protocols_dep, mqtt_protocol_dep, access_dep, caf_gateway_dep, typed_dep]
+protocol_needs += [connector_needs, access_dep, mqtt_dep, ingestion_dep, typed_dep]
 protocols_dep = declare_dependency(dependencies: protocol_needs,
-  link_with: static_library('protocols', protocol_sources, 'protocols.cpp', cpp_args: cold, dependencies: protocol_needs))
+  link_with: static_library('protocols', caf_gateway_sources, mqtt_sources, connector_sources, protocol_sources, 'protocols.cpp',
+    cpp_args: http_args + cold, dependencies: protocol_needs))
 
 # For others: `meson install` gives them one library, its two headers, and a pkg-config file. The rest is hidden.
 json_client_lib = static_library('json_client', json_client_source, link_with: log_cursor_lib, cpp_args: kj_args,

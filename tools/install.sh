@@ -1,7 +1,7 @@
 # Sourced by tools/quickstart, tools/package and tools/test: installs what tools/packages lists, if anything of it is missing.
 # With everything there it needs neither root nor a network.
 
-# install_packages [package|test|container|budgets]: with an argument, also the lines that begin with it or with `package:`.
+# install_packages [package|test|container|budgets|models]: with an argument, also the lines that begin with it or with `package:`.
 install_packages() {
   local listed missing=() package
   listed=$(sed -n -e "${1:+s/^package: *//; s/^$1: *//}" -e 's/[[:space:]]*#.*//' -e '/^[a-z0-9][a-z0-9.+-]*$/p' tools/packages)
@@ -63,6 +63,14 @@ fetch_jaeger() {
   echo "micromamba is missing or could not install Jaeger: the test that needs it is skipped" >&2
 }
 
+# fetch_duckdb: the reader of exported files in tests/analytics/export, in build-duckdb.
+fetch_duckdb() {
+  if command -v duckdb >/dev/null || [ -x build-duckdb/bin/duckdb ]; then return 0; fi
+  command -v micromamba >/dev/null &&
+    timeout 600 micromamba create -y -q -p "$PWD/build-duckdb" -c conda-forge duckdb-cli=1.5.1 >/dev/null && return 0
+  echo "micromamba is missing or could not install DuckDB: the tests that need it are skipped" >&2
+}
+
 # fetch_k6: the load generator of tools/load, in build-k6.
 fetch_k6() {
   if command -v k6 >/dev/null || [ -x build-k6/bin/k6 ]; then return 0; fi
@@ -106,6 +114,20 @@ unpack_packages() (
 ) >/dev/null 2>&1
 download_packages() { apt-get download -qq -o APT::Sandbox::User=root "$@"; }
 update_lists() { if [ "$(id -u)" -eq 0 ]; then apt-get update -qq; else sudo -n apt-get update -qq; fi; }
+
+# unpack_postgres: the server of the group `analytics`, in build-postgres. Its package is not installed, because it would start a server.
+unpack_postgres() {
+  [ -x /usr/lib/postgresql/15/bin/initdb ] || [ -d build-postgres/usr ] && return 0
+  local folder
+  folder=$(mktemp -d)
+  if unpack_packages "$folder" postgresql-15 postgresql-client-15; then
+    mkdir -p build-postgres
+    mv "$folder/usr" build-postgres/
+  else
+    echo "PostgreSQL could not be fetched: its connector is not tested against a server" >&2
+  fi
+  rm -rf "$folder"
+}
 
 # unpack_rabbitmq: the broker of the group `brokers` and its Erlang runtime, in build-rabbitmq. Their packages are not installed,
 # because RabbitMQ and epmd would run on this machine from then on.

@@ -16,6 +16,7 @@ DOMAIN_KNOWN_IN = {
     "protocols/mqtt": "it adds sockets to the broker, which is a domain so that the simulator runs it",
     "tools/bench": "it measures what the shop and the ledger do",
     "tools/cli/client": "the ledger's own commands",
+    "tools/cli/model": "it trains and imports models",
     "tools/cli/library": "people and their logins are in every program",
 }
 # Every program has the contracts of these domains, so any folder above the domains may include them.
@@ -43,6 +44,7 @@ LIBRARIES = [
     (re.compile(r"^boost/(asio|beast)"), "Beast/Asio", ["protocols/*", "tools/bench"]),
     (re.compile(r"^librdkafka/"), "librdkafka", ["protocols/kafka", "tools/bench"]),
     (re.compile(r"^amqp(_\w+)?\.h"), "librabbitmq", ["protocols/amqp", "tools/bench"]),
+    (re.compile(r"^libpq-fe\.h"), "libpq", ["protocols/postgres"]),
     (re.compile(r"^nghttp2/"), "nghttp2", ["protocols/http"]),
     (re.compile(r"^(kj/async|kj/compat|capnp/(rpc|ez-rpc|capability|serialize-async))"), "KJ's event loop and RPC", ["protocols/rpc"]),
     (re.compile(r"^(CLI/|toml)"), "the command line's and the config's libraries", ["tools/cli/bv", "tools/cli/region", "tools/cli/sdk", "tools/server/node", "sim/plan"]),

@@ -167,7 +167,8 @@ def read_tree(root):
 def strings_of(expression: str, code: str) -> list[str]:
     """The strings of a Meson expression. A variable stands for the list or dictionary that `code` assigns to it or iterates it over."""
     strings = []
-    for text, variable in re.findall(r"'([^']+)'|(\w+)", expression):
+    without_keys = re.sub(r"'\w+':", "", expression)
+    for text, variable in re.findall(r"'([^']+)'|(\w+)", without_keys):
         if text:
             strings.append(text)
         elif found := re.search(rf"foreach (?:\w+, )?{variable} : (.+)|^{variable} = (\[[^]]*|{{[^}}]*|.+)", code, re.M):

@@ -23,8 +23,10 @@ domain_list all_domains() {
 #undef BV_DOMAIN
 #undef BV_SIMULATED_DOMAIN
   // These sagas move money and stock on behalf of commands that were authorized. No operator may start one directly.
+  // The end-of-day job moves nothing and may run at any time, and its schedule starts it from JSON.
   for (auto& built_in : all)
-    for (auto& saga : built_in.definitions) saga.input_from_json = nullptr;
+    for (auto& saga : built_in.definitions)
+      if (saga.name != "bv-day-end") saga.input_from_json = nullptr;
   return std::make_shared<const std::vector<domain>>(std::move(all));
 }
 

@@ -9,9 +9,16 @@ domains = [
   'connectors',
   'catalogue',
   'providers',
+  'risk',
   'telemetry',
   'mqtt',
+  'models',
   'devices',
+  'experiments',
+  'analytics',
+  'closing',
+  'fraud',
+  'recommendations',
   'chat',
   'feed',
   'support',
@@ -25,14 +32,15 @@ endif
 # domains need, and so does a domain within a library. A domain that is not listed here gets a library of its own.
 # The first must not need the shop, because libbitvelocity.so contains it.
 libraries = {
-  'platform_domains': ['identity', 'webhooks', 'connectors', 'telemetry', 'mqtt'],
+  'platform_domains': ['identity', 'webhooks', 'connectors', 'telemetry', 'mqtt', 'models', 'risk'],
   'commerce': ['commerce'],
   'catalogue': ['catalogue'],
   'payments': ['payments', 'storefront', 'providers'],
   'notifications': ['notifications', 'devices'],
+  'insights': ['experiments', 'analytics', 'closing', 'fraud', 'recommendations'],
   'social': ['chat', 'feed', 'support'],
 }
-shop_libraries = ['commerce', 'catalogue', 'payments', 'notifications', 'social']
+shop_libraries = ['commerce', 'catalogue', 'payments', 'notifications', 'insights', 'social']
 grouped = []
 foreach _, members : libraries
   grouped += members

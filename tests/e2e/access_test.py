@@ -96,7 +96,7 @@ class access_test(unittest.TestCase):
         for way, wish, code in self.walk(hers, stranger):
             # RPC follows types, not entities: of those that have their owner's id he is sent his own.
             if not (way == "RPC" and wish["kind"] == "events" and wish["type"] in ("cart", "account", "bv_support_requester", "bv_person", "bv_recipient",
-                                                                                    "bv_chat_user", "bv_feed_user")):
+                                                                                    "bv_chat_user", "bv_participant", "bv_feed_user")):
                 self.assertEqual(code, "not_yours", (way, wish))
         queries = [one for one in self.wishes if one["kind"] == "query" and names_its_entity(one["routes"][0]) and one["name"] not in FOR_ALL_USERS]
         about_hers = [{**query, "body": dict.fromkeys(query["body"], value)} for query in queries for value in self.ids.values()]

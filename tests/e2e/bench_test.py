@@ -18,7 +18,7 @@ NAMES = ["journal", "encryption", "commands", "hot", "http", "access-http", "acc
          "graphql-catalogue", "graphql-product", "graphql-orders", "graphql-validate", "grpc-commands",
          "rpc-throughput", "rpc-latency", "transfers-spread", "transfers-hot", "transfers-batch", "script-throughput", "script-latency", "latency",
          "checkout", "checkout-http", "checkout-taxed", "sale", "catalogue-import", "catalogue-search", "memory",
-         "memory-budget", "recovery", "recovery-hot",
+         "memory-budget", "recovery", "recovery-hot", "fraud-score",
          "telemetry", "telemetry-cluster", "telemetry-storage", "telemetry-chart",
          "workflow", "workflow-resume", "chat", "chat-saturation", "chat-history", "feed", "feed-fan-out",
          "growth-entities", "growth-shards", "growth-state", "growth-journal", "growth-history", "growth-rare", "cluster-throughput", "cluster-latency", "cluster-failover", "cluster-idle", "cluster-transfer", "cluster-region", "sim"]

@@ -64,6 +64,7 @@ class manual_test(unittest.TestCase):
     def test_aggregates_and_read_models(self) -> None:
         self.follow("docs/concepts/aggregates.md")
         self.follow("docs/concepts/read-models.md")
+        self.follow("docs/concepts/windows.md")
 
     def test_sagas(self) -> None:
         self.follow("docs/concepts/sagas.md")

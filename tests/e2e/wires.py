@@ -326,6 +326,7 @@ WAYS: dict[str, dict[str, Way]] = {
     "access": {},
     "kafka": {},  # its principal comes from the config; tests/brokers/kafka checks its authorization
     "amqp": {},  # likewise, tests/brokers/amqp
+    "postgres": {},  # only sends events
     "connector": {},
     "web": {},  # serves only pages
     "webhook": {},

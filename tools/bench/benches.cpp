@@ -2,12 +2,14 @@
 
 #include "tools/bench/brokers/amqp_bench.hpp"
 #include "tools/bench/brokers/kafka_bench.hpp"
+#include "tools/bench/brokers/sink_bench.hpp"
 #include "tools/bench/catalogue/catalogue_bench.hpp"
 #include "tools/bench/growth/growth.hpp"
 #include "tools/bench/mqtt/mqtt_bench.hpp"
 #include "tools/bench/region/region_bench.hpp"
 #include "tools/bench/social/social_bench.hpp"
 #include "tools/bench/telemetry/telemetry_bench.hpp"
+#include "tools/bench/trade/fraud_score_bench.hpp"
 #include "tools/bench/trade/trade.hpp"
 #include "tools/bench/webhooks/webhooks_bench.hpp"
 
@@ -37,6 +39,7 @@ const std::vector<bench>& benches() {
       {"webhooks", "events of 640 carts to one quick receiver, signed and in order", run_webhooks},
       {"kafka", "events from the log through a connector to librdkafka's mock cluster", run_kafka},
       {"amqp", "the same to a quorum queue of RabbitMQ", run_amqp, "BV_BENCH_AMQP_BROKER"},
+      {"sink", "events from the log to tables of PostgreSQL", run_sink, "BV_BENCH_POSTGRES_SERVER"},
       {"graphql-catalogue", "a page with 20 products and the cart, by GraphQL", run_graphql_catalogue},
       {"graphql-product", "a page with a product, four like it and the cart", run_graphql_product},
       {"graphql-orders", "a page with ten orders, their lines and payments, and the cart", run_graphql_orders},
@@ -58,6 +61,7 @@ const std::vector<bench>& benches() {
        run_checkout_http},
       {"checkout-taxed", "checkouts with an address, shipping, taxes, a coupon and an invoice", run_checkout_taxed},
       {"sale", "50,000 buyers claim 5,000 units of one SKU over HTTP, 1,000 at a time", run_sale},
+      {"fraud-score", "one score of a model with 200 full trees of depth 6", run_fraud_score},
       {"catalogue-import", "import a CSV of 100,000 products, until all are in stock and searchable",
        run_catalogue_import},
       {"catalogue-search", "p99 of searches with facets in 100,000 products, over HTTP", run_catalogue_search},

@@ -3,6 +3,7 @@ subdir('catalogue')
 subdir('growth')
 subdir('mqtt')
 subdir('nab')
+subdir('retail')
 subdir('social')
 subdir('telemetry')
 subdir('webhooks')
@@ -16,6 +17,7 @@ bench_sources = files(
   'harness/failover_writers.cpp', 'harness/grpc_wire.cpp', 'harness/http_load.cpp', 'harness/log_tail.cpp',
   'harness/bare_replication.cpp', 'harness/references.cpp', 'harness/web_socket.cpp',
   'loads/carts.cpp', 'loads/checked_shop.cpp', 'loads/checkouts.cpp', 'loads/shop.cpp', 'loads/shop_meter.cpp',
+  'trade/fraud_score_bench.cpp',
   'region/region_bench.cpp', 'trade/sale_bench.cpp', 'trade/taxed_bench.cpp',
 )
 bench_sources += [broker_bench_sources, catalogue_sources, growth_sources, mqtt_bench_sources, social_bench_sources,

@@ -5,6 +5,8 @@ subdir('admin')
 subdir('region')
 subdir('sim')
 subdir('client')
+subdir('model')
+subdir('analytics')
 subdir('handler_sdk')
 subdir('bv')
 

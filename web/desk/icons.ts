@@ -7,6 +7,7 @@ export const shelves = "M4 13h8v7H4zM12 13h8v7h-8zM8 6h8v7H8zM12 6v2.5";
 export const bolt = "M13 3L5.5 13.5H11L10.5 21l8-10.5H13z";
 export const tag = "M4 4h7.5l9 9-7.5 7.5-9-9zM8.5 8.5h.01";
 export const columns = "M4 20h16M7 16v-4M12 16V5M17 16V9";
+export const pulse = "M3 12h4l3-7 4 14 3-7h4";
 export const sheet = "M6 3.5h8l4 4v13H6zM14 3.5v4h4M9 12.5h6M9 16h6";
 export const plug = "M9 3v4M15 3v4M6.5 7h11v4a5.5 5.5 0 0 1-11 0zM12 16.5V21";
 export const sliders = "M4 7h9M17 7h3M4 17h3M11 17h9M15 9a2 2 0 1 0 0-4 2 2 0 0 0 0 4zM9 19a2 2 0 1 0 0-4 2 2 0 0 0 0 4z";

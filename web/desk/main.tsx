@@ -7,6 +7,8 @@ import { type Place, Workplace } from "../design/workplace";
 import { workOffline } from "../shared/offline";
 import { loggedIn, loginAddress, may } from "../shared/who";
 import { Till } from "../wallet/till/till";
+import { LiveSales } from "./analytics/live_sales";
+import { Experiments, flask } from "./experiments/experiments";
 import * as icons from "./icons";
 import { Coupons } from "./offers/coupons";
 import { Sales } from "./offers/sales";
@@ -21,6 +23,7 @@ import { Import } from "./products/import";
 import { Products } from "./products/list";
 import { NewProduct, OneProduct } from "./products/product";
 import { Stock } from "./products/stock";
+import { ReviewQueue, shield } from "./review/queue";
 import { Staff } from "./settings/staff";
 import { Storefront } from "./settings/storefront";
 import { Terms } from "./settings/terms";
@@ -44,13 +47,16 @@ const departments: Department[] = [
   { name: "Orders", href: "/desk/orders", icon: icons.tray, scope: fulfil, views: { "": Orders, "/:id": OneOrder } },
   { name: "Picking list", href: "/desk/picking", icon: icons.list, scope: fulfil, views: { "": Picking } },
   { name: "Returns", href: "/desk/returns", icon: icons.back, scope: fulfil, views: { "": Returns, "/failed-refunds": FailedRefunds } },
+  { name: "Fraud review", href: "/desk/review", icon: shield, scope: "bv_fraud:read:any", views: { "": ReviewQueue } },
   { name: "Support", href: "/desk/support", icon: icons.speech, scope: "bv_support:answer:any", views: { "": SupportQueue, "/:id": OneCase } },
   { name: "Till", href: "/desk/till", icon: icons.scanner, scope: "merchant:manage", views: { "": Till } },
   { name: "Products", href: "/desk/products", icon: icons.box, scope: "product:write", views: { "": Products, "/new": NewProduct, "/import": Import, "/:id": OneProduct } },
   { name: "Stock", href: "/desk/stock", icon: icons.shelves, scope: "inventory:read", views: { "": Stock } },
   { name: "Sales", href: "/desk/sales", icon: icons.bolt, scope: "sale:read", views: { "": Sales } },
   { name: "Coupons", href: "/desk/coupons", icon: icons.tag, scope: "promotion:read", views: { "": Coupons } },
+  { name: "Live sales", href: "/desk/live", icon: icons.pulse, scope: fulfil, views: { "": LiveSales } },
   { name: "Reports", href: "/desk/reports", icon: icons.columns, scope: fulfil, views: { "": Reports } },
+  { name: "Experiments", href: "/desk/experiments", icon: flask, scope: "bv_experiment:read", views: { "": Experiments } },
   { name: "Invoices", href: "/desk/invoices", icon: icons.sheet, scope: "invoice:read:any", views: { "": Invoices } },
   { name: "Webhooks", href: "/desk/webhooks", icon: icons.plug, scope: "webhook:read", views: { "": Webhooks, "/:id": OneWebhook } },
   { name: "Staff", href: "/desk/staff", icon: person, scope: "person:read:any", views: { "": Staff } },

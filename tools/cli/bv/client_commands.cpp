@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "protocols/schema/sagas/saga.hpp"
+#include "tools/cli/analytics/export_command.hpp"
 #include "tools/cli/bv/one_shot.hpp"
 #include "tools/cli/client/entity_commands.hpp"
 #include "tools/cli/client/events_command.hpp"
@@ -52,6 +53,28 @@ void add_entities(CLI::App& app, invocation& call) {
   events->add_flag("--follow", seen->follow, "Print new events until interrupted");
   events->add_option("--after", seen->after, "Start after this cursor of /api/events");
   events->add_option("--count", seen->count_max, "Maximum number of results");
+}
+
+void add_analytics_commands(CLI::App& app, invocation& call) {
+  auto* group = app.add_subcommand("analytics", "Export events for DuckDB and other tools");
+  group->require_subcommand(1);
+  const auto options = std::make_shared<analytics_export_options>();
+  const auto run = [options](rpc::node_client& node, const client_manner& how) {
+    return run_analytics_export(node, *options, how);
+  };
+  auto* command = add_client(*group, "export",
+                             "Add the events since the last run to a directory of compressed files. After a kill or "
+                             "exit code 1, run it again to continue; see docs/api/analytics-export.md",
+                             call, run);
+  command->get_option("--tenant")->description("Export only this tenant; default: all that the credential can read");
+  command->add_option("--to", options->directory, "A new or empty directory, or an earlier export")->required();
+  command->add_option("--type", options->types, "Select events: order, order.paid, or a pattern with *; repeatable")
+      ->allow_extra_args(false);
+  command->add_flag("--personal-fields", options->personal_fields, "Include personal fields, as plain text");
+  command->add_flag("--skip-dropped", options->skip_dropped, "Continue without events that retention has deleted");
+  command->add_option("--batch-bytes", options->batch_bytes, "Uncompressed size of the rows that are written together")
+      ->check(CLI::Range(1, 1 << 30))
+      ->capture_default_str();
 }
 
 std::vector<std::string> saga_statuses() {
@@ -155,6 +178,7 @@ void add_sagas(CLI::App& app, invocation& call) {
 void add_client_commands(CLI::App& app, invocation& call) {
   add_entities(app, call);
   add_sagas(app, call);
+  add_analytics_commands(app, call);
 }
 
 }  // namespace bv::tools

@@ -8,7 +8,7 @@ class App;
 
 namespace bv::tools {
 
-/// Adds `bv ask`, `get`, `events`, `sagas` and `deadletters`. What
+/// Adds `bv ask`, `get`, `events`, `sagas`, `deadletters` and `analytics`. What
 /// was asked for is put into `call`, which returns the exit code.
 void add_client_commands(CLI::App& app, invocation& call);
 

@@ -7,6 +7,7 @@ import { count, money } from "../../shared/format";
 import { node } from "../../shared/node";
 import { useAnswer } from "../../shared/use_answer";
 import { locale } from "../../shared/words";
+import { ClosedDays } from "../closing/closed_days";
 import { columns } from "../icons";
 import { useQuery } from "../parts/address";
 import { Input } from "../parts/fields";
@@ -67,6 +68,7 @@ export function Reports(): JSX.Element {
             : <div class="card"><Empty icon={columns}><p>Nothing was sold in these days.</p></Empty></div>}
         </Loaded>
         {report.value && <Accounting from={report.value.from} until={report.value.until} />}
+        {report.value && <ClosedDays from={report.value.from} until={report.value.until} />}
       </div>
     </Page>
   );

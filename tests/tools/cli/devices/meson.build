@@ -1,2 +1,2 @@
-test('simulated devices', executable('simulated_devices_test', 'simulated_device_test.cpp', dependencies: [test_dep, simulated_devices_dep]),
+test('simulated devices', executable('simulated_devices_test', 'simulated_device_test.cpp', dependencies: [test_dep, own_dep]),
   suite: 'tools')

@@ -2,7 +2,7 @@ tools_node_test = executable('tools_node_test', [
   'caretaker_test.cpp', 'spoken_test.cpp',
   'cluster/cluster_report_test.cpp',
   'config/amqp_config_test.cpp', 'config/config_files_test.cpp', 'config/config_test.cpp', 'config/kafka_config_test.cpp',
-  'config/region_config_test.cpp', 'config/services_config_test.cpp', 'config/tracing_config_test.cpp',
+  'config/postgres_config_test.cpp', 'config/region_config_test.cpp', 'config/services_config_test.cpp', 'config/tracing_config_test.cpp',
   '../../../protocols/tracing/otlp_test.cpp', '../../../protocols/tracing/zipkin_test.cpp',
   'data_folder/exposure_test.cpp',
   'data_folder/run_marker_test.cpp', 'data_folder/sample_data_test.cpp',

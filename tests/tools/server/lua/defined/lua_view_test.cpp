@@ -23,6 +23,20 @@ std::string asking(const std::string& body) {
   return "parameters = {id = 'text'}, ask = function(q, rows) " + body + " end";
 }
 
+/// The same with windows, and without rows of its own.
+std::string windowed(const std::string& ask, const std::string& on = "rows:add_to_windows('sums', meta.id, {n = e.n})",
+                     const std::string& series = "pane = minutes(1), keep = hours(1)") {
+  return tally + "view('windowed', {windows = {sums = {" + series +
+         "}}, on = {['tally.added'] = function(e, rows, meta) " + on +
+         " end}, queries = {find = {parameters = {id = 'text'}, answer = {text = 'text'}, ask = function(q, rows) " +
+         ask + " end}}})";
+}
+
+/// The window of the ten minutes up to the second minute of a hand_run_node, as "count sum min max".
+const std::string summarize_window =
+    "local w = rows:windows('sums', q.id, {size = minutes(10), step = minutes(1), at = at('2019-12-20T00:01:30Z')})[1] "
+    "return {text = w.count.n and table.concat({w.count.n, w.sum.n, w.min.n, w.max.n}, ' ') or 'none'}";
+
 }  // namespace
 
 TEST_CASE("lua views: pages have the rows of a prefix in the order of their keys, of one tenant") {
@@ -95,4 +109,62 @@ TEST_CASE("lua views: a wrong declaration is told with its place") {
   CHECK_HAS(edited("id = 'text'", "limit = 'text'"), "are added automatically");
   CHECK_HAS(edited("find", "list_sagas"), "the program already has a query 'ListSagas'");
   CHECK_HAS(edited("numbers", "saga_list"), "the program already has a read model 'saga_list'");
+}
+
+TEST_CASE("lua views: windows summarize the values of one key and tenant") {
+  scripted_node on(windowed(summarize_window));
+  on.add("a", 7);
+  on.here.advance(std::chrono::minutes{1});
+  on.add("a", -2);
+  on.add("b", 1);
+  on.add("a", 50, "acme");
+  on.here.advance(std::chrono::minutes{1});
+  on.add("a", 9);
+  CHECK_HAS(on.query("Find", R"({"id": "a"})"), R"("text":"2 5 -2 7")");
+  CHECK_HAS(on.query("Find", R"({"id": "a"})", "acme"), R"("text":"1 50 50 50")");
+  CHECK_HAS(on.query("Find", R"({"id": "c"})"), R"("text":"none")");
+}
+
+TEST_CASE("lua views: a handler learns that an event is too late, and can remove a key's windows") {
+  scripted_node on(windowed(summarize_window,
+                            "if e.n == 0 then rows:remove_windows('sums', meta.id) "
+                            "elseif not rows:add_to_windows('sums', meta.id, {n = e.n}, meta.at - minutes(e.n)) then "
+                            "rows:add_to_windows('sums', 'late', {n = e.n}) end",
+                            "pane = minutes(1), keep = hours(1), lateness_max = minutes(5)"));
+  for (const int n : {5, 6}) on.add("a", n);
+  CHECK_HAS(on.query("Find", R"({"id": "a"})"), R"("text":"1 5 5 5")");
+  on.add("a", 0);
+  CHECK_HAS(on.query("Find", R"({"id": "a"})"), R"("text":"none")");
+  CHECK_HAS(on.query("Find", R"({"id": "late"})"), R"("text":"1 6 6 6")");
+}
+
+TEST_CASE("lua views: the rows of windows are not listed") {
+  scripted_node on(windowed("return {text = #rows:list({}) .. ' rows'}"));
+  on.add("a", 1);
+  CHECK_HAS(on.query("Find", "{}"), "0 rows");
+}
+
+TEST_CASE("lua views: a wrong use of windows says what would be right") {
+  for (const auto& [ask, message] : {std::pair{"rows:windows('sum', 'a', {})", "one of the view's `windows`"},
+                                     {"rows:windows('sums', 'a', {size = 90})", "multiples of `pane`"},
+                                     {"rows:windows('sums', 'a', {size = 60, count = -1})", "`count` must be 1 to"},
+                                     {"rows:windows('sums', 'a', {length = 60})", "write the options as in"},
+                                     {"rows:add_to_windows('sums', 'a', {n = 1})", "a query cannot change rows"}})
+    CHECK_HAS(scripted_node(windowed(ask)).query("Find", "{}"), message);
+  for (const auto& [handler, message] : {std::pair{"rows:add_to_windows('sums', 'a', {n = 0.5})", "must be integers"},
+                                         {"rows:add_to_windows('sums', 'a', {n = 1}, 5)", "must be an instant"},
+                                         {"rows:windows('sums', 'a', {size = 60})", "only queries can read windows"}}) {
+    scripted_node on(windowed("", handler));
+    on.add("a", 1);
+    CHECK_HAS(on.query("Find", "{}"), message);
+  }
+  CHECK_HAS(fault_of_script(windowed("", "", "pane = minutes(7), keep = minutes(70)")), "that divides a day");
+  CHECK_HAS(fault_of_script(windowed("", "", "pane = minutes(1), kep = hours(1)")), "did you mean `keep`?");
+}
+
+TEST_CASE("lua views: the revision changes with the windows") {
+  const auto revision = [](const std::string& series) {
+    return scripted_node::checked(domains_of_script(windowed("", "", series))).front().views.front().rules->revision();
+  };
+  CHECK(revision("pane = 60, keep = 3600") != revision("pane = 60, keep = 7200"));
 }

@@ -235,12 +235,12 @@ TEST_CASE("stored contracts: a file that is none is told with its name") {
   CHECK(refused.error().code == "contracts_corrupt");
 }
 
-TEST_CASE("built-in domains: no saga can be started from JSON, so an operator cannot move money with one") {
+TEST_CASE("built-in domains: only the end-of-day job starts from JSON, so an operator cannot move money with a saga") {
   const auto all = all_domains();
   std::size_t count = 0;
   for (const auto& built_in : *all)
     for (const auto& saga : built_in.definitions) {
-      CHECK_MESSAGE(!saga.input_from_json, saga.name);
+      CHECK_MESSAGE(static_cast<bool>(saga.input_from_json) == (saga.name == "bv-day-end"), saga.name);
       ++count;
     }
   CHECK(count > 0);

@@ -107,7 +107,11 @@ void add_connection_options(CLI::App& to, connection_options& where) {
   to.add_option("--connect", where.address,
                 "The node's RPC address, such as 127.0.0.1:9200, or its socket path; default: the local node");
   auto* const user = to.add_option("--user", where.principal, "The user ID to act as")->capture_default_str();
-  to.add_option("--token", where.token, "A bearer token, such as one from bv token")->excludes(user);
+  auto* const token =
+      to.add_option("--token", where.token, "A bearer token, such as one from bv token")->excludes(user);
+  to.add_option("--token-file", where.token_file, "A file that contains the token or API key")
+      ->excludes(user)
+      ->excludes(token);
   to.add_flag("--tls", where.tls, "Use TLS");
   to.add_option("--ca", where.authority, "PEM file of the CA that issued the node's certificate; implies --tls");
   to.add_option("--tls-name", where.tls_name,

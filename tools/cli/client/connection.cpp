@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "base/text/text_file.hpp"
 #include "protocols/rpc/client/remote_client.hpp"
 #include "protocols/rpc/server/settings.hpp"
 #include "tools/cli/client/login.hpp"
@@ -43,8 +44,19 @@ result<void> check_environment(const program& of) {
   return {};
 }
 
+bool names_token(const connection_options& where) { return !where.token.empty() || !where.token_file.empty(); }
+
+result<std::string> named_token(const connection_options& where) {
+  constexpr std::size_t token_file_bytes_max = std::size_t{64} << 10;
+  if (where.token_file.empty()) return where.token;
+  BV_ASSIGN(auto token, read_text_file(where.token_file, token_file_bytes_max));
+  token.erase(token.find_last_not_of(" \t\n") + 1);
+  if (token.empty()) return failure(error_kind::invalid, "bad_parameter", "the file is empty", "--token-file");
+  return token;
+}
+
 result<std::optional<kept_login>> login_of(const connection_options& where) {
-  if (!where.token.empty() || where.principal != connection_options().principal) return std::nullopt;
+  if (names_token(where) || where.principal != connection_options().principal) return std::nullopt;
   return login_for(where.address);
 }
 
@@ -56,7 +68,7 @@ std::string usual_tenant(const connection_options& where) {
 }
 
 bool uses_token(const connection_options& where) {
-  return !where.token.empty() || login_of(where).value_or(std::nullopt).has_value();
+  return names_token(where) || login_of(where).value_or(std::nullopt).has_value();
 }
 
 result<std::unique_ptr<rpc::node_client>> connect_to(const connection_options& where,
@@ -65,7 +77,8 @@ result<std::unique_ptr<rpc::node_client>> connect_to(const connection_options& w
   const auto address = where.address.empty() ? usual_address(where.of) : where.address;
   BV_ASSIGN(const auto place, rpc_address(address));
   BV_ASSIGN(const auto login, login_of(where));
-  const auto token = login ? login->token : where.token;
+  BV_ASSIGN(const auto named, named_token(where));
+  const auto token = login ? login->token : named;
   rpc::remote_options how{.principal = token.empty() ? where.principal : "", .token = token};
   if (where.tls || !where.authority.empty() || !where.tls_name.empty())
     how.tls = {.authority = where.authority, .name = where.tls_name};

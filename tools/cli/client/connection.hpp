@@ -16,8 +16,9 @@ struct connection_options {
   std::string principal = "dev";
   std::string token;  ///< instead of the principal
   bool tls = false;
-  std::string authority;  ///< PEM file that the node's certificate is checked with; empty: the system's
-  std::string tls_name;   ///< that is in the certificate; empty: the host of the address
+  std::string authority;        ///< PEM file that the node's certificate is checked with; empty: the system's
+  std::string tls_name;         ///< that is in the certificate; empty: the host of the address
+  std::string token_file = {};  ///< contains the token, which other users could see on a command line
 };
 
 /// The node on this machine that runs on the default config, which the environment
@@ -31,7 +32,8 @@ std::string usual_tenant(const connection_options& where);
 bool uses_token(const connection_options& where);
 
 /// Connects, likewise with the login. `tell` hears, in words for people, when the connection is lost and
-/// when it is back, on a thread of the client's. Errors: as rpc::remote_client's.
+/// when it is back, on a thread of the client's. Errors: as rpc::remote_client's; for a token file, those
+/// of read_text_file() and `bad_parameter`.
 result<std::unique_ptr<rpc::node_client>> connect_to(const connection_options& where,
                                                      std::function<void(std::string_view)> tell);
 

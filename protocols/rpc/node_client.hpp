@@ -50,6 +50,9 @@ class node_client {
   /// before this one; null where nobody may speak for others.
   [[nodiscard]] virtual std::unique_ptr<node_client> for_principal(std::string) const { return nullptr; }
 
+  /// The only tenant that the credential can access. Empty if it can access all, or the node is before protocol 1.5.
+  [[nodiscard]] virtual std::string own_tenant() const { return {}; }
+
   /// By name; they live as long as the client.
   [[nodiscard]] virtual const std::vector<const schema::aggregate_contract*>& aggregates() const = 0;
   [[nodiscard]] virtual const std::vector<const schema::query_contract*>& queries() const = 0;

@@ -31,6 +31,7 @@ struct Greeting {
     node @3 :Node;
     refused @4 :Failure;
   }
+  ownTenant @5 :Text;  # the only tenant that the credential can access; empty: all (since 1.5)
 }
 
 struct Failure {

@@ -99,6 +99,7 @@ kj::Promise<result<void>> link::introduce(const remote_options& how) {
         if (with_token && greeting.getMinor() < minor_with_tokens)
           return failure(error_kind::invalid, "rpc_version_unsupported", "this node's version does not support tokens");
         node_name_ = text_of(greeting.getNodeName());
+        own_tenant_ = text_of(greeting.getOwnTenant());
         node_.emplace(greeting.getNode());
         return {};
       });

@@ -24,6 +24,7 @@ class link {
 
   wire::Node::Client& node() { return *node_; }
   [[nodiscard]] const std::string& node_name() const { return node_name_; }
+  [[nodiscard]] const std::string& own_tenant() const { return own_tenant_; }
   kj::Promise<void> until_lost() { return network_.onDisconnect(); }
 
  private:
@@ -32,7 +33,7 @@ class link {
   batched_stream socket_;
   capnp::TwoPartyVatNetwork network_;
   capnp::RpcSystem<capnp::rpc::twoparty::VatId> rpc_;
-  std::string node_name_;
+  std::string node_name_, own_tenant_;
   std::optional<wire::Node::Client> node_;
 };
 

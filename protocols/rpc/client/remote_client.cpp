@@ -60,7 +60,7 @@ struct remote_client::parts final : runtime::gateway, kj::TaskSet::ErrorHandler 
 
   const std::string address;
   const remote_options how;
-  std::string node_name;
+  std::string node_name, own_tenant;
   std::unique_ptr<received_contracts> contracts;
   edge::worker_pool deliveries;  // calls followers, who may take their time
 
@@ -191,6 +191,7 @@ kj::Promise<result<void>> remote_client::parts::connect() {
         to_node = *std::move(made);
         if (contracts) return result<void>();
         node_name = to_node->node_name();
+        own_tenant = to_node->own_tenant();
         return to_node->node().describeRequest().send().then([this](auto&& got) -> result<void> {
           contracts = std::make_unique<received_contracts>(got.getContracts());
           return {};
@@ -300,6 +301,7 @@ std::unique_ptr<node_client> remote_client::for_principal(std::string principal)
 }
 
 const std::string& remote_client::node_name() const { return parts_->node_name; }
+std::string remote_client::own_tenant() const { return parts_->own_tenant; }
 const std::vector<const schema::aggregate_contract*>& remote_client::aggregates() const {
   return parts_->contracts->aggregates();
 }

@@ -52,6 +52,7 @@ class remote_client final : public node_client {
 
   /// On a connection of its own; null if the node can't be reached or takes nobody of that name.
   [[nodiscard]] std::unique_ptr<node_client> for_principal(std::string principal) const override;
+  [[nodiscard]] std::string own_tenant() const override;
 
   /// The node's name, as it said at the first connect.
   [[nodiscard]] const std::string& node_name() const;

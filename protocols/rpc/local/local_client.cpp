@@ -42,6 +42,8 @@ std::unique_ptr<node_client> local_client::for_principal(std::string principal) 
   return other ? for_caller(*std::move(other)) : nullptr;
 }
 
+std::string local_client::own_tenant() const { return who_.is().all_tenants ? std::string() : who_.tenant(); }
+
 const std::vector<const schema::aggregate_contract*>& local_client::aggregates() const { return parts_->aggregates; }
 const std::vector<const schema::query_contract*>& local_client::queries() const { return parts_->queries; }
 runtime::gateway& local_client::entities() { return *entities_; }

@@ -23,6 +23,7 @@ class local_client final : public node_client {
   /// A client of the same node for somebody else, with the same thread for following the log.
   [[nodiscard]] std::unique_ptr<node_client> for_caller(edge::caller who) const;
   [[nodiscard]] std::unique_ptr<node_client> for_principal(std::string principal) const override;
+  [[nodiscard]] std::string own_tenant() const override;
 
   [[nodiscard]] const std::vector<const schema::aggregate_contract*>& aggregates() const override;
   [[nodiscard]] const std::vector<const schema::query_contract*>& queries() const override;

@@ -238,6 +238,7 @@ class door final : public wire::Door::Server {
     greeting.setNodeName(node_.name);
     if (!client) return write(client.error(), greeting.initRefused());
     introduced_();
+    greeting.setOwnTenant((*client)->own_tenant());
     greeting.setNode(kj::heap<session>(node_, *std::move(client), load_));
   }
 

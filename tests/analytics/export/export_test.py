@@ -54,9 +54,9 @@ class export_test(unittest.TestCase):
         self.assertFalse(export.directory.exists())
         self.assertEqual(Export(node.folder, node).run(code=2)["code"], "folder_not_empty")
         self.assertEqual(Export(node.folder / "meter.lua", node).run(code=1)["code"], "file_unwritable")
-        self.assertEqual(Export(self.folder / "acme", node).run(*METERS, "--tenant", "acme")["rows"], 0)
+        self.assertIn("the tenant acme has no selected events", export.spawn(*METERS, "--tenant", "acme").communicate(timeout=TIMEOUT_S)[1])
 
-        export.run(*METERS)
+        self.assertEqual(export.run(*METERS)["rows"], 1)
         measure(node, "a")
         for options in ((), (*METERS, "--personal-fields"), (*METERS, "--tenant", "acme")):
             self.assertIn("exported with --type 'meter';", export.run(*options, code=2)["message"])
@@ -152,6 +152,27 @@ class export_test(unittest.TestCase):
             self.assertEqual("ada@example.com" in json.dumps(export.rows()), bool(options))
             self.assertEqual([row["customer"] for row in export.rows("order__placed")], [principal])
             self.assertEqual(export.rows("saga__*") + export.rows("bv_*"), [])
+
+    def test_a_credential_that_sees_other_events_is_rejected(self) -> None:
+        node = Checked.at(self.folder / "node", {"BV_ACCESS_ROLES": "analyst order:read:any payment:read:any"})
+        self.owned(node).start()
+        admin, other = node.key("boss", "--role", "admin"), node.key("boss", "--role", "admin", "--tenant", "acme")
+        export, products = Export(self.folder / "export", node), ("--type", "product")
+        self.assertGreater(export.run(*products, "--token", admin)["rows"], 0)
+        state = (export.directory / "export.json").read_text()
+        self.assertIn("implies --tenant 'acme'", export.run(*products, "--token", other, code=2)["message"])
+        self.assertEqual(export.run(*products, "--token", other, "--tenant", "default", code=1)["code"], "other_tenant")
+        self.assertEqual(export.run(*products, code=2)["code"], "export_options_differ")
+        self.assertEqual((export.directory / "export.json").read_text(), state)
+        export.run(*products, "--tenant", "default")
+
+        export, key_file = Export(self.folder / "second", node), self.folder / "key"
+        self.assertIn("every cart", export.run("--type", "cart", "--token", node.key("ada", "--role", "customer"), code=1)["message"])
+        key_file.write_text("\n")
+        self.assertEqual(export.run("--token-file", str(key_file), code=2)["code"], "bad_parameter")
+        key_file.write_text(node.key("reports", "--role", "analyst") + "\n")
+        self.assertEqual(export.run(*products, "--type", "cart", "--token-file", str(key_file), code=1)["code"], "scope_missing")
+        export.run("--type", "order", "--type", "payment", "--token-file", str(key_file))
 
     def test_a_full_disk_is_reported_and_the_next_run_continues(self) -> None:
         disk = self.folder / "disk"

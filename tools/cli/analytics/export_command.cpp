@@ -9,6 +9,7 @@
 
 #include "base/text/shell_word.hpp"
 #include "protocols/http/packing/gzip.hpp"
+#include "protocols/rpc/waiting.hpp"
 #include "protocols/schema/event_names.hpp"
 #include "protocols/schema/json/envelope.hpp"
 #include "tools/cli/analytics/export_directory.hpp"
@@ -37,6 +38,34 @@ result<export_tables> select_export_tables(const rpc::node_client& node, const a
   return tables;
 }
 
+/// Empty for all tenants. The node silently leaves out the tenants that the credential cannot read.
+result<std::string> exported_tenant(const rpc::node_client& node, const std::string& named) {
+  const auto own = node.own_tenant();
+  if (named.empty()) return own;
+  BV_TRY(entity_key::make(named, "type", "id"));
+  if (own.empty() || own == named) return named;
+  return failure(error_kind::forbidden, "other_tenant",
+                 "the credential can read only the tenant " + own + ", not " + named);
+}
+
+/// For some types, the node silently narrows a subscription to the caller's own entities. Such a caller may not read
+/// the history of an entity that does not exist.
+result<void> require_all_owners(rpc::node_client& node, const export_tables& tables, const std::string& tenant,
+                                const client_manner& how) {
+  for (const auto* const contract : node.aggregates()) {
+    if (!tables.contains(contract->name()) || !(contract->owned_by_id() || contract->for_members())) continue;
+    const auto entity = entity_key::trusted(tenant.empty() ? how.tenant : tenant, contract->name(), how.fresh_id());
+    const auto events = rpc::answer_to<std::vector<runtime::logged_event>>(
+        [&](auto answer) { node.history(entity, 0, 1, std::move(answer)); }, how.timeout);
+    if (events) continue;
+    const bool is_hidden = contract->for_members() && events.error().code == "not_found";
+    if (is_hidden || events.error().kind == error_kind::forbidden)
+      return failure(error_kind::forbidden, is_hidden ? std::string("not_yours") : events.error().code,
+                     "an export needs a credential that can read the events of every " + contract->name());
+  }
+  return {};
+}
+
 std::string export_options_text(const analytics_export_options& options, const std::string& tenant) {
   std::string text;
   for (const auto& type : std::set<std::string>(options.types.begin(), options.types.end()))
@@ -46,16 +75,22 @@ std::string export_options_text(const analytics_export_options& options, const s
   return text.erase(0, 1);
 }
 
-/// Other options would leave holes in the tables, because the earlier events are not read again.
-result<export_state> load_export_state(const export_directory& directory, const std::string& options) {
+/// Other options would leave holes in the tables, because the earlier events are not read again. An export without rows
+/// starts over instead.
+result<export_state> load_export_state(const export_directory& directory, const std::string& options,
+                                       const std::string& own_tenant) {
   BV_ASSIGN(const auto text, directory.read_state());
   if (!text) return export_state{.options = options};
   BV_ASSIGN(auto state, parse_export_state(*text));
   if (state.options == options) return state;
+  if (state.batches == 0) return export_state{.options = options};
   const auto original =
       state.options.empty() ? "without --type, --tenant and --personal-fields" : "with " + state.options;
-  return failure(error_kind::invalid, "export_options_differ",
-                 "this directory was exported " + original + "; use the same options, or a new directory");
+  const auto implied =
+      own_tenant.empty() ? std::string() : ", and this credential implies --tenant " + shell_word(own_tenant);
+  return failure(
+      error_kind::invalid, "export_options_differ",
+      "this directory was exported " + original + implied + "; use the same options and tenant, or a new directory");
 }
 
 class export_writer {
@@ -106,6 +141,7 @@ class export_writer {
   }
 
   [[nodiscard]] std::size_t batch_bytes() const { return batch_bytes_; }
+  [[nodiscard]] bool has_files() const { return state_.batches > 0; }
 
   [[nodiscard]] std::string summary(bool as_json) const {
     if (!as_json) return "rows exported: " + std::to_string(row_count_) + "; new files: " + std::to_string(file_count_);
@@ -127,8 +163,10 @@ class export_writer {
 result<void> run_analytics_export(rpc::node_client& node, const analytics_export_options& options,
                                   const client_manner& how) {
   BV_ASSIGN(auto tables, select_export_tables(node, options));
+  BV_ASSIGN(const auto tenant, exported_tenant(node, how.query_tenant));
+  BV_TRY(require_all_owners(node, tables, tenant, how));
   BV_ASSIGN(auto directory, export_directory::open(options.directory));
-  BV_ASSIGN(auto state, load_export_state(directory, export_options_text(options, how.query_tenant)));
+  BV_ASSIGN(auto state, load_export_state(directory, export_options_text(options, tenant), node.own_tenant()));
   // Whole types, so that an event that the node's contract lacks is reported and not passed over.
   std::vector<runtime::event_interest> wanted;
   wanted.reserve(tables.size());
@@ -145,6 +183,8 @@ result<void> run_analytics_export(rpc::node_client& node, const analytics_export
     BV_TRY(reader.read_batch(add));
     BV_TRY(writer.commit(reader.position()));
   } while (!reader.is_finished());
+  if (!tenant.empty() && !writer.has_files())
+    how.remark("warning: the tenant " + tenant + " has no selected events; check its name");
   how.write(writer.summary(how.on.json) + "\n");
   return {};
 }

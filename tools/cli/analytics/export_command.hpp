@@ -18,7 +18,8 @@ struct analytics_export_options {
 };
 
 /// `bv analytics export`: adds the events since the last run to the directory. With `how.query_tenant`, only that
-/// tenant's. Errors: `export_options_differ`, `unknown_event`, `event_unknown`, `export_state_invalid`, and those of
+/// tenant's. Errors: `other_tenant`, `export_options_differ`, `unknown_event`, `event_unknown`,
+/// `export_state_invalid`, a denial if the credential can read only some owners, and those of
 /// export_directory and export_reader. The batches that were committed before an error stay.
 result<void> run_analytics_export(rpc::node_client& node, const analytics_export_options& options,
                                   const client_manner& how);

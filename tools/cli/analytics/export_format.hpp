@@ -19,7 +19,7 @@ inline constexpr const char* export_file_extension = ".jsonl.gz";
 
 /// What `export.json` holds.
 struct export_state {
-  std::string options;  ///< those that select rows and columns, as on the command line
+  std::string options;  ///< those that select rows and columns, as on the command line, with the credential's tenant
   std::string cursor;   ///< the files have all selected events up to here; empty before the first batch
   std::uint64_t batches = 0;
   /// The event that was exported last, by which the log is recognized. The entity is empty if there is none.

@@ -16,8 +16,7 @@ constexpr const char* system_authorities = "/etc/ssl/certs/ca-certificates.crt";
 /// Replaces libpq's default files in the home directory.
 constexpr const char* absent_file = "/nonexistent";
 
-/// Waiting for a table that a long query uses would block all other queries of it. A node that vanishes must not keep
-/// its locks.
+/// A lock that lasts is reported as a problem. A node that vanishes must not keep its locks.
 constexpr const char* session_settings =
     "SET lock_timeout = '5s'; SET idle_in_transaction_session_timeout = '30s'; SET tcp_keepalives_idle = 10;"
     "SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 3; SET jit = off;"

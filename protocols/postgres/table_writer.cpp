@@ -3,6 +3,9 @@
 //
 // Events after the stored `written` are new, so they are only copied. Earlier ones come from a replay and replace their
 // rows, which fills new columns and empties the fields of erased users.
+//
+// `_position` also lists every column that a connector has written. A missing column is new if it is not listed, and
+// otherwise it was dropped.
 #include "protocols/postgres/table_writer.hpp"
 
 #include <algorithm>
@@ -14,6 +17,15 @@ namespace bv::postgres {
 namespace {
 
 constexpr const char* position_table_name = "_position";
+/// All new queries of a table wait behind an ALTER TABLE that waits for a long one.
+constexpr const char* short_lock_timeout = "SET LOCAL lock_timeout = '200ms';";
+
+tl::unexpected<error> no_valid_position(const std::string& table) {
+  return failure(error_kind::conflict, "position_foreign",
+                 table +
+                     " is missing or invalid; choose another schema, or drop this one (a refill lacks the events that "
+                     "retention has dropped)");
+}
 
 std::string position_values(const connector::sink_position& position) {
   return '(' + quoted_text(to_text(position.cursor)) + ", " + quoted_text(to_text(position.written)) + ", " +
@@ -58,19 +70,55 @@ result<void> table_writer::prepare() {
                       " LEFT JOIN pg_catalog.pg_attribute a ON a.attrelid = c.oid WHERE n.nspname = " +
                       quoted_text(schema_)));
   for (const auto& column : columns) existing_[column[0]].insert(column[1]);
-  std::string sql;
-  if (columns.empty()) sql = "CREATE SCHEMA " + quoted_name(schema_) + ';';
-  if (!existing_.contains(position_table_name))
-    sql += "CREATE TABLE " + position_table_ +
-           " (cursor text, written text, event_id text, event_time text, updated_at timestamptz,"
-           " only_row boolean PRIMARY KEY DEFAULT true CHECK (only_row)); INSERT INTO " +
-           position_table_ + " VALUES " + position_values({}) + ';';
-  for (const auto& [type, table] : tables_)
-    if (table.is_selected) sql += complete_table(schema_, table, existing_);
-  BV_TRY(run_unless_empty(sql));
+  if (!existing_.contains(position_table_name)) BV_TRY(create_position_table());
   // The lock waits for a transaction that an earlier session has left in doubt.
   BV_ASSIGN(stored_, read_position(/*begins_transaction=*/true));
+  BV_TRY(complete_tables());
   return run_unless_empty("COMMIT");
+}
+
+/// Without a position, nothing shows which log the rows of existing tables are from.
+result<void> table_writer::create_position_table() {
+  for (const auto& entry : tables_)
+    if (existing_.contains(entry.second.name)) return no_valid_position(position_table_);
+  const auto create_schema = existing_.empty() ? "CREATE SCHEMA " + quoted_name(schema_) + ';' : std::string();
+  return run_unless_empty(create_schema + "CREATE TABLE " + position_table_ +
+                          " (cursor text, written text, event_id text, event_time text, updated_at timestamptz,"
+                          " known_columns text[] NOT NULL DEFAULT '{}',"
+                          " only_row boolean PRIMARY KEY DEFAULT true CHECK (only_row)); INSERT INTO " +
+                          position_table_ + " VALUES " + position_values({}) + ';');
+}
+
+result<void> table_writer::complete_tables() {
+  BV_ASSIGN(const auto listed, link_.run("SELECT unnest(known_columns) FROM " + position_table_));
+  std::set<std::string> known;
+  for (const auto& row : listed) known.insert(row[0]);
+  std::string sql, added;
+  bool refills = false;
+  for (const auto& [type, table] : tables_) {
+    if (!table.is_selected) continue;
+    const auto found = existing_.find(table.name);
+    const bool has_table = found != existing_.end();
+    if (has_table && !(found->second.contains("_shard") && found->second.contains("_offset")))
+      return failure(error_kind::conflict, "postgres_rejected",
+                     "the table " + table.name + " lacks _shard or _offset; drop it, and it is filled again");
+    sql += complete_table(schema_, table, existing_);
+    for (const auto& column : table.columns) {
+      const auto name = table.name + '.' + column.name;
+      if (!known.contains(name))
+        added.append(added.empty() ? "" : ",").append(quoted_text(name));
+      else if (!has_table || !found->second.contains(column.name))
+        refills = true;
+    }
+  }
+  if (!added.empty())
+    sql += "UPDATE " + position_table_ + " SET known_columns = known_columns || ARRAY[" + added + "];";
+  if (refills) {
+    for (auto& offset : stored_.cursor.offsets) offset = {};
+    sql += "UPDATE " + position_table_ + " SET cursor = " + quoted_text(to_text(stored_.cursor)) + ';';
+  }
+  if (sql.empty()) return {};
+  return run_unless_empty(short_lock_timeout + sql);
 }
 
 result<connector::sink_position> table_writer::read_position(bool begins_transaction) {
@@ -78,8 +126,7 @@ result<connector::sink_position> table_writer::read_position(bool begins_transac
   BV_ASSIGN(const auto rows, link_.run(begins_transaction ? "BEGIN; " + query + " FOR UPDATE" : query));
   if (rows.size() == 1)
     if (auto position = parse_position(rows.front())) return position;
-  return failure(error_kind::conflict, "position_foreign",
-                 "the table " + position_table_ + " has no valid position; choose another schema, or drop this one");
+  return no_valid_position(position_table_);
 }
 
 result<void> table_writer::require_stored_position(bool begins_transaction) {

@@ -11,13 +11,14 @@
 namespace bv::postgres {
 
 /// The transactions of one session on one schema. After an error it is unusable.
-/// Errors: those of the connection; `position_moved`; `position_foreign` if the stored position is unreadable.
+/// Errors: those of the connection; `position_moved`; `position_foreign` if the position is missing or unreadable.
 class table_writer {
  public:
   /// `link` and `tables` must outlive it.
   table_writer(connection& link, std::string schema_name, const target_tables& tables);
 
-  /// Creates the missing tables and columns, and reads the position.
+  /// Creates the missing tables and columns, and reads the position. If one of them was dropped, the cursor returns to
+  /// the beginning of the log.
   result<void> prepare();
   /// Stores the rows and the position, as connector::sink::commit() describes. stored() can then be before `position`.
   result<void> write(std::vector<const connector::message*> events, connector::sink_position position);
@@ -30,6 +31,8 @@ class table_writer {
   using message_span = std::span<const connector::message* const>;
 
   result<connector::sink_position> read_position(bool begins_transaction);
+  result<void> create_position_table();
+  result<void> complete_tables();
   result<void> require_stored_position(bool begins_transaction);
   result<void> remove_undone(connector::sink_position& position);
   result<void> write_table(const target_table& table, message_span events);

@@ -184,8 +184,10 @@ void outgoing_connector::resume_sink(timestamp now) {
     if (resumed.error().code == "position_ahead" && now < progress_at_ + replication_wait_max) return;
     return fail_sink(resumed.error(), now);
   }
-  if (!stored_->cursor.offsets.empty()) {
-    if (!link_.state().replay) starts_at_oldest_ = false;
+  const bool is_empty = stored_->cursor.offsets.empty();
+  // Only the first fill asks for whatever is retained. A database that was emptied has had more.
+  if (!link_.state().replay && (!is_empty || total_of(worker_->sent_cursor()) > 0)) starts_at_oldest_ = false;
+  if (!is_empty) {
     if (const auto undone = total_of(stored_->written) - total_of(resumed->written); undone > 0) {
       const error why{error_kind::conflict, "events_undone",
                       "a restore or promotion undid up to " + std::to_string(undone) + " events that the database has"};
@@ -278,7 +280,7 @@ std::optional<timestamp> outgoing_connector::check_health(timestamp now) {
                             "delivery has stopped at 1,000 dead letters; replay or discard them"});
   } else if (stalls && now >= *stalls) {
     link_.set_problem(
-        error{error_kind::unavailable, "delivery_stalled", "the broker has not responded for 30 seconds"});
+        error{error_kind::unavailable, "delivery_stalled", "the destination has not responded for 30 seconds"});
   } else if (is_ready() || (worker_ && paused_)) {
     link_.set_problem(std::nullopt);
   }

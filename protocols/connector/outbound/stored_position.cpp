@@ -15,7 +15,8 @@ tl::unexpected<error> position_is_ahead() {
 
 tl::unexpected<error> position_is_foreign() {
   return failure(error_kind::conflict, "position_foreign",
-                 "the database was filled from another event log; choose another schema, or drop this one");
+                 "the database was filled from another event log; choose another schema, or drop this one (a refill "
+                 "lacks the events that retention has dropped)");
 }
 
 result<runtime::log_cursor> in_current_epoch(runtime::event_log& log, const runtime::log_cursor& stored) {

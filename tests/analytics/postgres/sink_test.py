@@ -4,6 +4,7 @@
 import contextlib
 import json
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -13,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from backup_test import said
-from bv_node import Node, binary, eventually, temporary_folder
+from bv_node import ROOT, Node, binary, eventually, temporary_folder
 from checked import Browser, Checked, bearer
 from cluster import admin
 from postgres_server import PASSWORD, USER, Postgres, children_of
@@ -51,6 +52,7 @@ class sink_test(unittest.TestCase):
         admin("ca", "issue", "--ca", keys / "ca", "--node", "certified", "--role", "client", "--out", keys)
         files = {"ssl_ca_file": keys / "ca/ca.crt", "ssl_cert_file": keys / "db.crt", "ssl_key_file": keys / "db.key"}
         cls.server = cls.enterClassContext(contextlib.closing(Postgres(files)))
+        cls.server.settings["max_prepared_transactions"] = "1"
         cls.server.start()
 
     def setUp(self) -> None:
@@ -123,6 +125,48 @@ class sink_test(unittest.TestCase):
         for contents in (backup, ""):
             self.database.run(f"BEGIN; DROP SCHEMA bitvelocity CASCADE;\n{contents}\nCOMMIT;")
             self.wait_for_log(node)
+
+    def test_a_dropped_table_or_column_is_filled_again_and_keeps_the_grants_of_the_manual(self) -> None:
+        node = self.make_node().start()
+        self.write(node, 5)
+        self.wait_for_log(node)
+        (grants,) = re.findall(r"```sql\n(CREATE USER bi .*?)```", (ROOT / "docs/api/postgres.md").read_text(), re.S)
+        self.database.run(grants.replace("FOR ROLE bitvelocity", f"FOR ROLE {USER}"))
+        drops = ("DROP TABLE diary__wrote", "ALTER TABLE diary__wrote DROP text", "DROP SCHEMA bitvelocity CASCADE")
+        for count, drop in enumerate(drops, 6):
+            self.database.run(drop)
+            self.write(node, 1)
+            self.wait_for(lambda: self.database.rows("SELECT text, count(*) FROM diary__wrote GROUP BY 1"), [{"text": "text", "count": count}])
+            self.assertEqual(self.database.run("SET ROLE bi; SELECT count(*) FROM diary__wrote"), f"{count}\n")
+
+    def test_a_dropped_key_or_position_names_a_remedy_that_works(self) -> None:
+        node = self.make_node().start()
+        self.write(node, 5)
+        self.wait_for_log(node)
+        for drop, message, remedy in (("ALTER TABLE diary__wrote DROP _offset", "lacks _shard or _offset", "DROP TABLE diary__wrote"),
+                                      ("DROP TABLE _position", "is missing or invalid", "DROP SCHEMA bitvelocity CASCADE")):
+            self.database.run(drop)
+            self.write(node, 1)
+            self.wait_for(lambda: message in node.request("GET", CONNECTOR).json.get("problem", {}).get("message", ""), True)
+            self.database.run(remedy)
+            self.wait_for_log(node)
+
+    def test_a_new_column_waits_for_a_long_reader_without_blocking_others(self) -> None:
+        node = self.make_node().start()
+        self.write(node, 1)
+        self.wait_for_log(node)
+        node.stop()
+        self.define_diary('mood = {"integer", since = 2}', "mood = 7")
+        # A prepared transaction keeps its locks without a session.
+        self.database.run("BEGIN; SELECT FROM diary__wrote; PREPARE TRANSACTION 'reader'")
+        self.write(node.start(), 1)
+
+        def has_timed_out() -> bool:
+            self.database.run("SET lock_timeout = '3s'; SELECT FROM diary__wrote")
+            return "55P03" in node.log
+        self.wait_for(has_timed_out, True)
+        self.database.run("COMMIT PREPARED 'reader'")
+        self.wait_for_log(node)
 
     def test_a_deleted_entity_loses_its_rows_until_a_restore_undoes_that(self) -> None:
         node = self.make_node().start()

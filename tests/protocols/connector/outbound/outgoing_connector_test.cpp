@@ -176,6 +176,7 @@ TEST_CASE("outgoing connector: a broker that never responds becomes a problem") 
   CHECK_FALSE(world.state.problem.has_value());
   world.pass(2s);
   CHECK(world.row().problem.value().code == "delivery_stalled");
+  CHECK(world.row().problem.value().message.starts_with("the destination"));
 }
 
 TEST_CASE("outgoing connector: a pause completes what is in flight, disconnects and repeats nothing") {

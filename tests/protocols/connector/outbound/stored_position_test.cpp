@@ -11,6 +11,7 @@ namespace {
 struct memory_database {
   sink_position position;
   std::multiset<std::string> ids;
+  bool disconnects = false;  ///< the current session, once
 };
 
 class memory_database_sink final : public sink {
@@ -32,6 +33,7 @@ class memory_database_sink final : public sink {
     wake_();
   }
   sink_status poll(std::vector<outcome>& outcomes) override {
+    if (std::exchange(database_.disconnects, false)) return {sink_state::failed, "connection_lost", "for a test"};
     outcomes = std::exchange(outcomes_, {});
     auto status = status_;
     status_.stored.reset();
@@ -83,6 +85,23 @@ TEST_CASE("stored position: a database gets each event once, after a restart, it
   CHECK(database.ids == expected);
   CHECK(world.row().lag_events == 0);
   CHECK(world.is_idle());
+}
+
+TEST_CASE("stored position: an emptied database that retention keeps from being filled again is a loss") {
+  memory_database database;
+  connector_world world;
+  event_ids ids;
+  start_with_database(world, database);
+  commit_notes(world, 20, ids);
+  world.pass(1h);
+  world.log.kept_since = world.now;
+  CHECK(world.state.last_loss.empty());
+  database = {};
+  database.disconnects = true;
+  commit_notes(world, 1, ids);
+  world.pass(11s);
+  CHECK(!world.state.last_loss.empty());
+  CHECK(std::ranges::count(world.log_lines, "events_lost") > 0);
 }
 
 TEST_CASE("stored position: a database of another log or a later epoch is reported, and gets nothing") {

@@ -7,6 +7,7 @@
 #include <bitvelocity/rows.hpp>
 #include <lua.hpp>
 
+#include "actors/common/calendar.hpp"
 #include "actors/common/listing.hpp"
 #include "tools/server/lua/defined/core/messages.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
@@ -235,6 +236,8 @@ window_query window_query_given(lua_State* in) {
     else
       raise_invalid(in, "window_invalid", std::string(usage), std::string(name));
   }
+  if (!query.zone.empty() && !common::is_time_zone(query.zone))
+    raise_invalid(in, "time_zone_unknown", "`zone` must be an IANA time zone, such as Europe/Berlin");
   return query;
 }
 

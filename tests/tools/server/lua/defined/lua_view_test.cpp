@@ -3,6 +3,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "actors/runtime/handler_fault.hpp"
 #include "tests/tools/server/lua/defined/scripted_node.hpp"
 
 using namespace bv;
@@ -160,6 +161,14 @@ TEST_CASE("lua views: a wrong use of windows says what would be right") {
   }
   CHECK_HAS(fault_of_script(windowed("", "", "pane = minutes(7), keep = minutes(70)")), "that divides a day");
   CHECK_HAS(fault_of_script(windowed("", "", "pane = minutes(1), kep = hours(1)")), "did you mean `keep`?");
+}
+
+TEST_CASE("lua views: an unknown time zone is the client's mistake, not the script's") {
+  scripted_node on(
+      windowed("rows:windows('sums', 'a', {size = days(1), zone = q.id})", "", "pane = minutes(15), keep = days(2)"));
+  const auto response = on.query("Find", R"({"id": "Mars/Olympus"})");
+  CHECK_HAS(response, "time_zone_unknown");
+  CHECK(response.find(runtime::script_fault_context) == std::string::npos);
 }
 
 TEST_CASE("lua views: the revision changes with the windows") {

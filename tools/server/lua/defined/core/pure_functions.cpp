@@ -243,8 +243,8 @@ std::uint64_t pure_functions::fingerprint(std::initializer_list<const char*> nam
 
 error pure_functions::for_the_author(error raised, std::int64_t handler_line) const {
   auto& message = raised.message;
-  // A client's bad cursor is only noticed within the query's handler.
-  if (handler_line > 0 && raised.code != "cursor_invalid" &&
+  // A client's bad cursor or time zone is only noticed within the query's handler.
+  if (handler_line > 0 && raised.code != "cursor_invalid" && raised.code != "time_zone_unknown" &&
       (raised.kind == error_kind::invalid || raised.kind == error_kind::too_large)) {
     raised.kind = error_kind::internal;
     raised.context = std::string(runtime::script_fault_context) + (raised.context.empty() ? "" : ": " + raised.context);

@@ -73,6 +73,7 @@ class day_end_test(unittest.TestCase):
         self.assertEqual(code_of(self.send("mia", "PUT", f"{API}/settings/other", {})), "shop_unknown")
         self.assertEqual(code_of(self.send("mia", "GET", f"{API}/days?from=yesterday")), "days_invalid")
         self.assertEqual(code_of(self.send("mia", "GET", f"{API}/check?cursor=x")), "cursor_invalid")
+        self.assertEqual(self.send("mia", "GET", f"{API}/check?begins=2026-11-02T00:00:00Z&ends=2026-11-01T00:00:00Z").status, 400)
         self.assertNotIn("period", self.ask("mia", "GET", f"{API}/open-day"))
 
 

@@ -32,10 +32,11 @@ struct BvOpenDay {
   previousDay @1 :Text $Bv.doc("The last closed day; empty if there is none.");
   scheduled @2 :Bool $Bv.doc("The schedule is set for the period's time zone.");
   lag @3 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
+  shopName @4 :Text $Bv.doc("Empty if the job is disabled, or the store settings name no seller.");
 }
 
 struct CheckBvBooks $Bv.doc("Compares the sales report with the payments, the invoices and the ledger. Add up all pages.")
-    $Bv.rejects([.cursorInvalid])
+    $Bv.rejects([.cursorInvalid, .daysInvalid])
     $Bv.route(method = "GET", path = "/api/bv/day-end/check") $Bv.scope("order:fulfil") $Bv.everybodys $Bv.answers("BvBookCheck") {
   begins @0 :Int64 $Bv.instant $Bv.doc("Rounded down to a quarter of an hour.");
   ends @1 :Int64 $Bv.instant $Bv.doc("Exclusive, and rounded in the same way.");

@@ -70,6 +70,7 @@ struct CloseDay {
   previousDay @0 :Text $Bv.doc("The last closed day that the run saw; empty if there was none.");
   period @1 :Period;
   summary @2 :Summary;
+  shopName @3 :Text;
 }
 
 const shopUnknown :Bv.Rejection = (code = "shop_unknown", why = "The shop's ID must be `main`.");
@@ -92,7 +93,7 @@ struct Command {
 struct Enabled { email @0 :Text $Bv.personal; pastDays @1 :UInt32; at @2 :Int64 $Bv.instant; }
 struct Disabled { at @0 :Int64 $Bv.instant; }
 struct ZoneFollowed { timeZone @0 :Text; }
-struct DayClosed { closed @0 :ClosedDay; email @1 :Text $Bv.personal; }
+struct DayClosed { closed @0 :ClosedDay; email @1 :Text $Bv.personal; shopName @2 :Text; }
 
 struct Event {
   union {

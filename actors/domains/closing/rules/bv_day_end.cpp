@@ -29,7 +29,7 @@ result<events> handle(const state& current, const follow_zone& cmd, const runtim
 result<events> handle(const state& current, const close_day& cmd, const runtime::context& ctx) {
   const bool is_next = cmd.previous_day == (current.last_closed ? current.last_closed->day : "");
   if (!current.enabled || (!is_next && !mutated("day-closed-by-each-run"))) return events{};
-  return events{day_closed{{cmd.period, cmd.summary, books_agree(cmd.summary), ctx.now}, current.email}};
+  return events{day_closed{{cmd.period, cmd.summary, books_agree(cmd.summary), ctx.now}, current.email, cmd.shop_name}};
 }
 
 void apply_event(state& current, const enabled& evt) {

@@ -62,7 +62,7 @@ void close_open_day(workflow_run& run, const bv_closing::day_end_run& input) {
     run.sleep(recheck_pauses[input.rechecks]);
     run.continue_with(bv_closing::day_end_run{input.rechecks + 1});
   }
-  run.call(to<bv_day_end::contract>("main", bv_day_end::close_day{next.previous_day, day, total}),
+  run.call(to<bv_day_end::contract>("main", bv_day_end::close_day{next.previous_day, day, total, next.shop_name}),
            lasting_step("close the day"));
   run.continue_with(bv_closing::day_end_run{});
 }

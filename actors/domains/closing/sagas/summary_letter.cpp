@@ -50,11 +50,25 @@ void write_sales(letter_blocks& blocks, const commerce::desk::figures& sales) {
   write(block_kind::total, "Total with tax", sales.net_minor);
 }
 
-notifications::content summary_content(const bv_day_end::closed_day& day) {
+/// It names only the books that had something to compare.
+std::string summary_verdict(const bv_day_end::closed_day& day) {
+  if (!day.agrees) return "The books differ from the sales report.";
+  std::vector<std::string> names;
+  for (const auto compared : {bv_day_end::book::payments, bv_day_end::book::invoices, bv_day_end::book::ledger})
+    if (std::ranges::count(day.summary.comparisons, compared, &bv_day_end::comparison::book) > 0)
+      names.push_back("the " + std::string(to_string(compared)));
+  if (names.empty()) return "There was nothing to compare with the sales report.";
+  std::string text = "The sales report agrees with " + names.front();
+  for (std::size_t index = 1; index < names.size(); ++index)
+    text.append(index + 1 < names.size() ? ", " : " and ").append(names[index]);
+  return text + '.';
+}
+
+notifications::content summary_content(const bv_day_end::closed_day& day, const std::string& shop_name) {
   const auto& date = day.period.day;
-  const auto subject = "Sales on " + date + (day.agrees ? "" : ": the books differ");
-  const std::string verdict = day.agrees ? "The payments, the invoices and the ledger agree with the sales report."
-                                         : "The payments, the invoices or the ledger differ from the sales report.";
+  const auto title = "Sales on " + date + (day.agrees ? "" : ": the books differ");
+  const auto subject = shop_name.empty() ? title : shop_name + ": " + title;
+  const auto verdict = summary_verdict(day);
   letter_blocks blocks{{block_kind::title, subject}, {block_kind::paragraph, verdict}};
   if (!day.agrees) write_differences(blocks, day.summary);
   if (day.summary.sales.empty()) blocks.push_back({block_kind::paragraph, "There were no sales or refunds."});
@@ -65,6 +79,7 @@ notifications::content summary_content(const bv_day_end::closed_day& day) {
                                                  ". You are getting this message because the end-of-day settings "
                                                  "name your address."});
   return {.language = "en",
+          .sender = shop_name,
           .subject = subject,
           .summary = verdict,
           .link = "/reports?from=" + date + "&until=" + date,
@@ -80,7 +95,7 @@ std::optional<call> send_summary(const happened<bv_day_end::day_closed>& fact) {
                                               .email = fact.event.email,
                                               .topic = notifications::topic::orders,
                                               .about = "bv_day_end/main",
-                                              .content = summary_content(fact.event.closed),
+                                              .content = summary_content(fact.event.closed, fact.event.shop_name),
                                               .link_base = letter::link_base::merchant_admin});
 }
 

@@ -10,6 +10,7 @@
 
 #include "actors/common/charge_back.hpp"
 #include "actors/common/listing.hpp"
+#include "actors/common/rejection.hpp"
 #include "actors/domains/closing/contracts/bv_closing.hpp"
 #include "actors/domains/closing/rules/days.hpp"
 #include "actors/domains/closing/views/closed_days.hpp"
@@ -234,6 +235,8 @@ timestamp quarter_hour_of(timestamp time) {
 result<bv_closing::bv_book_check> check_books(const bv_closing::check_bv_books& query, const runtime::asking& from,
                                               std::string_view tenant, const runtime::projection_view& table) {
   constexpr char cursor_mark = 'b';
+  if (query.ends < query.begins)
+    return common::malformed("days_invalid", "`begins` must not be after `ends`", "begins");
   bytes position;
   if (query.cursor && !query.cursor->empty()) {
     BV_ASSIGN(position, common::from_cursor(cursor_mark, *query.cursor));
@@ -241,7 +244,7 @@ result<bv_closing::bv_book_check> check_books(const bv_closing::check_bv_books& 
   BV_TRY(require_current(table));
   BV_ASSIGN(const auto* const orders, current_view(from, "orders_by_customer"));
   BV_ASSIGN(const auto* const payment_rows, current_view(from, commerce::payments_view_name));
-  const checked_period period{quarter_hour_of(query.begins), quarter_hour_of(std::max(query.begins, query.ends))};
+  const checked_period period{quarter_hour_of(query.begins), quarter_hour_of(query.ends)};
   BV_ASSIGN(const auto sources, entry_sources(period, from, tenant, table));
 
   bv_closing::bv_book_check page;

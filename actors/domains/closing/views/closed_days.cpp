@@ -73,6 +73,7 @@ result<bv_closing::bv_open_day> get_open_day(const bv_closing::get_bv_open_day&,
   bv_closing::bv_open_day response{.previous_day = job.last_closed ? job.last_closed->day : ""};
   if (!job.enabled) return response;
   BV_ASSIGN(const auto report, commerce::period_of(std::nullopt, std::nullopt, from, tenant));
+  response.shop_name = report.shop_name;
   response.scheduled = job.schedule_zone == report.zone;
   response.period = bv_day_end::next_period(job, report.zone);
   while (mutated("missed-days-skipped") && response.period->ends + std::chrono::days{1} < from.now) {

@@ -254,7 +254,7 @@ result<report_period> period_of(const std::optional<std::string>& first, const s
   const auto terms = from.known ? find_terms(*from.known, tenant) : nullptr;
   const auto zone = terms ? terms->seller.time_zone : "UTC";
   BV_ASSIGN(const auto days, days_of({.from = first, .until = last}, common::day_of(from.now, zone)));
-  return report_period{zone, days.first, days.second};
+  return report_period{zone, days.first, days.second, terms ? terms->seller.name : std::string()};
 }
 
 result<std::vector<figures>> sales_totals(const runtime::projection_view& view, std::string_view tenant, timestamp from,

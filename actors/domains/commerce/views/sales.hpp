@@ -16,6 +16,7 @@ namespace bv::commerce {
 struct report_period {
   std::string zone;
   common::day first, last;
+  std::string shop_name = {};  ///< the seller's; empty if the store settings name none
 
   [[nodiscard]] timestamp begins() const { return common::beginning_of(first, zone); }
   [[nodiscard]] timestamp ends() const { return common::beginning_of(last + std::chrono::days{1}, zone); }

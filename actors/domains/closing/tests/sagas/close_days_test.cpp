@@ -121,6 +121,7 @@ TEST_CASE("closing: a day of card and wallet sales, refunds and a cancellation a
   CHECK((day.summary.comparisons == expected));
   CHECK(day.agrees);
   CHECK(shop.mail_of("2019-12-20").find("Refunds: -32.00 USD\nTotal with tax: 43.00 USD") != std::string::npos);
+  CHECK(shop.mail_of("2019-12-20").find("with the payments, the invoices and the ledger.") != std::string::npos);
 
   bv_day_end::summary paged;
   bv_closing::check_bv_books query{day.period.begins, day.period.ends, 1};
@@ -193,7 +194,10 @@ TEST_CASE("closing: missed days are closed in order, the schedule follows the zo
   const auto days = shop.closed_days();
   REQUIRE(days.size() == 4);  // the job was enabled on the 19th in New York
   for (std::size_t i = 1; i < days.size(); ++i) CHECK(days[i - 1].period.begins.ns == days[i].period.ends.ns);
-  for (const auto& day : days) CHECK(shop.mail_of(day.period.day).starts_with("Sales on " + day.period.day));
+  for (const auto& day : days) {
+    CHECK(shop.mail_of(day.period.day).starts_with("Mugs: Sales on " + day.period.day));
+    CHECK(shop.mail_of(day.period.day).find("ledger") == std::string::npos);
+  }
   CHECK(shop.schedule().settings.zone == "America/New_York");
 
   shop.tell<bv_day_end::contract>("main", bv_day_end::disable{});

@@ -1,5 +1,6 @@
 #include "protocols/edge/policy/owner_scopes.hpp"
 
+#include <algorithm>
 #include <cstdint>
 
 #include "protocols/schema/wire_layout.hpp"
@@ -42,6 +43,15 @@ void add_used_owner_scopes(const schema::struct_type& type, capnp::AnyStruct::Re
   }
 }
 
+/// Whether the command's rules reject a caller who is a party to the matter. They see only the represented user, so
+/// acting for another would evade them.
+bool excludes_parties(const schema::command_type& command) {
+  return std::ranges::any_of(command.rejections, [](const schema::rejection& declared) {
+    return declared.code == "own_payment" ||
+           (declared.code.ends_with("_yours") && !declared.code.ends_with("not_yours"));
+  });
+}
+
 auto reserved_for_owner(const caller& who, std::string_view scope) {
   return failure(error_kind::forbidden, "not_yours",
                  who.actor() + " cannot use the scope " + std::string(scope) +
@@ -65,6 +75,10 @@ result<verdict> owner_scopes::restrict(const policy::question& request, verdict 
   const auto& action = request.what;
   if (!action.command) return allowed;
   if (who.acts_for_another() && scopes_.contains(action.scope)) return reserved_for_owner(who, action.scope);
+  if (who.acts_for_another() && excludes_parties(*action.command))
+    return failure(
+        error_kind::forbidden, "forbidden",
+        who.actor() + " cannot send " + action.command->name + " for another user; send it in your own name");
   if (!request.input || !request.entity || !commands_.contains(action.command)) return allowed;
 
   owner_scope_set needed;

@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "actors/common/rows.hpp"
+#include "actors/domains/commerce/views/orders_by_customer.hpp"
 #include "actors/domains/fraud/contracts/bv_fraud_view.hpp"
 #include "actors/domains/fraud/views/fraud_view.hpp"
 #include "actors/domains/fraud_aggregates.hpp"
@@ -16,7 +17,8 @@ namespace {
 using case_decision = result<std::vector<event>>;
 
 result<void> require_third_party(std::string_view payer, std::string_view payee, const runtime::context& ctx) {
-  if (ctx.principal.empty() || (ctx.principal != payer && ctx.principal != payee)) return {};
+  const bool is_party = ctx.principal == payer || ctx.principal == payee || commerce::was_guest(ctx, payer);
+  if (ctx.principal.empty() || !is_party) return {};
   return forbidden("fraud_case_yours", "another member of staff must judge a payment that you make or receive");
 }
 

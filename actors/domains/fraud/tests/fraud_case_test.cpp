@@ -2,6 +2,7 @@
 
 #include <bitvelocity/testing.hpp>
 
+#include "actors/domains/commerce/views/orders_by_customer.hpp"
 #include "actors/domains/fraud/contracts/bv_fraud_view.hpp"
 #include "actors/domains/fraud_aggregates.hpp"
 
@@ -24,6 +25,9 @@ TEST_CASE("fraud case: a review is decided once, and not by its payer or payee")
   waiting_case fixture;
   fixture.by("ada").when(approve{}).rejected("fraud_case_yours", error_kind::forbidden);
   fixture.by("bob").when(approve{}).rejected("fraud_case_yours", error_kind::forbidden);
+  fixture.facts().put("orders_by_customer", common::row_key(commerce::order_table::guests, {"default", "sam", "ada"}),
+                      "ada");
+  fixture.by("sam").when(approve{}).rejected("fraud_case_yours", error_kind::forbidden);  // ordered as the guest ada
   fixture.by("mia").when(approve{}).then({closed{status::approved, true, "mia", due}});
   fixture.when(approve{}).without_effect();
   fixture.when(reject{}).rejected("fraud_review_not_open");

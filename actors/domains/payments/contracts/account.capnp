@@ -154,7 +154,7 @@ struct Command {
         $Bv.rejects([.accountUnknown, .notOwner, .amountNotPositive, .amountTooLarge, .currencyMixed, .sameAccount, .recipientUnknown,
                      .insufficientFunds, .approvalNeeded, .aboveLimit, .tooManyTransfers, .holdConflict, .tooManyHolds]);
     post @4 :Post $Bv.scope("wallet:pay") $Bv.doc("Transfers all or part of a hold.")
-        $Bv.rejects([.accountUnknown, .notOwner, .holdUnknown, .aboveHold, .amountNotPositive, .currencyMixed, .amountTooLarge]);
+        $Bv.rejects([.accountUnknown, .notOwner, .holdUnknown, .aboveHold, .amountNotPositive, .currencyMixed, .amountTooLarge, .recipientUnknown]);
     release @5 :Release $Bv.scope("wallet:pay") $Bv.doc("Releases a hold. No effect if it is no longer open.")
         $Bv.rejects([.accountUnknown, .notOwner]);
     receive @6 :Receive $Bv.internal $Bv.doc("Credits incoming transfers. Never rejected; duplicates are ignored.");

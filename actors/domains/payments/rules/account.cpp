@@ -237,6 +237,14 @@ decision on(const state& now, const put_on_hold& wish, const runtime::context& a
   return with_assessment(std::move(events), now, wish.hold_id, wish.to, wish.amount, about);
 }
 
+/// Whether a hold is a new payment to a person or a merchant. A refund is owed, so it reaches a closed account too. Its
+/// hold is the shop's, or has the ID `INTENT~REFUND`.
+bool is_new_payment(const state& current, const hold& promised) {
+  if (!promised.by_saga) return true;
+  return current.kind == kind::wallet && realm_of(promised.to) != realm::shop &&
+         promised.id.find('~') == std::string::npos;
+}
+
 decision on(const state& now, const post& wish, const runtime::context& about) {
   BV_TRY(require_owner(now, about));
   const auto* there = now.holds.find(wish.hold_id);
@@ -248,6 +256,8 @@ decision on(const state& now, const post& wish, const runtime::context& about) {
   BV_TRY(require_amount(now, amount));
   if (amount.minor > there->minor)
     return rejected("above_hold", to_text(in_currency(now, there->minor)) + " are held, not " + to_text(amount));
+  // The account may have been closed while the payment waited for an approval or a review.
+  if (is_new_payment(now, *there)) BV_TRY(require_not_closed(about, there->to));
   return std::vector<event>{
       sent{there->id, there->to, amount, wish.memo.value_or(""), there->id, now.balance - amount.minor, about.now}};
 }

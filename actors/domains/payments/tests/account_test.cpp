@@ -140,6 +140,17 @@ TEST_CASE(
   of.by("bob").when(transfer{"t-8", "bob", {1, "USD"}, {}}).rejected("not_owner", error_kind::forbidden);
 }
 
+TEST_CASE("account: a hold is not sent to an account that was closed meanwhile, unless it is a refund") {
+  auto of = wallet();
+  of.when(put_on_hold{"own", "bob", {1, "USD"}, 300});
+  of.by("").when(put_on_hold{"intent", "bob", {1, "USD"}, 300});
+  of.when(put_on_hold{"gift~refund", "bob", {1, "USD"}, 300});
+  of.facts().put(std::string(accounts_name), "e/default/bob", "bob");
+  of.when(post{"intent", {}, {}}).rejected("recipient_unknown", error_kind::not_found);
+  of.when(post{"gift~refund", {}, {}}).then({sent{"gift~refund", "bob", {1, "USD"}, "", "gift~refund", 9'999, now}});
+  of.by("alice").when(post{"own", {}, {}}).rejected("recipient_unknown", error_kind::not_found);
+}
+
 TEST_CASE("account: what is held is promised: nobody else gets it, until it is posted, released or its time is over") {
   auto of = wallet();
   const hold promised{"h-1", "bob", 6'000, now + 300s};

@@ -69,6 +69,11 @@ class accounts_projection final : public runtime::projection {
   }
 };
 
+result<void> require_owner_not_erased(const runtime::context& ctx, const std::string& id, std::string_view owner) {
+  if (!ctx.known.find(accounts_name, erased_owner_key(ctx.self.tenant(), owner))) return {};
+  return common::unknown("recipient_unknown", "account " + id + " is closed", "to");
+}
+
 }  // namespace
 
 bytes account_key(std::string_view tenant, std::string_view id) {
@@ -95,10 +100,15 @@ result<statement::account_row> find_recipient(const runtime::context& about, con
     return common::unknown("recipient_unknown",
                            "account " + id + " belongs to the platform and cannot receive transfers", "to");
   // Sagas still deliver what is owed, such as the refund of an order.
-  if (!about.principal.empty() && about.known.find(accounts_name, erased_owner_key(about.self.tenant(), found->owner)))
-    return common::unknown("recipient_unknown", "account " + id + " is closed", "to");
+  if (!about.principal.empty()) BV_TRY(require_owner_not_erased(about, id, found->owner));
   BV_TRY(common::require_same_currency(common::money{0, found->currency}, amount));
   return *std::move(found);
+}
+
+result<void> require_not_closed(const runtime::context& ctx, const std::string& id) {
+  const auto found = find_account(ctx, id);
+  if (!found) return {};
+  return require_owner_not_erased(ctx, id, found->owner);
 }
 
 std::string platform_account(const runtime::context& about, account::kind of, const std::string& currency) {

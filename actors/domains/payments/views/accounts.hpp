@@ -29,6 +29,9 @@ std::optional<statement::account_row> find_account(const runtime::context& about
 result<statement::account_row> find_recipient(const runtime::context& about, const std::string& id,
                                               const common::money& amount);
 
+/// Error `recipient_unknown` if the account's owner has been erased.
+result<void> require_not_closed(const runtime::context& ctx, const std::string& id);
+
 /// The platform's account of that kind (fees, outside): `fees-USD`. In a ledger of the first release
 /// it may be somebody's wallet: then the next is the platform's that nobody has, `fees-USD~`.
 std::string platform_account(const runtime::context& about, account::kind of, const std::string& currency);

@@ -34,4 +34,4 @@ class ModelTest(unittest.TestCase):
 
     def scores(self, name, version, table):
         self.model("evaluate", name, version, "--csv", table, "--scores", self.folder / "scores.csv")
-        return [float(line) for line in (self.folder / "scores.csv").read_text().splitlines()[1:]]
+        return [float(line.split(",")[-1]) for line in (self.folder / "scores.csv").read_text().splitlines()[1:]]

@@ -77,6 +77,9 @@ class models_test(ModelTest):
         faulty = self.write_table("faulty.csv", ["amount", "fraud"], [(1, 0), ("much", 1)])
         self.assertIn("faulty.csv:3", self.model("train", "churn", "--csv", faulty, code=2))
         self.assertEqual(self.roles("show", "churn"), ["current"])
+        self.assertIn("overwrite", self.model("evaluate", "churn", "--csv", self.table, "--scores", f"{self.folder}/./examples.csv", code=2))
+        self.assertEqual(len(self.scores("churn", 1, self.table)), len(self.rows))
+        self.assertRegex((self.folder / "scores.csv").read_text(), "^id,at,fraud,version_1\n,2026-01-01,[01],0")
 
     def test_a_model_of_the_largest_size_survives_a_kill(self):
         self.model("import", "churn", self.model_file(xgboost_json(["amount"], 1000, 59)))
@@ -86,11 +89,11 @@ class models_test(ModelTest):
             self.assertAlmostEqual(score, 1 / (1 + math.exp(-2 if row[1] >= 50 else 2)), places=4)
 
     def test_a_fraud_model_may_use_only_the_features_that_are_recorded(self):
-        at, label, *features = self.model("examples", "checkout").strip().split(",")
-        self.assertEqual((at, label), ("at", "fraud"))
+        name, at, label, *features = self.model("examples", "checkout").strip().split(",")
+        self.assertEqual((name, at, label), ("id", "at", "fraud"))
         self.assertIn("model_feature_unknown", self.model("import", "checkout", self.model_file(xgboost_json(["shoe_size"])), code=2))
         self.model("import", "checkout", self.model_file(xgboost_json(features)))
-        self.assertIn("0 of 0 examples", self.model("train", "checkout", code=2))
+        self.assertRegex(self.model("train", "checkout", code=2), "0 of 0 examples.*--maturity-days")
 
 
 if __name__ == "__main__":

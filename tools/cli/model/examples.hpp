@@ -20,7 +20,7 @@ struct example_set {
   std::vector<std::string> features;
   std::vector<double> values;  ///< row by row
   std::vector<bool> labels;
-  std::vector<timestamp> times;  ///< empty if the source's times were not read
+  std::vector<std::string> ids, times;  ///< one for each example; empty texts if the source has none
 
   [[nodiscard]] std::size_t size() const { return labels.size(); }
   [[nodiscard]] std::span<const double> row(std::size_t index) const {
@@ -38,18 +38,19 @@ struct example_filter {
   }
 };
 
-/// An RFC 3339 time, or a date, which means midnight UTC. Error `bad_timestamp`.
+/// An RFC 3339 time, or a date or time as spreadsheets write it, in UTC. Error `bad_timestamp`.
 result<timestamp> parse_time_or_date(std::string_view text);
 
 /// The position of each wanted name among the available ones. Error `model_feature_unknown`.
 result<std::vector<std::size_t>> find_features(const std::vector<std::string>& wanted,
                                                const std::vector<std::string>& available);
 
-/// Reads a table with a heading. The column `label` holds 0 or 1, the optional column `at` the time, and every other
-/// column a feature. An empty cell or NaN is missing. Errors: `examples_invalid`, `model_feature_unknown`, `quote_open`.
+/// Reads a table with a heading. The column `label` holds 0 or 1, or a word such as True, and the optional column `at`
+/// the time. Every other named column except `id` is a feature. An empty cell or NaN is missing. Between semicolons,
+/// numbers may have a decimal comma. Errors: `examples_invalid`, `model_feature_unknown`, `quote_open`.
 result<example_set> parse_examples(std::string_view csv, const std::string& label, const example_filter& filter);
 
-/// The text that parse_examples() reads back. The set must have times.
+/// The text that parse_examples() reads back.
 std::string examples_to_csv(const example_set& examples, const std::string& label);
 
 /// The shortest text that reads back as the same number; empty for NaN.

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <cmath>
+#include <filesystem>
 #include <fstream>
 #include <utility>
 
 #include "actors/domains/models/contracts/bv_models.hpp"
 #include "base/sha256.hpp"
-#include "base/text/split.hpp"
 #include "base/text/text_file.hpp"
 #include "protocols/rpc/waiting.hpp"
 #include "protocols/schema/contract.hpp"
@@ -137,16 +137,26 @@ std::vector<std::uint32_t> versions_to_evaluate(const bv_model::state& stored) {
   return numbers;
 }
 
-result<void> write_model_scores(const std::string& file, const std::vector<std::uint32_t>& numbers,
+/// As training::count_positives(). The error also names the usual cause on a new node.
+result<std::size_t> count_frauds(const training::example_set& examples, const model_options& options) {
+  auto positives = training::count_positives(examples.labels);
+  if (!positives && options.csv_file.empty() && options.maturity_days > 0)
+    positives.error().message += "; payments of the last " + std::to_string(options.maturity_days) +
+                                 " days are omitted, and --maturity-days 0 includes them";
+  return positives;
+}
+
+result<void> write_model_scores(const model_options& options, training::example_set examples,
+                                const std::vector<std::uint32_t>& numbers,
                                 const std::vector<std::vector<double>>& scores) {
+  const auto& file = options.scores_file;
+  examples.features.clear();
+  examples.values.clear();
+  for (const auto number : numbers) examples.features.push_back("version_" + std::to_string(number));
+  for (std::size_t i = 0; i < examples.size(); ++i)
+    for (const auto& column : scores) examples.values.push_back(column[i]);
   std::ofstream out(file);
-  std::vector<std::string> cells(numbers.size());
-  for (std::size_t j = 0; j < cells.size(); ++j) cells[j] = "version_" + std::to_string(numbers[j]);
-  out << join(cells, ",") << '\n';
-  for (std::size_t i = 0; i < scores.front().size(); ++i) {
-    for (std::size_t j = 0; j < cells.size(); ++j) cells[j] = training::number_to_cell(scores[j][i]);
-    out << join(cells, ",") << '\n';
-  }
+  out << training::examples_to_csv(examples, options.label);
   if (out.flush()) return {};
   return failure(error_kind::invalid, "file_unwritable", "the scores cannot be written", file);
 }
@@ -161,7 +171,7 @@ result<void> change_model(const remote_model& remote, const bv_model::command& c
 result<void> run_model_train(rpc::node_client& node, const model_options& options, const client_manner& how) {
   const remote_model remote{node, options, how};
   BV_ASSIGN(const auto examples, load_examples(remote, options.features));
-  BV_ASSIGN(const auto positives, training::count_positives(examples.labels));
+  BV_ASSIGN(const auto positives, count_frauds(examples, options));
   BV_ASSIGN(const auto definition, training::train_logistic(examples, options.l2));
   return add_model_version(remote, definition,
                            "a logistic regression from " + std::to_string(examples.size()) + " examples, " +
@@ -185,6 +195,9 @@ result<void> run_model_import(rpc::node_client& node, const model_options& optio
 }
 
 result<void> run_model_evaluate(rpc::node_client& node, const model_options& options, const client_manner& how) {
+  if (std::error_code absent; std::filesystem::equivalent(options.csv_file, options.scores_file, absent))
+    return failure(error_kind::invalid, "file_unwritable", "--scores would overwrite the examples; name another file",
+                   options.scores_file);
   const remote_model remote{node, options, how};
   BV_ASSIGN(const auto stored, remote.read());
   const auto numbers = options.versions.empty() ? versions_to_evaluate(stored) : options.versions;
@@ -196,7 +209,8 @@ result<void> run_model_evaluate(rpc::node_client& node, const model_options& opt
       if (std::ranges::count(features, name) == 0) features.push_back(name);
     scorers.push_back(std::move(loaded));
   }
-  BV_ASSIGN(const auto examples, load_examples(remote, std::move(features)));
+  BV_ASSIGN(auto examples, load_examples(remote, std::move(features)));
+  BV_TRY(count_frauds(examples, options));
 
   const auto shown = [&](double value) { return how.on.json ? value : std::round(value * 1e4) / 1e4; };
   std::vector<std::vector<double>> scores(scorers.size());
@@ -215,7 +229,7 @@ result<void> run_model_evaluate(rpc::node_client& node, const model_options& opt
                                        {"precision", shown(metrics.precision)},
                                        {"recall", shown(metrics.recall)}});
   }
-  if (!options.scores_file.empty()) BV_TRY(write_model_scores(options.scores_file, numbers, scores));
+  if (!options.scores_file.empty()) BV_TRY(write_model_scores(options, std::move(examples), numbers, scores));
   print_rows(rows, how);
   return {};
 }

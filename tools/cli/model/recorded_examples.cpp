@@ -70,7 +70,8 @@ result<example_set> recorded_examples(rpc::node_client& node, const std::string&
     for (const auto& item : schema::children_of(page_member(page.root(), "items"))) {
       BV_ASSIGN(const auto time, parse_rfc3339(page_member(item, "at").text));
       if (!filter.includes(time)) continue;
-      examples.times.push_back(time);
+      examples.ids.emplace_back(page_member(item, "id").text);
+      examples.times.push_back(to_rfc3339(time));
       examples.labels.push_back(page_member(item, "fraud").truth);
       const auto& values = page_member(item, "values");
       for (const auto column : columns)  // a row that is older than a feature lacks it

@@ -14,8 +14,8 @@ namespace bv::training {
 result<std::vector<std::string>> recorded_features(rpc::node_client& node, const std::string& subject,
                                                    const tools::client_manner& how);
 
-/// The labelled decisions of fraud scoring, with the features as they were at decision time. A payment without a
-/// dispute counts as genuine after `maturity_days`. Errors: `examples_invalid`, `model_feature_unknown`, and the node's.
+/// The labelled decisions of fraud scoring, with the features as they were at decision time. Payments of the
+/// last `maturity_days` are omitted. Errors: `examples_invalid`, `model_feature_unknown`, and the node's.
 result<example_set> recorded_examples(rpc::node_client& node, const std::string& subject, std::uint32_t maturity_days,
                                       const example_filter& filter, const tools::client_manner& how);
 

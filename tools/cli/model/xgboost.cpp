@@ -14,6 +14,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/text/split.hpp"
 #include "protocols/schema/json/json_tape.hpp"
 
 namespace bv::training {
@@ -186,8 +187,11 @@ result<void> check_supported(const json_node& learner) {
 }
 
 result<std::vector<std::string>> feature_names(const json_node& learner, std::vector<std::string> names) {
-  if (names.empty())
-    for (const auto& name : schema::children_of(member_at(learner, {"feature_names"}))) names.emplace_back(name.text);
+  std::vector<std::string> saved;
+  for (const auto& name : schema::children_of(member_at(learner, {"feature_names"}))) saved.emplace_back(name.text);
+  if (names.empty()) names = saved;
+  if (!saved.empty() && names != saved)
+    return invalid_model("--features differs from the names in the file, which are " + join(saved, ", "));
   if (names.empty()) return invalid_model("the file does not name its features; list them in order with --features");
   const auto expected = parameter_at(learner, {"learner_model_param", "num_feature"});
   if (expected != std::to_string(names.size()))

@@ -14,7 +14,8 @@ struct imported_model {
 };
 
 /// Converts the JSON that XGBoost's `save_model` writes. `features` names the model's columns, in order; if it is empty,
-/// the file must name them. Errors: `model_invalid`, and `model_unsupported`, which names what is not supported.
+/// the file must name them, and if both do, they must agree.
+/// Errors: `model_invalid`, and `model_unsupported`, which names what is not supported.
 result<imported_model> import_xgboost(std::string json, const std::vector<std::string>& features);
 
 }  // namespace bv::training

@@ -26,7 +26,19 @@ TEST_CASE("examples: a table is filtered by time and column, and is written as i
       "1",
       "fraud", filter);
   CHECK(examples_to_csv(examples.value(), "fraud") ==
-        "at,fraud,b,a\n2026-01-02T00:00:00Z,1,,0.1\n2026-01-02T12:00:00Z,0,-1e-09,\n");
+        "id,at,fraud,b,a\ny,2026-01-02T00:00:00Z,1,,0.1\nz,2026-01-02T12:00:00Z,0,-1e-09,\n");
+}
+
+TEST_CASE("examples: the habits of spreadsheets and pandas are read, or named as the cause") {
+  example_filter filter;
+  filter.since = parse_time_or_date("2026-10-01").value();
+  const auto examples =
+      parse_examples(";ID;At;a;Fraud;\n0;x;02.10.2026;1,5;True;\n1;y;2026-10-03 09:00:00;2;false;", "fraud", filter);
+  CHECK(examples_to_csv(examples.value(), "fraud") ==
+        "id,at,fraud,a\nx,2026-10-02T00:00:00Z,1,1.5\ny,2026-10-03T09:00:00Z,0,2\n");
+  CHECK(parse_examples("Report,,\na,b,fraud", "fraud", {}).error().message.find("title rows") != std::string::npos);
+  CHECK(parse_examples("a,fraud\n\"1,234\",1", "fraud", {}).error().message.starts_with("column 'a': '1,234' "));
+  CHECK(parse_time_or_date("2026-13-45").error().message.starts_with("'2026-13-45' "));
 }
 
 TEST_CASE("examples: a faulty table is rejected with its line") {

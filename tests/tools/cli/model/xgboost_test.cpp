@@ -57,6 +57,12 @@ TEST_CASE("xgboost: the forms of other versions are read") {
   CHECK(import_xgboost(edited_model(R"("note")", R"("best_iteration":"0","note")"), {}).value().has_trees_after_best);
 }
 
+TEST_CASE("xgboost: given names must agree with those in the file") {
+  const std::vector<std::string> same{"a", "b"}, swapped{"b", "a"};
+  CHECK(import_xgboost(saved_model, same).has_value());
+  CHECK(import_xgboost(saved_model, swapped).error().message.ends_with("a, b"));
+}
+
 TEST_CASE("xgboost: what is not supported is named") {
   constexpr std::string_view code = "model_unsupported";
   expect_import_error(R"("gbtree")", R"("dart")", code, "dart");

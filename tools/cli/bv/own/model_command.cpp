@@ -22,7 +22,7 @@ void add_model_features(CLI::App& command, model_options& options, const char* a
 
 void add_recorded_example_options(CLI::App& command, model_options& options) {
   add_model_subject(command, options);
-  command.add_option("--maturity-days", options.maturity_days, "Days until an undisputed payment counts as genuine")
+  command.add_option("--maturity-days", options.maturity_days, "Omit the payments of this many recent days")
       ->capture_default_str();
   command.add_option("--since", options.since, "Only examples from this date or RFC 3339 time on");
   command.add_option("--before", options.before, "Only examples before this date or RFC 3339 time");

@@ -117,6 +117,31 @@ class fraud_test(unittest.TestCase):
             received = self.received_by_rpc(user, "get", "cart/ann", prints="MUG-1")
             self.assertEqual(dollars_in_history in received, user == "mia", user)
 
+    def test_a_review_is_not_decided_in_the_name_of_another(self):
+        self.enable()
+        self.buy("held", 3, "confirmed")
+        eventually("the review waits", lambda: self.queue() == ["order.held"])
+        for user in ("mia", "boss"):
+            headers = bearer(self.keys[user]) | {"X-User-Id": "bo"}
+            for method, action, body in (("POST", "approval", {}), ("POST", "rejection", {}), ("PUT", "label", {"label": "fraud"})):
+                answer = self.node.request(method, f"/api/bv/fraud/cases/order.held/{action}", body, headers=headers)
+                self.assertEqual(code_of(answer), "forbidden", (user, action))
+        self.assertEqual(self.queue(), ["order.held"])
+
+    def test_the_status_names_what_keeps_a_policy_from_scoring(self):
+        def status():
+            return [(row["subject"], row["model"], row["version"], row["problem"]) for row in self.send("mia", "GET", "/api/bv/fraud/status")["policies"]]
+
+        self.assertEqual(status(), [])
+        self.send("boss", "PUT", POLICY, {"model": "shoes"})
+        self.assertEqual(status(), [("checkout", "shoes", 0, "modelUnknown")])
+        self.send("boss", "POST", "/api/bv/models/shoes/versions", {"definition": {**MODEL, "features": ["shoe_size"]}})
+        eventually("the model exists", lambda: status() == [("checkout", "shoes", 0, "noCurrentVersion")])
+        self.send("boss", "POST", "/api/bv/models/shoes/promote", {"number": 1})
+        eventually("it is promoted", lambda: status() == [("checkout", "shoes", 1, "noKnownFeature")])
+        self.enable()
+        self.assertEqual(status(), [("checkout", "fraud", 1, "none")])
+
     def test_a_model_is_trained_on_recorded_features_and_labels_and_then_decides(self):
         def model(*arguments):
             told = self.node.told("model", *arguments)
@@ -140,7 +165,7 @@ class fraud_test(unittest.TestCase):
         self.assertTrue(recorded["shadow"] and recorded["score"] > 0.5, recorded)
         scores = self.node.folder / "scores.csv"
         model("evaluate", "checkout", "--maturity-days", 0, "--scores", scores)
-        self.assertAlmostEqual(float(scores.read_text().split()[-1]), recorded["score"], 12, "training and serving agree")
+        self.assertAlmostEqual(float(scores.read_text().split(",")[-1]), recorded["score"], 12, "training and serving agree")
 
         model("promote", "checkout", 1)
         self.buy("small", 1, "paid")

@@ -24,9 +24,15 @@ const orderBecomes = (id: string, status: Order.State["status"]) =>
 test("a held order appears in the queue with its reasons, and is paid after its approval", async () => {
   await goTo(page, "Fraud review");
   await page.getByText("No payment is waiting for a review.").waitFor();
+  await page.getByText("Checkouts are scored by version 1 of the model “fraud”.").waitFor();
   await placeHeldOrder("ann");
   await row(page, "Order by ann").getByText("2 units").waitFor();
   await look(page, "review-queue");
+  await goTo(page, "Today");
+  await page.getByRole("listitem").filter({ hasText: "Held payments1" }).getByRole("link").click();
+  await button(page, "Reject ann").click();
+  await page.getByRole("dialog").getByText("Order ann by ann").waitFor();
+  await page.keyboard.press("Escape");
   await command(button(page, "Approve ann"), {}, "review-approve");
   await orderBecomes("ann", "paid");
   await page.getByText("No payment is waiting for a review.").waitFor();
@@ -44,4 +50,12 @@ test("an order is rejected on its page, and its label is corrected later", async
   await command(button(page, "Mark as legitimate bob"));
   await row(page, "Order by bob").getByText("Marked as legitimate").waitFor();
   await look(page, "review-flagged");
+});
+
+test("a customer sees that a held order waits, and cancels it", async () => {
+  await placeHeldOrder("cy");
+  const shop = await visit(node, "/shop/orders/cy", { storageState: { cookies: [], origins: [{ origin: node.url, localStorage: [{ name: "bv-name:shop", value: "cy" }] }] } });
+  await shop.getByRole("heading", { name: "Confirming your payment" }).waitFor();
+  await button(shop, "Cancel order").click();
+  await orderBecomes("cy", "cancelled");
 });

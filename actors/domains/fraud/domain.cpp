@@ -7,7 +7,7 @@ namespace bv::fraud {
 bv::domain domain() {
   return bv::domain("bv_fraud")
       .aggregate(aggregates())
-      .view(make_fraud_view(), {make_list_assessments, make_list_examples})
+      .view(make_fraud_view(), {make_list_assessments, make_list_examples, make_get_status})
       .saga(review_payment())
       .reaction(signal_review_outcome());
 }

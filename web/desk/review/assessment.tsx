@@ -15,7 +15,7 @@ const fromLog = (value: number): number => Math.round(Math.expm1(value));
 const either = (yes: string, no: string) => (value: number): string => (value ? yes : no);
 const featureWords: Record<string, (value: number) => string> = {
   log_amount: () => "The amount",
-  log_amount_over_usual: (value) => `${Math.exp(value).toFixed(1)} times the usual amount`,
+  log_amount_over_usual: (value) => (value ? `${Math.exp(value).toFixed(1)} times the usual amount` : "A first payment, or the usual amount"),
   attempts_1h: (value) => `${some(value, "attempt")} in the last hour`,
   attempts_24h: (value) => `${some(value, "attempt")} in the last day`,
   log_spent_24h: (value) => `About ${count(fromLog(value))} US dollars spent in the last day`,
@@ -64,15 +64,16 @@ export function Decisions({ entry, onDone }: { entry: Entry; onDone: () => void 
   const { assessment } = entry, entity = `bv_fraud_case/${assessment.id}` as const, of = referenceOf(assessment);
   if (!may("bv_fraud:review:any") || assessment.payer === me) return null;
   if (entry.review === "waiting") {
+    const payment = assessment.subject === "checkout" ? `Order ${of} by ${assessment.payer}` : `Payment from ${assessment.payer} to ${assessment.destination}`;
     return (
       <div class="row">
         <CommandButton key="approve" label="Approve" of={of} class="small" title="Approve the payment" says="The payment is approved." onDone={onDone}
           send={(_, how) => node.ask(entity, "approve", {}, how)}>
-          <p>{money(assessment.amount)} will be charged.</p>
+          <p>{payment}: {money(assessment.amount)} will be charged.</p>
         </CommandButton>
         <CommandButton key="reject" label="Reject" of={of} class="small" danger title="Reject the payment as fraud" says="The payment is rejected." onDone={onDone}
           send={(_, how) => node.ask(entity, "reject", {}, how)}>
-          <p>Its goods and money will be released. The payer sees a declined payment.</p>
+          <p>{payment}, {money(assessment.amount)}: its goods and money will be released. The payer sees a declined payment.</p>
         </CommandButton>
       </div>
     );

@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { Link } from "wouter-preact";
 import { Page } from "../../design/page";
 import { Loaded } from "../../design/states";
-import type { BvRisk } from "../../shared/client";
+import type { BvFraudView, BvRisk } from "../../shared/client";
 import { moment, money } from "../../shared/format";
 import { node } from "../../shared/node";
 import { useAnswer } from "../../shared/use_answer";
@@ -25,13 +25,37 @@ const Payment = ({ assessment }: { assessment: BvRisk.Assessment }): JSX.Element
   </>
 );
 
+const subjectWords = { checkout: "Checkouts", wallet: "Wallet payments" };
+
+function PolicyLine({ policy: { subject, model, version, problem } }: { policy: BvFraudView.PolicyStatus }): JSX.Element {
+  const words = {
+    none: `are scored by version ${version} of the model “${model}”.`,
+    modelUnknown: `are all allowed, because the model “${model}” does not exist.`,
+    noCurrentVersion: `are all allowed, because the model “${model}” has no current version.`,
+    noKnownFeature: `all get the same score, because version ${version} of the model “${model}” uses none of their features.`,
+  };
+  return <p class={problem === "none" ? undefined : "notice"}>{subjectWords[subject]} {words[problem]}</p>;
+}
+
+function Policies(): JSX.Element {
+  const status = useAnswer((signal) => node.query("GetBvFraudStatus", {}, { signal }), []);
+  return (
+    <Loaded from={status}>
+      {({ policies }) => (policies.length > 0
+        ? <>{policies.map((policy) => <PolicyLine key={policy.subject} policy={policy} />)}</>
+        : <p>Payments are scored once an admin has set a fraud policy.</p>)}
+    </Loaded>
+  );
+}
+
 export function ReviewQueue(): JSX.Element {
   const list = useChoice("list", lists), cursor = useQuery().get("cursor") || undefined, isQueue = list === "waiting";
   const page = useAnswer((signal) => node.query("ListBvFraudAssessments", { list, cursor }, { signal }), [list, cursor]);
   useLive({ types: ["bv_fraud_case"] }, 1, page.again);
   return (
-    <Page title="Fraud review" about={<p>Payments are scored once an admin has set a fraud policy.</p>}>
+    <Page title="Fraud review">
       <div class="stack">
+        <Policies />
         <Tabs label="Payments" name="list" options={lists} />
         <Loaded from={page}>
           {(known) => (

@@ -20,7 +20,7 @@ import { dayOf, hourOf, weekBefore } from "./calendar";
 import { OpenDisputes } from "./disputes";
 import { askTakings, currenciesOf, curveOf, ordersChartedMax, sumOf, type Takings } from "./takings";
 
-const clockStepMs = 60_000, countedMax = 100, newestShown = 6, readsOfWork = 7;
+const clockStepMs = 60_000, countedMax = 100, newestShown = 6, readsOfWork = 8;
 const hours = Array.from({ length: 25 }, (_, hour) => `${hour}:00`);
 
 function useNow(): number {
@@ -73,6 +73,7 @@ async function askWork(signal: AbortSignal): Promise<Outcome<Work>> {
     ["Refunds requested", "/desk/orders?show=asked", orders({ request: "refund" })],
   ];
   if (may("payment:refund:any")) asked.push(["Failed refunds", "/desk/returns/failed-refunds", node.query("ListFailedRefunds", { limit: countedMax }, { signal })]);
+  if (may("bv_fraud:read:any")) asked.push(["Held payments", "/desk/review", node.query("ListBvFraudAssessments", { limit: countedMax }, { signal })]);
   if (may("inventory:read")) asked.push(["Products running out", "/desk/stock?show=soon", node.query("RunningOut", { limit: countedMax + 1 }, { signal })]);
   const [newest, ...told] = await Promise.all([orders({ limit: newestShown }), ...asked.map((one) => one[2])]);
   const piles: Work["piles"] = [];
@@ -113,7 +114,8 @@ export function Today(): JSX.Element {
     async (signal) => (may("dispute:read") ? node.query("ListDisputes", { onlyOpen: true }, { signal }) : { ok: true, value: undefined }), []);
   // Sums are cut off at the time of day, and so grow old with it.
   useEffect(() => void (before.value && "sums" in before.value && before.again()), [Math.floor(now / clockStepMs)]);
-  useLive({ types: ["order", ...(may("payment:read:any") ? ["ecommerce.payment.refund_updated.v1"] : [])] }, readsOfWork + (today.value?.reads ?? 1), () => { today.again(); work.again(); disputes.again(); });
+  const types = ["order", ...(may("payment:read:any") ? ["ecommerce.payment.refund_updated.v1"] : []), ...(may("bv_fraud:read:any") ? ["bv_fraud_case"] : [])];
+  useLive({ types }, readsOfWork + (today.value?.reads ?? 1), () => { today.again(); work.again(); disputes.again(); });
   const date = new Date(now).toLocaleDateString(locale.value, { weekday: "long", day: "numeric", month: "long", timeZone: zone });
   return (
     <Page title="Today" about={`${date} (${zone}), compared with the same hours last week`}>

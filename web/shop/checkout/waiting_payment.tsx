@@ -1,4 +1,4 @@
-// An order's payment while it waits for the customer: on the provider's page, or by bank transfer.
+// An order's payment while it waits: for the customer on the provider's page or by bank transfer, or for the shop.
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { Refusal } from "../../design/states";
@@ -38,13 +38,15 @@ function BankDetails({ payment, transfer: { account, reference } }: { payment: P
 export function WaitingPayment({ order, returned, link }: { order: Order.State; returned: boolean; link?: Client | undefined }): JSX.Element | null {
   const means = order.particulars?.means, waits = order.status === "pending" && order.request === "none" && (means?.hosted || means?.provider === "bankTransfer");
   const { value: payment, problem, again } = useWaitingPayment(waits ? order.id : undefined, link), act = useAct();
-  if (!waits) return null;
-  const confirming = returned && means?.hosted;
+  const held = order.status === "confirmed" && order.request === "none";
+  if (!waits && !held) return null;
+  const confirming = waits && returned && means?.hosted;
   return (
     <section class="card stack">
-      <h2>{confirming ? t("Confirming your payment") : t("Waiting for payment")}</h2>
+      <h2>{confirming || held ? t("Confirming your payment") : t("Waiting for payment")}</h2>
       {problem?.status !== 404 && <Refusal why={problem} onAgain={again} />}
       {confirming && <p>{t("This usually takes a few seconds. You do not need to pay again.")}</p>}
+      {held && <p>{t("This can take a while. Your items are reserved, and you do not need to pay again.")}</p>}
       {payment?.transfer && <BankDetails payment={payment} transfer={payment.transfer} />}
       {!confirming && payment?.redirectUrl && <p>{t("Your items are reserved until {time}. Nothing has been charged yet.", { time: moment(payment.payBy ?? 0) })}</p>}
       <Refusal why={act.problem} />

@@ -154,6 +154,7 @@ export const texts = {
   "We ship when the money has arrived.": "Wir versenden nach Zahlungseingang.",
   "Waiting for payment": "Zahlung ausstehend",
   "Confirming your payment": "Ihre Zahlung wird bestätigt",
+  "This can take a while. Your items are reserved, and you do not need to pay again.": "Das kann eine Weile dauern. Ihre Artikel sind reserviert, und Sie müssen nicht noch einmal bezahlen.",
   "This usually takes a few seconds. You do not need to pay again.": "Das dauert meist wenige Sekunden. Sie müssen nicht erneut zahlen.",
   "Your items are reserved until {time}. Nothing has been charged yet.": "Ihre Artikel sind bis {time} reserviert. Es wurde noch nichts abgebucht.",
   "Continue to payment": "Weiter zur Zahlung",

@@ -74,3 +74,25 @@ struct BvFraudExamplePage {
   nextCursor @2 :Text $Bv.optional $Bv.doc("Absent on the last page. A short page is not necessarily the last.");
   lag @3 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
 }
+
+struct GetBvFraudStatus $Bv.doc("The policies that are set, and whether their models can score payments.") $Bv.everybodys
+    $Bv.route(method = "GET", path = "/api/bv/fraud/status") $Bv.scope("bv_fraud:read") $Bv.answers("BvFraudStatus") {}
+
+enum Defect {
+  none @0;
+  modelUnknown @1;
+  noCurrentVersion @2;
+  noKnownFeature @3;  # the current version uses none of the subject's features
+}
+
+struct PolicyStatus {
+  subject @0 :Risk.Subject;
+  model @1 :Text;
+  version @2 :UInt32 $Bv.doc("The model's current version; 0 if it has none.");
+  problem @3 :Defect $Bv.doc("Without a current version, every payment is allowed. With `noKnownFeature`, all get the same score.");
+}
+
+struct BvFraudStatus {
+  policies @0 :List(PolicyStatus) $Bv.doc("Empty while scoring is off.");
+  lag @1 :UInt64 $Bv.doc("Number of events that the read model has yet to apply.");
+}

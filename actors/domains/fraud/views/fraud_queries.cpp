@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -5,6 +6,7 @@
 #include "actors/common/rows.hpp"
 #include "actors/domains/fraud/contracts/bv_fraud_view.hpp"
 #include "actors/domains/fraud/views/fraud_view.hpp"
+#include "actors/domains/models/views/deployment.hpp"
 #include "actors/domains/risk/rules/assess.hpp"
 
 namespace bv::fraud {
@@ -14,6 +16,8 @@ using assessments_query = bv_fraud_view::list_bv_fraud_assessments;
 using entry_page = bv_fraud_view::bv_fraud_entry_page;
 using examples_query = bv_fraud_view::list_bv_fraud_examples;
 using example_page = bv_fraud_view::bv_fraud_example_page;
+using status_query = bv_fraud_view::get_bv_fraud_status;
+using scoring_status = bv_fraud_view::bv_fraud_status;
 
 result<entry_page> list_assessments(const assessments_query& query, const runtime::asking& /*request*/,
                                     std::string_view tenant, const runtime::projection_view& view) {
@@ -61,6 +65,30 @@ result<example_page> list_examples(const examples_query& query, const runtime::a
   return page;
 }
 
+bv_fraud_view::defect defect_of(const models::deployment& deployed, risk::subject scored) {
+  using bv_fraud_view::defect;
+  if (!deployed.model_exists) return defect::model_unknown;
+  if (!deployed.current) return defect::no_current_version;
+  const auto& used = deployed.current.model->features();
+  for (const auto name : risk::feature_names(scored))
+    if (std::find(used.begin(), used.end(), name) != used.end()) return defect::none;
+  return defect::no_known_feature;
+}
+
+result<scoring_status> get_status(const status_query& /*query*/, const runtime::asking& request,
+                                  std::string_view tenant, const runtime::projection_view& view) {
+  scoring_status response;
+  for (const auto scored : {risk::subject::checkout, risk::subject::wallet}) {
+    const auto key = common::row_key(risk::policy_table, {tenant, to_string(scored)});
+    BV_ASSIGN(const auto policy, common::row_at<risk::fraud_policy::policy>(view, key));
+    if (!policy) continue;
+    const auto deployed =
+        request.known ? models::find_deployment(*request.known, tenant, policy->model) : models::deployment{};
+    response.policies.push_back({scored, policy->model, deployed.current.number, defect_of(deployed, scored)});
+  }
+  return response;
+}
+
 }  // namespace
 
 std::unique_ptr<runtime::query_handler> make_list_assessments(common::view_handle view) {
@@ -69,6 +97,10 @@ std::unique_ptr<runtime::query_handler> make_list_assessments(common::view_handl
 
 std::unique_ptr<runtime::query_handler> make_list_examples(common::view_handle view) {
   return std::make_unique<common::query_of<examples_query, example_page>>(std::move(view), list_examples);
+}
+
+std::unique_ptr<runtime::query_handler> make_get_status(common::view_handle view) {
+  return std::make_unique<common::query_of<status_query, scoring_status>>(std::move(view), get_status);
 }
 
 }  // namespace bv::fraud

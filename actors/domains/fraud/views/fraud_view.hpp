@@ -14,5 +14,6 @@ inline constexpr char flagged_table = 'f';  ///< <tenant>/<newest first><id>: th
 std::unique_ptr<runtime::projection> make_fraud_view();
 std::unique_ptr<runtime::query_handler> make_list_assessments(common::view_handle view);
 std::unique_ptr<runtime::query_handler> make_list_examples(common::view_handle view);
+std::unique_ptr<runtime::query_handler> make_get_status(common::view_handle view);
 
 }  // namespace bv::fraud

@@ -52,8 +52,10 @@ struct deployed_models final : runtime::facts {
 
 TEST_CASE("deployment: decisions follow promotions and rollbacks, and read each definition once") {
   deployed_models facts;
+  CHECK_FALSE(find_deployment(facts, "default", "checkout").model_exists);
   facts.add(1);
   facts.add(2);
+  CHECK(find_deployment(facts, "default", "checkout").model_exists);
   CHECK(facts.in_use() == "none none");
   facts.apply(model::shadow_changed{2, "v2"});
   CHECK(facts.in_use() == "none 2v2");

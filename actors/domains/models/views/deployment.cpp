@@ -1,5 +1,5 @@
 // Rows:
-//   s/<model>           the numbers and digests of the current and the shadow version
+//   s/<model>           the numbers and digests of the current and the shadow version; every model has this row
 //   d/<model>/<number>  a definition
 //
 // A definition can have a megabyte, so a decision reads only the first row, and finds the prepared scorer in the node's
@@ -23,7 +23,7 @@ struct record_versions {
   result<void> operator()(rows& all, const happened<model::version_added>& fact) const {
     if (fact.event.dropped != 0) all.remove(definition_key(fact.id, fact.event.dropped));
     all.put(definition_key(fact.id, fact.event.added.number), fact.event.definition);
-    return {};
+    return all.update<deployment_row>(join_key({"s", fact.id}), [](deployment_row& /*row*/) {});
   }
   result<void> operator()(rows& all, const happened<model::promoted>& fact) const {
     return set_current(all, fact.id, fact.event.number, fact.event.digest);
@@ -75,11 +75,11 @@ deployment find_deployment(const runtime::facts& known, std::string_view tenant,
   const auto row = runtime::find_row<deployment_row>(known, deployment_view_name, join_key({tenant, "s", model_name}));
   if (!row) return {};
   return {load_version(known, tenant, model_name, row->current, row->current_digest),
-          load_version(known, tenant, model_name, row->shadow, row->shadow_digest)};
+          load_version(known, tenant, model_name, row->shadow, row->shadow_digest), true};
 }
 
 domain_view deployment_view() {
-  return view(std::string(deployment_view_name), revision{1})
+  return view(std::string(deployment_view_name), revision{2})
       .per_entity_order()
       .on_each<model::contract>(record_versions{})
       .query<get_version>();

@@ -28,6 +28,7 @@ struct deployed_version {
 /// Either version can be absent: a first version may run in shadow mode alone.
 struct deployment {
   deployed_version current, shadow;
+  bool model_exists = false;
 };
 
 /// Reads one small row. A definition is read and prepared only when the node's cache lacks it. Like every read model,

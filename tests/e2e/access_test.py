@@ -13,8 +13,10 @@ from wires import WAYS, Wish, elements_of, names_its_entity, run, socket_of
 
 OF_EVERYBODY = ("ListOrders", "PickingList", "ListInvoices", "PrintInvoice", "SalesReport", "TaxByRate", "OrdersAsCsv", "InvoicesAsCsv", "ListKeys", "ListPeople", "ListLetters", "PreviewLetter", "Why",
                 "ListBvFeedReports", "ListBvCases", "ListBvAgents", "ListFailedRefunds", "ListTransfersToRepay", "ListBvDevices", "ListBvDeviceGroups",
-                "GetBvSagaScenario")
+                "GetBvSagaScenario", "ListBvClosedDays", "GetBvOpenDay", "CheckBvBooks", "ListBvFraudAssessments", "ListBvFraudExamples",
+                "GetBvFraudStatus", "GetBvLiveSales")
 FOR_ALL_USERS = ("GetBvChatPresence",  # a display name and whether the user is online
+                 "GetBvModelVersion",  # models have no owners
                  "GetBvSagaTimeline")  # sagas have no owners; saga_timeline_test.py checks what it hides of entities
 OWNER = "ann-of-the-walk"
 AT_THE_DOOR = {"scope_missing", "not_yours"}

@@ -206,8 +206,10 @@ def grpc_body(wish: Wish) -> bytes:
     def varint(number: int) -> bytes:
         return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
 
-    def field(number: int, text: str) -> bytes:
-        return varint(number << 3 | 2) + varint(len(text.encode())) + text.encode()
+    def field(number: int, value: str | int) -> bytes:
+        if isinstance(value, int):
+            return varint(number << 3) + varint(value)
+        return varint(number << 3 | 2) + varint(len(value.encode())) + value.encode()
 
     if wish["kind"] == "query":
         message = b"".join(field(wish["numbers"][name], value) for name, value in wish["body"].items())

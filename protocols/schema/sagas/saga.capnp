@@ -206,6 +206,7 @@ struct Broken {
   refused @3 :List(UInt16);
   retryAfterMs @4 :UInt32 $Bv.doc("The retry delay requested by the callee; 0 if none.");
   outcomes @5 :List(Outcome) $Bv.doc("What a step that returns faults ends with, if this was its last attempt.");
+  resumed @6 :Bool $Bv.doc("The run was resumed from the journal, so later steps may have run before.");
 }
 
 struct PlanStep { name @0 :Text; plan @1 :Plan; }

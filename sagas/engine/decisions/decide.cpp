@@ -67,7 +67,8 @@ void keep_results(const run::state& now, unfolding& out, const run::broken& brok
     out.happened(run::sagas_awaited{{}, broken.outcomes});
 }
 
-void break_step(const step& step, const run::state& now, unfolding& out, const run::broken& broken,
+/// `reach` is the last step that can begin before the current one is journaled.
+void break_step(const step& step, std::size_t reach, const run::state& now, unfolding& out, const run::broken& broken,
                 const runtime::context& when) {
   const bool undoing = now.status == run::status::compensating;
   const auto& policy = undoing ? step.undo_retry : step.retry;
@@ -105,7 +106,10 @@ void break_step(const step& step, const run::state& now, unfolding& out, const r
   if (stuck && mutated("parked-letter-lost")) return out.happened(run::discarded{broken.fault.code, when.now});
   if (stuck) keep_results(now, out, broken);
   if (stuck) return out.happened(run::parked{broken.fault, broken.refused, when.now});
-  out.happened(run::compensation_began{run::cause::failure, broken.fault, broken.step, broken.refused, when.now});
+  // Only a rejection proves that the step did not succeed before the run was resumed.
+  const bool may_have_run_ahead = broken.resumed && broken.refused.empty() && !mutated("undo-from-journaled-step");
+  const auto from = may_have_run_ahead ? static_cast<std::uint16_t>(reach) : broken.step;
+  out.happened(run::compensation_began{run::cause::failure, broken.fault, from, broken.refused, when.now});
 }
 
 /// Whether the report continues exactly where the saga is.
@@ -147,9 +151,9 @@ decision on(const definitions& known, run::state& now, const run::advance& found
   } else if (needs_function(now)) {
     out.happened(run::parked{found.broken->fault, {}, about.now});
   } else if (now.is_workflow) {
-    break_step(options_of_step(now), now, out, *found.broken, about);
+    break_step(options_of_step(now), now.current, now, out, *found.broken, about);
   } else {
-    break_step(chosen->steps[now.current], now, out, *found.broken, about);
+    break_step(chosen->steps[now.current], reach_of(*chosen, now.current), now, out, *found.broken, about);
   }
   return out.take();
 }

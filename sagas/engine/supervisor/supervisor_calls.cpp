@@ -127,6 +127,7 @@ void supervisor::fail_step() {
   engine_->measured.failed_attempts.add();
   if (!mutated("step-asked-from-the-start")) got_done_ = {current_position(), open_->done()};
   auto broken = open_->broken(step, working_.steps[step].name);
+  broken.resumed = recovered_;
   if (options().returns_faults) {
     auto outcomes = storable_outcomes();
     if (!outcomes) return give_up(outcomes.error());

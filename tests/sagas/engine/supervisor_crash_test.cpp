@@ -67,6 +67,22 @@ TEST_CASE("supervisor: a saga that has to retry survives a crash at every point"
                     run::status::completed);
 }
 
+TEST_CASE("supervisor: a resumed saga whose first step keeps failing compensates the steps that ran ahead") {
+  saga_world world({sale().journal_at_checkpoints()});
+  world.add_service("bank");
+  world.participants = [](const seen_call& call) {
+    return call.body == "charge B1" ? reaction::act_and_hang() : reaction::ok();
+  };
+  REQUIRE(world.start("sale", "B1", two_fruits));
+  world.run_for(100ms);
+  REQUIRE(std::ranges::count(world.effects(), "bank: charge B1") == 1);
+  world.participants = [](const seen_call& call) { return call.body == "place" ? reaction::fail() : reaction::ok(); };
+  world.crash();
+  world.run_for(20s);  // less than its deadline
+  CHECK(world.status("sale-B1") == run::status::compensated);
+  CHECK(std::ranges::count(world.effects(), "bank: refund B1") == 1);
+}
+
 TEST_CASE("supervisor: a deadline that passes while the node is down strikes when it is back") {
   saga_world world({sale()});
   world.add_service("bank");

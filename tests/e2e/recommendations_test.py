@@ -87,7 +87,7 @@ class recommendations_test(unittest.TestCase):
         zora.sign_up("zora@example.com")
         self.buy(zora, "MUG-1", "PEN-1")
         self.assertEqual(self.listed("", zora), ["MUG-1 again", "LAMP-1 popular"])
-        without_orders = bearer(self.node.key(zora.principal(), "--role", "customer", "--scope=product:read"))
+        without_orders = bearer(self.node.key(zora.principal(), "--principal", "--scope=product:read"))
         self.assertEqual({item["reason"] for item in accepted(self.node.request("GET", LISTS, headers=without_orders))["items"]}, {"popular"})
         self.node.told("privacy", "erase", "zora@example.com", "--yes", "--force")
         self.assertEqual(self.listed(), ["LAMP-1 popular"])

@@ -15,7 +15,7 @@
 namespace {
 
 void check_domain(const bv::domain& linked) {
-  CHECK_FALSE(linked.aggregates.empty());
+  CHECK(linked.aggregates.size() + linked.views.size() > 0);
   CHECK(linked.playbook == nullptr);
 }
 

@@ -139,7 +139,7 @@ class export_test(unittest.TestCase):
         self.assertEqual(Export(self.folder / "carts", node).run("--type", "cart", "--skip-dropped")["rows"], 0)
 
     def test_personal_fields_need_the_option(self) -> None:
-        node = Checked.at(self.folder / "node")
+        node = Checked.at(self.folder / "node", {"BV_ACCESS_ROLES": "guest order:read order:write"})
         self.owned(node).start()
         browser, token = Browser(node), node.key("boss", "--role", "admin")
         principal = browser.principal()

@@ -52,7 +52,7 @@ function Figures({ sales, period }: { sales: BvAnalytics.BvLiveSales; period: Pe
   const paidIn = (figures: BvAnalytics.BvSalesWindow): number => figures.paid.find((amount) => amount.currency === currency)?.minor ?? 0;
   const across = units[period];
   const style: Intl.DateTimeFormatOptions = across === "Day" ? { day: "numeric", month: "short" } : { timeStyle: "short" };
-  const labels = windows.map(({ from }) => new Date(from).toLocaleString(locale.value, { ...style, timeZone }));
+  const labels = windows.map(({ from = "" }) => new Date(from).toLocaleString(locale.value, { ...style, timeZone }));
   return (
     <div class="stack">
       {codes.length > 1 && <Tabs label="Currency" name="currency" options={currencies} />}

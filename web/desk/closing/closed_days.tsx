@@ -73,7 +73,7 @@ function Settings({ enabled, onChange }: { enabled: boolean; onChange: () => voi
 export function ClosedDays({ from, until }: { from: string; until: string }): JSX.Element {
   const open = useAnswer((signal) => node.query("GetBvOpenDay", {}, { signal }), []), period = open.value?.period;
   const closed = useAnswer((signal) => node.query("ListBvClosedDays", { from, until }, { signal }), [from, until, open.value?.previousDay], true);
-  const overdue = period !== undefined && Date.parse(period.ends) < Date.now();
+  const overdue = period?.ends !== undefined && Date.parse(period.ends) < Date.now();
   useEffect(() => {
     const timer = overdue ? setInterval(open.again, catchUpPollMs) : undefined;
     return () => clearInterval(timer);

@@ -57,7 +57,7 @@ struct Things { names @0 :List(Text); }
 schema::schema_texts all_texts(const std::string& of = {}) {
   std::vector<std::string> homes{"protocols/schema"};
   for (const auto& one : std::filesystem::directory_iterator(root + "/actors/domains"))
-    if (std::filesystem::exists(one.path() / "contracts/golden"))
+    if (std::filesystem::exists(one.path() / ("contracts" + of)))
       homes.push_back("actors/domains/" + one.path().filename().string() + "/contracts");
   schema::schema_texts all;
   for (const auto& home : homes) {

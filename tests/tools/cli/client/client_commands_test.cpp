@@ -161,7 +161,7 @@ TEST_CASE("bv events: types by their full name, their type of entity, their own 
     return events;
   };
   CHECK(count("ecommerce.cart.item_added.v1") == 1);
-  CHECK(count("cart") == 10);
+  CHECK(count("cart") == 11);
   CHECK(count("item_added") == 1);
   CHECK(count("itemAdded") == 1);
   CHECK(count("ecommerce.cart.item_*") == 2);

@@ -100,7 +100,7 @@ result<void> table_writer::complete_tables() {
     const auto found = existing_.find(table.name);
     const bool has_table = found != existing_.end();
     if (has_table && !(found->second.contains("_shard") && found->second.contains("_offset")))
-      return failure(error_kind::conflict, "postgres_rejected",
+      return failure(error_kind::conflict, "position_foreign",
                      "the table " + table.name + " lacks _shard or _offset; drop it, and it is filled again");
     sql += complete_table(schema_, table, existing_);
     for (const auto& column : table.columns) {

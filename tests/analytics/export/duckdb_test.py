@@ -69,7 +69,7 @@ class duckdb_test(unittest.TestCase):
         export.run()
         export.directory = export.directory.rename(self.folder / "it's moved")
 
-        types = {row["column_name"]: row["column_type"] for row in query(export, "DESCRIBE meter__measured")}
+        types = {row["column_name"]: row["column_type"] for row in query(export, "SELECT * FROM (DESCRIBE meter__measured)")}
         self.assertEqual([types[name] for name in ("amount", "ratio", "valid", "at", "parts", "unit", "_day")],
                          ["BIGINT", "DOUBLE", "BOOLEAN", "TIMESTAMP WITH TIME ZONE", "JSON", "VARCHAR", "DATE"])
         rows = query(export, """

@@ -266,7 +266,7 @@ class sink_test(unittest.TestCase):
         self.wait_for_log(node)
 
     def test_personal_fields_are_left_out_or_erased_by_a_replay(self) -> None:
-        node = Checked.at(self.folder / "node")
+        node = Checked.at(self.folder / "node", {"BV_ACCESS_ROLES": "guest order:read order:write"})
         self.addCleanup(node.close)
         node.config = self.database.config(self.folder, "events = ['*']\n[postgres.out.crm]\nevents = ['*']\nschema = 'crm'\npersonal_fields = true")
         browser = Browser(node.start())

@@ -82,6 +82,12 @@ result<entity_key> entity_key::parse(std::string_view canonical) {
 }
 
 result<void> entity_key::assign(std::string_view canonical) {
+  // A reader of the log reuses one key, and the next event mostly has the same tenant and type.
+  const auto checked = std::string_view(text_).substr(0, tenant_size_ + type_size_ + 2U);
+  if (!checked.empty() && canonical.starts_with(checked) && is_id(canonical.substr(checked.size()))) {
+    text_ = canonical;
+    return {};
+  }
   const auto first = canonical.find('/');
   const auto second = first == canonical.npos ? first : canonical.find('/', first + 1);
   if (second == canonical.npos)

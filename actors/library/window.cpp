@@ -117,9 +117,7 @@ struct pane_ring {
 
   [[nodiscard]] common::key_buffer slot_key(std::int64_t slot) const {
     common::key_buffer buffer('\1', {tenant, series.name, ""});
-    append_big_endian(buffer, series.pane / window_second, 3);
-    append_big_endian(buffer, size, 2);
-    append_big_endian(buffer, static_cast<std::int64_t>(key.size()), 2);
+    append_big_endian(buffer, (series.pane / window_second) << 32 | size << 16 | std::ssize(key), 7);
     append_big_endian(buffer.append(key), slot, 2);
     return buffer;
   }

@@ -1,17 +1,31 @@
 #include "actors/runtime/user_code.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <exception>
 #include <memory>
 #include <mutex>
+#include <thread>
 #include <utility>
 
 namespace bv::runtime {
 namespace {
 
+/// For a lock that is taken twice per call and is almost never contended. It is cheaper than a std::mutex.
+class yielding_mutex {
+ public:
+  void lock() {
+    while (is_locked_.exchange(true, std::memory_order_acquire)) std::this_thread::yield();
+  }
+  void unlock() { is_locked_.store(false, std::memory_order_release); }
+
+ private:
+  std::atomic<bool> is_locked_ = false;
+};
+
 /// The call that one thread is in. Only that thread writes it; the mutex keeps the scope alive while a sample reads it.
 struct thread_call {
-  std::mutex mutex;
+  yielding_mutex mutex;
   const user_code_scope* scope = nullptr;
   std::uint64_t number = 0;
 };

@@ -130,7 +130,8 @@ class fraud_test(unittest.TestCase):
 
     def test_the_status_names_what_keeps_a_policy_from_scoring(self):
         def status():
-            return [(row["subject"], row["model"], row["version"], row["problem"]) for row in self.send("mia", "GET", "/api/bv/fraud/status")["policies"]]
+            policies = self.send("mia", "GET", "/api/bv/fraud/status")["policies"]
+            return [(row["subject"], row["model"], row["version"], row["problem"]) for row in policies]
 
         self.assertEqual(status(), [])
         self.send("boss", "PUT", POLICY, {"model": "shoes"})

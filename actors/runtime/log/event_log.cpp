@@ -37,9 +37,10 @@ result<void> copy_event(const borrowed_event& event, logged_event& copy) {
   copy.ordinal = event.ordinal;
   copy.payload = event.payload;
   copy.at = event.at;
-  copy.principal = event.principal;
-  copy.trace = event.trace;
-  copy.correlation = event.correlation;
+  // These are often empty or repeated, and a comparison costs less than an assignment.
+  if (copy.principal != event.principal) copy.principal = event.principal;
+  if (copy.trace != event.trace) copy.trace = event.trace;
+  if (copy.correlation != event.correlation) copy.correlation = event.correlation;
   copy.stamp = event.stamp;
   copy.epoch = event.epoch;
   copy.upcast_fault = event.upcast_fault ? std::make_shared<const error>(*event.upcast_fault) : nullptr;

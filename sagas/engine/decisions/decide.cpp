@@ -107,7 +107,7 @@ void break_step(const step& step, std::size_t reach, const run::state& now, unfo
   if (stuck) keep_results(now, out, broken);
   if (stuck) return out.happened(run::parked{broken.fault, broken.refused, when.now});
   // Only a rejection proves that the step did not succeed before the run was resumed.
-  const bool may_have_run_ahead = broken.resumed && broken.refused.empty() && !mutated("undo-from-journaled-step");
+  const bool may_have_run_ahead = broken.resumed && broken.refused.empty();
   const auto from = may_have_run_ahead ? static_cast<std::uint16_t>(reach) : broken.step;
   out.happened(run::compensation_began{run::cause::failure, broken.fault, from, broken.refused, when.now});
 }
@@ -267,7 +267,7 @@ void undo_all(const definition* about, const run::state& now, unfolding& out, ru
     out.happened(run::compensation_began{why, std::move(fault), 0, {}, at});
     return out.happened(run::compensated{why, at});
   }
-  const bool ran_ahead = about && !now.is_workflow && !mutated("undo-from-journaled-step");
+  const bool ran_ahead = about && !now.is_workflow;
   auto from = std::min<std::size_t>(ran_ahead ? reach_of(*about, now.current) : now.current, now.steps.size() - 1);
   if (mutated("workflow-skips-last-compensation") && now.is_workflow && from > 0) --from;
   out.happened(run::compensation_began{why, std::move(fault), static_cast<std::uint16_t>(from), {}, at});
@@ -293,6 +293,7 @@ bool needs_journal_before(const definition& about, std::size_t step) {
 }
 
 std::size_t reach_of(const definition& about, std::size_t current) {
+  if (mutated("undo-from-journaled-step")) return current;
   while (current + 1 < about.steps.size() && !needs_journal_before(about, current + 1)) ++current;
   return current;
 }

@@ -68,7 +68,7 @@ TEST_CASE("supervisor: a saga that has to retry survives a crash at every point"
 }
 
 TEST_CASE("supervisor: a resumed saga whose first step keeps failing compensates the steps that ran ahead") {
-  saga_world world({sale().journal_at_checkpoints()});
+  saga_world world({sale().journal_at_checkpoints().deadline(1h)});
   world.add_service("bank");
   world.participants = [](const seen_call& call) {
     return call.body == "charge B1" ? reaction::act_and_hang() : reaction::ok();
@@ -76,9 +76,10 @@ TEST_CASE("supervisor: a resumed saga whose first step keeps failing compensates
   REQUIRE(world.start("sale", "B1", two_fruits));
   world.run_for(100ms);
   REQUIRE(std::ranges::count(world.effects(), "bank: charge B1") == 1);
-  world.participants = [](const seen_call& call) { return call.body == "place" ? reaction::fail() : reaction::ok(); };
+  world.participants = [](const seen_call& call) { return call.body == "place" ? reaction::hang() : reaction::ok(); };
   world.crash();
-  world.run_for(20s);  // less than its deadline
+  world.run_for(10min);
+  CHECK(world.saga("sale-B1").cause == run::cause::failure);
   CHECK(world.status("sale-B1") == run::status::compensated);
   CHECK(std::ranges::count(world.effects(), "bank: refund B1") == 1);
 }

@@ -66,7 +66,7 @@ const aggregate_type* shard::type_of(const entity_key& who) const {
   return found == around_.types.end() ? nullptr : found->second.get();
 }
 
-void shard::deliver(admitted_command command) {
+void shard::deliver(admitted_command&& command) {
   if (may_have_uncommitted_cause(command) && serving() && remote_.of(command.request.entity))
     return deliver_after_barrier(std::move(command));
   const auto& request = command.request;
@@ -245,7 +245,7 @@ void shard::make_live(entity_key who, const aggregate_type& type, recovered_enti
   stop_if_idle();
 }
 
-void shard::execute(entity& who, admitted_command command) {
+void shard::execute(entity& who, admitted_command&& command) {
   if (fenced_) return reply(command.answer, failure(*fenced_), command.admitted);
   const auto& request = command.request;
   const auto now = around_.time.now();

@@ -145,7 +145,7 @@ class shard {
   /// time: there will be others of those entities, with what they record next.
   void renew_snapshots(duration of_the_last);
 
-  void deliver(admitted_command command);
+  void deliver(admitted_command&& command);
   /// A stale one is answered also while another node leads.
   void deliver(admitted_view view);
   /// Writes the entity's whole state into the log, so that its records
@@ -208,7 +208,7 @@ class shard {
   void refuse(const entity_key& who, stashed& what, const error& why);
   void host_entity(const entity_key& who, result<recovered_entity> found);
   void make_live(entity_key who, const aggregate_type& type, recovered_entity found, std::span<stashed> waiting);
-  void execute(entity& who, admitted_command command);
+  void execute(entity& who, admitted_command&& command);
   void accept(entity& who, admitted_command& command, hash128_value id, std::uint64_t body_hash,
               const std::vector<encoded_event>& events);
   void reject(entity& who, admitted_command& command, hash128_value id, std::uint64_t body_hash,

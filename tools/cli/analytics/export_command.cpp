@@ -40,7 +40,7 @@ result<export_tables> select_export_tables(const rpc::node_client& node, const a
 
 /// Empty for all tenants. The node silently leaves out the tenants that the credential cannot read.
 result<std::string> exported_tenant(const rpc::node_client& node, const std::string& named) {
-  const auto own = node.own_tenant();
+  auto own = node.own_tenant();
   if (named.empty()) return own;
   BV_TRY(entity_key::make(named, "type", "id"));
   if (own.empty() || own == named) return named;

@@ -157,7 +157,10 @@ class fraud_test(unittest.TestCase):
         for number in range(1, 8, 2):
             self.send("mia", "PUT", f"/api/bv/fraud/cases/order.early-{number}/label", {"label": "fraud"})
         self.assertIn("0 of 0 examples", self.node.bv("model", "train", "checkout").stderr, "none is 30 days old")
-        self.assertEqual(model("train", "checkout", "--maturity-days", 0), {"model": "checkout", "version": 1, "examples": 8, "positives": 4})
+        # In eight quick orders, this feature would measure the speed of the machine.
+        features = [name for name in self.send("mia", "GET", EXAMPLES)["features"] if name != "log_days_known"]
+        training = ("train", "checkout", "--maturity-days", 0, "--features", ",".join(features))
+        self.assertEqual(model(*training), {"model": "checkout", "version": 1, "examples": 8, "positives": 4})
         self.assertAlmostEqual(model("evaluate", "checkout", "--maturity-days", 0)["auc"], 1)
 
         model("shadow", "checkout", 1)
@@ -174,7 +177,7 @@ class fraud_test(unittest.TestCase):
         eventually("the review waits", lambda: self.queue() == ["order.large"])
         self.send("mia", "POST", "/api/bv/fraud/cases/order.large/rejection", {})
         self.wait_for("large", "cancelled")
-        self.assertEqual(model("train", "checkout", "--maturity-days", 0), {"model": "checkout", "version": 2, "examples": 11, "positives": 5})
+        self.assertEqual(model(*training), {"model": "checkout", "version": 2, "examples": 11, "positives": 5})
 
     def test_a_review_and_the_recorded_scores_outlast_a_kill_and_a_rebuild_under_another_model(self):
         self.enable()

@@ -152,10 +152,11 @@ login authenticator::admit(const result<edge::caller>& who, const std::string& c
   return {std::move(rejection)};
 }
 
-void authenticator::serve_will(std::string_view tenant, const broker::sequenced& will, completion done) const {
+void authenticator::serve_will(std::string_view tenant, const broker::sequenced& will, bool in_order,
+                               completion done) const {
   for (const auto& service : services_)
     if (service->route_of(will.message.topic) != route::broker)
-      return service->handle_will(tenant, will, std::move(done));
+      return service->handle_will(tenant, will, in_order, std::move(done));
   done({});  // its profile was removed
 }
 

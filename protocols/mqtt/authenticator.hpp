@@ -25,7 +25,7 @@ class authenticator {
   /// As server_environment::authenticate.
   void authenticate(const connect_packet& packet, const peer& from, login_handler done) const;
   /// As server_environment::serve_will.
-  void serve_will(std::string_view tenant, const broker::sequenced& will, completion done) const;
+  void serve_will(std::string_view tenant, const broker::sequenced& will, bool in_order, completion done) const;
 
  private:
   class access;

@@ -30,11 +30,11 @@ class telemetry_topics final : public topic_service {
     return matched && store_.may_write(who, matched->device);
   }
 
-  void handle_will(std::string_view tenant, const broker::sequenced& will, completion done) override {
+  void handle_will(std::string_view tenant, const broker::sequenced& will, bool in_order, completion done) override {
     const auto topic = store_.match(will.message.topic);
     if (!topic) return done({});
     store_.ingest_authorized(
-        tenant, *topic, will.message.payload, will.at,
+        tenant, *topic, will.message.payload, will.at, in_order,
         [done = std::move(done)](const result<telemetry::write_outcome>& outcome) { done(verdict_of(outcome)); });
   }
 

@@ -77,7 +77,10 @@ class topic_service {
   /// Whether it takes this caller's will to a topic with route::both.
   [[nodiscard]] virtual bool accepts_will(const edge::caller&, std::string_view /*topic*/) const { return false; }
   /// A will that it has accepted was published. It may be passed more than once, on any node.
-  virtual void handle_will(std::string_view /*tenant*/, const broker::sequenced&, completion done) { done({}); }
+  /// `in_order`: as in server_environment::serve_will.
+  virtual void handle_will(std::string_view /*tenant*/, const broker::sequenced&, bool /*in_order*/, completion done) {
+    done({});
+  }
 
   /// route::broker if it has no messages for this filter. With route::both, the subscription also gets ordinary
   /// messages, and needs the permission to subscribe.

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <tuple>
 #include <utility>
 
 #include "actors/domains/telemetry/contracts/partition.hpp"
@@ -166,16 +165,14 @@ bool ingestor::may_write(const edge::caller& who, std::string_view device) const
 }
 
 void ingestor::ingest_authorized(std::string_view tenant, const topic_match& topic, std::string_view payload,
-                                 timestamp at, write_handler done) const {
+                                 timestamp at, bool in_order, write_handler done) const {
   const auto only_topic_device = [&](std::string_view named) -> result<void> {
     if (named == topic.device) return {};
     return failure(error_kind::invalid, "device_mismatch", "a will can have points only of its topic's device");
   };
   checking_sink sink(tenant, parts_->now(), parts_->keep_points, parts_->arrivals, only_topic_device);
-  // A repeated will needs the same time, so the clock cannot choose it. Messages just before and after it keep theirs.
-  const auto will_ms = to_ms(at) + 1;
-  std::ignore = parts_->arrivals.next_ms(tenant, topic.device, will_ms);
-  parts_->parse_topic(topic, payload, from_ms(will_ms), sink);
+  const auto free_ms = in_order ? parts_->arrivals.next_ms(tenant, topic.device, to_ms(at)) : std::nullopt;
+  parts_->parse_topic(topic, payload, from_ms(free_ms.value_or(to_ms(at))), sink);
   parts_->queue.write(std::string(tenant), sink.take(), std::move(done));
 }
 

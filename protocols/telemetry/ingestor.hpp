@@ -49,8 +49,9 @@ class ingestor {
   void ingest(const edge::caller& who, const topic_match& topic, std::string_view payload, write_handler done) const;
   [[nodiscard]] bool may_write(const edge::caller& who, std::string_view device) const;
   /// Stores a message for which may_write() was true earlier. Points without a time get `at`, so repeating it is safe.
+  /// If the device's next message has not arrived yet (`in_order`), they get the next free millisecond from `at` on.
   void ingest_authorized(std::string_view tenant, const topic_match& topic, std::string_view payload, timestamp at,
-                         write_handler done) const;
+                         bool in_order, write_handler done) const;
 
   /// Errors also: those of parse_payload().
   void ingest(const edge::caller& who, const batch_request& batch, write_handler done) const;

@@ -31,6 +31,11 @@ class served_wills_test(BrokerCase):
         self.plug()
         self.expect_online([1, 0, 1, 0, 1])
 
+    def test_takeovers_in_quick_succession_lose_no_point(self) -> None:
+        for _ in range(40):
+            self.plug()
+        self.expect_online([1] + [0, 1] * 39)
+
     def test_the_will_is_stored_after_a_restart_although_no_client_returns(self) -> None:
         self.plug()
         self.node.kill()

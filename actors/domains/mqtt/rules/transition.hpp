@@ -53,7 +53,6 @@ class session_store::transition {
   session_store& store_;
   broker::applied& event_;
   store_observer& observer_;
-  bool opening_ = false;  ///< a connection; it may replace another
 };
 
 }  // namespace bv::mqtt

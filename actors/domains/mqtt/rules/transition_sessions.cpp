@@ -46,7 +46,6 @@ operation_result session_store::transition::open(const broker::open& action) {
   const bool continues = session && !action.clean_start && session->expiry_seconds > 0 &&
                          session->principal == action.principal && session->generation == action.generation;
   const bool resumed = continues && !session->replaces_lost;
-  opening_ = true;
   if (resumed) {
     if (session->lease != 0) disconnect(*session, reason::session_taken_over);
     store_.session_deadlines_.erase({deadline_of(*session), session->number});
@@ -57,7 +56,6 @@ operation_result session_store::transition::open(const broker::open& action) {
     session = &create_session(action);
     session->replaces_lost = continues;
   }
-  opening_ = false;
   session->epoch = ++store_.epoch_;
   session->lease = event_.batch.lease;
   session->address = action.address;
@@ -107,10 +105,9 @@ void session_store::transition::publish_will(broker::session& session) {
   message.retain = message.retain && store_.can_retain(message, session.quota, will_limits);
   publish(message, 0, session.quota);
   if (served) {
-    // In a series, it must follow the last message of its connection and precede the first of the next.
-    const auto at = event_.at + std::chrono::milliseconds{opening_ ? -1 : 1};
-    store_.charge(session.quota, size_bytes(store_.served_wills_[store_.sequence_] = {message, store_.sequence_, at, 0,
-                                                                                      session.quota}));
+    auto& kept = store_.served_wills_[store_.sequence_];
+    kept = {message, store_.sequence_, event_.at, 0, session.quota};
+    store_.charge(session.quota, size_bytes(kept));
   }
   event_.wills.push_back({std::move(message), store_.sequence_, event_.at, 0, {}});
 }

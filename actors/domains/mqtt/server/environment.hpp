@@ -68,7 +68,8 @@ struct server_environment {
   /// A connection was closed, or a message dropped, for a reason that the client can correct. Clients before version 5 are not told why.
   std::function<void(std::string_view client_id, std::string_view address, std::string_view why)> on_client_error;
   /// Passes a will to its topic service. Any node may do so, repeatedly, until one has succeeded.
-  std::function<void(std::string_view tenant, const broker::sequenced& will, completion)> serve_will;
+  /// `in_order` is true at most once: after the messages of the will's connection and before those of the next.
+  std::function<void(std::string_view tenant, const broker::sequenced& will, bool in_order, completion)> serve_will;
   std::string node;
   std::uint64_t seed = 0;  ///< different for each start of a node
   server_options options = {};

@@ -103,6 +103,7 @@ void tenant_broker::on_event(broker::applied& event, std::uint64_t offset, std::
   if (failed_) return;
   queues_->move_to({offset, std::exchange(log_bytes_, log_bytes_ + size_bytes)});
   own_event_ = writer_.is_in_flight(event.batch);
+  sequence_before_operation_ = store_->sequence();
   store_->apply(event, *queues_);
   if (own_event_) writer_.on_committed();
   if (writer_.has_lease() && !store_->find_lease(writer_.lease())) writer_.on_lease_ended();
@@ -113,6 +114,7 @@ void tenant_broker::on_event(broker::applied& event, std::uint64_t offset, std::
 }
 
 void tenant_broker::on_result(std::size_t operation, const operation_result& result) {
+  if (own_event_) serve_wills(std::exchange(sequence_before_operation_, store_->sequence()), true);
   const auto waiter = own_event_ ? writer_.ticket_of(operation) : ticket{};
   if (waiter.connection == 0) return;
   if (auto* const client = find_client(waiter.connection)) return client->on_result(waiter, result);
@@ -196,24 +198,26 @@ void tenant_broker::enforce(std::vector<limit_breach> breaches) {
   }
 }
 
-void tenant_broker::serve_wills() {
+void tenant_broker::serve_wills(std::uint64_t after_sequence, bool in_order) {
   constexpr std::size_t wills_in_service_max = 4096;
   const auto& wills = store_->served_wills();
-  std::erase_if(wills_in_service_, [&](std::uint64_t sequence) { return !wills.contains(sequence); });
-  for (const auto& [sequence, will] : wills) {
+  for (auto next = wills.upper_bound(after_sequence); next != wills.end(); ++next) {
+    const auto& [sequence, will] = *next;
     if (wills_in_service_.size() >= wills_in_service_max) return;
     if (!wills_in_service_.insert(sequence).second) continue;
-    env_.serve_will(entity_.tenant(), will, callbacks_.wrap([this, number = sequence](const verdict& outcome) {
+    const auto served = [this, number = sequence](const verdict& outcome) {
       if (outcome.temporary)
         wills_in_service_.erase(number);
       else
         submit({0, 0, broker::confirm_will{number}});
-    }));
+    };
+    env_.serve_will(entity_.tenant(), will, in_order, callbacks_.wrap(served));
   }
 }
 
 void tenant_broker::maintain(duration now) {
-  serve_wills();
+  std::erase_if(wills_in_service_, [&](std::uint64_t sequence) { return !store_->served_wills().contains(sequence); });
+  serve_wills(0, false);
   maintained_at_ = now;
   auto survey = survey_queues(*queues_, *store_, env_.options, env_.clock.now());
   queue_bytes_ = survey.memory_bytes;

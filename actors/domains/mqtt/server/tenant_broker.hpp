@@ -71,7 +71,7 @@ class tenant_broker final : private log_follower::listener {
   void propose();
   void maintain(duration now);
   void enforce(std::vector<limit_breach> breaches);
-  void serve_wills();
+  void serve_wills(std::uint64_t after_sequence, bool in_order);
   void send_forwarded(const std::string& node);
   [[nodiscard]] broker_client* find_client(std::uint64_t connection) const;
 
@@ -94,6 +94,7 @@ class tenant_broker final : private log_follower::listener {
   std::set<std::uint64_t> proposers_, waiting_for_room_, wills_in_service_;
   std::map<std::string, outgoing> outgoing_;  ///< by node
   std::uint64_t routed_ = 0, log_bytes_ = 0, replayed_through_ = 0, lost_through_ = 0, last_proposer_ = 0;
+  std::uint64_t sequence_before_operation_ = 0;
   std::size_t queue_bytes_ = 0;
   duration maintained_at_{}, renewed_at_{}, progress_at_;
   bool loaded_ = false, failed_ = false, own_event_ = false;

@@ -39,7 +39,7 @@ server_environment hosted_server::environment(const sim::workload_environment& e
               },
           .warn = note,
           .on_client_error = note,
-          .serve_will = [](std::string_view, const broker::sequenced&, const completion& done) { done({}); },
+          .serve_will = [](std::string_view, const broker::sequenced&, bool, const completion& done) { done({}); },
           .node = name(),
           .seed = runtime::derive_seed(env.what.seed, "mqtt/" + name() + "/" + std::to_string(life_))};
 }

@@ -12,6 +12,7 @@
 #include "base/time.hpp"
 #include "sagas/engine/domain_list.hpp"
 #include "sagas/processor/authorization.hpp"
+#include "sim/plan/trigger.hpp"
 
 /// A plan is one run with nothing left to chance but what the seed decides while it runs (whose turn it is, how long a
 /// message takes). A scenario and a seed give a plan (draw.hpp); a plan written as a scenario gives itself again, so
@@ -142,37 +143,6 @@ struct client_script {
   friend bool operator==(const client_script&, const client_script&) = default;
 };
 
-/// When a fault strikes. Exactly one of the first three is set.
-struct trigger {
-  std::optional<duration> at;  ///< after the world's beginning
-
-  struct event_match {
-    std::string type;       ///< "saga.stepDone": aggregate type and event
-    std::string id_prefix;  ///< how the entity's id begins ("checkout-"), or empty
-    std::string field;      ///< a top-level field of the event, or empty
-    std::string value;      ///< what it must be, as JSON has it
-    std::uint32_t nth = 1;  ///< the how manieth time, from 1
-    friend bool operator==(const event_match&, const event_match&) = default;
-  };
-  std::optional<event_match> on_event;  ///< once such an event is committed
-
-  enum class write_moment {
-    before,  ///< it never reaches the disk
-    torn,    ///< part of it does (tier rocks; in tier memory as before)
-    after    ///< it is on the disk, but nobody was told
-  };
-  struct journal_write {
-    /// Which of that node's writes, counted from 1 since the world's beginning, over restarts.
-    std::uint64_t number = 1;
-    write_moment moment = write_moment::before;
-    friend bool operator==(const journal_write&, const journal_write&) = default;
-  };
-  std::optional<journal_write> on_write;  ///< only for crash, disk_full and disk_error
-
-  duration then_after{};  ///< this long after the event
-  friend bool operator==(const trigger&, const trigger&) = default;
-};
-
 /// What happens to unsynced bytes when a node crashes.
 enum class unsynced { lost, torn, kept, drawn };
 
@@ -215,7 +185,7 @@ struct clock_fault {
   friend bool operator==(const clock_fault&, const clock_fault&) = default;
 };
 /// Conditions of the link between two ends ("clients", "n1", "processor",
-/// "leader", "others"), for a while. `one_way`: from `a` to `b` only.
+/// "others", a role), for a while. `one_way`: from `a` to `b` only.
 struct link_fault {
   std::string a, b;
   bool one_way = false;
@@ -266,14 +236,9 @@ using fault_action = std::variant<crash_fault, pause_fault, disk_full_fault, dis
                                   bit_rot_fault, clock_fault, link_fault, processor_fault, command_fault, stop_fault,
                                   backup_fault, restore_fault, outage_fault, region_fault>;
 
-/// Instead of a node's number: whoever leads, when the fault strikes, the shard of the event that it waited
-/// for, else the first one. Of a link "leader" is that node, and "others" are all nodes but the other end.
-inline constexpr std::uint16_t the_leader = 0xffff;
-inline constexpr std::string_view leader_name = "leader", others_name = "others";
-
 struct fault {
   trigger when;
-  std::uint16_t node = 0;  ///< number of the node that it strikes, if it strikes one; or the_leader
+  std::uint16_t node = 0;  ///< number of the node that it strikes, if it strikes one; or a role (trigger.hpp)
   fault_action what;
   friend bool operator==(const fault&, const fault&) = default;
 };
@@ -392,6 +357,7 @@ struct plan {
   std::vector<stored_events> history = {};
   std::vector<query_result> query_results = {};
   std::uint32_t trace_percent = 0;  ///< of the clients' commands; 0: they have no traceparent
+  bool link_streams = false;  ///< each link has its own random stream, so a message changes no other link's delays
   friend bool operator==(const plan&, const plan&) = default;
 };
 

@@ -5,14 +5,19 @@
 #include <vector>
 
 #include "sim/checkers/checker.hpp"
+#include "sim/observe/run_feedback.hpp"
 #include "sim/plan/plan.hpp"
 #include "sim/trace/trace.hpp"
 
 namespace bv::sim {
 
+class fault_policy;
+
 struct run_options {
   trace::options tracing;
-  std::string folder;  ///< for tier rocks: an empty folder that it may fill
+  std::string folder;              ///< for tier rocks: an empty folder that it may fill
+  bool feedback = false;           ///< whether to fill run_outcome::feedback; the hash is the same either way
+  fault_policy* policy = nullptr;  ///< may add faults (feedback/fault_policy.hpp); must outlive the run
 };
 
 /// How a run ended.
@@ -27,12 +32,14 @@ struct run_outcome {
   std::uint64_t events = 0;                   ///< of the world: timers, deliveries, writes, faults
   std::vector<std::uint64_t> journal_writes;  ///< of each node, while faults could strike
   std::uint64_t commands_accepted = 0, commands_refused = 0, commands_unknown = 0, sagas_ended = 0;
+  run_feedback feedback = {};
+  std::vector<fault> chosen_faults = {};  ///< by the policy; the plan with these appended replays the run
 
   [[nodiscard]] bool ok() const { return violations.empty(); }
 };
 
 /// Runs a plan to its end, on this thread. Deterministic: all that it depends on is the
-/// plan. Error: the plan is wrong (an entity type, command or field that does not exist).
+/// plan and the policy's choices. Error: the plan or a chosen fault is wrong (it names something that does not exist).
 result<run_outcome> run(const plan& what, const run_options& options);
 
 }  // namespace bv::sim

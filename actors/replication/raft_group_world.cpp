@@ -4,6 +4,7 @@
 
 #include "actors/replication/raft_group.hpp"
 #include "base/assert.hpp"
+#include "base/mutation.hpp"
 #include "base/threads/nonblocking.hpp"
 
 namespace bv::replication {
@@ -68,7 +69,8 @@ void raft_group::send_entries(server_id to, append_request what, std::size_t ent
       BV_ASSERT(next, "the cache forgot what the algorithm still sends");
       // A configuration leaves when it is on this disk. If it were lost here, and only a server that it takes the
       // vote of had it, that server's log would be the longest, and it could neither be elected nor vote for another.
-      if (next->kind == entry_kind::configuration && next->index > around_.log.bounds(shard_).last) {
+      if (next->kind == entry_kind::configuration && next->index > around_.log.bounds(shard_).last &&
+          !mutated("configuration-sent-before-durable")) {
         entries = 0;
         break;
       }

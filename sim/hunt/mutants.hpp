@@ -25,4 +25,7 @@ std::vector<mutant> all_mutants(const domain_list& hosted);
 /// not among all_mutants(), which the shipped scenarios must find.
 std::vector<mutant> regression_mutants();
 
+/// Past bugs that have no scenario. They can be planted, and tools/evaluate_explorer measures the search for them.
+std::vector<mutant> evaluation_mutants();
+
 }  // namespace bv::sim

@@ -67,4 +67,19 @@ std::vector<mutant> regression_mutants() {
   };
 }
 
+std::vector<mutant> evaluation_mutants() {
+  return {
+      {"learner-refuses-vote", "A server that has not heard of its promotion to a voter grants no vote.", "settles"},
+      {"configuration-sent-before-durable", "A leader sends a configuration that it can still lose in a crash.",
+       "settles"},
+      {"leaving-node-cut-off", "A leaving node stops receiving membership changes while it still leads a shard.",
+       "settles"},
+      {"compensated-call-still-acts", "A delayed call of a saga takes effect after its compensation.", "sagas_end"},
+      {"late-follower-not-told", "A saga that joins while others are notified of a saga's end is never notified.",
+       "sagas_end"},
+      {"fence-keeps-callbacks", "A fenced shard delivers responses and timers to supervisors that it has destroyed.",
+       "crashes"},
+  };
+}
+
 }  // namespace bv::sim

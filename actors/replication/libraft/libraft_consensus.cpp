@@ -129,7 +129,7 @@ void libraft_consensus::receive(server_id from, const body& what, std::span<cons
     if (raft_->follower_state.current_leader.id != 0) last_leader_ = raft_->follower_state.current_leader.id;
     raft_->follower_state.current_leader.id = 0;
   }
-  if (std::holds_alternative<vote_request>(what) && !votes(members(), self_)) {
+  if (std::holds_alternative<vote_request>(what) && !votes(members(), self_) && !mutated("learner-refuses-vote")) {
     const auto real = members();
     auto as_voter = real;
     std::erase_if(as_voter.servers, [this](const server& one) { return one.id == self_.value; });

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/runtime/cluster/placement.hpp"
+#include "base/mutation.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -80,9 +81,11 @@ std::optional<wished_seats> seats_of(const members::state& cluster, storage::sha
   if (shard.value >= cluster.shards.size()) return std::nullopt;
   const auto& place = cluster.shards[shard.value];
   wished_seats wished{.voters = place.voters, .followers = {}, .revision = place.revision, .settled = place.settled};
-  for (const auto& one : cluster.nodes)
+  for (const auto& one : cluster.nodes) {
+    if (one.standing == members::standing::leaving && mutated("leaving-node-cut-off")) continue;
     if (one.standing != members::standing::parting && std::ranges::find(place.voters, one.id) == place.voters.end())
       wished.followers.push_back(one.id);
+  }
   return wished;
 }
 

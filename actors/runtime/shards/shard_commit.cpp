@@ -181,6 +181,7 @@ void shard::fence(const error& why) {
   around_.committed.on_led(id_, false);
   for (auto* const who : live_.by_use()) {
     who->acting.reset();
+    if (mutated("fence-keeps-callbacks")) continue;
     who->services.reset();  // drops the companion's pending responses and timers
   }
 }

@@ -59,7 +59,7 @@ void shard::note_when_told(const entity& who, admitted_command& refused, hash128
 /// In a record of its own, before that of `command`: with only the first of them in the log, the other is asked again.
 void shard::void_other(entity& who, const admitted_command& command) {
   const auto& other = command.request.voids;
-  if (other.empty()) return;
+  if (other.empty() || mutated("compensated-call-still-acts")) return;
   if (const auto* first = who.remembered.find(hash128(other)); first && stands(*first, command)) return;
   record(
       who, command, hash128(other), any_body, {},

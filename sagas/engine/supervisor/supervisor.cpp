@@ -387,7 +387,7 @@ void supervisor::follower_told(bool reached) {
   if (!all_told_ && !mutated("follower-not-told-again"))
     return services_.after(own_retry, [this] { tell_followers(); });
   auto request = request_to(self_, run::contract::encode(run::command(run::followers_told{})), {});
-  request.expected_version = told_version_;  // who has joined since then has not been told
+  if (!mutated("late-follower-not-told")) request.expected_version = told_version_;  // later followers were not told
   services_.ask(std::move(request), [this](result<runtime::receipt> done) {
     if (!done) services_.after(own_retry, [this] { tell_followers(); });
   });

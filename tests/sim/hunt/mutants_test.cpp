@@ -37,10 +37,11 @@ const std::set<std::string_view> invariants{
 
 TEST_CASE("mutants: no two share a name, and none is as good as no mutant") {
   std::set<std::uint64_t> ids{mutation().id()};
-  for (const auto& one : all_mutants(hosted())) {
-    CAPTURE(one.name);
-    CHECK(ids.insert(mutation(one.name).id()).second);
-  }
+  for (const auto& list : {all_mutants(hosted()), regression_mutants(), evaluation_mutants()})
+    for (const auto& one : list) {
+      CAPTURE(one.name);
+      CHECK(ids.insert(mutation(one.name).id()).second);
+    }
 }
 
 TEST_CASE("mutants: each says what it does, what it breaks and where that can be seen") {

@@ -1,0 +1,1 @@
+"""The code of tools/tour. steps.py lists the steps, and run.py runs them."""

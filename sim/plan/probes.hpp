@@ -43,9 +43,18 @@ inline constexpr std::array<built_in_probe, 26> built_in_probes{{
 /// The built-in probes, followed by those of the loaded C++ and Lua code. Only these can trigger a fault.
 inline std::vector<std::string> known_probes() {
   auto names = declared_probes();
+  for (const auto& probe : built_in_probes) std::erase(names, probe.name);
   auto position = names.begin();
   for (const auto& probe : built_in_probes) position = names.emplace(position, probe.name) + 1;
   return names;
 }
+
+/// One occurrence of a probe in a run.
+struct probe_hit {
+  std::string_view name;
+  std::uint32_t nth = 0;
+  std::uint16_t shard = 0, node = 0;
+  duration delay{};  ///< until it occurs: `before_timer` is reported in advance
+};
 
 }  // namespace bv::sim

@@ -217,15 +217,15 @@ std::optional<std::size_t> table_reader::one_of(std::string_view key, names all)
   });
 }
 
-void table_reader::node(std::string_view key, std::uint16_t& into, bool or_leader) {
+void table_reader::node(std::string_view key, std::uint16_t& into, bool or_role) {
   const auto read = option<std::uint16_t>(key, [&](const value& from) -> std::optional<std::uint16_t> {
     const auto text = text_in(from, in_quotes(key));
     if (!text) return std::nullopt;
     if (*text == "any") return static_cast<std::uint16_t>(all_.chance(path_of(key) + "/any").below(all_.nodes));
     if (const auto number = node_number(*text)) return number;
-    if (or_leader && *text == leader_name) return the_leader;
+    if (const auto role = role_named(*text); role && or_role) return role;
     complain(from.where, in_quotes(key) + " must be a node (\"n1\", \"n2\" …)" +
-                             (or_leader ? ", \"leader\" or \"any\"" : " or \"any\""));
+                             (or_role ? ", \"leader\", \"follower\", \"reporter\" or \"any\"" : " or \"any\""));
     return std::nullopt;
   });
   if (read) into = *read;
@@ -235,12 +235,12 @@ std::optional<std::string> table_reader::end_in(const value& from, std::string_v
   auto text = text_in(from, "an end of a link");
   if (!text) return std::nullopt;
   if (*text == "any") return "n" + std::to_string(all_.chance(path_of(which)).below(all_.nodes) + 1);
-  if (*text == "clients" || *text == "processor" || *text == leader_name || *text == others_name || node_number(*text))
+  if (*text == "clients" || *text == "processor" || role_named(*text) || *text == others_name || node_number(*text))
     return text;
   if (*text == region_layout::east || *text == region_layout::west) return text;
   complain(from.where,
            "an end of a link must be \"clients\", \"processor\", a node (\"n1\", \"n2\" …), \"leader\", \"others\", "
-           "\"east\", \"west\", or \"any\" for one of the nodes");
+           "\"follower\", \"reporter\", \"east\", \"west\", or \"any\" for one of the nodes");
   return std::nullopt;
 }
 

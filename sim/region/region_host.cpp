@@ -133,6 +133,7 @@ result<std::shared_ptr<void>> region_host::configure(runtime::node_options& opti
 void region_host::restart(const std::string& reason) {
   if (crashed_) return;
   log(trace_kind::node, "restarts: " + reason);
+  node_.probe("role_restart");
   auto& time = node_.around_.time;
   const auto same_process = [this, life = node_.life()] { return node_.up() && node_.life() == life; };
   const auto close = [this, same_process] {
@@ -160,6 +161,7 @@ result<void> region_host::before_step(const runtime::durable_cell* cell) {
   };
   if (crashed_) return failed();
   const bool stores_cut = !preparing_ && cell == cut_cell_;
+  if (!preparing_ && !stores_cut) node_.probe("role_change");
   if (stores_cut || !regions_.injects_crashes() ||
       random_.below(100) >= regions_.around().what.where.regions.crash_percent)
     return {};

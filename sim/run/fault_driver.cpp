@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "protocols/schema/json/json.hpp"
+#include "sim/run/feedback/fault_policy.hpp"
 #include "sim/run/json_field.hpp"
 #include "sim/trace/fault_bands.hpp"
 #include "sim/world/batch_records.hpp"
@@ -52,6 +53,26 @@ void fault_driver::arm() {
   for (const auto& node : around_.in.nodes()) writes_before_.push_back(node->disk().writes());
   for (const auto& one : around_.what.faults)
     if (one.when.at) later(*one.when.at, [this, &one] { strike(one); });
+  armed_at_ = around_.in.time().now();
+  next_reserved_ = around_.in.time().reserve(fault_policy::faults_max);
+}
+
+void fault_driver::add(const fault& chosen, const probe_hit& hit) {
+  if (!chosen.when.at) return strike_after(hit, chosen);
+  around_.in.time().at_reserved(next_reserved_++, armed_at_ + *chosen.when.at, [this, chosen] {
+    if (armed_) strike(chosen);
+  });
+}
+
+void fault_driver::on_probe(const probe_hit& hit) {
+  for (const auto& waiting : around_.what.faults)
+    if (const auto& wanted = waiting.when.on_probe; wanted && wanted->nth == hit.nth && wanted->name == hit.name)
+      strike_after(hit, waiting);
+}
+
+void fault_driver::strike_after(const probe_hit& hit, const fault& triggered) {
+  later(hit.delay + triggered.when.then_after,
+        [this, triggered, shard = storage::shard_id{hit.shard}, node = hit.node] { strike(triggered, shard, node); });
 }
 
 void fault_driver::heal() {
@@ -112,10 +133,10 @@ bool fault_driver::matches(const trigger::event_match& wanted, const observed_re
   return false;
 }
 
-void fault_driver::strike(const fault& one, storage::shard_id shard) {
-  if (const auto* const link = std::get_if<link_fault>(&one.what)) return strike_links(*link, shard);
-  auto* const at = one.node == the_leader ? leader_of(shard) : around_.in.nodes().at(one.node).get();
-  if (!at) return tell("world", "no leader, so the fault is skipped");
+void fault_driver::strike(const fault& one, storage::shard_id shard, std::uint16_t reporter) {
+  if (const auto* const link = std::get_if<link_fault>(&one.what)) return strike_links(*link, shard, reporter);
+  auto* const at = node_of(one.node, shard, reporter);
+  if (!at) return tell("world", "no " + target_name(one.node) + ", so the fault is skipped");
   std::visit([&](const auto& how) { begin(how, *at); }, one.what);
 }
 
@@ -124,23 +145,38 @@ sim_node* fault_driver::leader_of(storage::shard_id shard) {
   return found == around_.in.nodes().end() ? nullptr : found->get();
 }
 
+sim_node* fault_driver::node_of(std::uint16_t target, storage::shard_id shard, std::uint16_t reporter) {
+  if (target == the_leader) return leader_of(shard);
+  if (target != the_follower) return around_.in.nodes().at(target == the_reporter ? reporter : target).get();
+  sim_node* follower = nullptr;
+  for (const auto& node : around_.in.nodes()) {
+    if (!node->up() || node->leads(shard) || !around_.in.belongs(*node)) continue;
+    if (follower == nullptr || node->known_committed(shard) < follower->known_committed(shard)) follower = node.get();
+  }
+  return follower;
+}
+
 std::vector<std::string> fault_driver::ends_of(const std::string& end, const std::string& other,
-                                               storage::shard_id shard) {
-  const auto* const leader = leader_of(shard);
-  if (end == leader_name) return leader ? std::vector{leader->name()} : std::vector<std::string>{};
+                                               storage::shard_id shard, std::uint16_t reporter) {
+  if (const auto role = role_named(end)) {
+    const auto* const node = node_of(*role, shard, reporter);
+    return node != nullptr ? std::vector{node->name()} : std::vector<std::string>{};
+  }
   std::vector<std::string> all;
   for (const auto* member : nodes_of_region(end)) all.push_back(member->name());
   if (end != others_name) return all.empty() ? std::vector{end} : all;
-  const auto but_for = other == leader_name && leader ? leader->name() : other;
+  const auto other_role = role_named(other);
+  const auto* const other_node = other_role ? node_of(*other_role, shard, reporter) : nullptr;
+  const auto but_for = other_node != nullptr ? other_node->name() : other;
   for (const auto& one : around_.in.nodes())
     if (one->name() != but_for) all.push_back(one->name());
   return all;
 }
 
-void fault_driver::strike_links(const link_fault& how, storage::shard_id shard) {
+void fault_driver::strike_links(const link_fault& how, storage::shard_id shard, std::uint16_t reporter) {
   auto one = how;
-  for (const auto& a : ends_of(how.a, how.b, shard))
-    for (const auto& b : ends_of(how.b, how.a, shard)) {
+  for (const auto& a : ends_of(how.a, how.b, shard, reporter))
+    for (const auto& b : ends_of(how.b, how.a, shard, reporter)) {
       one.a = a;
       one.b = b;
       if (a != b) begin(one, *around_.in.nodes().front());

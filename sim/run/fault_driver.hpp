@@ -10,6 +10,7 @@
 
 #include "sim/observe/observation.hpp"
 #include "sim/plan/plan.hpp"
+#include "sim/plan/probes.hpp"
 #include "sim/world/world.hpp"
 
 namespace bv::sim {
@@ -44,21 +45,28 @@ class fault_driver {
 
   void on_record(const observed_record& record);
   void on_write(std::uint16_t node, std::uint64_t number);
+  void on_probe(const probe_hit& hit);
+  /// Schedules a fault as if it were the plan's last. Its trigger is a future time, or the hit just given to on_probe().
+  /// At most fault_policy::faults_max times.
+  void add(const fault& chosen, const probe_hit& hit);
 
-  /// Now. Of a leader the one of `shard` is meant.
-  void strike(const fault& one, storage::shard_id shard = {});
+  /// Now. A role refers to `shard`, or to the node with the number `reporter`.
+  void strike(const fault& one, storage::shard_id shard = {}, std::uint16_t reporter = 0);
   /// Starts a node that is down, unless an outage keeps it down.
   void start(sim_node& one);
 
  private:
   /// Null: nobody takes itself for it.
   [[nodiscard]] sim_node* leader_of(storage::shard_id shard);
+  /// The node with that number or role; null if no node has the role.
+  [[nodiscard]] sim_node* node_of(std::uint16_t target, storage::shard_id shard, std::uint16_t reporter);
   /// What an end of a link stands for now; empty: nothing.
   [[nodiscard]] std::vector<std::string> ends_of(const std::string& end, const std::string& other,
-                                                 storage::shard_id shard);
+                                                 storage::shard_id shard, std::uint16_t reporter);
   /// Empty unless `name` is that of a region.
   [[nodiscard]] std::vector<sim_node*> nodes_of_region(std::string_view name) const;
-  void strike_links(const link_fault& how, storage::shard_id shard);
+  void strike_links(const link_fault& how, storage::shard_id shard, std::uint16_t reporter);
+  void strike_after(const probe_hit& hit, const fault& triggered);
   void begin(const crash_fault& how, sim_node& at);
   void begin(const stop_fault& how, sim_node& at);
   void begin(const pause_fault& how, sim_node& at);
@@ -91,6 +99,8 @@ class fault_driver {
   std::vector<std::uint32_t> matched_;                        ///< by fault: events that its trigger has matched so far
   std::vector<std::uint64_t> writes_before_;                  ///< by node: journal writes before the beginning
   bool armed_ = false;
+  timestamp armed_at_;
+  std::uint64_t next_reserved_ = 0;  ///< the place in the event heap's order for the next fault of add()
 
   struct backup_state {
     std::optional<backup_image> latest;

@@ -52,7 +52,25 @@ runner::runner(const plan& what, const run_options& options)
                    },
                .restored = [this](std::uint16_t system, const backup_image& backup,
                                   timestamp begun) { roll_back(system, backup, begun); },
-               .restore_failed = [this](std::string why) { broken("restores", std::move(why)); }}) {}
+               .restore_failed = [this](std::string why) { broken("restores", std::move(why)); }}) {
+  observe(options);
+}
+
+void runner::observe(const run_options& options) {
+  const auto waits_for_probe = [](const fault& planned) { return planned.when.on_probe.has_value(); };
+  if (!options.feedback && options.policy == nullptr && std::ranges::none_of(what_.faults, waits_for_probe)) return;
+  const auto add_fault = [this](const fault& chosen, const probe_hit& hit) {
+    struck_ = true;
+    faults_.add(chosen, hit);
+  };
+  observer_ = std::make_unique<run_observer>(
+      run_observer::environment{.what = what_,
+                                .in = world_,
+                                .feedback = options.feedback,
+                                .policy = options.policy,
+                                .reached = [this](const probe_hit& hit) { faults_.on_probe(hit); },
+                                .chosen = add_fault});
+}
 
 void runner::broken(std::string invariant, std::string what) {
   outcome_.violations.push_back({std::move(invariant), std::move(what), now()});
@@ -68,7 +86,11 @@ void runner::committed(observed_record record) {
   board_.add(record);
   history_.on_record(record);
   faults_.on_record(record);
-  if (on_record) on_record(record);
+  if (observer_) observer_->on_record(record);
+  if (on_record) {
+    const probe_scope muted(nullptr);  // it may replay events, and only some runs of a plan have it
+    on_record(record);
+  }
   if (observed_) return;
   for (const auto& one : checkers_) one->on_record(record, outcome_.violations);
   records_.push_back(std::move(record));
@@ -102,7 +124,7 @@ bool runner::advance_until(timestamp limit, const std::function<bool()>& done) {
   if (skips) world_.skip_idle_phase(limit);
   bool in_time = true;
   while (in_time && !runaway_ && !done()) {
-    in_time = world_.step(limit);
+    in_time = observer_ ? observer_->step(limit) : world_.step(limit);
     if (in_time) sample();
   }
   if (skips) world_.skip_idle_phase({});
@@ -145,7 +167,7 @@ result<void> runner::prepare() {
     clients_.push_back(std::move(made));
   }
   for (const auto& fault : what_.faults) {
-    if (fault.node >= what_.where.nodes && fault.node != the_leader)
+    if (fault.node >= what_.where.nodes && !is_role(fault.node))
       return failure(error_kind::invalid, "plan_node_unknown", "a fault targets a node that does not exist");
     if (const auto* by_hand = std::get_if<command_fault>(&fault.what))
       BV_TRY(client::make({.name = "operator", .user = {}, .steps = {by_hand->what}, .is_operator = true},
@@ -195,6 +217,7 @@ void runner::let_loose() {
       workloads_.emplace_back(std::move(load))->start();
   for (const auto& node : world_.nodes()) outcome_.journal_writes.push_back(node->disk().writes());
   faults_.arm();
+  if (observer_) observer_->begin();
   if (regions_) regions_->inject_crashes_until(chaos_ends());
   loose_ = true;
 }
@@ -234,9 +257,15 @@ run_outcome runner::end() {
     while (!runaway_ && now() < faults_.outages_end()) advance_to(faults_.outages_end());
     for (std::size_t i = 0; i < world_.nodes().size(); ++i)
       outcome_.journal_writes[i] = world_.nodes()[i]->disk().writes() - outcome_.journal_writes[i];
+    if (observer_) observer_->end_faults();
     faults_.heal();
     const auto healthy_since = struck_ || !what_.faults.empty() ? now() : began_;
-    if (settle()) {
+    const bool settled = settle();
+    if (observer_) {
+      outcome_.feedback = observer_->finish(seen_.history);
+      outcome_.chosen_faults = observer_->chosen_faults();
+    }
+    if (settled) {
       audit_timers(std::max(healthy_since, faults_.outages_end()));
       audit_read_models();
       read_spans();

@@ -9,6 +9,7 @@
 
 #include "sim/run/client.hpp"
 #include "sim/run/fault_driver.hpp"
+#include "sim/run/feedback/run_observer.hpp"
 #include "sim/run/history_feeder.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/scoreboard.hpp"
@@ -40,6 +41,8 @@ class runner {
   }
   /// What went wrong is mended, all comes to rest, and is judged. Once.
   run_outcome end();
+  /// The error in a fault that the policy has chosen, if any.
+  [[nodiscard]] result<void> policy_status() const { return observer_ ? observer_->policy_status() : result<void>(); }
 
   [[nodiscard]] world& where() { return world_; }
   [[nodiscard]] const std::vector<violation>& violations() const { return outcome_.violations; }
@@ -48,6 +51,7 @@ class runner {
   std::function<void(const observed_record&)> on_record;
 
  private:
+  void observe(const run_options& options);
   result<void> prepare();
   bool put_props();
   void let_loose();
@@ -102,6 +106,7 @@ class runner {
   std::shared_ptr<region_pair> regions_;  ///< null without regions; outlives the nodes
   world world_;
   fault_driver faults_;
+  std::unique_ptr<run_observer> observer_;  ///< null unless feedback, a policy or a trigger needs it
   history_feeder history_{what_, world_};
   std::vector<std::unique_ptr<checker>> checkers_;
   std::vector<std::unique_ptr<client>> clients_;

@@ -10,8 +10,10 @@ namespace bv::sim {
 
 bool event_heap::later(const entry& a, const entry& b) { return std::tie(a.due, a.number) > std::tie(b.due, b.number); }
 
-void event_heap::at(timestamp due, std::function<void()> action) {
-  heap_.push_back({std::max(due, now_), said_++, std::move(action)});
+void event_heap::at(timestamp due, std::function<void()> action) { at_reserved(said_++, due, std::move(action)); }
+
+void event_heap::at_reserved(std::uint64_t place, timestamp due, std::function<void()> action) {
+  heap_.push_back({std::max(due, now_), place, std::move(action)});
   std::ranges::push_heap(heap_, later);
 }
 

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "base/time.hpp"
@@ -18,6 +19,10 @@ class event_heap {
   [[nodiscard]] timestamp now() const { return now_; }
   void at(timestamp due, std::function<void()> action);
   void after(duration delay, std::function<void()> action) { at(now_ + delay, std::move(action)); }
+  /// Reserves `count` consecutive places in the order of simultaneous events, and returns the first.
+  std::uint64_t reserve(std::uint64_t count) { return std::exchange(said_, said_ + count); }
+  /// As if at() had been called when `place` was reserved.
+  void at_reserved(std::uint64_t place, timestamp due, std::function<void()> action);
 
   /// When the next thing is due.
   [[nodiscard]] std::optional<timestamp> next() const;

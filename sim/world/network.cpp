@@ -9,6 +9,11 @@ namespace {
 constexpr duration resend_after = std::chrono::milliseconds{200};
 constexpr duration resend_after_max = std::chrono::seconds{4};
 
+/// Draws no number for 0 percent.
+bool affects_message(std::uint32_t percent, runtime::random_source& random) {
+  return percent > 0 && random.below(100) < percent;
+}
+
 }  // namespace
 
 duration draw(const span& from, runtime::random_source& lots) {
@@ -17,21 +22,29 @@ duration draw(const span& from, runtime::random_source& lots) {
          duration{static_cast<std::int64_t>(lots.below(static_cast<std::uint64_t>((from.max - from.min).count()) + 1))};
 }
 
-network::network(event_heap& time, trace& log, std::uint64_t seed, link_conditions usual)
-    : time_(time), log_(log), lots_(seed), usual_(usual) {}
+network::network(event_heap& time, trace& log, std::uint64_t seed, link_conditions usual, bool link_streams)
+    : time_(time), log_(log), seed_(seed), has_link_streams_(link_streams), lots_(seed), usual_(usual) {}
+
+runtime::random_source& network::random_of(const std::string& from, const std::string& to) {
+  if (!has_link_streams_) return lots_;
+  auto link = std::pair(from, to);
+  if (const auto found = link_streams_.find(link); found != link_streams_.end()) return found->second;
+  return link_streams_.try_emplace(std::move(link), runtime::derive_seed(seed_, from + " to " + to)).first->second;
+}
 
 void network::send(const std::string& from, const std::string& to, const std::string& what,
                    std::function<void()> arrive) {
   const auto& link = between(from, to);
-  if (link.cut || happens(link.loss_percent)) {
+  auto& random = random_of(from, to);
+  if (link.cut || affects_message(link.loss_percent, random)) {
     log_.add(time_.now(), trace_kind::network, from + " → " + to, (link.cut ? "cut off: " : "lost: ") + what);
     return;
   }
-  if (happens(link.duplicate_percent)) {
+  if (affects_message(link.duplicate_percent, random)) {
     log_.add(time_.now(), trace_kind::network, from + " → " + to, "comes twice: " + what);
-    time_.after(draw(link.delay, lots_), arrive);
+    time_.after(draw(link.delay, random), arrive);
   }
-  time_.after(draw(link.delay, lots_), std::move(arrive));
+  time_.after(draw(link.delay, random), std::move(arrive));
 }
 
 void network::set_suspended(bool suspended) {
@@ -49,8 +62,10 @@ void network::stream(const std::string& from, const std::string& to, timestamp& 
                      std::function<void()> arrive) {
   const auto& link = between(from, to);
   if (link.cut) return;
-  auto takes = draw(link.delay, lots_);
-  for (auto again = resend_after; happens(link.loss_percent) && again < resend_after_max; again *= 2) takes += again;
+  auto& random = random_of(from, to);
+  auto takes = draw(link.delay, random);
+  for (auto again = resend_after; affects_message(link.loss_percent, random) && again < resend_after_max; again *= 2)
+    takes += again;
   last_arrives = std::max(last_arrives, time_.now() + takes);
   time_.after(last_arrives - time_.now(), std::move(arrive));
 }

@@ -18,7 +18,8 @@ namespace bv::sim {
 /// drawn for each, so they overtake each other; they may be lost or come twice. One thread.
 class network {
  public:
-  network(event_heap& time, trace& log, std::uint64_t seed, link_conditions usual);
+  /// With `link_streams`, each direction of each link draws from its own random stream.
+  network(event_heap& time, trace& log, std::uint64_t seed, link_conditions usual, bool link_streams = false);
 
   /// Calls `arrive` when the message comes: never, once or twice. `what` is for the trace.
   void send(const std::string& from, const std::string& to, const std::string& what, std::function<void()> arrive);
@@ -47,11 +48,14 @@ class network {
 
  private:
   [[nodiscard]] const link_conditions& between(const std::string& from, const std::string& to) const;
-  [[nodiscard]] bool happens(std::uint32_t percent) { return percent > 0 && lots_.below(100) < percent; }
+  [[nodiscard]] runtime::random_source& random_of(const std::string& from, const std::string& to);
 
   event_heap& time_;
   trace& log_;
+  const std::uint64_t seed_;
+  const bool has_link_streams_;
   runtime::random_source lots_;
+  std::map<std::pair<std::string, std::string>, runtime::random_source> link_streams_;
   const link_conditions usual_;
   std::map<std::pair<std::string, std::string>, link_conditions> links_, usual_links_;
   bool suspended_ = false;

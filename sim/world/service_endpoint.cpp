@@ -1,11 +1,13 @@
 #include "sim/world/service_endpoint.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 #include "actors/runtime/refusal.hpp"
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
+#include "base/probes/probe.hpp"
 
 namespace bv::sim {
 
@@ -74,6 +76,9 @@ void service_endpoint::lose_response(const std::string& key) {
 
 void service_endpoint::handle(const std::string& node, const sagas::service_request& request,
                               sagas::service_handler reply) {
+  std::uint16_t caller = 1;  // of "n1"
+  if (!node.empty()) std::from_chars(node.data() + 1, node.data() + node.size(), caller);
+  reach_probe("service_called", {.node = static_cast<std::uint16_t>(caller - 1)});
   if (time_.now() < hangs_until_) return;
   if (time_.now() < fails_until_) return reply(failure(unreachable()));
   serve(node, request, std::move(reply));

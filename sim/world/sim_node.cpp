@@ -60,6 +60,7 @@ sim_node::sim_node(std::uint16_t number, environment around)
     if (around_.replicas && cursor == replication::committed_cursor) see_committed(shard, storage::log_index{at.value});
   });
   disk_.on_truncate([this](storage::shard_id shard, storage::log_index from) {
+    probe("log_truncated", shard);
     const auto hard = process_ ? process_->store.log->read_hard_state(shard) : storage::hard_state{};
     if (hard && around_.replicas) around_.replicas->truncated(id().value, shard, from, hard->term);
   });
@@ -131,6 +132,7 @@ result<void> sim_node::start() {
   starting->attach_sagas(clock_, seed, query_results_);
   process_ = std::move(starting);
   around_.log.add(around_.time.now(), trace_kind::node, name_, "starts");
+  probe("node_starting");
   if (around_.replicas) {
     around_.replicas->started(id().value);
   } else if (!region_ || !region_->is_follower()) {
@@ -141,6 +143,7 @@ result<void> sim_node::start() {
   const auto recovered = [this, mine = starts_](result<void> outcome) {
     if (mine != starts_ || !process_) return;
     process_->recovered = outcome.has_value();
+    if (outcome) probe("node_recovered");
     around_.log.add(around_.time.now(), trace_kind::node, name_,
                     outcome ? "serves" : "can't recover: " + describe(outcome.error()));
   };
@@ -177,6 +180,7 @@ runtime::membership::view_ptr sim_node::members() const {
 void sim_node::crash(unsynced what) {
   if (!process_) return;
   around_.log.add(around_.time.now(), trace_kind::node, name_, "crashes");
+  const probe_scope muted(nullptr);  // the turns below are those of a dead process
   collect_spans(true);
   disk_.crash(what);
   // Nothing that happens from here on leaves the node: its store is dead, and nobody listens to it.
@@ -220,6 +224,7 @@ std::optional<runtime::cluster_options> sim_node::place_in_cluster() const {
 }
 
 void sim_node::stop(std::function<void()> stopped) {
+  probe("node_stopping");
   stopping_ = true;
   ++requests_;
   stop_began_ = around_.time.now();
@@ -279,6 +284,7 @@ void sim_node::ask(runtime::command_request request, runtime::receipt_handler an
       if (mine != starts_) return;
       const auto waited = process_->unanswered.erase(number);
       BV_ASSERT(waited == 1, "a command is answered twice");
+      if (!said && said.error().kind == error_kind::overloaded) probe("overloaded");
       answer(std::move(said));
     });
   });
@@ -334,29 +340,6 @@ void sim_node::pass_to(timestamp now) {
   // A start may take no virtual time. Requests that waited during a pause must still be able to race with it.
   if (process_->recovered || stopping_ || paused_until_ > now) return;
   for (auto& [number, request] : std::exchange(process_->unread, {})) when_read(number, std::move(request));
-}
-
-node_load sim_node::load() const {
-  node_load seen{.node = number_};
-  if (!process_) return seen;
-  const auto measured = process_->actors->metrics();
-  const auto& bounds = around_.what.bounds;
-  seen.entities_live = measured.entities_live;
-  seen.in_flight = measured.in_flight;
-  seen.entities_live_max = std::int64_t{bounds.live_entities_per_shard_max} * around_.what.where.shards;
-  seen.in_flight_max = std::int64_t{bounds.in_flight_per_shard_max} * around_.what.where.shards;
-  if (!around_.what.where.clustered() && disk_.writing()) {
-    // A saga's command is answered at append, but its record keeps the entity in memory until it is written. Such
-    // records count as work in flight. Admission does not limit them, so the limit rises by the same number.
-    const auto unwritten = static_cast<std::int64_t>(measured.batch_records.sum - process_->records_written);
-    seen.in_flight += unwritten;
-    seen.in_flight_max += unwritten;
-  }
-  seen.serving = serving();
-  seen.entity_bytes = measured.entities_live_bytes;
-  seen.entity_bytes_max = static_cast<std::int64_t>(bounds.live_entities_bytes_max);
-  seen.entity_bytes_peak = measured.entity_bytes_peak;
-  return seen;
 }
 
 bool sim_node::at_rest() const {

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "actors/runtime/node/node.hpp"
+#include "base/probes/probe.hpp"
 #include "sagas/engine/application.hpp"
 #include "sim/observe/observation.hpp"
 #include "sim/world/actor_turns.hpp"
@@ -78,6 +79,9 @@ class sim_node {
   [[nodiscard]] bool serving() const;
   /// Its actors get no turns until then.
   void pause_until(timestamp until);
+  [[nodiscard]] bool paused() const { return paused_until_ > around_.time.now(); }
+  /// How much of the shard's log it has known to be committed.
+  [[nodiscard]] storage::log_index known_committed(storage::shard_id shard) const;
 
   /// Counts its processes.
   [[nodiscard]] std::uint64_t life() const { return starts_; }
@@ -134,6 +138,9 @@ class sim_node {
   void trace_request(runtime::command_request& request, runtime::receipt_handler& answer);
   void collect_spans(bool process_ends);
   void note(const runtime::note& said);
+  void probe(std::string_view name, storage::shard_id shard = {}) const { reach_probe(name, {shard.value, number_}); }
+  /// Reports the probe that sending this message stands for, if any.
+  void probe_message(storage::shard_id shard, const replication::body& message) const;
   /// For the process that is being started: once it is dead it says nothing.
   runtime::note_handler notes_of_process();
   void see_batch(storage::shard_id shard, storage::log_index index, bytes_view data);

@@ -147,7 +147,19 @@ void sim_node::see_frame(runtime::node_id to, bytes_view data) {
     for (const auto& one : several->said) see_said(to, storage::shard_id{one.shard}, one.body);
 }
 
+void sim_node::probe_message(storage::shard_id shard, const replication::body& message) const {
+  if (const auto* const vote = std::get_if<replication::vote_request>(&message))
+    probe(vote->pre_vote ? "pre_vote" : "election", shard);
+  if (std::holds_alternative<replication::take_over>(message)) probe("leadership_transfer", shard);
+  if (std::holds_alternative<replication::mend_request>(message)) probe("log_repair", shard);
+  const auto* const append = std::get_if<replication::append_request>(&message);
+  if (append == nullptr) return;
+  if (!around_.replicas->leads(id().value, shard, storage::term_number{append->term})) probe("elected", shard);
+  if (append->rests) probe("shard_resting", shard);
+}
+
 void sim_node::see_said(runtime::node_id to, storage::shard_id shard, const replication::body& what) {
+  if (probe_scope::listener() != nullptr) probe_message(shard, what);
   const auto hard = process_->store.log->read_hard_state(shard);
   if (hard) around_.replicas->sent(id().value, to.value, shard, what, {*hard, process_->store.log->bounds(shard).last});
 }
@@ -175,6 +187,34 @@ timestamp sim_node::next_timer(timestamp after, timestamp limit) const {
     if (due && !due->empty()) limit = std::min(limit, clock_.world_time_of(due->front().due));
   }
   return limit;
+}
+
+node_load sim_node::load() const {
+  node_load seen{.node = number_};
+  if (!process_) return seen;
+  const auto measured = process_->actors->metrics();
+  const auto& bounds = around_.what.bounds;
+  seen.entities_live = measured.entities_live;
+  seen.in_flight = measured.in_flight;
+  seen.entities_live_max = std::int64_t{bounds.live_entities_per_shard_max} * around_.what.where.shards;
+  seen.in_flight_max = std::int64_t{bounds.in_flight_per_shard_max} * around_.what.where.shards;
+  if (!around_.what.where.clustered() && disk_.writing()) {
+    // A saga's command is answered at append, but its record keeps the entity in memory until it is written. Such
+    // records count as work in flight. Admission does not limit them, so the limit rises by the same number.
+    const auto unwritten = static_cast<std::int64_t>(measured.batch_records.sum - process_->records_written);
+    seen.in_flight += unwritten;
+    seen.in_flight_max += unwritten;
+  }
+  seen.serving = serving();
+  seen.entity_bytes = measured.entities_live_bytes;
+  seen.entity_bytes_max = static_cast<std::int64_t>(bounds.live_entities_bytes_max);
+  seen.entity_bytes_peak = measured.entity_bytes_peak;
+  return seen;
+}
+
+storage::log_index sim_node::known_committed(storage::shard_id shard) const {
+  const auto seen = seen_.find(shard.value);
+  return seen == seen_.end() ? storage::log_index{} : seen->second;
 }
 
 std::optional<std::vector<storage::log_index>> sim_node::level() const {
@@ -239,6 +279,7 @@ result<std::vector<observed_record>> sim_node::read_disk() {
 
 void sim_node::back_up(std::function<void(result<backup_image>)> done) {
   ++requests_;
+  probe("backup_running");
   const auto confirmed = backup_image::read_cursors(*process_->store.log, disk_.cursor_keys());
   if (!confirmed) return done(failure(confirmed.error()));
   const auto copy_logs = [this, confirmed](const runtime::log_cut& cut) {

@@ -15,7 +15,7 @@ world::world(const plan& what, trace& log, const std::string& folder, hooks with
     : log_(log),
       lots_(runtime::derive_seed(what.seed, "world")),
       time_(world_begin_of(what)),
-      net_(time_, log, runtime::derive_seed(what.seed, "network"), what.network),
+      net_(time_, log, runtime::derive_seed(what.seed, "network"), what.network, what.link_streams),
       processor_(time_, log, net_, what),
       replicas_(std::min(what.where.replicas, what.where.nodes), with.disagreed),
       callbacks_(what, time_, log, net_, nodes_) {
@@ -141,16 +141,25 @@ std::optional<timestamp> world::update_suspension() {
   return suspended_ ? std::optional(resume_at) : std::nullopt;
 }
 
+bool world::is_interrupted_before(timestamp until) {
+  if (!before_time_passes_) return false;
+  before_time_passes_(until);
+  return time_.next().value_or(until) < until;
+}
+
 bool world::step(timestamp limit) {
   if (const auto resume_at = update_suspension()) {
     if (time_.run_one()) return true;
     const auto next = std::min(time_.next().value_or(*resume_at), *resume_at);
+    if (is_interrupted_before(std::min(next, limit))) return true;
     time_.pass_to(std::max(time_.now(), std::min(next, limit)));
     return next <= limit;
   }
   if (auto* const node = next_to_move()) {
+    running_node_ = node->number();
     const auto actor = node->run_one();
     if (node->region()) node->region()->after_turn();
+    running_node_.reset();
     ++turns_;
     log_.turn(time_.now(),
               static_cast<std::uint16_t>(
@@ -163,6 +172,7 @@ bool world::step(timestamp limit) {
   for (const auto& one : nodes_)
     if (const auto due = one->next_due(); due && (!next || *due < *next)) next = due;
   const bool within = next && *next <= limit;
+  if (is_interrupted_before(within ? *next : limit)) return true;
   time_.pass_to(std::max(time_.now(), within ? *next : limit));
   for (const auto& one : nodes_) one->pass_to(time_.now());
   return within;

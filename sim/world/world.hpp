@@ -3,7 +3,9 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/world/network.hpp"
@@ -64,6 +66,11 @@ class world {
   [[nodiscard]] bool has_skipped() const { return has_skipped_; }
   [[nodiscard]] const scripted_services& scripted() const { return services_; }
 
+  /// `hook` is called in step() when nothing is left to happen before `until`. It may schedule earlier events.
+  void before_time_passes(std::function<void(timestamp until)> hook) { before_time_passes_ = std::move(hook); }
+  /// The number of the node whose actor is taking its turn.
+  [[nodiscard]] std::optional<std::uint16_t> running_node() const { return running_node_; }
+
   /// One turn of an actor, or one event, or time passes to the next: but not beyond
   /// `limit`. False if nothing is left to happen until then; it is then `limit`.
   bool step(timestamp limit);
@@ -85,6 +92,8 @@ class world {
 
  private:
   sim_node* next_to_move();
+  /// Calls the hook. Returns whether that has scheduled an event before `until`.
+  bool is_interrupted_before(timestamp until);
   /// Suspends or resumes the nodes. Returns when the suspension ends, if there is one.
   std::optional<timestamp> update_suspension();
   /// Who belongs to the cluster, as the node knows that knows most; null if none runs, or there is no cluster.
@@ -104,6 +113,8 @@ class world {
   std::vector<std::unique_ptr<sim_node>> nodes_;
   callback_sender callbacks_;
   std::uint64_t turns_ = 0;
+  std::function<void(timestamp)> before_time_passes_;
+  std::optional<std::uint16_t> running_node_;
 };
 
 }  // namespace bv::sim

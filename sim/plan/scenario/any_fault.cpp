@@ -25,9 +25,7 @@ constexpr std::uint64_t drift_ppm_max = 500;
 class misfortune {
  public:
   misfortune(std::uint16_t node, const reading& of, runtime::random_source& chance)
-      : at_(node == the_leader ? std::string(leader_name) : "n" + std::to_string(node + 1)),
-        clustered_(of.clustered),
-        chance_(chance) {}
+      : at_(target_name(node)), clustered_(of.clustered), chance_(chance) {}
 
   fault_action draw() {
     switch (mishaps_by_lot[chance_.below(mishaps_by_lot.size())]) {

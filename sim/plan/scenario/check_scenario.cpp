@@ -9,6 +9,7 @@
 #include "sim/plan/command_body.hpp"
 #include "sim/plan/contract_names.hpp"
 #include "sim/plan/playbook.hpp"
+#include "sim/plan/probes.hpp"
 #include "sim/plan/scenario/format.hpp"
 #include "sim/plan/scenario/part_names.hpp"
 #include "sim/plan/scenario/recorded_tables.hpp"
@@ -67,7 +68,20 @@ class check {
   }
 
   void check_cluster() {
-    if (!what_.where.clustered()) complain("plan_node", "\"leader\" and \"others\" require a cluster: set replicas");
+    if (!what_.where.clustered())
+      complain("plan_node", "\"follower\", \"leader\" and \"others\" require a cluster: set replicas");
+  }
+
+  void check_role(std::uint16_t role, const trigger& when) {
+    if (role != the_reporter) return check_cluster();
+    if (!when.on_probe) complain("plan_node", "\"reporter\" is the node that reached a probe, so it requires on_probe");
+  }
+
+  void check_probe(const std::string& name) {
+    const auto probes = known_probes();
+    const std::vector<std::string_view> known(probes.begin(), probes.end());
+    if (std::ranges::count(known, name) == 0)
+      complain("plan_trigger", "there is no probe " + in_quotes(name) + "; " + suggestion(name, known));
   }
 
   void check_world() {
@@ -154,9 +168,11 @@ class check {
   }
 
   void check_trigger(const trigger& when) {
-    const auto triggers = when.at.has_value() + when.on_event.has_value() + when.on_write.has_value();
+    const auto triggers =
+        when.at.has_value() + when.on_event.has_value() + when.on_write.has_value() + when.on_probe.has_value();
     if (triggers != 1)
       complain("plan_trigger", "a fault must have exactly one trigger; this one has " + std::to_string(triggers));
+    if (when.on_probe) check_probe(when.on_probe->name);
     if (!when.on_event) return;
     const auto event = find_event(when.on_event->type, contracts_);
     if (!event) return complain(event.error());
@@ -164,10 +180,11 @@ class check {
       check_field(*(*event)->payload, when.on_event->field, std::span(&when.on_event->value, 1));
   }
 
-  void check_end(const std::string& name) {
+  void check_end(const std::string& name, const trigger& when) {
     for (std::size_t i = 0; i < what_.where.nodes; ++i)
       if (name == "n" + std::to_string(i + 1)) return;
-    if (name == leader_name || name == others_name) return check_cluster();
+    if (const auto role = role_named(name)) return check_role(*role, when);
+    if (name == others_name) return check_cluster();
     if (is_region_name(name)) return;
     if (name != "clients" && name != "processor")
       complain("plan_node", "a link must end at clients, the processor or an existing node, not at \"" + name + "\"");
@@ -191,11 +208,11 @@ class check {
 
   void check_fault(const fault& each) {
     check_trigger(each.when);
-    each.node == the_leader ? check_cluster() : check_node(each.node);
+    is_role(each.node) ? check_role(each.node, each.when) : check_node(each.node);
     if (const auto* link = std::get_if<link_fault>(&each.what)) {
-      check_end(link->a);
-      check_end(link->b);
-      const auto names_a_node = [](const std::string& end) { return end == leader_name || end.starts_with("n"); };
+      check_end(link->a, each.when);
+      check_end(link->b, each.when);
+      const auto names_a_node = [](const std::string& end) { return role_named(end) || end.starts_with("n"); };
       if (link->a == link->b) complain("plan_node", "a link needs two different ends");
       if ((link->a == others_name && !names_a_node(link->b)) || (link->b == others_name && !names_a_node(link->a)))
         complain("plan_node", "\"others\" are all nodes but the one at the other end, which must be a node");

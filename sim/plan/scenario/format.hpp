@@ -51,6 +51,7 @@ void describe_world(Fields& f, plan& p) {
   f.text("start", p.start);
   f.flag("reactions", p.reactions);
   describe_percent(f, "trace_percent", p.trace_percent);
+  f.flag("link_streams", p.link_streams);
 }
 
 /// [regions]
@@ -281,6 +282,11 @@ template <class Fields>
 void describe(Fields& f, trigger::journal_write& w) {
   f.number("on_write", w.number, 1, std::numeric_limits<std::int64_t>::max());
   f.choice("moment", w.moment, write_moments);
+}
+template <class Fields>
+void describe(Fields& f, trigger::probe_match& m) {
+  f.text("on_probe", m.name);
+  f.number("nth", m.nth, 1, count_max);
 }
 
 template <class Fields>

@@ -17,7 +17,7 @@ constexpr duration gap_min = std::chrono::milliseconds{1};
 /// Between two faults of `do = "any"`, unless it says otherwise.
 constexpr span any_gap{std::chrono::seconds{1}, std::chrono::seconds{15}};
 
-constexpr std::array<std::string_view, 5> trigger_keys{"at", "every", "on", "when", "on_write"};
+constexpr std::array<std::string_view, 6> trigger_keys{"at", "every", "on", "when", "on_write", "on_probe"};
 
 duration whole_milliseconds(const span& between, runtime::random_source chance) {
   const auto steps = static_cast<std::uint64_t>((between.max - between.min) / gap_min);
@@ -77,6 +77,8 @@ trigger read_trigger(table_reader& block, std::size_t kind, const phases& time) 
     if (name != "crash" && name != "disk_full" && name != "disk_error")
       block.complain(block.place_of("on_write"),
                      "only crash, disk_full and disk_error can be triggered by a journal write");
+  } else if (block.has("on_probe")) {
+    format::describe(block, when.on_probe.emplace());
   } else if (!block.has("every")) {
     when.at =
         whole_milliseconds({time.warm_up, time.warm_up + time.chaos}, block.all().chance(block.path() + "/at/chaos"));
@@ -97,8 +99,9 @@ fault read_one(table_reader& block, std::size_t kind, trigger when) {
   if (kind == format::any_kind) return read_any(block, std::move(when));
   fault made{std::move(when), 0, make_fault(kind)};
   block.node("node", made.node, true);
-  if (made.node == the_leader && made.when.on_write)
-    block.complain(block.place_of("on_write"), "on_write requires a specific node, not \"leader\"");
+  if (is_role(made.node) && made.when.on_write)
+    block.complain(block.place_of("on_write"),
+                   "on_write requires a specific node, not " + in_quotes(target_name(made.node)));
   std::visit([&](auto& action) { format::describe(block, action); }, made.what);
   return made;
 }
@@ -135,7 +138,8 @@ fault_action make_fault(std::size_t kind) {
 std::vector<fault> read_fault(table_reader& block, std::size_t kind, const phases& time) {
   const auto triggers =
       std::count_if(trigger_keys.begin(), trigger_keys.end(), [&](std::string_view key) { return block.has(key); });
-  if (triggers > 1) block.complain(block.where(), "a fault needs exactly one of at, every, on, when and on_write");
+  if (triggers > 1)
+    block.complain(block.where(), "a fault needs exactly one of at, every, on, when, on_write and on_probe");
   double probability = 1;
   block.real("probability", probability, 0, 1);
   const bool strikes = block.all().chance(block.path() + "/strikes").fraction() < probability;

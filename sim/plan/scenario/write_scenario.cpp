@@ -93,6 +93,7 @@ lines trigger_lines(trigger& of) {
   if (of.at) writer.time("at", *of.at);
   lines keys = writer.lines();
   if (of.on_event) append(keys, lines_of(*of.on_event));
+  if (of.on_probe) append(keys, lines_of(*of.on_probe));
   if (of.on_write) {
     auto written = all_lines(*of.on_write, usual_way);
     append(keys, std::move(written));

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "actors/domains/commerce/sim/workload.hpp"
+#include "sim/plan/probes.hpp"
 #include "sim/plan/scenario/check_scenario.hpp"
 #include "sim/plan/scenario/draw.hpp"
 #include "sim/plan/scenario/format.hpp"
@@ -136,6 +137,15 @@ TEST_CASE("documentation: every kind of fault has its row") {
   for (const auto kind : format::fault_words) {
     CAPTURE(kind);
     CHECK_FALSE(row(section("## `[[fault]]`"), std::string(kind)).empty());
+  }
+}
+
+TEST_CASE("documentation: every built-in probe has its row") {
+  std::ostringstream page;
+  page << std::ifstream(std::string(bv::test::source_root()) + "/docs/develop/probes.md").rdbuf();
+  for (const auto& probe : built_in_probes) {
+    CAPTURE(probe.name);
+    CHECK_FALSE(row(page.str(), std::string(probe.name)).empty());
   }
 }
 

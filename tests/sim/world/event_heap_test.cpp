@@ -82,3 +82,15 @@ TEST_CASE("event heap: an empty one has nothing next, and lets any time pass") {
   CHECK(time.now() == first_moment + 24h);
   CHECK(time.done() == 0);
 }
+
+TEST_CASE("event heap: an event in a reserved place precedes simultaneous events that were added since") {
+  bv::sim::event_heap time(bv::timestamp{1});
+  int digits = 0;
+  time.at(time.now(), [&] { digits = digits * 10 + 1; });
+  const auto place = time.reserve(1);
+  time.at(time.now(), [&] { digits = digits * 10 + 3; });
+  time.at_reserved(place, time.now(), [&] { digits = digits * 10 + 2; });
+  while (time.run_one()) {
+  }
+  CHECK(digits == 123);
+}

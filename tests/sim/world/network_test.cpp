@@ -128,3 +128,21 @@ TEST_CASE("network: a message that is on its way comes though the link is cut be
   CHECK(here.time.run_one());
   CHECK(came);
 }
+
+TEST_CASE("network: with link streams, a message changes no delay on another link") {
+  const auto arrival_after = [](int other_messages, bool link_streams) {
+    event_heap time{wire::start};
+    trace log{trace::options{}};
+    network net(time, log, 1, {}, link_streams);
+    for (int i = 0; i < other_messages; ++i) net.send("n2", "n1", "other", [] {});
+    timestamp arrived;
+    net.send("n1", "n2", "message", [&] { arrived = time.now(); });
+    while (const auto next = time.next()) {
+      time.pass_to(*next);
+      time.run_one();
+    }
+    return arrived.ns;
+  };
+  CHECK(arrival_after(0, true) == arrival_after(3, true));
+  CHECK(arrival_after(0, false) != arrival_after(3, false));
+}

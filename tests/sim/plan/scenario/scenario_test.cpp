@@ -112,13 +112,13 @@ TEST_CASE("scenario: a step does one thing, and says of what") {
 TEST_CASE("scenario: a fault has a kind and one trigger") {
   CHECK(complains("[[fault]]\n", "[[fault]] must have a key \"do\""));
   CHECK(complains("[[fault]]\ndo = \"crsh\"\n", "there is no fault \"crsh\"; did you mean \"crash\"?"));
-  CHECK(
-      complains("[[fault]]\ndo = \"crash\"\nat = \"1s\"\nevery = \"1s\"\n", "one of at, every, on, when and on_write"));
+  CHECK(complains("[[fault]]\ndo = \"crash\"\nat = \"1s\"\nevery = \"1s\"\n",
+                  "one of at, every, on, when, on_write and on_probe"));
   CHECK(complains("[[fault]]\ndo = \"pause\"\non_write = 3\n", "only crash, disk_full and disk_error"));
   CHECK(complains("[[fault]]\ndo = \"crash\"\nevery = \"0s..1s\"\n", "\"every\": must be at least 1ms"));
   CHECK(complains("[[fault]]\ndo = \"crash\"\nprobability = 2\n", "a number from 0 to 1"));
   CHECK(complains("[[fault]]\ndo = \"crash\"\nnode = \"boss\"\n",
-                  "must be a node (\"n1\", \"n2\" …), \"leader\" or \"any\""));
+                  "must be a node (\"n1\", \"n2\" …), \"leader\", \"follower\", \"reporter\" or \"any\""));
   CHECK(complains("[[fault]]\ndo = \"crash\"\nnode = \"leader\"\non_write = 3\n", "requires a specific node"));
   CHECK(complains("[[fault]]\ndo = \"crash\"\nwhere = { step = 1 }\n", "[[fault]] crash has no key \"where\""));
   CHECK(complains("[[fault]]\ndo = \"crash\"\non = \"saga.stepDone\"\nwhere = { a = 1, b = 2 }\n",

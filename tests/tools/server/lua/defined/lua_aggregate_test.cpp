@@ -6,6 +6,7 @@
 
 #include "include/bitvelocity/testing.hpp"
 #include "protocols/schema/json/json.hpp"
+#include "tests/base/probes/heard_probes.hpp"
 #include "tests/tools/server/lua/defined/coupon.hpp"
 #include "tools/server/lua/defined/declaration.hpp"
 
@@ -135,4 +136,24 @@ TEST_CASE("lua aggregate: rules that can't be loaded are refused") {
   CHECK(make_lua_aggregate(coupon_contract(), {"return {"}).error().code == "script_failed");
   CHECK(make_lua_aggregate(coupon_contract(), {"return {decide = 1}"}).error().code == "bad_declaration");
   CHECK(make_lua_aggregate(coupon_contract(), {"while true do end"}).error().code == "script_limit");
+}
+
+TEST_CASE("lua aggregate: its probes are declared when it is loaded, and reported when their condition holds") {
+  coupon_of_rules coupon(deciding(R"(
+    sometimes("lua: always")
+    sometimes('lua: ten', command.percent == 10)
+    sometimes("lua: nil", nil)
+    -- sometimes("lua: comment")
+    if false then sometimes "lua: unreachable" end
+    sometimes("lua: " .. "computed"))"));
+  std::string declared;
+  for (const auto& name : declared_probes())
+    if (name.starts_with("lua: ")) declared += name + ";";
+  CHECK(declared == "lua: always;lua: nil;lua: ten;lua: unreachable;");
+
+  CHECK(coupon.ask("issue", R"({"percent": 10, "uses": 1})").empty());
+  heard_probes heard;
+  CHECK(coupon.ask("issue", R"({"percent": 10, "uses": 1})").empty());
+  CHECK(heard.names == "lua: always;lua: ten;lua: computed;");
+  CHECK_FALSE(coupon_of_rules(deciding("sometimes(true)")).ask("issue", R"({"percent": 10, "uses": 1})").empty());
 }

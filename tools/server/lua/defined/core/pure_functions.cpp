@@ -1,12 +1,14 @@
 #include "tools/server/lua/defined/core/pure_functions.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <charconv>
 #include <lua.hpp>
 #include <utility>
 
 #include "actors/runtime/handler_fault.hpp"
 #include "base/hash.hpp"
+#include "base/probes/probe.hpp"
 #include "protocols/schema/validation.hpp"
 #include "tools/server/lua/defined/core/rules_prelude.hpp"
 #include "tools/server/lua/interpreter/captured.hpp"
@@ -87,6 +89,27 @@ int reject(lua_State* in) {
   return lua_error(in);
 }
 
+/// Declares the name in each `sometimes("name"`, so that a probe is known even if its line never runs.
+void declare_probes_in(std::string_view text) {
+  constexpr std::string_view function = "sometimes";
+  constexpr auto none = std::string_view::npos;
+  for (auto call = text.find(function); call != none; call = text.find(function, call + 1)) {
+    auto before = text.substr(0, call);
+    before.remove_prefix(before.rfind('\n') + 1);
+    const bool ends_longer_name =
+        !before.empty() && (std::isalnum(static_cast<unsigned char>(before.back())) != 0 || before.back() == '_');
+    if (ends_longer_name || before.find("--") != none) continue;
+    const auto open = text.find_first_not_of("( \t\r\n", call + function.size());
+    if (open == none || (text[open] != '"' && text[open] != '\'')) continue;
+    const auto close = text.find(text[open], open + 1);
+    if (close == none) continue;
+    const auto name = text.substr(open + 1, close - open - 1);
+    const auto next = text.find_first_not_of(" \t\r\n", close + 1);
+    const bool is_concatenated = next != none && text[next] == '.';
+    if (!is_concatenated && name.find_first_of("\\\n") == none) declare_probe(name);
+  }
+}
+
 }  // namespace
 
 void make_tellable(std::string& text) {
@@ -130,6 +153,7 @@ bool pure_functions::is_rejection(lua_State* in) {
 result<std::unique_ptr<pure_functions>> pure_functions::load(std::string name, rules_text rules, work open) {
   std::unique_ptr<pure_functions> made(new pure_functions(std::move(name), std::move(rules), std::move(open)));
   BV_TRY(made->run([](lua_State* in) { push(in, {}); }));
+  declare_probes_in(made->rules_.text);
   return made;
 }
 

@@ -3,6 +3,7 @@
 #include <lua.hpp>
 
 #include "actors/common/text.hpp"
+#include "base/probes/probe.hpp"
 #include "base/sha256.hpp"
 #include "protocols/schema/validation.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
@@ -26,12 +27,20 @@ int push_id_of_text(lua_State* in) {
   return 1;
 }
 
+/// sometimes(name, condition): the same as bv::sometimes. Without a condition, the probe is reached.
+int report_probe(lua_State* in) {
+  if (lua_type(in, 1) != LUA_TSTRING || text_at(in, 1).empty())
+    raise_invalid(in, "wrong_type", "sometimes takes a name and an optional condition");
+  if (lua_gettop(in) < 2 || lua_toboolean(in, 2) != 0) reach_probe(text_at(in, 1));
+  return 0;
+}
+
 }  // namespace
 
 void open_helpers(lua_State* in) {
   lua_newtable(in);
   open_dates(in);
-  set_functions(in, {{"id_of_text", push_id_of_text}});
+  set_functions(in, {{"id_of_text", push_id_of_text}, {"sometimes", report_probe}});
   push_json_library(in);
   lua_setfield(in, -2, "json");
   lua_rawsetp(in, LUA_REGISTRYINDEX, &helpers_key);

@@ -6,7 +6,9 @@
 #include <algorithm>
 #include <cstdio>
 #include <fstream>
+#include <utility>
 
+#include "base/text/shell_word.hpp"
 #include "tools/chaos/chaos_run.hpp"
 #include "tools/chaos/run_folder.hpp"
 #include "tools/cli/common/exit_codes.hpp"
@@ -66,6 +68,30 @@ result<std::vector<fault_kind>> kinds_of(const chaos_command_options& options, n
   return kinds;
 }
 
+/// Loads the policy, if one was named, before anything is started.
+result<void> add_policy(const chaos_command_options& asked, chaos_options& options) {
+  if (asked.policy.empty()) {
+    if (asked.max_faults > 0 || asked.max_outage_ms > 0) return usage("--max-faults and --max-outage-ms need --policy");
+    return {};
+  }
+  if (asked.kills + asked.partitions > 0)
+    return usage("a policy chooses the faults; use --max-faults or --seconds in place of --kills and --partitions");
+  auto loaded = sim::load_policy(asked.policy);
+  if (!loaded) return usage(describe(loaded.error()));
+  options.policy = *std::move(loaded);
+  options.limits.time = options.lasts;
+  options.replay += " --policy " + shell_word(asked.policy);
+  if (asked.max_faults > 0) {
+    options.limits.faults = asked.max_faults;
+    options.replay += " --max-faults " + std::to_string(asked.max_faults);
+  }
+  if (asked.max_outage_ms > 0) {
+    options.limits.outage = std::chrono::milliseconds(asked.max_outage_ms);
+    options.replay += " --max-outage-ms " + std::to_string(asked.max_outage_ms);
+  }
+  return {};
+}
+
 result<chaos_options> understand(const chaos_command_options& asked) {
   chaos_options made{.nodes = asked.nodes,
                      .shards = asked.shards,
@@ -91,6 +117,7 @@ result<chaos_options> understand(const chaos_command_options& asked) {
   if (made.kills > 0) made.replay += " --kills " + std::to_string(made.kills);
   if (made.partitions > 0) made.replay += " --partitions " + std::to_string(made.partitions);
   if (!counted) made.replay += " --seconds " + std::to_string(made.lasts.count());
+  BV_TRY(add_policy(asked, made));
   return made;
 }
 

@@ -17,6 +17,8 @@ struct chaos_command_options {
   std::string network;                                   ///< "loopback" or "namespaces"; empty: namespaces for root
   std::string folder;                                    ///< empty: one of its own here, which goes if all was well
   std::string report_file;                               ///< the JSON report goes there too
+  std::string policy;  ///< the explorer's state directory; empty: a schedule chooses the faults
+  std::uint32_t max_faults = 0, max_outage_ms = 0;  ///< for a policy; 0: the default
   bool json = false;
 };
 

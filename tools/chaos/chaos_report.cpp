@@ -54,6 +54,21 @@ std::string way_of(const chaos_report& of, const felt& one) {
   return found == of.seen.ways.end() ? std::string() : one.client + "'s " + found->second;
 }
 
+std::string policy_text(const policy_summary& policy) {
+  auto text = fmt::format("\npolicy: {} decisions, {} of them in learned states; stopped by: {}\n", policy.decisions,
+                          policy.known_decisions, policy.stopped_by);
+  if (policy.decisions > 0 && policy.known_decisions == 0)
+    text += "All choices were random. Explore for longer, or use other values of --nodes and --shards.\n";
+  return text;
+}
+
+json::value policy_json(const std::optional<policy_summary>& policy) {
+  if (!policy) return nullptr;
+  return json::object{{"stopped_by", policy->stopped_by},
+                      {"decisions", policy->decisions},
+                      {"known_decisions", policy->known_decisions}};
+}
+
 }  // namespace
 
 std::string line_of(const struck_fault& fault, timestamp began, const felt* of_it) {
@@ -62,6 +77,7 @@ std::string line_of(const struck_fault& fault, timestamp began, const felt* of_i
   if (fault.planned.kind == fault_kind::one_way)
     text += fault.planned.inbound ? ", inbound traffic blocked" : ", outbound traffic blocked";
   if (!fault.led.empty()) text += fmt::format(", leader of {} shards", fault.led.size());
+  if (!fault.action.empty()) text += fmt::format(" ({} in state \"{}\")", fault.action, fault.state);
   if (fault.undone == timestamp{}) return text + "; not healed";
   text += fmt::format(", for {:.1f} s", seconds(fault.undone - fault.struck));
   if (fault.well != timestamp{}) text += fmt::format("; all serve {:.1f} s later", seconds(fault.well - fault.undone));
@@ -80,6 +96,7 @@ std::string to_text(const chaos_report& of) {
     if (const auto way = felt == nullptr ? std::string() : way_of(of, *felt); !way.empty())
       text += "              " + way + "\n";
   }
+  if (of.policy) text += policy_text(*of.policy);
   text += fmt::format("\n{} commands and {} views in {:.1f} s, of which {} were retried; responses to attempts:\n{}",
                       of.commands, of.views, of.under_faults_s, of.repeated, answers_of(of));
   text += fmt::format("\nlatency, retries included: {}\n", three(of.seen.latencies_ms));
@@ -99,7 +116,8 @@ std::string to_text(const chaos_report& of) {
   for (const auto& one : of.violations) text += fmt::format("BROKEN {}: {}\n", one.invariant, one.what);
   if (of.interrupted) text += "The run was interrupted; the history up to that point was checked.\n";
   if (!of.folder.empty()) text += "Logs and data: " + of.folder + "\n";
-  text += "To repeat with the same faults and clients: " + of.replay + "\n";
+  text +=
+      std::string("To repeat with the same ") + (of.policy ? "policy" : "faults") + " and clients: " + of.replay + "\n";
   return text +
          (of.passed()
               ? "PASSED: nothing acknowledged was lost, nothing was applied twice, all nodes have the same data.\n"
@@ -116,6 +134,10 @@ std::string to_json(const chaos_report& of) {
                       {"led", json::array(one.led.begin(), one.led.end())},
                       {"lasted_s", seconds(one.undone - one.struck)}};
     made["well_after_s"] = one.well == timestamp{} ? json::value(nullptr) : json::value(seconds(one.well - one.undone));
+    if (!one.action.empty()) {
+      made["state"] = one.state;
+      made["action"] = one.action;
+    }
     if (i < of.what_was_felt.size()) {
       made["client_silence_ms"] = of.what_was_felt[i].client_ms;
       made["client_way"] = way_of(of, of.what_was_felt[i]);
@@ -144,6 +166,7 @@ std::string to_json(const chaos_report& of) {
                                       {"replay", of.replay},
                                       {"folder", of.folder.empty() ? json::value(nullptr) : json::value(of.folder)},
                                       {"interrupted", of.interrupted},
+                                      {"policy", policy_json(of.policy)},
                                       {"took_s", of.took_s},
                                       {"under_faults_s", of.under_faults_s},
                                       {"commands", of.commands},

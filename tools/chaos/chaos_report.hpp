@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,6 +11,13 @@
 #include "tools/chaos/traffic/asker.hpp"
 
 namespace bv::chaos {
+
+/// How a policy was used.
+struct policy_summary {
+  std::string stopped_by;
+  std::uint64_t decisions = 0;
+  std::uint64_t known_decisions = 0;  ///< in states that the policy had learned; the others were random
+};
 
 /// What a run was, and what came of it.
 struct chaos_report {
@@ -22,6 +30,7 @@ struct chaos_report {
   timestamp began;
   std::vector<struck_fault> faults;
   std::vector<felt> what_was_felt;  ///< by fault
+  std::optional<policy_summary> policy = {};
   tally seen;
   /// Operations of customers, and those of them that took more than one attempt.
   std::uint64_t commands = 0, views = 0, repeated = 0;

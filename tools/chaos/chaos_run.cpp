@@ -3,6 +3,8 @@
 //   network, disk, nodes → goods → customers shop, faults strike one after the other, each undone and waited for → customers get their
 //   last answers → no saga runs and all nodes are level → everything is looked at through each node → nodes stop as they should → their
 //   disks are read → the checkers judge.
+//
+// With a policy, the faults come in rounds and can overlap (policy_run.hpp). The rest is the same.
 #include "tools/chaos/chaos_run.hpp"
 
 #include <fmt/format.h>
@@ -15,6 +17,7 @@
 
 #include "tools/chaos/fault_injector.hpp"
 #include "tools/chaos/judgement.hpp"
+#include "tools/chaos/policy_run.hpp"
 #include "tools/chaos/schedule.hpp"
 #include "tools/chaos/traffic/traffic.hpp"
 #include "tools/cli/admin/flight_command.hpp"
@@ -31,8 +34,6 @@ constexpr milliseconds ready_within{180'000}, answered_within{60'000}, level_wit
 constexpr milliseconds look_again_after{50}, look_within{2'000};
 /// What a node's recorder tells of a fault took so long.
 constexpr milliseconds slow_from{100};
-/// A history beyond that is more than the checkers should be asked to hold.
-constexpr std::uint64_t answers_max = 3'000'000;
 constexpr std::uint64_t small_disk_size_bytes = std::uint64_t{2} << 30;
 
 class chaos_run {
@@ -60,6 +61,8 @@ class chaos_run {
  private:
   result<void> prepare();
   void suffer();
+  void follow_schedule(fault_injector& injector, const schedule_options& faults);
+  void follow_policy(fault_injector& injector, const schedule_options& faults);
   /// False: it can't go on.
   bool one_fault(fault_injector& injector, const planned_fault& planned, const std::string& number);
   void keep_flights(const std::string& heading, steady_clock::time_point since);
@@ -121,18 +124,49 @@ result<void> chaos_run::prepare() {
 }
 
 void chaos_run::suffer() {
-  schedule plan({.seed = options_.seed,
-                 .kinds = options_.kinds,
-                 .kills = options_.kills,
-                 .partitions = options_.partitions,
-                 .nodes = options_.nodes,
-                 .small_disk_node = options_.nodes - 1,
-                 .shards = options_.shards});
+  const schedule_options faults{.seed = options_.seed,
+                                .kinds = options_.kinds,
+                                .kills = options_.kills,
+                                .partitions = options_.partitions,
+                                .nodes = options_.nodes,
+                                .small_disk_node = options_.nodes - 1,
+                                .shards = options_.shards};
   fault_injector injector(*nodes_, network_ ? &*network_ : nullptr, disk_ ? &*disk_ : nullptr);
   report_.began = wall_now();
   load_->start();
+  if (options_.policy)
+    follow_policy(injector, faults);
+  else
+    follow_schedule(injector, faults);
+}
+
+void chaos_run::follow_policy(fault_injector& injector, const schedule_options& faults) {
+  policy_run rounds(*options_.policy, faults, options_.limits,
+                    {*nodes_, injector, stop_, [this] { return load_->answered(); }});
+  while (rounds.stopped_by() == stop_reason::none) {
+    const auto began = steady_clock::now();
+    const auto violation = rounds.run_round(ready_within);
+    std::string lines;
+    for (const auto& fault : rounds.round_faults()) {
+      report_.faults.push_back(fault);
+      if (!lines.empty()) lines += '\n';
+      lines += std::to_string(report_.faults.size()) + line_of(fault, report_.began, nullptr);
+    }
+    if (!lines.empty()) {
+      tell_(lines + "; " + std::to_string(load_->answered()) + " responses so far");
+      keep_flights(lines, began);
+    }
+    if (violation) broken(violation->invariant, violation->what);
+  }
+  report_.policy = policy_summary{.stopped_by = name_of(rounds.stopped_by()),
+                                  .decisions = rounds.chooser().decisions(),
+                                  .known_decisions = rounds.chooser().known_decisions()};
+}
+
+void chaos_run::follow_schedule(fault_injector& injector, const schedule_options& faults) {
+  schedule plan(faults);
   const auto deadline = steady_clock::now() + options_.lasts;
-  for (std::size_t number = 1; !stop_.came() && load_->answered() < answers_max; ++number) {
+  for (std::size_t number = 1; !stop_.came() && load_->answered() < responses_max; ++number) {
     if (!plan.size() && steady_clock::now() >= deadline) break;
     const auto planned = plan.next();
     if (!planned) break;

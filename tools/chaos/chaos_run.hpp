@@ -5,8 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "sim/explore/policy.hpp"
 #include "tools/chaos/chaos_report.hpp"
 #include "tools/chaos/interruption.hpp"
+#include "tools/chaos/stop_condition.hpp"
 
 namespace bv::chaos {
 
@@ -21,8 +23,10 @@ struct chaos_options {
   std::chrono::seconds lasts{60};  ///< without kills and partitions
   network_kind network = network_kind::namespaces;
   std::size_t clients = 16;
-  std::string folder;  ///< for the nodes; made if it is missing, and must be empty
-  std::string replay;  ///< for the report
+  std::string folder;                      ///< for the nodes; made if it is missing, and must be empty
+  std::string replay;                      ///< for the report
+  std::optional<sim::policy> policy = {};  ///< chooses the faults, in place of a schedule
+  stop_limits limits = {};                 ///< of the policy
 };
 
 /// Starts nodes, puts load on them, lets faults strike, heals, waits until all is at rest, and judges. `tell` gets

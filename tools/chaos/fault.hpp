@@ -52,6 +52,8 @@ struct struck_fault {
   std::string victim;
   std::vector<std::uint16_t> led;  ///< shards that it led
   timestamp struck, undone, well;  ///< well: all nodes served again; 0: they did not in time
+  /// With a policy: the abstract state in which it chose the fault, and the name of its action.
+  std::string state = {}, action = {};
 };
 
 }  // namespace bv::chaos

@@ -1,6 +1,7 @@
 #include "tools/chaos/fault_injector.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "tools/chaos/traffic/asker.hpp"
 
@@ -36,6 +37,15 @@ result<struck_fault> fault_injector::strike(const planned_fault& what) {
   made.struck = wall_now();
   BV_TRY(begin(what, victim));
   return made;
+}
+
+result<struck_fault> fault_injector::strike_node(const planned_fault& what, std::vector<std::uint16_t> led) {
+  auto& node = nodes_[what.node];
+  BV_TRY(node.still_runs());
+  struck_fault fault{
+      .planned = what, .victim = node.name(), .led = std::move(led), .struck = wall_now(), .undone = {}, .well = {}};
+  BV_TRY(begin(what, what.node));
+  return fault;
 }
 
 result<void> fault_injector::begin(const planned_fault& what, std::size_t victim) {

@@ -30,7 +30,15 @@ constexpr times lasting(fault_kind kind) {
 }
 constexpr times quiet{300, 1500};
 
+std::chrono::milliseconds draw_time(times range, runtime::random_source& random) {
+  return std::chrono::milliseconds(range.from_ms + random.below(range.to_ms - range.from_ms + 1));
+}
+
 }  // namespace
+
+std::chrono::milliseconds draw_fault_duration(fault_kind kind, runtime::random_source& random) {
+  return draw_time(lasting(kind), random);
+}
 
 std::optional<fault_kind> fault_named(std::string_view name) {
   const auto found = std::ranges::find(fault_names, name);
@@ -68,10 +76,6 @@ void schedule::shuffle(std::vector<fault_kind>& order) {
   for (std::size_t i = order.size(); i > 1; --i) std::swap(order[i - 1], order[chance_.below(i)]);
 }
 
-std::chrono::milliseconds schedule::between(unsigned from_ms, unsigned to_ms) {
-  return std::chrono::milliseconds(from_ms + chance_.below(to_ms - from_ms + 1));
-}
-
 std::optional<planned_fault> schedule::next() {
   if (coming_.empty()) {
     if (size_) return std::nullopt;
@@ -80,9 +84,8 @@ std::optional<planned_fault> schedule::next() {
   }
   planned_fault made{.kind = coming_.back()};
   coming_.pop_back();
-  made.after = between(quiet.from_ms, quiet.to_ms);
-  const auto lasts = lasting(made.kind);
-  made.lasts = between(lasts.from_ms, lasts.to_ms);
+  made.after = draw_time(quiet, chance_);
+  made.lasts = draw_fault_duration(made.kind, chance_);
   made.node = chance_.below(options_.nodes);
   made.shard = static_cast<std::uint16_t>(chance_.below(options_.shards));
   made.inbound = chance_.below(2) == 0;

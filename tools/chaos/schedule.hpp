@@ -18,6 +18,9 @@ struct schedule_options {
   std::uint16_t shards = 16;
 };
 
+/// How long a fault of this kind lasts.
+std::chrono::milliseconds draw_fault_duration(fault_kind kind, runtime::random_source& random);
+
 /// Which faults, in which order. Kinds come in rounds, each kind once in each round and
 /// in an order of its own: so a short run has all of them. With numbers given, the kinds
 /// that have one come as often, mixed, and every other kind once for each ten of those.
@@ -32,7 +35,6 @@ class schedule {
  private:
   [[nodiscard]] std::vector<fault_kind> counted() const;
   void shuffle(std::vector<fault_kind>& order);
-  std::chrono::milliseconds between(unsigned from_ms, unsigned to_ms);
 
   const schedule_options options_;
   runtime::random_source chance_;

@@ -23,6 +23,14 @@ void add_chaos_commands(CLI::App& app, invocation& call) {
   made->add_option("--partitions", asked->partitions,
                    "Number of partitions, instead of --seconds; other faults are mixed in")
       ->check(CLI::Range(1, 100'000));
+  made->add_option("--policy", asked->policy,
+                   "Choose faults with the policy that bv sim explore --strategy rl saved in this directory")
+      ->check(CLI::ExistingDirectory);
+  made->add_option("--max-faults", asked->max_faults, "With --policy: stop after this many faults")
+      ->check(CLI::Range(1, 100'000));
+  made->add_option("--max-outage-ms", asked->max_outage_ms,
+                   "With --policy: stop and fail if no client gets a response for this long; default: 30000")
+      ->check(CLI::Range(100, 3'600'000));
   made->add_option("--seed", asked->seed, "Seed for faults and clients; default: random, and printed");
   made->add_option("--faults", asked->faults,
                    "Any of kill,pause,partition,one-way,loss,delay,disk-full; default: all that are available");

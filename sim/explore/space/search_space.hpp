@@ -7,16 +7,20 @@
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/result.hpp"
 #include "sim/plan/plan.hpp"
+#include "sim/plan/scenario/scenario.hpp"
 
 namespace bv::sim {
 
-/// The ways to derive a plan from another. Those before `change_limits` keep what precedes the given moment.
+/// The ways to derive a plan from another. Up to the given moment, the new run is like the old one, unless the change
+/// concerns a fault that waits for a state or an event, adds an outage, or is one of the last two.
 enum class plan_change : std::uint8_t {
   add_fault,        ///< one fault at the moment, or shortly after it
   add_burst,        ///< two to four faults in quick succession
@@ -43,13 +47,15 @@ struct inventory;
 /// Immutable and cheap to copy. Its functions are pure: equal arguments give equal plans.
 class search_space {
  public:
-  /// `domains` names those that get a workload; all of `hosted` run. Empty means the Lua domains if there are any,
-  /// otherwise the program's own. Errors: `domain_unknown`, `nothing_to_explore`, `service_without_double`.
-  static result<search_space> create(const domain_list& hosted, const std::vector<std::string>& domains = {});
+  /// `domains` names those that get a workload; all of `hosted` run. Empty means the domains in Lua or outside the
+  /// platform if there are any, and otherwise the built-in ones that declare a workload. `base` supplies [[service]]
+  /// tables, and the workload too if it has clients or props. Errors: `domain_unknown`, `nothing_to_explore`.
+  static result<search_space> create(const domain_list& hosted, const std::vector<std::string>& domains = {},
+                                     const std::optional<scenario>& base = {});
 
   /// A random plan: topology, limits, workload and faults.
   [[nodiscard]] plan draw(std::uint64_t seed) const;
-  /// The same plan without faults of nodes, disks, clocks and links, for a policy that chooses them during the run.
+  /// The same plan without its short faults, for a policy that chooses them during the run.
   [[nodiscard]] plan draw_for_policy(std::uint64_t seed) const;
   /// `parent` is a plan of this space, and `moment` counts from the start of its scenario, as `trigger::at` does. A
   /// change that does not apply, such as a removal without a later fault, is replaced by `add_fault`.
@@ -57,7 +63,7 @@ class search_space {
 
   /// The domains that get a workload.
   [[nodiscard]] std::vector<std::string> domain_names() const;
-  /// One sentence for each command, saga or service that no plan can exercise, with the remedy.
+  /// One sentence for each command, saga or service that plans cannot exercise fully, with the remedy.
   [[nodiscard]] const std::vector<std::string>& warnings() const;
 
  private:

@@ -1,0 +1,210 @@
+#include "sim/explore/space/clients.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "sagas/engine/definition.hpp"
+#include "sim/plan/contract_names.hpp"
+#include "sim/plan/crowd.hpp"
+#include "sim/plan/made_up_body.hpp"
+#include "sim/plan/playbook.hpp"
+#include "sim/plan/scenario/draw.hpp"
+
+namespace bv::sim::space {
+namespace {
+
+constexpr std::size_t plan_clients_max = 150;
+/// Of more aggregate types or sagas, a plan has about this many.
+constexpr std::size_t kinds_per_plan = 3;
+constexpr duration crowd_time_max = 20min;
+
+std::uint32_t share_percent(std::size_t kinds) {
+  return static_cast<std::uint32_t>(std::min<std::size_t>(85, 100 * kinds_per_plan / std::max<std::size_t>(kinds, 1)));
+}
+
+plan draw_declared(const std::vector<weighted_workload>& workloads, chooser& random) {
+  std::vector<const scenario*> options;
+  for (const auto& workload : workloads) options.insert(options.end(), workload.weight, &workload.tables);
+  const auto* const chosen = random.element(options);
+  auto drawn = draw(*chosen, random.seed());
+  drawn.faults.clear();
+  drawn.clocks.clear();
+  drawn.expectations.clear();
+  drawn.call_expectations.clear();
+  drawn.invariants.clear();
+  for (auto& client : drawn.clients)
+    for (auto& step : client.steps)
+      if (auto* await = std::get_if<await_step>(&step)) await->required = false;
+  return drawn;
+}
+
+void add_crowd(plan& target, const inventory& domains, const schema::aggregate_contract& type, crowd shape,
+               chooser& random) {
+  shape.type = type.name();
+  shape.users = random.number(2, 5);
+  shape.commands_max = random.one_of<std::uint32_t>({6, 12, 24});
+  const bool needs_operator =
+      std::ranges::count(type.commands(), schema::sender::operators, &schema::command_type::sender) > 0;
+  const crowd_place where{
+      .contracts = domains.contracts, .in = target, .seed = random.seed(), .over_at = crowd_time_max};
+  for (auto& client : make_crowd(shape, where)) {
+    client.is_operator = needs_operator && random.percent(50);
+    target.clients.push_back(std::move(client));
+  }
+  if (type.deletable() && random.percent(30)) target.ends = {.type = {}, .way_back = 2s, .rest = 500ms};
+}
+
+/// The IDs that the plan's clients use for the type that a field is named after.
+std::vector<std::string> ids_for_field(const plan& source, std::string_view field) {
+  if (field.ends_with("Id")) field.remove_suffix(2);
+  const auto prefix = std::string(field) + "/";
+  std::vector<std::string> ids;
+  for (const auto& client : source.clients)
+    for (const auto& step : client.steps)
+      if (const auto* ask = std::get_if<ask_step>(&step); ask != nullptr && ask->entity.starts_with(prefix))
+        ids.push_back(ask->entity.substr(prefix.size()));
+  return ids;
+}
+
+/// Serialized JSON has no control characters.
+std::string as_json_string(const std::string& serialized) {
+  std::string text = "\"";
+  for (const char character : serialized) {
+    if (character == '"' || character == '\\') text += '\\';
+    text += character;
+  }
+  return text + "\"";
+}
+
+/// An operator starts a run, sends it signals, and sometimes cancels it.
+void add_saga_client(plan& target, const sagas::definition& saga, const span& think, chooser& random) {
+  client_script client;
+  client.name = "starter-" + std::to_string(target.clients.size() + 1);
+  client.is_operator = true;
+  client.start = random.time(think.min, think.max);
+  const auto entity = "saga/" + saga.name + "-" + client.name;
+  const auto send = [&](const char* command, const std::string& body) {
+    client.steps.emplace_back(ask_step{entity, command, body, random.number(1, 2), true});
+    client.steps.emplace_back(std::in_place_type<wait_step>, random.time(think.min, think.max));
+  };
+  const auto input = make_up_json(
+      saga.input_type(), [&](std::string_view field) { return ids_for_field(target, field); }, random.source());
+  send("startRun", R"({"definition":")" + saga.name + R"(","input":)" + as_json_string(input) + "}");
+  auto signals = saga.owner_signals;
+  for (const auto& step : saga.steps)
+    if (!step.signal.empty()) signals.push_back(step.signal);
+  for (auto left = signals.empty() ? 0U : random.number(0, 3); left > 0; --left)
+    send("receive", R"({"name":")" + random.element(signals) + "\"}");
+  if (random.percent(20)) send("cancel", "{}");
+  target.clients.push_back(std::move(client));
+}
+
+void add_generated_clients(plan& target, const inventory& domains, chooser& random) {
+  if (domains.crowd_types.empty() && domains.started_sagas.empty()) return;
+  crowd shape;
+  // Short pauses make commands meet each other, and long ones make them meet timers.
+  shape.think = {0s, random.one_of<duration>({20ms, 300ms, 300ms, 2s, 2s, 2s, 20s, 3min})};
+  shape.arrival = {0s, std::min<duration>(shape.think.max, 1s)};
+  shape.entities = random.one_of<std::uint32_t>({1, 2, 2, 3, 5});
+  shape.duplicate_percent = random.one_of<std::uint32_t>({0, 20, 50});
+  shape.follows_references = true;
+  const auto clients_before = target.clients.size();
+  while (target.clients.size() == clients_before) {  // each round adds some with a probability of at least 1 %
+    for (const auto* type : domains.crowd_types)
+      if (random.percent(std::max(1U, share_percent(domains.crowd_types.size()))))
+        add_crowd(target, domains, *type, shape, random);
+    for (const auto* saga : domains.started_sagas)
+      if (random.percent(std::max(1U, share_percent(domains.started_sagas.size()))))
+        for (auto left = random.number(1, 3); left > 0; --left) add_saga_client(target, *saga, shape.think, random);
+  }
+}
+
+void add_services(plan& target, const inventory& domains, chooser& random) {
+  if (domains.service_tables) target.responses = draw(*domains.service_tables, random.seed()).responses;
+  for (const auto name : service_names(domains.hosted))
+    if (std::ranges::count(target.responses, name, &service_response::service) == 0)
+      target.responses.emplace_back().service = name;
+}
+
+/// A command with a generated ID or a kept value belongs to the client that has it in its script.
+bool is_repeatable(const ask_step& ask, const inventory& domains) {
+  const auto entity = find_entity(ask.entity, domains.contracts);
+  const auto* const command = entity ? entity->type->find_command(ask.command) : nullptr;
+  return command != nullptr && ask.body.find("\"{") == std::string::npos &&
+         std::ranges::none_of(command->parameters->fields(), &schema::field::generated);
+}
+
+struct scripted_command {
+  const client_script* sender = nullptr;
+  const ask_step* ask = nullptr;
+};
+
+std::vector<scripted_command> scripted_commands(const plan& source) {
+  std::vector<scripted_command> commands;
+  for (const auto& client : source.clients)
+    for (const auto& step : client.steps)
+      if (const auto* ask = std::get_if<ask_step>(&step)) commands.push_back({&client, ask});
+  return commands;
+}
+
+}  // namespace
+
+plan draw_workload(const inventory& domains, chooser& random) {
+  plan drawn;
+  if (!domains.workloads.empty()) drawn = draw_declared(domains.workloads, random);
+  drawn.hosted = domains.hosted;
+  add_generated_clients(drawn, domains, random);
+  add_services(drawn, domains, random);
+  return drawn;
+}
+
+bool add_client_group(plan& target, const inventory& domains, duration start, chooser& random) {
+  auto commands = scripted_commands(target);
+  if (commands.empty() || target.clients.size() >= plan_clients_max) return false;
+  if (random.percent(50)) {
+    const auto entity = random.element(commands).ask->entity;
+    std::erase_if(commands, [&](const scripted_command& command) { return command.ask->entity != entity; });
+  }
+  const auto spread = random.one_of<duration>({5ms, 100ms, 1s, 2s});
+  const auto write_percent = random.one_of<std::uint32_t>({10, 50, 100});
+  std::vector<client_script> group(random.one_of<std::size_t>({3, 6, 12, 20}));
+  auto number = target.clients.size();
+  for (auto& client : group) {
+    const auto [sender, ask] = random.element(commands);
+    client.name = "extra-" + std::to_string(++number);
+    client.user = sender->user.empty() ? sender->name : sender->user;
+    client.is_operator = sender->is_operator;
+    client.start = start + random.time(0s, spread);
+    client.node = random.node(target.where.nodes);
+    if (random.percent(write_percent) && is_repeatable(*ask, domains))
+      client.steps.emplace_back(ask_step{ask->entity, ask->command, ask->body, ask->copies, true});
+    client.steps.emplace_back(view_step{.entity = ask->entity, .stale = random.percent(20)});
+  }
+  for (auto& client : group) target.clients.push_back(std::move(client));
+  return true;
+}
+
+std::vector<duration> request_times(const plan& source) {
+  std::vector<duration> times;
+  for (const auto& client : source.clients) {
+    auto now = client.start;
+    for (const auto& step : client.steps) {
+      if (const auto* pause = std::get_if<wait_step>(&step))
+        now += pause->time;
+      else
+        times.push_back(now);
+    }
+  }
+  std::ranges::sort(times);
+  return times;
+}
+
+bool has_coded_clients(const plan& source) {
+  for (const auto* book : playbooks_of(source.hosted))
+    for (const auto& kind : book->props)
+      if (book->make_workload != nullptr && !props_called(source, kind.word).empty()) return true;
+  return false;
+}
+
+}  // namespace bv::sim::space

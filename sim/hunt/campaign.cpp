@@ -82,10 +82,7 @@ result<seed_outcome> outcome_of(std::uint64_t seed, const child_end& end) {
     rest.remove_prefix(at + 1);
   }
   if (problem) return failure(*std::move(problem));
-  if (end.out_of_time)
-    sum.violations = {{"ends", "the run used " + std::to_string(end.cpu_seconds) + " s of CPU without finishing", {}}};
-  else if (end.signal != 0)
-    sum.violations = {{"crashes", "the run died (signal " + std::to_string(end.signal) + "): " + end.errors, {}}};
+  if (const auto died = violation_of_process(end)) sum.violations = {*died};
   return sum;
 }
 
@@ -152,6 +149,13 @@ plan apply(plan to, const variant& one) {
 
 bool seed_outcome::breaks(const std::string& invariant) const {
   return std::ranges::any_of(violations, [&](const violation& one) { return one.invariant == invariant; });
+}
+
+std::optional<violation> violation_of_process(const child_end& end) {
+  if (end.out_of_time)
+    return violation{"ends", "the run used " + std::to_string(end.cpu_seconds) + " s of CPU without finishing", {}};
+  if (end.signal == 0) return std::nullopt;
+  return violation{"crashes", "the run died (signal " + std::to_string(end.signal) + "): " + end.errors, {}};
 }
 
 bool is_surprise(const scenario& of, const seed_outcome& outcome) {

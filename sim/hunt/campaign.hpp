@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/hunt/child.hpp"
 #include "sim/plan/scenario/scenario.hpp"
 #include "sim/run/run.hpp"
 
@@ -36,6 +37,9 @@ struct seed_outcome {
   [[nodiscard]] bool ok() const { return violations.empty(); }
   [[nodiscard]] bool breaks(const std::string& invariant) const;
 };
+
+/// `ends` if the process of a run was out of time, `crashes` if it died, and nothing otherwise.
+std::optional<violation> violation_of_process(const child_end& end);
 
 /// Whether an outcome is not what its scenario leads to expect.
 bool is_surprise(const scenario& of, const seed_outcome& outcome);

@@ -37,6 +37,7 @@ void write_all(int to, std::string_view text) {
   const rlimit no_core{0, 0};
   ::setrlimit(RLIMIT_CORE, &no_core);
   ::signal(SIGINT, SIG_DFL);
+  ::signal(SIGTERM, SIG_DFL);
   what([said](std::string_view text) { write_all(said, text); });
   std::fflush(stderr);
   // No destructors of the parent's objects: they are the parent's.
@@ -100,12 +101,18 @@ void children::finish() {
   while (!running_.empty()) wait_for_one();
 }
 
-void children::wait_for_one() {
-  // Several may have ended in one look: whoever has is told before the next one, which would wait for nobody.
-  while (!tell_one_end()) read_some();
+void children::wait_for(int timeout_ms) {
+  if (!tell_one_end()) read_some(timeout_ms);
+  while (tell_one_end()) {
+  }
 }
 
-void children::read_some() {
+void children::wait_for_one() {
+  // Several may have ended in one look: whoever has is told before the next one, which would wait for nobody.
+  while (!tell_one_end()) read_some(-1);
+}
+
+void children::read_some(int timeout_ms) {
   std::vector<pollfd> waiting;
   std::vector<std::pair<int*, std::string*>> ends;
   for (auto& [pid, one] : running_)
@@ -114,7 +121,7 @@ void children::read_some() {
         waiting.push_back({*from, POLLIN, 0});
         ends.emplace_back(from, into);
       }
-  if (::poll(waiting.data(), waiting.size(), -1) < 0) return;
+  if (::poll(waiting.data(), waiting.size(), timeout_ms) < 0) return;
   for (std::size_t i = 0; i < waiting.size(); ++i)
     if (waiting[i].revents != 0) take(*ends[i].first, *ends[i].second);
 }
@@ -141,8 +148,8 @@ void children::reap(running& one) {
   // A sanitizer ends a process that it found something in with an exit code of its own.
   else if (WEXITSTATUS(status) != 0)
     one.end.signal = SIGABRT;
-  one.end.out_of_time =
-      one.end.signal == SIGXCPU || (one.end.signal == SIGKILL && one.end.cpu_seconds >= cpu_seconds_max_);
+  one.end.out_of_time = one.end.signal == SIGXCPU || one.end.signal == SIGALRM ||
+                        (one.end.signal == SIGKILL && one.end.cpu_seconds >= cpu_seconds_max_);
   if (one.end.errors.size() > errors_kept_bytes) one.end.errors.erase(0, one.end.errors.size() - errors_kept_bytes);
 }
 

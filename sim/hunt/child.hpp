@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -15,7 +16,7 @@ struct child_end {
   std::string said;          ///< all that it wrote
   std::string errors;        ///< the end of its standard error: an assertion's text
   int signal = 0;            ///< that killed it; 0: none
-  bool out_of_time = false;  ///< it used more CPU than it was given
+  bool out_of_time = false;  ///< it used more CPU than it was given, or an alarm() that it set has expired
   double cpu_seconds = 0;
   std::uint64_t memory_max_kb = 0;
 };
@@ -39,6 +40,10 @@ class children {
   result<void> begin(work what, end_handler ended);
   /// Until all have ended.
   void finish();
+  /// Waits for output, a signal or the timeout, and calls the handlers of the children that have ended.
+  void wait_for(int timeout_ms);
+  /// The number of children whose handlers have not been called.
+  [[nodiscard]] std::size_t size() const { return running_.size(); }
 
  private:
   struct running {
@@ -48,7 +53,7 @@ class children {
     end_handler ended;
   };
   void wait_for_one();
-  void read_some();
+  void read_some(int timeout_ms);
   bool tell_one_end();
   void reap(running& one);
 

@@ -49,7 +49,7 @@ bool on_first_node(plan& p, std::size_t) {
 /// How many nodes there must be for the fault.
 std::uint16_t last_of(const fault& one, std::uint16_t nodes) {
   const auto* link = std::get_if<link_fault>(&one.what);
-  if (!link) return one.node == the_leader ? std::uint16_t{1} : static_cast<std::uint16_t>(one.node + 1);
+  if (!link) return is_role(one.node) ? std::uint16_t{1} : static_cast<std::uint16_t>(one.node + 1);
   for (std::uint16_t number = nodes; number > 0; --number)
     for (const auto* end : {&link->a, &link->b})
       if (*end == "n" + std::to_string(number)) return number;

@@ -66,16 +66,19 @@ bool one_copy(command_fault& of) { return set_to(of.what.copies, 1U); }
 bool first_time(plan& p, std::size_t place) {
   auto& when = p.faults[place].when;
   if (when.on_event) return set_to(when.on_event->nth, 1U);
+  if (when.on_probe) return set_to(when.on_probe->nth, 1U);
   return when.on_write && set_to<std::uint64_t>(when.on_write->number, 1);
 }
 bool half_as_often(plan& p, std::size_t place) {
   auto& when = p.faults[place].when;
   if (when.on_event) return go_halfway(when.on_event->nth, 1U);
+  if (when.on_probe) return go_halfway(when.on_probe->nth, 1U);
   return when.on_write && go_halfway<std::uint64_t>(when.on_write->number, 1);
 }
 bool one_time_earlier(plan& p, std::size_t place) {
   auto& when = p.faults[place].when;
   if (when.on_event) return go_one_step(when.on_event->nth, 1U);
+  if (when.on_probe) return go_one_step(when.on_probe->nth, 1U);
   return when.on_write && go_one_step<std::uint64_t>(when.on_write->number, 1);
 }
 bool any_value(plan& p, std::size_t place) {

@@ -30,6 +30,20 @@ void use_cpu_for_ever() {
 
 }  // namespace
 
+TEST_CASE("child: a wait with a timeout returns while a child is blocked, and its alarm ends it") {
+  children workers(1, plenty_of_seconds);
+  child_end end;
+  const auto block = [](const sayer&) {
+    ::ualarm(300'000, 0);
+    ::pause();
+  };
+  REQUIRE(workers.begin(block, [&](child_end got) { end = std::move(got); }).has_value());
+  workers.wait_for(0);
+  CHECK(workers.size() == 1);
+  while (workers.size() > 0) workers.wait_for(100);
+  CHECK(end.out_of_time);
+}
+
 TEST_CASE("child: what it says and what it complains of reaches its parent") {
   const auto end = end_of([](const sayer& say) {
     say("one\n");

@@ -4,7 +4,9 @@
 #include <cstdio>
 #include <memory>
 
+#include "tools/cli/bv/above_zero.hpp"
 #include "tools/cli/common/exit_codes.hpp"
+#include "tools/cli/sim/explore_command.hpp"
 #include "tools/cli/sim/mutants_command.hpp"
 #include "tools/cli/sim/record_command.hpp"
 #include "tools/cli/sim/run_command.hpp"
@@ -19,7 +21,8 @@ struct sim_request {
   bool list_json = false;
 };
 
-int run_with_lua(sim_run_options options, int (*command)(const sim_run_options&)) {
+template <class Options>
+int run_with_lua(Options options, int (*command)(const Options&)) {
   const auto hosted = repl::with_lua_files(options.hosted, options.lua_files);
   if (!hosted) {
     std::fprintf(stderr, "bv sim: %s\n", describe(hosted.error()).c_str());
@@ -67,6 +70,44 @@ void add_record(CLI::App& sim, invocation& call) {
       [asked, lua_files, &call] { call.run = [asked, lua_files] { return record_with_lua(*asked, *lua_files); }; });
 }
 
+void add_explore(CLI::App& sim, invocation& call) {
+  const auto asked = std::make_shared<sim_explore_options>();
+  auto& options = *asked;
+  options.hosted = call.of.domains;
+  auto* explore = sim.add_subcommand("explore", "Search for failures without a scenario, guided by coverage");
+  explore->add_option("--minutes", options.minutes, "Stop after this time; default: 1, unless there is another limit")
+      ->check(above_zero("a number of minutes, such as 10"));
+  explore->add_option("--cpu-seconds", options.cpu_seconds, "Stop after this CPU time, summed over all processes")
+      ->check(above_zero("a number of seconds, such as 60"));
+  explore->add_option("--runs", options.runs, "Stop after this number of runs")
+      ->check(above_zero("a number of runs, such as 1000"));
+  explore->add_flag("--stop-at-first", options.stop_at_first, "Stop at the first finding");
+  explore->add_option("--lua", options.lua_files, "A Lua file with additional definitions for the nodes; repeatable")
+      ->allow_extra_args(false);
+  explore
+      ->add_option("--domain", options.domains,
+                   "A domain to send commands to; repeatable; default: the Lua domains, or else the program's own")
+      ->allow_extra_args(false);
+  explore->add_option("--workload", options.workload,
+                      "A scenario whose clients and services to use, in place of generated ones");
+  explore->add_option("--strategy", options.strategy,
+                      "storms, random, corpus, bandit or rl; default: " + options.strategy);
+  explore->add_option("--seed", options.seed, "The seed of the search; default: a random one");
+  explore->add_option("--jobs", options.jobs, "Runs at the same time; default: one for each core")
+      ->check(CLI::Range(1, 256));
+  explore->add_option("--run-cpu-seconds", options.run_cpu_seconds, "A run that needs more is a finding; default: 20")
+      ->check(CLI::Range(1, 3600));
+  explore->add_option("--plant", options.plant, "Name of a deliberate bug (bv sim mutants), in a build that has them");
+  auto* state = explore->add_option("--state", options.state_folder,
+                                    "Directory for the corpus and the model; default: " + options.state_folder);
+  explore->add_flag("!--no-state", options.keep_state, "Neither load nor save a corpus and a model")->excludes(state);
+  explore->add_option("--out", options.out_folder,
+                      "Directory for the findings and the report; default: " + options.out_folder);
+  explore->add_flag("!--no-shrink", options.shrink, "Do not shrink the findings");
+  explore->add_flag("--json", options.json, "Print the result as JSON");
+  explore->callback([asked, &call] { call.run = [asked] { return run_with_lua(*asked, run_sim_explore_command); }; });
+}
+
 }  // namespace
 
 void add_sim_commands(CLI::App& app, invocation& call) {
@@ -92,6 +133,7 @@ void add_sim_commands(CLI::App& app, invocation& call) {
   run->add_flag("--timeline", options.timeline, "Print the timeline even if the run passes");
   run->callback([asked, &call] { call.run = [asked] { return run_with_lua(asked->run, run_sim_run_command); }; });
 
+  add_explore(*sim, call);
   add_record(*sim, call);
 
   auto* list = sim->add_subcommand("list", "List the shipped scenarios");

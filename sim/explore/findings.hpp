@@ -1,0 +1,45 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "sim/hunt/campaign.hpp"
+
+namespace bv::sim::explorer {
+
+/// The violations that have one signature.
+struct finding {
+  std::string invariant, what;  ///< of the first of them
+  std::string signature;
+  std::uint64_t count = 1;
+  std::uint64_t run = 0;   ///< the number of the first failing run, from 1
+  double cpu_seconds = 0;  ///< that the search had used by then
+  plan failing;
+  std::size_t size = 0;  ///< steps and faults before shrinking
+  std::string file;
+  bool known = false;       ///< an earlier search had written the file
+  bool reproduced = false;  ///< a run of the file has violated the invariant
+};
+
+/// The invariant and the start of its message, without IDs, numbers and quotations. Of a crash, the failed assertion.
+std::string signature_of(const violation& broken);
+
+/// One bug can cause many different messages, so further ones count towards the invariant's last finding.
+inline constexpr std::size_t findings_per_invariant_max = 5;
+
+/// Counts a violation. Returns the finding if it is new, and otherwise null.
+finding* add_violation(std::vector<finding>& findings, const violation& broken, const plan& failing);
+
+/// Writes a new finding's scenario into `folder`, under a name that depends only on the signature. Sets `file` and
+/// `known`. Error `file_unwritable`.
+result<void> write_finding(finding& found, const std::string& folder);
+
+/// Runs a written finding's scenario to set `reproduced`. If it fails, shrinks it until `stops` returns true, and
+/// replaces the file. A run does not count if `interrupted` returns true after it. Error `file_unwritable`.
+result<void> shrink_finding(finding& found, const campaign_options& campaign, const std::function<bool()>& stops,
+                            const std::function<bool()>& interrupted);
+
+}  // namespace bv::sim::explorer

@@ -1,0 +1,51 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/explore/space/search_space.hpp"
+#include "sim/explore/trial.hpp"
+
+namespace bv::sim::explorer {
+
+enum class strategy : std::uint8_t {
+  storms,  ///< seeds of the shipped storm scenarios, without feedback
+  random,  ///< independent plans of the search space
+  corpus,  ///< changes to plans of the corpus, all equally likely
+  bandit,  ///< the same, with changes chosen by the bandit
+  rl       ///< random plans whose faults the policy chooses during the run
+};
+/// In the order of `strategy`.
+inline constexpr std::array<std::string_view, 5> strategy_names{"storms", "random", "corpus", "bandit", "rl"};
+
+inline std::string_view strategy_name(strategy method) { return strategy_names.at(static_cast<std::size_t>(method)); }
+/// Error `bad_strategy`.
+result<strategy> strategy_named(std::string_view name);
+
+/// Decides what to run next.
+class planner {
+ public:
+  /// Errors: those of search_space::create(); `bad_strategy` if `storms` does not apply.
+  static result<planner> create(strategy method, const domain_list& hosted, const std::vector<std::string>& domains,
+                                const std::optional<scenario>& workload);
+
+  trial next(search_model& model, runtime::random_source& random);
+
+  /// Nothing for `storms`.
+  [[nodiscard]] const std::optional<search_space>& plans() const { return plans_; }
+
+ private:
+  planner() = default;
+
+  strategy method_ = strategy::random;
+  domain_list hosted_;
+  std::optional<search_space> plans_;
+  std::vector<scenario> storms_;
+  std::size_t storms_run_ = 0;
+};
+
+}  // namespace bv::sim::explorer

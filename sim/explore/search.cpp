@@ -1,0 +1,204 @@
+#include "sim/explore/search.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <csignal>
+#include <ctime>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "actors/common/text.hpp"
+#include "base/text/split.hpp"
+#include "sim/hunt/run_folder.hpp"
+#include "sim/plan/probes.hpp"
+#include "storage/rocks/files/folder_lock.hpp"
+
+namespace bv::sim::explorer {
+namespace {
+
+constexpr int progress_interval_ms = 100;
+constexpr double save_interval_seconds = 60;
+/// If so many plans are invalid before any is valid, the search ends.
+constexpr std::uint64_t invalid_first_plans_max = 20;
+constexpr std::size_t coverage_samples_max = 400;
+
+class search_loop {
+ public:
+  explicit search_loop(const search_options& options) : options_(options), campaign_(options.campaign) {}
+
+  result<search_summary> run() {
+    BV_ASSIGN(auto plans, planner::create(options_.method, options_.hosted, options_.domains, options_.workload));
+    BV_TRY(open_state(plans));
+    run_trials(plans);
+    if (!problem_ && summary_.invalid_plans == summary_.runs) problem_ = first_invalid_;
+    const auto saved = save();
+    if (problem_) return failure(*problem_);
+    if (!saved) return failure(saved.error());
+    update_summary();
+    add_sample();
+    return std::move(summary_);
+  }
+
+ private:
+  result<void> open_state(const planner& plans) {
+    summary_.method = options_.method;
+    summary_.seed = options_.seed;
+    const auto& searched = plans.plans();
+    if (!searched) return {};
+    summary_.domains = searched->domain_names();
+    summary_.warnings = searched->warnings();
+    for (const auto& name : known_probes()) summary_.probe_runs[name] = 0;
+    const auto& folder = options_.state_folder;
+    if (folder.empty()) return {};
+    auto lock = storage::folder_lock::take(folder);
+    if (!lock && lock.error().code == "data_dir_locked")
+      return failure(error_kind::unavailable, "explorer_state_locked",
+                     "another process is using this directory; wait for it, or pass another --state", folder);
+    if (!lock) return failure(error_kind::invalid, "file_unwritable", "cannot create or write the directory", folder);
+    lock_.emplace(*std::move(lock));
+    auto names = summary_.domains;
+    std::ranges::sort(names);
+    subject_ = bv::join(names, ",") + (options_.workload ? " " + options_.workload->name : "");
+    BV_ASSIGN(model_, load_model(folder, subject_));
+    summary_.earlier_runs = model_.runs;
+    earlier_states_ = model_.covered.states();
+    return {};
+  }
+
+  void run_trials(planner& plans) {
+    // A search that continues with the same seed must not repeat the plans of the last one.
+    runtime::random_source random(runtime::derive_seed(options_.seed, std::to_string(model_.runs)));
+    // The children inherit ICU's tables, which take tens of milliseconds to load.
+    static_cast<void>(common::words_to_find("a"));
+    const run_folder folder(options_.campaign.folder);  // a child that dies does not remove its own
+    campaign_.folder = folder.path();
+    children workers(campaign_.at_once, campaign_.cpu_seconds_max);
+    for (;;) {
+      update_summary();
+      if (summary_.cpu_seconds >= next_sample_cpu_seconds_) add_sample();
+      if (options_.on_progress) options_.on_progress(summary_);
+      if (summary_.seconds >= saved_at_seconds_ + save_interval_seconds) keep_error(save());
+      summary_.interrupted = options_.interrupted && options_.interrupted();
+      if (problem_ || summary_.interrupted || (options_.limits.stop_at_first && !summary_.findings.empty())) return;
+      if (workers.size() < campaign_.at_once && within_limits(workers.size()))
+        keep_error(start(plans.next(model_, random), workers));
+      else if (workers.size() > 0)
+        workers.wait_for(progress_interval_ms);
+      else
+        return;
+    }
+  }
+
+  /// The first run always starts, however long the model took to load.
+  [[nodiscard]] bool within_limits(std::size_t running) const {
+    const auto& limits = options_.limits;
+    const auto started = summary_.runs + running;
+    return started == 0 || ((limits.seconds == 0 || summary_.seconds < limits.seconds) &&
+                            (limits.cpu_seconds == 0 || summary_.cpu_seconds < limits.cpu_seconds) &&
+                            (limits.runs == 0 || started < limits.runs));
+  }
+
+  result<void> start(trial next, children& workers) {
+    if (campaign_.tier) next.what.where.tier = *campaign_.tier;
+    const auto chosen = std::make_shared<trial>(std::move(next));
+    return workers.begin(
+        [&](const std::function<void(std::string_view)>& say) { run_trial(*chosen, model_, campaign_, say); },
+        [this, chosen](const child_end& end) { finish(*chosen, end); });
+  }
+
+  void finish(trial& chosen, const child_end& end) {
+    children_cpu_seconds_ += end.cpu_seconds;
+    // Ctrl-C and service managers signal the children too.
+    if (end.signal == SIGINT || end.signal == SIGTERM || end.signal == SIGHUP) return;
+    ++summary_.runs;
+    const auto outcome = read_trial(std::move(chosen.what), end);
+    if (outcome.problem) return count_invalid(*outcome.problem);
+    learn(chosen, outcome, end.cpu_seconds);
+    if (!outcome.broken) return;
+    auto* const found = add_violation(summary_.findings, *outcome.broken, outcome.what);
+    if (found == nullptr) return;
+    update_summary();
+    found->run = summary_.runs;
+    found->cpu_seconds = summary_.cpu_seconds;
+    keep_error(write_finding(*found, options_.out_folder));
+  }
+
+  void count_invalid(const error& why) {
+    if (++summary_.invalid_plans == 1) {
+      first_invalid_ = why;
+      summary_.warnings.push_back("a plan could not be run: " + bv::describe(why));
+    }
+    if (summary_.invalid_plans == summary_.runs && summary_.runs >= invalid_first_plans_max) problem_ = first_invalid_;
+  }
+
+  void learn(const trial& chosen, const trial_result& outcome, double cpu_seconds) {
+    ++model_.runs;
+    for (const auto& name : outcome.probes) ++summary_.probe_runs[name];
+    model_.faults.learn(outcome.decisions.steps);
+    model_.cluster_faults.learn(outcome.decisions.cluster_steps);
+    // Plans derived from a failing one would mostly find the same bug again. Its states stay novel for another plan.
+    const auto gain = outcome.broken ? coverage_gain{} : model_.covered.add_run(outcome.sightings);
+    if (chosen.arm) model_.changes.learn(*chosen.arm, gain.novelty, cpu_seconds);
+    const bool corpus_is_used = lock_ || options_.method == strategy::corpus || options_.method == strategy::bandit;
+    if (corpus_is_used && !gain.firsts.empty())
+      model_.plans.add(outcome.what, gain.firsts, cpu_seconds, model_.covered);
+  }
+
+  void update_summary() {
+    summary_.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - began_).count();
+    summary_.cpu_seconds = children_cpu_seconds_ + static_cast<double>(std::clock() - cpu_before_) / CLOCKS_PER_SEC;
+    summary_.states = model_.covered.states();
+    summary_.new_states = summary_.states - earlier_states_;
+    summary_.corpus_size = model_.plans.entries().size();
+  }
+
+  /// When there are too many samples, every second one is dropped, and they are taken half as often.
+  void add_sample() {
+    auto& samples = summary_.samples;
+    if (samples.size() == coverage_samples_max) {
+      for (std::size_t i = 0; i < coverage_samples_max / 2; ++i) samples[i] = samples[2 * i];
+      samples.resize(coverage_samples_max / 2);
+      sample_interval_cpu_seconds_ *= 2;
+    }
+    samples.push_back({summary_.cpu_seconds, summary_.states, summary_.probes(true).size()});
+    next_sample_cpu_seconds_ = summary_.cpu_seconds + sample_interval_cpu_seconds_;
+  }
+
+  result<void> save() {
+    saved_at_seconds_ = summary_.seconds;
+    if (!lock_) return {};
+    return save_model(options_.state_folder, subject_, model_);
+  }
+
+  void keep_error(const result<void>& outcome) {
+    if (!outcome && !problem_) problem_ = outcome.error();
+  }
+
+  const search_options& options_;
+  campaign_options campaign_;
+  const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
+  const std::clock_t cpu_before_ = std::clock();
+  std::optional<storage::folder_lock> lock_;  ///< of the state folder, if one is used
+  std::string subject_;                       ///< of the saved model
+  search_model model_;
+  search_summary summary_;
+  std::optional<error> problem_;  ///< ends the search
+  std::optional<error> first_invalid_;
+  std::size_t earlier_states_ = 0;
+  double children_cpu_seconds_ = 0, saved_at_seconds_ = 0;
+  double next_sample_cpu_seconds_ = 0, sample_interval_cpu_seconds_ = 0.1;
+};
+
+}  // namespace
+
+std::vector<std::string> search_summary::probes(bool reached) const {
+  std::vector<std::string> names;
+  for (const auto& [name, count] : probe_runs)
+    if ((count > 0) == reached) names.push_back(name);
+  return names;
+}
+
+result<search_summary> search(const search_options& options) { return search_loop(options).run(); }
+
+}  // namespace bv::sim::explorer

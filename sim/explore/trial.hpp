@@ -1,0 +1,41 @@
+// A trial is one run of a search. It has a process of its own, so that a crash or a hang is a result like any other.
+// The child reports in lines of JSON. It sends a policy's faults before they occur, so the parent can rebuild the plan
+// of a run that died.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/explore/policy_driver.hpp"
+#include "sim/hunt/campaign.hpp"
+
+namespace bv::sim::explorer {
+
+struct trial {
+  plan what;
+  std::optional<std::size_t> arm = {};  ///< of the bandit, if it is to learn from this run
+  bool guided = false;                  ///< the policy adds faults
+  bool observed = true;                 ///< the run reports states and probes
+};
+
+struct trial_result {
+  plan what;                        ///< with the policy's faults
+  std::optional<error> problem;     ///< the plan could not be run
+  std::optional<violation> broken;  ///< the first general invariant that was violated
+  std::vector<sighting> sightings;  ///< states, then probes
+  std::vector<std::string> probes;
+  episode decisions;
+};
+
+/// The child's side. `campaign.folder` is where a run on real files creates its folder.
+void run_trial(const trial& chosen, const search_model& model, const campaign_options& campaign,
+               const std::function<void(std::string_view)>& say);
+
+/// The parent's side. `base` is the trial's plan.
+trial_result read_trial(plan base, const child_end& end);
+
+}  // namespace bv::sim::explorer

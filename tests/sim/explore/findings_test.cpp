@@ -1,0 +1,76 @@
+#include "sim/explore/findings.hpp"
+
+#include <doctest/doctest.h>
+
+#include <cstdlib>
+#include <string>
+#include <vector>
+
+#include "base/text/text_file.hpp"
+#include "sim/explore/report.hpp"
+#include "sim/hunt/run_folder.hpp"
+#include "sim/hunt/shrink.hpp"
+#include "tests/sim/explore/small_search.hpp"
+
+namespace bv::sim::explorer {
+
+TEST_CASE("findings: a signature has no IDs, numbers or lists, and tells assertions apart") {
+  const auto signature = [](const char* name, const char* what) { return signature_of({name, what, {}}); };
+  CHECK(signature("log_sound", "n1 cart/ada (c-17): offset 5, not [4, 6].") == "log_sound: offset not");
+  CHECK(signature("settles", "not settled: client a-1, n2") ==
+        signature("settles", "not settled: client b-7, client b-8, n1, n3"));
+  CHECK(signature("crashes", "the run died (signal 6): noise\na.cpp:3: broken invariant: terms grow (a < b)\n") ==
+        "crashes: broken invariant terms grow");
+  CHECK(signature("crashes", "the run died (signal 11): noise") == "crashes: the run died");
+}
+
+TEST_CASE("findings: equal signatures are one finding, and an invariant has a limited number") {
+  std::vector<finding> findings;
+  const plan failing{};
+  CHECK(add_violation(findings, {"sound", "n1 is wrong \xff", {}}, failing) != nullptr);
+  CHECK(add_violation(findings, {"sound", "n2 is wrong", {}}, failing) == nullptr);
+  CHECK(findings[0].count == 2);
+  CHECK(findings[0].what == "n1 is wrong ?");
+  for (const char* what : {"a", "b", "c", "d", "e", "f"}) add_violation(findings, {"sound", what, {}}, failing);
+  CHECK(findings.size() == findings_per_invariant_max);
+  CHECK(findings.back().count == 3);
+  CHECK(add_violation(findings, {"other", "a", {}}, failing) != nullptr);
+}
+
+TEST_CASE("findings: the file of a finding is replayed and shrunk, unless it does not fail") {
+  const run_folder folder("");
+  auto failing = sim::draw(one_item("[[fault]]\ndo = \"pause\"\nat = \"1s\"\nlasts = \"1s\"\n"), 1);
+  std::vector<finding> findings;
+  auto& found = *add_violation(findings, {"runaway", "too many steps", {}}, failing);
+  const auto never = [] { return false; };
+  REQUIRE(write_finding(found, folder.path()).has_value());
+  CHECK_FALSE(found.known);
+  REQUIRE(shrink_finding(found, {}, never, never).has_value());
+  CHECK_FALSE(found.reproduced);
+  CHECK(size_of(found.failing) == found.size);
+
+  campaign_options crashing;
+  crashing.prepare = [] { std::_Exit(3); };
+  found.invariant = "crashes";
+  found.signature = "crashes: the run died";
+  for (int round = 0; round < 2; ++round) REQUIRE(write_finding(found, folder.path()).has_value());
+  CHECK(found.known);
+  REQUIRE(shrink_finding(found, crashing, never, never).has_value());
+  CHECK(found.reproduced);
+  const auto file = required(read_scenario(required(read_text_file(found.file, 1U << 20U)), found.file, hosted()));
+  CHECK(file.expected.violation == "crashes");
+  CHECK(size_of(sim::draw(file, file.seeds.first)) == 0);
+}
+
+TEST_CASE("report: it plots the coverage, lists unreached probes and escapes messages") {
+  search_summary summary;
+  summary.probe_runs = {{"election", 3}, {"a<b", 0}};
+  summary.samples = {{0, 0, 0}, {1, 5, 1}, {2, 10, 1}};
+  add_violation(summary.findings, {"sound", "<script>{}", {}}, plan());
+  const auto page = render_report(summary, [](const finding&) { return std::string("bv sim run x.toml"); });
+  for (const char* part : {"70,210 370,110 670,10", "<li>a&lt;b</li>", "<th>election</th><td>3</td>",
+                           "&lt;script&gt;{}", "bv sim run x.toml"})
+    CHECK_MESSAGE(page.find(part) != std::string::npos, std::string(part));
+}
+
+}  // namespace bv::sim::explorer

@@ -1,0 +1,121 @@
+#include "sim/explore/search.hpp"
+
+#include <doctest/doctest.h>
+
+#include <csignal>
+#include <cstdlib>
+#include <filesystem>
+#include <string>
+
+#include "sim/explore/planner.hpp"
+#include "sim/explore/trial.hpp"
+#include "sim/hunt/run_folder.hpp"
+#include "storage/rocks/files/folder_lock.hpp"
+#include "tests/sim/explore/small_search.hpp"
+
+namespace bv::sim::explorer {
+namespace {
+
+search_options small_search(const run_folder& folder, strategy method, std::uint64_t runs) {
+  search_options options;
+  options.hosted = hosted();
+  options.workload = one_item();
+  options.method = method;
+  options.limits.runs = runs;
+  options.out_folder = folder.path();
+  return options;
+}
+
+}  // namespace
+
+TEST_CASE("search: a second search continues with the saved model, and a third cannot share it") {
+  const run_folder folder("");
+  auto options = small_search(folder, strategy::rl, 3);
+  options.state_folder = folder.path() + "/state";
+  options.campaign.at_once = 2;
+  const auto first = required(explorer::search(options));
+  CHECK(first.runs == 3);
+  CHECK(first.invalid_plans == 0);
+  CHECK(first.findings.empty());
+  CHECK(first.corpus_size > 0);
+  CHECK(load_policy(options.state_folder).has_value());
+
+  options.method = strategy::bandit;
+  options.limits.runs = 1;
+  const auto second = required(explorer::search(options));
+  CHECK(second.earlier_runs == 3);
+  CHECK(second.states == first.states + second.new_states);
+
+  const auto lock = required(storage::folder_lock::take(options.state_folder));
+  const auto third = explorer::search(options);
+  REQUIRE_FALSE(third.has_value());
+  CHECK(third.error().code == "explorer_state_locked");
+}
+
+TEST_CASE("search: crashes and hangs are findings, and a run that Ctrl-C ended is none") {
+  const run_folder folder("");
+  auto options = small_search(folder, strategy::random, 3);
+  SUBCASE("crash") {
+    options.campaign.prepare = [] { std::_Exit(3); };
+    const auto summary = required(explorer::search(options));
+    REQUIRE(summary.findings.size() == 1);
+    CHECK(summary.findings[0].invariant == "crashes");
+    CHECK(summary.findings[0].count == 3);
+    CHECK(std::filesystem::exists(summary.findings[0].file));
+  }
+  SUBCASE("hang") {
+    options.limits.stop_at_first = true;
+    options.campaign.prepare = [] { std::raise(SIGALRM); };
+    const auto summary = required(explorer::search(options));
+    CHECK(summary.runs == 1);
+    REQUIRE(summary.findings.size() == 1);
+    CHECK(summary.findings[0].invariant == "ends");
+  }
+  SUBCASE("Ctrl-C") {
+    int polls = 0;
+    options.campaign.prepare = [] { std::raise(SIGINT); };
+    options.interrupted = [&] { return ++polls > 10; };
+    const auto summary = required(explorer::search(options));
+    CHECK(summary.interrupted);
+    CHECK(summary.findings.empty());
+  }
+}
+
+TEST_CASE("planner: the bandit derives plans from the corpus, and still draws new ones") {
+  auto plans = required(planner::create(strategy::bandit, hosted(), {}, one_item()));
+  search_model model;
+  model.runs = 100;
+  const auto parent = plans.plans()->draw(1);
+  model.plans.add(parent, {{state_feature(1), {}}}, 0.1, model.covered);
+  runtime::random_source random(1);
+  int derived = 0;
+  for (int round = 0; round < 50; ++round) {
+    const auto next = plans.next(model, random);
+    REQUIRE(next.arm.has_value());
+    if (*next.arm != draw_arm && next.what.where.nodes == parent.where.nodes) ++derived;
+  }
+  CHECK(derived > 20);
+  CHECK(derived < 50);
+}
+
+TEST_CASE("trial: the parent rebuilds a policy's plan, also if the run dies") {
+  const trial chosen{.what = sim::draw(one_item("[world]\nnodes = 3\nreplicas = 3\nshards = 1\n"), 1), .guided = true};
+  const auto work = [&](const std::function<void(std::string_view)>& say) { run_trial(chosen, {}, {}, say); };
+  auto end = required(in_child(work, 60));
+  const auto whole = read_trial(chosen.what, end);
+  CHECK_FALSE(whole.broken.has_value());
+  REQUIRE_FALSE(whole.what.faults.empty());
+
+  const trial replay{.what = whole.what};
+  const auto rerun = [&](const std::function<void(std::string_view)>& say) { run_trial(replay, {}, {}, say); };
+  CHECK((read_trial(replay.what, required(in_child(rerun, 60))).sightings == whole.sightings));
+
+  end.said.resize(end.said.size() - 5);
+  end.signal = SIGSEGV;
+  const auto died = read_trial(chosen.what, end);
+  CHECK((died.what == whole.what));
+  REQUIRE(died.broken.has_value());
+  CHECK(died.broken->invariant == "crashes");
+}
+
+}  // namespace bv::sim::explorer

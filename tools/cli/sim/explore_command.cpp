@@ -1,0 +1,139 @@
+#include "tools/cli/sim/explore_command.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <csignal>
+#include <cstdio>
+#include <filesystem>
+#include <random>
+#include <thread>
+#include <utility>
+
+#include "base/text/shell_word.hpp"
+#include "sim/explore/report.hpp"
+#include "sim/hunt/hunt.hpp"
+#include "tools/cli/common/exit_codes.hpp"
+#include "tools/cli/sim/explore_output.hpp"
+#include "tools/cli/sim/find_mutant.hpp"
+#include "tools/cli/sim/find_scenario.hpp"
+
+namespace bv::tools {
+namespace {
+
+constexpr std::chrono::seconds finding_shrink_time_max{60}, total_shrink_time_max{300};
+/// A run that blocks uses no CPU. It is ended after this multiple of its CPU limit in real time.
+constexpr unsigned real_seconds_per_cpu_second = 15;
+
+/// The last SIGINT or SIGTERM, or 0.
+volatile std::sig_atomic_t explore_signal = 0;
+void note_explore_signal(int number) { explore_signal = number; }
+bool explore_interrupted() { return explore_signal != 0; }
+
+result<sim::campaign_options> explore_campaign(const sim_explore_options& options) {
+  sim::campaign_options campaign{
+      .at_once = options.jobs > 0 ? options.jobs : std::max(1U, std::thread::hardware_concurrency()),
+      .cpu_seconds_max = options.run_cpu_seconds};
+  if (!options.plant.empty()) {
+    BV_ASSIGN(const auto planted, find_mutant(options.hosted, options.plant));
+    campaign = sim::campaign_with(planted, std::move(campaign));
+  }
+  campaign.prepare = [plant = campaign.prepare, real_seconds = options.run_cpu_seconds * real_seconds_per_cpu_second] {
+    ::dup2(STDERR_FILENO, STDOUT_FILENO);  // what a handler prints must not mix with the result
+    ::alarm(real_seconds);
+    if (plant) plant();
+  };
+  return campaign;
+}
+
+std::string quoted_if_needed(const std::string& word) {
+  constexpr std::string_view plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./";
+  return word.find_first_not_of(plain) == word.npos ? word : shell_word(word);
+}
+
+/// With the name under which the program was started, because a user's domains are only in that program.
+std::string finding_replay_command(const sim_explore_options& options, const sim::explorer::finding& found) {
+  auto command = quoted_if_needed(program_invocation_name) + " sim run " + quoted_if_needed(found.file);
+  for (const auto& file : options.lua_files) command.append(" --lua ").append(quoted_if_needed(file));
+  if (!options.plant.empty()) command.append(" --plant ").append(options.plant);
+  return command + " --timeline";
+}
+
+result<void> shrink_findings(sim::explorer::search_summary& summary, const sim::campaign_options& campaign,
+                             bool shrinks) {
+  using std::chrono::steady_clock;
+  const auto all_until = steady_clock::now() + total_shrink_time_max;
+  for (auto& found : summary.findings) {
+    if (explore_interrupted()) break;
+    if (shrinks) std::fprintf(stderr, "shrinking %s; Ctrl-C skips this\n", found.file.c_str());
+    const auto until = std::min(all_until, steady_clock::now() + finding_shrink_time_max);
+    const auto stops = [&] { return !shrinks || explore_interrupted() || steady_clock::now() > until; };
+    BV_TRY(sim::explorer::shrink_finding(found, campaign, stops, explore_interrupted));
+  }
+  return {};
+}
+
+result<sim::explorer::search_options> search_options_of(const sim_explore_options& options) {
+  BV_ASSIGN(const auto method, sim::explorer::strategy_named(options.strategy));
+  BV_ASSIGN(auto campaign, explore_campaign(options));
+  std::optional<sim::scenario> workload;
+  if (!options.workload.empty()) {
+    BV_ASSIGN(workload, find_scenario(options.hosted, options.workload));
+  }
+  const bool limited = options.minutes > 0 || options.cpu_seconds > 0 || options.runs > 0;
+  return sim::explorer::search_options{.hosted = options.hosted,
+                                       .domains = options.domains,
+                                       .workload = std::move(workload),
+                                       .method = method,
+                                       .seed = options.seed ? *options.seed : std::random_device()(),
+                                       .limits = {.seconds = 60 * (limited ? options.minutes : 1),
+                                                  .cpu_seconds = options.cpu_seconds,
+                                                  .runs = options.runs,
+                                                  .stop_at_first = options.stop_at_first},
+                                       .campaign = std::move(campaign),
+                                       .state_folder = options.keep_state ? options.state_folder : "",
+                                       .out_folder = options.out_folder,
+                                       .interrupted = explore_interrupted};
+}
+
+/// Whether there is a finding.
+result<bool> explore_and_report(const sim_explore_options& options) {
+  BV_ASSIGN(auto request, search_options_of(options));
+  // Fails before the search, so that no finding is lost after it.
+  std::error_code problem;
+  std::filesystem::create_directories(options.out_folder, problem);
+  if (problem || ::access(options.out_folder.c_str(), W_OK) != 0)
+    return failure(error_kind::invalid, "file_unwritable", "cannot create or write the directory", options.out_folder);
+
+  std::signal(SIGINT, note_explore_signal);
+  std::signal(SIGTERM, note_explore_signal);
+  explore_progress progress;
+  request.on_progress = [&](const sim::explorer::search_summary& state) { progress.show(state); };
+  auto summary = sim::explorer::search(request);
+  progress.clear();
+  if (!summary) return failure(summary.error());
+
+  // A user who ends the search at a finding still wants it shrunk.
+  if (explore_signal == SIGINT) explore_signal = 0;
+  BV_TRY(shrink_findings(*summary, request.campaign, options.shrink));
+  const sim::explorer::replay_command_of replay = [&](const sim::explorer::finding& found) {
+    return finding_replay_command(options, found);
+  };
+  const auto report = (std::filesystem::path(options.out_folder) / "report.html").string();
+  BV_TRY(sim::explorer::replace_file(report, sim::explorer::render_report(*summary, replay)));
+  (options.json ? print_search_json : print_search_text)(*summary, replay, report);
+  return !summary->findings.empty();
+}
+
+}  // namespace
+
+int run_sim_explore_command(const sim_explore_options& options) {
+  const auto found = explore_and_report(options);
+  if (found) return *found ? exit_failed : exit_done;
+  std::fprintf(stderr, "bv sim explore: %s\n", describe(found.error()).c_str());
+  return exit_usage;
+}
+
+}  // namespace bv::tools

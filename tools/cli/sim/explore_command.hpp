@@ -1,0 +1,36 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sagas/engine/domain_list.hpp"
+
+namespace bv::tools {
+
+inline constexpr std::string_view default_strategy = "bandit";
+
+struct sim_explore_options {
+  domain_list hosted;
+  std::vector<std::string> lua_files;  ///< already part of `hosted`; for the replay command
+  std::vector<std::string> domains;
+  std::string workload;  ///< a scenario, as for `bv sim run`; empty: the domains' own
+  std::string strategy = std::string(default_strategy);
+  double minutes = 0, cpu_seconds = 0;  ///< 0: no limit; without any of the three limits, one minute
+  std::uint64_t runs = 0;
+  unsigned run_cpu_seconds = 20;      ///< a run that needs more violates `ends`
+  unsigned jobs = 0;                  ///< 0: one for each core
+  std::optional<std::uint64_t> seed;  ///< empty: a random one
+  std::string plant;                  ///< the name of a mutant
+  std::string state_folder = ".bv-explore/state";
+  std::string out_folder = ".bv-explore";
+  bool keep_state = true, shrink = true, stop_at_first = false, json = false;
+};
+
+/// `bv sim explore`: searches for violations without a scenario, shrinks them, and writes a report. SIGINT ends the
+/// search or the shrinking, and SIGTERM ends both. Exit code: 0 no finding, 1 a finding, 2 the search could not run.
+int run_sim_explore_command(const sim_explore_options& options);
+
+}  // namespace bv::tools

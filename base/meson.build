@@ -2,6 +2,7 @@ base_sources = files(
   'assert.cpp', 'base64url.cpp', 'ean13.cpp', 'entity_key.cpp', 'hash.cpp', 'mutation.cpp', 'result.cpp',
   'sha256.cpp', 'time.cpp', 'trace_context.cpp',
   'config/form.cpp', 'config/listen_address.cpp', 'config/texts.cpp',
+  'probes/probe.cpp',
   'text/csv.cpp', 'text/html.cpp', 'text/text_file.cpp',
 )
 

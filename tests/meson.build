@@ -59,6 +59,7 @@ subdir('web')
 subdir('outside')
 subdir('deploy')
 subdir('tracing')
+subdir('tour')
 if get_option('b_sanitize').contains('address')
   subdir('fuzz')
 endif

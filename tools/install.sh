@@ -1,11 +1,18 @@
-# Sourced by tools/quickstart, tools/package and tools/test: installs what tools/packages lists, if anything of it is missing.
+# Sourced by tools/quickstart, tools/package, tools/test and tools/tour: installs what tools/packages lists, if anything of it is missing.
 # With everything there it needs neither root nor a network.
 
 # install_packages [package|test|container|budgets|models]: with an argument, also the lines that begin with it or with `package:`.
 install_packages() {
-  local listed missing=() package
+  local listed
   listed=$(sed -n -e "${1:+s/^package: *//; s/^$1: *//}" -e 's/[[:space:]]*#.*//' -e '/^[a-z0-9][a-z0-9.+-]*$/p' tools/packages)
-  for package in $listed; do
+  # shellcheck disable=SC2086
+  install_missing $listed
+}
+
+# install_missing PACKAGE...
+install_missing() {
+  local missing=() package
+  for package in "$@"; do
     case $package in
       npm) command -v npm >/dev/null && continue ;;  # other sources of Node bring npm inside the nodejs package
     esac

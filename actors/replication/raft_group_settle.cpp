@@ -5,6 +5,7 @@
 
 #include "actors/replication/raft_group.hpp"
 #include "base/mutation.hpp"
+#include "base/probes/probe.hpp"
 
 namespace bv::replication {
 
@@ -38,6 +39,8 @@ bool raft_group::tell_once(const consensus_view& now) {
       now.configuration_committed != told_.configuration_committed) {
     told_.configuration_index = now.configuration_index;
     told_.configuration_committed = now.configuration_committed;
+    if (!now.configuration_committed && now.configuration_index.value > 0)
+      reach_probe("configuration_uncommitted", {shard_.value});
     around_.listener.on_configuration(consensus_->members(), now.configuration_index, now.configuration_committed);
     return true;
   }
@@ -56,6 +59,7 @@ bool raft_group::tell_once(const consensus_view& now) {
 
 bool raft_group::tell_role(const consensus_view& now) {
   if (told_.leading && (now.is != standing::leader || now.term != told_.term)) {
+    reach_probe("leader_deposed", {shard_.value});
     told_.leading = false;
     told_.leader = now.leader;
     stop_leading();

@@ -5,6 +5,7 @@
 #include "actors/replication/raft_group.hpp"
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
+#include "base/probes/probe.hpp"
 #include "base/threads/nonblocking.hpp"
 
 namespace bv::replication {
@@ -116,6 +117,7 @@ void raft_group::on_durable(log_index through) {
 void raft_group::start_feed(server_id to) {
   const auto follower = consensus_->follower(to);
   if (!follower || feeds_.contains(to)) return;
+  reach_probe("log_transfer", {shard_.value});
   log_feed::environment around{.read = [this](log_index from, std::size_t size_bytes,
                                               auto then) { read_log(from, size_bytes, std::move(then)); },
                                .send =

@@ -135,6 +135,8 @@ struct definition {
   /// The commands that a step list sends if it is still running `slow_after` after its start. Null: none.
   step_function when_slow = {};
   duration slow_after{};
+  /// The fields of the JSON input, from which the explorer generates inputs. Null: they are not declared.
+  std::function<const schema::struct_type&()> input_type = {};
 };
 
 /// The deadline of a saga that declares none: base_deadline, plus the step timeouts if those do not fit into it.

@@ -35,6 +35,7 @@ struct version {
 
 /// Lets other languages, schedules and operators pass and inspect the input as JSON.
 inline void convert_input_by(definition& saga, const schema::struct_type& (*input_type)()) {
+  saga.input_type = input_type;
   saga.input_from_json = [input_type](std::string_view json) { return schema::to_message(input_type(), json); };
   saga.input_to_json = [input_type](bytes_view input) { return schema::to_json(input_type(), input); };
 }

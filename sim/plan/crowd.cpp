@@ -138,6 +138,13 @@ class stranger {
     if (std::ranges::find(mine, text) == mine.end()) mine.push_back(text);
   }
 
+  [[nodiscard]] bool refers_to(std::string_view field, const aggregate_contract& other) const {
+    return of_.follows_references && std::ranges::any_of(commands_, [&](const auto* command) {
+             const auto* const found = command->parameters->find(field);
+             return found != nullptr && found->refers == other.name();
+           });
+  }
+
   std::vector<std::string> known(std::string_view field) {
     std::vector<std::string> all;
     if (const auto mine = known_.find(field); mine != known_.end()) all = mine->second;
@@ -145,7 +152,7 @@ class stranger {
       if (const auto* kind = find_prop_kind(in_.in.hosted, one.kind); kind != nullptr && kind->name == field)
         all.push_back(one.name);
     for (const auto* const type : in_.contracts)
-      if (field == type->name() || field == type->name() + "Id" || type == &type_)
+      if (field == type->name() || field == type->name() + "Id" || type == &type_ || refers_to(field, *type))
         for (std::uint32_t number = 1; number <= of_.entities; ++number) all.push_back(id_of(*type, number, in_.in));
     return all;
   }

@@ -20,6 +20,7 @@ struct crowd {
   span think{{}, std::chrono::seconds{2}};    ///< between two steps of a user
   std::uint32_t duplicate_percent = 20;       ///< of commands: sent two to four times at once
   std::uint32_t look_percent = 30;  ///< of commands: a look at the entity follows, a third of them at what the node has
+  bool follows_references = false;  ///< a command's field with `$Bv.refers` may get an ID of that type
   friend bool operator==(const crowd&, const crowd&) = default;
 };
 

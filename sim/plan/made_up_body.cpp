@@ -151,4 +151,11 @@ std::optional<std::string> make_up_body(const schema::aggregate_contract& of, co
   return std::nullopt;
 }
 
+std::string make_up_json(const schema::struct_type& type, const known_texts& known, runtime::random_source& chance) {
+  const std::function<std::string(std::string_view)> new_id = [&chance](std::string_view field) {
+    return std::string(field) + "-" + std::to_string(chance.below(1'000'000));
+  };
+  return json::serialize(body_maker(known, new_id, chance).structure(type));
+}
+
 }  // namespace bv::sim

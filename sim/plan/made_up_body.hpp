@@ -24,4 +24,7 @@ std::optional<std::string> make_up_body(const schema::aggregate_contract& of, co
                                         const std::function<std::string(std::string_view field)>& new_id,
                                         runtime::random_source& chance);
 
+/// JSON for any struct, such as a saga's input, made in the same way. It is not validated.
+std::string make_up_json(const schema::struct_type& type, const known_texts& known, runtime::random_source& chance);
+
 }  // namespace bv::sim

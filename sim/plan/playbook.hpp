@@ -77,10 +77,18 @@ struct mutant_hint {
 /// Computes the approvals of a simulated service. `script` is the `body` of the scenario's response, or empty.
 using service_responder = std::function<result<bytes>(bytes_view request, std::string_view script)>;
 
+/// Clients and props for the explorer, as tables of a scenario file. It adds the topology, the limits and the faults.
+struct declared_workload {
+  std::uint32_t weight = 1;  ///< its share of the plans, relative to the other workloads of all domains
+  std::string_view tables;
+};
+
 struct playbook {
   /// By service name. Each run works on its own copy.
   std::map<std::string, service_responder, std::less<>> service_doubles;
   std::vector<prop_kind> props;
+  /// Empty: the explorer generates commands from the contracts (docs/develop/search-space.md).
+  std::vector<declared_workload> workloads;
   /// Reads tables of the domain's own, as [workload], and adds the clients that they stand for.
   void (*read_players)(table_reader& root, plan& drawn, std::uint64_t seed) = nullptr;
   /// Creates clients that are code instead of scripts (sim/run/workload.hpp). Null if the plan has none.

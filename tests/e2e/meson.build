@@ -6,9 +6,10 @@ e2e_environment = environment({'BV_BINARY': bv.full_path(), 'BV_EARLIER_BINARY':
 # What some runs leave out: what only measures, what has one thread, what takes minutes to do the same many times, and what looks at answers alone, on ways
 # through the node that others take as well.
 extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], 'contracts_test': ['answers'], 'shop_test': ['answers'], 'trade_test': ['answers'], 'week_of_a_shop_test': ['answers'],
-  'bench_test': ['bench'], 'sim_test': ['one-thread'], 'record_test': ['one-thread'],
+  'bench_test': ['bench'], 'sim_test': ['one-thread'], 'explore_test': ['one-thread'], 'record_test': ['one-thread'],
   'backup_cut_rounds': ['rounds'], 'devices_simulate_test': ['answers'], 'manual_test': ['answers'], 'rest_guide_test': ['answers'], 'released_backups_test': ['answers'],
   'crash_rounds': ['rounds'], 'transfer_rounds': ['rounds'], 'chaos_test': ['rounds', 'long-rounds'],
+  'chaos_policy_test': ['rounds', 'long-rounds'],
   'telemetry_kills_test': ['rounds', 'long-rounds'], 's3_backup_test': ['rounds'], 'region_test': ['rounds'],
   'region_follower_test': ['rounds', 'long-rounds'], 'region_operations_test': ['rounds', 'long-rounds'],
   'region_privacy_test': ['rounds', 'long-rounds'],
@@ -21,6 +22,7 @@ foreach name, seconds : {
   'ca_test': 60,
   'caf_gateway_test': 600,
   'changed_rules_test': 300,
+  'chaos_policy_test': 600,
   'chaos_test': 600,
   'chat_test': 120,
   'client_test': 120,
@@ -84,6 +86,7 @@ foreach name, seconds : {
   'saga_timeline_test': 300,
   'shop_test': 180,
   'sim_test': 600,
+  'explore_test': 600,
   'telemetry_kills_test': 600,
   'telemetry_test': 180,
   'terminal_test': 120,

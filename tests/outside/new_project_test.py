@@ -86,6 +86,17 @@ class new_project_test(AuthorTest):
             said = self.typed(f"ninja -C build corner-shop >/dev/null && build/corner-shop repl {place} ../try.lua", "corner-shop")
             self.assertEqual(said.split(), ["2"], place)
 
+    def test_the_explorer_finds_a_planted_bug_without_a_scenario(self) -> None:
+        explore = ("ninja -C build corner-shop >/dev/null && build/corner-shop sim explore --seed 1 --jobs 1 "
+                   "--no-state --out ../found --stop-at-first --json")
+        correct = json.loads(self.typed(f"{explore} --runs 100 2>/dev/null", "corner-shop"))
+        self.assertEqual((correct["domains"], correct["invalid_plans"], correct["warnings"]), (["corner_shop"], 0, []))
+        with self.changed("rules/card.cpp", "cmd.points > current.points", "cmd.points > current.points + 1"):
+            finding = json.loads(self.refused(f"{explore} --cpu-seconds 60 2>/dev/null"))["findings"][0]
+        self.assertEqual(finding["invariant"], "never_overdrawn")
+        self.assertLess(finding["cpu_seconds"], 60)
+        self.assertLess(finding["size_shrunk"], finding["size"])
+
     def test_a_forgotten_field_of_an_event_is_named(self) -> None:
         with self.changed("rules/card.cpp", "held{cmd.gift_id, cmd.points}", "held{cmd.gift_id}"):
             self.assertRegex(self.refused("ninja -C build"), r"rules/card.cpp:\d+:\d+: error: missing initializer for member .corner_shop::card::held::points")

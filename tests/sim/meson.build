@@ -5,6 +5,7 @@ subdir('world')
 subdir('run')
 subdir('record')
 subdir('hunt')
+subdir('explore')
 
 if get_option('mutants')
   test('sim mutants', bv, args: ['sim', 'mutants'], suite: 'mutants', is_parallel: false, timeout: 7200)

@@ -12,6 +12,7 @@ test('lint scripts', lint, args: ['--only', 'flake8', '--only', 'mypy', '--only'
 test('lint c++', lint, args: ['--only', 'clang-tidy', '--build', meson.project_build_root()], suite: 'tidy', timeout: 3600,
   depends: [bv, schema_fixtures, coupon_contracts, board_contract, counter_contract, note_contract, purse_contract])  # for the generated headers
 test('load_test', find_program('/usr/bin/python3'), args: files('load_test.py'), suite: 'tidy', timeout: 120)  # it has python3-yaml
+test('evaluate_explorer_test', python, args: files('evaluate_explorer_test.py'), suite: 'tidy', timeout: 120)
 test('build_progress', python, args: files('build_progress_test.py'), suite: 'tidy')
 
 subdir('server/node')

@@ -77,6 +77,21 @@ std::shared_ptr<const sim::playbook> connector_playbook() {
         {about, [name = about.name](const sim::plan&) { return std::make_unique<reported_by_broker>(name); }});
   book.mutants = connector_mutants;
   book.scenarios = scenarios();
+  book.workloads.push_back({1, R"(
+[[broker_source]]
+connector = "orders"
+records_per_cart = 8
+window = [8, 64]
+lost_ack_percent = [0, 5]
+invalid_percent = [0, 3]
+rebalance_percent = [0, 20]
+
+[[broker_sink]]
+connector = "archive"
+window = [4, 64]
+outage_percent = [0, 20]
+lost_ack_percent = [0, 3]
+)"});
   return std::make_shared<const sim::playbook>(std::move(book));
 }
 

@@ -6,6 +6,7 @@
 #include "actors/runtime/refusal.hpp"
 #include "actors/runtime/shards/shard.hpp"
 #include "base/mutation.hpp"
+#include "base/probes/probe.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -31,6 +32,7 @@ bool shard::answered_before(entity& who, admitted_command& command, hash128_valu
                                "this command id was used for another command; use a new one", "commandId");
   if (!answer && passes(answer.error())) note_when_told(who, command, id);
   around_.measured.commands_repeated.add();
+  reach_probe("command_repeated", {id_.value});
   if (pipeline_.committed(first->index) || mutated("duplicate-answered-early"))
     reply(command.answer, std::move(answer), command.admitted);
   else

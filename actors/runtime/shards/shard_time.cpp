@@ -5,6 +5,7 @@
 #include "actors/runtime/shards/shard.hpp"
 #include "actors/runtime/user_code.hpp"
 #include "base/mutation.hpp"
+#include "base/probes/probe.hpp"
 
 namespace bv::runtime {
 
@@ -225,6 +226,7 @@ void shard::passivate(entity& gone) {
   forgotten_told_ = std::max(forgotten_told_, gone.remembered.last_told());
   live_.extract(gone);
   around_.measured.entities_passivated.add();
+  reach_probe("passivated", {id_.value});
 }
 
 }  // namespace bv::runtime

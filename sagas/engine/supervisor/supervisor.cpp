@@ -7,6 +7,7 @@
 
 #include "base/hash.hpp"
 #include "base/mutation.hpp"
+#include "base/probes/probe.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/dead_letter.hpp"
 #include "sagas/engine/saga_entity.hpp"
@@ -227,6 +228,7 @@ bool supervisor::finish_step() {
   on_finished(definition_, working_, done, now);
   if (trace_) trace_->on_working(working_);
   pending_.push_back(std::move(done));
+  reach_probe("between_saga_steps");
   return true;
 }
 

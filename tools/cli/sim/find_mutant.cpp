@@ -18,6 +18,7 @@ result<sim::mutant> find_mutant(const domain_list& hosted, std::string_view name
   BV_TRY(require_mutants());
   auto all = sim::all_mutants(hosted);
   for (const auto& mutant : sim::regression_mutants()) all.push_back(mutant);
+  for (const auto& mutant : sim::evaluation_mutants()) all.push_back(mutant);
   const auto found = std::ranges::find(all, name, &sim::mutant::name);
   if (found != all.end()) return *found;
   std::vector<std::string_view> known;

@@ -45,6 +45,56 @@ std::shared_ptr<const sim::playbook> playbook() {
   all.mutants = sim::shop_mutants;
   all.mutant_hints = sim::shop_mutant_hints();
   all.scenarios = scenarios();
+  all.workloads.push_back({20, R"(
+[[shelf]]
+sku = "MUG"
+count = [1, 1, 2, 3]
+stock = [1, 3, 20, 100]
+price_minor = { min = 1000, max = 9900 }
+
+[workload]
+users = { min = 2, max = 7 }
+trips_max = [1, 1, 2]
+lines_max = [1, 3]
+arrival = ["0s..20ms", "0s..1s"]
+think = ["0s..50ms", "0s..500ms", "0s..2s"]
+cancel_percent = [10, 40]
+refund_percent = [10, 20]
+duplicate_percent = [0, 20, 60]
+second_device_percent = [0, 20, 60]
+look_percent = [0, 30]
+stale_look_percent = [0, 40]
+)"});
+  all.workloads.push_back({2, R"(
+[retention]
+type = "cart"
+keep = "3s"
+way_back = "1s"
+rest = "500ms"
+
+[phases]
+linger = "10s"
+
+[[shelf]]
+sku = "MUG"
+
+[workload]
+users = { min = 2, max = 5 }
+trips_max = 2
+arrival = "0s..3s"
+change_percent = 50
+look_percent = 30
+)"});
+  all.workloads.push_back({2, R"(
+[[shelf]]
+sku = "MUG"
+count = 2
+
+[[crowd]]
+type = "inventory"
+users = { min = 2, max = 5 }
+think = ["0s..50ms", "0s..1s", "0s..2m"]
+)"});
   all.props_for = sim::session_shelves;
   all.record = sim::record_order;
   return std::make_shared<const sim::playbook>(std::move(all));

@@ -100,6 +100,13 @@ std::shared_ptr<const sim::playbook> playbook() {
                               "followers_are_notified",
                               "Exactly an author's followers get live updates, with each post once and in order.")});
   book->scenarios = scenarios();
+  book->workloads.push_back({1, R"(
+[[crowd]]
+type = "bv_feed_user"
+users = { min = 2, max = 4 }
+entities = [1, 2, 3]
+think = ["0s..50ms", "0s..500ms"]
+)"});
   book->mutants = mutants;
   return book;
 }

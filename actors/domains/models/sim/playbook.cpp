@@ -55,6 +55,13 @@ std::shared_ptr<const sim::playbook> playbook() {
       "A model uses only stored versions, and each rollback undoes exactly one promotion.")});
   book->mutants = mutants;
   book->scenarios = scenarios();
+  book->workloads.push_back({1, R"(
+[[crowd]]
+type = "bv_model"
+users = { min = 2, max = 4 }
+entities = [1, 2, 3]
+think = ["0s..50ms", "0s..500ms"]
+)"});
   return book;
 }
 

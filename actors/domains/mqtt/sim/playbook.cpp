@@ -13,6 +13,19 @@ std::shared_ptr<const sim::playbook> playbook() {
   all.invariants = delivery_invariants();
   all.mutants = broker_mutants;
   all.scenarios = scenarios();
+  all.workloads.push_back({1, R"(
+[[mqtt_publisher]]
+client_id = "sensor"
+count = [1, 2]
+qos = [1, 2]
+messages = 20
+drop_per_mille = [0, 30]
+
+[[mqtt_subscriber]]
+client_id = "archive"
+qos = [1, 2]
+drop_per_mille = [0, 20]
+)"});
   return std::make_shared<const sim::playbook>(std::move(all));
 }
 

@@ -196,6 +196,11 @@ std::shared_ptr<const sim::playbook> playbook() {
        [](const sim::plan&) -> std::unique_ptr<sim::checker> { return std::make_unique<points_checker>(); }}};
   book->mutants = mutants;
   book->scenarios = scenarios();
+  book->workloads.push_back({1, R"(
+[[sensor]]
+device = "sensor"
+count = [1, 2]
+)"});
   return book;
 }
 

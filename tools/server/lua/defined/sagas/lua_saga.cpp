@@ -91,6 +91,7 @@ void set_input_conversions(sagas::definition& saga, const std::shared_ptr<const 
     BV_ASSIGN(const auto message, schema::to_message(*script->input, input));
     return schema::to_json(*script->input, message);
   };
+  saga.input_type = [script]() -> const schema::struct_type& { return *script->input; };
   saga.input_from_json = normalize;
   saga.input_to_json = normalize;
   saga.decode_input = [normalize, is_list = !saga.function](bytes_view input) -> result<sagas::saga_input> {

@@ -102,8 +102,10 @@ result<void> write_finding(finding& found, const std::string& folder) {
     if (!is_ascii_letter(c) && (c < '0' || c > '9')) c = '_';
   name.append("-").append(to_hex(hash128(found.signature)), 0, 8).append(".toml");
   found.file = (std::filesystem::path(folder) / name).string();
-  std::error_code ignored;
-  found.known = std::filesystem::exists(found.file, ignored);
+  // The earlier file may be shrunk or edited, and this search may end before it shrinks the new one.
+  std::error_code missing;
+  std::filesystem::rename(found.file, found.file + ".previous", missing);
+  found.known = !missing;
   return replace_file(found.file, finding_text(found, found.failing));
 }
 

@@ -34,7 +34,7 @@ inline constexpr std::size_t findings_per_invariant_max = 5;
 finding* add_violation(std::vector<finding>& findings, const violation& broken, const plan& failing);
 
 /// Writes a new finding's scenario into `folder`, under a name that depends only on the signature. Sets `file` and
-/// `known`. Error `file_unwritable`.
+/// `known`. An earlier file of that name gets the suffix ".previous". Error `file_unwritable`.
 result<void> write_finding(finding& found, const std::string& folder);
 
 /// Runs a written finding's scenario to set `reproduced`. If it fails, shrinks it until `stops` returns true, and

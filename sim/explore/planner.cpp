@@ -48,7 +48,7 @@ result<planner> planner::create(strategy method, const domain_list& hosted, cons
 trial planner::next(search_model& model, runtime::random_source& random) {
   const auto seed = 1 + random.below(plan_seed_max);
   if (!plans_) return {.what = sim::draw(storms_[storms_run_++ % storms_.size()], seed), .observed = false};
-  if (method_ == strategy::random) return {.what = plans_->draw(seed)};
+  if (method_ == strategy::random) return {.what = plans_->draw(seed), .observed = false};
   if (method_ == strategy::rl) return {.what = plans_->draw_for_policy(seed), .guided = true};
   // Everything is novel at first, which says nothing about an arm.
   if (model.runs < first_draws) return {.what = plans_->draw(seed)};

@@ -13,7 +13,7 @@
 namespace bv::sim::explorer {
 
 enum class strategy : std::uint8_t {
-  storms,  ///< seeds of the shipped storm scenarios, without feedback
+  storms,  ///< seeds of the shipped storm scenarios
   random,  ///< independent plans of the search space
   corpus,  ///< changes to plans of the corpus, all equally likely
   bandit,  ///< the same, with changes chosen by the bandit
@@ -23,6 +23,8 @@ enum class strategy : std::uint8_t {
 inline constexpr std::array<std::string_view, 5> strategy_names{"storms", "random", "corpus", "bandit", "rl"};
 
 inline std::string_view strategy_name(strategy method) { return strategy_names.at(static_cast<std::size_t>(method)); }
+/// The two baselines do not learn, so their runs spend no time on states and probes.
+inline bool uses_feedback(strategy method) { return method != strategy::storms && method != strategy::random; }
 /// Error `bad_strategy`.
 result<strategy> strategy_named(std::string_view name);
 

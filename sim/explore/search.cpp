@@ -44,10 +44,11 @@ class search_loop {
   result<void> open_state(const planner& plans) {
     summary_.method = options_.method;
     summary_.seed = options_.seed;
-    const auto& searched = plans.plans();
-    if (!searched) return {};
-    summary_.domains = searched->domain_names();
-    summary_.warnings = searched->warnings();
+    if (const auto& searched = plans.plans()) {
+      summary_.domains = searched->domain_names();
+      summary_.warnings = searched->warnings();
+    }
+    if (!uses_feedback(options_.method)) return {};
     for (const auto& name : known_probes()) summary_.probe_runs[name] = 0;
     const auto& folder = options_.state_folder;
     if (folder.empty()) return {};
@@ -140,7 +141,7 @@ class search_loop {
     // Plans derived from a failing one would mostly find the same bug again. Its states stay novel for another plan.
     const auto gain = outcome.broken ? coverage_gain{} : model_.covered.add_run(outcome.sightings);
     if (chosen.arm) model_.changes.learn(*chosen.arm, gain.novelty, cpu_seconds);
-    const bool corpus_is_used = lock_ || options_.method == strategy::corpus || options_.method == strategy::bandit;
+    const bool corpus_is_used = options_.method != strategy::rl || lock_.has_value();
     if (corpus_is_used && !gain.firsts.empty())
       model_.plans.add(outcome.what, gain.firsts, cpu_seconds, model_.covered);
   }

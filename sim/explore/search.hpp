@@ -53,7 +53,7 @@ struct search_options {
   std::uint64_t seed = 1;
   search_limits limits;
   campaign_options campaign;
-  std::string state_folder;  ///< empty: nothing is loaded or saved; `storms` ignores it
+  std::string state_folder;  ///< empty: nothing is loaded or saved; ignored unless uses_feedback()
   std::string out_folder;    ///< for the findings' scenarios; must exist
   /// Once this returns true, running trials are killed. May be empty.
   std::function<bool()> interrupted = {};

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <cstdlib>
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -55,6 +56,7 @@ TEST_CASE("findings: the file of a finding is replayed and shrunk, unless it doe
   found.signature = "crashes: the run died";
   for (int round = 0; round < 2; ++round) REQUIRE(write_finding(found, folder.path()).has_value());
   CHECK(found.known);
+  CHECK(std::filesystem::exists(found.file + ".previous"));
   REQUIRE(shrink_finding(found, crashing, never, never).has_value());
   CHECK(found.reproduced);
   const auto file = required(read_scenario(required(read_text_file(found.file, 1U << 20U)), found.file, hosted()));

@@ -52,6 +52,17 @@ TEST_CASE("search: a second search continues with the saved model, and a third c
   CHECK(third.error().code == "explorer_state_locked");
 }
 
+TEST_CASE("search: the baseline `random` collects no feedback and keeps no model") {
+  const run_folder folder("");
+  auto options = small_search(folder, strategy::random, 1);
+  options.state_folder = folder.path() + "/state";
+  const auto summary = required(explorer::search(options));
+  CHECK(summary.runs == 1);
+  CHECK(summary.states == 0);
+  CHECK(summary.probe_runs.empty());
+  CHECK_FALSE(std::filesystem::exists(options.state_folder));
+}
+
 TEST_CASE("search: crashes and hangs are findings, and a run that Ctrl-C ended is none") {
   const run_folder folder("");
   auto options = small_search(folder, strategy::random, 3);

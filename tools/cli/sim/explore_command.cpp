@@ -109,6 +109,7 @@ result<bool> explore_and_report(const sim_explore_options& options) {
 
   std::signal(SIGINT, note_explore_signal);
   std::signal(SIGTERM, note_explore_signal);
+  std::signal(SIGPIPE, SIG_IGN);  // Ctrl-C also ends a `tee` that reads the output
   explore_progress progress;
   request.on_progress = [&](const sim::explorer::search_summary& state) { progress.show(state); };
   auto summary = sim::explorer::search(request);

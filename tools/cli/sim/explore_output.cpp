@@ -49,9 +49,11 @@ void explore_progress::show(const sim::explorer::search_summary& state) {
   if (state.seconds < shown_at_seconds_ + (terminal_ ? terminal_status_seconds : logged_status_seconds)) return;
   shown_at_seconds_ = state.seconds;
   clear();
-  std::fprintf(stderr, "%.0f s: %lu runs, %zu states, %zu of %zu probes, %zu findings%s", state.seconds, state.runs,
-               state.states, state.probes(true).size(), state.probe_runs.size(), state.findings.size(),
-               terminal_ ? "" : "\n");
+  std::fprintf(stderr, "%.0f s: %lu runs, ", state.seconds, state.runs);
+  if (!state.probe_runs.empty())
+    std::fprintf(stderr, "%zu states, %zu of %zu probes, ", state.states, state.probes(true).size(),
+                 state.probe_runs.size());
+  std::fprintf(stderr, "%zu findings%s", state.findings.size(), terminal_ ? "" : "\n");
   line_shown_ = terminal_;
 }
 

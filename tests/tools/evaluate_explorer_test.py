@@ -22,13 +22,13 @@ SUBSET = ("--bug", FIRST, "--strategy", "random", "--strategy", "bandit")
 PAGE = (ROOT / "docs/develop/explorer-evaluation.md").read_text()
 
 
-def report(detected_after=None, cpu_seconds=60):
-    findings = [{"invariant": "settles", "cpu_seconds": detected_after, "file": __file__}] if detected_after else []
+def report(detected_after=None, cpu_seconds=60, invariant="settles", reproduced=True):
+    findings = [{"invariant": invariant, "cpu_seconds": detected_after, "file": __file__, "reproduced": reproduced}] if detected_after else []
     return f"echo '{json.dumps({'runs': 7, 'cpu_seconds': cpu_seconds, 'interrupted': False, 'findings': findings})}'; exit {len(findings)}"
 
 
-def replay(*invariants):
-    return f"echo '{json.dumps({'violations': [{'invariant': name} for name in invariants]})}'; exit 1"
+def replay(*invariants, cpu_seconds=1):
+    return f"echo '{json.dumps({'violations': [{'invariant': name} for name in invariants], 'cpu_seconds': cpu_seconds})}'; exit 1"
 
 
 class bugs_test(unittest.TestCase):
@@ -126,6 +126,13 @@ class command_test(unittest.TestCase):
         self.install(run=replay("log_sound"))
         self.assertIn("| 60.0 (0/1) | 60.0 (0/1) |", self.evaluate(*SUBSET, status=1))
         self.assertTrue((self.stored.parent / f"findings/{FIRST}-bandit-1.toml").is_file())
+
+    def test_a_finding_that_does_not_replay_or_is_only_slow_is_not_a_detection(self):
+        for bandit, run, status in ((report(6, reproduced=False), replay(), 1), (report(6, invariant="crashes", reproduced=False), replay(), 0),
+                                    (report(26, invariant="ends"), replay(cpu_seconds=25), 1), (report(26, invariant="ends"), replay(), 0)):
+            self.stored.unlink(missing_ok=True)
+            self.install(bandit=bandit, run=run)
+            self.evaluate("--bug", FIRST, "--strategy", "bandit", status=status)
 
     def test_a_search_that_fails_or_ends_early_is_not_stored(self):
         for bandit, message in (("echo no mutants >&2; exit 2", "no mutants"), (report(cpu_seconds=3), "3.0 of 60 CPU seconds")):

@@ -33,7 +33,7 @@ class Key:
 
 @dataclass(frozen=True)
 class Trial:
-    outcome: str  # found, missed, or unrelated: the finding also fails without the mutant
+    outcome: str  # found, missed, or unrelated: replays do not show that the mutant causes the finding
     seconds: float  # of CPU until the detection; the cap unless the bug was found
     runs: int
     invariant: str

@@ -16,6 +16,7 @@ from .results import Key, Settings, Trial
 WALL_SECONDS_MIN = 600
 WALL_PER_CPU_SECOND_MAX = 20
 BUDGET_USED_MIN = 0.9  # a search that ends earlier without a finding did not get equal CPU time
+SLOW_RUN_SECONDS = 10  # half the CPU time after which the explorer reports a run as `ends`
 
 
 async def run_sim(program: Path, arguments: list[str], directory: str, wall_seconds_max: int = WALL_SECONDS_MIN) -> list[Any]:
@@ -39,11 +40,23 @@ async def run_sim(program: Path, arguments: list[str], directory: str, wall_seco
     raise EvaluationError(f"{shlex.join(command)} gave no result (exit code {process.returncode}): {errors.decode(errors='replace').strip()}")
 
 
-async def violated_invariants(program: Path, scenario: str, *options: str) -> list[set[str]]:
-    """For each seed of the scenario, the general invariants that it violates."""
+async def run_scenario(program: Path, scenario: str, *options: str) -> list[Any]:
+    """The verdict of each seed."""
     with tempfile.TemporaryDirectory() as directory:
-        runs = await run_sim(program, ["run", scenario, *options], directory)
-    return [{violation["invariant"] for violation in run["violations"]} - SCENARIO_INVARIANTS for run in runs]
+        return await run_sim(program, ["run", scenario, *options], directory)
+
+
+def general_violations(verdict: Any) -> set[str]:
+    return {violation["invariant"] for violation in verdict["violations"]} - SCENARIO_INVARIANTS
+
+
+def is_caused_by_mutant(finding: Any, verdict_without_mutant: Any) -> bool:
+    invariant = finding["invariant"]
+    if not finding["reproduced"] and invariant != "crashes":  # a use after free may crash in only one of two processes
+        return False
+    if invariant == "ends" and verdict_without_mutant["cpu_seconds"] > SLOW_RUN_SECONDS:
+        return False
+    return invariant not in SCENARIO_INVARIANTS and not general_violations(verdict_without_mutant)
 
 
 async def run_trial(program: Path, key: Key, settings: Settings, findings: Path) -> Trial:
@@ -62,7 +75,7 @@ async def run_trial(program: Path, key: Key, settings: Settings, findings: Path)
         scenario = findings / f"{name}.toml"
         findings.mkdir(exist_ok=True)
         shutil.copyfile(finding["file"], scenario)
-    if finding["invariant"] in SCENARIO_INVARIANTS or any(await violated_invariants(program, str(scenario))):
+    if not is_caused_by_mutant(finding, (await run_scenario(program, str(scenario)))[0]):
         return Trial("unrelated", cap, report["runs"], finding["invariant"])
     # The last run may end after the cap.
     outcome = "found" if finding["cpu_seconds"] <= cap else "missed"
@@ -77,7 +90,7 @@ async def check_scenarios(program: Path, bugs: list[Bug], root: Path) -> bool:
             print(f"{bug.name}: has no scenario", flush=True)
             continue
         scenario = str(root / bug.scenario) if bug.scenario.endswith(".toml") else bug.scenario
-        seeds = await violated_invariants(program, scenario, "--plant", bug.name)
+        seeds = [general_violations(verdict) for verdict in await run_scenario(program, scenario, "--plant", bug.name)]
         invariants = ", ".join(sorted({name for seed in seeds for name in seed}))
         print(f"{bug.name}: {sum(map(bool, seeds))} of {len(seeds)} seeds violate {invariants or 'a general invariant'}", flush=True)
         passed = passed and any(seeds)

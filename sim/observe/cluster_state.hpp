@@ -12,7 +12,7 @@ namespace bv::sim {
 struct node_state {
   bool up = true;                    ///< its process exists
   bool paused = false;               ///< but gets no CPU
-  bool cut = false;                  ///< a link to or from another node is cut
+  bool isolated = false;             ///< cut links, in either direction, leave it without a majority of its cluster
   bool ready = true;                 ///< it accepts requests
   std::uint16_t shards_led = 0;      ///< 1 for a running node without a cluster
   std::uint64_t entries_behind = 0;  ///< the most in any shard, as the leaders see it
@@ -31,7 +31,7 @@ inline constexpr std::uint64_t lagging_entries_min = 8;
 inline std::string abstract_state(const node_state& node) {
   if (!node.up) return "down";
   if (node.paused) return "paused";
-  if (node.cut) return "cut";
+  if (node.isolated) return node.shards_led > 0 ? "isolated_leader" : "isolated";
   if (!node.ready) return "unready";
   if (node.shards_led > 0) return "leader";
   return node.entries_behind >= lagging_entries_min ? "lagging" : "follower";

@@ -18,8 +18,6 @@ struct reached_state {
 struct reached_probe {
   std::string name;
   duration first_at{};
-  /// How often it was reached before the faults ended, which is the highest useful trigger::probe_match::nth. May be 0.
-  std::uint32_t count = 0;
   friend bool operator==(const reached_probe&, const reached_probe&) = default;
 };
 

@@ -26,16 +26,13 @@ std::vector<std::uint16_t> shards_led_by(const std::vector<node_observation>& no
 }
 
 sim::cluster_state cluster_state_of(const std::vector<node_observation>& nodes, std::uint16_t shards) {
-  // The simulator marks both ends of a cut link, and a partition here cuts one node from all others.
-  const bool partitioned = std::ranges::any_of(nodes, [](const node_observation& node) {
-    return node.fault == fault_kind::partition || node.fault == fault_kind::one_way;
-  });
   sim::cluster_state cluster;
   cluster.nodes.reserve(nodes.size());
+  // A partition separates one node from all others, which remain a majority.
   for (const auto& node : nodes)
     cluster.nodes.push_back({.up = node.fault != fault_kind::kill,
                              .paused = node.fault == fault_kind::pause,
-                             .cut = partitioned,
+                             .isolated = node.fault == fault_kind::partition || node.fault == fault_kind::one_way,
                              .ready = node.ready});
   for (std::size_t shard = 0; shard < shards; ++shard) {
     const auto leader = observed_leader(nodes, shard);

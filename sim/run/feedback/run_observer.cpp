@@ -48,7 +48,7 @@ run_feedback run_observer::finish(const std::vector<operation>& history) {
   around_.in.before_time_passes({});
   if (!around_.feedback) return {};
   run_feedback feedback{.states = states_.finish(history), .probes = {}};
-  for (const auto& [name, tally] : probes_) feedback.probes.push_back({name, tally.first_at, tally.count});
+  for (const auto& [name, tally] : probes_) feedback.probes.push_back({name, tally.first_at});
   return feedback;
 }
 

@@ -61,11 +61,32 @@ replica_gaps gaps_of(const sim_node& node, const node_statuses& statuses, const 
   return gaps;
 }
 
+/// Of a node's links to other nodes, those that are cut in either direction.
+struct cut_links {
+  bool any = false;       ///< also those to another region
+  bool isolates = false;  ///< the rest leave it without a majority of the nodes of its region
+};
+
+cut_links cut_links_of(const sim_node& node, world& in, const topology& where) {
+  cut_links cuts;
+  std::size_t members = 0, reached = 0;  // both include the node itself
+  for (const auto& other : in.nodes()) {
+    const bool is_cut = in.net().is_cut(node.name(), other->name()) || in.net().is_cut(other->name(), node.name());
+    cuts.any |= is_cut;
+    if (where.region_of(other->number()) != where.region_of(node.number())) continue;
+    ++members;
+    if (!is_cut) ++reached;
+  }
+  cuts.isolates = where.clustered() && reached <= members / 2;
+  return cuts;
+}
+
 /// The node's abstract state, with what only the simulator can see.
-std::string detailed_state(sim_node& node, const node_state& state, const replica_gaps& gaps) {
+std::string detailed_state(sim_node& node, const node_state& state, const replica_gaps& gaps, const cut_links& cuts) {
   auto text = abstract_state(state);
   const auto add = [&text](bool condition, const char* word) { text += condition ? word : ""; };
   add(state.shards_led > 0, "+leads");
+  add(cuts.any, "+cut");
   add(gaps.entries > 1, "+behind");
   add(gaps.deposed, "+deposed");
   add(gaps.repairing, "+repairing");
@@ -103,18 +124,15 @@ void state_tracker::sample() {
     const auto& members = statuses[node->number()].members;
     const auto gaps = gaps_of(*node, statuses, where_);
     const bool is_alone = node->up() && !node->stopping() && !members;
-    const auto is_cut = [&](const auto& other) {
-      return other != node &&
-             (world_.net().is_cut(node->name(), other->name()) || world_.net().is_cut(other->name(), node->name()));
-    };
+    const auto cuts = cut_links_of(*node, world_, where_);
     cluster_.nodes.push_back({.up = node->up(),
                               .paused = node->paused(),
-                              .cut = std::ranges::any_of(nodes, is_cut),
+                              .isolated = cuts.isolates,
                               .ready = !node->stopping() && node->serving(),
                               .shards_led = is_alone ? std::uint16_t{1} : gaps.shards_led,
                               .entries_behind = gaps.entries});
     cluster_.leaderless |= gaps.leaderless;
-    details.push_back(detailed_state(*node, cluster_.nodes.back(), gaps));
+    details.push_back(detailed_state(*node, cluster_.nodes.back(), gaps, cuts));
     if (!members) continue;
     cluster_.changing |= runtime::members::unsettled(members->state) > 0;
     if (const auto* const self = runtime::members::find(members->state, node->id().value))

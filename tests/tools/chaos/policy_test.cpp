@@ -94,12 +94,16 @@ TEST_CASE("chaos policy: a paused node leads until another one leads a later ter
   CHECK(shards_led_by(nodes, 0).empty());
 }
 
-TEST_CASE("chaos policy: a partition marks both ends of its links, and packet loss marks none") {
+TEST_CASE("chaos policy: the state tells whether the isolated node leads, and packet loss isolates none") {
   auto nodes = healthy_nodes();
   nodes[1].fault = fault_kind::one_way;
-  CHECK(state_text(nodes) == "cut cut cut");
+  CHECK(state_text(nodes) == "follower isolated leader");
   nodes[1].fault = fault_kind::loss;
   CHECK(state_text(nodes) == "follower follower leader");
+  nodes[0].fault = fault_kind::partition;
+  CHECK(state_text(nodes) == "follower follower isolated_leader");
+  nodes[2].view.shards[0] = {"c", 2, 100};
+  CHECK(state_text(nodes) == "follower isolated leader");
 }
 
 TEST_CASE("chaos policy: the best action is chosen in most decisions, for a node in its role") {

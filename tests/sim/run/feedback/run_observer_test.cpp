@@ -114,6 +114,30 @@ TEST_CASE("feedback: the abstract state of a cluster does not depend on the orde
   CHECK(abstract_state(cluster) == "down lagging leader, changing");
 }
 
+TEST_CASE("feedback: the abstract state tells whether the isolated node leads") {
+  struct watcher final : fault_policy {
+    [[nodiscard]] duration interval() const override { return 10ms; }
+    std::vector<fault> choose(const decision_point& point) override {
+      texts.emplace(point.cluster_text);
+      return {};
+    }
+    std::set<std::string> texts;
+  };
+  const auto states_with_isolated = [](const char* role) {
+    auto what = purchase_with_failover();
+    what.faults = {{.when = {.at = 0s},
+                    .node = 0,
+                    .what = link_fault{.a = role, .b = "others", .conditions = {.cut = true}, .lasts = 3s}}};
+    watcher policy;
+    run_observed(what, &policy);
+    return policy.texts;
+  };
+  CHECK(states_with_isolated("leader").contains("follower follower isolated_leader"));
+  const auto with_follower = states_with_isolated("follower");
+  CHECK(with_follower.contains("follower isolated leader"));
+  CHECK_FALSE(with_follower.contains("follower follower isolated_leader"));
+}
+
 TEST_CASE("probe trigger: a fault occurs at the given delay after the probe") {
   auto base = purchase_with_failover();
   std::vector<std::string> probes{"between_saga_steps", "service_called", "election", "elected", "node_starting"};

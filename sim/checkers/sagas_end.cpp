@@ -2,7 +2,8 @@
 // what was undone has done nothing at all. What a saga's end means for other entities, the domains' books know.
 //
 // A parked saga is reported, however long faults have delayed it, unless the plan expects that status or a promotion
-// has lost its compensation. A workflow that sleeps or waits is at rest; timers_fire checks that it is not overdue.
+// or restore has lost its compensation. A workflow that sleeps or waits is at rest; timers_fire checks that it is not
+// overdue.
 
 #include <algorithm>
 

@@ -126,7 +126,8 @@ struct observations {
   };
   std::vector<read_model> read_models;
   observed_traces traces = {};
-  std::vector<observed_record> lost_records = {};  ///< committed by a primary after the cut of a promotion
+  /// Those that a primary committed after the cut of a promotion, and those of sagas that a restore discarded.
+  std::vector<observed_record> lost_records = {};
 };
 
 }  // namespace bv::sim

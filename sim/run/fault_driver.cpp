@@ -217,7 +217,8 @@ void fault_driver::begin(const stop_fault& how, sim_node& at) {
     // Not from inside the turn of its last actor. Chaos may be over by then: it comes back all the same.
     around_.in.time().after({}, [this, how, told, &at] {
       if (!at.stopping()) return;
-      if (const auto closed = at.close(); !closed) return around_.start_failed(at.name(), closed.error());
+      if (const auto closed = at.close(); !closed && !at.disk().failing())
+        return around_.start_failed(at.name(), closed.error());
       around_.in.time().after(armed_ ? how.down : duration{}, [this, told, &at] {
         tell_over(told);
         if (!at.up()) start(at);

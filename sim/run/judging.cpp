@@ -49,11 +49,12 @@ void runner::restart_all() {
   come_to_rest("after the final restart");
 }
 
-/// Between nodes of a cluster the lead may still move: then it asks again.
+/// Asks again while a cluster's leader changes, or while a timer occupies a shard with a small limit.
 void runner::look_at(std::uint16_t number, const entity_key& entity, const std::shared_ptr<bool>& seen) {
   speaker_of(number).view(
       {.entity = entity}, [this, seen, number, entity, asked_at = now()](result<runtime::entity_view> got) {
-        if (!got && what_.where.clustered() && got.error().kind == error_kind::unavailable)
+        if (!got && (got.error().kind == error_kind::overloaded ||
+                     (what_.where.clustered() && got.error().kind == error_kind::unavailable)))
           return world_.time().after(100ms, [this, seen, number, entity] { look_at(number, entity, seen); });
         *seen = true;
         if (!got) return broken("answered", entity.text() + " cannot be read: " + describe(got.error()));

@@ -2,6 +2,7 @@
 // what the checkers must forget when a backup is restored.
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <set>
 #include <utility>
 
@@ -90,6 +91,8 @@ void runner::roll_back(std::uint16_t system, const backup_image& backup, timesta
     return record.node == system && record.index > backup.last(record.shard);
   };
   allow_for_lost_sagas(records_, lost);
+  std::ranges::copy_if(records_, std::back_inserter(seen_.lost_records),
+                       [&](const observed_record& record) { return lost(record) && record.entity.type() == "saga"; });
   // Whatever was acknowledged before the backup began must be in it.
   for (auto& request : seen_.history)
     if (request.node == system && (request.returned == timestamp{} || request.returned >= begun))

@@ -110,6 +110,20 @@ TEST_CASE("linearizable: what nobody heard of happened late, or never") {
   CHECK(judge_order(h).size() == 1);
 }
 
+TEST_CASE("linearizable: many commands without a response do not cut the search off") {
+  history h;
+  change(h, cart::add_item{"MUG", 2}, "c1", cart::item_added{mugs(2), 2, {}}, 10);
+  for (int i = 0; i < 30; ++i)
+    h.ask("cart/ada", "addItem", "lost-" + std::to_string(i), ms(20), {}).body =
+        cart::contract::encode(cart::add_item{"MUG", 1});
+  h.seen.now = ms(29);
+  h.log<cart::contract>("ada", {cart::item_added{mugs(3), 1, {}}}, "lost-7");
+  h.look("cart/ada", ms(60), ms(61), 2, shown({mugs(3)}));
+  CHECK_MESSAGE(judge_order(h).empty(), text_of(judge_order(h)));
+  h.look("cart/ada", ms(70), ms(71), 1, shown({mugs(2)}));
+  CHECK(says(judge_order(h), "no ordering"));
+}
+
 TEST_CASE("linearizable: copies of a command under one id are one operation") {
   auto h = a_cart();
   auto copy = h.seen.history.front();  // c1, asked again much later and answered the same

@@ -17,6 +17,8 @@ using cart_state = cart_model::state;
 /// As the cart has them: it takes no more of an item, and no more lines.
 constexpr std::uint32_t quantity_max = 10;
 constexpr std::size_t lines_max = 50;
+/// Each command without a response can double the search. If a cart has more, their log records take their place.
+constexpr std::ptrdiff_t searched_unknown_commands_max = 6;
 
 cart_state emptied(const cart_state& now) { return {now.version + 1, {}, {}}; }
 
@@ -208,14 +210,14 @@ std::optional<cart_model::operation> cart_operation(const operation& asked, cons
 history_verdict judge_cart(const entity_history& of) {
   search_input<cart_model> made;
   auto asked = merged(of.asked);
-  std::erase_if(asked, [](const auto& one) {
-    return one.command.empty() && std::holds_alternative<operation::unknown>(one.outcome);
-  });
+  const auto is_unknown = [](const operation& one) { return std::holds_alternative<operation::unknown>(one.outcome); };
+  std::erase_if(asked, [&](const operation& one) { return one.command.empty() && is_unknown(one); });
+  if (std::ranges::count_if(asked, is_unknown) > searched_unknown_commands_max) std::erase_if(asked, is_unknown);
   const auto assessed = assessed_orders(of);
   for (const auto& one : asked)
     if (auto read = cart_operation(one, assessed)) made.add(*std::move(read), one);
-  const auto stands_for = [](const operation& one, const observed_record& record) {
-    return answered_with(one, record) || std::holds_alternative<operation::unknown>(one.outcome);
+  const auto stands_for = [&](const operation& one, const observed_record& record) {
+    return answered_with(one, record) || is_unknown(one);
   };
   for (const auto& record : by_others(of, asked, stands_for)) {
     cart_model::record what{record.what->version, {}};

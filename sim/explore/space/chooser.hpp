@@ -12,8 +12,6 @@
 
 namespace bv::sim::space {
 
-using namespace std::chrono_literals;
-
 /// Random choices for one part of a plan. Never make two in one expression: the order of evaluation depends on the
 /// compiler, and so would the plan.
 class chooser {

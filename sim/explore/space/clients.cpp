@@ -14,6 +14,8 @@
 namespace bv::sim::space {
 namespace {
 
+using namespace std::chrono_literals;
+
 constexpr std::size_t plan_clients_max = 150;
 /// Of more aggregate types or sagas, a plan has about this many.
 constexpr std::size_t kinds_per_plan = 3;

@@ -11,6 +11,8 @@
 namespace bv::sim::space {
 namespace {
 
+using namespace std::chrono_literals;
+
 /// Changes each setting that it is given with the same probability.
 class variation {
  public:

@@ -11,6 +11,8 @@
 namespace bv::sim::space {
 namespace {
 
+using namespace std::chrono_literals;
+
 /// A contract usually lists the events of the main path first.
 constexpr std::size_t main_events_max = 6;
 

@@ -14,6 +14,8 @@
 namespace bv::sim::space {
 namespace {
 
+using namespace std::chrono_literals;
+
 constexpr std::size_t plan_outages_max = 2, region_commands_max = 6;
 
 template <class Action>
@@ -23,17 +25,22 @@ std::size_t count_faults(const plan& source) {
   return count;
 }
 
+bool tolerates_node_loss(const topology& where) { return where.nodes >= 3 && where.replicas >= 3; }
+
 duration draw_outage_length(const std::string& subject, const inventory& domains, chooser& random) {
   if (subject == outage_fault::all_nodes) return random.log_time(10s, std::chrono::days{40});
-  // Nodes keep running. An application's periodic timer could exceed steps_max within days, and idle time is skipped
-  // only in a phase of more than a day.
-  if (!domains.built_in || random.percent(60)) return random.log_time(10s, 1h);
-  return random.log_time(25h, std::chrono::days{10});
+  // Nodes keep running. An application's periodic timer could exceed steps_max within days, and a compensation with
+  // the default retry policy can give up after half an hour.
+  if (!domains.built_in) return random.log_time(10s, 15min);
+  // Idle time is skipped only in a phase of more than a day.
+  return random.percent(60) ? random.log_time(10s, 1h) : random.log_time(25h, std::chrono::days{10});
 }
 
 void add_outage(plan& target, const inventory& domains, duration time, chooser& random) {
   std::vector<std::string> subjects{std::string(outage_fault::all_nodes)};
-  if (target.where.nodes > 1) subjects.emplace_back(outage_fault::one_node);
+  // If only some shards lost their quorum, sagas on the others would use up their attempts.
+  if (tolerates_node_loss(target.where) && count_faults<outage_fault>(target) == 0)
+    subjects.emplace_back(outage_fault::one_node);
   if (domains.built_in) subjects.emplace_back(outage_fault::processor_name);
   for (const auto& response : target.responses)
     if (response.service != processor::service_name && std::ranges::count(subjects, response.service) == 0)
@@ -156,7 +163,7 @@ std::vector<operation_kind> possible_operations(const plan& source) {
   if (source.ends != short_log{}) return options;  // the checks of the others need the whole log
   options.insert(options.end(), 3, option::outage);
   options.insert(options.end(), 2, option::restore);
-  if (where.nodes >= 3 && where.replicas >= 3) options.push_back(option::corruption);
+  if (tolerates_node_loss(where)) options.push_back(option::corruption);
   return options;
 }
 

@@ -12,6 +12,8 @@
 namespace bv::sim::space {
 namespace {
 
+using namespace std::chrono_literals;
+
 /// Beyond this, changes remove faults instead of adding them.
 constexpr std::size_t plan_faults_max = 48;
 /// The chaos phase lasts this long after the last timed fault or client start, so that they have an effect.
@@ -62,7 +64,7 @@ void add_client_groups(plan& target, const inventory& domains, fault_source& fau
 }
 
 void stop_drift_in_long_plans(plan& target) {
-  auto longest = std::max(target.time.chaos, target.time.linger);
+  auto longest = std::max({target.time.chaos, target.time.settle_max, target.time.linger});
   for (const auto& candidate : target.faults)
     if (const auto* outage = std::get_if<outage_fault>(&candidate.what)) longest = std::max(longest, outage->lasts);
   if (longest <= drift_time_max) return;

@@ -95,6 +95,21 @@ type = "inventory"
 users = { min = 2, max = 5 }
 think = ["0s..50ms", "0s..1s", "0s..2m"]
 )"});
+  all.workloads.push_back({2, R"(
+[[client]]
+name = "seller"
+count = { min = 2, max = 5 }
+start = { min = "0s", max = "2s" }
+steps = [
+  { ask = "product/p-A-{n}", command = "create", optional = true, body = [
+    '{"sku":"A-{n}","name":"New","category":"new","price":{"minor":1500,"currency":"USD"},"initialStock":5}'] },
+  { ask = "cart/seller-{n}", command = "addItem", optional = true, body = '{"sku": "A-{n}"}' },
+  { wait = { min = "0s", max = "1s" } },
+  { ask = "product/p-B-{n}", command = "create", optional = true, body = [
+    '{"sku":"B-{n}","name":"New","category":"new","price":{"minor":1500,"currency":"USD"},"initialStock":5}'] },
+  { ask = "cart/seller-{n}", command = "addItem", optional = true, body = '{"sku": "B-{n}"}' },
+]
+)"});
   all.props_for = sim::session_shelves;
   all.record = sim::record_order;
   return std::make_shared<const sim::playbook>(std::move(all));

@@ -24,6 +24,12 @@ duration retry_delay(std::uint32_t failed_attempts, const error& cause, const co
   return std::max<duration>(longest / 2, std::chrono::milliseconds{cause.retry_after_ms}) + jitter;
 }
 
+/// Ends the span of a record that is dropped without a final outcome. It is the parent of its attempts' spans.
+void abandon_span(const edge::request_span& span) {
+  if (auto* const open = span.get()) open->fail("record_abandoned");
+  span.end();
+}
+
 }  // namespace
 
 command_sender::command_sender(const edge::guard& entities, edge::caller principal, const consumer_options& options,
@@ -33,6 +39,9 @@ command_sender::command_sender(const edge::guard& entities, edge::caller princip
 }
 
 command_sender::~command_sender() {
+  for (const auto& entry : queues_)
+    for (const auto* const commands : {&entry.second.sent, &entry.second.waiting})
+      for (const auto& queued : *commands) abandon_span(queued.command.span);
   const std::lock_guard lock(buffer_->mutex);
   buffer_->wake = nullptr;
 }
@@ -55,6 +64,7 @@ std::vector<record> command_sender::revoke(partition_id partition) {
       for (auto& command : *commands) {
         if (command.revoked || command.original.at.partition != partition) continue;
         command.revoked = true;
+        if (commands == &queue.waiting) abandon_span(command.command.span);
         dropped.push_back(std::move(command.original));
       }
     std::erase_if(queue.waiting, [](const queued_command& command) { return command.revoked; });
@@ -123,7 +133,10 @@ void command_sender::requeue(entity_queue& queue, timestamp now) {
   for (; !queue.sent.empty(); queue.sent.pop_back()) {
     auto& last = queue.sent.back();
     last.response.reset();
-    if (!last.revoked) queue.waiting.push_front(std::move(last));
+    if (last.revoked)
+      abandon_span(last.command.span);
+    else
+      queue.waiting.push_front(std::move(last));
   }
   queue.chain_length_max = 1;
   // These two only say that the command must be the first of a chain.

@@ -10,6 +10,7 @@
 #include "actors/domains/commerce/contracts/inventory.hpp"
 #include "actors/runtime/entities/command_chains.hpp"
 #include "actors/runtime/random.hpp"
+#include "actors/runtime/tracing/tracer.hpp"
 #include "protocols/edge/door/guard.hpp"
 
 namespace bv::connector::inbound {
@@ -96,6 +97,32 @@ struct consumer_world {
     return failed;
   }
 };
+
+TEST_CASE_FIXTURE(consumer_world, "consumer: the span of a record that is dropped unfinished is reported") {
+  runtime::system_clock time;
+  runtime::tracer tracer{time, {.enabled = true}};
+  const edge::guard traced_guard{shards, {&inventory::contract::reflection()}, {.tracer = &tracer}};
+  auto traced = consumer::make(traced_guard, connector, options).value();
+  const error overload{error_kind::overloaded, "overloaded", "the shard is full"};
+  traced->add(receipt_record({0, 10}, "a", 1));
+  traced->turn(now);
+
+  SUBCASE("it is revoked while it waits for a retry") {
+    shards.fail_all(overload);
+    traced->turn(now);
+    traced->revoke(0);
+  }
+  SUBCASE("it is revoked in flight, and then fails") {
+    traced->revoke(0);
+    shards.fail_all(overload);
+    traced->turn(now);
+  }
+  SUBCASE("the consumer is destroyed") { traced.reset(); }
+
+  const auto recorded = tracer.recent();
+  REQUIRE(recorded.size() == 1);
+  CHECK(recorded[0]->text(runtime::span_key::error_type) == "record_abandoned");
+}
 
 TEST_CASE_FIXTURE(consumer_world, "consumer: a position waits for every earlier record and dead letter") {
   in->add(receipt_record({0, 10}, "a", 1));

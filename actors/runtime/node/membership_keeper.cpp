@@ -6,6 +6,7 @@
 
 #include "actors/runtime/entities/entity.hpp"
 #include "actors/runtime/node/router.hpp"
+#include "base/mutation.hpp"
 
 namespace bv::runtime {
 
@@ -54,7 +55,14 @@ void membership_keeper::found() {
                       .replicas = charter.replicas,
                       .founders = {},
                       .history = charter.history > 0};
-  for (const auto& one : charter.founders) wish.founders.push_back({one.node, one.name, one.address, 1});
+  auto connected = around_.links.reached();
+  connected.push_back(around_.links.self());
+  for (const auto& one : charter.founders) {
+    // look_around() records the level of a founder that connects later.
+    const auto hello = std::ranges::find(connected, node_id{one.node}, &node_hello::node);
+    const bool is_known = hello != connected.end() && !mutated("founders-at-oldest-level");
+    wish.founders.push_back({one.node, one.name, one.address, is_known ? hello->feature_level : oldest_feature_level});
+  }
   ask(wish);
 }
 

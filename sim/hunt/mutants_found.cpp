@@ -28,6 +28,8 @@ std::vector<mutant> regression_mutants() {
        "crashes"},
       {"forgotten-leader-ignored",
        "A joining node that replays old memberships ignores its leader's frames and keeps the connection.", "settles"},
+      {"founders-at-oldest-level", "A new cluster starts at feature level 1, and records one founder's level a second.",
+       "undisturbed"},
       {"refused-batch-replaced", "The next batch takes the log index of a batch that the group refused.", "log_sound"},
       {"same-instant-timer-lost", "A timer that is still due after its command is not armed again.", "timers_fire"},
       {"ids-age-during-outage", "Command IDs expire while all nodes are down, so a saga's repeated call is a new one.",
@@ -63,6 +65,8 @@ std::vector<mutant> regression_mutants() {
       {"response-outlives-process", "A service's response is delivered to a process that has crashed.", "crashes"},
       {"paused-requests-overtaken", "When a pause ends early, new requests overtake those that have waited.",
        "acknowledged_once"},
+      {"simulated-connectors-untraced", "Connectors record no spans, but their commands name them as parents.",
+       "traces_connected"},
       {"disks-read-while-busy", "The disks are checked before all nodes have the latest commit.", "log_sound"},
   };
 }

@@ -103,6 +103,7 @@ result<void> sim_node::start() {
   BV_ASSIGN(starting->store, disk_.open());
   turns_ = std::make_unique<actor_turns>(runtime::derive_seed(seed, "turns"), what.shuffle_turns);
   turns_since_ = around_.time.now();
+  tracer_ = make_tracer(seed);
   runtime::node_options options{.shards = what.where.shards,
                                 .seed = seed,
                                 .bounds = what.bounds,
@@ -113,7 +114,7 @@ result<void> sim_node::start() {
                                 .settings = what.settings,
                                 .retention = {},
                                 .cluster = place_in_cluster(),
-                                .tracing = make_tracer(seed)};
+                                .tracing = tracer_};
   if (options.cluster) {
     starting->links = std::make_unique<sim_links>(name_, starts_, around_.time, *around_.net, *around_.board);
     if (around_.replicas)

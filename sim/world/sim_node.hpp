@@ -124,6 +124,8 @@ class sim_node {
   result<std::vector<observed_record>> read_disk();
   /// The spans of all its processes so far.
   const observed_traces& traces();
+  /// The tracer of its latest process. Null unless the plan traces.
+  [[nodiscard]] std::shared_ptr<runtime::tracer> process_tracer() const { return tracer_; }
 
  private:
   friend class region_host;
@@ -180,6 +182,7 @@ class sim_node {
   std::optional<runtime::found_cluster> seat_;  ///< kept beside the disk
   std::optional<runtime::node_id> seat_id_;     ///< given by a role change of its region
   node_region* region_ = nullptr;
+  std::shared_ptr<runtime::tracer> tracer_;
   observed_traces traced_;
   std::int64_t live_max_ = 0, in_flight_max_ = 0;
 };

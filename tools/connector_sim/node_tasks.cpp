@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/mutation.hpp"
 #include "protocols/connector/entity/entity_link.hpp"
 #include "sim/plan/playbook.hpp"
 
@@ -19,6 +20,7 @@ node_tasks::node_tasks(const sim::workload_environment& env, sim::sim_node& node
       life_(node.life()),
       random_(runtime::derive_seed(env.what.seed, "connectors/" + node.name() + "/" + std::to_string(life_))),
       contracts_(sim::hosted_contracts(env.what.hosted)),
+      tracer_(mutated("simulated-connectors-untraced") ? nullptr : node.process_tracer()),
       host_{node.actors().entities(),
             {node.actors().events(), contracts_},
             node.name(),
@@ -27,9 +29,12 @@ node_tasks::node_tasks(const sim::workload_environment& env, sim::sim_node& node
               auto text = std::string(message).append(": ").append(id);
               if (problem) text.append(": ").append(describe(*problem));
               trace.add(time_.now(), sim::trace_kind::node, node_.name(), text);
-            }},
+            },
+            tracer_.get()},
       guard_(host_.entities, contracts_.all(),
-             {.now = [&clock = node.clock()] { return clock.now(); }, .shard_count = env.what.where.shards}),
+             {.now = [&clock = node.clock()] { return clock.now(); },
+              .shard_count = env.what.where.shards,
+              .tracer = tracer_.get()}),
       following_(
           host_.store.log.follow([this](storage::shard_id, const runtime::event_kinds& grown) { on_growth(grown); })) {}
 

@@ -44,6 +44,8 @@ class node_tasks {
   const std::uint64_t life_;
   runtime::random_source random_;
   const edge::contract_book contracts_;
+  /// Shared, because the tasks are destroyed after their process and end their spans then. May be null.
+  const std::shared_ptr<runtime::tracer> tracer_;
   const connector::connector_host host_;
   const edge::guard guard_;
   std::deque<slot> slots_;

@@ -10,7 +10,7 @@ from .terminal import check, check_soon, explain, show
 
 # Sample products that no other step uses, with their prices.
 PEN, PEN_MINOR = "PEN-1", 2400
-INK, INK_MINOR = "INK-1", 950
+NOTEBOOK, NOTEBOOK_MINOR = "NOTE-A5", 1600
 
 
 def customer_at(node: Node) -> User:
@@ -60,7 +60,7 @@ def regions(shop: Deployment) -> None:
     status = shop.customer.get(f"/api/orders/{ORDER_ID}")["status"]
     check_soon("west has Ada's order", lambda: order_status_at(west.first, ORDER_ID), status)
 
-    explain("A planned switch makes west the primary, and loses no command. Ada orders ink there.")
+    explain("A planned switch makes west the primary, and loses no command. Ada orders a notebook there.")
     show(f"$ bv region switch --data-dir {west.first.folder.name}/data")
     west.operate_when_possible("switch")
     west.wait_for_role("primary")
@@ -68,7 +68,7 @@ def regions(shop: Deployment) -> None:
     shop.node = west.first
     check("west reports that it is the primary", shop.merchant.get("/api/bv/region")["primaryRegion"], "west")
     check("the order has all its events", event_ids(shop.customer.history(ORDER))[:len(events_before)], events_before)
-    buy(shop.customer, "tour-3", INK)
+    buy(shop.customer, "tour-3", NOTEBOOK)
     captured = captured_at_gateway(shop)
-    check("the old and the new order were each charged once", (captured.get(ORDER_ID), captured.get("tour-3")), (TOTAL_MINOR, INK_MINOR))
+    check("the old and the new order were each charged once", (captured.get(ORDER_ID), captured.get("tour-3")), (TOTAL_MINOR, NOTEBOOK_MINOR))
     check_soon("east follows, and has the new order", lambda: order_status_at(east.first, "tour-3"), "paid")

@@ -264,6 +264,7 @@ sagas::definition checkout_v1() {
       .step(authorization)
           .call(authorize).or_else_undo(reverse)
           .retry(sagas::exponential_with_jitter(200ms, attempts_beyond_the_deadline, 3s)).answer_within(5s)
+          .retry_undo(processor::until_answered)
 
       .step("confirm order")
           .call(record_authorization)

@@ -123,6 +123,7 @@ sagas::definition top_up_v1() {
           .when_undone(refuse_top_up)
           .call(authorize).or_else_undo(reverse)
           .retry(sagas::exponential_with_jitter(200ms, 8, 3s)).answer_within(5s)
+          .retry_undo(processor::until_answered)
 
       .step("tell that it is on its way")
           .call(tell_collecting)

@@ -150,6 +150,15 @@ TEST_CASE("upgrade: a checkout of version 1 finishes on it") {
   CHECK(shop.shelf("MUG").sold == 1);
 }
 
+TEST_CASE("upgrade: a checkout of version 1 repeats its reversal until the processor is back") {
+  shop_world shop;
+  begin_outage(shop, 3h, std::nullopt);
+  REQUIRE(shop.sagas.tell("checkout-O1", sagas::run::start{"checkout", 1, encode(one_mug())}));
+  shop.sagas.run_for(3h + 6min);
+  CHECK(shop.sagas.status("checkout-O1") == sagas::run::status::compensated);
+  CHECK(shop.shelf("MUG").available == 1);
+}
+
 TEST_CASE("upgrade: versions 1 and 2 cause the same events, however the checkout ends") {
   struct ending {
     std::string order_id;

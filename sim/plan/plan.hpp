@@ -325,6 +325,8 @@ struct phases {
   /// Goes on this long after all is at rest: for what happens days later (expiry).
   duration linger{};
   bool skip_idle = true;  ///< in a phase of more than a day, idle nodes are suspended until their next timer
+  /// Also in a chaos or linger phase of minutes, and during an outage timers may fire late (idle_skipper.hpp).
+  bool skip_idle_eagerly = false;
   friend bool operator==(const phases&, const phases&) = default;
 };
 

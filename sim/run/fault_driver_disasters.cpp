@@ -43,7 +43,7 @@ void fault_driver::begin(const outage_fault& outage, sim_node& node) {
     for (auto* const member : members) keep_down(*member, outage.lasts);
   else
     around_.in.service(outage.target).begin_outage(outage);
-  if (const auto& where = around_.what.where; where.clustered())
+  if (const auto& where = around_.what.where; where.clustered() || around_.what.time.skip_idle_eagerly)
     around_.in.skip_idle_time(now + failover_margin + (one_node ? where.lost_after : duration{}), now + outage.lasts);
 }
 

@@ -20,6 +20,9 @@ constexpr std::uint64_t steps_between_samples = 2048;
 constexpr duration answer_max = 30s;
 /// In a longer phase, idle time is skipped.
 constexpr duration unskipped_phase_max = 24h;
+/// The same with `skip_idle_eagerly`. It does not apply to the settle phase, where an election after a suspension could
+/// hide a stall.
+constexpr duration eager_unskipped_phase_max = 3min;
 
 bool expects_running(const plan& what, const entity_key& saga) {
   return std::ranges::any_of(what.expectations, [&](const expectation& one) {
@@ -134,7 +137,10 @@ bool runner::advance_until(timestamp limit, const std::function<bool()>& done) {
 }
 
 void runner::advance_to(timestamp limit) {
+  const bool skips = what_.time.skip_idle && what_.time.skip_idle_eagerly && limit - now() > eager_unskipped_phase_max;
+  if (skips) world_.skip_idle_phase(limit);
   static_cast<void>(advance_until(limit, [] { return false; }));
+  if (skips) world_.skip_idle_phase({});
 }
 
 bool runner::at_rest() {

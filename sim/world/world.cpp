@@ -17,6 +17,7 @@ world::world(const plan& what, trace& log, const std::string& folder, hooks with
       time_(world_begin_of(what)),
       net_(time_, log, runtime::derive_seed(what.seed, "network"), what.network, what.link_streams),
       processor_(time_, log, net_, what),
+      skipper_(what.time.skip_idle_eagerly),
       replicas_(std::min(what.where.replicas, what.where.nodes), with.disagreed),
       callbacks_(what, time_, log, net_, nodes_) {
   auto names = http_service_names(what);
@@ -124,10 +125,10 @@ std::optional<timestamp> world::update_suspension() {
   const auto now = time_.now();
   auto resume_at = now;
   if (skipper_.allowed(now)) {
-    auto activity = records_;
-    for (const auto& node : nodes_) activity += node->activity();
-    for (const auto& entry : services_) activity += entry.second.activity();
-    resume_at = skipper_.resume_at(now, activity + processor_.activity(), [this](timestamp after, timestamp limit) {
+    idle_skipper::activity_counts activity{.external = 0, .internal = records_ + processor_.activity()};
+    for (const auto& node : nodes_) activity.external += node->activity();
+    for (const auto& entry : services_) activity.internal += entry.second.activity();
+    resume_at = skipper_.resume_at(now, activity, [this](timestamp after, timestamp limit) {
       for (const auto& node : nodes_) limit = node->next_timer(after, limit);
       return limit;
     });

@@ -32,7 +32,6 @@ duration draw_outage_length(const std::string& subject, const inventory& domains
   // Nodes keep running. An application's periodic timer could exceed steps_max within days, and a compensation with
   // the default retry policy can give up after half an hour.
   if (!domains.built_in) return random.log_time(10s, 15min);
-  // Idle time is skipped only in a phase of more than a day.
   return random.percent(60) ? random.log_time(10s, 1h) : random.log_time(25h, std::chrono::days{10});
 }
 

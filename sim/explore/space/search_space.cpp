@@ -22,6 +22,8 @@ constexpr duration chaos_margin = 3s;
 constexpr duration drift_time_max = 1h;
 /// A longer workload would take too much CPU time with regions or joining nodes.
 constexpr duration complex_topology_time_max = 1min;
+/// In an outage of one node, no idle time is skipped until the node counts as lost.
+constexpr duration outage_lost_after_max = 30s;
 
 /// When the workload ends. Clients that are code work for as long as the chaos phase lasts.
 duration draw_active_time(const plan& source, chooser& random) {
@@ -37,6 +39,7 @@ void draw_phases(plan& target, const inventory& domains, duration active, choose
   time.settle_max += active + domains.saga_deadline_max;
   if (time.settle_max > 2h) time.settle_max = std::max<duration>(time.settle_max, 25h);  // skips idle time
   if (has_coded_clients(target) || target.ends != short_log{} || target.where.has_regions()) return;
+  time.skip_idle_eagerly = true;
   if (!random.percent(15)) return;
   const bool for_days = domains.built_in && random.percent(30);
   time.linger = std::max(time.linger, for_days ? random.time(25h, 50h) : random.log_time(10s, 20min));
@@ -73,6 +76,14 @@ void stop_drift_in_long_plans(plan& target) {
     if (auto* jump = std::get_if<clock_fault>(&candidate.what)) jump->to.drift_ppm = 0;
 }
 
+void shorten_lost_after(plan& target) {
+  for (const auto& candidate : target.faults) {
+    const auto* outage = std::get_if<outage_fault>(&candidate.what);
+    if (outage != nullptr && outage->target == outage_fault::one_node)
+      target.where.lost_after = std::min(target.where.lost_after, outage_lost_after_max);
+  }
+}
+
 /// Restores the conditions that every plan with faults must meet.
 plan completed(plan target) {
   auto& chaos = target.time.chaos;
@@ -84,6 +95,7 @@ plan completed(plan target) {
     if (candidate.when.at) chaos = std::max(chaos, *candidate.when.at + chaos_margin);
   for (const auto& client : target.clients) chaos = std::max(chaos, client.start + chaos_margin);
   stop_drift_in_long_plans(target);
+  shorten_lost_after(target);
   return target;
 }
 

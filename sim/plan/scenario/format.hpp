@@ -197,6 +197,7 @@ void describe(Fields& f, phases& p) {
   f.time("settle_max", p.settle_max);
   f.time("linger", p.linger);
   f.flag("skip_idle", p.skip_idle);
+  f.flag("skip_idle_eagerly", p.skip_idle_eagerly);
 }
 
 /// [[crowd]]

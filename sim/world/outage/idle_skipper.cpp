@@ -15,11 +15,23 @@ void idle_skipper::begin_phase(timestamp now, timestamp until) {
   active_at_ = resume_at_ = std::max(now, from_);
 }
 
-timestamp idle_skipper::resume_at(timestamp now, std::uint64_t activity, const timer_finder& next_timer) {
-  if (std::exchange(activity_, activity) != activity) active_at_ = resume_at_ = now;
+timestamp idle_skipper::resume_at(timestamp now, activity_counts activity, const timer_finder& next_timer) {
+  const auto before = std::exchange(activity_, activity);
+  if (before.external != activity.external) externally_active_at_ = now;
+  if (before.external != activity.external || before.internal != activity.internal) active_at_ = resume_at_ = now;
+  if (timers_may_be_late_ && now < until_) return resume_in_outage_at(now, next_timer);
   // A timer that has just fired gives a moment in the past, from which the nodes then run for awake_min.
   while (now >= resume_at_ + awake_min)
     resume_at_ = next_timer(resume_at_, std::min(end(), now + idle_multiple_max * (now - active_at_)));
+  return resume_at_;
+}
+
+timestamp idle_skipper::resume_in_outage_at(timestamp now, const timer_finder& next_timer) {
+  // A client's request must be able to reach its deadline before the nodes are suspended.
+  if (now < resume_at_ + outage_awake_min || now < externally_active_at_ + awake_min) return resume_at_;
+  const duration age = now - from_;
+  const auto timer = next_timer(resume_at_, now + idle_multiple_max * age);
+  resume_at_ = std::min(until_, std::max(timer, now + age / outage_age_divisor));
   return resume_at_;
 }
 

@@ -84,6 +84,19 @@ TEST_CASE("outage: a checkout outlasts hours without the processor") {
   run_well(with_tables(base, fault_table("outage", "0s", "of = 'processor'\nlasts = '3h'")));
 }
 
+TEST_CASE("outage: with eager skipping, ten days of retries take few steps") {
+  auto base = one_purchase();
+  SUBCASE("single node") {}
+  SUBCASE("cluster") { base.where = {.nodes = 3, .shards = 1, .replicas = 3}; }
+  auto& steps = base.clients.front().steps;
+  steps.erase(steps.begin() + 2, steps.end());  // the order is never paid
+  base.steps_max = 500'000;
+  base.time.settle_max = 10min;
+  base.time.skip_idle_eagerly = true;
+  base.expectations = {{"saga/checkout-o1", "status", {"compensated"}}};
+  run_well(with_tables(base, fault_table("outage", "0s", "of = 'processor'\nlasts = '10d'")));
+}
+
 TEST_CASE("outage: shrinking shortens it") {
   const auto what =
       with_tables(one_purchase(), fault_table("outage", "3s", "of = 'processor'\nlasts = '9d'\nhangs = true"));

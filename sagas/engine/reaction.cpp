@@ -16,6 +16,7 @@
 #include "sagas/engine/dead_letter.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/reaction_conditions.hpp"
+#include "sagas/engine/resilience/pacing_gateway.hpp"
 #include "sagas/engine/step_run.hpp"
 
 namespace bv::sagas {
@@ -223,10 +224,11 @@ class reactions final : public runtime::event_handler {
     const auto& rules = found->second;
     if (rules.size() == 1) return invoke(rules.front(), 0, event, entities, std::move(done));
     const auto all = std::make_shared<gathering>(rules.size(), std::move(done));
+    const auto paced = std::make_shared<pacing_gateway>(entities);
     for (auto rule = rules.begin(); rule != rules.end(); ++rule) {
       const auto namesake =
           static_cast<std::size_t>(std::ranges::count(rules.begin(), rule, rule->name, &reaction::name));
-      invoke(*rule, namesake, event, entities, [all](result<void> outcome) { all->answered(std::move(outcome)); });
+      invoke(*rule, namesake, event, *paced, [all](result<void> outcome) { all->answered(std::move(outcome)); });
     }
   }
 
@@ -268,13 +270,18 @@ class reactions final : public runtime::event_handler {
     });
   }
 
-  void respond(const std::shared_ptr<const invocation>& job, completion finished) const {
+  void respond(std::shared_ptr<const invocation> job, completion finished) const {
     if (const auto& fault = job->event.upcast_fault) return park(*job, {job->event, *fault}, finished);
     const auto title = [&] { return "reaction " + job->rule.name + " on " + job->event.entity.text(); };
     auto asked = runtime::run_user_code(title, [&] { return job->rule.respond(job->event, job->state); });
     if (!asked) return park(*job, {job->event, asked.error()}, finished);
     if (asked->empty()) return finished({});
     const auto count = asked->size();
+    std::shared_ptr<pacing_gateway> paced;
+    if (count > 1) {
+      paced = std::make_shared<pacing_gateway>(job->entities);
+      job = std::make_shared<invocation>(invocation{job->rule, job->namesake, job->event, job->state, *paced});
+    }
     auto send_call = [this, job, unsent = *std::move(asked)](std::size_t number, completion done) mutable {
       send({job, number, place_of_call(job->event, number), std::move(unsent[number]), std::move(done)});
     };

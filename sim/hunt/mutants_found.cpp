@@ -49,6 +49,12 @@ std::vector<mutant> regression_mutants() {
       {"overlap-ignored", "A schedule starts a run while the previous one is unfinished.", "schedules_fire_once"},
       {"unconfirmed-start-counts", "A schedule records a run as started although its start was not confirmed.",
        "schedules_fire_once"},
+      {"overloaded-reaction-repeats-all",
+       "Each attempt at an event sends all requests of its reactions at once, so a full shard always rejects one.",
+       "settles"},
+      {"followers-notified-from-the-start",
+       "Each attempt notifies all sagas that wait for a saga's end, so a full shard always rejects the same ones.",
+       "expected"},
       // Bugs of workflows, which no built-in domain has.
       {"call-id-without-iteration", "A workflow that continues reuses the command ids of its first iteration.",
        "expected"},

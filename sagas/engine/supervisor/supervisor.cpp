@@ -366,9 +366,10 @@ void supervisor::wake() {
 
 void supervisor::tell_followers() {
   if (telling_ > 0 || !is_over(working_.status) || !is_active(working_)) return;
-  all_told_ = true;
+  if (told_version_ != known_version_ || mutated("followers-notified-from-the-start")) first_unreached_.reset();
   told_version_ = known_version_;
-  for (const auto& follower : working_.followers) {
+  for (auto i = std::exchange(first_unreached_, std::nullopt).value_or(0); i < working_.followers.size(); ++i) {
+    const auto& follower = working_.followers[i];
     if (follower.told) continue;
     ++telling_;
     const auto who = entity_key::trusted(self_.tenant(), saga_type_name, follower.saga);
@@ -379,14 +380,14 @@ void supervisor::tell_followers() {
     // The command is idempotent, and a workflow that loops would have to remember an id for each iteration.
     id = follower.iteration == 0 ? "saga-end:" + to_hex(hash128(id)) : "";
     services_.ask(request_to(who, run::contract::encode(run::command(news)), std::move(id)),
-                  [this](result<runtime::receipt> done) { follower_told(done || is_refusal(done.error().kind)); });
+                  [this, i](const auto& done) { follower_told(i, done || is_refusal(done.error().kind)); });
   }
 }
 
-void supervisor::follower_told(bool reached) {
-  all_told_ = all_told_ && reached;
+void supervisor::follower_told(std::size_t index, bool reached) {
+  if (!reached) first_unreached_ = std::min(index, first_unreached_.value_or(index));
   if (--telling_ > 0) return;
-  if (!all_told_ && !mutated("follower-not-told-again"))
+  if (first_unreached_ && !mutated("follower-not-told-again"))
     return services_.after(own_retry, [this] { tell_followers(); });
   auto request = request_to(self_, run::contract::encode(run::command(run::followers_told{})), {});
   if (!mutated("late-follower-not-told")) request.expected_version = told_version_;  // later followers were not told

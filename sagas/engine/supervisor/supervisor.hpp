@@ -135,7 +135,7 @@ class supervisor final : public runtime::companion {
   timestamp slow_calls_due() const;
   void send_slow_calls();
   void tell_followers();
-  void follower_told(bool reached);
+  void follower_told(std::size_t index, bool reached);
 
   const entity_key self_;
   runtime::companion_services& services_;
@@ -181,7 +181,9 @@ class supervisor final : public runtime::companion {
   timestamp woken_for_;
   bool slow_calls_sent_ = false;  ///< those of definition::when_slow
   std::uint32_t telling_ = 0;
-  bool all_told_ = true;
+  /// The index of the follower at which the next attempt starts. A shard that admits only some of the commands would
+  /// otherwise get the same first ones in every attempt.
+  std::optional<std::size_t> first_unreached_;
   std::uint64_t told_version_ = 0;  ///< whose followers are being told
 };
 

@@ -1,4 +1,4 @@
-// covers: sagas/engine/reaction_conditions.hpp
+// covers: sagas/engine/reaction_conditions.hpp sagas/engine/resilience/pacing_gateway.cpp
 #include "sagas/engine/reaction.hpp"
 
 #include <doctest/doctest.h>
@@ -23,6 +23,7 @@ struct held_calls : runtime::gateway {
   void ask(runtime::command_request request, runtime::receipt_handler answer) override {
     command_ids.push_back(std::move(request.command_id));
     if (immediate) return answer(runtime::receipt{});
+    if (in_flight.size() >= admitted_max) return answer(failure(error_kind::overloaded, "overloaded", "try again"));
     in_flight.push_back(std::move(answer));
     in_flight_max = std::max(in_flight_max, in_flight.size());
   }
@@ -52,6 +53,7 @@ struct held_calls : runtime::gateway {
   std::deque<runtime::receipt_handler> in_flight;
   std::vector<std::string> command_ids;
   std::size_t in_flight_max = 0, succeeded = 0, failed = 0;
+  std::size_t admitted_max = 1'000'000;
   bool immediate = false;
   std::function<void(result<void>)> caught_up;
 };
@@ -93,6 +95,28 @@ TEST_CASE_FIXTURE(held_calls, "reaction: a temporary failure stops no other call
   finish_all();
   CHECK(succeeded == 1);
   CHECK(command_ids == first_attempt);
+}
+
+TEST_CASE_FIXTURE(held_calls, "reaction: an event with more calls than a shard admits succeeds in one attempt") {
+  admitted_max = 1;
+  SUBCASE("one reaction") { handle(1, 300); }
+  SUBCASE("two reactions") {
+    handler = make_reactions("test", {{"follow", "user", 0, false, respond}, {"greet", "user", 0, false, respond}}, {});
+    handle(1, 150);
+  }
+  std::size_t accepted = 0;
+  for (; !in_flight.empty(); ++accepted) finish_one();
+  CHECK(accepted == 300);
+  CHECK(succeeded == 1);
+  CHECK(failed == 0);
+}
+
+TEST_CASE_FIXTURE(held_calls, "reaction: an event fails if other requests keep the shard full") {
+  handle(1, 1);
+  admitted_max = 1;
+  handle(2, 300);
+  CHECK(failed == 1);
+  CHECK(command_ids.size() == 301);
 }
 
 TEST_CASE_FIXTURE(held_calls, "reaction: calls that the gateway drops no longer count against the bound") {

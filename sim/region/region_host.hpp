@@ -33,6 +33,7 @@ class region_host final : public node_region {
 
   runtime::gateway& entities() override { return site().entities(); }
   std::uint64_t on_request(operation& request) override;
+  void on_view(operation& request) override;
   runtime::receipt_handler check_fence(runtime::receipt_handler respond) override;
   void operate(const region_fault& command) override;
 

@@ -51,6 +51,14 @@ std::uint64_t region_host::on_request(operation& request) {
   return prepared_.stored.epoch;
 }
 
+/// A follower's view includes the entity's pending events, so the primary's log may never have that version and state.
+void region_host::on_view(operation& request) {
+  if (!is_follower() || !node_.up() || process_.expired() || site().status().outbox_pending == 0) return;
+  const auto* const contract = find_contract(node_.process_->hosted.contracts(), request.entity.type());
+  if (contract != nullptr && std::ranges::any_of(contract->commands(), &schema::command_type::mergeable))
+    request.rolled_back = true;
+}
+
 runtime::receipt_handler region_host::check_fence(runtime::receipt_handler respond) {
   if (is_follower() || (prepared_.role == role::primary && site().status().epoch <= prepared_.stored.epoch))
     return respond;

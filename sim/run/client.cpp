@@ -219,8 +219,9 @@ void client::send_copy(const shared_conversation& about) {
     if (asked.command.empty())
       return node.view({.entity = asked.entity,
                         .wanted = asked.stale ? runtime::consistency::stale : runtime::consistency::linearizable},
-                       [reply, &node](result<runtime::entity_view> got) {
+                       [this, about, reply, &node](result<runtime::entity_view> got) {
                          if (!got) return reply(failure(std::move(got).error()));
+                         if (node.region() && !about->over) node.region()->on_view(around_.history[about->operation]);
                          reply(operation::seen{got->version, std::move(got->state), node.number(), node.life()});
                        });
     node.ask({.entity = asked.entity,

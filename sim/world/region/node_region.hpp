@@ -38,6 +38,8 @@ class node_region {
   virtual runtime::gateway& entities() = 0;
   /// A request arrives. Notes in it what the checkers must allow for, and returns the epoch of the node's history.
   virtual std::uint64_t on_request(operation& request) = 0;
+  /// The node responds to a view now. Notes in it what the checkers must allow for.
+  virtual void on_view(operation& request) = 0;
   /// Returns `respond`, with a check that a fenced node does not accept the command.
   virtual runtime::receipt_handler check_fence(runtime::receipt_handler respond) = 0;
   virtual void operate(const region_fault& command) = 0;

@@ -102,7 +102,9 @@ void replica_book::serves(std::uint64_t node, const std::vector<log_index>& take
 
 /// Whoever counts must count entries of its own term: those of earlier ones may still be replaced
 /// (figure 3.7). Followers hear of it message by message, so what is asked is only who leads.
+/// A sole voter commits its whole log when it starts: no other server can be elected and replace an entry.
 void replica_book::first_to_commit(std::uint64_t node, shard_id shard, log_index index, term_number now) {
+  if (majority_ == 1) return;
   const auto leader = leaders_.find({shard, now.value});
   if (leader == leaders_.end() || leader->second != node) return;
   const auto found = committed_.find({shard, index});

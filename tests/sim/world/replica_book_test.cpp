@@ -121,6 +121,17 @@ TEST_CASE("replica book: a leader counts only what is of its own term") {
         lines{"commits_are_safe: n1 leads term 4 of shard 0 and counts batch 2 of shard 0, which is of term 3"});
 }
 
+TEST_CASE("replica book: a sole voter may commit a batch of an earlier term") {
+  std::vector<std::string> complaints;
+  replica_book book(1, [&](std::string_view, std::string what) { complaints.push_back(std::move(what)); });
+  book.sent(1, 2, first_shard, replication::append_request{.term = 4, .entries = {}},
+            {{term_number{4}, 1}, log_index{1}});
+  book.written(1, first_shard, log_index{1}, batch(1, 3));
+  CHECK(book.add(1, first_shard, log_index{1}, batch(1, 3)));
+  book.first_to_commit(1, first_shard, log_index{1}, term_number{4});
+  CHECK(complaints.empty());
+}
+
 TEST_CASE("replica book: a leader that a majority voted for is one, and no other in its term") {
   book_of_three of;
   of.elect(1, 2, {3});

@@ -55,6 +55,9 @@ std::vector<mutant> regression_mutants() {
       {"followers-notified-from-the-start",
        "Each attempt notifies all sagas that wait for a saga's end, so a full shard always rejects the same ones.",
        "expected"},
+      {"region-link-takes-no-time",
+       "The primary treats a delayed command from the follower as new, although it has rejected a later copy.",
+       "acknowledged_once"},
       // Bugs of workflows, which no built-in domain has.
       {"call-id-without-iteration", "A workflow that continues reuses the command ids of its first iteration.",
        "expected"},

@@ -59,7 +59,8 @@ void router::ask(command_request request, receipt_handler answer) {
   if (auto admitted = admit(shard); !admitted) return answer(failure(admitted.error()));
   const auto now = time_.now();
   if (request.deadline == timestamp{}) request.deadline = now + bounds_.default_deadline;
-  const auto came = stood_still_ && !mutated("standstill-forgotten") ? stood_still_->came(now) : now;
+  auto came = stood_still_ && !mutated("standstill-forgotten") ? stood_still_->came(now) : now;
+  if (request.taken_in != timestamp{}) came = std::min(came, request.taken_in);
   journal_.expect(+1);  // until its shard's actor has dealt with it
   caf::anon_send(shards_[shard.value], admitted_command{std::move(request), std::move(answer), now, came});
 }

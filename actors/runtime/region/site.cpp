@@ -64,7 +64,8 @@ struct site::parts {
        .changed = [this] { post([] {}); },
        .log_frame = [this](node_id from, bytes frame,
                            frame_credit credit) { exchange->on_frame(from, std::move(frame), std::move(credit)); },
-       .link_down = [this](node_id other) { exchange->on_link_down(other); }}};
+       .link_down = [this](node_id other) { exchange->on_link_down(other); },
+       .clock_reading = [this](node_id from, timestamp sent_at) { exchange->on_clock_reading(from, sent_at); }}};
   exchange_options exchange_settings;
   std::vector<std::shared_ptr<const aggregate_type>> aggregates;  ///< of the main node
   node* main = nullptr;

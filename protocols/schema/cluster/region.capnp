@@ -99,6 +99,7 @@ struct Standing {
 
   members @26 :List(Text) $Bv.doc("The node IDs of its cluster, by name. A single node names itself.");
   types @27 :Text $Bv.doc("The names of its aggregate types, each followed by a space.");
+  clockNs @28 :Int64 $Bv.doc("Its wall clock when it sent this. 0 from older versions.");
 }
 
 # What the next start must do to the data directory.

@@ -237,6 +237,7 @@ void controller::send_standing() {
   if (!due && recipients == greeted_ && !is_news(sent_, self_)) return;
   greeted_ = std::move(recipients);
   sent_ = self_;
+  sent_.clock_ns = env_.time.now().ns;
   sent_at_ = env_.uptime();
   const auto frame = seal(channel::standing, encode(sent_));
   for (const auto id : seen_.linked) {

@@ -6,6 +6,7 @@
 
 #include "actors/runtime/region/follow/source_choice.hpp"
 #include "actors/runtime/replicas/request_forwarder.hpp"
+#include "base/mutation.hpp"
 
 namespace bv::runtime::region {
 namespace {
@@ -112,6 +113,7 @@ void forwarding_gateway::ask(command_request request, receipt_handler answer) {
   auto encoded = std::get<frames::ask>(to_frame(0, admitted_command{std::move(request), {}, now}, now, {}));
   forward(std::move(waiting), [&](std::uint64_t number) {
     encoded.number = number;
+    encoded.taken_in_ns = clocks_.at_least(primary_, standstill_.came(now)).ns;  // forward() holds the mutex
     return remote_log::frames::forwarded_command{std::move(encoded), source};
   });
 }
@@ -209,10 +211,14 @@ void forwarding_gateway::set_stopped(std::optional<error> why) {
 }
 
 void forwarding_gateway::on_link_down(node_id peer) {
+  clocks_.forget(peer);
   fail_if([peer](const forwarded& request) { return request.primary == peer; }, primary_link_lost());
 }
 
-void forwarding_gateway::expire() {
+void forwarding_gateway::on_clock_reading(node_id peer, timestamp sent_at) { clocks_.hear(peer, sent_at, time_.now()); }
+
+void forwarding_gateway::tick() {
+  standstill_.tick(time_.now());
   fail_if([now = time_.now()](const forwarded& request) { return request.deadline <= now; },
           {error_kind::timeout, "deadline_passed",
            "no response from the primary region before the deadline; retrying with the same command id is safe"});
@@ -242,8 +248,10 @@ void execute_forwarded(gateway& entities, remote_log::frames::forwarded_command 
   auto answer = [respond, number = command.request.number](result<receipt> outcome) {
     respond({number, to_frame(std::move(outcome))});
   };
+  const timestamp taken_in{command.request.taken_in_ns};
   auto request = from_frame(std::move(command.request), now);
   if (!request) return answer(failure(request.error()));
+  if (!mutated("region-link-takes-no-time")) request->taken_in = taken_in;
   if (command.origin <= static_cast<std::uint8_t>(origin::node)) request->from.source = origin{command.origin};
   entities.ask(*std::move(request), std::move(answer));
 }

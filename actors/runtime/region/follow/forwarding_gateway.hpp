@@ -11,6 +11,8 @@
 #include <variant>
 #include <vector>
 
+#include "actors/runtime/cluster/peer_clocks.hpp"
+#include "actors/runtime/cluster/standstill.hpp"
 #include "actors/runtime/limits.hpp"
 #include "actors/runtime/mirror/mirror.hpp"
 #include "actors/runtime/region/follow/log_exchange.hpp"
@@ -19,7 +21,8 @@
 namespace bv::runtime::region {
 
 /// See log_exchange::forwarding(). A request is sent once: whether to retry after a lost link is the client's decision,
-/// as with any proxy. Requests of one thread arrive in order while the primary node stays the same. Threads: any.
+/// as with any proxy. Requests of one thread arrive in order while the primary node stays the same. A command carries
+/// its arrival time by that node's clock, so a temporary rejection also applies to a delayed copy. Threads: any.
 class forwarding_gateway final : public gateway {
  public:
   static constexpr std::size_t in_flight_max = 16'384;
@@ -37,8 +40,10 @@ class forwarding_gateway final : public gateway {
   void set_stopped(std::optional<error> why);
   void on_response(node_id from, remote_log::frames::response response);
   void on_link_down(node_id peer);
-  /// Fails the requests whose deadline has passed.
-  void expire();
+  /// See log_exchange::on_clock_reading().
+  void on_clock_reading(node_id peer, timestamp sent_at);
+  /// Fails the requests whose deadline has passed. A long gap between two calls counts as a pause of this process.
+  void tick();
   /// Fails the requests in flight, those that wait for the mirror, and all later ones. Sends nothing any more.
   void close();
 
@@ -67,6 +72,8 @@ class forwarding_gateway final : public gateway {
   const std::vector<std::string> always_forwarded_types_;
   const limits bounds_ = {};
   const std::shared_ptr<mirror_waits> waits_;  ///< shared with the mirror's handlers, which may outlive this object
+  peer_clocks clocks_;
+  standstill standstill_;
 
   mutable std::mutex mutex_;
   node_id primary_;

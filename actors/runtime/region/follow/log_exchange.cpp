@@ -40,7 +40,8 @@ class exchange_actor final : public yielding_actor {
 }  // namespace
 
 struct log_exchange::parts {
-  static constexpr duration expiry_interval = std::chrono::milliseconds{250};
+  /// Shorter than the gap between two ticks that `standstill` takes for a pause.
+  static constexpr duration forwarder_tick_interval = std::chrono::milliseconds{100};
 
   parts(caf::actor_system& actors, node& served, const clock& wall, exchange_options chosen);
 
@@ -49,7 +50,7 @@ struct log_exchange::parts {
   }
   bool send(node_id to, const log_frames::content& content);
   void start();
-  void expire_requests();
+  void tick_forwarder();
   void publish();
   void receive(node_id from, bytes_view frame);
   [[nodiscard]] response_handler responder(node_id to);
@@ -141,12 +142,12 @@ void log_exchange::parts::start() {
   following->set_peers(peers);
   forwarder->set_peers(peers);
   following->start();
-  expire_requests();
+  tick_forwarder();
 }
 
-void log_exchange::parts::expire_requests() {
-  forwarder->expire();
-  host.post(expiry_interval, [this] { expire_requests(); });
+void log_exchange::parts::tick_forwarder() {
+  forwarder->tick();
+  host.post(forwarder_tick_interval, [this] { tick_forwarder(); });
 }
 
 void log_exchange::parts::publish() {
@@ -209,6 +210,10 @@ void log_exchange::on_link_down(node_id peer) {
     p->serving->on_link_down(peer);
     p->streams_served = static_cast<std::uint32_t>(p->serving->stream_count());
   });
+}
+
+void log_exchange::on_clock_reading(node_id peer, timestamp sent_at) {
+  if (parts_->forwarder) parts_->forwarder->on_clock_reading(peer, sent_at);
 }
 
 void log_exchange::set_peers(std::vector<follow_peer> peers) {

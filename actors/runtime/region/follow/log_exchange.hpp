@@ -51,6 +51,8 @@ class log_exchange {
 
   void on_frame(node_id from, bytes frame, frame_credit credit = {});
   void on_link_down(node_id peer);
+  /// A frame has just arrived that `peer` sent at `sent_at` by its wall clock.
+  void on_clock_reading(node_id peer, timestamp sent_at);
   /// Replaces the nodes that this one may read from or forward to. Requests that wait for an omitted node fail.
   void set_peers(std::vector<follow_peer> peers);
   /// While detached, the node reads only from a sibling with a later cut. Writes are still forwarded.

@@ -150,6 +150,7 @@ void peers::on_frame(node_id from, bytes frame, frame_credit credit) {
 bool peers::take_standing(node_id from, bytes_view payload) {
   standing heard;
   const auto decoded = decode(payload, heard);
+  if (decoded && heard.clock_ns != 0) calls_.clock_reading(from, timestamp{heard.clock_ns});
   const auto uptime = calls_.uptime();
   const std::lock_guard lock(mutex_);
   const auto found = links_.find(from);

@@ -75,6 +75,8 @@ class peers final : public interconnect_listener {
     std::function<void()> changed;  ///< a link, or a standing that is_news()
     std::function<void(node_id, bytes, frame_credit)> log_frame;
     std::function<void(node_id)> link_down;
+    /// A node's wall clock when it sent the standing that has just arrived.
+    std::function<void(node_id, timestamp)> clock_reading = [](node_id, timestamp) {};
   };
   struct snapshot {
     std::vector<node_id> linked;

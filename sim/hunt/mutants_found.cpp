@@ -58,6 +58,8 @@ std::vector<mutant> regression_mutants() {
       {"region-link-takes-no-time",
        "The primary treats a delayed command from the follower as new, although it has rejected a later copy.",
        "acknowledged_once"},
+      {"empty-cut-not-promotable", "A follower cannot be promoted until the primary has committed a record.",
+       "settles"},
       // Bugs of workflows, which no built-in domain has.
       {"call-id-without-iteration", "A workflow that continues reuses the command ids of its first iteration.",
        "expected"},

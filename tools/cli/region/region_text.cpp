@@ -26,7 +26,8 @@ void print_last_promotion(const boost::json::value& promotion) {
   fmt::print("{} became the primary at {}, in epoch {}, by a {}.\n", region_field(promotion, "/region"),
              region_field(promotion, "/at"), region_field(promotion, "/epoch"),
              planned ? "planned switch that lost nothing" : "forced promotion");
-  if (!planned) fmt::print("Its history has all commands up to {}.\n", region_field(promotion, "/cut"));
+  if (const auto cut_time = region_field(promotion, "/cut"); !planned && !cut_time.empty())
+    fmt::print("Its history has all commands up to {}.\n", cut_time);
 }
 
 void print_last_rejoin(const boost::json::value& rejoin) {

@@ -196,7 +196,8 @@ void controller::describe_follower() {
   self_.lag_ms = following.lag ? *following.lag / std::chrono::milliseconds{1} : -1;
   self_.detached = attempt_.detached_since && following.detached;
   self_.applied.clear();
-  if (!self_.detached) return;
+  // At time 0, only the indexes distinguish the cut of a log without records from no cut.
+  if (!self_.detached && (!exchanging_ || self_.closed_ns != 0)) return;
   const auto applied = env_.main.mirrored()->applied();
   if (!applied.causal) return;
   for (const auto index : applied.last) self_.applied.push_back(index.value);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/runtime/region/control/record.hpp"
+#include "base/mutation.hpp"
 
 namespace bv::runtime::region {
 namespace {
@@ -17,6 +18,11 @@ duration lag_of(const standing& node) { return std::chrono::milliseconds{std::ma
 
 bool is_ready_primary(const standing& node) { return node.role == role::primary && node.ready; }
 bool is_ready_follower(const standing& node) { return node.ready && follow_state_of(node) == follow_state::following; }
+
+/// Until the primary has committed its first record, the time of a cut is 0.
+bool has_applied_cut(const standing& node) {
+  return node.closed_ns > 0 || (!node.applied.empty() && !mutated("empty-cut-not-promotable"));
+}
 
 /// The first node of the current epoch that fits, or null.
 const standing* find_current(const situation& now, bool (*fits)(const standing&)) {
@@ -77,7 +83,7 @@ result<operation_plan> plan_promotion(const operation_request& request, const si
   const auto nodes = current_nodes(now);
   const auto down = members_lacking(now.self, nodes, [](const standing& node) { return node.role == role::follower; });
   if (!is_majority(now.self, down)) return majority_missing(now.self.region, down);
-  if (!is_majority(now.self, members_lacking(now.self, nodes, [](const standing& node) { return node.closed_ns > 0; })))
+  if (!is_majority(now.self, members_lacking(now.self, nodes, has_applied_cut)))
     return failure(error_kind::unavailable, "region_not_following",
                    "a majority of this region's nodes has no consistent copy of the primary's log yet");
   const timestamp cut{now.self.closed_ns};
@@ -87,7 +93,9 @@ result<operation_plan> plan_promotion(const operation_request& request, const si
       .cut = cut,
       .lag = lag_of(now.self),
       .steps = {fmt::format("Region {} stops following and becomes the primary in a new epoch.", now.self.region),
-                fmt::format("What the old primary committed after about {} is lost.", to_rfc3339(cut)),
+                cut == timestamp{}
+                    ? std::string("This node has no records yet, so all that the old primary committed may be lost.")
+                    : fmt::format("What the old primary committed after about {} is lost.", to_rfc3339(cut)),
                 "Payments are held until they are reconciled, and invoices start a new series.",
                 "The old primary accepts writes until it hears of the promotion."}};
 }

@@ -30,14 +30,16 @@ std::string find_missing_type(const standing& reader, const standing& source) {
 
 auto decisive_fields(const standing& node) {
   return std::tie(node.role, node.ready, node.epoch, node.record_epoch, node.handover, node.rejoin, node.caught_up,
-                  node.follow_state, node.reaches_primary, node.detached, node.applied, node.final_cut);
+                  node.follow_state, node.reaches_primary, node.detached, node.final_cut);
 }
 
 }  // namespace
 
 node_id link_id(std::string_view name) { return node_id{(hash64(name) >> 1U) | 1U}; }
 
-bool is_news(const standing& before, const standing& now) { return decisive_fields(before) != decisive_fields(now); }
+bool is_news(const standing& before, const standing& now) {
+  return decisive_fields(before) != decisive_fields(now) || (now.detached && before.applied != now.applied);
+}
 
 std::optional<problem> find_mismatch(const standing& own, const standing& other) {
   if (other.deployment != own.deployment)

@@ -71,6 +71,8 @@ TEST_CASE_FIXTURE(six_nodes, "region rules: a promotion needs a majority, and --
   CHECK(rejection(operation_kind::reseed) == "region_node_down");
   nodes.at("b.west").closed_ns = 0;
   CHECK(rejection(operation_kind::promote) == "region_not_following");
+  nodes.at("b.west").applied = {0};  // the cut of a log without records
+  CHECK(rejection(operation_kind::promote).empty());
   nodes.erase("b.west");
   CHECK(rejection(operation_kind::promote, true) == "no_majority");
 }

@@ -28,6 +28,7 @@ std::vector<mutant> regression_mutants() {
        "crashes"},
       {"forgotten-leader-ignored",
        "A joining node that replays old memberships ignores its leader's frames and keeps the connection.", "settles"},
+      {"only-seeds-asked", "An admitted node asks only its seeds, although they have left the cluster.", "settles"},
       {"founders-at-oldest-level", "A new cluster starts at feature level 1, and records one founder's level a second.",
        "undisturbed"},
       {"refused-batch-replaced", "The next batch takes the log index of a batch that the group refused.", "log_sound"},

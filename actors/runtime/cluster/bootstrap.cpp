@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/mutation.hpp"
+
 namespace bv::runtime {
 
 bool founded_by(const charter& cluster, node_id who) {
@@ -53,6 +55,10 @@ void bootstrap::look() {
     if (self_.has_log && ask.empty()) refuse_other_history(seeds);
     if (outcome_) return;
     if (ask.empty() && wanted_.seeds > 0 && seeds.size() + 1 == wanted_.seeds) found(seeds);
+    // The seeds may all have left the cluster. Its members dial a node that they have admitted.
+    if (!outcome_ && !self_.has_log && !mutated("only-seeds-asked"))
+      for (const auto& [name, other] : met_)
+        if (other.cluster != 0 && !seeds.contains(name)) ask.push_back(other.node);
   }
   for (const auto who : ask) net_.send(who, frames::encode(frames::frame{0, frames::ask_charter{self_.node.value}}));
 }
@@ -83,11 +89,14 @@ void bootstrap::found(const hellos_by_name& seeds) {
   outcome_ = found_cluster{std::move(made), {}};
 }
 
-void bootstrap::on_frame(node_id, bytes data, frame_credit) {
+void bootstrap::on_frame(node_id from, bytes data, frame_credit) {
   frames::frame arrived;
   if (!frames::decode(data, arrived)) return;
   auto* const given = std::get_if<frames::welcome>(&arrived.content);
   if (!given) return;
+  // A node that only dialed in may belong to any cluster, so only an operator's admission of this node counts.
+  const bool admitted_by_operator = given->admitted && !founded_by(given->charter, self_.node);
+  if (!admitted_by_operator && !net_.dials(from)) return;
   const std::lock_guard lock(mutex_);
   if (!outcome_) outcome_ = accept(std::move(*given));
 }

@@ -84,7 +84,28 @@ TEST_CASE("bootstrap: a node that dials in does not count as a seed") {
   world.begins.on_link_up(test::hello_of(3));
   REQUIRE(world.begins.outcome().has_value());
   CHECK((**world.begins.outcome()).founded.founders == test::charter_of(test::three_nodes, 3).founders);
-  CHECK(world.net.asked.empty());
+  CHECK(world.net.asked.empty() == (visitor.cluster == 0));
+}
+
+TEST_CASE("bootstrap: a node that dials in is believed only if an operator has admitted this node") {
+  const auto cluster = test::charter_of(test::three_nodes, 3);
+  const std::vector<founder> members{{2, "n2", "n2"}, {4, "n4", "n4"}};
+  bootstrap_world world(4, 0);
+  world.net.not_a_seed = node_id{2};
+  world.begins.on_link_up(test::hello_of(2, 1));
+  CHECK(world.net.asked.size() == 1);
+  world.charter_comes(cluster);
+  world.charter_comes(test::charter_of(test::three_nodes, 5));
+  CHECK_FALSE(world.begins.outcome());
+  CHECK(world.noted.empty());
+  world.charter_comes(cluster, true, members);
+  REQUIRE(world.begins.outcome().has_value());
+  CHECK(**world.begins.outcome() == found_cluster{cluster, members});
+
+  bootstrap_world listed_as_founder(1);
+  listed_as_founder.net.not_a_seed = node_id{2};
+  listed_as_founder.charter_comes(cluster, true);
+  CHECK_FALSE(listed_as_founder.begins.outcome());
 }
 
 TEST_CASE("bootstrap: a seed that went away again is missing") {

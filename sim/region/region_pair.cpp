@@ -44,14 +44,6 @@ bool region_pair::may_have_followed(std::uint16_t node) const {
   return hosts_.at(node)->is_follower() || history_.branches().size() > 1;
 }
 
-std::vector<std::string> region_pair::unsettled() const {
-  std::vector<std::string> parts;
-  if (operations_.busy()) parts.push_back(operations_.describe_current());
-  for (const auto& host : hosts_)
-    if (!host->at_rest()) parts.push_back("[" + host->describe_state() + "]");
-  return parts;
-}
-
 replica_book* region_pair::replicas_of(std::uint64_t epoch, std::string_view region) {
   const auto size = hosts_of(region).size();
   if (size == 1) return nullptr;

@@ -42,8 +42,6 @@ class region_pair {
 
   /// Whether the node follows, or may have followed before a promotion.
   [[nodiscard]] bool may_have_followed(std::uint16_t node) const;
-  /// What has not come to rest, for a report.
-  [[nodiscard]] std::vector<std::string> unsettled() const;
 
   [[nodiscard]] const environment& around() const { return around_; }
   [[nodiscard]] region_history& history() { return history_; }

@@ -24,12 +24,6 @@ constexpr duration unskipped_phase_max = 24h;
 /// hide a stall.
 constexpr duration eager_unskipped_phase_max = 3min;
 
-bool expects_running(const plan& what, const entity_key& saga) {
-  return std::ranges::any_of(what.expectations, [&](const expectation& one) {
-    return one.entity == saga.type_and_id() && one.path == "status" && std::ranges::count(one.values, "running") > 0;
-  });
-}
-
 }  // namespace
 
 runner::runner(const plan& what, const run_options& options)
@@ -143,26 +137,17 @@ void runner::advance_to(timestamp limit) {
   if (skips) world_.skip_idle_phase({});
 }
 
+bool runner::expects_running(const entity_key& saga) const {
+  return std::ranges::any_of(what_.expectations, [&](const expectation& one) {
+    return one.entity == saga.type_and_id() && one.path == "status" && std::ranges::count(one.values, "running") > 0;
+  });
+}
+
 bool runner::at_rest() {
-  const auto may_run_on = [this](const auto& saga) { return expects_running(what_, saga.second); };
+  const auto may_run_on = [this](const auto& saga) { return expects_running(saga.second); };
   return std::ranges::all_of(clients_, [](const auto& one) { return one->done(); }) &&
          std::ranges::all_of(workloads_, [](const auto& load) { return load->done(); }) &&
          std::ranges::all_of(board_.sagas_under_way(), may_run_on) && !faults_.busy() && world_.at_rest();
-}
-
-std::string runner::restless() {
-  std::string who;
-  const auto add = [&](const std::string& one) { who += (who.empty() ? "" : ", ") + one; };
-  for (const auto& [node, saga] : board_.sagas_under_way()) add(std::string(saga.type_and_id()));
-  for (std::size_t i = 0; i < clients_.size(); ++i)
-    if (!clients_[i]->done() && i < what_.clients.size()) add("client " + what_.clients[i].name);
-  for (const auto& one : world_.nodes())
-    if (world_.belongs(*one) && !one->at_rest()) add(one->name());
-  if (std::ranges::any_of(workloads_, [](const auto& load) { return !load->done(); })) add("a workload");
-  if (faults_.busy()) add("a backup");
-  if (regions_) std::ranges::for_each(regions_->unsettled(), add);
-  if (const auto entity = history_.pending(); !entity.empty()) add("the history of " + entity);
-  return who;
 }
 
 result<void> runner::prepare() {

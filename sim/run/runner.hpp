@@ -89,7 +89,9 @@ class runner {
   void committed(observed_record record);
   void send_by_hand(const ask_step& step);
   void sample();
+  [[nodiscard]] bool expects_running(const entity_key& saga) const;
   [[nodiscard]] bool at_rest();
+  /// Why the run is not at rest; never empty. Only the first reason stands outside brackets.
   [[nodiscard]] std::string restless();
   void check_undisturbed();
   void check_expectations();

@@ -79,6 +79,8 @@ class world {
   /// Until `done` or `limit`; asks after each step. Whether it is done.
   bool run_until(timestamp limit, const std::function<bool()>& done);
 
+  /// Who belongs to the cluster, as the node knows that knows most; null if none runs, or there is no cluster.
+  [[nodiscard]] runtime::membership::view_ptr newest_members() const;
   /// Whether the node is part of what the world is about: of a
   /// cluster, whether it is a member, as far as any node knows.
   [[nodiscard]] bool belongs(const sim_node& one) const;
@@ -96,8 +98,6 @@ class world {
   bool is_interrupted_before(timestamp until);
   /// Suspends or resumes the nodes. Returns when the suspension ends, if there is one.
   std::optional<timestamp> update_suspension();
-  /// Who belongs to the cluster, as the node knows that knows most; null if none runs, or there is no cluster.
-  [[nodiscard]] runtime::membership::view_ptr newest_members() const;
 
   trace& log_;
   runtime::random_source lots_;

@@ -18,8 +18,10 @@ namespace bv::sim::explorer {
 TEST_CASE("findings: a signature has no IDs, numbers or lists, and tells assertions apart") {
   const auto signature = [](const char* name, const char* what) { return signature_of({name, what, {}}); };
   CHECK(signature("log_sound", "n1 cart/ada (c-17): offset 5, not [4, 6].") == "log_sound: offset not");
-  CHECK(signature("settles", "not settled: client a-1, n2") ==
-        signature("settles", "not settled: client b-7, client b-8, n1, n3"));
+  CHECK(signature("answered", "no response: client a-1, n2") ==
+        signature("answered", "no response: client b-7, client b-8, n1, n3"));
+  CHECK(signature("settles", "not settled: a node is down (n1, n2) [also: a client has not finished (eve)]") ==
+        "settles: not settled a node is down");
   CHECK(signature("crashes", "the run died (signal 6): noise\na.cpp:3: broken invariant: terms grow (a < b)\n") ==
         "crashes: broken invariant terms grow");
   CHECK(signature("crashes", "the run died (signal 11): noise") == "crashes: the run died");

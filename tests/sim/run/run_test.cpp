@@ -1,5 +1,6 @@
 // covers: sim/run/judging.cpp
 // covers: sim/run/runner.cpp
+// covers: sim/run/runner_reasons.cpp
 #include "sim/run/run.hpp"
 
 #include <doctest/doctest.h>
@@ -179,9 +180,22 @@ TEST_CASE("run: who does not come to rest in time is named") {
   const auto outcome = run_plan_here(what);
   REQUIRE_FALSE(outcome.ok());
   CHECK(outcome.violations.front().invariant == "settles");
-  CHECK(outcome.violations.front().what == "still not settled: client eve");
+  CHECK(outcome.violations.front().what == "still not settled: a client has not finished (eve)");
   what.time.settle_max = 2h;
   run_well(what);
+}
+
+TEST_CASE("run: a member that never starts is the first reason why a cluster does not settle") {
+  auto what = one_purchase();
+  what.where.nodes = 3;
+  what.where.replicas = 3;
+  what.time.settle_max = 10s;
+  const ask_step admit{"cluster/members", "join", R"({"node":{"id":4,"name":"n4","address":"n4","featureLevel":6}})"};
+  what.faults.push_back({{.at = 100ms}, 0, command_fault{admit}});
+  const auto outcome = run_plan_here(what);
+  const auto found = std::ranges::find(outcome.violations, "settles", &violation::invariant);
+  REQUIRE(found != outcome.violations.end());
+  CHECK(found->what.starts_with("still not settled: an admitted node has not joined (n4) [also: "));
 }
 
 TEST_CASE("run: it lingers, for what happens long after all is at rest") {

@@ -56,8 +56,9 @@ std::string finding_text(const finding& found, const plan& failing) {
 }
 
 bool fails_alike(const finding& found, const plan& candidate, const campaign_options& campaign) {
-  // Unrelated bugs share these two invariants.
-  const bool by_signature = found.invariant == "crashes" || found.invariant == "handlers_succeed";
+  // Unrelated bugs share these invariants.
+  const bool by_signature =
+      found.invariant == "crashes" || found.invariant == "handlers_succeed" || found.invariant == "settles";
   const auto outcome = run_plan(candidate, campaign);
   return outcome && std::ranges::any_of(outcome->violations, [&](const violation& broken) {
            return by_signature ? signature_of(broken) == found.signature : broken.invariant == found.invariant;

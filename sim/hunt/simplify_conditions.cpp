@@ -3,6 +3,7 @@
 
 #include "sim/hunt/simplify.hpp"
 #include "sim/plan/scenario/services.hpp"
+#include "sim/run/json_field.hpp"
 
 namespace bv::sim {
 namespace {
@@ -32,9 +33,27 @@ bool keep_nodes(topology& where, std::uint16_t kept) {
   return true;
 }
 
+/// How many nodes must stay for the `join` and `replace` commands. A cluster waits forever for a member that does not
+/// exist, which is a failure of its own.
+std::uint16_t nodes_for_admissions(const plan& p) {
+  std::uint16_t needed = 1;
+  const auto include = [&](const ask_step& ask) {
+    if (ask.entity != "cluster/members") return;
+    const auto name = json_field(ask.body, "node.name").value_or("");
+    for (std::uint16_t number = p.where.nodes; number > needed; --number)
+      if (name == "n" + std::to_string(number)) needed = number;
+  };
+  for (const auto& fault : p.faults)
+    if (const auto* command = std::get_if<command_fault>(&fault.what)) include(command->what);
+  for (const auto& client : p.clients)
+    for (const auto& step : client.steps)
+      if (const auto* ask = std::get_if<ask_step>(&step)) include(*ask);
+  return needed;
+}
+
 /// All at once: on nodes of their own the clients would not meet.
 bool on_first_node(plan& p, std::size_t) {
-  bool changed = keep_nodes(p.where, 1);
+  bool changed = keep_nodes(p.where, nodes_for_admissions(p));
   for (auto& client : p.clients) changed |= set_to<std::uint16_t>(client.node, 0);
   for (auto& fault : p.faults) {
     changed |= set_to<std::uint16_t>(fault.node, 0);
@@ -57,7 +76,7 @@ std::uint16_t last_of(const fault& one, std::uint16_t nodes) {
 }
 
 bool no_unused_nodes(plan& p, std::size_t) {
-  std::uint16_t used = 1;
+  std::uint16_t used = nodes_for_admissions(p);
   for (const auto& client : p.clients) used = std::max<std::uint16_t>(used, client.node + 1);
   for (const auto& fault : p.faults) used = std::max(used, last_of(fault, p.where.nodes));
   if (p.clocks.size() > used) p.clocks.resize(used);
@@ -66,7 +85,7 @@ bool no_unused_nodes(plan& p, std::size_t) {
 
 /// What was the last one's is the first one's then.
 bool one_node_fewer(plan& p, std::size_t) {
-  if (p.where.nodes == 1) return false;
+  if (p.where.nodes <= nodes_for_admissions(p)) return false;
   const auto last = static_cast<std::uint16_t>(p.where.nodes - 1);
   keep_nodes(p.where, last);
   const auto name = "n" + std::to_string(last + 1);

@@ -59,6 +59,8 @@ std::size_t each_number(const plan& p) { return each_step(p) * numbers_per_step_
 template <bool (*One)(std::int64_t&)>
 bool on_number(plan& p, std::size_t place) {
   auto* const step = step_at<ask_step>(p, place / numbers_per_step_max);
+  // With another ID, a `join` would admit a node that does not exist.
+  if (step != nullptr && step->entity == "cluster/members") return false;
   return step != nullptr && change_number(step->body, place % numbers_per_step_max, One);
 }
 bool to_one(std::int64_t& number) { return number > 1 && set_to<std::int64_t>(number, 1); }

@@ -187,6 +187,15 @@ TEST_CASE("simplify: nodes that nobody uses go; those of a link that is cut go t
   CHECK(link.node == 0);
 }
 
+TEST_CASE("simplify: a node stays while a command admits it") {
+  auto from = with_fault(command_fault{{"cluster/members", "replace", R"({"name":"n1","node":{"id":3,"name":"n3"}})"}});
+  from.where.nodes = 5;
+  from.where.founders = 2;
+  from.where.replicas = 3;
+  CHECK(plainest(from, [](const plan& candidate) { return candidate.faults.size() == 1; }).where.nodes == 3);
+  CHECK(plainest(from, [](const plan&) { return true; }).where.nodes == 1);
+}
+
 TEST_CASE("simplify: long chaos and lingering are halved as far as they can be") {
   plan from{.hosted = hosted()};
   from.time = {1s, 100s, 600s, 1000s};

@@ -116,8 +116,8 @@ def check_webhooks(shop: Deployment, servers: Partners, expected: list[str]) -> 
 
 
 def partners(shop: Deployment) -> None:
-    servers = shop.partners
-    assert servers
+    assert shop.partners
+    servers: Partners = shop.partners
     history = shop.merchant.history(ORDER)
     expected = event_ids(history)
     explain("Three partners receive the order's events. The node delivers them from its log, so a slow partner delays no order.")

@@ -31,6 +31,8 @@ std::vector<mutant> regression_mutants() {
       {"only-seeds-asked", "An admitted node asks only its seeds, although they have left the cluster.", "settles"},
       {"founders-at-oldest-level", "A new cluster starts at feature level 1, and records one founder's level a second.",
        "undisturbed"},
+      {"hand-over-fails-waiting-commands",
+       "A command that waits for the read models fails when its shard moves to another leader.", "undisturbed"},
       {"refused-batch-replaced", "The next batch takes the log index of a batch that the group refused.", "log_sound"},
       {"same-instant-timer-lost", "A timer that is still due after its command is not armed again.", "timers_fire"},
       {"ids-age-during-outage", "Command IDs expire while all nodes are down, so a saga's repeated call is a new one.",

@@ -1,5 +1,6 @@
 // The half of the shard that runs when the journal reports: what is committed takes effect.
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "actors/runtime/shards/shard.hpp"
@@ -163,6 +164,25 @@ void shard::step_down(const error& why) {
   ++tenure_;
   loads_ = {};
   around_.committed.on_led(id_, false);
+  // A command that waits for the read models or a remote handler has had no effect, and a hand-over does not wait for
+  // it. The gateway passes it to the next leader. Sagas and timers send their commands again themselves.
+  const auto resubmit = [this](admitted_command& command) {
+    auto& request = command.request;
+    if (request.from.principal.empty() && request.from.source != origin::node) return false;
+    request.taken_in = command.taken_in;  // a temporary rejection of another copy still applies to this one
+    around_.measured.in_flight.add(-1);   // the gateway admits it again
+    around_.entities.ask(std::move(request), std::move(command.answer));
+    return true;
+  };
+  if (!around_.log.alone() && !mutated("hand-over-fails-waiting-commands")) {
+    for (auto entry = undecided_.begin(); entry != undecided_.end();)
+      entry = resubmit(entry->second) ? undecided_.erase(entry) : std::next(entry);
+    for (auto& [who, line] : lines_)
+      for (auto& request : std::exchange(line.waiting, {})) {
+        auto* const command = std::get_if<admitted_command>(&request);
+        if (!command || !resubmit(*command)) line.waiting.push_back(std::move(request));
+      }
+  }
   drop_uncommitted(why);
   end_waits(why);
   if (!mutated("new-leader-has-no-timers")) wakes_.clear();

@@ -5,4 +5,4 @@ sim_sources += files(
   'disk/backup_image.cpp', 'disk/exact_derived.cpp', 'disk/paced_journal.cpp', 'outage/idle_skipper.cpp',
   'services/callback_sender.cpp', 'services/scripted_service.cpp', 'tracing/sim_node_spans.cpp',
 )
-sim_sources += files('history/recorded_inputs.cpp')
+sim_sources += files('history/recorded_inputs.cpp', 'quorum/voter_book.cpp')

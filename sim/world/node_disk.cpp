@@ -76,6 +76,7 @@ result<storage::store> node_disk::open() {
                                                                     .written = written_,
                                                                     .noted = noted,
                                                                     .truncated = truncated_,
+                                                                    .appended = appended_,
                                                                     .destroyed =
                                                                         [this, mine = process_] {
                                                                           if (mine == process_) release();

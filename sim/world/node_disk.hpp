@@ -46,6 +46,8 @@ class node_disk {
   void on_note(noted_hook noted) { noted_ = std::move(noted); }
   /// Sees where a log is to be cut; before open().
   void on_truncate(truncated_hook truncated) { truncated_ = std::move(truncated); }
+  /// Sees each batch when it is queued for writing; before open().
+  void on_append(written_hook appended) { appended_ = std::move(appended); }
   ~node_disk();
 
   /// The store of a process that starts. The last one must be gone.
@@ -90,6 +92,7 @@ class node_disk {
   const write_begun_hook write_begun_;
   noted_hook noted_;
   truncated_hook truncated_;
+  written_hook appended_;
   runtime::random_source lots_;
   runtime::random_source damage_;  ///< of files only: the tiers' other lots stay the same
   span write_time_;

@@ -29,7 +29,13 @@ constexpr std::uint64_t bootstrap_term = 1;
 
 }  // namespace
 
+void replica_book::appended(std::uint64_t node, shard_id shard, log_index index, bytes_view data) {
+  voters_.truncated(node, shard, index);  // a crash may have lost earlier appends
+  voters_.stored(node, shard, index, data);
+}
+
 void replica_book::written(std::uint64_t node, shard_id shard, log_index index, bytes_view data) {
+  voters_.stored(node, shard, index, data);
   held_[{shard, index}][node] = hash64(data);
 }
 
@@ -37,6 +43,7 @@ void replica_book::written(std::uint64_t node, shard_id shard, log_index index, 
 /// leader's log only grows (3.6, Leader Append-Only), and may have been counted.
 /// What is committed, and was on its disk, it may have told others of any term.
 void replica_book::truncated(std::uint64_t node, shard_id shard, log_index from, term_number now) {
+  voters_.truncated(node, shard, from);
   for (auto at = held_.lower_bound({shard, from}); at != held_.end() && at->first.first == shard; ++at) {
     const auto had = at->second.extract(node);
     const auto known = committed_.find(at->first);
@@ -64,6 +71,7 @@ bool replica_book::add(std::uint64_t node, shard_id shard, log_index index, byte
     return false;
   }
   ends_[shard] = index;
+  voters_.committed(shard, index, data);
   // A cluster's first entry is committed without a majority.
   if (index <= restored_through_[shard].next()) return true;
   const auto before = committed_.find({shard, log_index{index.value - 1}});
@@ -73,11 +81,13 @@ bool replica_book::add(std::uint64_t node, shard_id shard, log_index index, byte
   else if (told.term < before->second.term)
     broken_(breach::replicas_agree,
             what + " has term " + std::to_string(told.term.value) + ", but the previous batch has a later term");
-  const auto& holders = held_[{shard, index}];
-  const auto count = std::ranges::count_if(holders, [&](const auto& one) { return one.second == told.hash; });
-  if (static_cast<std::size_t>(count) < majority_)
+  voter_book::node_set holders;
+  for (const auto& [holder, hash] : held_[{shard, index}])
+    if (hash == told.hash) holders.insert(holder);
+  if (const auto copies = voters_.count_copies(node, shard, index, holders); !copies.has_quorum())
     broken_(breach::commits_are_safe, name_of(node) + " considers " + what + " committed, but it is on " +
-                                          std::to_string(count) + " disks; a quorum is " + std::to_string(majority_));
+                                          std::to_string(copies.count) + " disks; a quorum is " +
+                                          std::to_string(copies.quorum));
   return true;
 }
 
@@ -85,6 +95,7 @@ void replica_book::restored(const std::vector<log_index>& cut) {
   std::erase_if(committed_, [&](const auto& entry) { return entry.first.second > cut.at(entry.first.first.value); });
   for (std::size_t i = 0; i < cut.size(); ++i) ends_[shard_id{static_cast<std::uint16_t>(i)}] = cut[i];
   restored_through_ = ends_;
+  voters_.restored(cut);
   held_.clear();
   votes_.clear();
   leaders_.clear();
@@ -104,11 +115,12 @@ void replica_book::serves(std::uint64_t node, const std::vector<log_index>& take
 /// (figure 3.7). Followers hear of it message by message, so what is asked is only who leads.
 /// A sole voter commits its whole log when it starts: no other server can be elected and replace an entry.
 void replica_book::first_to_commit(std::uint64_t node, shard_id shard, log_index index, term_number now) {
-  if (majority_ == 1) return;
   const auto leader = leaders_.find({shard, now.value});
   if (leader == leaders_.end() || leader->second != node) return;
   const auto found = committed_.find({shard, index});
   if (found == committed_.end() || found->second.term == now) return;
+  const bool is_sole_voter = voters_.count_copies(node, shard, index.next(), {node}).has_quorum();
+  if (is_sole_voter) return;
   broken_(breach::commits_are_safe, name_of(node) + " leads " + text_of({shard, now.value}) + " and counts " +
                                         text_of(shard, index) + ", which is of term " +
                                         std::to_string(found->second.term.value));
@@ -125,13 +137,17 @@ void replica_book::lead(std::uint64_t node, const shard_term& in) {
   const auto [leader, is_new] = leaders_.try_emplace(in, node);
   if (leader->second != node)
     broken_(breach::one_leader_a_term, name_of(leader->second) + " and " + name_of(node) + " both lead " + text_of(in));
-  const bool asks_nobody = majority_ == 1;  // and so its vote for itself is never seen
-  if (!is_new || in.second <= bootstrap_term || asks_nobody) return;
-  const auto& votes = votes_[in];
-  const auto count = std::ranges::count_if(votes, [&](const auto& one) { return one.second == node; });
-  if (static_cast<std::size_t>(count) < majority_)
-    broken_(breach::one_leader_a_term, name_of(node) + " leads " + text_of(in) + " with " + std::to_string(count) +
-                                           " votes; a majority is " + std::to_string(majority_));
+  if (!is_new || in.second <= bootstrap_term) return;
+  const term_number term{in.second};
+  // A sole voter sends no request, so its vote for itself is never seen.
+  if (voters_.count_votes(node, in.first, term, {node}).has_quorum()) return;
+  voter_book::node_set supporters;
+  for (const auto& [voter, candidate] : votes_[in])
+    if (candidate == node) supporters.insert(voter);
+  if (const auto votes = voters_.count_votes(node, in.first, term, supporters); !votes.has_quorum())
+    broken_(breach::one_leader_a_term, name_of(node) + " leads " + text_of(in) + " with " +
+                                           std::to_string(votes.count) + " votes; a majority is " +
+                                           std::to_string(votes.quorum));
 }
 
 void replica_book::sent(std::uint64_t from, std::uint64_t to, shard_id shard, const replication::body& what,

@@ -12,6 +12,7 @@
 
 #include "actors/replication/types.hpp"
 #include "base/bytes.hpp"
+#include "sim/world/quorum/voter_book.hpp"
 #include "storage/journal.hpp"
 #include "storage/types.hpp"
 
@@ -25,9 +26,11 @@ inline constexpr std::uint64_t node_ids_per_restore = 1000;
 class replica_book {
  public:
   using complaint = std::function<void(std::string_view invariant, std::string what)>;
-  /// `voters`: of how many nodes a majority must agree, at least.
-  replica_book(std::size_t voters, complaint broken) : majority_(voters / 2 + 1), broken_(std::move(broken)) {}
+  /// `founders`: how many voters a shard is assumed to have until a configuration entry names them.
+  replica_book(std::size_t founders, complaint broken) : voters_(founders), broken_(std::move(broken)) {}
 
+  /// A node begins to write a batch at the end of its log.
+  void appended(std::uint64_t node, storage::shard_id shard, storage::log_index index, bytes_view data);
   /// A batch is on a node's disk now.
   void written(std::uint64_t node, storage::shard_id shard, storage::log_index index, bytes_view data);
   /// A node, which is in `now`, drops all batches from there on.
@@ -75,7 +78,7 @@ class replica_book {
   void vote(std::uint64_t voter, std::uint64_t candidate, const shard_term& in);
   void lead(std::uint64_t node, const shard_term& in);
 
-  const std::size_t majority_;
+  voter_book voters_;
   const complaint broken_;
   std::map<place, batch> committed_;
   std::map<storage::shard_id, storage::log_index> restored_through_;

@@ -59,6 +59,9 @@ sim_node::sim_node(std::uint16_t number, environment around)
   disk_.on_note([this](std::string_view cursor, storage::shard_id shard, storage::event_offset at) {
     if (around_.replicas && cursor == replication::committed_cursor) see_committed(shard, storage::log_index{at.value});
   });
+  disk_.on_append([this](storage::shard_id shard, storage::log_index index, bytes_view data) {
+    if (around_.replicas) around_.replicas->appended(id().value, shard, index, data);
+  });
   disk_.on_truncate([this](storage::shard_id shard, storage::log_index from) {
     probe("log_truncated", shard);
     const auto hard = process_ ? process_->store.log->read_hard_state(shard) : storage::hard_state{};

@@ -18,7 +18,7 @@ world::world(const plan& what, trace& log, const std::string& folder, hooks with
       net_(time_, log, runtime::derive_seed(what.seed, "network"), what.network, what.link_streams),
       processor_(time_, log, net_, what),
       skipper_(what.time.skip_idle_eagerly),
-      replicas_(std::min(what.where.replicas, what.where.nodes), with.disagreed),
+      replicas_(std::min(what.where.replicas, what.where.bootstrap_nodes()), with.disagreed),
       callbacks_(what, time_, log, net_, nodes_) {
   auto names = http_service_names(what);
   for (const auto name : service_names(what.hosted)) names.emplace_back(name);

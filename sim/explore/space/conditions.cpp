@@ -5,7 +5,6 @@
 
 #include <type_traits>
 
-#include "sim/checkers/checker.hpp"
 #include "sim/explore/space/clients.hpp"
 
 namespace bv::sim::space {
@@ -33,16 +32,10 @@ void draw_cluster(topology& where, chooser& random) {
   where.replicas = random.one_of<std::uint16_t>({3, 3, 3, 3, 3, 1, 2, 5});
 }
 
-void draw_growing_cluster(plan& target, chooser& random) {
-  auto& where = target.where;
+void draw_growing_cluster(topology& where, chooser& random) {
   where.replicas = random.one_of<std::uint16_t>({3, 3, 3, 1, 2});
   where.founders = random.percent(25) ? std::uint16_t{1} : where.replicas;
   where.nodes = static_cast<std::uint16_t>(where.founders + random.number(1, 2));
-  if (!has_partial_groups(where)) return;
-  // These two invariants count votes and copies against a fixed majority of `replicas`.
-  for (const auto& known : all_invariants(target.hosted))
-    if (known.name != "commits_are_safe" && known.name != "one_leader_a_term")
-      target.invariants.emplace_back(known.name);
 }
 
 void draw_regions(topology& where, chooser& random) {
@@ -115,7 +108,7 @@ void draw_topology(plan& target, bool simple, chooser& random) {
   if (random.percent(40))
     where.tier = random.percent(5) ? storage_tier::rocks : storage_tier::memory;
   else if (may_grow && random.percent(20))
-    draw_growing_cluster(target, random);
+    draw_growing_cluster(where, random);
   else if (may_grow && target.ends == short_log{} && random.percent(20))
     draw_regions(where, random);
   else

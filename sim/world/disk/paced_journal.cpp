@@ -23,6 +23,7 @@ void paced_journal::listen(shard_id shard, storage::journal_listener& listener) 
 
 void paced_journal::append(shard_id shard, log_index index, shared_bytes data) {
   if (gone_) return;
+  if (with_.appended) with_.appended(shard, index, *data);
   queue_.push_back({shard, index, std::move(data)});
   // A journal that has failed says so at once, of everything.
   if (failed_) return tell(write_behind(std::exchange(queue_, {})));

@@ -27,11 +27,13 @@ class paced_journal final : public storage::journal, private storage::journal_li
   /// `begin_write` is called when a write is to begin; whoever gets it calls finish_write() or
   /// abandon_write() later. `written` sees each batch once it is on the disk, before anybody is
   /// told; `noted` each cursor, when it is written, and `truncated` where a log is to be cut.
+  /// `appended` sees each batch when it is queued.
   struct hooks {
     std::function<void()> begin_write;
     std::function<void(storage::shard_id, storage::log_index, bytes_view)> written;
     std::function<void(std::string_view, storage::shard_id, storage::event_offset)> noted = {};
     std::function<void(storage::shard_id, storage::log_index from)> truncated = {};
+    std::function<void(storage::shard_id, storage::log_index, bytes_view)> appended = {};
     std::function<void()> destroyed = {};
   };
   paced_journal(std::unique_ptr<storage::journal> behind, hooks with);

@@ -28,11 +28,11 @@ std::size_t bandit::choose(runtime::random_source& random) const {
     weight_sum += weights[arm];
   }
   double rest = random.fraction() * weight_sum;
-  for (std::size_t arm = 0; arm < draw_arm; ++arm) {
+  for (std::size_t arm = 0; arm + 1 < arm_count; ++arm) {
     rest -= weights[arm];
     if (rest < 0) return arm;
   }
-  return draw_arm;
+  return arm_count - 1;
 }
 
 void bandit::learn(std::size_t arm, double novelty, double cpu_seconds) {

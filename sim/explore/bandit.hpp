@@ -15,9 +15,13 @@ namespace bv::sim::explorer {
 
 /// The arms below this one are the values of plan_change. This one draws a new plan.
 inline constexpr std::size_t draw_arm = plan_change_names.size();
-inline constexpr std::size_t arm_count = draw_arm + 1;
+/// Draws a new plan whose independent faults the policy chooses.
+inline constexpr std::size_t policy_arm = draw_arm + 1;
+inline constexpr std::size_t arm_count = policy_arm + 1;
 
-inline std::string_view arm_name(std::size_t arm) { return arm == draw_arm ? "draw" : plan_change_names.at(arm); }
+inline std::string_view arm_name(std::size_t arm) {
+  return arm == policy_arm ? "policy" : arm == draw_arm ? "draw" : plan_change_names.at(arm);
+}
 
 struct bandit {
   /// Discounted sums over an arm's runs.

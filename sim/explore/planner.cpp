@@ -55,7 +55,8 @@ trial planner::next(search_model& model, runtime::random_source& random) {
 
   const bool learns = method_ == strategy::bandit;
   std::size_t arm = draw_arm;
-  if (random.fraction() >= draw_share_min) arm = learns ? model.changes.choose(random) : random.below(arm_count);
+  if (random.fraction() >= draw_share_min) arm = learns ? model.changes.choose(random) : random.below(policy_arm);
+  if (arm == policy_arm) return {.what = plans_->draw_for_policy(seed), .arm = arm, .guided = true};
   const auto branch = arm == draw_arm ? std::nullopt : model.plans.pick(model.covered, hosted_, random);
   trial chosen{.what = branch ? plans_->mutate(*branch->parent, static_cast<plan_change>(arm), branch->moment, seed)
                               : plans_->draw(seed)};

@@ -31,7 +31,11 @@ fault fault_of(const concrete_action& chosen, trigger when, const topology& wher
                   .one_way = false,
                   .conditions = {},
                   .lasts = lasts};
-  switch (policy_actions.at(chosen.action).kind) {
+  const auto kind = policy_actions.at(chosen.action).kind;
+  if (where.nodes > 1 && kind != action_kind::isolate && random.below(2) == 0)
+    if (const auto peer = static_cast<std::uint16_t>(random.below(where.nodes)); peer != chosen.node)
+      link.b = target_name(peer);
+  switch (kind) {
     case action_kind::wait: BV_ASSERT(false, "waiting is not a fault"); break;
     case action_kind::crash: return on_node(crash_fault{.down = lasts});
     case action_kind::stop: return on_node(stop_fault{lasts});

@@ -150,6 +150,15 @@ std::vector<scripted_command> scripted_commands(const plan& source) {
   return commands;
 }
 
+/// A client without steps that has the permissions of `sender`.
+client_script& add_client_like(std::vector<client_script>& group, const plan& target, const client_script& sender) {
+  auto& client = group.emplace_back();
+  client.name = "extra-" + std::to_string(target.clients.size() + group.size());
+  client.user = sender.user.empty() ? sender.name : sender.user;
+  client.is_operator = sender.is_operator;
+  return client;
+}
+
 }  // namespace
 
 plan draw_workload(const inventory& domains, chooser& random) {
@@ -169,19 +178,42 @@ bool add_client_group(plan& target, const inventory& domains, duration start, ch
     std::erase_if(commands, [&](const scripted_command& command) { return command.ask->entity != entity; });
   }
   const auto spread = random.one_of<duration>({5ms, 100ms, 1s, 2s});
-  const auto write_percent = random.one_of<std::uint32_t>({10, 50, 100});
-  std::vector<client_script> group(random.one_of<std::size_t>({3, 6, 12, 20}));
-  auto number = target.clients.size();
-  for (auto& client : group) {
+  const auto write_percent = random.one_of<std::uint32_t>({0, 10, 50, 100, 100});
+  std::vector<client_script> group;
+  for (auto left = random.one_of<std::size_t>({3, 6, 12, 20}); left > 0; --left) {
     const auto [sender, ask] = random.element(commands);
-    client.name = "extra-" + std::to_string(++number);
-    client.user = sender->user.empty() ? sender->name : sender->user;
-    client.is_operator = sender->is_operator;
+    auto& client = add_client_like(group, target, *sender);
     client.start = start + random.time(0s, spread);
     client.node = random.node(target.where.nodes);
     if (random.percent(write_percent) && is_repeatable(*ask, domains))
       client.steps.emplace_back(ask_step{ask->entity, ask->command, ask->body, ask->copies, true});
     client.steps.emplace_back(view_step{.entity = ask->entity, .stale = random.percent(20)});
+  }
+  for (auto& client : group) target.clients.push_back(std::move(client));
+  return true;
+}
+
+bool add_polling_clients(plan& target, const inventory& domains, duration start, duration length, chooser& random) {
+  auto commands = scripted_commands(target);
+  std::erase_if(commands, [&](const scripted_command& command) { return !is_repeatable(*command.ask, domains); });
+  if (commands.empty() || target.clients.size() >= plan_clients_max) return false;
+  const auto [sender, ask] = random.element(commands);
+  const auto writer_node = random.node(target.where.nodes);
+  std::vector<client_script> group;
+  for (std::uint16_t node = 0; node <= target.where.nodes; ++node) {
+    const bool writes = node == target.where.nodes;
+    const auto count = writes ? 6 : 16;
+    auto& client = add_client_like(group, target, *sender);
+    client.start = start + random.time(0s, length / count);
+    client.node = writes ? writer_node : node;
+    for (int step = 0; step < count; ++step) {
+      if (writes)
+        client.steps.emplace_back(ask_step{ask->entity, ask->command, ask->body, ask->copies, true});
+      else
+        client.steps.emplace_back(view_step{.entity = ask->entity});
+      client.steps.emplace_back(std::in_place_type<wait_step>,
+                                std::chrono::ceil<std::chrono::milliseconds>(length / count));
+    }
   }
   for (auto& client : group) target.clients.push_back(std::move(client));
   return true;

@@ -15,6 +15,9 @@ plan draw_workload(const inventory& domains, chooser& random);
 /// under new command IDs, and read the same entities. False if the plan has no commands, or too many clients.
 bool add_client_group(plan& target, const inventory& domains, duration start, chooser& random);
 
+/// Adds clients that use one entity for the time `length`: a reader on each node, and one writer. False as above.
+bool add_polling_clients(plan& target, const inventory& domains, duration start, duration length, chooser& random);
+
 /// When the clients would send their commands if every response were immediate. Ascending.
 std::vector<duration> request_times(const plan& source);
 

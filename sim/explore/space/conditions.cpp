@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 /// Changes each setting that it is given with the same probability.
 class variation {
  public:
-  explicit variation(chooser& random) : random_(random), percent_(random.one_of<std::uint32_t>({5, 15, 30, 60})) {}
+  explicit variation(chooser& random) : random_(random), percent_(random.one_of<std::uint32_t>({5, 15, 30, 60, 90})) {}
 
   template <class T>
   void operator()(T& setting, std::initializer_list<std::type_identity_t<T>> options) {
@@ -28,7 +28,7 @@ class variation {
 };
 
 void draw_cluster(topology& where, chooser& random) {
-  where.nodes = random.one_of<std::uint16_t>({3, 3, 3, 3, 3, 3, 1, 2, 4, 5});
+  where.nodes = random.one_of<std::uint16_t>({3, 3, 3, 3, 3, 3, 1, 2, 4, 4, 5});
   where.replicas = random.one_of<std::uint16_t>({3, 3, 3, 3, 3, 1, 2, 5});
 }
 
@@ -102,10 +102,10 @@ void vary_timeouts(plan& target, variation& vary) {
 void draw_topology(plan& target, bool simple, chooser& random) {
   auto& where = target.where;
   where = {};
-  where.shards = random.one_of<std::uint16_t>({1, 1, 1, 2, 2, 2, 4, 8});
+  where.shards = random.one_of<std::uint16_t>({1, 1, 1, 2, 2, 4, 4, 8});
   const bool may_grow = !simple && !has_coded_clients(target);
   // A single node is the cheapest to simulate, and shows most bugs of an application.
-  if (random.percent(40))
+  if (random.percent(30))
     where.tier = random.percent(5) ? storage_tier::rocks : storage_tier::memory;
   else if (may_grow && random.percent(20))
     draw_growing_cluster(where, random);

@@ -99,8 +99,8 @@ fault_source::fault_source(plan& target, const inventory& domains, chooser& rand
   include(fault_type::pause, 3);
   include(fault_type::link, target.where.clustered() ? 6 : 2);
   include(fault_type::slow_disk, 2);
-  include(fault_type::disk_full, 1);
-  include(fault_type::disk_error, 1);
+  include(fault_type::disk_full, 2);
+  include(fault_type::disk_error, 2);
   include(fault_type::clock, 2);
   if (domains.built_in) include(fault_type::service, 1);
   if (types_.empty()) types_.push_back(fault_type::crash);
@@ -123,13 +123,19 @@ link_fault fault_source::draw_link(std::uint16_t node) {
   const auto& where = target_.where;
   link_fault link;
   link.a = target_name(node);
+  if (where.nodes > 1 && random_.percent(25)) {  // long enough for the others to elect a leader
+    link.b = others_name;
+    link.conditions.cut = true;
+    link.lasts = random_.log_time(600ms, 3s);
+    return link;
+  }
   link.b = domains_.built_in && random_.percent(30) ? "processor" : "clients";
   if (where.has_regions() && random_.percent(40)) {
     link.a = region_layout::east;
     link.b = region_layout::west;
   } else if (where.nodes > 1 && random_.percent(85)) {
     const auto peer = random_.node(where.nodes);
-    link.b = peer == node || random_.percent(60) ? std::string(others_name) : target_name(peer);
+    link.b = peer == node || random_.percent(40) ? std::string(others_name) : target_name(peer);
   }
   if (random_.percent(50)) std::swap(link.a, link.b);
   link.one_way = random_.percent(50);
@@ -144,8 +150,7 @@ link_fault fault_source::draw_link(std::uint16_t node) {
   return link;
 }
 
-fault fault_source::draw_on(const trigger& when, std::uint16_t node, fault_type type) {
-  const auto length = draw_length();
+fault fault_source::draw_on(const trigger& when, std::uint16_t node, fault_type type, duration length) {
   switch (type) {
     case fault_type::crash: return {when, node, crash_fault{.down = length}};
     case fault_type::stop: return {when, node, stop_fault{length}};
@@ -164,17 +169,27 @@ fault fault_source::draw_on(const trigger& when, std::uint16_t node, fault_type 
     case fault_type::service: break;
   }
   processor_fault misbehaviour;
-  misbehaviour.behaviour = static_cast<processor::response>(random_.number(0, 3));
-  misbehaviour.answer_after = {0s, random_.log_time(1ms, 40s)};
+  misbehaviour.behaviour =
+      random_.percent(40) ? processor::response::approve : static_cast<processor::response>(random_.number(0, 3));
+  // Half of the delays exceed the usual timeouts of calls.
+  const auto delay_max = random_.percent(50) ? random_.log_time(1ms, 5s) : random_.log_time(8s, 60s);
+  misbehaviour.answer_after = {delay_max / 2, delay_max};
   misbehaviour.lasts = length;
   return {when, 0, misbehaviour};
 }
 
+void fault_source::add_for_service(duration time) {
+  if (!domains_.built_in) return;
+  target_.faults.push_back(draw_on(at_time(time), 0, fault_type::service, random_.log_time(300ms, 10s)));
+}
+
 fault fault_source::draw_for(const trigger& when) {
   const auto node = draw_node(when);
-  if (!when.on_write) return draw_on(when, node, random_.element(types_));
-  return draw_on(when, node,
-                 random_.one_of({fault_type::crash, fault_type::crash, fault_type::disk_full, fault_type::disk_error}));
+  const auto type =
+      when.on_write
+          ? random_.one_of({fault_type::crash, fault_type::crash, fault_type::disk_full, fault_type::disk_error})
+          : random_.element(types_);
+  return draw_on(when, node, type, draw_length());
 }
 
 void fault_source::add_at(duration time) { target_.faults.push_back(draw_for(at_time(time))); }
@@ -188,9 +203,10 @@ void fault_source::add_burst(duration time) {
   for (std::uint32_t i = 0; i < count; ++i) {
     const auto when = at_time(time);
     const auto next = static_cast<std::uint16_t>((first + i) % target_.where.nodes);
-    const auto added = shape == pattern::repeated    ? draw_on(when, first, type)
-                       : shape == pattern::each_node ? draw_on(when, next, type)
-                       : shape == pattern::same_node ? draw_on(when, first, random_.element(types_))
+    const auto length = draw_length();
+    const auto added = shape == pattern::repeated    ? draw_on(when, first, type, length)
+                       : shape == pattern::each_node ? draw_on(when, next, type, length)
+                       : shape == pattern::same_node ? draw_on(when, first, random_.element(types_), length)
                                                      : draw_for(when);
     if (shape != pattern::each_node && random_.percent(60)) time += std::min<duration>(down_time(added.what), 5s);
     time += draw_delay(random_);

@@ -19,6 +19,12 @@ class fault_source {
   void add_at(duration time);
   /// Several faults from `time` on, which overlap or hit a node while it stops or starts.
   void add_burst(duration time);
+  /// Impairs one node from `time` on, and adds clients and further faults while that lasts.
+  void add_episode(duration time);
+  /// Up to two faults that wait for a probe which the operation reaches.
+  void add_during_operation(const fault& operation);
+  /// One that makes the payment processor slow or unreliable, if the workload can call it.
+  void add_for_service(duration time);
   void add_on_probe();
   void add_on_event();
   /// A few faults with all kinds of trigger. The timed ones begin between `from` and `until`.
@@ -31,8 +37,10 @@ class fault_source {
   enum class fault_type : std::uint8_t { crash, stop, pause, link, slow_disk, disk_full, disk_error, clock, service };
 
   void add_on_write();
+  duration add_impairment(duration time, std::uint16_t node, duration length);
+  duration add_slow_restart(duration time, std::uint16_t node, duration start_time);
   [[nodiscard]] std::uint16_t draw_node(const trigger& when);
-  [[nodiscard]] fault draw_on(const trigger& when, std::uint16_t node, fault_type type);
+  [[nodiscard]] fault draw_on(const trigger& when, std::uint16_t node, fault_type type, duration length);
   [[nodiscard]] link_fault draw_link(std::uint16_t node);
   [[nodiscard]] duration draw_length();
 

@@ -92,7 +92,10 @@ void add_member_change(plan& target, duration time, chooser& random) {
     ask.command = random.percent(60) ? "join" : "replace";
     fields = ask.command == "join" ? newcomer : fields + "," + newcomer;
   } else {
-    ask.command = random.one_of<const char*>({"prefer", "prefer", "drain", "resume", "remove"});
+    const bool has_spare_node = introduced > where.replicas;
+    ask.command = has_spare_node && random.percent(50)
+                      ? "remove"
+                      : random.one_of<const char*>({"prefer", "prefer", "drain", "drain", "resume", "remove"});
     if (ask.command == "prefer") fields += R"(,"shard":)" + std::to_string(random.number(0, where.shards - 1U));
     if (ask.command == "remove" && has_partial_groups(where)) fields += R"(,"fewerReplicas":true)";
   }
@@ -158,7 +161,7 @@ std::vector<operation_kind> possible_operations(const plan& source) {
   if (std::ranges::any_of(source.faults, is_operation) || has_coded_clients(source) || source.trace_percent > 0)
     return {};
   std::vector<option> options;
-  if (where.nodes > 1) options.push_back(option::members);
+  if (where.nodes > 1) options.insert(options.end(), where.nodes > where.replicas ? 6 : 1, option::members);
   if (source.ends != short_log{}) return options;  // the checks of the others need the whole log
   options.insert(options.end(), 3, option::outage);
   options.insert(options.end(), 2, option::restore);

@@ -31,6 +31,16 @@ duration draw_active_time(const plan& source, chooser& random) {
   return requests.empty() ? random.time(2s, 6s) : std::max<duration>(requests.back(), 1s);
 }
 
+/// Shards move to their preferred leaders in a cluster's first seconds. Late clients show what faults have left behind.
+void delay_clients(plan& target, chooser& random) {
+  const duration after_start = target.where.nodes > 1 && random.percent(60) ? 2500ms : 0ms;
+  const auto late_percent = random.one_of<std::uint32_t>({0, 0, 30});
+  for (auto& client : target.clients) {
+    client.start += after_start;
+    if (random.percent(late_percent)) client.start += random.time(3s, 6s);
+  }
+}
+
 void draw_phases(plan& target, const inventory& domains, duration active, chooser& random) {
   auto& time = target.time;
   time.warm_up = {};
@@ -53,14 +63,18 @@ void add_operations(plan& target, const inventory& domains, duration active, cho
   for (const auto time : times) add_operation(target, domains, time, random);
 }
 
-/// Requests that are under way during a fault, and requests to a system that has been idle for long enough to rest.
-void add_client_groups(plan& target, const inventory& domains, fault_source& faults, duration active, chooser& random) {
-  if (random.percent(40)) {
-    const auto start = random.time(0s, active);
-    add_client_group(target, domains, start, random);
-    faults.add_at(start + draw_delay(random));
-  }
-  if (!random.percent(15) || has_coded_clients(target)) return;
+/// Episodes, and faults that follow the plan's operations.
+void add_coupled_faults(plan& target, fault_source& faults, duration active, chooser& random) {
+  for (const auto& operation : std::vector(target.faults)) faults.add_during_operation(operation);
+  const auto requests = request_times(target);
+  const auto draw_time = [&] { return requests.empty() ? random.time(0s, active) : random.element(requests); };
+  if (random.percent(25)) faults.add_for_service(random.percent(50) ? duration{} : draw_time());
+  for (auto left = random.one_of<std::uint32_t>({0, 1, 1, 2, 3}); left > 0; --left) faults.add_episode(draw_time());
+}
+
+/// Requests to a system that has been idle for long enough to rest.
+void add_late_clients(plan& target, const inventory& domains, fault_source& faults, duration active, chooser& random) {
+  if (!random.percent(10) || has_coded_clients(target)) return;
   const auto idle_until = active + random.time(20s, 70s);
   faults.add_at(idle_until);
   add_client_group(target, domains, idle_until + random.log_time(1ms, 10s), random);
@@ -99,7 +113,7 @@ plan completed(plan target) {
   return target;
 }
 
-plan draw_plan(const inventory& domains, std::uint64_t seed) {
+plan draw_plan(const inventory& domains, std::uint64_t seed, bool independent_faults) {
   chooser random(seed, "space/plan");
   auto drawn = draw_workload(domains, random);
   drawn.scenario = "explored";
@@ -107,8 +121,9 @@ plan draw_plan(const inventory& domains, std::uint64_t seed) {
   drawn.link_streams = true;
   // A few plans have production settings and no faults, so that `undisturbed` is checked.
   const bool undisturbed = random.percent(2);
+  draw_topology(drawn, undisturbed || draw_active_time(drawn, random) > complex_topology_time_max, random);
+  delay_clients(drawn, random);
   const auto active = draw_active_time(drawn, random);
-  draw_topology(drawn, undisturbed || active > complex_topology_time_max, random);
   draw_phases(drawn, domains, active, random);
   if (undisturbed) return drawn;
 
@@ -117,8 +132,9 @@ plan draw_plan(const inventory& domains, std::uint64_t seed) {
   if (!needs_operations(drawn.where) && random.percent(4)) drawn.trace_percent = 100;
   add_operations(drawn, domains, active, random);
   fault_source faults(drawn, domains, random);
-  faults.add_several({}, active);
-  add_client_groups(drawn, domains, faults, active, random);
+  add_coupled_faults(drawn, faults, active, random);
+  add_late_clients(drawn, domains, faults, active, random);
+  if (independent_faults) faults.add_several({}, active);
   return completed(std::move(drawn));
 }
 
@@ -166,6 +182,7 @@ bool apply_change(plan& target, const inventory& domains, plan_change change, du
   switch (change) {
     case plan_change::add_fault: faults.add_at(soon); break;
     case plan_change::add_burst: faults.add_burst(soon); break;
+    case plan_change::add_episode: faults.add_episode(soon); break;
     case plan_change::add_state_fault: faults.add_on_probe(); break;
     case plan_change::add_event_fault: faults.add_on_event(); break;
     case plan_change::add_operation: return add_operation(target, domains, soon, random);
@@ -195,13 +212,9 @@ result<search_space> search_space::create(const domain_list& hosted, const std::
   return search_space(std::make_shared<const space::inventory>(std::move(found)));
 }
 
-plan search_space::draw(std::uint64_t seed) const { return space::draw_plan(*inventory_, seed); }
+plan search_space::draw(std::uint64_t seed) const { return space::draw_plan(*inventory_, seed, true); }
 
-plan search_space::draw_for_policy(std::uint64_t seed) const {
-  auto drawn = draw(seed);
-  std::erase_if(drawn.faults, [](const fault& candidate) { return !space::is_operation(candidate); });
-  return space::completed(std::move(drawn));
-}
+plan search_space::draw_for_policy(std::uint64_t seed) const { return space::draw_plan(*inventory_, seed, false); }
 
 plan search_space::mutate(const plan& parent, plan_change change, duration moment, std::uint64_t seed) const {
   space::chooser random(seed, "space/change");

@@ -24,6 +24,7 @@ namespace bv::sim {
 enum class plan_change : std::uint8_t {
   add_fault,        ///< one fault at the moment, or shortly after it
   add_burst,        ///< two to four faults in quick succession
+  add_episode,      ///< an impaired node, with clients and further faults
   add_state_fault,  ///< one that triggers on a state, such as an election
   add_event_fault,  ///< one that triggers on a committed event
   add_operation,    ///< an outage, a backup and its restore, or a change of members or of the primary region
@@ -36,9 +37,10 @@ enum class plan_change : std::uint8_t {
   reseed          ///< the same plan with other delays and another order of turns
 };
 /// In the order of plan_change. Saved models contain these names.
-inline constexpr std::array<std::string_view, 12> plan_change_names{
-    "add_fault",   "add_burst",     "add_state_fault", "add_event_fault", "add_operation", "remove_fault",
-    "shift_fault", "replace_fault", "redraw_faults",   "add_clients",     "change_limits", "reseed"};
+inline constexpr std::array<std::string_view, 13> plan_change_names{
+    "add_fault",     "add_burst",     "add_episode", "add_state_fault", "add_event_fault",
+    "add_operation", "remove_fault",  "shift_fault", "replace_fault",   "redraw_faults",
+    "add_clients",   "change_limits", "reseed"};
 
 namespace space {
 struct inventory;
@@ -55,7 +57,7 @@ class search_space {
 
   /// A random plan: topology, limits, workload and faults.
   [[nodiscard]] plan draw(std::uint64_t seed) const;
-  /// The same plan without its short faults, for a policy that chooses them during the run.
+  /// The same plan without its independent faults, for a policy that chooses others during the run.
   [[nodiscard]] plan draw_for_policy(std::uint64_t seed) const;
   /// `parent` is a plan of this space, and `moment` counts from the start of its scenario, as `trigger::at` does. A
   /// change that does not apply, such as a removal without a later fault, is replaced by `add_fault`.

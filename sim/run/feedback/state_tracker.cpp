@@ -15,6 +15,8 @@ namespace {
 
 /// Later steps of a saga count as this one, because a workflow may loop.
 constexpr std::uint32_t distinct_saga_steps_max = 12;
+/// An undisturbed node responds sooner.
+constexpr duration waiting_request_age = std::chrono::milliseconds{20};
 constexpr std::uint64_t distinct_term_gap_max = 2;
 
 /// What each node says of its cluster, by number. Empty for a node that is down, stopping or alone.
@@ -91,6 +93,7 @@ std::string detailed_state(sim_node& node, const node_state& state, const replic
   add(gaps.deposed, "+deposed");
   add(gaps.repairing, "+repairing");
   add(node.stopping(), "+stopping");
+  add(!node.unanswered_for(waiting_request_age).empty(), "+requests");
   add(node.disk().failing(), "+disk");
   add(node.region() != nullptr && node.region()->is_follower(), "+mirror");
   add(node.region() != nullptr && !node.region()->is_current(), "+former");

@@ -110,7 +110,7 @@ TEST_CASE("search space: a policy gets the same workload and operations") {
     const auto full = plans.draw(seed), reduced = plans.draw_for_policy(seed);
     CHECK(reduced.clients == full.clients);
     CHECK(fixed_faults(reduced, 0s) == fixed_faults(full, 0s));
-    CHECK(reduced.faults.size() == std::max<std::size_t>(fixed_faults(full, 0s).size(), 1));
+    CHECK(reduced.faults.size() < std::max<std::size_t>(full.faults.size(), 1));
   }
 }
 

@@ -71,7 +71,7 @@ struct command_request {
   /// A single node then responds once the outcome is appended to its journal, before it is committed. The sender must
   /// keep the rules of order/commit_order.hpp.
   bool responds_at_append = false;
-  /// Of a command that another region forwarded: a lower bound for when it arrived there, by this node's clock. Else 0.
+  /// Of a command that was passed on: a lower bound for when it first arrived, by this node's clock. Otherwise 0.
   timestamp taken_in = {};
 };
 

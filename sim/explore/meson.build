@@ -1,6 +1,6 @@
 # `bv sim explore`: a search for bugs that needs no scenario.
 subdir('space')
 sim_sources += files(
-  'bandit.cpp', 'corpus.cpp', 'coverage.cpp', 'findings.cpp', 'model.cpp', 'planner.cpp', 'policy.cpp',
+  'bandit.cpp', 'corpus.cpp', 'coverage.cpp', 'findings.cpp', 'model.cpp', 'plan_rater.cpp', 'planner.cpp', 'policy.cpp',
   'policy_driver.cpp', 'report.cpp', 'search.cpp', 'trial.cpp',
 )

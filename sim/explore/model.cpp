@@ -2,7 +2,7 @@
 //
 //   policy.json       "policy": {STATE: {ACTION: [value, visits]}}
 //   model-HASH.json   "subject", "runs", "policy" as above, "coverage": [feature, runs, ...],
-//                     "bandit": {ARM: [novelty, CPU seconds]},
+//                     "bandit": {ARM: [novelty, CPU seconds]}, "traits": {TRAIT: weight},
 //                     "corpus": [{"scenario", "cpu_seconds", "picks", "firsts": [feature, nanoseconds, ...]}]
 #include "sim/explore/model.hpp"
 
@@ -109,6 +109,8 @@ void decode_model(const json::value& root, search_model& model) {
   for (std::size_t arm = 0; arm < arm_count; ++arm)
     if (const auto* saved = root.at("bandit").as_object().if_contains(arm_name(arm)))
       model.changes.arms[arm] = {saved->at(0).to_number<double>(), saved->at(1).to_number<double>()};
+  for (const auto& trait : root.at("traits").as_object())
+    model.rater.weights[std::string(trait.key())] = trait.value().to_number<double>();
   for (const auto& saved : root.at("corpus").as_array()) model.plans.restore(decode_entry(saved));
 }
 
@@ -130,13 +132,15 @@ result<void> save_model(const std::string& folder, const std::string& subject, c
     counts.emplace_back(runs);
   }
   for (const auto& entry : model.plans.entries()) entries.emplace_back(encode_entry(entry));
-  json::object arms;
+  json::object arms, traits;
+  for (const auto& [trait, weight] : model.rater.weights) traits[trait] = weight;
   for (std::size_t arm = 0; arm < arm_count; ++arm)
     arms[arm_name(arm)] = json::array{model.changes.arms[arm].novelty, model.changes.arms[arm].cpu_seconds};
   const json::object root{{"version", state_version},
                           {"subject", subject},
                           {"runs", model.runs},
                           {"bandit", std::move(arms)},
+                          {"traits", std::move(traits)},
                           {"corpus", std::move(entries)},
                           {"coverage", std::move(counts)},
                           {"policy", encode_policy(model.faults)}};

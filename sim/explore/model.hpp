@@ -6,6 +6,7 @@
 #include "sim/explore/bandit.hpp"
 #include "sim/explore/corpus.hpp"
 #include "sim/explore/coverage.hpp"
+#include "sim/explore/plan_rater.hpp"
 #include "sim/explore/policy.hpp"
 
 namespace bv::sim::explorer {
@@ -16,6 +17,7 @@ struct search_model {
   coverage covered;
   corpus plans;
   bandit changes;
+  plan_rater rater;
   policy faults;          ///< by whole abstract states
   policy cluster_faults;  ///< the same decisions by the cluster's part of the state, for real nodes
 };

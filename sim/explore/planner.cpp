@@ -15,7 +15,10 @@ constexpr std::uint64_t plan_seed_max = 999'999'999;
 /// The corpus starts with new plans only.
 constexpr std::uint64_t first_draws = 16;
 /// Only a new plan has another topology and workload, so a bad model must not be able to prevent new plans.
-constexpr double draw_share_min = 0.25;
+constexpr double draw_share_min = 0.5;
+constexpr std::size_t rated_candidates = 5;
+
+std::uint64_t draw_plan_seed(runtime::random_source& random) { return 1 + random.below(plan_seed_max); }
 
 }  // namespace
 
@@ -45,22 +48,31 @@ result<planner> planner::create(strategy method, const domain_list& hosted, cons
                  "the strategy storms runs the built-in shop's scenarios; choose another one for other workloads");
 }
 
+trial planner::draw_rated(const search_model& model, std::size_t arm, runtime::random_source& random) const {
+  std::vector<plan> candidates(rated_candidates);
+  for (auto& candidate : candidates) {
+    const auto seed = draw_plan_seed(random);
+    candidate = arm == policy_arm ? plans_->draw_for_policy(seed) : plans_->draw(seed);
+  }
+  trial chosen{.what = model.rater.choose(std::move(candidates), random), .arm = arm, .guided = arm == policy_arm};
+  chosen.traits = traits_of(chosen.what);
+  return chosen;
+}
+
 trial planner::next(search_model& model, runtime::random_source& random) {
-  const auto seed = 1 + random.below(plan_seed_max);
+  const auto seed = draw_plan_seed(random);
   if (!plans_) return {.what = sim::draw(storms_[storms_run_++ % storms_.size()], seed), .observed = false};
-  if (method_ == strategy::random) return {.what = plans_->draw(seed), .observed = false};
   if (method_ == strategy::rl) return {.what = plans_->draw_for_policy(seed), .guided = true};
   // Everything is novel at first, which says nothing about an arm.
-  if (model.runs < first_draws) return {.what = plans_->draw(seed)};
+  if (method_ == strategy::random || model.runs < first_draws) return {.what = plans_->draw(seed)};
 
   const bool learns = method_ == strategy::bandit;
-  std::size_t arm = draw_arm;
+  std::size_t arm = learns && random.below(2) == 0 ? policy_arm : draw_arm;
   if (random.fraction() >= draw_share_min) arm = learns ? model.changes.choose(random) : random.below(policy_arm);
-  if (arm == policy_arm) return {.what = plans_->draw_for_policy(seed), .arm = arm, .guided = true};
-  const auto branch = arm == draw_arm ? std::nullopt : model.plans.pick(model.covered, hosted_, random);
-  trial chosen{.what = branch ? plans_->mutate(*branch->parent, static_cast<plan_change>(arm), branch->moment, seed)
-                              : plans_->draw(seed)};
-  if (learns) chosen.arm = branch ? arm : draw_arm;
+  const auto branch = arm >= draw_arm ? std::nullopt : model.plans.pick(model.covered, hosted_, random);
+  if (!branch) return learns ? draw_rated(model, std::max(arm, draw_arm), random) : trial{.what = plans_->draw(seed)};
+  trial chosen{.what = plans_->mutate(*branch->parent, static_cast<plan_change>(arm), branch->moment, seed)};
+  if (learns) chosen.arm = arm;
   return chosen;
 }
 

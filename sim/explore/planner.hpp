@@ -16,15 +16,15 @@ enum class strategy : std::uint8_t {
   storms,  ///< seeds of the shipped storm scenarios
   random,  ///< independent plans of the search space
   corpus,  ///< changes to plans of the corpus, all equally likely
-  bandit,  ///< the same, with changes chosen by the bandit
+  bandit,  ///< the same, with changes chosen by the bandit and new plans by the rater
   rl       ///< random plans whose faults the policy chooses during the run
 };
 /// In the order of `strategy`.
 inline constexpr std::array<std::string_view, 5> strategy_names{"storms", "random", "corpus", "bandit", "rl"};
 
 inline std::string_view strategy_name(strategy method) { return strategy_names.at(static_cast<std::size_t>(method)); }
-/// The two baselines do not learn, so their runs spend no time on states and probes.
-inline bool uses_feedback(strategy method) { return method != strategy::storms && method != strategy::random; }
+/// Whether runs report states and probes. `random` uses them only for the report and the saved model.
+inline bool uses_feedback(strategy method) { return method != strategy::storms; }
 /// Error `bad_strategy`.
 result<strategy> strategy_named(std::string_view name);
 
@@ -42,6 +42,8 @@ class planner {
 
  private:
   planner() = default;
+  /// A new plan that the rater prefers. `arm` is draw_arm or policy_arm.
+  trial draw_rated(const search_model& model, std::size_t arm, runtime::random_source& random) const;
 
   strategy method_ = strategy::random;
   domain_list hosted_;

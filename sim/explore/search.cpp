@@ -141,7 +141,9 @@ class search_loop {
     // Plans derived from a failing one would mostly find the same bug again. Its states stay novel for another plan.
     const auto gain = outcome.broken ? coverage_gain{} : model_.covered.add_run(outcome.sightings);
     if (chosen.arm) model_.changes.learn(*chosen.arm, gain.novelty, cpu_seconds);
-    const bool corpus_is_used = options_.method != strategy::rl || lock_.has_value();
+    if (!chosen.traits.empty() && !outcome.broken) model_.rater.learn(chosen.traits, gain.novelty, cpu_seconds);
+    const bool corpus_is_used =
+        options_.method == strategy::corpus || options_.method == strategy::bandit || lock_.has_value();
     if (corpus_is_used && !gain.firsts.empty())
       model_.plans.add(outcome.what, gain.firsts, cpu_seconds, model_.covered);
   }

@@ -17,9 +17,10 @@ namespace bv::sim::explorer {
 
 struct trial {
   plan what;
-  std::optional<std::size_t> arm = {};  ///< of the bandit, if it is to learn from this run
-  bool guided = false;                  ///< the policy adds faults
-  bool observed = true;                 ///< the run reports states and probes
+  std::optional<std::size_t> arm = {};   ///< of the bandit, if it is to learn from this run
+  std::vector<std::string> traits = {};  ///< of a new plan, if the rater is to learn from this run
+  bool guided = false;                   ///< the policy adds faults
+  bool observed = true;                  ///< the run reports states and probes
 };
 
 struct trial_result {

@@ -95,7 +95,7 @@ struct Standing {
   detached @22 :Bool;
   closedNs @23 :Int64;
   lagMs @24 :Int64 $Bv.doc("Negative if it is unknown.");
-  applied @25 :List(UInt64) $Bv.doc("During a promotion: the last batch of its applied cut, by shard.");
+  applied @25 :List(UInt64) $Bv.doc("During a promotion, or while closedNs is 0: the last batch of its applied cut, by shard.");
 
   members @26 :List(Text) $Bv.doc("The node IDs of its cluster, by name. A single node names itself.");
   types @27 :Text $Bv.doc("The names of its aggregate types, each followed by a space.");

@@ -7,6 +7,7 @@
 #include "sim/explore/bandit.hpp"
 #include "sim/explore/corpus.hpp"
 #include "sim/explore/coverage.hpp"
+#include "sim/explore/plan_rater.hpp"
 #include "sim/explore/policy.hpp"
 #include "sim/explore/policy_driver.hpp"
 #include "sim/plan/scenario/check_scenario.hpp"
@@ -24,6 +25,22 @@ TEST_CASE("coverage: a feature is less novel with each run, and probes are not s
   CHECK(second.firsts.empty());
   CHECK(second.novelty == doctest::Approx(0.5));
   CHECK(covered.states() == 1);
+}
+
+TEST_CASE("rater: a plan that costs nine times as much is chosen a tenth of the time") {
+  const auto cheap = sim::draw(one_item(), 1);
+  auto costly = cheap;
+  costly.where.nodes = 5;
+  plan_rater rater;
+  for (int round = 0; round < 500; ++round) {
+    rater.learn(traits_of(cheap), 2, 0.1);
+    rater.learn(traits_of(costly), 2, 0.9);
+  }
+  runtime::random_source random(1);
+  int costly_choices = 0;
+  for (int round = 0; round < 1000; ++round) costly_choices += rater.choose({cheap, costly}, random).where.nodes / 5;
+  CHECK(costly_choices > 60);
+  CHECK(costly_choices < 140);
 }
 
 TEST_CASE("bandit: it prefers novelty per CPU second, and follows a change") {

@@ -19,6 +19,7 @@ TEST_CASE("model: what is saved is loaded again, for the same subject only") {
   saved.covered.add_run(sightings);
   saved.plans.add(what, sightings, 0.25, saved.covered);
   saved.changes.learn(2, 3, 0.5);
+  saved.rater.learn({"regions"}, 4, 0.5);
   saved.faults.learn({{"1 election", 4}});
   saved.cluster_faults.learn({{"leader", 4}});
   REQUIRE(save_model(folder.path(), "shop", saved).has_value());
@@ -27,6 +28,7 @@ TEST_CASE("model: what is saved is loaded again, for the same subject only") {
   CHECK(loaded.runs == 9);
   CHECK(loaded.covered.runs_of(sightings[0].feature) == 1);
   CHECK(loaded.changes.arms[2].novelty == doctest::Approx(3));
+  CHECK(loaded.rater.log_rate({"regions"}) == doctest::Approx(saved.rater.log_rate({"regions"})));
   CHECK((loaded.faults.rows() == saved.faults.rows()));
   CHECK((required(load_policy(folder.path())).rows() == saved.cluster_faults.rows()));
   runtime::random_source random(1);

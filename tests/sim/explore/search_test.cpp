@@ -52,9 +52,11 @@ TEST_CASE("search: a second search continues with the saved model, and a third c
   CHECK(third.error().code == "explorer_state_locked");
 }
 
-TEST_CASE("search: the baseline `random` collects no feedback and keeps no model") {
+TEST_CASE("search: the baseline `storms` collects no feedback and keeps no model") {
   const run_folder folder("");
-  auto options = small_search(folder, strategy::random, 1);
+  auto options = small_search(folder, strategy::storms, 1);
+  options.workload.reset();
+  options.domains.clear();
   options.state_folder = folder.path() + "/state";
   const auto summary = required(explorer::search(options));
   CHECK(summary.runs == 1);

@@ -33,6 +33,8 @@ std::vector<mutant> regression_mutants() {
        "undisturbed"},
       {"hand-over-fails-waiting-commands",
        "A command that waits for the read models fails when its shard moves to another leader.", "undisturbed"},
+      {"delays-follow-clock-back",
+       "When a node's clock is set back, its shards postpone passivation and retries by as much.", "bounded_memory"},
       {"refused-batch-replaced", "The next batch takes the log index of a batch that the group refused.", "log_sound"},
       {"same-instant-timer-lost", "A timer that is still due after its command is not armed again.", "timers_fire"},
       {"ids-age-during-outage", "Command IDs expire while all nodes are down, so a saga's repeated call is a new one.",

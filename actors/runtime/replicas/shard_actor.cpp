@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/runtime/replicas/facts_watch.hpp"
+#include "base/mutation.hpp"
 
 namespace bv::runtime {
 
@@ -137,15 +138,26 @@ void shard_actor::post_seal(std::function<void()> action) {
   caf::anon_send(caf::actor_cast<caf::actor>(this), seal_batch{std::move(action)});
 }
 
+/// The node's clock without its backward steps, which would lengthen every pending delay. Forward steps count, so that
+/// durable timers fire soon after one. An action that waits for a time on the node's clock must check that clock again.
+timestamp shard_actor::delay_time() {
+  constexpr duration step_min = std::chrono::milliseconds{100};  // less is drift, or the time between the two readings
+  const auto now = time_.now();
+  const auto offset = duration{now.ns} - std::chrono::duration_cast<duration>(clock().now().time_since_epoch());
+  const auto previous = std::exchange(clock_offset_, offset);
+  if (offset + step_min < previous && !mutated("delays-follow-clock-back")) clock_set_back_ += previous - offset;
+  return now + clock_set_back_;
+}
+
 void shard_actor::post_after(duration delay, std::function<void()> action) {
-  const auto due = time_.now() + delay;
+  const auto due = delay_time() + delay;
   later_.add(due, std::move(action));
   if (!armed_ || due < *armed_) arm(due);
 }
 
 void shard_actor::arm(timestamp due) {
   armed_ = due;
-  caf::delayed_anon_send(caf::actor_cast<caf::actor>(this), std::max(due - time_.now(), duration::zero()),
+  caf::delayed_anon_send(caf::actor_cast<caf::actor>(this), std::max(due - delay_time(), duration::zero()),
                          run_action{[this, due] {
                            // One that was armed for later comes too, and finds an earlier one armed.
                            if (armed_ == due) ring();
@@ -154,7 +166,7 @@ void shard_actor::arm(timestamp due) {
 
 void shard_actor::ring() {
   armed_.reset();
-  const auto now = time_.now();
+  const auto now = delay_time();
   later_.run(now);
   // Not one by one: what is due in between comes a little late, together.
   if (const auto next = later_.next(); next && (!armed_ || *next < *armed_)) arm(std::max(*next, now + between_rings));

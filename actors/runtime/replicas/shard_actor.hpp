@@ -132,6 +132,7 @@ class shard_actor final : public inline_actor, private shard_host, private repli
   std::uint64_t random_below(std::uint64_t bound) override { return lots_.below(bound); }
   const caf::actor& next_recoverer() { return recoverers_[next_recoverer_++ % recoverers_.size()]; }
   static constexpr duration between_rings = std::chrono::milliseconds{5};
+  timestamp delay_time();
   void arm(timestamp due);
   void ring();
 
@@ -142,8 +143,10 @@ class shard_actor final : public inline_actor, private shard_host, private repli
   flight_recorder& flight_;
   std::vector<caf::actor> recoverers_;
   std::size_t next_recoverer_ = 0;
-  delayed_actions later_;
-  std::optional<timestamp> armed_;  ///< when the mail that lets later_ run comes
+  duration clock_offset_ = duration::min();     ///< the node's clock minus the monotonic one, when last read
+  duration clock_set_back_ = duration::zero();  ///< the sum of its backward steps
+  delayed_actions later_;                       ///< by delay_time()
+  std::optional<timestamp> armed_;              ///< when the mail that lets later_ run comes
   std::shared_ptr<const shard_door> door_;
   random_source lots_;
   const std::optional<group_beginning> beginning_;

@@ -107,9 +107,7 @@ void runner::sample() {
   for (const auto& node : world_.nodes()) {
     if (!node->up()) continue;
     const auto load = node->load();
-    // A paused node cannot passivate entities, and consecutive pauses can outlast what the checker allows for.
-    if (!node->paused())
-      for (const auto& one : checkers_) one->on_load(load, now(), outcome_.violations);
+    for (const auto& one : checkers_) one->on_load(load, now(), outcome_.violations);
     seen_.loads.push_back(load);
   }
   tell_violations();

@@ -273,6 +273,7 @@ void sim_node::read_after_pause(std::uint64_t number) {
 }
 
 void sim_node::pause_until(timestamp until) {
+  if (paused()) until = std::max(until, around_.time.now());  // load() needs to know when the pause ended
   if (until >= std::exchange(paused_until_, until) || !process_ || mutated("paused-requests-overtaken")) return;
   // It goes on sooner than was planned: what comes from now on must not overtake what has waited.
   for (const auto& [number, request] : process_->unread) read_after_pause(number);

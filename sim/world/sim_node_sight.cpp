@@ -18,6 +18,9 @@
 namespace bv::sim {
 namespace {
 
+/// Enough to run overdue ticks, and to learn that another node leads.
+constexpr duration catch_up_after_pause = std::chrono::seconds{1};
+
 /// Checkers see the events that handlers see. If an upcaster fails, the node reports it.
 void upcast_observed(const runtime::aggregate_type& type, std::vector<observed_record>& records) {
   for (auto& record : records) {
@@ -209,6 +212,13 @@ node_load sim_node::load() const {
   seen.entity_bytes = measured.entities_live_bytes;
   seen.entity_bytes_max = static_cast<std::int64_t>(bounds.live_entities_bytes_max);
   seen.entity_bytes_peak = measured.entity_bytes_peak;
+  // Checkers derive from the committed records what may exceed the limits. These do not describe a node that a pause
+  // has left behind, or one whose history a promotion has replaced.
+  if (around_.time.now() < paused_until_ + catch_up_after_pause || (region_ && !region_->is_current())) {
+    seen.entities_live_max = std::max(seen.entities_live_max, seen.entities_live);
+    seen.entity_bytes_max = std::max(seen.entity_bytes_max, seen.entity_bytes);
+    seen.in_flight_max = std::max(seen.in_flight_max, seen.in_flight);
+  }
   return seen;
 }
 

@@ -1,10 +1,13 @@
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <mutex>
+#include <vector>
 
 #include "actors/runtime/cluster/interconnect.hpp"
 #include "actors/runtime/order/hybrid_clock.hpp"
+#include "base/mutation.hpp"
 #include "base/time.hpp"
 
 namespace bv::runtime {
@@ -19,7 +22,9 @@ class peer_clocks {
   /// A heartbeat that left at `theirs` came at `now`.
   void hear(node_id from, timestamp theirs, timestamp now) {
     const std::lock_guard lock(mutex_);
-    readings_[from] = {theirs, theirs - now};
+    const auto ahead = theirs - now;
+    readings_[from] = {theirs, ahead};
+    histories_.try_emplace(from, offset_history{ahead, now, {}}).first->second.add(ahead, now);
   }
   void forget(node_id gone) {
     const std::lock_guard lock(mutex_);
@@ -28,8 +33,7 @@ class peer_clocks {
   /// What that node's clock said at `moment` of this node's, or less: much less while nothing was heard.
   [[nodiscard]] timestamp at_least(node_id there, timestamp moment) const {
     const std::lock_guard lock(mutex_);
-    const auto known = readings_.find(there);
-    return known == readings_.end() ? beginning : moment + known->second.ahead;
+    return readings_.contains(there) ? moment + histories_.at(there).lowest_since(moment) : beginning;
   }
 
   /// Stamps follow the fastest plausible clock of the cluster. So a command that a client sends after the response to
@@ -49,12 +53,53 @@ class peer_clocks {
   /// 0 would say that the sender doesn't know of clocks.
   static constexpr timestamp beginning{1};
 
+  /// How far a peer's clock has been ahead. The offset rises when that clock is set forward or this node's is set back,
+  /// and the new offset would make an earlier moment appear later than it was.
+  struct offset_history {
+    /// A smaller rise is usually a change in network delay.
+    static constexpr duration step_min = std::chrono::milliseconds{100};
+    /// Covers the interval between two readings, and a pause that a step hides from `standstill`.
+    static constexpr duration step_margin = std::chrono::milliseconds{500};
+    static constexpr std::size_t earlier_max = 64;
+
+    struct earlier_offset {
+      duration ahead;
+      timestamp until;  ///< it may apply to moments before this one
+    };
+
+    duration newest;
+    timestamp heard_at;
+    std::vector<earlier_offset> earlier;  ///< ascending in both fields
+
+    void add(duration ahead, timestamp now) {
+      if (const auto rise = ahead - newest; rise > duration::zero())
+        keep_newest_until(rise < step_min ? now + rise : std::max(now, heard_at) + step_margin);
+      newest = ahead;
+      heard_at = now;
+    }
+    void keep_newest_until(timestamp until) {
+      if (!earlier.empty()) until = std::max(until, earlier.back().until);
+      while (!earlier.empty() && earlier.back().ahead >= newest) earlier.pop_back();
+      earlier.push_back({newest, until});
+      if (earlier.size() <= earlier_max) return;
+      earlier[1].ahead = earlier[0].ahead;
+      earlier.erase(earlier.begin());
+    }
+    [[nodiscard]] duration lowest_since(timestamp moment) const {
+      if (mutated("newest-clock-offset-only")) return newest;
+      for (const auto& offset : earlier)
+        if (moment < offset.until) return std::min(offset.ahead, newest);
+      return newest;
+    }
+  };
+
   mutable std::mutex mutex_;
   struct reading {
     timestamp time;
     duration ahead;  ///< at least
   };
   std::map<node_id, reading> readings_;
+  std::map<node_id, offset_history> histories_;  ///< kept by forget(): a clock can be set while the link is down
 };
 
 }  // namespace bv::runtime

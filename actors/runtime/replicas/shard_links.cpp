@@ -29,6 +29,8 @@ void shard_links::connect(std::vector<caf::actor> shards) {
 
 result<void> shard_links::start(std::vector<std::string> seeds) {
   seeds_ = std::move(seeds);
+  // Requests can arrive from now on, so a pause before the first heartbeat must be noticed too.
+  if (!mutated("pause-at-start-unnoticed")) standstill_.tick(time_.now());
   BV_TRY(net_.start(self(), *this));
   membership_.follow([this](const membership::view_ptr& now) { on_members(now); });
   return {};

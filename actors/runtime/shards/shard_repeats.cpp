@@ -20,6 +20,8 @@ bool is_saga_step_call(const command_request& request) {
   return request.from.principal.empty() && request.command_id.find('#') != std::string::npos;
 }
 
+bool tolerates_clock_set_back() { return !mutated("rejection-ends-with-clock-set-back"); }
+
 }  // namespace
 
 bool shard::answered_before(entity& who, admitted_command& command, hash128_value id, std::uint64_t body_hash) {
@@ -47,13 +49,20 @@ bool shard::stands(const remembered_command& first, const admitted_command& agai
   const auto said = decode_reply(first.reply);
   if (said || !passes(said.error())) return true;
   if (mutated("passing-refusal-not-kept")) return false;
+  // An arrival time in the future refers to this node's clock before it was set back, so the copy's age is unknown.
+  if (again.taken_in > around_.time.now() && tolerates_clock_set_back()) return true;
   const auto told = first.told > timestamp{} ? first.told : forgotten_told_;
   return !pipeline_.committed(first.index) || again.taken_in < told;
 }
 
 void shard::note_when_told(const entity& who, admitted_command& refused, hash128_value id) {
   refused.answer = [this, key = who.key, id, handler = std::move(refused.answer)](result<receipt> said) {
-    if (auto* const still = live_.find(key)) still->remembered.told(id, around_.time.now());
+    if (auto* const still = live_.find(key)) {
+      // The time never decreases, or the rejection would stop applying to copies that it has covered.
+      auto told = around_.time.now();
+      if (tolerates_clock_set_back()) told = std::max({told, still->remembered.last_told(), forgotten_told_});
+      still->remembered.told(id, told);
+    }
     handler(std::move(said));
   };
 }

@@ -1,5 +1,8 @@
 #include "tools/cli/bv/command_line.hpp"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <CLI/CLI.hpp>
 #include <cstdio>
 #include <memory>
@@ -34,9 +37,16 @@ void add_node(CLI::App& app, invocation& call) {
   node->callback([asked, &call] { call.run = [asked] { return run_node_command(*asked); }; });
 }
 
+/// Otherwise the next file or pipe would get the number of a closed one, and receive what the program prints.
+void open_closed_standard_descriptors() {
+  for (int number = STDIN_FILENO; number <= STDERR_FILENO; ++number)
+    if (::fcntl(number, F_GETFD) < 0 && ::open("/dev/null", O_RDWR) < 0) return;
+}
+
 }  // namespace
 
 int run_command_line(int count, char** words, const command_line& shown, program of) {
+  open_closed_standard_descriptors();
   if (const auto apart = check_names(*of.domains); !apart) {
     std::fprintf(stderr, "%s: %s\n", shown.name.c_str(), describe(apart.error()).c_str());
     return exit_failed;

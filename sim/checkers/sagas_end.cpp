@@ -58,9 +58,12 @@ class sagas_end_checker final : public judge {
     for (const auto& wrong : saga.wrong) say("saga/" + id + " " + wrong);
     if (saga.now.over() || saga.now.waits() || saga.now.status == sagas::run::status::unstarted) return;
     if (saga.now.status == sagas::run::status::parked) {
+      auto why = saga.now.fault.message;
+      // Its advice is about a node's config, which the simulator does not read.
+      if (saga.now.fault.code == "service_unknown")
+        why = why.substr(0, why.find(';')) + "; declare it as [[service]] in the scenario or in a --workload file";
       if (!expects_parked(plan_, id) && !has_lost_compensation(all, id))
-        say("saga/" + id + " is parked: " + saga.now.fault.code + " at '" + saga.now.fault.step + "' (" +
-            saga.now.fault.message + ")");
+        say("saga/" + id + " is parked: " + saga.now.fault.code + " at '" + saga.now.fault.step + "' (" + why + ")");
       return;
     }
     say("saga/" + id + " is " + std::string(to_string(saga.now.status)) + " at step " +

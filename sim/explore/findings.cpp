@@ -6,10 +6,13 @@
 
 #include "base/hash.hpp"
 #include "base/text/split.hpp"
+#include "base/text/text_file.hpp"
 #include "protocols/schema/validation.hpp"
 #include "sim/explore/corpus.hpp"
 #include "sim/explore/model.hpp"
 #include "sim/hunt/shrink.hpp"
+#include "sim/plan/scenario/check_file.hpp"
+#include "sim/plan/scenario/draw.hpp"
 #include "sim/plan/scenario/write_scenario.hpp"
 
 namespace bv::sim::explorer {
@@ -17,6 +20,9 @@ namespace {
 
 constexpr std::size_t signature_words_max = 16;
 constexpr std::uint64_t finding_trials_max = 1500;
+constexpr std::size_t finding_file_bytes_max = 16U << 20U;
+/// Precedes the signature in a scenario's `about`.
+constexpr char finding_marker[] = "Found by bv sim explore: ";
 
 bool is_ascii_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 
@@ -48,24 +54,21 @@ std::string without_brackets(std::string_view text) {
   return kept;
 }
 
-std::string finding_text(const finding& found, const plan& failing) {
+std::string finding_text(const finding& found, const plan& failing, const std::string& file) {
   auto named = failing;
-  named.scenario = std::filesystem::path(found.file).stem().string();
-  return write_scenario(std::move(named),
-                        {.about = "Found by bv sim explore: " + found.signature, .expected = {found.invariant}});
+  named.scenario = std::filesystem::path(file).stem().string();
+  return write_scenario(std::move(named), {.about = finding_marker + found.signature, .expected = {found.invariant}});
 }
 
-bool fails_alike(const finding& found, const plan& candidate, const campaign_options& campaign) {
-  // Unrelated bugs share these invariants.
-  const bool by_signature =
-      found.invariant == "crashes" || found.invariant == "handlers_succeed" || found.invariant == "settles";
-  const auto outcome = run_plan(candidate, campaign);
-  return outcome && std::ranges::any_of(outcome->violations, [&](const violation& broken) {
-           return by_signature ? signature_of(broken) == found.signature : broken.invariant == found.invariant;
-         });
+const violation* violation_with(const std::string& signature, const seed_outcome& outcome) {
+  for (const auto& broken : outcome.violations)
+    if (signature_of(broken) == signature) return &broken;
+  return nullptr;
 }
 
 }  // namespace
+
+bool is_general(const violation& broken) { return broken.invariant != "expected" && broken.invariant != "awaited"; }
 
 std::string signature_of(const violation& broken) {
   const auto message = broken.invariant == "crashes" ? cause_of_crash(broken.what) : std::string_view(broken.what);
@@ -101,27 +104,58 @@ result<void> write_finding(finding& found, const std::string& folder) {
   auto name = found.invariant.substr(0, name_size_max);
   for (char& c : name)
     if (!is_ascii_letter(c) && (c < '0' || c > '9')) c = '_';
-  name.append("-").append(to_hex(hash128(found.signature)), 0, 8).append(".toml");
-  found.file = (std::filesystem::path(folder) / name).string();
-  // The earlier file may be shrunk or edited, and this search may end before it shrinks the new one.
-  std::error_code missing;
-  std::filesystem::rename(found.file, found.file + ".previous", missing);
-  found.known = !missing;
-  return replace_file(found.file, finding_text(found, found.failing));
+  name.append("-").append(to_hex(hash128(found.signature)), 0, 8);
+  const auto stem = (std::filesystem::path(folder) / name).string();
+  auto file = stem + ".toml";
+  // A file that no longer fails may be a user's regression test.
+  std::error_code ignored;
+  for (int number = 2; std::filesystem::exists(file, ignored); ++number)
+    file = stem + "-" + std::to_string(number) + ".toml";
+  BV_TRY(replace_file(file, finding_text(found, found.failing, file)));
+  found.file = file;
+  return {};
+}
+
+result<void> replay_finding(std::vector<finding>& findings, const std::string& file, const domain_list& hosted,
+                            const campaign_options& campaign, const std::function<bool()>& interrupted) {
+  BV_ASSIGN(const auto text, read_text_file(file, finding_file_bytes_max));
+  if (text.find(finding_marker) == text.npos) return {};
+  BV_ASSIGN(const auto source, read_scenario(text, file, hosted));
+  if (!source.about.starts_with(finding_marker)) return {};
+  BV_TRY(check_file(source));
+  const auto failing = sim::draw(source, source.seeds.first);
+  BV_ASSIGN(auto outcome, run_plan(failing, campaign));
+  std::erase_if(outcome.violations, [](const violation& broken) { return !is_general(broken); });
+  if (outcome.ok() || interrupted()) return {};
+  const auto* same = violation_with(source.about.substr(std::string_view(finding_marker).size()), outcome);
+  if (auto* found = add_violation(findings, same != nullptr ? *same : outcome.violations.front(), failing)) {
+    found->file = file;
+    found->known = found->reproduced = true;
+  }
+  return {};
 }
 
 result<void> shrink_finding(finding& found, const campaign_options& campaign, const std::function<bool()>& stops,
                             const std::function<bool()>& interrupted) {
+  std::string message;  // of the last candidate that failed, which is the result of shrink()
   // It is the file that must fail, and a file may be refused where its plan would run.
   const auto file_fails = [&](const plan& candidate) {
-    const auto parsed = parse_plan(finding_text(found, candidate), candidate.hosted);
-    return parsed && fails_alike(found, *parsed, campaign) && !interrupted();
+    const auto parsed = parse_plan(finding_text(found, candidate, found.file), candidate.hosted);
+    if (!parsed) return false;
+    const auto outcome = run_plan(*parsed, campaign);
+    const violation* same = outcome ? violation_with(found.signature, *outcome) : nullptr;
+    if (same == nullptr || interrupted()) return false;
+    message = same->what;
+    return true;
   };
   found.reproduced = !interrupted() && file_fails(found.failing);
   if (!found.reproduced || stops()) return {};
   const auto still_fails = [&](const plan& candidate) { return !stops() && file_fails(candidate); };
-  found.failing = shrink(found.failing, still_fails, {.trials_max = finding_trials_max, .on_progress = {}}).what;
-  return replace_file(found.file, finding_text(found, found.failing));
+  auto smallest = shrink(found.failing, still_fails, {.trials_max = finding_trials_max, .on_progress = {}}).what;
+  BV_TRY(replace_file(found.file, finding_text(found, smallest, found.file)));
+  found.failing = std::move(smallest);
+  found.what = as_utf8(message);
+  return {};
 }
 
 }  // namespace bv::sim::explorer

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <csignal>
 #include <ctime>
+#include <filesystem>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -23,6 +24,16 @@ constexpr double save_interval_seconds = 60;
 constexpr std::uint64_t invalid_first_plans_max = 20;
 constexpr std::size_t coverage_samples_max = 400;
 
+/// Sorted. Empty if the folder cannot be read.
+std::vector<std::string> toml_files_in(const std::string& folder) {
+  std::vector<std::string> files;
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, ignored))
+    if (entry.path().extension() == ".toml" && entry.is_regular_file(ignored)) files.push_back(entry.path().string());
+  std::ranges::sort(files);
+  return files;
+}
+
 class search_loop {
  public:
   explicit search_loop(const search_options& options) : options_(options), campaign_(options.campaign) {}
@@ -31,10 +42,10 @@ class search_loop {
     BV_ASSIGN(auto plans, planner::create(options_.method, options_.hosted, options_.domains, options_.workload));
     BV_TRY(open_state(plans));
     run_trials(plans);
-    if (!problem_ && summary_.invalid_plans == summary_.runs) problem_ = first_invalid_;
-    const auto saved = save();
-    if (problem_) return failure(*problem_);
-    if (!saved) return failure(saved.error());
+    keep_error(save());
+    if (first_invalid_ && summary_.invalid_plans == summary_.runs) return failure(*first_invalid_);
+    summary_.problem = problem_;
+    if (problem_) summary_.warnings.push_back(bv::describe(*problem_));
     update_summary();
     add_sample();
     return std::move(summary_);
@@ -75,20 +86,33 @@ class search_loop {
     const run_folder folder(options_.campaign.folder);  // a child that dies does not remove its own
     campaign_.folder = folder.path();
     children workers(campaign_.at_once, campaign_.cpu_seconds_max);
-    for (;;) {
+    const auto earlier_files = toml_files_in(options_.out_folder);
+    for (std::size_t replayed = 0;;) {
       update_summary();
       if (summary_.cpu_seconds >= next_sample_cpu_seconds_) add_sample();
       if (options_.on_progress) options_.on_progress(summary_);
       if (summary_.seconds >= saved_at_seconds_ + save_interval_seconds) keep_error(save());
-      summary_.interrupted = options_.interrupted && options_.interrupted();
+      summary_.interrupted = is_interrupted();
       if (problem_ || summary_.interrupted || (options_.limits.stop_at_first && !summary_.findings.empty())) return;
-      if (workers.size() < campaign_.at_once && within_limits(workers.size()))
+      if (replayed < earlier_files.size())
+        replay(earlier_files[replayed++]);
+      else if (workers.size() < campaign_.at_once && within_limits(workers.size()))
         keep_error(start(plans.next(model_, random), workers));
       else if (workers.size() > 0)
         workers.wait_for(progress_interval_ms);
       else
         return;
     }
+  }
+
+  [[nodiscard]] bool is_interrupted() const { return options_.interrupted && options_.interrupted(); }
+
+  void replay(const std::string& file) {
+    const auto outcome =
+        replay_finding(summary_.findings, file, options_.hosted, campaign_, [this] { return is_interrupted(); });
+    if (outcome) return;
+    const auto why = bv::describe(outcome.error());  // may have a line for each step
+    summary_.warnings.push_back(file + " cannot be replayed: " + why.substr(0, why.find('\n')));
   }
 
   /// The first run always starts, however long the model took to load.

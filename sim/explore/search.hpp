@@ -34,6 +34,7 @@ struct search_summary {
   std::map<std::string, std::uint64_t> probe_runs;  ///< has every known probe, unless the runs give no feedback
   std::vector<coverage_sample> samples;
   std::vector<finding> findings;  ///< in the order of detection
+  std::optional<error> problem;   ///< `file_unwritable` or `no_process`, which ended the search; also a warning
 
   [[nodiscard]] std::vector<std::string> probes(bool reached) const;
 };
@@ -57,13 +58,14 @@ struct search_options {
   std::string out_folder;    ///< for the findings' scenarios; must exist
   /// Once this returns true, running trials are killed. May be empty.
   std::function<bool()> interrupted = {};
-  /// Called before the first run, and then at least ten times a second. May be empty.
+  /// Called before each replay and the first run, and then at least ten times a second. May be empty.
   std::function<void(const search_summary&)> on_progress = {};
 };
 
-/// Searches until a limit is reached. Each finding is written at once, and not shrunk. The model is saved once a minute
-/// and at the end. The caller must have only one thread. Errors: those of planner::create() and load_model(),
-/// `explorer_state_locked`, `file_unwritable`, `no_process`, and that of the first plan if no plan can be run.
+/// Replays the findings in `out_folder`, then searches until a limit is reached. Each new finding is written at once,
+/// and not shrunk. The model is saved once a minute and at the end. The caller must have only one thread. Errors: those
+/// of planner::create() and load_model(), `explorer_state_locked`, `file_unwritable` for the state folder, and that of
+/// the first plan if no plan can be run.
 result<search_summary> search(const search_options& options);
 
 }  // namespace bv::sim::explorer

@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <utility>
 
+#include "sim/explore/findings.hpp"
 #include "sim/hunt/run_folder.hpp"
 
 namespace bv::sim::explorer {
@@ -47,10 +48,7 @@ json::object outcome_message(const run_outcome& outcome, const episode& decision
     steps.emplace_back(
         json::array{decisions.steps[i].action, decisions.steps[i].state, decisions.cluster_steps[i].state});
   json::object message{{"states", std::move(states)}, {"probes", std::move(probes)}, {"steps", std::move(steps)}};
-  // These two are about what a scenario's author expects, which faults may well prevent.
-  const auto general = std::ranges::find_if(outcome.violations, [](const violation& broken) {
-    return broken.invariant != "expected" && broken.invariant != "awaited";
-  });
+  const auto general = std::ranges::find_if(outcome.violations, is_general);
   if (general != outcome.violations.end()) {
     message["invariant"] = general->invariant;
     message["what"] = general->what;

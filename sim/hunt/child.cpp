@@ -38,6 +38,7 @@ void write_all(int to, std::string_view text) {
   ::setrlimit(RLIMIT_CORE, &no_core);
   ::signal(SIGINT, SIG_DFL);
   ::signal(SIGTERM, SIG_DFL);
+  if (::signal(SIGHUP, SIG_DFL) == SIG_IGN) ::signal(SIGHUP, SIG_IGN);  // as under nohup
   what([said](std::string_view text) { write_all(said, text); });
   std::fflush(stderr);
   // No destructors of the parent's objects: they are the parent's.

@@ -32,6 +32,14 @@ invariant("stays_small", {
 })
 """
 
+CALLS_A_SERVICE = """
+saga("charge", {
+  input = {},
+  starts = {["counter.added"] = function(event, meta) return meta.id, {} end},
+  run = function(run) run:call(http("pay", "POST", {"charges"})) end,
+})
+"""
+
 
 class explore_test(unittest.TestCase):
     def setUp(self):
@@ -59,16 +67,41 @@ class explore_test(unittest.TestCase):
         self.assertIn("stays_small", (self.directory / summary["report"]).read_text())
         self.assertFalse((self.directory / ".bv-explore/state").exists())
 
-    def test_ctrl_c_saves_the_model_and_the_next_search_continues(self):
+        scenario = self.directory / finding["file"]
+        edited = scenario.read_text().replace("expect_violation", "# expect_violation")
+        scenario.write_text(edited)
+        [again] = json.loads(self.explore("--lua", "my bug.lua", "--runs", "1", "--no-state", "--json",
+                                          code=1).stdout)["findings"]
+        self.assertEqual((again["known"], again["file"], again["what"]), (True, finding["file"], finding["what"]))
+        self.assertEqual(scenario.read_text(), edited)
+
+    def test_an_undeclared_service_gets_advice_for_the_simulator(self):
+        (self.directory / "pay.lua").write_text(COUNTER + CALLS_A_SERVICE)
+        self.assertIn("[[service]]", self.explore("--lua", "pay.lua", "--runs", "50", "--stop-at-first", "--no-shrink",
+                                                  code=1).stdout)
+
+    def test_closed_descriptors_are_harmless_and_unwritten_results_are_errors(self):
+        arguments = ["--lua", "sound.lua", "--runs", "1", "--no-state", "--json"]
+        for redirection, code in ((">&- 2>&-", 0), (">/dev/full", 2)):
+            self.run_here(["sh", "-c", f'exec "$@" {redirection}', "sh", *self.command, "--seed", "1", *arguments], code)
+        (self.directory / "blocked/report.html").mkdir(parents=True)
+        self.assertEqual(json.loads(self.explore(*arguments, "--out", "blocked", code=2).stdout)["runs"], 1)
+
+    def interrupt_a_search(self, number):
         with subprocess.Popen([*self.command, "--lua", "sound.lua", "--minutes", "3", "--jobs", "2", "--json"],
                               cwd=self.directory, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
-                              start_new_session=True) as search:
+                              start_new_session=True, preexec_fn=lambda: signal.signal(number, signal.SIG_DFL)) as search:
             self.assertIn("exploring", search.stderr.readline())
-            os.killpg(search.pid, signal.SIGINT)
+            os.killpg(search.pid, number)
             summary = json.loads(search.communicate(timeout=TIMEOUT_S)[0])
         self.assertEqual((search.returncode, summary["interrupted"], summary["findings"]), (0, True, []))
         self.assertEqual(len(list(self.directory.glob(".bv-explore/state/model-*.json"))), 1)
 
+    def test_sighup_saves_the_model(self):
+        self.interrupt_a_search(signal.SIGHUP)
+
+    def test_ctrl_c_saves_the_model_and_the_next_search_continues(self):
+        self.interrupt_a_search(signal.SIGINT)
         self.assertRegex(self.explore("--lua", "sound.lua", "--runs", "2").stdout, "probes never reached: .*negative")
         self.assertIn("continuing after", self.explore("--lua", "sound.lua", "--runs", "1").stderr)
 

@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <string>
@@ -47,7 +48,6 @@ TEST_CASE("findings: the file of a finding is replayed and shrunk, unless it doe
   auto& found = *add_violation(findings, {"runaway", "too many steps", {}}, failing);
   const auto never = [] { return false; };
   REQUIRE(write_finding(found, folder.path()).has_value());
-  CHECK_FALSE(found.known);
   REQUIRE(shrink_finding(found, {}, never, never).has_value());
   CHECK_FALSE(found.reproduced);
   CHECK(size_of(found.failing) == found.size);
@@ -56,14 +56,29 @@ TEST_CASE("findings: the file of a finding is replayed and shrunk, unless it doe
   crashing.prepare = [] { std::_Exit(3); };
   found.invariant = "crashes";
   found.signature = "crashes: the run died";
-  for (int round = 0; round < 2; ++round) REQUIRE(write_finding(found, folder.path()).has_value());
-  CHECK(found.known);
-  CHECK(std::filesystem::exists(found.file + ".previous"));
+  REQUIRE(write_finding(found, folder.path()).has_value());
+  const auto first_file = found.file;
+  REQUIRE(write_finding(found, folder.path()).has_value());
+  CHECK(std::filesystem::exists(first_file));
+  CHECK(found.file.ends_with("-2.toml"));
   REQUIRE(shrink_finding(found, crashing, never, never).has_value());
   CHECK(found.reproduced);
+  CHECK(found.what.starts_with("the run died"));
   const auto file = required(read_scenario(required(read_text_file(found.file, 1U << 20U)), found.file, hosted()));
   CHECK(file.expected.violation == "crashes");
   CHECK(size_of(sim::draw(file, file.seeds.first)) == 0);
+}
+
+TEST_CASE("findings: another violation of the same invariant does not count as the finding") {
+  const run_folder folder("");
+  std::vector<finding> findings;
+  auto& found = *add_violation(findings, {"ends", "another message", {}}, sim::draw(one_item(), 1));
+  REQUIRE(write_finding(found, folder.path()).has_value());
+  campaign_options hanging;
+  hanging.prepare = [] { std::raise(SIGALRM); };
+  const auto never = [] { return false; };
+  REQUIRE(shrink_finding(found, hanging, never, never).has_value());
+  CHECK_FALSE(found.reproduced);
 }
 
 TEST_CASE("report: it plots the coverage, lists unreached probes and escapes messages") {

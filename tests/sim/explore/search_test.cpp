@@ -94,6 +94,44 @@ TEST_CASE("search: crashes and hangs are findings, and a run that Ctrl-C ended i
   }
 }
 
+TEST_CASE("search: an earlier finding is known while its file fails, and ends only a search that stops at the first") {
+  const run_folder folder("");
+  auto options = small_search(folder, strategy::random, 1);
+  options.campaign.prepare = [] { std::_Exit(3); };
+  const auto first = required(explorer::search(options));
+  REQUIRE(first.findings.size() == 1);
+  CHECK_FALSE(first.findings[0].known);
+  REQUIRE(replace_file(folder.path() + "/other.toml", "[").has_value());
+  REQUIRE(replace_file(folder.path() + "/damaged.toml", "about = \"Found by bv sim explore: ").has_value());
+
+  const auto second = required(explorer::search(options));
+  CHECK(second.runs == 1);
+  CHECK(second.warnings.size() == first.warnings.size() + 1);
+  REQUIRE(second.findings.size() == 1);
+  CHECK(second.findings[0].known);
+  CHECK(second.findings[0].file == first.findings[0].file);
+
+  options.limits.stop_at_first = true;
+  CHECK(required(explorer::search(options)).runs == 0);
+  options.campaign.prepare = nullptr;
+  CHECK(required(explorer::search(options)).findings.empty());
+}
+
+TEST_CASE("search: a file that cannot be written loses no finding") {
+  const run_folder folder("");
+  auto options = small_search(folder, strategy::random, 1);
+  options.campaign.prepare = [] { std::_Exit(3); };
+  options.state_folder = folder.path() + "/state";
+  SUBCASE("the model") {
+    options.on_progress = [&](const search_summary&) { std::filesystem::remove_all(options.state_folder); };
+  }
+  SUBCASE("the scenario") { options.out_folder += "/missing"; }
+  const auto summary = required(explorer::search(options));
+  REQUIRE(summary.problem.has_value());
+  CHECK(summary.problem->code == "file_unwritable");
+  CHECK(summary.findings.size() == 1);
+}
+
 TEST_CASE("planner: the bandit derives plans from the corpus, and still draws new ones") {
   auto plans = required(planner::create(strategy::bandit, hosted(), {}, one_item()));
   search_model model;

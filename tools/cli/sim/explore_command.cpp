@@ -7,6 +7,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstdio>
+#include <cstring>
 #include <filesystem>
 #include <random>
 #include <thread>
@@ -27,7 +28,7 @@ constexpr std::chrono::seconds finding_shrink_time_max{60}, total_shrink_time_ma
 /// A run that blocks uses no CPU. It is ended after this multiple of its CPU limit in real time.
 constexpr unsigned real_seconds_per_cpu_second = 15;
 
-/// The last SIGINT or SIGTERM, or 0.
+/// The last SIGINT, SIGTERM or SIGHUP, or 0.
 volatile std::sig_atomic_t explore_signal = 0;
 void note_explore_signal(int number) { explore_signal = number; }
 bool explore_interrupted() { return explore_signal != 0; }
@@ -55,6 +56,7 @@ std::string quoted_if_needed(const std::string& word) {
 
 /// With the name under which the program was started, because a user's domains are only in that program.
 std::string finding_replay_command(const sim_explore_options& options, const sim::explorer::finding& found) {
+  if (found.file.empty()) return {};
   auto command = quoted_if_needed(program_invocation_name) + " sim run " + quoted_if_needed(found.file);
   for (const auto& file : options.lua_files) command.append(" --lua ").append(quoted_if_needed(file));
   if (!options.plant.empty()) command.append(" --plant ").append(options.plant);
@@ -67,6 +69,7 @@ result<void> shrink_findings(sim::explorer::search_summary& summary, const sim::
   const auto all_until = steady_clock::now() + total_shrink_time_max;
   for (auto& found : summary.findings) {
     if (explore_interrupted()) break;
+    if (found.known || found.file.empty()) continue;
     if (shrinks) std::fprintf(stderr, "shrinking %s; Ctrl-C skips this\n", found.file.c_str());
     const auto until = std::min(all_until, steady_clock::now() + finding_shrink_time_max);
     const auto stops = [&] { return !shrinks || explore_interrupted() || steady_clock::now() > until; };
@@ -109,6 +112,7 @@ result<bool> explore_and_report(const sim_explore_options& options) {
 
   std::signal(SIGINT, note_explore_signal);
   std::signal(SIGTERM, note_explore_signal);
+  if (std::signal(SIGHUP, note_explore_signal) == SIG_IGN) std::signal(SIGHUP, SIG_IGN);  // as under nohup
   std::signal(SIGPIPE, SIG_IGN);  // Ctrl-C also ends a `tee` that reads the output
   explore_progress progress;
   request.on_progress = [&](const sim::explorer::search_summary& state) { progress.show(state); };
@@ -118,13 +122,19 @@ result<bool> explore_and_report(const sim_explore_options& options) {
 
   // A user who ends the search at a finding still wants it shrunk.
   if (explore_signal == SIGINT) explore_signal = 0;
-  BV_TRY(shrink_findings(*summary, request.campaign, options.shrink));
+  const auto shrinking = shrink_findings(*summary, request.campaign, options.shrink);
   const sim::explorer::replay_command_of replay = [&](const sim::explorer::finding& found) {
     return finding_replay_command(options, found);
   };
   const auto report = (std::filesystem::path(options.out_folder) / "report.html").string();
-  BV_TRY(sim::explorer::replace_file(report, sim::explorer::render_report(*summary, replay)));
+  const auto reporting = sim::explorer::replace_file(report, sim::explorer::render_report(*summary, replay));
   (options.json ? print_search_json : print_search_text)(*summary, replay, report);
+  if ((std::fflush(stdout) != 0 || std::ferror(stdout) != 0) && errno != EPIPE)
+    return failure(error_kind::unavailable, "file_unwritable", std::strerror(errno), "standard output");
+  // These errors come last, so that the findings are printed in any case.
+  if (summary->problem) return failure(*summary->problem);
+  if (!shrinking) return failure(shrinking.error());
+  if (!reporting) return failure(reporting.error());
   return !summary->findings.empty();
 }
 

@@ -30,7 +30,8 @@ struct sim_explore_options {
 };
 
 /// `bv sim explore`: searches for violations without a scenario, shrinks them, and writes a report. SIGINT ends the
-/// search or the shrinking, and SIGTERM ends both. Exit code: 0 no finding, 1 a finding, 2 the search could not run.
+/// search or the shrinking, and SIGTERM or SIGHUP ends both. Exit code: 0 no finding, 1 a finding, 2 the search could
+/// not run, or a result could not be written.
 int run_sim_explore_command(const sim_explore_options& options);
 
 }  // namespace bv::tools

@@ -44,7 +44,8 @@ void explore_progress::show(const sim::explorer::search_summary& state) {
   for (; findings_shown_ < state.findings.size(); ++findings_shown_) {
     const auto& found = state.findings[findings_shown_];
     clear();
-    std::fprintf(stderr, "run %lu violates %s: %s\n", found.run, found.invariant.c_str(), found.file.c_str());
+    const std::string origin = found.known ? "an earlier finding still" : "run " + std::to_string(found.run);
+    std::fprintf(stderr, "%s violates %s: %s\n", origin.c_str(), found.invariant.c_str(), found.file.c_str());
   }
   if (state.seconds < shown_at_seconds_ + (terminal_ ? terminal_status_seconds : logged_status_seconds)) return;
   shown_at_seconds_ = state.seconds;
@@ -62,6 +63,7 @@ void print_search_text(const sim::explorer::search_summary& summary, const sim::
   for (const auto& found : summary.findings) {
     std::printf("\n%s%s: %s\n", found.invariant.c_str(), found.known ? " (found before)" : "", found.what.c_str());
     std::printf("  failing runs: %lu, the first after %.1f CPU seconds\n", found.count, found.cpu_seconds);
+    if (found.file.empty()) continue;
     std::printf("  scenario: %s (%zu of %zu steps and faults%s)\n", found.file.c_str(), sim::size_of(found.failing),
                 found.size, found.reproduced ? "" : "; no replay has confirmed it");
     std::printf("  replay: %s\n", replay(found).c_str());

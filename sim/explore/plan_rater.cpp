@@ -34,7 +34,7 @@ std::vector<std::string> traits_of(const plan& what) {
                                magnitude_trait("clients ", what.clients.size()),
                                magnitude_trait("faults ", what.faults.size()),
                                magnitude_trait("time ", seconds(what.time.chaos + what.time.linger) / 8)};
-  for (const auto& planned : what.faults) traits.emplace(format::fault_kinds.at(planned.what.index()));
+  for (const auto& planned : what.faults) traits.emplace(format::fault_kinds[planned.what.index()]);
   for (const auto& prop : what.props) traits.insert("setup " + prop.kind);
   for (const auto& client : what.clients)
     for (const auto& step : client.steps)

@@ -87,8 +87,6 @@ struct playbook {
   /// By service name. Each run works on its own copy.
   std::map<std::string, service_responder, std::less<>> service_doubles;
   std::vector<prop_kind> props;
-  /// Empty: the explorer generates commands from the contracts (docs/develop/search-space.md).
-  std::vector<declared_workload> workloads;
   /// Reads tables of the domain's own, as [workload], and adds the clients that they stand for.
   void (*read_players)(table_reader& root, plan& drawn, std::uint64_t seed) = nullptr;
   /// Creates clients that are code instead of scripts (sim/run/workload.hpp). Null if the plan has none.
@@ -110,6 +108,8 @@ struct playbook {
                                          timestamp began) = nullptr;
   /// Makes a scenario of what happened (sim/record/record.hpp).
   result<recording> (*record)(event_source& from, const std::string& saga, const domain_list& hosted) = nullptr;
+  /// Empty: the explorer generates commands from the contracts (docs/develop/search-space.md).
+  std::vector<declared_workload> workloads = {};
 };
 
 /// Of the domains that have one.

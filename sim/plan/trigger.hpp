@@ -37,14 +37,14 @@ struct trigger {
   };
   std::optional<journal_write> on_write;  ///< only for crash, disk_full and disk_error
 
+  duration then_after{};  ///< this long after the event or probe
+
   struct probe_match {
     std::string name;       ///< one of known_probes() (probes.hpp)
     std::uint32_t nth = 1;  ///< counted from 1 since the scenario's start, over all nodes and shards
     friend bool operator==(const probe_match&, const probe_match&) = default;
   };
-  std::optional<probe_match> on_probe;  ///< once the run reaches that state
-
-  duration then_after{};  ///< this long after the event or probe
+  std::optional<probe_match> on_probe = {};  ///< once the run reaches that state
   friend bool operator==(const trigger&, const trigger&) = default;
 };
 

@@ -53,7 +53,7 @@ trace_line first_pause_in(const run_outcome& outcome) {
 }
 
 fault pause_on_probe(const std::string& probe, std::uint16_t node, duration after = {}) {
-  return {.when = {.on_probe = trigger::probe_match{probe, 1}, .then_after = after},
+  return {.when = {.then_after = after, .on_probe = trigger::probe_match{probe, 1}},
           .node = node,
           .what = pause_fault{10ms}};
 }

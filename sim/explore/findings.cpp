@@ -92,8 +92,8 @@ finding* add_violation(std::vector<finding>& findings, const violation& broken, 
     return nullptr;
   }
   findings.push_back({.invariant = broken.invariant,
-                      .what = as_utf8(broken.what),
                       .signature = std::move(signature),
+                      .what = as_utf8(broken.what),
                       .failing = failing,
                       .size = size_of(failing)});
   return &findings.back();

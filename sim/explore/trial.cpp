@@ -100,7 +100,7 @@ trial_result read_trial(plan base, const child_end& end) {
   std::string_view rest = end.said;
   for (auto size = rest.find('\n'); size != rest.npos; rest.remove_prefix(size + 1), size = rest.find('\n')) {
     boost::system::error_code damaged;
-    const auto line = json::parse(json::string_view(rest.data(), size), damaged, {}, lenient);
+    const auto line = json::parse(rest.substr(0, size), damaged, {}, lenient);
     if (damaged || !line.is_object()) break;
     const auto& message = line.get_object();
     finished = !message.contains("action");

@@ -186,8 +186,10 @@ TEST_CASE("linearizable: when a record was committed is what was said then, not 
 TEST_CASE("linearizable: a search that is cut off is reported") {
   history h;
   for (int i = 0; i < 22; ++i) {
-    auto& asked = h.ask("cart/ada", "addItem", "c" + std::to_string(i), ms(1), {});
-    asked.body = cart::contract::encode(cart::add_item{"SKU" + std::to_string(i), 1});
+    // These change nothing, so every subset of them is a step of the search.
+    auto& asked = h.ask("cart/ada", "removeItem", "c" + std::to_string(i), ms(1), ms(4));
+    asked.body = cart::contract::encode(cart::remove_item{"SKU" + std::to_string(i)});
+    asked.outcome = operation::accepted{0, {}};
   }
   h.look("cart/ada", ms(2), ms(3), 99, shown({}));
   CHECK(says(judge_order(h), "the search was cut off for 1 entities"));

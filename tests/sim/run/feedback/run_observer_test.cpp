@@ -144,8 +144,8 @@ TEST_CASE("probe trigger: a fault occurs at the given delay after the probe") {
   SUBCASE("in a cluster") {}
   SUBCASE("before a timer of an idle node") {
     base = one_purchase();
-    base.processor.hang_percent = 100;
-    base.clients[0].steps.resize(2);
+    base.clients[0].steps = {
+        ask_step{.entity = "inventory/MUG-1", .command = "reserve", .body = R"({"reservationId":"r1","quantity":1})"}};
     base.expectations.clear();
     base.time.chaos = 30min;
     probes = {"before_timer"};

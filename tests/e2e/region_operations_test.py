@@ -179,7 +179,7 @@ class region_operations_test(unittest.TestCase):
     def test_a_promoted_cluster_is_restored_from_a_backup(self):
         regions = self.regions(3)
         east, west = regions.east, regions.west
-        east.operate("switch")
+        east.operate_when_possible("switch")
         west.wait_for_role("primary")
         self.add_mug(west)
         admin("backup", "--data-dir", west.first.folder / "data", "--to", regions.folder / "backup")
@@ -202,7 +202,7 @@ class region_operations_test(unittest.TestCase):
     @long_only
     def test_a_new_follower_has_the_epoch_in_its_cursors_before_the_first_write(self):
         regions = self.regions(1)
-        regions.east.operate("switch")
+        regions.east.operate_when_possible("switch")
         regions.east.wait_for_role("follower")
 
         def end_of(region):

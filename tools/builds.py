@@ -39,8 +39,8 @@ class BuildError(Exception):
     pass
 
 
-def ask_compiler(option: str) -> str:
-    return subprocess.run([*os.environ.get("CXX", "c++").split(), option], capture_output=True, text=True).stdout.strip()
+def ask_compiler(*arguments: str | Path) -> str:
+    return subprocess.run([*os.environ.get("CXX", "c++").split(), *arguments], capture_output=True, text=True).stdout.strip()
 
 
 @dataclass(frozen=True)
@@ -73,6 +73,8 @@ class Build:
         if done.returncode:
             reason = "\n".join((done.stdout + done.stderr).strip().splitlines()[-5:])
             raise BuildError(f"meson could not configure {self.folder.name}/:\n{reason}")
+        # Only an optimization: tools/with_jemalloc works without the library.
+        ask_compiler("-shared", "-fPIC", ROOT / "tools/huge_pages.cpp", "-o", self.folder / "huge_pages.so")
         stamp.write_text("\n".join(options))
 
 

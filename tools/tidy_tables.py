@@ -28,6 +28,7 @@ PUBLIC_OR_STANDARD = re.compile(r"^(bitvelocity/\w+\.hpp|\w+)$")
 
 # Sources that no build file names, and who builds them.
 BUILT_ELSEWHERE = {"protocols/rpc/example/*": "tests/e2e/client_library_test.py, as a user does",
+                   "tools/huge_pages.cpp": "tools/builds.py, before the first compiler runs",
                    "tests/e2e/client_driver.cpp": "tests/e2e/client_library_test.py, with the installed library",
                    "protocols/caf_gateway/example/*": "tests/e2e/caf_gateway_test.py, as a user does",
                    "tests/protocols/caf_gateway/caf_driver.cpp": "tests/e2e/caf_gateway_test.py, with the public header",

@@ -33,6 +33,8 @@ class connector_workload final : public sim::workload {
     operator_due_ = now() + env_.what.time.warm_up + env_.what.time.chaos;
     chaos_end_ = operator_due_;
     give_up_at_ = chaos_end_ + recovery_max;
+    for (const auto& sink : sinks_)
+      if (sink.replay_after() > duration{}) replays_due_[sink.id()] = std::min(now() + sink.replay_after(), chaos_end_);
     supervise();
   }
 
@@ -45,6 +47,7 @@ class connector_workload final : public sim::workload {
     for (std::size_t number = 0; number < hosts_.size(); ++number) restart_tasks(*env_.in.nodes()[number]);
     for (auto& source : sources_) source.rebalance(supervision_interval);
     if (!producing_) await_declarations();
+    for (auto& sink : sinks_) request_replay(sink);
     if (now() >= operator_due_) act_as_operator();
     const bool complete = now() >= chaos_end_ && std::ranges::all_of(sources_, &source_topic::is_drained) &&
                           first_missing_event().empty();
@@ -102,16 +105,32 @@ class connector_workload final : public sim::workload {
     });
   }
 
+  static runtime::command_request operator_request(const std::string& id, const connector::model::command& command) {
+    return {.entity = connector::entity_of(id),
+            .command = connector::model::contract::encode(command),
+            .from = {.source = runtime::origin::node}};
+  }
+
+  /// The request is repeated until one is accepted.
+  void request_replay(sink_topic& sink) {
+    const auto due = replays_due_.find(sink.id());
+    auto* const node = serving_node();
+    if (due == replays_due_.end() || now() < due->second || !node) return;
+    due->second = now() + operator_interval;
+    sink.expect_replay();
+    node->ask(operator_request(sink.id(), connector::model::replay{.from_beginning = true}),
+              [this, id = sink.id()](const result<runtime::receipt>& receipt) {
+                if (receipt) replays_due_.erase(id);
+              });
+  }
+
   /// Neither command has an effect on a connector that is running and has no retries or dead letters.
   void act_as_operator() {
     auto* const node = serving_node();
     if (!node) return;
     operator_due_ = now() + operator_interval;
     const auto send = [node](const std::string& id, const connector::model::command& command) {
-      node->ask({.entity = connector::entity_of(id),
-                 .command = connector::model::contract::encode(command),
-                 .from = {.source = runtime::origin::node}},
-                [](const result<runtime::receipt>&) {});
+      node->ask(operator_request(id, command), [](const result<runtime::receipt>&) {});
     };
     for (const auto& source : sources_) send(source.table().id(), connector::model::resume{});
     for (const auto& sink : sinks_) {
@@ -137,6 +156,7 @@ class connector_workload final : public sim::workload {
   std::deque<source_topic> sources_;
   std::vector<std::unique_ptr<node_tasks>> hosts_;  ///< by node; after the topics, which its tasks refer to
   std::set<std::string> undeclared_;                ///< IDs of the sinks whose entity has not been seen yet
+  std::map<std::string, timestamp> replays_due_;    ///< by sink ID
   timestamp chaos_end_, operator_due_, give_up_at_;
   bool producing_ = false, done_ = false;
 };

@@ -1,6 +1,6 @@
 # Connectors in the simulator. No domain can hold this code, because it includes both the simulator and a protocol.
 connector_scenarios = files(
-  'scenarios/connector_database.toml',
+  'scenarios/connector_database.toml', 'scenarios/connector_replay.toml',
   'scenarios/connector_node_loss.toml', 'scenarios/connector_rejections.toml', 'scenarios/connector_retention.toml',
 )
 own_sources += files(

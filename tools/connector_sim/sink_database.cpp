@@ -112,6 +112,10 @@ bool sink_database::apply(const transaction& changes) {
   }
   if (changes.expected != current_.position) return false;
   for (const auto& [entity, version] : changes.rows) {
+    if (expects_replay_ && version <= current_.versions[entity]) {
+      outdated_rows_.erase({entity, version});
+      continue;
+    }
     const auto previous = std::exchange(current_.versions[entity], version);
     const auto name = entity + " v" + std::to_string(version);
     server_.note("stores " + name);
@@ -123,9 +127,17 @@ bool sink_database::apply(const transaction& changes) {
   return true;
 }
 
-std::uint64_t sink_database::last_version(const std::string& entity) const {
+void sink_database::expect_replay() {
+  if (std::exchange(expects_replay_, true)) return;
+  for (const auto& [entity, last] : current_.versions)
+    for (std::uint64_t version = 1; version <= last; ++version) outdated_rows_.emplace(entity, version);
+}
+
+std::uint64_t sink_database::first_missing(const std::string& entity) const {
+  const auto outdated = outdated_rows_.lower_bound({entity, 0});
+  if (outdated != outdated_rows_.end() && outdated->first == entity) return outdated->second;
   const auto found = current_.versions.find(entity);
-  return found == current_.versions.end() ? 0 : found->second;
+  return found == current_.versions.end() ? 1 : found->second + 1;
 }
 
 }  // namespace bv::connector_sim

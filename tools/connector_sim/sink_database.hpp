@@ -3,6 +3,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -20,8 +21,10 @@ class sink_database {
       : env_(env), server_(server), restore_percent_(restore_percent) {}
 
   std::unique_ptr<connector::sink> connect(std::function<void()> wake);
-  /// It has the entity's versions from 1 to this.
-  [[nodiscard]] std::uint64_t last_version(const std::string& entity) const;
+  /// The first of the entity's versions that it lacks, or that a replay has yet to replace.
+  [[nodiscard]] std::uint64_t first_missing(const std::string& entity) const;
+  /// Every present row must be written again, and any row may be. Only the first call counts.
+  void expect_replay();
 
  private:
   class session;
@@ -41,6 +44,8 @@ class sink_database {
   broker& server_;
   const std::uint32_t restore_percent_;
   contents current_, backup_;
+  bool expects_replay_ = false;
+  std::set<std::pair<std::string, std::uint64_t>> outdated_rows_;
 };
 
 }  // namespace bv::connector_sim

@@ -171,8 +171,8 @@ void sink_topic::check_identity(const received_message& message, entity_log& log
 
 std::uint64_t sink_topic::first_missing(const std::string& entity, std::uint64_t last_version) const {
   if (table_.is_database) {
-    const auto stored = database_.last_version(entity);
-    return stored < last_version ? stored + 1 : 0;
+    const auto missing = database_.first_missing(entity);
+    return missing <= last_version ? missing : 0;
   }
   const auto log = entities_.find(entity);
   for (std::uint64_t version = 1; version <= last_version; ++version)

@@ -16,6 +16,8 @@ class sink_topic {
   sink_topic(const sim::workload_environment& env, sink_table table);
 
   [[nodiscard]] std::string id() const { return table_.id(); }
+  [[nodiscard]] duration replay_after() const { return table_.replay_after; }
+  void expect_replay() { database_.expect_replay(); }
   /// What the config file of that node would declare.
   connector::outgoing_declaration declaration(const std::string& node);
   /// The first of the entity's versions 1 to `last_version` that has not been stored; 0 if there is none.

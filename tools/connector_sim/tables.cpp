@@ -36,7 +36,8 @@ sim::prop_kind table_kind(std::string_view word) {
                                              {"retry_percent", 0, 0, 50},
                                              {"reject_percent", 0, 0, 50},
                                              {"database", 0, 0, 1},
-                                             {"restore_percent", 0, 0, 50}});
+                                             {"restore_percent", 0, 0, 50},
+                                             {"replay_ms", 0, 0, 3'600'000}});
   else
     kind.numbers.insert(kind.numbers.end(), {{"carts", 3, 1, 1000},
                                              {"records_per_cart", 50, 1, 10'000},
@@ -73,6 +74,10 @@ std::vector<error> check_tables(const sim::plan& plan) {
       problems.push_back(
           {error_kind::invalid, "plan_entity", valid.error().message, sim::part::prop(table.kind, table.name)});
   }
+  for (const auto& sink : sinks_of(plan))
+    if (sink.replay_after > duration{} && (!sink.is_database || sink.restore_percent > 0))
+      problems.push_back({error_kind::invalid, "plan_entity", "replay_ms requires database = 1 and restore_percent = 0",
+                          sim::part::prop(sink_word, sink.name)});
   return problems;
 }
 
@@ -82,7 +87,8 @@ std::vector<sink_table> sinks_of(const sim::plan& plan) {
     if (table.kind == sink_word)
       sinks.push_back({table.name, faults_of(table), number_of(table, "window"), number_of(table, "keeps_order") == 1,
                        number_of(table, "retry_percent"), number_of(table, "reject_percent"),
-                       number_of(table, "database") == 1, number_of(table, "restore_percent")});
+                       number_of(table, "database") == 1, number_of(table, "restore_percent"),
+                       std::chrono::milliseconds{number_of(table, "replay_ms")}});
   return sinks;
 }
 

@@ -23,6 +23,7 @@ struct sink_table {
   std::uint32_t retry_percent = 0, reject_percent = 0;
   bool is_database = false;
   std::uint32_t restore_percent = 0;
+  duration replay_after{};  ///< from the start of the workload; 0 for no replay
 
   [[nodiscard]] std::string id() const { return "sink." + name; }
 };

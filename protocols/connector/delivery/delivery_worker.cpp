@@ -93,6 +93,7 @@ bool delivery_worker::may_send(bool replayed) const {
 }
 
 void delivery_worker::read(timestamp now) {
+  has_read_ = true;
   const bool probes = now >= std::max(last_failure_at_, probed_at_) + outage_min;
   for (const bool replayed : {false, true}) {
     auto& current = replayed ? replay_ : live_;
@@ -184,13 +185,18 @@ void delivery_worker::rewind() {
   in_flight_ = in_flight_bytes_ = 0;
 }
 
-void delivery_worker::seek(const runtime::log_cursor& cursor) {
+result<void> delivery_worker::seek(const runtime::log_cursor& cursor, const model::state& state) {
+  if (replay_ && state.replay && !mutated("connector-replay-ends-at-cursor")) {
+    BV_ASSIGN(const auto range, replay_range(source_, state, cursor));
+    replay_->extend(*range.end);
+  }
   changed_ |= cursor.offsets != live_->cursor().offsets;
   live_->seek(cursor);
+  return {};
 }
 
 bool delivery_worker::has_news() const {
-  return changed_ || findings_.retries_changed || !findings_.loss.empty() || (replay_ && replay_->has_ended()) ||
+  return changed_ || findings_.retries_changed || !findings_.loss.empty() || replay_has_ended() ||
          total_of(live_->cursor()) >= reported_total_ + (findings_.skipped_held_events ? 1 : unreported_events_max);
 }
 
@@ -198,7 +204,7 @@ std::optional<model::report> delivery_worker::report_due(timestamp now, bool urg
   if (awaits_receipt_ || (now < reported_at_ + report_interval && (!urgent || submitted_))) return std::nullopt;
   if (!submitted_) {
     if (!has_news()) return std::nullopt;
-    if (replay_ && replay_->has_ended()) replay_.reset();
+    if (replay_has_ended()) replay_.reset();
     const auto epoch = options_.tracks_epoch ? source_.log().epoch() : 0;
     submitted_ = std::exchange(unreported_, {});
     submitted_->round = round_;

@@ -46,8 +46,9 @@ class delivery_worker {
   void withdraw(const message& taken) { release(taken); }
   /// No message in flight will get an outcome. They are read and sent again.
   void rewind();
-  /// New events continue at this cursor, which can be earlier or later. No message may be in flight.
-  void seek(const runtime::log_cursor& cursor);
+  /// New events continue at this cursor, which can be earlier or later. A running replay takes over the events that
+  /// this skips. No message may be in flight. Errors: as replay_range().
+  [[nodiscard]] result<void> seek(const runtime::log_cursor& cursor, const model::state& state);
   /// Every new event up to here has been taken. It has no epoch.
   [[nodiscard]] runtime::log_cursor sent_cursor() const { return live_->sent_cursor(); }
 
@@ -80,6 +81,8 @@ class delivery_worker {
   [[nodiscard]] result<void> open_lanes(const model::state& state);
   [[nodiscard]] bool may_send(bool replayed) const;
   [[nodiscard]] bool has_news() const;
+  /// Before the first read, seek() can still extend a replay that is empty.
+  [[nodiscard]] bool replay_has_ended() const { return has_read_ && replay_ && replay_->has_ended(); }
   lane_message& release(const message& sent);
   lane& lane_of(const lane_message& sent) { return sent.replayed ? *replay_ : *live_; }
   void add_dead_letter(model::dead_letter letter);
@@ -89,7 +92,7 @@ class delivery_worker {
   runtime::random_source random_;
   read_findings findings_;
   std::optional<lane> live_, replay_;
-  bool replays_dead_letters_ = false;
+  bool replays_dead_letters_ = false, has_read_ = false;
   std::set<std::string, std::less<>> dead_letters_;  ///< the IDs, including those that are not stored yet
   std::size_t in_flight_ = 0, in_flight_bytes_ = 0;
   timestamp failing_since_, last_failure_at_, probed_at_;

@@ -275,6 +275,10 @@ void lane::seek(const runtime::log_cursor& cursor) {
   read_.offsets = cursor.offsets;
 }
 
+void lane::extend(const runtime::log_cursor& end) {
+  std::ranges::transform(end_->offsets, end.offsets, end_->offsets.begin(), std::ranges::max);
+}
+
 void lane::rewind() {
   // The oldest message in flight may have caused the failure. If it is sent first, nothing is repeated before it fails again.
   const lane_message* oldest = nullptr;

@@ -54,6 +54,8 @@ class lane {
   void rewind();
   /// Continues at another cursor. No message may be in flight.
   void seek(const runtime::log_cursor& cursor);
+  /// Moves the end of a replay forward, in each shard where `end` is later. No message may be in flight.
+  void extend(const runtime::log_cursor& end);
   /// Rewinds before the next read, once no new message is in flight.
   void rewind_later() { rewind_due_ = true; }
 

@@ -59,8 +59,13 @@ result<lane_position> live_position(const event_source& source, const model::sta
 
 result<lane_position> replay_position(const event_source& source, const model::state& state,
                                       const runtime::log_cursor& live, bool tracks_epoch) {
+  if (!state.replayed.cursor.empty()) return stored_position(source.log(), state.replayed, tracks_epoch);
+  return replay_range(source, state, live);
+}
+
+result<lane_position> replay_range(const event_source& source, const model::state& state,
+                                   const runtime::log_cursor& live) {
   auto& log = source.log();
-  if (!state.replayed.cursor.empty()) return stored_position(log, state.replayed, tracks_epoch);
   const auto& window = *state.replay;
   auto begin = log_beginning(log), end = live;
   // A cursor of another log replays nothing. It must not stop the live lane.

@@ -9,7 +9,11 @@ namespace bv::connector {
 
 result<lane_position> live_position(const event_source& source, const model::state& state, bool tracks_epoch);
 
-/// The state must have a replay. It ends at `live` at the latest, because later events are sent anyway.
+/// All of the state's replay, which must exist. It ends at `live` at the latest, because later events are sent anyway.
+result<lane_position> replay_range(const event_source& source, const model::state& state,
+                                   const runtime::log_cursor& live);
+
+/// What remains of that range.
 result<lane_position> replay_position(const event_source& source, const model::state& state,
                                       const runtime::log_cursor& live, bool tracks_epoch);
 

@@ -194,9 +194,10 @@ void outgoing_connector::resume_sink(timestamp now) {
       host_.log("a connector deletes rows", link_.id(), &why);
     }
   }
+  if (!mutated("connector-stored-position-ignored"))
+    if (const auto moved = worker_->seek(resumed->cursor, link_.state()); !moved) return fail_sink(moved.error(), now);
   stored_.reset();
   position_ = *std::move(resumed);
-  if (!mutated("connector-stored-position-ignored")) worker_->seek(position_->cursor);
   sink_->commit(*position_);
 }
 

@@ -87,6 +87,26 @@ TEST_CASE("stored position: a database gets each event once, after a restart, it
   CHECK(world.is_idle());
 }
 
+TEST_CASE("stored position: a replay replaces the rows that are newer than the connector's cursor") {
+  for (const bool stays_paused : {false, true}) {
+    CAPTURE(stays_paused);
+    memory_database database;
+    connector_world world;
+    start_with_database(world, database);
+    world.tell(model::pause{});
+    event_ids expected;
+    commit_notes(world, 20, expected);
+    REQUIRE(database.ids.empty());
+    database.position.cursor = database.position.written = ends_of(world.log);
+    world.tell(model::replay{.from_beginning = true});
+    if (stays_paused) world.pass(5s);
+    world.tell(model::resume{});
+    world.pass(5s);
+    CHECK(!world.state.replay);
+    CHECK(database.ids == expected);
+  }
+}
+
 TEST_CASE("stored position: an emptied database that retention keeps from being filled again is a loss") {
   memory_database database;
   connector_world world;

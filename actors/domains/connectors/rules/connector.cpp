@@ -54,13 +54,14 @@ decision on(const state& current, const resume&, const runtime::context&) {
   return only_if(current.paused || current.problem || has_retries(current), resumed{});
 }
 
-decision on(const state& current, const replay& cmd, const runtime::context&) {
+decision on(const state& current, const replay& cmd, const runtime::context& ctx) {
   BV_TRY(require_outgoing(current));
   const auto after = cmd.after.value_or("");
   if (after.empty() && cmd.since == timestamp{} && !cmd.from_beginning)
     return malformed("replay_unbounded", "specify where the replay starts: after, since or fromBeginning");
   if (cmd.before != timestamp{} && cmd.before <= cmd.since)
     return malformed("window_empty", "`before` has to be later than `since`", "before");
+  if (cmd.since > ctx.now) return malformed("window_empty", "`since` must not be in the future", "since");
   if (!after.empty()) BV_TRY(check_cursor(current, after));
   BV_TRY(require_no_replay(current));
   return std::vector<event>{replay_started{{after, cmd.since, cmd.before}}};

@@ -80,6 +80,7 @@ TEST_CASE("connector: a replay needs a valid window, and does not replace anothe
   connector_story story;
   story.with_dead_letters().when(replay{}).rejected("replay_unbounded", error_kind::invalid);
   story.when(replay{.since = start, .before = start}).rejected("window_empty", error_kind::invalid);
+  story.when(replay{.since = start + std::chrono::days{365}}).rejected("window_empty", error_kind::invalid);
   story.when(replay{.after = "?"}).rejected("bad_cursor", error_kind::invalid);
   const auto of_one_shard = to_text(runtime::log_cursor{{storage::event_offset{1}}});
   story.when(replay{.after = of_one_shard}).rejected("bad_cursor", error_kind::invalid);

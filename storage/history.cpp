@@ -44,6 +44,7 @@ result<log_index> previous_of(const log_entry& entry, shard_id shard, const enti
 
 /// Reads batches one before the other. Of an entity that is in nearly every batch
 /// many are read at once: each look-up for itself costs several times as much.
+/// A short burst of commands is read batch by batch, so that the cost stays in proportion to the history.
 class backward_reader {
  public:
   backward_reader(journal& log, shard_id shard, log_index after, const batch_memory* memory)
@@ -51,18 +52,19 @@ class backward_reader {
 
   result<log_entry> read(log_index at) {
     if (const auto kept = memory_ ? memory_->find(shard_, at) : nullptr) return log_entry{at, *kept};
-    const bool dense = last_read_ > at && last_read_.value - at.value <= dense_gap_max;
+    if (last_read_ <= at || last_read_.value - at.value > dense_gap_max) dense_batches_ = dense_bytes_ = 0;
     last_read_ = at;
-    if (dense && !alone_ && (page_.empty() || at < page_.front().index)) fill(at);
-    if (holds(at)) return log_entry{at, std::move(page_[at.value - page_.front().index.value].data)};
-    BV_ASSIGN(auto alone, log_.read(shard_, at, 1));
-    if (alone.empty() || alone.front().index != at) return missing_batch(shard_, at);
-    return std::move(alone.front());
+    if (dense_batches_ >= dense_batches_min && !alone_ && (page_.empty() || at < page_.front().index)) fill(at);
+    BV_ASSIGN(auto batch, take(at));
+    ++dense_batches_;
+    dense_bytes_ += batch.data.size();
+    return batch;
   }
 
  private:
   /// Batches from one of the entity's to the one before.
   static constexpr std::uint64_t dense_gap_max = 4;
+  static constexpr std::size_t dense_batches_min = 16;
   static constexpr std::uint64_t page_batches = 128;
   static constexpr std::size_t page_bytes_max = std::size_t{512} << 10;
 
@@ -70,13 +72,21 @@ class backward_reader {
     return !page_.empty() && at >= page_.front().index && at <= page_.back().index;
   }
 
-  /// Of many small batches the page ends with that one; of large ones it may end before, and is of use for those.
+  result<log_entry> take(log_index at) {
+    if (holds(at)) return log_entry{at, std::move(page_[at.value - page_.front().index.value].data)};
+    BV_ASSIGN(auto alone, log_.read(shard_, at, 1));
+    if (alone.empty() || alone.front().index != at) return missing_batch(shard_, at);
+    return std::move(alone.front());
+  }
+
+  /// The journal limits a read by size, which is estimated from the latest batches. The page may end before `through`.
   void fill(log_index through) {
     page_.clear();
     const auto before = std::max(after_.value, through.value - std::min(through.value, page_batches));
     const log_index from{std::max(before + 1, log_.bounds(shard_).first.value)};
     if (from >= through) return;
-    if (auto read = log_.read(shard_, from, page_bytes_max))
+    const std::size_t expected_bytes = (through.value - from.value + 1) * dense_bytes_ / dense_batches_;
+    if (auto read = log_.read(shard_, from, std::min(expected_bytes, page_bytes_max)))
       page_ = *std::move(read);
     else
       alone_ = true;  // what can't be read may be a batch without a record of the entity
@@ -87,6 +97,7 @@ class backward_reader {
   const log_index after_;
   const batch_memory* const memory_;
   log_index last_read_;
+  std::size_t dense_batches_ = 0, dense_bytes_ = 0;  ///< read since the last larger gap
   bool alone_ = false;
   std::vector<log_entry> page_;  ///< consecutive; those that were asked for are empty
 };

@@ -71,6 +71,18 @@ void add_one_by_one(shard_world& world, int count) {
 
 }  // namespace
 
+TEST_CASE("committed log: loading an entity does not read the batches that follow its history") {
+  shard_world world;
+  add_one_by_one(world, 1000);
+  counted_reader reader(world);
+  for (const std::uint64_t length : {2, 10, 40, 300}) {
+    CAPTURE(length);
+    const auto history = storage::read_history(*reader.of.log, shard_id{0}, counter_key("a"), log_index{length}, {});
+    CHECK(history.value().batches.size() == length);
+    CHECK(reader.take_count() <= length + length / 10);
+  }
+}
+
 TEST_CASE("committed log: a page of a long history costs the page and the way from one waypoint") {
   shard_world world;
   add_one_by_one(world, 1000);

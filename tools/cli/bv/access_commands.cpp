@@ -215,7 +215,10 @@ void add_privacy(CLI::App& app, invocation& call) {
   erase.warnings(
       "warning: the orders that the same browser placed as {otherEmails} are erased too\n"
       "warning: left open, without an address to ship to or write to: {leftOpen}");
-  erase.flag("--yes", "yes", "Confirm the erasure, which is irreversible")->required();
+  erase
+      .flag("--yes", "yes",
+            "Confirm the erasure, which is irreversible. It does not reach what connectors or exports have copied")
+      ->required();
   erase.flag("--force", "force", "Erase even if a balance, an unshipped order or a return is open");
 }
 

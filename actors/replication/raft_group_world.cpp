@@ -56,6 +56,8 @@ void raft_group::truncate(log_index from) {
 }
 
 void raft_group::send(server_id to, body what, std::size_t entries) {
+  // The algorithm finishes its current call after a failure, and may send entries that append() has ignored.
+  if (failure_ && !mutated("failed-group-sends-entries")) return;
   if (auto* const request = std::get_if<append_request>(&what)) return send_entries(to, std::move(*request), entries);
   send_message(to, std::move(what));
 }

@@ -73,6 +73,10 @@ std::vector<mutant> regression_mutants() {
        "acknowledged_once"},
       {"empty-cut-not-promotable", "A follower cannot be promoted until the primary has committed a record.",
        "settles"},
+      {"failed-group-sends-entries", "A sole voter that could not store its term sends an entry that it does not have.",
+       "crashes"},
+      {"rejoin-waits-for-followers", "A former primary waits for a quorum of members that have missed its whole epoch.",
+       "settles"},
       // Bugs of workflows, which no built-in domain has.
       {"call-id-without-iteration", "A workflow that continues reuses the command ids of its first iteration.",
        "expected"},
@@ -91,6 +95,8 @@ std::vector<mutant> regression_mutants() {
        "acknowledged_once"},
       {"simulated-connectors-untraced", "Connectors record no spans, but their commands name them as parents.",
        "traces_connected"},
+      {"newcomer-not-suspended", "A node that waits to be admitted keeps sending requests while idle time is skipped.",
+       "runaway"},
       {"disks-read-while-busy", "The disks are checked before all nodes have the latest commit.", "log_sound"},
   };
 }

@@ -27,8 +27,10 @@ class newcomer {
  private:
   static constexpr duration between_looks = std::chrono::milliseconds{500};
   void look_later();
+  void look();
 
   event_heap& time_;
+  network& net_;
   sim_links links_;
   runtime::bootstrap asks_;
   const std::function<void(runtime::found_cluster)> let_in_;

@@ -37,7 +37,8 @@ void controller::act_as_fenced() {
   if (replaced && promoted_here(state_)) return begin_rejoin({});
   if (const auto* const sibling = find_rejoined_sibling(now()); replaced && sibling) return begin_rejoin(sibling->seat);
   const bool switches = !replaced && state_.handover.kind == operation_kind::switch_over;
-  if (switches ? attempt_.own_final_cut.empty() : replaced && !state_.caught_up) return catch_up();
+  const bool collects = replaced && !state_.caught_up && !followers_prevent_majority(now());
+  if (switches ? attempt_.own_final_cut.empty() : collects) return catch_up();
   if (!rejoin_wanted(state_)) return;
 
   // A sibling cannot catch up once the majority has left.

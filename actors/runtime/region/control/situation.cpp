@@ -107,6 +107,12 @@ const standing* find_rejoined_sibling(const situation& now) {
   return nullptr;
 }
 
+bool followers_prevent_majority(const situation& now) {
+  const auto is_follower = [](const standing& node) { return node.role == role::follower; };
+  const auto others = members_lacking(now.self, current_nodes(now), is_follower);
+  return !others.empty() && 2 * others.size() <= now.self.members.size() && !mutated("rejoin-waits-for-followers");
+}
+
 bool rejoin_wanted(const stored& state) {
   if (promotions_pending(state) == 0) return false;
   if (promotions_pending(state) == 1 && state.record.back().planned) return true;

@@ -43,6 +43,9 @@ bool has_promotable_cut(const situation& now, bool patient);
 
 /// A sibling that has rejoined in the current epoch, with a seat for this node in its local cluster. Otherwise null.
 const standing* find_rejoined_sibling(const situation& now);
+/// Whether the members of this node's cluster that are not followers are too few for a majority. A node that was down
+/// for as long as its region was the primary is still a follower, and never joins that primary's cluster.
+bool followers_prevent_majority(const situation& now);
 /// Whether a fenced node is to become a follower: after a switch, or at an operator's request.
 bool rejoin_wanted(const stored& state);
 

@@ -24,6 +24,8 @@
 // 10. The target of a transfer gets a second vote in a term. So a transfer is forgotten with the leadership.
 // 11. Callbacks may not come from inside the call that they belong to, and errors of the disk make it free what
 //     it does not own. So callbacks wait until it has returned, and it hears of no errors: the group stops.
+// 12. Its rejection of an earlier term's request at index 0 looks like a success, and includes entries that are not on
+//     disk yet. The sender may be the leader again by then. So a success is limited to what is stored.
 //
 // Snapshots only trim its memory: the journal is the log. It wants to send one to
 // who is far behind; we feed that follower ordinary append requests from the

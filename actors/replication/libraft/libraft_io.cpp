@@ -152,6 +152,7 @@ int libraft_consensus::send(raft_io_send* request, const raft_message& what, raf
     if (offered_ > 0 && answer->term == verified_term_) verified_ = std::max(verified_, offered_);
     if (!mutated("unverified-tail-reported"))
       answer->last_index = std::min(answer->last_index, answer->term == verified_term_ ? verified_ : 0);
+    answer->last_index = std::min<std::uint64_t>(answer->last_index, raft_->last_stored);
   }
   world_.send(to, std::move(*message), entries);
   return 0;

@@ -206,6 +206,16 @@ TEST_CASE("libraft 10: whom the leadership was offered gets one vote in a term a
   CHECK(one.world.newest<vote_answer>() == vote_answer{3, false, false});
 }
 
+TEST_CASE("libraft 12: the response to an earlier term's request at index 0 acknowledges only stored entries") {
+  instance follower;
+  const std::vector<entry_label> barrier{{term_number{3}, entry_kind::barrier, {}}};
+  follower.raft.receive(server_id{2}, append_request{3, 2, 1, 1, {}}, barrier);
+  follower.raft.receive(server_id{2}, append_request{2, 0, 0, 0, {}}, {});
+  CHECK(follower.world.newest<append_answer>() == append_answer{3, 0, 2});
+  follower.raft.durable(follower.world.last_ticket);
+  CHECK(follower.world.newest<append_answer>() == append_answer{3, 0, 3});
+}
+
 TEST_CASE("libraft: a second leader of a term stops the instance") {
   instance one;
   one.lead();

@@ -24,6 +24,9 @@ constexpr duration drift_time_max = 1h;
 constexpr duration complex_topology_time_max = 1min;
 /// In an outage of one node, no idle time is skipped until the node counts as lost.
 constexpr duration outage_lost_after_max = 30s;
+/// A saga step with this many calls needs up to this long if each attempt completes one.
+constexpr std::uint32_t usual_step_calls = 8;
+constexpr duration slow_retries_time = 1h;
 
 /// When the workload ends. Clients that are code work for as long as the chaos phase lasts.
 duration draw_active_time(const plan& source, chooser& random) {
@@ -98,6 +101,12 @@ void shorten_lost_after(plan& target) {
   }
 }
 
+/// After many failures, a saga's attempts are minutes apart. Each completes only as many calls as their shard admits.
+void allow_for_slow_retries(plan& target) {
+  if (target.bounds.in_flight_per_shard_max < usual_step_calls)
+    target.time.settle_max = std::max(target.time.settle_max, slow_retries_time);
+}
+
 /// Restores the conditions that every plan with faults must meet.
 plan completed(plan target) {
   auto& chaos = target.time.chaos;
@@ -108,6 +117,7 @@ plan completed(plan target) {
   for (const auto& candidate : target.faults)
     if (candidate.when.at) chaos = std::max(chaos, *candidate.when.at + chaos_margin);
   for (const auto& client : target.clients) chaos = std::max(chaos, client.start + chaos_margin);
+  allow_for_slow_retries(target);
   stop_drift_in_long_plans(target);
   shorten_lost_after(target);
   return target;

@@ -94,6 +94,16 @@ TEST_CASE("search space: a change keeps the operations, and the faults before it
   }
 }
 
+TEST_CASE("search space: sagas on a shard that admits one request get an hour to end") {
+  const auto plans = space_of({"commerce"});
+  auto parent = plans.draw(1);
+  parent.time.settle_max = 10min;
+  parent.bounds.in_flight_per_shard_max = 64;
+  CHECK((plans.mutate(parent, plan_change::reseed, {}, 1).time.settle_max == 10min));
+  parent.bounds.in_flight_per_shard_max = 1;
+  CHECK((plans.mutate(parent, plan_change::reseed, {}, 1).time.settle_max == 1h));
+}
+
 TEST_CASE("search space: a moment outside the run is moved into it") {
   const auto plans = space_of();
   const auto parent = plans.draw(1);

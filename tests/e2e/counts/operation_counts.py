@@ -106,6 +106,9 @@ class Shop:
         before, idle_before, _ = self.drain()
         with self.node.slow_clock(NOMINAL_CHECKOUTS_PER_S / checkouts_per_s):
             self.clients.send(requests, b"200")
+            # A read model that is still behind when drain() advances the clock writes its cursors twice.
+            if not self.node.under_callgrind:  # there, only instructions count, and polling would add some
+                eventually("the read models have caught up", lambda: self.read()[1])
         after, idle_after, intervals = self.drain()
         idle = idle_before & idle_after  # the smaller one, because one of them can include a round of retention
         completed = after.pop("completed") - before["completed"]

@@ -77,6 +77,7 @@ std::vector<mutant> regression_mutants() {
        "crashes"},
       {"rejoin-waits-for-followers", "A former primary waits for a quorum of members that have missed its whole epoch.",
        "settles"},
+      {"retry-span-dropped", "A saga's retry has no span if the clock is set back during it.", "traces_connected"},
       // Bugs of workflows, which no built-in domain has.
       {"call-id-without-iteration", "A workflow that continues reuses the command ids of its first iteration.",
        "expected"},

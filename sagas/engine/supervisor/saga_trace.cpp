@@ -64,7 +64,8 @@ trace_context saga_trace::run_context(std::uint64_t iteration) const {
   return derived_context(origin_, self_.text() + " " + std::to_string(iteration));
 }
 
-const trace_context& saga_trace::attempt_context() const {
+const trace_context& saga_trace::attempt_context() {
+  retry_has_calls_ = retry_ && !mutated("retry-span-dropped");
   if (retry_) return retry_->context;
   return step_ ? step_->context : run_.context;
 }
@@ -195,12 +196,14 @@ void saga_trace::start_retry(const run::step& step) {
 
 void saga_trace::finish_retry(const std::optional<run::fault>& fault) {
   auto ended = std::exchange(retry_, nullptr);
-  if (!ended || ended->start > tracing_.now()) return;  // the step has ended before the retry was due
+  if (!ended) return;
+  // The step has ended before the retry was due, unless the clock was set back after its calls.
+  if (!std::exchange(retry_has_calls_, false) && ended->start > tracing_.now()) return;
   set_span_fault(*ended, fault);
   tracing_.finish(std::move(ended));
 }
 
-runtime::open_span saga_trace::start_call(std::string_view service, std::uint16_t branch_number) const {
+runtime::open_span saga_trace::start_call(std::string_view service, std::uint16_t branch_number) {
   const auto& parent = attempt_context();
   auto started = tracing_.start_as(derived_context(parent, "call " + std::to_string(branch_number)), parent.span_id,
                                    std::string("call ").append(service));

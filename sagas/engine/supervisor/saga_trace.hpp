@@ -37,9 +37,9 @@ class saga_trace {
   /// The parent of a child saga. It is stored in the start command, so it is the same for every attempt.
   [[nodiscard]] std::string step_traceparent() const { return to_traceparent(step_ ? step_->context : run_.context); }
   /// The parent of the current calls.
-  [[nodiscard]] std::string attempt_traceparent() const { return to_traceparent(attempt_context()); }
+  [[nodiscard]] std::string attempt_traceparent() { return to_traceparent(attempt_context()); }
   /// Starts the span of a call to an outside service. It includes the wait in the service's queue.
-  [[nodiscard]] runtime::open_span start_call(std::string_view service, std::uint16_t branch_number) const;
+  [[nodiscard]] runtime::open_span start_call(std::string_view service, std::uint16_t branch_number);
 
  private:
   struct position {
@@ -52,7 +52,7 @@ class saga_trace {
   static std::optional<position> position_of(const run::state& state);
 
   [[nodiscard]] trace_context run_context(std::uint64_t iteration) const;
-  [[nodiscard]] const trace_context& attempt_context() const;
+  [[nodiscard]] const trace_context& attempt_context();
   void describe(runtime::span& target) const;
   void begin_iteration(const run::state& state);
   void report_run(std::string_view status, const std::optional<run::fault>& fault, bool parked);
@@ -75,6 +75,7 @@ class saga_trace {
 
   std::optional<position> position_;  ///< of step_
   runtime::open_span step_, retry_;
+  bool retry_has_calls_ = false;
   timestamp resumed_since_;  ///< when the step began in which the run was recovered; 0 after that step has a span
   position unseen_;          ///< the first step that has had no span
 };

@@ -13,7 +13,7 @@ struct observed_span {
   std::string trace_id;
   std::uint64_t id = 0, parent_id = 0;  ///< the parent is 0 for a client's request
   std::string name;
-  timestamp started;           ///< by the world's clock
+  timestamp started;           ///< by the world's clock; may be too early if the node's clock was wrong
   std::string saga = {};       ///< the ID of the saga that it is about, if any
   std::int64_t iteration = 0;  ///< of that saga
   bool is_step = false;        ///< a step or its compensation

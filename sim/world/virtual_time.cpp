@@ -1,5 +1,6 @@
 #include "sim/world/virtual_time.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace bv::sim {
@@ -12,6 +13,7 @@ timestamp node_clock::now() const {
 }
 
 void node_clock::set(const clock_setting& to) {
+  earlier_offsets_ = offsets();
   setting_ = to;
   since_ = world_.now();
   ++times_set_;
@@ -21,6 +23,12 @@ timestamp node_clock::world_time_of(timestamp moment) const {
   const auto distance = moment - now();
   // A clock gains at most a tenth.
   return world_.now() + (setting_.drift_ppm > 0 ? distance - distance / 10 : distance);
+}
+
+node_clock::offset_range node_clock::offsets() const {
+  const auto [min, max] =
+      std::minmax({earlier_offsets_.min, earlier_offsets_.max, setting_.ahead_by, now() - world_.now()});
+  return {min, max};
 }
 
 void node_clock::on_timer_set(duration delay) const {

@@ -23,6 +23,11 @@ class node_clock final : public runtime::clock {
   [[nodiscard]] std::uint64_t times_set() const { return times_set_; }
   /// The world's time when this clock shows `moment`. With drift, a time between now and then.
   [[nodiscard]] timestamp world_time_of(timestamp moment) const;
+  struct offset_range {
+    duration min{}, max{};
+  };
+  /// How far it has been ahead of the world so far. The range includes 0.
+  [[nodiscard]] offset_range offsets() const;
 
   void on_timer_set(duration delay) const override;
   /// The first such timer after `moment`, by the world's time. Those that fired long ago are forgotten.
@@ -32,6 +37,7 @@ class node_clock final : public runtime::clock {
   const event_heap& world_;
   clock_setting setting_;
   timestamp since_;  ///< when it was set; drift counts from there
+  offset_range earlier_offsets_;
   std::uint64_t times_set_ = 0;
   mutable std::set<timestamp> timers_;
 };

@@ -52,13 +52,14 @@ void sim_node::trace_request(runtime::command_request& request, runtime::receipt
 void sim_node::collect_spans(bool process_ends) {
   if (!process_ || around_.what.trace_percent == 0) return;
   const auto now = around_.time.now();
-  const auto clock_ahead = clock_.now() - now;
+  // The clock may have been set or have drifted since. Spans get their earliest possible time and elections their latest.
+  const auto ahead = clock_.offsets();
   for (const auto& ended : process_->actors->tracing().take(std::numeric_limits<std::size_t>::max()))
-    traced_.spans.push_back(observe_span(*ended, clock_ahead));
+    traced_.spans.push_back(observe_span(*ended, ahead.max));
   auto& last = traced_.last_interruption;
   if (process_ends) last = std::max(last, now);
   for (const auto& entry : process_->actors->flight().since({}))
-    if (entry.kind == runtime::flight_kind::election) last = std::max(last, entry.began - clock_ahead);
+    if (entry.kind == runtime::flight_kind::election) last = std::max(last, entry.began - ahead.min);
 }
 
 const observed_traces& sim_node::traces() {

@@ -46,6 +46,17 @@ TEST_CASE("node clock: drift counts from when it was set, in either direction") 
   CHECK(clock.now() == start + 1h + 2000s - 200ms);
 }
 
+TEST_CASE("node clock: the range of its offsets includes earlier settings and their drift") {
+  event_heap world(start);
+  node_clock clock(world);
+  clock.set({.ahead_by = 4s, .drift_ppm = 200});
+  world.pass_to(start + 1000s);
+  clock.set({.ahead_by = -2s, .drift_ppm = 200});
+  world.pass_to(start + 2000s);
+  CHECK((clock.offsets().min == -2s));
+  CHECK((clock.offsets().max == 4s + 200ms));
+}
+
 TEST_CASE("node clock: years of drift fit") {
   event_heap world(start);
   node_clock clock(world);

@@ -148,12 +148,20 @@ class command_test(unittest.TestCase):
         page = self.directory / "page.md"
         page.write_text(PAGE)
         self.evaluate(*SUBSET, "--page", page, status=2)
+        self.evaluate("--strategy", "storms", "--strategy", "bandit", "--page", page, status=2)
         self.evaluate("--bug", FIRST)
         self.assertIn("trials are missing", self.evaluate("--report", "--page", page, status=2))
         self.evaluate("--page", page)
         before, tables, after = re.split("<!-- (?:Results|End) of tuning", page.read_text())
         self.assertEqual([before, after], re.split("<!-- (?:Results|End) of tuning", PAGE)[::2])
         self.assertEqual(tables.count("| 6.0 (1/1) |"), len(BUGS))
+
+    def test_the_page_counts_unrelated_findings(self):
+        page = self.directory / "page.md"
+        page.write_text(PAGE)
+        self.install(run=replay("log_sound"))
+        self.evaluate("--strategy", "storms", "--strategy", "random", "--strategy", "bandit", "--page", page, status=1)
+        self.assertIn(f"Trials with an unrelated finding: {len(BUGS)} of `bandit`.", page.read_text())
 
     def test_check_accepts_only_a_general_invariant(self):
         for invariant, status in (("settles", 0), ("awaited", 1)):

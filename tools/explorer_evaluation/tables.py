@@ -1,5 +1,6 @@
 """Summarizes trials as Markdown tables. A trial that did not find its bug counts with the cap."""
 import random
+from collections import Counter
 from collections.abc import Iterable
 from statistics import fmean
 
@@ -100,4 +101,7 @@ def render(results: Results, rows: dict[Bug, Row], strategies: list[str]) -> str
         parts.append(loss_table(rows, learners, baselines))
     if unfound := [bug for bug, row in rows.items() if not any(found_within([row], strategy, settings.cap_seconds) for strategy in strategies)]:
         parts.append("No strategy found these bugs, which may be outside the search space:\n\n" + "\n".join(f"- `{bug.name}`" for bug in unfound))
+    unrelated = Counter(strategy for row in all_rows for trials in row for strategy, trial in trials.items() if trial.outcome == "unrelated")
+    if unrelated:
+        parts.append("Trials with an unrelated finding: " + ", ".join(f"{count} of `{strategy}`" for strategy, count in unrelated.items()) + ".")
     return "\n\n".join(parts) + "\n"

@@ -24,7 +24,7 @@ async def run_sim(program: Path, arguments: list[str], directory: str, wall_seco
     command = [str(program), "sim", *arguments, "--no-shrink", "--jobs", "1", "--out", directory, "--json"]
     process = await asyncio.create_subprocess_exec(*command, stdin=asyncio.subprocess.DEVNULL, stdout=asyncio.subprocess.PIPE,
                                                    stderr=asyncio.subprocess.PIPE, env={**os.environ, "TMPDIR": directory},
-                                                   start_new_session=True)
+                                                   process_group=0)
     try:
         output, errors = await asyncio.wait_for(process.communicate(), wall_seconds_max)
     except asyncio.TimeoutError:

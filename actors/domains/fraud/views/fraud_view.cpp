@@ -113,7 +113,7 @@ class fraud_writer {
     rows_.put(common::row_key(entry_table, {tenant_, row.assessment.id}), encode(row));
   }
 
-  void add_entry(risk::assessment assessed) {
+  void add_entry(risk::assessment&& assessed) {
     const bool is_flagged = assessed.action != risk::action::allow;
     if (is_flagged)
       rows_.put(common::row_key(flagged_table, {tenant_, common::newest_first(assessed.at) + assessed.id}),

@@ -73,7 +73,7 @@ std::vector<reason> explain(const models::scorer& model, const models::named_fea
   return reasons;
 }
 
-verdict apply_policy(const fraud_policy::policy& policy, assessment payment, std::string_view payee,
+verdict apply_policy(const fraud_policy::policy& policy, assessment&& payment, std::string_view payee,
                      const runtime::context& ctx) {
   const models::named_features input{feature_names(payment.subject), payment.values};
   const auto deployed = models::find_deployment(ctx.known, ctx.self.tenant(), policy.model);

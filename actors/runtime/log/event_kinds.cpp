@@ -27,8 +27,8 @@ event_kinds event_kinds::of(std::span<const event_interest> interests) {
   event_kinds made;
   for (const auto& one : interests) {
     const auto tag = tag_of(one.type);
-    if (one.ordinals.empty()) made.set(bit(tag, any_ordinal));
-    for (const auto ordinal : one.ordinals) made.set(bit(tag, ordinal));
+    if (one.ordinals.empty()) made.set(tag, any_ordinal);
+    for (const auto ordinal : one.ordinals) made.set(tag, ordinal);
   }
   return made;
 }

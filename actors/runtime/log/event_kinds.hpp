@@ -24,16 +24,19 @@ bool wanted(std::span<const event_interest> by, std::string_view type, std::uint
 /// True if one of the interests wants some event of the type.
 bool wanted(std::span<const event_interest> by, std::string_view type);
 
-/// Which kinds of events a batch holds, as a Bloom filter of one hash: a reader passes over a batch that has nothing
-/// for it without decoding it. It never denies a kind that is there, and may rarely claim one that is not.
+/// Which kinds of events a batch holds, so that a reader can skip it without decoding it. It never denies a kind that
+/// is there, and may rarely claim one that is not.
+///
+/// Two Bloom filters with different hashes must both match. A node has hundreds of kinds, so with one filter, most
+/// kinds would wake the readers of some other kind at every event.
 class event_kinds {
  public:
   /// What stands for an aggregate type's name here.
   static std::uint64_t tag_of(std::string_view type) { return hash64(type); }
 
   void add(std::uint64_t type_tag, std::uint16_t ordinal) {
-    set(bit(type_tag, any_ordinal));
-    set(bit(type_tag, ordinal));
+    set(type_tag, any_ordinal);
+    set(type_tag, ordinal);
   }
   void add(const event_kinds& more) {
     for (std::size_t i = 0; i < words_.size(); ++i) words_[i] |= more.words_[i];
@@ -44,22 +47,27 @@ class event_kinds {
   static event_kinds of(std::span<const event_interest> interests);
 
   [[nodiscard]] bool may_share(const event_kinds& with) const {
-    std::uint64_t common = 0;
-    for (std::size_t i = 0; i < words_.size(); ++i) common |= words_[i] & with.words_[i];
-    return common != 0;
+    return filter_overlaps(0, with) && filter_overlaps(filter_words, with);
   }
 
  private:
   static constexpr std::uint32_t any_ordinal = 0x10000;
-  static constexpr unsigned bits = 256;
+  static constexpr std::size_t filter_bits = 256, filter_words = filter_bits / 64;
 
-  static unsigned bit(std::uint64_t type_tag, std::uint32_t ordinal) {
-    // Fibonacci hashing: neighbours in the union land far apart.
-    return static_cast<unsigned>(((type_tag + ordinal) * 0x9E3779B97F4A7C15ull) >> 56);
+  [[nodiscard]] bool filter_overlaps(std::size_t first_word, const event_kinds& with) const {
+    std::uint64_t common = 0;
+    for (auto i = first_word; i < first_word + filter_words; ++i) common |= words_[i] & with.words_[i];
+    return common != 0;
   }
-  void set(unsigned at) { words_[at / 64] |= std::uint64_t{1} << (at % 64); }
+  void set(std::uint64_t type_tag, std::uint32_t ordinal) {
+    // Fibonacci hashing: neighbours in the union land far apart.
+    const std::uint64_t hash = ((type_tag + ordinal) * 0x9E3779B97F4A7C15ull) >> 48;
+    set_bit(hash / filter_bits);
+    set_bit(filter_bits + hash % filter_bits);
+  }
+  void set_bit(std::uint64_t at) { words_[at / 64] |= std::uint64_t{1} << (at % 64); }
 
-  std::array<std::uint64_t, bits / 64> words_{};
+  std::array<std::uint64_t, 2 * filter_words> words_{};
 };
 
 }  // namespace bv::runtime

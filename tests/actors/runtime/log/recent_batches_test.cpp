@@ -128,6 +128,18 @@ TEST_CASE("event kinds: what is not there is mostly denied") {
   CHECK_FALSE(event_kinds{}.may_share(event_kinds::all()));
 }
 
+TEST_CASE("event kinds: a batch with 15 kinds of five types matches fewer than 1 % of other kinds") {
+  event_kinds batch;
+  for (const auto* type : {"cart", "order", "inventory", "payment", "saga"})
+    for (std::uint16_t ordinal = 0; ordinal < 3; ++ordinal) batch.add(event_kinds::tag_of(type), ordinal);
+  int matches = 0;
+  for (int other = 0; other < 10'000; ++other) {
+    const std::vector<runtime::event_interest> interest{{"type" + std::to_string(other), {1}}};
+    if (batch.may_share(event_kinds::of(interest))) ++matches;
+  }
+  CHECK(matches < 100);
+}
+
 TEST_CASE("event interests: a type, some of its events, or everything") {
   const std::vector<event_interest> some{{"cart", {1, 4}}, {"order"}};
   CHECK(wanted(some, "cart", 4));

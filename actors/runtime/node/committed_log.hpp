@@ -87,7 +87,7 @@ class committed_log final : public event_log, public commit_listener, public sto
   /// Of all shards together, about 6 MiB: the newest events are parsed once for all readers.
   static constexpr std::size_t parsed_events_max = std::size_t{1} << 15;
 
-  /// Of all shards together: 6 MiB.
+  /// Of all shards together: 10 MiB.
   static constexpr std::size_t stretches_max = std::size_t{1} << 17;
 
   struct shard_end {

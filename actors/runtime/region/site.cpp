@@ -205,9 +205,10 @@ site::site(site_options options, prepared_site prepared, site_host host)
 site::~site() {
   if (parts_->control && !parts_->stopping) stop_and_wait();
   if (!parts_->local || parts_->abandoned) return;
-  parts_->local.reset();
+  // Closing completes the journal's pending writes and reports them to the node, which must therefore still exist.
   if (const auto closed = parts_->local_store.close(); !closed)
     parts_->host.notes({note_level::warning, "cannot close the local cluster's store: " + describe(closed.error())});
+  parts_->local.reset();
 }
 
 result<void> site::configure(node_options& options) {

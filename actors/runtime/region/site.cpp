@@ -205,6 +205,7 @@ site::site(site_options options, prepared_site prepared, site_host host)
 site::~site() {
   if (parts_->control && !parts_->stopping) stop_and_wait();
   if (!parts_->local || parts_->abandoned) return;
+  if (!parts_->stopping) parts_->local->stop_and_wait();  // the site was never attached
   // Closing completes the journal's pending writes and reports them to the node, which must therefore still exist.
   if (const auto closed = parts_->local_store.close(); !closed)
     parts_->host.notes({note_level::warning, "cannot close the local cluster's store: " + describe(closed.error())});

@@ -101,6 +101,7 @@ struct shard_metrics {
   gauge entities_live_bytes;  ///< estimated
   gauge entity_bytes_peak;    ///< the largest estimate of one entity since the start
   gauge in_flight;            ///< admitted and not answered
+  gauge records_uncommitted;  ///< each keeps its entity in memory
   histogram command_us;       ///< from admission to answer
   histogram batch_records;
   histogram batch_bytes;

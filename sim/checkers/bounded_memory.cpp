@@ -27,6 +27,9 @@ duration longest_pause(const plan& of) {
   return longest;
 }
 
+/// A record can outlast its request, as that of a saga's command does, or have none, as a state that retention writes.
+std::int64_t busy_entities_max(const node_load& load) { return load.in_flight + load.records_uncommitted; }
+
 class bounded_memory_checker final : public judge {
  public:
   static constexpr std::string_view invariant_name = "bounded_memory";
@@ -77,7 +80,7 @@ class bounded_memory_checker final : public judge {
 
   void check(const node_load& load, std::size_t must_stay, std::size_t wakers, timestamp at,
              std::vector<violation>& found) {
-    const auto live_max = load.entities_live_max + load.in_flight + static_cast<std::int64_t>(must_stay);
+    const auto live_max = load.entities_live_max + busy_entities_max(load) + static_cast<std::int64_t>(must_stay);
     if (load.entities_live > live_max)
       report(found, at,
              node_name(load.node) + " has " + std::to_string(load.entities_live) +
@@ -93,7 +96,7 @@ class bounded_memory_checker final : public judge {
   void check_bytes(const node_load& load, const node_memory& node, timestamp at, std::vector<violation>& found) {
     auto must_stay = node.sagas;
     for (const auto& record : node.written) must_stay.insert(record.entity);
-    const auto exempt = static_cast<std::int64_t>(must_stay.size()) + load.in_flight + where_.shards;
+    const auto exempt = static_cast<std::int64_t>(must_stay.size()) + busy_entities_max(load) + where_.shards;
     if (load.entity_bytes > load.entity_bytes_max + exempt * load.entity_bytes_peak)
       report(found, at,
              node_name(load.node) + " has " + std::to_string(load.entity_bytes) +

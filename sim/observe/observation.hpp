@@ -89,6 +89,7 @@ struct node_load {
   bool serving = false;
   std::int64_t entity_bytes = 0, entity_bytes_max = 0;  ///< of all entities in memory, and the budget
   std::int64_t entity_bytes_peak = 0;                   ///< of the largest one so far
+  std::int64_t records_uncommitted = 0;                 ///< includes those for which no request waits
 };
 
 /// The payment processor's own books, in minor units.

@@ -8,7 +8,6 @@
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
 #include "sim/world/sim_node_process.hpp"
-#include "storage/batch.hpp"
 
 namespace bv::sim {
 namespace {
@@ -50,7 +49,6 @@ sim_node::sim_node(std::uint16_t number, environment around)
             if (around_.replicas) return around_.replicas->written(id().value, shard, index, data);
             if (region_ && region_->is_follower()) return;
             see_batch(shard, index, data);
-            process_->records_written += storage::batch_reader::open(data)->record_count();
           },
           [this](std::uint64_t number_of_write) { around_.write_begun(number_, number_of_write); }) {
   if (number < around_.what.clocks.size()) clock_.set(around_.what.clocks[number]);

@@ -85,7 +85,6 @@ struct sim_node::process {
   std::unique_ptr<runtime::node> actors;
   std::shared_ptr<void> saga_queries;
   std::deque<written_batch> unpublished;  ///< on a single node: those with events, in the journal's order
-  std::uint64_t records_written = 0;      ///< on a single node, by this process
   std::shared_ptr<void> following;
   bool recovered = false;
   bool has_led = false;  ///< a shard, in a cluster

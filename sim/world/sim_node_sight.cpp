@@ -201,13 +201,7 @@ node_load sim_node::load() const {
   seen.in_flight = measured.in_flight;
   seen.entities_live_max = std::int64_t{bounds.live_entities_per_shard_max} * around_.what.where.shards;
   seen.in_flight_max = std::int64_t{bounds.in_flight_per_shard_max} * around_.what.where.shards;
-  if (!around_.what.where.clustered() && disk_.writing()) {
-    // A saga's command is answered at append, but its record keeps the entity in memory until it is written. Such
-    // records count as work in flight. Admission does not limit them, so the limit rises by the same number.
-    const auto unwritten = static_cast<std::int64_t>(measured.batch_records.sum - process_->records_written);
-    seen.in_flight += unwritten;
-    seen.in_flight_max += unwritten;
-  }
+  seen.records_uncommitted = measured.records_uncommitted;
   seen.serving = serving();
   seen.entity_bytes = measured.entities_live_bytes;
   seen.entity_bytes_max = static_cast<std::int64_t>(bounds.live_entities_bytes_max);

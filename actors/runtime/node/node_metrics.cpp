@@ -21,6 +21,7 @@ void node_metrics::add(const shard_metrics& one) {
   entities_live_bytes += one.entities_live_bytes.value();
   entity_bytes_peak = std::max(entity_bytes_peak, one.entity_bytes_peak.value());
   in_flight += one.in_flight.value();
+  records_uncommitted += one.records_uncommitted.value();
   command_us.add(one.command_us.read());
   batch_records.add(one.batch_records.read());
   batch_bytes.add(one.batch_bytes.read());

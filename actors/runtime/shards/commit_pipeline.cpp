@@ -66,6 +66,8 @@ storage::log_index commit_pipeline::add(entity& who, storage::record_view record
   builder.add(record, events);
   who.last = index;
   ++who.uncommitted;
+  ++waiting.record_count;
+  measured_.records_uncommitted.add(1);
   return index;
 }
 
@@ -123,6 +125,7 @@ std::vector<pipelined_batch> commit_pipeline::take_committed(storage::log_index 
   std::vector<pipelined_batch> taken;
   if (mutated("acknowledge-all-in-flight") && !in_flight_.empty()) index = in_flight_.back().written.index;
   while (!in_flight_.empty() && in_flight_.front().written.index <= index) {
+    measured_.records_uncommitted.add(-in_flight_.front().record_count);
     taken.push_back(std::move(in_flight_.front()));
     in_flight_.pop_front();
   }
@@ -136,6 +139,7 @@ std::vector<pipelined_batch> commit_pipeline::take_all() {
   in_flight_.clear();
   if (open_) taken.push_back(std::move(open_->waiting));
   open_.reset();
+  measured_.records_uncommitted.set(0);
   return taken;
 }
 

@@ -47,6 +47,7 @@ struct pipelined_batch {
   std::vector<withheld_receipt> receipts;
   std::vector<withheld_view> views;
   timestamp sealed_at;
+  std::int64_t record_count = 0;
   std::size_t views_size_bytes = 0;  ///< of the states in `views`
 };
 

@@ -40,6 +40,14 @@ TEST_CASE("bounded memory: an entity that is asked something stays") {
   CHECK(judge_load({}, load).size() == 1);
 }
 
+TEST_CASE("bounded memory: an entity with an uncommitted record stays") {
+  auto load = live(103);
+  load.records_uncommitted = 3;
+  CHECK(judge_load({}, load).empty());
+  load.records_uncommitted = 2;
+  CHECK(judge_load({}, load).size() == 1);
+}
+
 TEST_CASE("bounded memory: what was written a moment ago may still be there") {
   history h;
   stock(h);

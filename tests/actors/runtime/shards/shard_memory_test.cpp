@@ -68,6 +68,17 @@ struct budget_fixture {
   std::uint64_t loads() const { return world.measured.entities_loaded.value(); }
 };
 
+TEST_CASE_FIXTURE(budget_fixture, "memory: a record without a request counts as uncommitted until its batch ends") {
+  fill(2);
+  for (const auto* id : {"0", "1"})
+    world.shard().record_state(counter_key(id), [](const result<void>& added) { CHECK(added.has_value()); });
+  CHECK(world.measured.in_flight.value() == 0);
+  CHECK(world.measured.records_uncommitted.value() == 2);
+  SUBCASE("by a commit") { world.settle(); }
+  SUBCASE("by a failure") { world.shard().on_failed({error_kind::unavailable, "disk_full", "the disk is full"}); }
+  CHECK(world.measured.records_uncommitted.value() == 0);
+}
+
 TEST_CASE_FIXTURE(budget_fixture, "memory budget: a shard with ten times more data than its share stays within it") {
   for (int i = 0; i < 100; ++i) {
     grow(std::to_string(i), 100);

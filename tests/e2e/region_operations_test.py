@@ -88,7 +88,7 @@ class region_operations_test(unittest.TestCase):
         west.operate("promote", "--force")
         self.add_mug(west)
         all_but_last(east).wait_for_role("fenced")
-        east.operate("rejoin")
+        east.operate_when_possible("rejoin")
         self.wait_for_mugs(all_but_last(east), 3)
         west.nodes[-1].spawn()
         west.wait_for_role("primary")

@@ -71,7 +71,7 @@ class Region:
         """Repeats an operation that has not begun because a node is silent, lags or is still starting."""
         def attempt():
             done = run_bv(self.first, "region", operation, "--json")
-            return None if re.search(r": (region_node_down|region_not_following|stopping): ", done.stderr) else done
+            return None if re.search(r": (no_majority|region_node_down|region_not_following|stopping): ", done.stderr) else done
 
         done = eventually(f"bv region {operation} begins", attempt, OPERATION_TIMEOUT_S)
         assert done.returncode == 0, f"bv region {operation}: {done.stdout}{done.stderr}\n{self.first.log[-3000:]}"

@@ -59,6 +59,12 @@ class drill {
     return {.arguments = {"region", name, "--data-dir", node.data_dir()}};
   }
 
+  /// After a change of role, a node is ready before all its links are up, and rejects an operation until then.
+  static result<void> wait_until_possible(processes::launch command) {
+    command.arguments.emplace_back("--dry-run");
+    return poll_until(step_within, [&] { return processes::run_program(command).map([](const auto&) {}); });
+  }
+
   result<void> start() {
     for (auto* const region : {&lab_.east(), &lab_.west()})
       for (std::size_t i = 0; i < region->size(); ++i) BV_TRY((*region)[i].start());
@@ -127,7 +133,9 @@ class drill {
     for (const auto& node : addresses_of(lab_.east()))
       if (write_marker(node, "fenced", step_within))
         result_.problems.emplace_back("east accepted a write while fenced");
-    BV_TRY(processes::run_program(region_command("rejoin", lab_.east()[0])));
+    const auto command = region_command("rejoin", lab_.east()[0]);
+    BV_TRY(wait_until_possible(command));
+    BV_TRY(processes::run_program(command));
     BV_TRY(wait_for_role(lab_.east(), "follower", step_within));
     for (const auto& file : std::filesystem::directory_iterator(lab_.east()[0].data_dir() + "/region")) {
       if (!file.path().filename().string().starts_with("lost-")) continue;
@@ -139,7 +147,9 @@ class drill {
   }
 
   result<void> switch_back() {
-    BV_ASSIGN(result_.switch_ms, time_to_first_write(region_command("switch", lab_.east()[0]), lab_.east()));
+    const auto command = region_command("switch", lab_.east()[0]);
+    BV_TRY(wait_until_possible(command));
+    BV_ASSIGN(result_.switch_ms, time_to_first_write(command, lab_.east()));
     BV_TRY(wait_for_role(lab_.east(), "primary", step_within));
     BV_TRY(wait_for_role(lab_.west(), "follower", step_within));
     west_load_.finish(step_within);

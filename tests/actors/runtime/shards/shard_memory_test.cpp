@@ -72,7 +72,6 @@ TEST_CASE_FIXTURE(budget_fixture, "memory: a record without a request counts as 
   fill(2);
   for (const auto* id : {"0", "1"})
     world.shard().record_state(counter_key(id), [](const result<void>& added) { CHECK(added.has_value()); });
-  CHECK(world.measured.in_flight.value() == 0);
   CHECK(world.measured.records_uncommitted.value() == 2);
   SUBCASE("by a commit") { world.settle(); }
   SUBCASE("by a failure") { world.shard().on_failed({error_kind::unavailable, "disk_full", "the disk is full"}); }

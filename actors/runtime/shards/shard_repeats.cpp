@@ -51,6 +51,10 @@ bool shard::stands(const remembered_command& first, const admitted_command& agai
   if (mutated("passing-refusal-not-kept")) return false;
   // An arrival time in the future refers to this node's clock before it was set back, so the copy's age is unknown.
   if (again.taken_in > around_.time.now() && tolerates_clock_set_back()) return true;
+  // After a restart or an election, only the record has a time from before the clock was set back. The lower bound
+  // keeps a clock that was far ahead from rejecting retries for as long.
+  const bool came_before = again.taken_in < first.at && first.at - again.taken_in <= around_.bounds.default_deadline;
+  if (came_before && tolerates_clock_set_back()) return true;
   const auto told = first.told > timestamp{} ? first.told : forgotten_told_;
   return !pipeline_.committed(first.index) || again.taken_in < told;
 }

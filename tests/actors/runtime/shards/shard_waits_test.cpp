@@ -99,6 +99,22 @@ TEST_CASE("shard: a copy of a refused command that was under way by then does no
   CHECK(world.sum_of("a") == 0);
 }
 
+TEST_CASE("shard: a restart with an earlier clock keeps a temporary rejection for copies from just before it") {
+  for (const auto earlier : {std::chrono::seconds{1}, std::chrono::seconds{60}}) {
+    shard_world world;
+    world.principal = "ada";
+    world.send("a", counter::take{5}, "id-1");
+    world.send("a", counter::add{5});
+    world.settle();
+    world.time.advance(-2 * earlier);
+    world.crash_and_restart();
+    world.advance(earlier);
+    world.send("a", counter::take{5}, "id-1");
+    world.settle();
+    CHECK(world.sum_of("a") == (earlier < runtime::limits{}.default_deadline ? 5 : 0));
+  }
+}
+
 TEST_CASE("shard: a command that was refused for now can be taken back") {
   shard_world world;
   world.principal = "ada";

@@ -66,6 +66,10 @@ void region_operator::attempt(task& current) {
                    line + " on " + host.node().name() + ": " + outcome);
   };
   if (!host.node().up() || host.node().stopping()) return log("the node is down");
+  // On a fenced node, --force cancels the switch. The manual forbids that once the other region is the primary.
+  const auto& primary = regions_.history().latest().region;
+  if (current.command.force && !current.command.optional && !host.is_follower() && primary != host.region())
+    return log("not sent, because the node is not a follower yet");
   host.site().operate({.kind = operation_kind_of(current.command.command), .force = current.command.force},
                       [this, log](const result<runtime::region::operation_plan>& started) {
                         last_error_ = started ? "" : describe(started.error());

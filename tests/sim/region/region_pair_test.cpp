@@ -44,6 +44,56 @@ TEST_CASE("regions: a promotion loses only what the old primary accepted while t
   CHECK(violates(outcome, "expected", "cart/lost"));
 }
 
+// In some seeds, the link is cut after west has the whole log, and before east hears that west is the primary.
+constexpr std::string_view switch_unheard = R"(
+name = "switch_unheard"
+[world]
+nodes = 2
+replicas = 1
+shards = 2
+[regions]
+west_nodes = 1
+[phases]
+chaos = "10s"
+[[shelf]]
+sku = "MUG-1"
+[[client]]
+name = "late"
+node = "n1"
+start = "8s"
+steps = [{ ask = "cart/c", command = "addItem", body = '{"sku": "MUG-1"}', optional = true }]
+[[fault]]
+do = "region"
+at = "2s"
+command = "switch"
+[[fault]]
+do = "link"
+on_probe = "role_restart"
+after = { min = "150ms", max = "450ms" }
+between = ["west", "east"]
+one_way = true
+cut = true
+lasts = "7s"
+[[fault]]
+do = "region"
+at = "4s"
+force = true
+[[fault]]
+do = "region"
+at = "5s"
+node = "n2"
+command = "rejoin"
+)";
+
+TEST_CASE("regions: the operator does not cancel a switch by force once the other region is the primary") {
+  const auto written = read_scenario(switch_unheard, "test.toml", one_purchase().hosted);
+  REQUIRE(written);
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    CAPTURE(seed);
+    CHECK(run_plan_here(draw(*written, seed)).violations.empty());
+  }
+}
+
 TEST_CASE("regions: a plan must have nodes and replicas for them") {
   auto wrong = purchase_in_regions(1);
   REQUIRE(check_regions(wrong).empty());

@@ -99,6 +99,8 @@ std::vector<mutant> regression_mutants() {
       {"newcomer-not-suspended", "A node that waits to be admitted keeps sending requests while idle time is skipped.",
        "runaway"},
       {"disks-read-while-busy", "The disks are checked before all nodes have the latest commit.", "log_sound"},
+      {"promotion-ignores-absent-node", "A promotion takes the cut of a lagging node while another node is down.",
+       "losses_reported"},
   };
 }
 

@@ -93,6 +93,13 @@ bool has_promotable_cut(const situation& now, bool patient) {
   };
   if (!detached(now.self) || now.self.applied.empty() || !on_majority(now.self)) return false;
   if (mutated("promotion-at-own-cut")) return true;
+  // A member that is down may have as much as any other. Only times are compared, because a node reads from a sibling
+  // only if that has a later time: it would wait forever for batches without records.
+  const auto is_not_later = [&](const standing& node) {
+    return detached(node) && (node.closed_ns <= now.self.closed_ns || has_cut_of(now.self, node));
+  };
+  const auto may_be_later = members_lacking(now.self, siblings, is_not_later);
+  if (2 * may_be_later.size() > now.self.members.size() && !mutated("promotion-ignores-absent-node")) return false;
   return std::ranges::none_of(siblings, [&](const standing* other) {
     if (!detached(*other)) return patient;
     return !has_cut_of(now.self, *other) && (patient || on_majority(*other));

@@ -107,6 +107,18 @@ TEST_CASE_FIXTURE(six_nodes, "region rules: the promoted cut is the greatest tha
   CHECK_FALSE(has_promotable_cut(now(), false));
 }
 
+TEST_CASE_FIXTURE(six_nodes, "region rules: a node whose cut is unknown may have as much as any other") {
+  open(operation_kind::promote);
+  detach("a.west", {4, 7});
+  detach("b.west", {9, 7});
+  CHECK(has_promotable_cut(now(), false));  // at the same time, the further batches have no records
+  nodes.at("b.west").closed_ns = nodes.at("a.west").closed_ns + 1;
+  CHECK_FALSE(has_promotable_cut(now(), false));
+  SUBCASE("until it reports less") { detach("c.west", {3, 7}); }
+  SUBCASE("until the lagging node has caught up") { detach("a.west", {9, 7}); }
+  CHECK(has_promotable_cut(now(), false));
+}
+
 TEST_CASE_FIXTURE(six_nodes, "region rules: a switch's final cut waits until all members have restarted as fenced") {
   self = "a.east";
   state = {.region = "east", .role = role::fenced};

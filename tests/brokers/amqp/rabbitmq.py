@@ -25,6 +25,7 @@ UNPACKED = Path(os.environ.get("BV_RABBITMQ", ROOT / "build-rabbitmq")) / "usr" 
 USER, PASSWORD = "bitvelocity", "test-password"
 START_TIMEOUT_S, RECEIVE_TIMEOUT_S = 300, 60
 MESSAGE_SIZE_BYTES_MAX = 4 << 20
+LOGGED_LINES_MAX = 80
 
 
 class RabbitMq:
@@ -97,6 +98,11 @@ class RabbitMq:
             [{{messages, maps:get(num_messages, Sizes)}}, {{consumers, maps:get(num_consumers, Sizes)}}]""")
         return {name: int(size) for name, size in re.findall(r"\{(\w+), (\d+)\}", overview)} if overview.startswith("{ok") else {}
 
+    def logged_errors(self) -> str:
+        """The first ones, because later errors are usually their consequences."""
+        lines = (self.folder / "log" / "rabbit@localhost.log").read_text(errors="replace").splitlines()
+        return "\n".join([line[:300] for line in lines if "[error]" in line][:LOGGED_LINES_MAX])
+
     def benchmark_environment(self) -> dict[str, str]:
         return os.environ | {"BV_BENCH_AMQP_BROKER": self.address, "BV_BENCH_AMQP_USERNAME": USER, "BV_BENCH_AMQP_PASSWORD": PASSWORD}
 
@@ -128,6 +134,9 @@ class RabbitMq:
         connection = pika.BlockingConnection(parameters)
         try:
             yield connection.channel()
+        except pika.exceptions.ConnectionClosedByBroker as error:  # only the log has the cause of INTERNAL_ERROR
+            error.add_note(f"errors of RabbitMQ:\n{self.logged_errors()}")
+            raise
         finally:
             with contextlib.suppress(pika.exceptions.AMQPConnectionError):  # the test has interrupted it
                 connection.close()

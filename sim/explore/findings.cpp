@@ -7,7 +7,7 @@
 #include "base/hash.hpp"
 #include "base/text/split.hpp"
 #include "base/text/text_file.hpp"
-#include "protocols/schema/validation.hpp"
+#include "protocols/schema/valid_text.hpp"
 #include "sim/explore/corpus.hpp"
 #include "sim/explore/model.hpp"
 #include "sim/hunt/shrink.hpp"
@@ -26,13 +26,7 @@ constexpr char finding_marker[] = "Found by bv sim explore: ";
 
 bool is_ascii_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 
-/// A message may quote any bytes, which JSON and HTML cannot hold.
-std::string as_utf8(std::string text) {
-  if (schema::is_utf8(text)) return text;
-  for (char& c : text)
-    if (static_cast<unsigned char>(c) > 0x7f) c = '?';
-  return text;
-}
+bool is_ascii(char c) { return static_cast<unsigned char>(c) < 0x80; }
 
 /// The line of a dead process's output that names the cause, if there is one.
 std::string_view cause_of_crash(std::string_view output) {
@@ -73,11 +67,14 @@ bool is_general(const violation& broken) { return broken.invariant != "expected"
 std::string signature_of(const violation& broken) {
   const auto message = broken.invariant == "crashes" ? cause_of_crash(broken.what) : std::string_view(broken.what);
   std::vector<std::string> words;
-  for (auto& word : bv::split(without_brackets(message), ' ')) {
+  for (auto& word : bv::split(without_brackets(schema::valid_text(message)), ' ')) {
     word.erase(word.find_last_not_of(".,:;") + 1);
-    const bool is_plain = std::ranges::all_of(word, [](char c) { return is_ascii_letter(c) || c == '_'; });
+    const bool is_plain =
+        std::ranges::all_of(word, [](char c) { return is_ascii_letter(c) || c == '_' || !is_ascii(c); });
+    // IDs and numbers are ASCII. The rest stays, because Chinese and Japanese put no spaces around them.
+    if (!is_plain) std::erase_if(word, is_ascii);
     const bool repeats = std::ranges::count(words, word) > 0;  // as in a list of any length
-    if (!word.empty() && is_plain && !repeats && words.size() < signature_words_max) words.push_back(std::move(word));
+    if (!word.empty() && !repeats && words.size() < signature_words_max) words.push_back(std::move(word));
   }
   return broken.invariant + ": " + bv::join(words, " ");
 }
@@ -93,7 +90,7 @@ finding* add_violation(std::vector<finding>& findings, const violation& broken, 
   }
   findings.push_back({.invariant = broken.invariant,
                       .signature = std::move(signature),
-                      .what = as_utf8(broken.what),
+                      .what = schema::valid_text(broken.what),
                       .failing = failing,
                       .size = size_of(failing)});
   return &findings.back();
@@ -154,7 +151,7 @@ result<void> shrink_finding(finding& found, const campaign_options& campaign, co
   auto smallest = shrink(found.failing, still_fails, {.trials_max = finding_trials_max, .on_progress = {}}).what;
   BV_TRY(replace_file(found.file, finding_text(found, smallest, found.file)));
   found.failing = std::move(smallest);
-  found.what = as_utf8(message);
+  found.what = schema::valid_text(message);
   return {};
 }
 

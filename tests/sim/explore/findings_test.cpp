@@ -28,6 +28,13 @@ TEST_CASE("findings: a signature has no IDs, numbers or lists, and tells asserti
   CHECK(signature("crashes", "the run died (signal 11): noise") == "crashes: the run died");
 }
 
+TEST_CASE("findings: a signature keeps the words of every script") {
+  const auto signature = [](const char* what) { return signature_of({"small", what, {}}); };
+  CHECK(signature("ячейка 7 переполнена") == "small: ячейка переполнена");
+  CHECK(signature("余额为-5") == "small: 余额为");
+  CHECK(signature("Größe \xc3 zu groß 📦\xf0\x9f") == "small: Größe zu groß 📦");
+}
+
 TEST_CASE("findings: equal signatures are one finding, and an invariant has a limited number") {
   std::vector<finding> findings;
   const plan failing{};

@@ -9,6 +9,7 @@
 #include "actors/runtime/handler_fault.hpp"
 #include "base/hash.hpp"
 #include "base/probes/probe.hpp"
+#include "protocols/schema/valid_text.hpp"
 #include "protocols/schema/validation.hpp"
 #include "tools/server/lua/defined/core/rules_prelude.hpp"
 #include "tools/server/lua/interpreter/captured.hpp"
@@ -106,7 +107,7 @@ void declare_probes_in(std::string_view text) {
     const auto name = text.substr(open + 1, close - open - 1);
     const auto next = text.find_first_not_of(" \t\r\n", close + 1);
     const bool is_concatenated = next != none && text[next] == '.';
-    if (!is_concatenated && name.find_first_of("\\\n") == none) declare_probe(name);
+    if (!is_concatenated && name.find_first_of("\\\n") == none) declare_probe(schema::valid_text(name));
   }
 }
 
@@ -114,9 +115,7 @@ void declare_probes_in(std::string_view text) {
 
 void make_tellable(std::string& text) {
   constexpr std::size_t told_bytes_max = 2000;
-  if (!schema::is_utf8(text))
-    std::ranges::replace_if(
-        text, [](char c) { return (c & 0x80) != 0; }, '?');
+  if (!schema::is_utf8(text)) text = schema::valid_text(text);
   auto size = std::min(text.size(), told_bytes_max);
   while (size < text.size() && (text[size] & 0xc0) == 0x80) --size;
   text.resize(size);

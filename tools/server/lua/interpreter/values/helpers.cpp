@@ -5,6 +5,7 @@
 #include "actors/common/text.hpp"
 #include "base/probes/probe.hpp"
 #include "base/sha256.hpp"
+#include "protocols/schema/valid_text.hpp"
 #include "protocols/schema/validation.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
@@ -31,7 +32,8 @@ int push_id_of_text(lua_State* in) {
 int report_probe(lua_State* in) {
   if (lua_type(in, 1) != LUA_TSTRING || text_at(in, 1).empty())
     raise_invalid(in, "wrong_type", "sometimes takes a name and an optional condition");
-  if (lua_gettop(in) < 2 || lua_toboolean(in, 2) != 0) reach_probe(text_at(in, 1));
+  const bool holds = lua_gettop(in) < 2 || lua_toboolean(in, 2) != 0;
+  if (holds && probe_scope::listener() != nullptr) reach_probe(schema::valid_text(text_at(in, 1)));
   return 0;
 }
 

@@ -48,8 +48,8 @@ class explore_test(unittest.TestCase):
         (self.directory / "sound.lua").write_text(COUNTER)
         (self.directory / "my bug.lua").write_text(COUNTER + STAYS_SMALL)
 
-    def run_here(self, command, code):
-        done = subprocess.run(command, cwd=self.directory, capture_output=True, text=True, timeout=TIMEOUT_S)
+    def run_here(self, command, code, errors="strict"):
+        done = subprocess.run(command, cwd=self.directory, capture_output=True, text=True, errors=errors, timeout=TIMEOUT_S)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done
 
@@ -74,6 +74,26 @@ class explore_test(unittest.TestCase):
                                           code=1).stdout)["findings"]
         self.assertEqual((again["known"], again["file"], again["what"]), (True, finding["file"], finding["what"]))
         self.assertEqual(scenario.read_text(), edited)
+
+    def test_messages_probes_and_paths_keep_their_text(self):
+        (self.directory / "it's.lua").write_text(COUNTER.replace("return {", 'sometimes("cut \\xc3") return {', 1) + """
+            invariant("small", {aggregate = "counter", check = function(state)
+              if state.value == 2 then return "Größe \\xc3 余额为2 \\27[31m" end
+            end})""")
+        arguments = ["--lua", "it's.lua", "--runs", "50", "--stop-at-first", "--no-state", "--no-shrink", "--out=-x"]
+        summary = json.loads(self.explore(*arguments, "--json", code=1).stdout)
+        [finding] = summary["findings"]
+        self.assertIn("Größe ? 余额为2", finding["what"])
+        self.assertIn("Größe 余额为", finding["signature"])
+        self.assertIn("cut ?", summary["probes"]["reached"])
+        self.assertIn("cut ?", (self.directory / summary["report"]).read_text())
+        self.assertIn("余额为2 \\u001b[31m", self.explore(*arguments, code=1).stdout)
+
+        scenario = self.directory / finding["file"]
+        scenario.write_text(scenario.read_text().replace("expect_violation", "# expect_violation"))
+        output = self.run_here([*shlex.split(finding["replay"]), "--no-shrink"], 1, errors="replace").stdout
+        replay = next(line for line in output.splitlines() if line.startswith("replay: "))
+        self.assertEqual(shlex.split(replay)[4:7], ["./" + finding["file"], "--lua", "it's.lua"])
 
     def test_an_undeclared_service_gets_advice_for_the_simulator(self):
         (self.directory / "pay.lua").write_text(COUNTER + CALLS_A_SERVICE)
@@ -116,10 +136,13 @@ class explore_test(unittest.TestCase):
         self.assertEqual((summary["runs"], summary["states"], summary["findings"]), (1, 0, []))
 
     def test_usage_errors(self):
+        (self.directory / "empty.lua").write_text("-- truncated")
         for arguments, message in ((["--strategy", "best"], "bad_strategy"), (["--minutes", "0"], "--minutes"),
                                    (["--domain", "nowhere"], "domain_unknown"),
                                    (["--workload", "missing.toml"], "scenario_not_found"),
                                    (["--out", "sound.lua"], "file_unwritable"),
+                                   (["--lua", "empty.lua", "--runs", "1"], "define no aggregate"),
+                                   (["--state", "", "--runs", "1"], "--no-state"),
                                    (["--state", "sound.lua"], "file_unwritable")):
             with self.subTest(arguments):
                 self.assertIn(message, self.explore(*arguments, code=2).stderr)

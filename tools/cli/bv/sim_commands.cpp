@@ -22,10 +22,14 @@ struct sim_request {
 };
 
 template <class Options>
-int run_with_lua(Options options, int (*command)(const Options&)) {
+int run_with_lua(Options options, int (*command)(const Options&), bool needs_definitions = false) {
   const auto hosted = repl::with_lua_files(options.hosted, options.lua_files);
   if (!hosted) {
     std::fprintf(stderr, "bv sim: %s\n", describe(hosted.error()).c_str());
+    return exit_usage;
+  }
+  if (needs_definitions && (*hosted)->size() == options.hosted->size()) {
+    std::fputs("bv sim: the files of --lua define no aggregate, view, saga, schedule or invariant\n", stderr);
     return exit_usage;
   }
   options.hosted = *hosted;
@@ -105,7 +109,10 @@ void add_explore(CLI::App& sim, invocation& call) {
                       "Directory for the findings and the report; default: " + options.out_folder);
   explore->add_flag("!--no-shrink", options.shrink, "Do not shrink the findings");
   explore->add_flag("--json", options.json, "Print the result as JSON");
-  explore->callback([asked, &call] { call.run = [asked] { return run_with_lua(*asked, run_sim_explore_command); }; });
+  // With empty files, it would explore the built-in domains and pass.
+  explore->callback([asked, &call] {
+    call.run = [asked] { return run_with_lua(*asked, run_sim_explore_command, !asked->lua_files.empty()); };
+  });
 }
 
 }  // namespace

@@ -13,13 +13,13 @@
 #include <thread>
 #include <utility>
 
-#include "base/text/shell_word.hpp"
 #include "sim/explore/report.hpp"
 #include "sim/hunt/hunt.hpp"
 #include "tools/cli/common/exit_codes.hpp"
 #include "tools/cli/sim/explore_output.hpp"
 #include "tools/cli/sim/find_mutant.hpp"
 #include "tools/cli/sim/find_scenario.hpp"
+#include "tools/cli/sim/replay_words.hpp"
 
 namespace bv::tools {
 namespace {
@@ -49,16 +49,10 @@ result<sim::campaign_options> explore_campaign(const sim_explore_options& option
   return campaign;
 }
 
-std::string quoted_if_needed(const std::string& word) {
-  constexpr std::string_view plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./";
-  return word.find_first_not_of(plain) == word.npos ? word : shell_word(word);
-}
-
 /// With the name under which the program was started, because a user's domains are only in that program.
 std::string finding_replay_command(const sim_explore_options& options, const sim::explorer::finding& found) {
   if (found.file.empty()) return {};
-  auto command = quoted_if_needed(program_invocation_name) + " sim run " + quoted_if_needed(found.file);
-  for (const auto& file : options.lua_files) command.append(" --lua ").append(quoted_if_needed(file));
+  auto command = sim_run_words(program_invocation_name, found.file, options.lua_files);
   if (!options.plant.empty()) command.append(" --plant ").append(options.plant);
   return command + " --timeline";
 }
@@ -80,6 +74,8 @@ result<void> shrink_findings(sim::explorer::search_summary& summary, const sim::
 
 result<sim::explorer::search_options> search_options_of(const sim_explore_options& options) {
   BV_ASSIGN(const auto method, sim::explorer::strategy_named(options.strategy));
+  if (options.keep_state && options.state_folder.empty())
+    return failure(error_kind::invalid, "file_unwritable", "--state needs a directory; --no-state keeps no model");
   BV_ASSIGN(auto campaign, explore_campaign(options));
   std::optional<sim::scenario> workload;
   if (!options.workload.empty()) {

@@ -9,6 +9,7 @@
 
 #include "base/text/split.hpp"
 #include "sim/hunt/shrink.hpp"
+#include "tools/repl/terminal/text/plain_text.hpp"
 
 namespace bv::tools {
 namespace {
@@ -61,7 +62,8 @@ void explore_progress::show(const sim::explorer::search_summary& state) {
 void print_search_text(const sim::explorer::search_summary& summary, const sim::explorer::replay_command_of& replay,
                        const std::string& report) {
   for (const auto& found : summary.findings) {
-    std::printf("\n%s%s: %s\n", found.invariant.c_str(), found.known ? " (found before)" : "", found.what.c_str());
+    std::printf("\n%s%s: %s\n", found.invariant.c_str(), found.known ? " (found before)" : "",
+                repl::harmless(found.what, repl::line_breaks::kept).c_str());
     std::printf("  failing runs: %lu, the first after %.1f CPU seconds\n", found.count, found.cpu_seconds);
     if (found.file.empty()) continue;
     std::printf("  scenario: %s (%zu of %zu steps and faults%s)\n", found.file.c_str(), sim::size_of(found.failing),
@@ -74,7 +76,7 @@ void print_search_text(const sim::explorer::search_summary& summary, const sim::
   if (!summary.probe_runs.empty())
     std::printf("states: %zu, of which %zu are new\n", summary.states, summary.new_states);
   if (const auto unreached = summary.probes(false); !unreached.empty())
-    std::printf("probes never reached: %s\n", bv::join(unreached, ", ").c_str());
+    std::printf("probes never reached: %s\n", repl::harmless(bv::join(unreached, ", ")).c_str());
   std::printf("report: %s\n", report.c_str());
 }
 

@@ -16,6 +16,7 @@
 #include "sim/trace/render_html.hpp"
 #include "sim/trace/render_json.hpp"
 #include "sim/trace/render_text.hpp"
+#include "tools/cli/sim/replay_words.hpp"
 #include "tools/cli/sim/watched_run.hpp"
 
 namespace bv::tools {
@@ -39,10 +40,8 @@ sim::plan failed_plan(const told_run& about) {
 }
 
 std::string replay_command(const told_run& about) {
-  std::string lua;
-  for (const auto& file : about.options.lua_files) lua.append(" --lua ").append(file);
-  return "bv sim run " + about.options.scenario + lua + " --seed " + std::to_string(about.outcome.seed) +
-         (about.options.tier.empty() ? "" : " --tier " + about.options.tier) +
+  return sim_run_words("bv", about.options.scenario, about.options.lua_files) + " --seed " +
+         std::to_string(about.outcome.seed) + (about.options.tier.empty() ? "" : " --tier " + about.options.tier) +
          (about.options.plant.empty() ? "" : " --plant " + about.options.plant);
 }
 

@@ -55,6 +55,7 @@ class ChaosPolicy(unittest.TestCase):
         self.assertEqual(report["violations"], [])
         self.assertEqual(report["policy"]["stopped_by"], "seconds")
         self.assertGreater(report["policy"]["known_decisions"], 0, report["faults"])
+        self.assertNotEqual(report["faults"], [])
         print(f"{self.id()}: {report['policy']}", flush=True)
 
     @unittest.skipIf(why_no_namespaces(), why_no_namespaces())
@@ -101,6 +102,8 @@ class ChaosPolicy(unittest.TestCase):
         self.write_policy("wait")
         self.assertIn("--max-faults", refusal("--policy", self.state, "--kills", 3))
         self.assertIn("need --policy", refusal("--max-faults", 3))
+        for report in ("missing/report.json", self.state, self.state / "policy.json/report.json"):
+            self.assertIn("--report: cannot write", refusal("--report", report, "--seconds", 1))
         self.assertIn("need --policy", refusal("--max-outage-ms", 1000))
         self.assertEqual(list(self.folder.iterdir()), [self.state])
 

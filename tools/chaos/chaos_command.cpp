@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
 #include <utility>
 
@@ -92,6 +93,14 @@ result<void> add_policy(const chaos_command_options& asked, chaos_options& optio
   return {};
 }
 
+/// Neither creates nor changes the file.
+bool can_write_report(const std::filesystem::path& file) {
+  std::error_code ignored;
+  if (std::filesystem::is_directory(file, ignored)) return false;
+  const auto checked = std::filesystem::exists(file, ignored) ? file : file.parent_path() / ".";
+  return ::access(checked.c_str(), W_OK) == 0;
+}
+
 result<chaos_options> understand(const chaos_command_options& asked) {
   chaos_options made{.nodes = asked.nodes,
                      .shards = asked.shards,
@@ -129,6 +138,9 @@ int run_chaos_command(const chaos_command_options& asked) {
   run_folder folder(asked.folder, "bv-chaos-");
   if (const auto made = folder.make(); !made) return wrong(made.error().message);
   options->folder = folder.path();
+  // After the folder is made, which may be where the report goes.
+  if (!asked.report_file.empty() && !can_write_report(asked.report_file))
+    return wrong("--report: cannot write " + asked.report_file);
 
   interruption stop;
   auto report = run_chaos(*options, stop, [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); });

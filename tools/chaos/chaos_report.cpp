@@ -96,6 +96,7 @@ std::string to_text(const chaos_report& of) {
     if (const auto way = felt == nullptr ? std::string() : way_of(of, *felt); !way.empty())
       text += "              " + way + "\n";
   }
+  if (of.faults.empty()) text += "none: the run ended before its first fault, so it did not test recovery\n";
   if (of.policy) text += policy_text(*of.policy);
   text += fmt::format("\n{} commands and {} views in {:.1f} s, of which {} were retried; responses to attempts:\n{}",
                       of.commands, of.views, of.under_faults_s, of.repeated, answers_of(of));

@@ -60,12 +60,14 @@ std::optional<chosen_fault> fault_chooser::choose(const std::vector<node_observa
   for (std::size_t index = 0; index < sim::policy_actions.size(); ++index)
     if (!targets(sim::policy_actions[index], nodes, cluster).empty()) allowed.push_back(index);
   if (allowed.size() == 1) return std::nullopt;
+  if (consecutive_waits_ == consecutive_waits_max) std::erase(allowed, wait_action);
 
   const auto state = sim::abstract_state(cluster);
   ++decisions_;
   if (table_.find(state) != nullptr) ++known_decisions_;
   const auto& action = sim::policy_actions[table_.choose(state, allowed, random_)];
   const auto kind = real_fault_of(action.kind);
+  consecutive_waits_ = kind ? 0 : consecutive_waits_ + 1;
   if (!kind) return std::nullopt;
 
   const auto candidates = targets(action, nodes, cluster);

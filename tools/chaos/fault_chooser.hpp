@@ -23,9 +23,12 @@ struct chosen_fault {
 /// - the kinds in `options.kinds`;
 /// - one fault per node, on at most a majority of the nodes;
 /// - one network fault at a time, because the network lab heals all of them together;
-/// - a full disk only on the node with the small disk, and not while it starts, when it could exit with good reason.
+/// - a full disk only on the node with the small disk, and not while it starts, when it could exit with good reason;
+/// - a limited number of waits in a row, because a healthy cluster stays in its state, where waiting may always be best.
 class fault_chooser {
  public:
+  static constexpr std::uint32_t consecutive_waits_max = 10;
+
   /// `table` must outlive it.
   fault_chooser(const sim::policy& table, const schedule_options& options);
 
@@ -46,6 +49,7 @@ class fault_chooser {
   const schedule_options options_;
   runtime::random_source random_;
   std::uint64_t decisions_ = 0, known_decisions_ = 0;
+  std::uint32_t consecutive_waits_ = 0;
 };
 
 }  // namespace bv::chaos

@@ -77,6 +77,11 @@ std::vector<felt> felt_of(const std::vector<struck_fault>& faults, const std::ve
     const auto from = faults[i].struck;
     auto until = from + looked_at_max;
     if (i + 1 < faults.size()) until = std::min(until, faults[i + 1].struck);
+    // An overlapping fault may be on a node that leads no shard, so it does not end the window of these shards.
+    auto next = i + 1;
+    while (next < faults.size() && faults[next].struck < faults[i].well) ++next;
+    auto shards_until = from + looked_at_max;
+    if (next < faults.size()) shards_until = std::min(shards_until, faults[next].struck);
     auto& one = made.emplace_back();
     for (const auto& [client, all] : of_clients) {
       const auto worst = longest(all, from, until);
@@ -85,7 +90,7 @@ std::vector<felt> felt_of(const std::vector<struck_fault>& faults, const std::ve
     }
     for (const auto shard : faults[i].led)
       if (const auto all = of_shards.find(shard); all != of_shards.end())
-        one.shards_ms[shard] = ms(longest(all->second, from, until));
+        one.shards_ms[shard] = ms(longest(all->second, from, shards_until));
   }
   return made;
 }

@@ -133,6 +133,18 @@ TEST_CASE("chaos policy: the best action is chosen in most decisions, for a node
   CHECK(faults_chosen(policy_preferring("wait", nodes), nodes).size() < std::size_t{choices_per_case / 5});
 }
 
+TEST_CASE("chaos policy: a table that prefers waiting still injects faults") {
+  const auto nodes = healthy_nodes();
+  const auto table = policy_preferring("wait", nodes);
+  fault_chooser chooser(table, lab_with_all_faults());
+  std::uint32_t waits = 0, most_waits = 0;
+  for (int i = 0; i < choices_per_case; ++i) {
+    waits = chooser.choose(nodes) ? 0 : waits + 1;
+    most_waits = std::max(most_waits, waits);
+  }
+  CHECK(most_waits == fault_chooser::consecutive_waits_max);
+}
+
 TEST_CASE("chaos policy: only the permitted kinds are chosen, whatever the table prefers") {
   const auto nodes = healthy_nodes();
   auto options = lab_with_all_faults();

@@ -66,6 +66,14 @@ TEST_CASE("chaos silences: who was waiting when a fault struck waited because of
   CHECK(felt[1].client_ms == doctest::Approx(710));
 }
 
+TEST_CASE("chaos silences: a shard's outage includes overlapping faults, but none after the recovery") {
+  auto leader = kill_at(1000, {shard_of("x")});
+  leader.well = ms(4000);
+  const auto felt = felt_of({leader, kill_at(1500, {}), kill_at(5000, {})},
+                            {asked("ann", "x", 990, 3500), asked("ann", "x", 5000, 9000)}, shards);
+  CHECK(felt[0].worst_shard_ms() == doctest::Approx(2510));
+}
+
 TEST_CASE("chaos silences: what never was answered has no length; that it was not, is told elsewhere") {
   auto lost = asked("ann", "x", 1000, 0);
   lost.returned = {};

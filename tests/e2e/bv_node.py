@@ -3,6 +3,7 @@ talked to over HTTP, killed or stopped, its log kept."""
 import http.client
 import json
 import os
+import re
 import select
 import signal
 import subprocess
@@ -81,6 +82,12 @@ class Node:
     def log(self):
         return self.log_file.read_text(errors="replace")
 
+    @property
+    def log_excerpt(self):
+        """The start of a sanitizer's report, which names the faulty access, or else the end of the log."""
+        report = re.search(r"^.*(Sanitizer: |: runtime error: )(.*\n){0,60}", self.log, re.M)
+        return "\n".join(line[:400] for line in report[0].splitlines()) if report else self.log[-3000:]
+
     def environment(self):
         settings = {"BV_NODE_DATA_DIR": self.folder / "data", "BV_HTTP_LISTEN": "127.0.0.1:0",
                     "BV_LOG_FORMAT": "json", "BV_NODE_SAMPLE_DATA": "true",
@@ -113,7 +120,7 @@ class Node:
         deadline, last = time.monotonic() + START_TIMEOUT_S, "it has no port yet"
         while time.monotonic() < deadline:
             if self.process.poll() is not None:
-                raise AssertionError(f"the node ended with {self.process.returncode}:\n{self.log[-3000:]}")
+                raise AssertionError(f"the node ended with {self.process.returncode}:\n{self.log_excerpt}")
             if not self.port:
                 self.port = self.find_port()
             if self.port:
@@ -127,7 +134,7 @@ class Node:
             pause(0.02)
         flight = subprocess.run([binary(), "admin", "flight", "--data-dir", self.environment()["BV_NODE_DATA_DIR"], "--seconds", "600",
                                  "--at-least-ms", "100"], cwd=self.folder, capture_output=True, text=True)
-        raise AssertionError(f"the node was not ready within {START_TIMEOUT_S} s: {last}\n{self.log[-3000:]}\n{flight.stdout[-4000:]}{flight.stderr}")
+        raise AssertionError(f"the node was not ready within {START_TIMEOUT_S} s: {last}\n{self.log_excerpt}\n{flight.stdout[-4000:]}{flight.stderr}")
 
     def wait_for_sample_data(self):
         """The node is ready before it has put the sample data in, and what is sold is stocked by a reaction and shown by
@@ -179,7 +186,7 @@ class Node:
     def kill(self):
         """Fails if the node had ended by itself, which the kill would hide."""
         code = self.process.poll()
-        assert code is None, f"the node ended by itself with {code}:\n{self.log[-3000:]}"
+        assert code is None, f"the node ended by itself with {code}:\n{self.log_excerpt}"
         self.process.send_signal(signal.SIGKILL)
         self.process.wait()
 
@@ -191,7 +198,7 @@ class Node:
             return self.process.wait(STOP_TIMEOUT_S)
         except subprocess.TimeoutExpired:
             self.kill()
-            raise AssertionError(f"the node did not stop within {STOP_TIMEOUT_S} s:\n{self.log[-3000:]}") from None
+            raise AssertionError(f"the node did not stop within {STOP_TIMEOUT_S} s:\n{self.log_excerpt}") from None
 
     def close(self):
         """Stops the node as an operator would, if the test has not. It fails the test if the node did not end well: at its
@@ -199,7 +206,7 @@ class Node:
         if self.process is None:
             return
         code = self.stop()
-        assert code in (0, -signal.SIGKILL), f"the node ended with {code}:\n{self.log[-3000:]}"
+        assert code in (0, -signal.SIGKILL), f"the node ended with {code}:\n{self.log_excerpt}"
 
 
 class Connection:

@@ -13,6 +13,9 @@ if alone
   subdir('cli/devices')
   subdir('cli/new')
   subdir('cli/bv/own')
+  if get_option('b_sanitize') == 'thread'
+    bv_sources += files('sanitizers/c11_threads.cpp', 'sanitizers/early_symbols.cpp')
+  endif
 
   own_needs = [cli_dep, domains_dep]
   own_dep = declare_dependency(dependencies: own_needs,

@@ -64,6 +64,8 @@ class health_test(unittest.TestCase):
         """Four nodes of which three vote on a shard: each follows some shards without a vote."""
         made = Cluster(self.folder, shards=self.SHARDS, names=("a", "b", "c", "d"), replicas=3)
         self.addCleanup(made.close)
+        for node in made.nodes.values():
+            node.settings["EARLY_TSAN_SYMBOLS"] = "1"  # tools/sanitizers/early_symbols.cpp
         return made.start()
 
     def watch(self, nodes):

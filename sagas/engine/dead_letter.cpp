@@ -5,7 +5,7 @@
 
 #include "actors/runtime/handler_fault.hpp"
 #include "actors/runtime/refusal.hpp"
-#include "protocols/schema/validation.hpp"
+#include "protocols/schema/valid_text.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/reaction.hpp"
 #include "storage/coding.hpp"
@@ -137,13 +137,7 @@ struct letter_writer : std::enable_shared_from_this<letter_writer> {
 
 }  // namespace
 
-std::string storable(std::string text) {
-  text.resize(std::min(text.size(), fault_text_size_max));
-  if (!schema::is_utf8(text))
-    for (auto& c : text)
-      if ((c & 0x80) != 0) c = '?';
-  return text;
-}
+std::string storable(std::string_view text) { return schema::valid_prefix(text, fault_text_size_max); }
 
 bool needs_operator(const error& fault) { return runtime::is_refusal(fault.kind) || runtime::is_handler_fault(fault); }
 

@@ -46,7 +46,7 @@ void record_dead_letter(std::string_view source, dead_letter letter, runtime::ga
                         const runtime::note_handler& notes, completion done);
 
 /// Shortens a text from user code and makes it valid UTF-8.
-std::string storable(std::string text);
+std::string storable(std::string_view text);
 
 /// An error as a saga stores it. Text from user code is shortened and made valid UTF-8.
 run::fault to_fault(const error& cause, std::string step);

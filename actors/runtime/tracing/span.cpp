@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include "protocols/schema/valid_text.hpp"
 
 namespace bv::runtime {
 namespace {
@@ -9,27 +10,12 @@ namespace {
 /// Most spans need no second allocation.
 constexpr std::size_t span_attributes_reserved = 8;
 
-/// The size of the UTF-8 character that `text` starts with; 0 if it is invalid (RFC 3629, section 4).
-std::size_t leading_character_size(std::string_view text) {
-  const auto byte_at = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-  const auto first = byte_at(0);
-  if (first < 0x80) return 1;
-  const std::size_t size = first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-  if (first < 0xc2 || first > 0xf4 || text.size() < size) return 0;
-  const int second_min = first == 0xe0 ? 0xa0 : first == 0xf0 ? 0x90 : 0x80;
-  const int second_max = first == 0xed ? 0x9f : first == 0xf4 ? 0x8f : 0xbf;
-  if (byte_at(1) < second_min || byte_at(1) > second_max) return 0;
-  for (std::size_t i = 2; i < size; ++i)
-    if ((byte_at(i) & 0xc0) != 0x80) return 0;
-  return size;
-}
-
 /// A collector rejects a whole export request if one of its strings is not UTF-8.
 std::string attribute_text(std::string_view value) {
   std::string text(value.substr(0, 4 * span::text_characters_max));
   std::size_t end = 0;
   for (std::size_t characters = 0; end < text.size() && characters < span::text_characters_max; ++characters) {
-    const auto size = leading_character_size(std::string_view(text).substr(end));
+    const auto size = schema::leading_character(std::string_view(text).substr(end)).size();
     if (size == 0) text[end] = '?';
     end += std::max<std::size_t>(size, 1);
   }

@@ -5,7 +5,7 @@
 #include "base/mutation.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
 #include "protocols/connector/delivery/start_points.hpp"
-#include "protocols/schema/validation.hpp"
+#include "protocols/schema/valid_text.hpp"
 
 namespace bv::connector {
 namespace {
@@ -30,13 +30,8 @@ model::dead_letter dead_letter_of(const lane_message& sent, std::string_view rea
 }  // namespace
 
 std::string shortened(std::string_view text, std::size_t size_bytes_max) {
-  const auto is_continuation = [](char c) { return (static_cast<unsigned char>(c) & 0xc0) == 0x80; };
-  auto size = std::min(text.size(), size_bytes_max);
-  while (size > 0 && size < text.size() && is_continuation(text[size])) --size;
-  std::string kept(text.substr(0, size));
-  const bool valid = schema::is_utf8(kept);
-  for (auto& c : kept)
-    if (c == '\0' || (!valid && static_cast<unsigned char>(c) >= 0x80)) c = '?';
+  auto kept = schema::valid_prefix(text, size_bytes_max);
+  std::ranges::replace(kept, '\0', '?');
   return kept;
 }
 

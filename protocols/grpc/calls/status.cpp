@@ -6,6 +6,7 @@
 #include "protocols/grpc/protobuf/codec.hpp"
 #include "protocols/schema/contract_builder.hpp"
 #include "protocols/schema/json/base64.hpp"
+#include "protocols/schema/valid_text.hpp"
 
 namespace bv::grpc {
 namespace {
@@ -36,11 +37,7 @@ code code_of(const error& why) {
 }
 
 /// A string of protobuf is UTF-8, or its message is refused.
-std::string shortened(std::string text) {
-  if (text.size() > told_size_bytes_max) text.resize(told_size_bytes_max);
-  while (!schema::is_utf8(text)) text.pop_back();
-  return text;
-}
+std::string shortened(std::string_view text) { return schema::valid_prefix(text, told_size_bytes_max); }
 
 /// As the .proto files have it. The names of metadata stay.
 std::string field_named(const std::string& context) {

@@ -12,6 +12,7 @@
 #include "protocols/schema/json/json_field.hpp"
 #include "protocols/schema/json/text_writer.hpp"
 #include "protocols/schema/message.hpp"
+#include "protocols/schema/valid_text.hpp"
 #include "protocols/schema/validation.hpp"
 #include "protocols/schema/wire_layout.hpp"
 
@@ -153,14 +154,13 @@ std::string escaped(char c) {
 }
 
 void append_escaped(std::string& out, std::string_view text) {
-  const bool sound = is_utf8(text);
+  if (!is_utf8(text)) return append_escaped(out, valid_text(text, replacement_character));
   std::size_t done = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const auto c = static_cast<unsigned char>(text[i]);
-    const bool replaced = c >= 0x80 && !sound;
-    if (c >= 0x20 && c != '"' && c != '\\' && !replaced) continue;
+    if (c >= 0x20 && c != '"' && c != '\\') continue;
     out.append(text, done, i - done);
-    out += replaced ? "\xef\xbf\xbd" : escaped(text[i]);
+    out += escaped(text[i]);
     done = i + 1;
   }
   out.append(text, done);

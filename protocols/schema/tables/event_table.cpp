@@ -11,6 +11,7 @@
 #include "base/hash.hpp"
 #include "protocols/schema/contract_builder.hpp"
 #include "protocols/schema/json/json_field.hpp"
+#include "protocols/schema/valid_text.hpp"
 #include "protocols/schema/wire_layout.hpp"
 
 namespace bv::schema {
@@ -19,7 +20,6 @@ namespace {
 /// Deeper structs are JSON, which bounds the number of columns.
 constexpr int flattened_depth_max = 3;
 constexpr std::int64_t ns_per_microsecond = 1000;
-constexpr std::string_view replacement_character = "\xef\xbf\xbd";
 
 bool is_in_table(const field& member, const event_table& table) {
   return !member.internal && !member.secret && (table.personal_fields || !member.personal);
@@ -165,13 +165,10 @@ class row_walker {
   void visit_null(column_type type) { visit_({.type = type, .is_null = true}); }
 
   void visit_text(std::string_view text) {
-    const bool is_valid = is_utf8(text);
-    if (is_valid && text.find('\0') == std::string_view::npos) return visit_({.text = text});
+    if (is_utf8(text) && text.find('\0') == std::string_view::npos) return visit_({.text = text});
     buffer_.clear();
-    for (const char c : text) {
-      const bool is_replaced = c == '\0' || (!is_valid && static_cast<unsigned char>(c) >= 0x80);
-      buffer_ += is_replaced ? replacement_character : std::string_view(&c, 1);
-    }
+    for (const char c : valid_text(text, replacement_character))
+      buffer_ += c == '\0' ? replacement_character : std::string_view(&c, 1);
     visit_({.text = buffer_});
   }
 

@@ -7,7 +7,7 @@
 #include <limits>
 #include <utility>
 
-#include "protocols/schema/validation.hpp"
+#include "protocols/schema/valid_text.hpp"
 #include "protocols/telemetry/formats/limits.hpp"
 
 namespace bv::telemetry {
@@ -61,13 +61,10 @@ result<timestamp> time_of_text(std::string_view text, std::optional<duration> un
 }  // namespace
 
 std::string excerpt(std::string_view text) {
-  auto size = std::min(text.size(), excerpt_size_bytes_max);
-  while (size > 0 && size < text.size() && (static_cast<unsigned char>(text[size]) & 0xc0U) == 0x80) --size;
-  std::string start(text.substr(0, size));
-  const bool utf8 = schema::is_utf8(start);
-  std::ranges::replace_if(
-      start, [utf8](unsigned char byte) { return byte < ' ' || byte == 0x7f || (byte > 0x7f && !utf8); }, '?');
-  return size < text.size() ? start + "..." : start;
+  auto start = schema::valid_prefix(text, excerpt_size_bytes_max);
+  const auto is_control = [](unsigned char byte) { return byte < ' ' || byte == 0x7f; };
+  std::ranges::replace_if(start, is_control, '?');
+  return start.size() < text.size() ? start + "..." : start;
 }
 
 std::string_view trim(std::string_view text) {

@@ -9,7 +9,7 @@
 #include "base/mutation.hpp"
 #include "protocols/schema/contract.hpp"
 #include "protocols/schema/sagas/saga.hpp"
-#include "protocols/schema/validation.hpp"
+#include "protocols/schema/valid_text.hpp"
 
 namespace bv::sagas::schedule {
 namespace {
@@ -19,11 +19,7 @@ constexpr duration step_pause_min = std::chrono::milliseconds{20}, step_pause_ma
 constexpr duration deployment_wait_max = std::chrono::minutes{5};
 constexpr std::size_t failure_size_bytes_max = 1000;  // within the contract's limit
 
-std::string failure_text(const error& cause) {
-  auto text = describe(cause).substr(0, failure_size_bytes_max);
-  while (!schema::is_utf8(text)) text.pop_back();
-  return text;
-}
+std::string failure_text(const error& cause) { return schema::valid_prefix(describe(cause), failure_size_bytes_max); }
 
 entity_key run_key(const entity_key& schedule_key, const std::string& run_id) {
   return entity_key::trusted(schedule_key.tenant(), run::contract::reflection().name(), run_id);

@@ -67,7 +67,7 @@ result<void> check_step(const step_request& step) {
 result<run::proposal> propose_step(step_request step) {
   BV_TRY(check_step(step));
   run::plan plan{.signature = signature_of(step),
-                 .source = storable(std::move(step.source)),
+                 .source = storable(step.source),
                  .signals = std::move(step.signals),
                  .until = step.until < timestamp{} ? timestamp{1} : step.until,
                  .callback = std::move(step.callback),
@@ -96,7 +96,7 @@ result<run::proposal> propose_step(step_request step) {
                    "the calls and compensations of a step must not exceed " +
                        std::to_string(workflow_step_size_bytes_max) + " bytes in total",
                    plan.source);
-  auto name = step.name.empty() ? plan.signature : storable(std::move(step.name));
+  auto name = step.name.empty() ? plan.signature : storable(step.name);
   return run::plan_step{std::move(name), std::move(plan)};
 }
 

@@ -5,7 +5,6 @@
 #include "base/hash.hpp"
 #include "protocols/schema/validation.hpp"
 #include "sagas/engine/core.hpp"
-#include "sagas/engine/dead_letter.hpp"
 #include "sagas/engine/workflow/plan.hpp"
 
 namespace bv::sagas {
@@ -47,7 +46,11 @@ std::string full_signature(const step_request& step) {
 std::string signature_of(const step_request& step) {
   auto text = full_signature(step);
   if (text.size() <= signature_size_bytes_max && schema::is_utf8(text)) return text;
-  return storable(text.substr(0, signature_size_bytes_max)) + "... " + to_hex(hash128(text));
+  // Not valid_prefix(), whose result differs from the stored signatures.
+  auto start = text.substr(0, signature_size_bytes_max);
+  const auto is_non_ascii = [](unsigned char byte) { return byte >= 0x80; };
+  if (!schema::is_utf8(start)) std::ranges::replace_if(start, is_non_ascii, '?');
+  return start + "... " + to_hex(hash128(text));
 }
 
 result<const run::step_record*> replay::next(const run::state& state, const step_request& step) {

@@ -2,7 +2,7 @@ subdir('fixtures')
 
 schema_test = executable('schema_test', schema_fixtures,
   'contract_test.cpp', 'event_names_test.cpp', 'evolution_test.cpp', 'generated_test.cpp', 'hostile_test.cpp',
-  'foreign/published_path_test.cpp', 'round_trip_test.cpp',
+  'foreign/published_path_test.cpp', 'round_trip_test.cpp', 'valid_text_test.cpp',
   'evolution/compatibility_test.cpp',
   'json/envelope_test.cpp', 'json/json_read_test.cpp', 'json/json_write_test.cpp',
   'openapi/openapi_test.cpp',

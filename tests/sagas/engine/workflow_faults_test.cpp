@@ -3,7 +3,9 @@
 
 #include <stdexcept>
 
+#include "sagas/engine/dead_letter.hpp"
 #include "sagas/engine/workflow/plan.hpp"
+#include "sagas/engine/workflow/replay.hpp"
 #include "tests/sagas/engine/workflows.hpp"
 
 namespace bv::sagas::testing {
@@ -90,6 +92,16 @@ std::string ending_after(test_function function) {
 
 std::string ending_of_decision(const workflow_decision& decision) {
   return ending_after([&](test_run&) { return decision; });
+}
+
+TEST_CASE("workflow: a long error message is shortened at the end of a character") {
+  const auto start = "ошибка" + std::string(1987, '.');  // one byte below the limit
+  CHECK(to_fault(failure(error_kind::internal, "failed", start + "я").value(), "step").message == start);
+}
+
+TEST_CASE("workflow: a signature that is shortened within a character keeps its stored form") {
+  const std::string dots(188, '.');
+  CHECK(signature_of({.signals = {"я" + dots + "я"}}).starts_with("wait for ??" + dots + "?... "));
 }
 
 TEST_CASE("workflow: a decision that cannot be stored parks the run") {

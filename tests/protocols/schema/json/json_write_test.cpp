@@ -64,6 +64,12 @@ TEST_CASE("json out: bytes that are not UTF-8 never reach a reader") {
   CHECK(out == "\"a\xef\xbf\xbd\\\"z\"");
 }
 
+TEST_CASE("json out: an invalid byte does not change the other characters of a string") {
+  std::string out;
+  schema::append_json_string(out, "склад\xff在庫");
+  CHECK(out == "\"склад\ufffd在庫\"");
+}
+
 TEST_CASE("json out: a character is escaped at every position of a string") {
   const auto json_of = [](std::string_view text) {
     std::string json;

@@ -8,7 +8,7 @@
 #include <atomic>
 #include <chrono>
 
-#include "protocols/schema/validation.hpp"
+#include "protocols/schema/valid_text.hpp"
 
 namespace bv::tools {
 namespace {
@@ -41,13 +41,6 @@ void append_point(std::string& out, unsigned point) {
   for (int shift = 12; shift >= 0; shift -= 4) out += hex[(point >> shift) & 15];
 }
 
-/// Of a character that begins with a byte above 0x7f: its bytes, or nothing if it is no UTF-8.
-std::string_view character_at(std::string_view text) {
-  const auto lead = static_cast<unsigned char>(text[0]);
-  const auto character = text.substr(0, lead >= 0xf0 ? 4 : lead >= 0xe0 ? 3 : 2);
-  return schema::is_utf8(character) ? character : std::string_view();
-}
-
 /// Whether a terminal or a reader of lines may take it for an order:
 /// a control character, an end of line, a change of direction.
 bool is_order(unsigned point) {
@@ -59,7 +52,7 @@ bool is_order(unsigned point) {
 void append_escaped(std::string& out, std::string_view text) {
   while (!text.empty()) {
     const auto lead = static_cast<unsigned char>(text[0]);
-    const auto character = lead < 0x80 ? text.substr(0, 1) : character_at(text);
+    const auto character = schema::leading_character(text);
     unsigned point = lead;
     if (character.size() == 2) point = (lead & 0x1fu) << 6 | (character[1] & 0x3fu);
     if (character.size() == 3) point = (lead & 0x0fu) << 12 | (character[1] & 0x3fu) << 6 | (character[2] & 0x3fu);

@@ -117,7 +117,7 @@ TEST_CASE("saga list: a status has full pages, and no cursor on the last, howeve
   list_of_sagas list;
   for (std::int64_t number = 1; number <= 2'100; ++number) {
     const auto id = "sale-" + std::to_string(number);
-    run::started started;
+    run::started started{};
     started.at = timestamp{number};
     list.see(id, 1, started);
     if (number >= 2 && number <= 5) list.see(id, 2, run::completed{});

@@ -27,7 +27,7 @@ struct shell {
                     .now = [] { return timestamp{1'000}; }};
 
   runtime::logged_event added(const char* id, std::uint32_t quantity, std::uint64_t offset) const {
-    commerce::cart::item_added event;
+    commerce::cart::item_added event{};
     event.line.sku = "MUG-1";
     event.added = quantity;
     return {.shard = storage::shard_id{0},

@@ -47,6 +47,7 @@ class Queues:
         return message_count(self.server, self.commands + ".dead")
 
     def interrupt(self) -> None:
+        self.server.store_applied_positions()
         self.server.kill()
 
     def restore(self) -> None:

@@ -12,7 +12,8 @@ import subprocess
 import sys
 import unittest
 from collections.abc import Iterator
-from itertools import islice
+from itertools import groupby, islice
+from operator import itemgetter
 from pathlib import Path
 from typing import Any
 
@@ -25,7 +26,8 @@ UNPACKED = Path(os.environ.get("BV_RABBITMQ", ROOT / "build-rabbitmq")) / "usr" 
 USER, PASSWORD = "bitvelocity", "test-password"
 START_TIMEOUT_S, RECEIVE_TIMEOUT_S = 300, 60
 MESSAGE_SIZE_BYTES_MAX = 4 << 20
-LOGGED_LINES_MAX = 80
+LOGGED_ERRORS_MAX = 10
+ROUTINE_ERROR = re.compile("exception not_found|errorContext: shutdown_error")  # from polling a queue, and from closing a channel
 
 
 class RabbitMq:
@@ -80,6 +82,11 @@ class RabbitMq:
             self.process.kill()
             self.process.wait()
 
+    def store_applied_positions(self) -> None:
+        """RabbitMQ 3.10 stores them lazily, so after a kill a busy quorum queue applies thousands of deliveries again. It crashes
+        if it takes a snapshot meanwhile, because that removes their messages from its log. Its clients then get INTERNAL_ERROR."""
+        assert self.evaluate("dets:sync(ra_log_meta)") == "{ok, ok}"
+
     def close(self) -> None:
         self.kill()
         self.epmd.kill()
@@ -99,9 +106,11 @@ class RabbitMq:
         return {name: int(size) for name, size in re.findall(r"\{(\w+), (\d+)\}", overview)} if overview.startswith("{ok") else {}
 
     def logged_errors(self) -> str:
-        """The first ones, because later errors are usually their consequences."""
+        """The first ones, because later errors are usually their consequences. The lines of one entry have the same time."""
         lines = (self.folder / "log" / "rabbit@localhost.log").read_text(errors="replace").splitlines()
-        return "\n".join([line[:300] for line in lines if "[error]" in line][:LOGGED_LINES_MAX])
+        errors = (line.split(" [error] ", 1) for line in lines if " [error] " in line)
+        entries = (time + " " + " ".join(word for _, text in entry for word in text.split()[1:]) for time, entry in groupby(errors, itemgetter(0)))
+        return "\n".join([entry[:400] for entry in entries if not ROUTINE_ERROR.search(entry)][:LOGGED_ERRORS_MAX])
 
     def benchmark_environment(self) -> dict[str, str]:
         return os.environ | {"BV_BENCH_AMQP_BROKER": self.address, "BV_BENCH_AMQP_USERNAME": USER, "BV_BENCH_AMQP_PASSWORD": PASSWORD}

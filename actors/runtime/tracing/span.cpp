@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+
 #include "protocols/schema/valid_text.hpp"
 
 namespace bv::runtime {

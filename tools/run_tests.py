@@ -130,7 +130,7 @@ def run_group(group: Group, stages: list[Stage], jobs: int, report: Report) -> N
                 reset_counters(folder)
             with ExitStack() as foreground:
                 (background if stage.label == "background" else foreground).enter_context(running(group, stage, jobs, report))
-    if group.build == "coverage":
+    if group.requires_coverage:
         check_coverage(folder, report)
     report.unit_times |= {f"{folder.name}/{unit}": seconds for unit, seconds in unit_times(folder).items()}
     say(f"{group.name}: {report.passed - passed} passed, {report.failed - failed} failed in {time.monotonic() - began:.0f} s")

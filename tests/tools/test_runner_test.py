@@ -123,6 +123,12 @@ class groups_test(unittest.TestCase):
             self.assertEqual(groups[name].with_long_rounds().select(chaos), chaos, name)
             self.assertNotIn("BV_E2E_KILLS", groups[name].with_long_rounds().environment)
 
+    def test_line_coverage_is_required_of_the_group_and_not_of_one_test(self):
+        groups = read_groups(TOOLS.parent / "tests/groups.toml")
+        self.assertEqual([name for name, group in groups.items() if group.requires_coverage], ["coverage"])
+        self.assertTrue(groups["coverage"].with_long_rounds().requires_coverage)
+        self.assertFalse(replace(groups["coverage"], tests=["base"]).requires_coverage)
+
     def test_a_slow_group_runs_all_of_each_shortened_test(self):
         groups = read_groups(TOOLS.parent / "tests/groups.toml").values()
         complete = {name for group in groups if "BV_SHORT" not in group.environment for name in group.tests}

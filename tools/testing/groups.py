@@ -35,6 +35,11 @@ class Group:
     environment: dict[str, str] = field(default_factory=dict)
     background: list[str] = field(default_factory=list)
 
+    @property
+    def requires_coverage(self) -> bool:
+        """False if single tests were selected, because they cannot reach the required share of lines."""
+        return self.build == "coverage" and SUITE + "*" in self.tests
+
     def stage_of(self, test: Test) -> str:
         if test.name in self.background:
             return "background"

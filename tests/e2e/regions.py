@@ -43,6 +43,12 @@ def run_bv(node, *arguments):
                           timeout=OPERATION_TIMEOUT_S)
 
 
+def has_started(node):
+    """A fenced node's /readyz is the same before and after its shards have started."""
+    printed = run_bv(node, "region", "status", "--json").stdout
+    return printed and json.loads(printed)["self"]["ready"]
+
+
 class Region:
     def __init__(self, name, nodes):
         self.name, self.nodes = name, nodes
@@ -59,7 +65,8 @@ class Region:
         readiness = "region_fenced" if role == "fenced" else "ready"
         for node in self.nodes:
             eventually(f"{node.folder.name} is {role}", lambda: started_role_of(node) == role and readiness_of(node) == readiness
-                       and metrics_of(node).get(f'bv_region_role{{role="{role}"}}') == 1, OPERATION_TIMEOUT_S)
+                       and metrics_of(node).get(f'bv_region_role{{role="{role}"}}') == 1 and (role != "fenced" or has_started(node)),
+                       OPERATION_TIMEOUT_S)
 
     def operate(self, *arguments):
         """Runs `bv region ...` on the first node, and returns its JSON."""

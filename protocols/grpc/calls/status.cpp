@@ -13,6 +13,7 @@ namespace {
 
 /// Clients take about 8 KiB of trailers, and a message may repeat what was sent.
 constexpr std::size_t told_size_bytes_max = 512;
+constexpr std::size_t error_code_size_bytes_max = 256;
 
 /// gRPC's own list of codes (doc/statuscodes.md) has a word for what goes wrong below the contracts.
 code code_of(const error& why) {
@@ -58,11 +59,12 @@ void put_detail(std::string& out, const std::string& type, Fill fill) {
 status status::of(const error& why) {
   const bool of_field = why.kind == error_kind::invalid && !why.context.empty();
   const auto field = shortened(field_named(why.context));
+  const auto reason = schema::valid_prefix(why.code, error_code_size_bytes_max);
   status made{code_of(why), shortened(of_field ? field + ": " + why.message : why.message)};
   std::string all;
   put_number(all, 1, static_cast<std::uint64_t>(made.is));
   put_text(all, 2, made.message);
-  put_detail(all, "ErrorInfo", [&] { put_text(all, 1, why.code), put_text(all, 2, "bitvelocity"); });
+  put_detail(all, "ErrorInfo", [&] { put_text(all, 1, reason), put_text(all, 2, "bitvelocity"); });
   if (of_field)
     put_detail(all, "BadRequest", [&] {
       put_message(all, 1, [&] { put_text(all, 1, field), put_text(all, 2, shortened(why.message)); });
@@ -72,7 +74,7 @@ status status::of(const error& why) {
     put_detail(all, "RetryInfo", [&] { put_instant(all, 1, timestamp{} + delay); });  // a Duration has the same fields
   }
   made.more = "grpc-status-details-bin: " + schema::to_base64(all) + "\r\nbv-code: ";
-  append_percent_encoded(made.more, why.code);
+  append_percent_encoded(made.more, reason);
   made.more += "\r\n";
   return made;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text/percent.hpp"
 #include "protocols/http/core/message.hpp"
 #include "protocols/schema/json/json.hpp"
 
@@ -43,7 +44,7 @@ response problem(int status, const error& what, std::string_view correlation) {
   answer.add("Cache-Control", "no-store");
   auto& body = answer.body;
   body = R"({"type":"urn:bitvelocity:problem:)";
-  body += what.code;
+  append_percent_encoded(body, what.code);  // a handler can reject with any text
   body += R"(","title":)";
   append_json_string(body, reason_phrase(status));
   body += R"(,"status":)";

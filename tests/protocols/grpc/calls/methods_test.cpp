@@ -43,4 +43,10 @@ TEST_CASE("status: what a client has sent neither ends a trailer nor makes it lo
   CHECK(lines.size() < 4096);
 }
 
+TEST_CASE("status: a handler's error code is valid text, and fits into the trailers") {
+  const std::string spaces(100'000, ' ');
+  CHECK(status::of({error_kind::invalid, spaces, spaces, spaces}).trailers().size() < 6000);
+  CHECK(status::of({error_kind::conflict, "a\xff", "m"}).more == status::of({error_kind::conflict, "a?", "m"}).more);
+}
+
 }  // namespace bv::grpc

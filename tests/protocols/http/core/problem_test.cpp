@@ -19,6 +19,12 @@ TEST_CASE("problem: every kind of failure has a status and a stable code") {
   CHECK(answer.fields().find("Retry-After") == std::string::npos);
 }
 
+TEST_CASE("problem: a code with quotes or spaces gives valid JSON and a valid URN") {
+  CHECK(problem({error_kind::conflict, "no \"ü\"", "m", {}}).body ==
+        R"({"type":"urn:bitvelocity:problem:no%20%22%C3%BC%22","title":"Conflict","status":409,)"
+        R"("code":"no \"ü\"","detail":"m"})");
+}
+
 TEST_CASE("problem: what may go better later says when") {
   CHECK(problem({error_kind::overloaded, "o", "m", {}, 1500}).fields().find("Retry-After: 2\r\n") != std::string::npos);
   CHECK(problem({error_kind::unavailable, "o", "m", {}}).fields().find("Retry-After: 1\r\n") != std::string::npos);

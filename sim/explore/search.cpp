@@ -63,18 +63,24 @@ class search_loop {
     for (const auto& name : known_probes()) summary_.probe_runs[name] = 0;
     const auto& folder = options_.state_folder;
     if (folder.empty()) return {};
-    auto lock = storage::folder_lock::take(folder);
-    if (!lock && lock.error().code == "data_dir_locked")
-      return failure(error_kind::unavailable, "explorer_state_locked",
-                     "another process is using this directory; wait for it, or pass another --state", folder);
-    if (!lock) return failure(error_kind::invalid, "file_unwritable", "cannot create or write the directory", folder);
-    lock_.emplace(*std::move(lock));
+    BV_TRY(lock_state());
     auto names = summary_.domains;
     std::ranges::sort(names);
     subject_ = bv::join(names, ",") + (options_.workload ? " " + options_.workload->name : "");
     BV_ASSIGN(model_, load_model(folder, subject_));
     summary_.earlier_runs = model_.runs;
     earlier_states_ = model_.covered.states();
+    return {};
+  }
+
+  result<void> lock_state() {
+    const auto& folder = options_.state_folder;
+    auto lock = storage::folder_lock::take(folder);
+    if (!lock && lock.error().code == "data_dir_locked")
+      return failure(error_kind::unavailable, "explorer_state_locked",
+                     "another process is using this directory; wait for it, or pass another --state", folder);
+    if (!lock) return failure(error_kind::invalid, "file_unwritable", "cannot create or write the directory", folder);
+    lock_.emplace(*std::move(lock));
     return {};
   }
 
@@ -85,6 +91,10 @@ class search_loop {
     static_cast<void>(common::words_to_find("a"));
     const run_folder folder(options_.campaign.folder);  // a child that dies does not remove its own
     campaign_.folder = folder.path();
+    campaign_.prepare = [this] {
+      lock_.reset();  // the child's copy would keep the folder locked after this process is killed
+      if (options_.campaign.prepare) options_.campaign.prepare();
+    };
     children workers(campaign_.at_once, campaign_.cpu_seconds_max);
     const auto earlier_files = toml_files_in(options_.out_folder);
     for (std::size_t replayed = 0;;) {
@@ -195,6 +205,7 @@ class search_loop {
   result<void> save() {
     saved_at_seconds_ = summary_.seconds;
     if (!lock_) return {};
+    if (std::error_code ignored; !std::filesystem::exists(options_.state_folder, ignored)) BV_TRY(lock_state());
     return save_model(options_.state_folder, subject_, model_);
   }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
+#include <csignal>
 #include <map>
 #include <utility>
 
@@ -152,10 +153,16 @@ bool seed_outcome::breaks(const std::string& invariant) const {
 }
 
 std::optional<violation> violation_of_process(const child_end& end) {
-  if (end.out_of_time)
-    return violation{"ends", "the run used " + std::to_string(end.cpu_seconds) + " s of CPU without finishing", {}};
+  if (end.out_of_time) {
+    auto what = "the run used " + std::to_string(end.cpu_seconds) + " s of CPU without finishing";
+    if (end.signal == SIGALRM) what += " (it reached the limit of real time)";
+    return violation{"ends", std::move(what), {}};
+  }
   if (end.signal == 0) return std::nullopt;
-  return violation{"crashes", "the run died (signal " + std::to_string(end.signal) + "): " + end.errors, {}};
+  auto what = "the run died (signal " + std::to_string(end.signal);
+  what += end.signal == SIGKILL ? ", from another process or for lack of memory)" : ")";
+  if (!end.errors.empty()) what += ": " + end.errors;
+  return violation{"crashes", std::move(what), {}};
 }
 
 bool is_surprise(const scenario& of, const seed_outcome& outcome) {

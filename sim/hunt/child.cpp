@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -29,7 +30,9 @@ void write_all(int to, std::string_view text) {
   }
 }
 
-[[noreturn]] void be_child(const children::work& what, int said, int errors, unsigned cpu_seconds_max) {
+[[noreturn]] void be_child(const children::work& what, pid_t parent, int said, int errors, unsigned cpu_seconds_max) {
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (::getppid() != parent) ::_exit(1);  // it died before prctl()
   ::dup2(errors, STDERR_FILENO);
   // The soft limit ends it with SIGXCPU, which tells a run that never ends from one that crashed.
   const rlimit cpu{cpu_seconds_max, cpu_seconds_max + 1};
@@ -84,8 +87,9 @@ result<void> children::begin(work what, end_handler ended) {
     return failure(error_kind::internal, "no_process", std::strerror(why));
   }
   std::fflush(nullptr);  // else the child would print what we have buffered once more
+  const auto parent = ::getpid();
   const auto pid = ::fork();
-  if (pid == 0) be_child(what, said[1], errors[1], cpu_seconds_max_);
+  if (pid == 0) be_child(what, parent, said[1], errors[1], cpu_seconds_max_);
   const auto why = errno;
   ::close(said[1]);
   ::close(errors[1]);

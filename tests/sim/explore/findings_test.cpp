@@ -28,6 +28,19 @@ TEST_CASE("findings: a signature has no IDs, numbers or lists, and tells asserti
   CHECK(signature("crashes", "the run died (signal 11): noise") == "crashes: the run died");
 }
 
+TEST_CASE("findings: the message says what ended a process, and the signature does not") {
+  const auto ended_by = [](int signal) {
+    child_end end;
+    end.signal = signal;
+    end.out_of_time = signal != SIGKILL;
+    return violation_of_process(end).value_or(violation{});
+  };
+  CHECK(ended_by(SIGKILL).what == "the run died (signal 9, from another process or for lack of memory)");
+  CHECK(signature_of(ended_by(SIGKILL)) == "crashes: the run died");
+  CHECK(ended_by(SIGALRM).what.ends_with("limit of real time)"));
+  CHECK(signature_of(ended_by(SIGALRM)) == signature_of(ended_by(SIGXCPU)));
+}
+
 TEST_CASE("findings: a signature keeps the words of every script") {
   const auto signature = [](const char* what) { return signature_of({"small", what, {}}); };
   CHECK(signature("ячейка 7 переполнена") == "small: ячейка переполнена");

@@ -52,6 +52,27 @@ TEST_CASE("search: a second search continues with the saved model, and a third c
   CHECK(third.error().code == "explorer_state_locked");
 }
 
+TEST_CASE("search: a run does not hold the lock of the state folder") {
+  const run_folder folder("");
+  auto options = small_search(folder, strategy::bandit, 1);
+  options.state_folder = folder.path() + "/state";
+  options.campaign.prepare = [&] {
+    std::error_code ignored;
+    for (const auto& descriptor : std::filesystem::directory_iterator("/proc/self/fd"))
+      if (std::filesystem::equivalent(descriptor, options.state_folder + "/LOCK", ignored)) std::_Exit(3);
+  };
+  CHECK(required(explorer::search(options)).findings.empty());
+}
+
+TEST_CASE("search: the model is saved although its folder was deleted during the search") {
+  const run_folder folder("");
+  auto options = small_search(folder, strategy::bandit, 1);
+  options.state_folder = folder.path() + "/state";
+  options.campaign.prepare = [&] { std::filesystem::remove_all(options.state_folder); };
+  CHECK_FALSE(required(explorer::search(options)).problem.has_value());
+  CHECK(required(explorer::search(options)).earlier_runs == 1);
+}
+
 TEST_CASE("search: the baseline `storms` collects no feedback and keeps no model") {
   const run_folder folder("");
   auto options = small_search(folder, strategy::storms, 1);
@@ -123,7 +144,10 @@ TEST_CASE("search: a file that cannot be written loses no finding") {
   options.campaign.prepare = [] { std::_Exit(3); };
   options.state_folder = folder.path() + "/state";
   SUBCASE("the model") {
-    options.on_progress = [&](const search_summary&) { std::filesystem::remove_all(options.state_folder); };
+    options.on_progress = [&](const search_summary&) {
+      std::filesystem::remove_all(options.state_folder);
+      std::filesystem::create_symlink("missing/state", options.state_folder);  // so it cannot be created again
+    };
   }
   SUBCASE("the scenario") { options.out_folder += "/missing"; }
   const auto summary = required(explorer::search(options));

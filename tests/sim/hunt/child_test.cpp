@@ -165,3 +165,15 @@ TEST_CASE("child: those that still run are killed when nobody waits for them any
   ::close(line[0]);
   CHECK_FALSE(ended);
 }
+
+TEST_CASE("child: it ends when its parent is killed") {
+  const auto end = end_of([](const sayer& say) {
+    static_cast<void>(end_of([&](const sayer&) {
+      ::kill(::getppid(), SIGKILL);
+      ::sleep(10);  // tidy-allow: sleep: the deadline for the signal that ends this process
+      say("survived");
+    }));
+  });
+  CHECK(end.signal == SIGKILL);
+  CHECK(end.said.empty());
+}

@@ -66,6 +66,7 @@ result<void> check_step(const step_request& step) {
 
 result<run::proposal> propose_step(step_request step) {
   BV_TRY(check_step(step));
+  auto name = step.name.empty() ? default_name_of(step) : storable(step.name);
   run::plan plan{.signature = signature_of(step),
                  .source = storable(step.source),
                  .signals = std::move(step.signals),
@@ -96,7 +97,6 @@ result<run::proposal> propose_step(step_request step) {
                    "the calls and compensations of a step must not exceed " +
                        std::to_string(workflow_step_size_bytes_max) + " bytes in total",
                    plan.source);
-  auto name = step.name.empty() ? plan.signature : storable(step.name);
   return run::plan_step{std::move(name), std::move(plan)};
 }
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/hash.hpp"
-#include "protocols/schema/validation.hpp"
+#include "protocols/schema/valid_text.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/workflow/plan.hpp"
 
@@ -51,6 +51,13 @@ std::string signature_of(const step_request& step) {
   const auto is_non_ascii = [](unsigned char byte) { return byte >= 0x80; };
   if (!schema::is_utf8(start)) std::ranges::replace_if(start, is_non_ascii, '?');
   return start + "... " + to_hex(hash128(text));
+}
+
+std::string default_name_of(const step_request& step) {
+  const auto text = full_signature(step);
+  auto name = schema::valid_prefix(text, signature_size_bytes_max);
+  if (name != text) name += "... " + to_hex(hash128(text));
+  return name;
 }
 
 result<const run::step_record*> replay::next(const run::state& state, const step_request& step) {

@@ -11,6 +11,9 @@ namespace bv::sagas {
 /// Request bodies, durations and options are not part of it, so that they can be corrected while runs are in progress.
 std::string signature_of(const step_request& step);
 
+/// The name of a step that has none: its signature, but shortened without replacing valid characters.
+std::string default_name_of(const step_request& step);
+
 /// Matches the steps that a function requests with the stored ones. Every method takes the run's current state.
 class replay {
  public:

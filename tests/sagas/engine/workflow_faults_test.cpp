@@ -104,6 +104,13 @@ TEST_CASE("workflow: a signature that is shortened within a character keeps its 
   CHECK(signature_of({.signals = {"я" + dots + "я"}}).starts_with("wait for ??" + dots + "?... "));
 }
 
+TEST_CASE("workflow: a step's default name is shortened at the end of a character") {
+  const std::string dots(188, '.');
+  CHECK(default_name_of({.signals = {"я" + dots + "я"}}).starts_with("wait for я" + dots + "... "));
+  for (const auto& signal : {dots, dots + dots})
+    CHECK(default_name_of({.signals = {signal}}) == signature_of({.signals = {signal}}));
+}
+
 TEST_CASE("workflow: a decision that cannot be stored parks the run") {
   const auto take = command("bike", "b1", "take");
   CHECK(ending_of_decision(step_request{.signals = {"two words"}}) == "parked saga_step_invalid");

@@ -108,6 +108,13 @@ class running_test(unittest.TestCase):
         os.killpg(tour.pid, signal.SIGINT)  # as a terminal does
         self.assertIn("tour interrupted", self.finish(tour, 130))
 
+    def test_a_closed_output_stops_everything_without_a_message(self):
+        for command in ('"$0" order | head -3', '"$0" --list | true'):
+            done = subprocess.run(["bash", "-o", "pipefail", "-c", command, TOUR], cwd=self.folder,
+                                  env=os.environ | {"TMPDIR": str(self.folder)}, capture_output=True, text=True, timeout=TOUR_S_MAX)
+            self.assertEqual((done.returncode, done.stderr), (141, ""), command)
+            self.assertEqual((self.processes(), list(self.folder.glob("bv-tour-*"))), ([], []))
+
     def test_sigterm_to_the_tour_alone_also_stops_rabbitmq(self):
         tour = self.start_until_first_pause("partners")
         self.assertIn("epmd", self.processes())

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from .install import prepare
 from .steps import STEPS, with_prerequisites
-from .terminal import Failure
+from .terminal import Failure, OutputClosed, write
 from .workspace import Interrupted, workspace
 
 TERMINAL_PAUSE_S, PAUSE_S_MAX = 10, 60
@@ -48,20 +48,22 @@ def parse_options() -> argparse.Namespace:
 def main() -> int:
     options = parse_options()
     names = with_prerequisites(options.steps or list(STEPS))
-    if options.list:
-        print(listing(names))
-        return 0
     try:
+        if options.list:
+            write(listing(names))
+            return 0
         program = prepare([STEPS[name] for name in names])
         with workspace(program) as folder:
             # Not earlier: it imports libraries that prepare() installs, and wrappers that read the environment when they are loaded.
             from .run import run_steps
             summary = run_steps(names, folder, options.pause)
-        print(f"\n{summary} All processes are stopped, and their data is deleted.")
+        write(f"\n{summary} All processes are stopped, and their data is deleted.")
         return 0
     except Failure as failure:
         print(f"\ntour failed: {failure}", file=sys.stderr)
         return 1
+    except OutputClosed:
+        return 128 + signal.SIGPIPE
     except (Interrupted, KeyboardInterrupt) as interruption:
         print("\ntour interrupted", file=sys.stderr)
         return 128 + (interruption.signal_number if isinstance(interruption, Interrupted) else signal.SIGINT)

@@ -52,9 +52,12 @@ class User:
     def attempt(self, method: str, path: str, body: Json, key: str | None = None) -> tuple[int, Any]:
         """Returns a rejection too. Every command has an idempotency key, so it is safe to repeat."""
         text = json.dumps(body)
-        show(f"{self.name}: {method} {path} {text}")
+        show(f"{self.name}: {method} {path} {text}" + (f" (Idempotency-Key: {key})" if key else ""))
         status, response = self.exchange(method, path, "--json", text, "--header", f"Idempotency-Key: {key or uuid.uuid4()}")
-        return status, json.loads(response)
+        parsed = json.loads(response)
+        if status >= 300:
+            show(f"rejected: {status} {parsed.get('code')}")
+        return status, parsed
 
     def download(self, path: str, file: Path) -> None:
         show(f"{self.name}: GET {path} > {file.name}")

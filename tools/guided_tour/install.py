@@ -6,7 +6,7 @@ import sys
 from pathlib import Path
 
 from .steps import Step
-from .terminal import Failure
+from .terminal import Failure, write
 
 ROOT = Path(__file__).resolve().parents[2]
 TOUR_FOLDER = ROOT / "build-tour"
@@ -33,7 +33,7 @@ def install_npm_project(npm_project: str) -> None:
     lock, stamp = (source / "package-lock.json").read_bytes(), modules_of(npm_project) / ".installed"
     if stamp.exists() and stamp.read_bytes() == lock:
         return
-    print(f"installing the npm packages of {npm_project}")
+    write(f"installing the npm packages of {npm_project}")
     target.mkdir(parents=True, exist_ok=True)
     for name in ("package.json", "package-lock.json"):
         shutil.copyfile(source / name, target / name)
@@ -44,7 +44,7 @@ def install_npm_project(npm_project: str) -> None:
 def unpack_rabbitmq() -> None:
     if (RABBITMQ_FOLDER / "usr").exists():
         return
-    print(f"unpacking RabbitMQ into {RABBITMQ_FOLDER.name}")
+    write(f"unpacking RabbitMQ into {RABBITMQ_FOLDER.name}")
     call_install_script("unpack RabbitMQ", "unpack_rabbitmq")
     if not (RABBITMQ_FOLDER / "usr").exists():
         raise Failure("could not download RabbitMQ; only the step `partners` needs it")
@@ -52,7 +52,7 @@ def unpack_rabbitmq() -> None:
 
 def build() -> Path:
     call_install_script("install the packages of the build", "install_packages")
-    print("bringing build/bv up to date")
+    write("bringing build/bv up to date")
     if not (ROOT / "build/build.ninja").exists():  # an existing build keeps its type
         run_or_fail("configure the build", sys.executable, "-B", "tools/builds.py", "default")
     run_or_fail("build bv", sys.executable, "-B", "tools/build_progress.py", "build", "bv")

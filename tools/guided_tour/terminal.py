@@ -13,23 +13,34 @@ class Failure(Exception):
     """Ends the tour. Its text says why."""
 
 
+class OutputClosed(BaseException):
+    """The reader of the output, such as `head`, has exited. This ends the tour, and is no failure of a step."""
+
+
+def write(line: str) -> None:
+    try:
+        print(line)
+    except BrokenPipeError:
+        raise OutputClosed from None
+
+
 def heading(text: str) -> None:
-    print(f"\n{text}")
+    write(f"\n{text}")
 
 
 def explain(text: str) -> None:
-    print(textwrap.fill(text, COLUMNS, initial_indent="  ", subsequent_indent="  "))
+    write(textwrap.fill(text, COLUMNS, initial_indent="  ", subsequent_indent="  "))
 
 
 def show(text: str) -> None:
     """A request or a client's output."""
-    print(textwrap.indent(text.rstrip(), "    "))
+    write(textwrap.indent(text.rstrip(), "    "))
 
 
 def check(claim: str, found: object, expected: object) -> None:
     if found != expected:
         raise Failure(f"it is not true that {claim}: expected {expected!r}, found {found!r}")
-    print(f"  ok: {claim}")
+    write(f"  ok: {claim}")
 
 
 def wait_for(read: Callable[[], object], expected: object) -> object:

@@ -76,7 +76,8 @@ std::string line_of(const struck_fault& fault, timestamp began, const felt* of_i
       fmt::format("{:8.1f} s  {:<9} {}", seconds(fault.struck - began), name_of(fault.planned.kind), fault.victim);
   if (fault.planned.kind == fault_kind::one_way)
     text += fault.planned.inbound ? ", inbound traffic blocked" : ", outbound traffic blocked";
-  if (!fault.led.empty()) text += fmt::format(", leader of {} shards", fault.led.size());
+  if (!fault.led.empty())
+    text += fmt::format(", leader of {} shard{}", fault.led.size(), fault.led.size() == 1 ? "" : "s");
   if (!fault.action.empty()) text += fmt::format(" ({} in state \"{}\")", fault.action, fault.state);
   if (fault.undone == timestamp{}) return text + "; not healed";
   text += fmt::format(", for {:.1f} s", seconds(fault.undone - fault.struck));

@@ -97,9 +97,10 @@ std::vector<felt> felt_of(const std::vector<struck_fault>& faults, const std::ve
 
 double percentile(std::vector<double> values, double percent) {
   if (values.empty()) return 0;
-  std::ranges::sort(values);
   const auto rank = static_cast<std::size_t>(std::ceil(percent / 100 * static_cast<double>(values.size())));
-  return values[std::clamp<std::size_t>(rank, 1, values.size()) - 1];
+  const auto wanted = values.begin() + static_cast<std::ptrdiff_t>(std::clamp<std::size_t>(rank, 1, values.size()) - 1);
+  std::ranges::nth_element(values, wanted);
+  return *wanted;
 }
 
 }  // namespace bv::chaos

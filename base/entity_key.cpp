@@ -36,11 +36,11 @@ bool is_valid_part(std::string_view part, const alphabet& allowed) {
 }
 
 tl::unexpected<error> invalid_part(std::string_view name, std::string_view part, const alphabet& allowed) {
-  if (part.empty() || part.size() > entity_key::part_size_max)
+  if (std::ranges::all_of(part, [&](char c) { return allowed.has(c); }))
     return failure(error_kind::invalid, "bad_address",
                    std::string(name) + " must have 1 to 128 characters, it has " + std::to_string(part.size()),
                    std::string(name));
-  auto message = std::string(name) + " may hold letters, digits and";
+  auto message = std::string(name) + " may hold ASCII letters, digits and";
   for (const char other : allowed.others()) message.append(1, ' ').append(1, other);
   return failure(error_kind::invalid, "bad_address", message + " only", std::string(name));
 }

@@ -70,6 +70,12 @@ TEST_CASE("assert: a broken invariant ends the process and says where") {
   CHECK(said.find("arithmetic holds") != said.npos);
 }
 
+TEST_CASE("entity_key: the error names a wrong character rather than count its bytes") {
+  const std::string start(127, 'x');
+  CHECK(entity_key::make("default", "cart", start + "ü").error().message.starts_with("id may hold ASCII letters"));
+  CHECK(entity_key::make("default", "cart", start + "ue").error().message.ends_with("it has 129"));
+}
+
 TEST_CASE("entity_key: parts come back from the canonical form") {
   const auto key = entity_key::make("default", "cart", "alice at home");
   CHECK(key.error().code == "bad_address");

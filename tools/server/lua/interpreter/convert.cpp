@@ -155,7 +155,7 @@ struct writer {
       case LUA_TSTRING:
         if (of && of->of == schema::kind::uint64) return large_integer(text_at(in, index));
         return of && of->of == schema::kind::enumeration ? enumerator(text_at(in, index), *of)
-                                                         : text(text_at(in, index));
+                                                         : text(text_at(in, index), of);
       case LUA_TTABLE: return table(index, of, depth);
       default: break;
     }
@@ -207,8 +207,8 @@ struct writer {
                                                                                           : name);
   }
 
-  void text(std::string_view what) {
-    if (!schema::is_utf8(what)) raise_invalid(in, "not_utf8", "a string is not valid UTF-8");
+  void text(std::string_view what, const schema::field* of = nullptr) {
+    if (!schema::is_utf8(what)) raise_invalid(in, "not_utf8", "a string is not valid UTF-8", of ? of->name : "");
     schema::append_json_string(out, what);
   }
 

@@ -32,6 +32,7 @@ struct coupon_of_rules {
     REQUIRE(message);
     const auto key = entity_key::trusted("default", "coupon", "A");
     const auto events = type->handle(*state, *message, {start, key, 0, "ann", "c1", 7, no_facts});
+    last_error = events ? "" : describe(events.error());
     if (!events) return events.error().code;
     std::string names;
     for (const auto& one : *events) {
@@ -46,6 +47,7 @@ struct coupon_of_rules {
   std::unique_ptr<runtime::aggregate_type> type;
   std::unique_ptr<runtime::entity_state> state;
   std::vector<runtime::encoded_event> happened;
+  std::string last_error;
 };
 
 /// A decide of that body.
@@ -78,6 +80,12 @@ TEST_CASE("lua aggregate: a decision may cause nothing, or several events") {
   CHECK(coupon_of_rules(deciding("return {'issued', percent = 'ten'}")).ask("redeem", R"({"by": "a"})") ==
         "wrong_type");
   CHECK(coupon_of_rules(deciding("return 7")).ask("redeem", R"({"by": "a"})") == "unknown_event");
+}
+
+TEST_CASE("lua aggregate: invalid text in an event is rejected with the name of its field") {
+  coupon_of_rules coupon(deciding(R"(return {'redeemed', by = '\xff'})"));
+  CHECK(coupon.ask("redeem", R"({"by": "a"})") == "not_utf8");
+  CHECK_MESSAGE(coupon.last_error.find("by") != std::string::npos, coupon.last_error);
 }
 
 TEST_CASE("lua aggregate: a refused command leaves the state as it was") {

@@ -160,6 +160,10 @@ class configured_limits_test(BrokerCase):
         self.assertEqual(stalled.wait_closed().code, 0x97)
         self.logged("a session was ended", '"overflowing"', "queue_bytes_max")
         self.logged("a shared subscription dropped", "$share/g/big")
+        # Queues are measured periodically. The end of a further session shows that a measurement has included all 20 messages.
+        self.offline_session("marker", "marker")
+        self.publish_all("marker", ["x" * 14_000])
+        eventually("the third session is ended", lambda: metric(node, "sessions_discarded_total") == 3)
         eventually("the backlog is within its limit", lambda: 0 < metric(node, "queue_bytes") < 13_000)
         self.assertEqual([self.persistent("overflowing").connack.session_present for _ in range(2)], [False] * 2, "a CONNACK can be lost")
         self.persistent("overflowing").subscribe("big")
@@ -169,7 +173,7 @@ class configured_limits_test(BrokerCase):
         oldest = int(member.receive().text)
         self.assertIn(oldest, range(10, 15))
         self.assertEqual([int(text) for text in receive_texts(member, 19 - oldest)], list(range(oldest + 1, 20)))
-        self.assertEqual(metric(node, "sessions_discarded_total"), 2)
+        self.assertEqual(metric(node, "sessions_discarded_total"), 3)
 
     def test_the_largest_queue_ends_when_all_queues_are_too_large(self) -> None:
         self.start_own_node(BV_MQTT_ALL_QUEUES_BYTES_MAX=50_000)

@@ -44,7 +44,14 @@ response problem(int status, const error& what, std::string_view correlation) {
   answer.add("Cache-Control", "no-store");
   auto& body = answer.body;
   body = R"({"type":"urn:bitvelocity:problem:)";
-  append_percent_encoded(body, what.code);  // a handler can reject with any text
+  // A handler can reject with any text. Clients compare `type`, so what a URI permits stays unchanged.
+  constexpr std::string_view uri_punctuation = "!#$%&'()*+,/;=?";
+  for (const char c : what.code) {
+    if (uri_punctuation.find(c) != uri_punctuation.npos)
+      body += c;
+    else
+      append_percent_encoded(body, {&c, 1});
+  }
   body += R"(","title":)";
   append_json_string(body, reason_phrase(status));
   body += R"(,"status":)";

@@ -23,6 +23,7 @@ TEST_CASE("problem: a code with quotes or spaces gives valid JSON and a valid UR
   CHECK(problem({error_kind::conflict, "no \"ü\"", "m", {}}).body ==
         R"({"type":"urn:bitvelocity:problem:no%20%22%C3%BC%22","title":"Conflict","status":409,)"
         R"("code":"no \"ü\"","detail":"m"})");
+  CHECK(problem({error_kind::conflict, "a/b+c", "m", {}}).body.find("problem:a/b+c") != std::string::npos);
 }
 
 TEST_CASE("problem: what may go better later says when") {

@@ -145,6 +145,12 @@ class sim_test(unittest.TestCase):
         said = sim("run", "happy_path", "--seed", "7").stdout.splitlines()
         self.assertRegex(said[-1], r"^verdict ok seed 7 hash [0-9a-f]{32}$")
 
+    def test_an_integer_with_leading_zeros_is_decimal(self):
+        for typed, seed in {"010": 10, "08": 8, "+0100": 100, "000": 0, "0x10": 16}.items():
+            with self.subTest(typed), tempfile.TemporaryDirectory(prefix="bv-sim-") as folder:
+                done = sim("explore", "--seed", typed, "--runs", "1", "--no-state", "--out", folder)
+                self.assertIn(f", seed {seed}\n", done.stderr)
+
     def test_a_failure_is_told_shrunk_drawn_and_replayed(self):
         with tempfile.TemporaryDirectory(prefix="bv-sim-") as folder:
             scenario, page = Path(folder, "wrong.toml"), Path(folder, "page.html")

@@ -4,8 +4,10 @@
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdio>
 #include <memory>
+#include <string>
 #include <utility>
 
 #include "base/version.hpp"
@@ -43,6 +45,22 @@ void open_closed_standard_descriptors() {
     if (::fcntl(number, F_GETFD) < 0 && ::open("/dev/null", O_RDWR) < 0) return;
 }
 
+std::string without_leading_zeros(std::string number) {
+  const auto start = number.find_first_not_of(" \t+-");
+  if (start == std::string::npos || number.find_first_not_of("0123456789", start) != std::string::npos) return number;
+  const auto end = std::min(number.find_first_not_of('0', start), number.size() - 1);
+  return number.erase(start, end - start);
+}
+
+/// CLI11 converts integers with base 0, so it would read 010 as 8 and reject 08.
+void disable_octal_numbers(CLI::App& command) {
+  for (auto* option : command.get_options()) {
+    const auto type = option->get_type_name();
+    if (type.starts_with("INT") || type.starts_with("UINT")) option->transform(without_leading_zeros);
+  }
+  for (auto* subcommand : command.get_subcommands({})) disable_octal_numbers(*subcommand);
+}
+
 }  // namespace
 
 int run_command_line(int count, char** words, const command_line& shown, program of) {
@@ -70,6 +88,7 @@ int run_command_line(int count, char** words, const command_line& shown, program
   add_token_command(app, call);
   if (shown.more) shown.more(app, call);
   add_manual_commands(app, call);
+  disable_octal_numbers(app);
   try {
     app.parse(count, words);
   } catch (const CLI::RequiredError& problem) {

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <span>
 
 #include "actors/common/calendar.hpp"
 #include "actors/common/currency.hpp"
@@ -19,9 +20,13 @@ namespace {
 icu::Locale locale_of(std::string_view language) {
   UErrorCode failed = U_ZERO_ERROR;
   const auto asked = icu::Locale::forLanguageTag(std::string(language), failed);
-  std::int32_t count = 0;
-  const auto* const all = icu::Locale::getAvailableLocales(count);
-  const bool known = U_SUCCESS(failed) && std::any_of(all, all + count, [&](const icu::Locale& one) {
+  // ICU creates the list on first use. TSan sees the synchronization of this static, but not that inside ICU.
+  static const auto all = [] {
+    std::int32_t count = 0;
+    const auto* const first = icu::Locale::getAvailableLocales(count);
+    return std::span(first, first + count);
+  }();
+  const bool known = U_SUCCESS(failed) && std::ranges::any_of(all, [&](const icu::Locale& one) {
                        return std::string_view(one.getName()) == asked.getLanguage();
                      });
   return known ? asked : icu::Locale::getEnglish();

@@ -86,6 +86,7 @@ class cluster_test(unittest.TestCase):
             eventually(f"{name} has all requests", lambda: gathered(name) == (["a", "b", "c"], []))
         os.kill(cluster.nodes["c"].process.pid, signal.SIGSTOP)
         try:
+            os.waitid(os.P_PID, cluster.nodes["c"].process.pid, os.WSTOPPED)  # its threads can still run after kill()
             self.assertEqual(gathered("a"), (["a", "b"], ["c"]))
         finally:
             cluster.nodes["c"].kill()

@@ -32,7 +32,8 @@ class sending_test(unittest.TestCase):
         def buy(who: str) -> None:
             for path, body in (("/api/me/notifications/devices", pushes.subscription("/" + who)), ("/api/cart/items", {"sku": "MUG-1"}),
                                ("/api/orders", {"email": f"{who}@example.com"})):
-                self.assertTrue(survivor.request("POST", path, body, who).ok, path)
+                response = survivor.request("POST", path, body, who)
+                self.assertTrue(response.ok, f"{path}: {response}")
 
         for who in CUSTOMERS[:AT_ONCE]:
             buy(who)

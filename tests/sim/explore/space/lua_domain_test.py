@@ -33,6 +33,8 @@ class lua_domain_test(unittest.TestCase):
                         exit_code=exit_code)
 
     def test_a_planted_bug_is_found_within_a_minute_and_replays(self):
+        if "build: instrumented" in subprocess.run([BV, "--version"], capture_output=True, text=True).stdout:
+            self.skipTest("an instrumented build makes a tenth of the runs in that time")
         self.assertIn(EXPIRY_CHECK, CORRECT)
         planted = CORRECT.replace(EXPIRY_CHECK, "")
         finding = self.explore(planted, "--cpu-seconds", "60", "--stop-at-first", exit_code=1)["findings"][0]

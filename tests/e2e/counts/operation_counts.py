@@ -5,7 +5,7 @@ filled cart of two lines, and the mock provider approves it. docs/reference/benc
 import time
 from collections import Counter
 from collections.abc import Iterator
-from contextlib import ExitStack, closing, contextmanager
+from contextlib import AbstractContextManager, ExitStack, closing, contextmanager
 from pathlib import Path
 
 from bv_node import Node, eventually, pause, temporary_folder
@@ -96,15 +96,23 @@ class Shop:
             previous, was_caught_up = counts, is_caught_up
         raise AssertionError("the read models did not drain")
 
-    def counts_under_load(self) -> dict[str, float]:
+    def warm_up(self) -> AbstractContextManager[None]:
+        """Returns the change of the clock under which the node sees the nominal rate."""
+        count = WARM_UP_CHECKOUTS - CLIENTS
         with self.node.slow_clock(CALLGRIND_WARM_UP_SLOWDOWN if self.node.under_callgrind else 1):
             self.clients.send(self.checkout_requests(CLIENTS))  # Callgrind translates the code, which is not the node's speed
-            began = time.monotonic()
-            self.clients.send(self.checkout_requests(WARM_UP_CHECKOUTS - CLIENTS))
-            checkouts_per_s = (WARM_UP_CHECKOUTS - CLIENTS) / (time.monotonic() - began)
+            began, allocated = time.monotonic(), self.node.probe.allocations
+            self.clients.send(self.checkout_requests(count))
+            seconds, allocations = time.monotonic() - began, self.node.probe.allocations - allocated
+        if self.node.under_callgrind:  # the load takes so long there that the machine's speed changes
+            return self.node.clock_paced_by_allocations(NOMINAL_CHECKOUTS_PER_S * allocations / count)
+        return self.node.slow_clock(NOMINAL_CHECKOUTS_PER_S * seconds / count)
+
+    def counts_under_load(self) -> dict[str, float]:
+        nominal_clock = self.warm_up()
         requests = self.checkout_requests(MEASURED_CHECKOUTS)
         before, idle_before, _ = self.drain()
-        with self.node.slow_clock(NOMINAL_CHECKOUTS_PER_S / checkouts_per_s):
+        with nominal_clock:
             self.clients.send(requests, b"200")
             # A read model that is still behind when drain() advances the clock writes its cursors twice.
             if not self.node.under_callgrind:  # there, only instructions count, and polling would add some

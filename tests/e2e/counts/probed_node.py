@@ -3,6 +3,7 @@ import ctypes
 import mmap
 import re
 import subprocess
+import threading
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -12,6 +13,8 @@ from bv_node import ROOT, Node, binary, pause
 
 VGDB_TIMEOUT_S = 120
 CLOCK_NOTICE_S = 0.05  # a change of the clock's speed lies in the future, so that the node's clock never steps back
+PACING_INTERVAL_S = 0.01
+PACED_SLOWDOWN = 10_000  # not a full stop, so that a node which only waits for a timer continues
 
 
 class SlowPeriod(ctypes.Structure):
@@ -88,6 +91,24 @@ class ProbedNode(Node):
             yield
         finally:
             period.until_ns = time.monotonic_ns()
+
+    @contextmanager
+    def clock_paced_by_allocations(self, allocations_per_s: float) -> Iterator[None]:
+        """The clock follows the node's work instead of real time. This is too coarse for a node at its full speed."""
+        has_ended, first_ns, first_allocations = threading.Event(), self.probe.skipped_ns, self.probe.allocations
+
+        def pace() -> None:
+            while not has_ended.wait(PACING_INTERVAL_S):
+                self.probe.skipped_ns = first_ns + int(1e9 * (self.probe.allocations - first_allocations) / allocations_per_s)
+
+        pacer = threading.Thread(target=pace)
+        with self.slow_clock(PACED_SLOWDOWN):
+            pacer.start()
+            try:
+                yield
+            finally:
+                has_ended.set()
+                pacer.join()
 
 
 def context_switches(node: Node) -> int:

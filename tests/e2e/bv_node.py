@@ -260,6 +260,19 @@ def eventually(what, look, timeout_s=30):
         pause(0.02)
 
 
+def suspend(pid):
+    """Sends SIGSTOP and waits until it has taken effect. Threads can still respond to a request after kill() returns."""
+    def is_stopped():
+        try:
+            states = [stat.read_text().rpartition(") ")[2][0] for stat in Path(f"/proc/{pid}/task").glob("*/stat")]
+        except OSError:  # a thread has just ended
+            return False
+        return "T" in states and set(states) <= {"T", "Z"}
+
+    os.kill(pid, signal.SIGSTOP)
+    eventually(f"process {pid} has stopped", is_stopped)
+
+
 def long_only(test):
     """Omits a test case from short runs."""
     return None if IS_SHORT else test

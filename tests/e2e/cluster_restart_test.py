@@ -3,7 +3,7 @@ import signal
 import subprocess
 import unittest
 
-from bv_node import binary, eventually
+from bv_node import binary, eventually, suspend
 from cluster import NAMES, Shoppers
 from cluster_test import ClusterCase
 
@@ -12,7 +12,7 @@ class cluster_restart_test(ClusterCase):
     def test_a_node_that_stands_still_is_passed_over_and_comes_back(self):
         shoppers = Shoppers(self.cluster).start()
         for name in ("a", "b"):
-            self.nodes[name].process.send_signal(signal.SIGSTOP)
+            suspend(self.nodes[name].process.pid)
             try:
                 eventually("its shards have other leaders", lambda: name not in self.cluster.leaders("c"))
             finally:

@@ -6,7 +6,7 @@ import threading
 import time
 import unittest
 
-from bv_node import Node, Unreachable, binary, eventually, pause, temporary_folder
+from bv_node import Node, Unreachable, binary, eventually, pause, suspend, temporary_folder
 from cluster import Cluster
 from ports import free_ports
 
@@ -96,7 +96,7 @@ class health_test(unittest.TestCase):
         for stop, go_on in ((signal.SIGSTOP, signal.SIGCONT), (signal.SIGKILL, None)):
             with self.subTest(stop):
                 for node in others:
-                    node.process.send_signal(stop)
+                    suspend(node.process.pid) if go_on else node.process.send_signal(stop)
                 cut_off = time.monotonic()
                 eventually("d tells", lambda: health(d) != "200", 1)
                 self.check_refused_at_once(d)

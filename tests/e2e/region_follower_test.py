@@ -9,7 +9,7 @@ import unittest
 
 import mock_s3
 import telemetry_client
-from bv_node import eventually, long_only
+from bv_node import eventually, long_only, suspend
 from checked import Browser, Checked, bearer
 from mock_service import MockService
 from region_network import RegionNetwork
@@ -233,7 +233,7 @@ class region_follower_test(RegionCase):
         west.wait_until_ready()
         self.assertTrue(add_mug(west, "ann").ok)
 
-        east.process.send_signal(signal.SIGSTOP)
+        suspend(east.process.pid)
         try:
             # It is silent for less than a second. Then its link ends, and the status omits it.
             def primaries():

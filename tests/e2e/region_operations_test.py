@@ -6,7 +6,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from bv_node import Unreachable, binary, eventually, long_only, temporary_folder
+from bv_node import Unreachable, binary, eventually, long_only, suspend, temporary_folder
 from cluster import admin
 from regions import Region, Regions, readiness_of, run_bv
 
@@ -65,7 +65,7 @@ class region_operations_test(unittest.TestCase):
             paused.process.send_signal(signal.SIGCONT)
             if run_bv(asked, "region", "switch", "--dry-run").returncode != 0:
                 return False
-            paused.process.send_signal(signal.SIGSTOP)
+            suspend(paused.process.pid)
             done = run_bv(asked, "region", "switch", "--timeout", 1)
             return not any(code in done.stdout + done.stderr for code in ("region_node_down", "region_not_following"))
 

@@ -15,7 +15,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
-from bv_node import Answer, Node, binary, eventually, temporary_folder
+from bv_node import Answer, Node, binary, eventually, suspend, temporary_folder
 from remote_handlers import Handler, Json, compile_project
 
 PROJECT = Path(__file__).parent / "remote_project"
@@ -230,7 +230,7 @@ class remote_sagas_test(unittest.TestCase):
         self.run_with("payment-p1", status="compensated")
 
     def test_a_hanging_handler_delays_only_its_own_read_model(self) -> None:
-        self.handler.process.send_signal(signal.SIGSTOP)
+        suspend(self.handler.process.pid)
         self.node.start()
         self.assertEqual(self.get("/api/totals").json["items"], [])
         self.order("p1", "a", 1)

@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from bv_node import ROOT, Answer, Node, Unreachable, binary, eventually
+from bv_node import ROOT, Answer, Node, Unreachable, binary, eventually, suspend
 from cluster import Cluster, at_rest
 from ports import free_ports
 from remote_handlers import Handler, Json, Puppet, compile_project, each, selling
@@ -204,7 +204,7 @@ class remote_test(unittest.TestCase):
         node = self.node(handler.address, BV_CLUSTER_SHARDS=1, BV_RUNTIME_IN_FLIGHT_PER_SHARD_MAX=32, BV_REMOTE_TIMEOUT_MS=60_000,
                          BV_RUNTIME_DEFAULT_DEADLINE_MS=60_000, BV_NODE_SAMPLE_DATA="true")
         self.assertTrue(ask(node, "PUT", "/api/shows/s1", {"tickets": 100}).ok)
-        handler.process.send_signal(signal.SIGSTOP)
+        suspend(handler.process.pid)
         with ThreadPoolExecutor(40) as threads:
             sales = [threads.submit(sell, node, "s1", f"o{number}") for number in range(40)]
             eventually("all but the handler's share are turned away", lambda: sum(one.done() for one in sales) == 36)
@@ -231,7 +231,7 @@ class remote_test(unittest.TestCase):
         handler = self.handler(IN_TYPESCRIPT)
         node = self.node(handler.address, BV_REMOTE_TIMEOUT_MS=500)
         eventually("the show opens", lambda: ask(node, "PUT", "/api/shows/s1", {"tickets": 100}, "open").ok)
-        handler.process.send_signal(signal.SIGSTOP)
+        suspend(handler.process.pid)
         for order in ("given-up", "o1"):
             self.assert_refused(sell(node, "s1", order), 503, "handler_unavailable")
         self.assertIn("did not respond within 500 ms", node.log)

@@ -1,11 +1,9 @@
 """The recent spans of a trace: from all nodes of a cluster, and only for those who may read them."""
-import os
-import signal
 import unittest
 from pathlib import Path
 from typing import Any
 
-from bv_node import eventually, long_only, temporary_folder
+from bv_node import eventually, long_only, suspend, temporary_folder
 from checked import Checked, bearer, code_of
 from cluster import Cluster
 
@@ -84,9 +82,8 @@ class cluster_test(unittest.TestCase):
 
         for name in cluster.nodes:
             eventually(f"{name} has all requests", lambda: gathered(name) == (["a", "b", "c"], []))
-        os.kill(cluster.nodes["c"].process.pid, signal.SIGSTOP)
+        suspend(cluster.nodes["c"].process.pid)
         try:
-            os.waitid(os.P_PID, cluster.nodes["c"].process.pid, os.WSTOPPED)  # its threads can still run after kill()
             self.assertEqual(gathered("a"), (["a", "b"], ["c"]))
         finally:
             cluster.nodes["c"].kill()

@@ -15,7 +15,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from bv_node import ROOT, eventually, temporary_folder
+from bv_node import ROOT, eventually, suspend, temporary_folder
 from ports import free_ports
 
 PROGRAMS = next((folder for root in (Path("/"), ROOT / "build-postgres") if ((folder := root / "usr/lib/postgresql/15/bin") / "initdb").exists()),
@@ -78,7 +78,7 @@ class Postgres:
 
     def kill(self) -> None:
         assert self.process and self.process.poll() is None
-        self.process.send_signal(signal.SIGSTOP)
+        suspend(self.process.pid)
         for pid in children_of(self.process.pid):
             os.kill(pid, signal.SIGKILL)
         self.process.kill()

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from backup_test import said
-from bv_node import ROOT, Node, binary, eventually, temporary_folder
+from bv_node import ROOT, Node, binary, eventually, suspend, temporary_folder
 from checked import Browser, Checked, bearer
 from cluster import admin
 from postgres_server import PASSWORD, USER, Postgres, children_of
@@ -236,7 +236,7 @@ class sink_test(unittest.TestCase):
         assert self.server.process
         (session,) = self.database.rows(f"SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND usename = '{USER}'")
         self.assertIn(session["pid"], children_of(self.server.process.pid))
-        os.kill(session["pid"], signal.SIGSTOP)
+        suspend(session["pid"])
         try:
             self.write(node, 5)
             node.process.terminate()

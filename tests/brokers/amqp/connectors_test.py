@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pika
-from bv_node import ROOT, Node, binary, eventually, temporary_folder
+from bv_node import ROOT, Node, binary, eventually, suspend, temporary_folder
 from fault_rounds import PRINCIPAL, cart_commands, cart_events, make_events
 from ports import free_ports
 from rabbitmq import PASSWORD, USER, RabbitMq, message_count, take
@@ -306,7 +306,7 @@ class connectors_test(unittest.TestCase):
     def test_a_node_that_stood_still_consumes_again(self) -> None:
         node = self.start(self.incoming(), heartbeat_s=1)
         self.await_consumers(1)
-        node.process.send_signal(signal.SIGSTOP)
+        suspend(node.process.pid)
         stopped_at = time.monotonic()
         try:
             self.send(ADD_ITEM)  # without an ID, so the copy in the node's socket must not be applied

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 import pika
-from bv_node import ROOT, eventually, temporary_folder
+from bv_node import ROOT, eventually, suspend, temporary_folder
 from pika.adapters.blocking_connection import BlockingChannel
 from ports import free_ports
 
@@ -131,7 +131,7 @@ class RabbitMq:
     def frozen(self) -> Iterator[None]:
         """Connections stay open, but nothing arrives on them."""
         assert self.process
-        self.process.send_signal(signal.SIGSTOP)
+        suspend(self.process.pid)
         try:
             yield
         finally:

@@ -3,7 +3,7 @@ import signal
 import time
 import unittest
 
-from bv_node import Node, eventually
+from bv_node import Node, eventually, suspend
 from kafka_case import PATIENCE_S, KafkaCase, add_item_record, cart_version, connector, wait_for_problem
 from kafka_cluster import GROUP_AUTHORIZATION_FAILED, OFFSET_COMMIT, OFFSET_METADATA_TOO_LARGE, PRODUCE, TOPIC_AUTHORIZATION_FAILED, \
     UNKNOWN_TOPIC, needs_mock
@@ -97,7 +97,7 @@ class IncomingTest(KafkaCase):
         node = self.start_consumer()
         self.kafka.produce(self.topic, [add_item_record("ada")])
         self.wait_for_commit(1)
-        node.process.send_signal(signal.SIGSTOP)
+        suspend(node.process.pid)
         try:
             suspended_at = time.monotonic()
             self.kafka.produce(self.topic, [add_item_record("ada")])

@@ -1,5 +1,4 @@
 """What the broker does after some time. The longest timer takes 15 s, so the tests run concurrently."""
-import os
 import signal
 import time
 import unittest
@@ -7,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from broker_case import MQTT, BrokerCase, metric, pending, start_cluster, texts
-from bv_node import Node, eventually, temporary_folder
+from bv_node import Node, eventually, suspend, temporary_folder
 from checked import Checked
 from mqtt_client import Client
 from mqtt_packets import V311, Type, Will, connect_packet
@@ -128,8 +127,7 @@ class timers_test(BrokerCase):
         publisher, subscriber = self.client(), self.subscriber("minority")
         for other in others:
             self.addCleanup(other.process.send_signal, signal.SIGCONT)
-            other.process.send_signal(signal.SIGSTOP)
-            os.waitpid(other.process.pid, os.WUNTRACED)
+            suspend(other.process.pid)
         for qos in (1, 2):
             publisher.send_publish("minority", qos=qos)
         newcomer = self.open()

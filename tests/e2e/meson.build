@@ -86,7 +86,7 @@ foreach name, seconds : {
   'services_test': 300,
   'saga_timeline_test': 300,
   'shop_test': 180,
-  'sim_test': 600,
+  'sim_test': 900,
   'telemetry_kills_test': 600,
   'telemetry_test': 180,
   'terminal_test': 120,

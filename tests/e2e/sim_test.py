@@ -22,7 +22,9 @@ KNOWN = Path(__file__).parent.parent / "sim" / "known_hashes.json"
 REGRESSIONS = KNOWN.parent / "regressions"
 KNOWN_SEEDS = "1..2"
 FRESH_SEEDS = 20
-# These take several seconds each. A short run omits the scenarios, and runs one seed of the regressions.
+# An instrumented build simulates ten times as slowly, so that a slow scenario can exceed the CPU limit of a run.
+IS_SAMPLE = IS_SHORT or "build: instrumented" in subprocess.run([binary(), "--version"], capture_output=True, text=True).stdout
+# These take several seconds each. A sample omits the scenarios, and runs one seed of the regressions.
 SLOW_SCENARIOS = ("barcode_at_every_write", "long_processor_outage", "refunds_outlast_outage")
 SLOW_REGRESSIONS = ("authorization_gone", "timer_strikes_while_judged")
 
@@ -94,11 +96,11 @@ class sim_test(unittest.TestCase):
         known = json.loads(KNOWN.read_text())
         self.assertEqual(sorted(known), sorted(shipped()))
         self.assertGreaterEqual(len(known), 12)
-        if IS_SHORT:
+        if IS_SAMPLE:
             known = {scenario: {"1": by_seed["1"]} for scenario, by_seed in known.items() if scenario not in SLOW_SCENARIOS}
         for scenario in known:
             with self.subTest(scenario):
-                self.assertEqual(hashes(scenario, "1" if IS_SHORT else KNOWN_SEEDS), known[scenario],
+                self.assertEqual(hashes(scenario, "1" if IS_SAMPLE else KNOWN_SEEDS), known[scenario],
                                  "another run than the one that is known; see the head of this file")
 
     def test_two_processes_see_the_same_run(self):
@@ -123,7 +125,7 @@ class sim_test(unittest.TestCase):
         for scenario in found:
             with self.subTest(scenario.stem):
                 lua = scenario.with_suffix(".lua")
-                seeds = ["--seeds", "1"] if IS_SHORT and scenario.stem in SLOW_REGRESSIONS else []
+                seeds = ["--seeds", "1"] if IS_SAMPLE and scenario.stem in SLOW_REGRESSIONS else []
                 sim("run", str(scenario), "--no-shrink", *seeds, *(["--lua", str(lua)] if lua.exists() else []))
 
     def run_dock(self, rules):

@@ -32,6 +32,12 @@ def binary():
     return path
 
 
+def build_kind():
+    """Of the program under test: default, release, debug or instrumented."""
+    version = subprocess.run([binary(), "--version"], capture_output=True, text=True, check=True).stdout
+    return re.search(r"^build: (\w+)$", version, re.M)[1]
+
+
 def earlier_binary():
     """The program as it was one feature level ago: BV_EARLIER_BINARY, which the build makes (tests/e2e/earlier_version.cpp)."""
     path = Path(os.environ.get("BV_EARLIER_BINARY", ROOT / "build" / "tests" / "e2e" / "bv_earlier"))

@@ -16,14 +16,14 @@ import time
 import unittest
 from pathlib import Path
 
-from bv_node import IS_SHORT, binary
+from bv_node import IS_SHORT, binary, build_kind
 
 KNOWN = Path(__file__).parent.parent / "sim" / "known_hashes.json"
 REGRESSIONS = KNOWN.parent / "regressions"
 KNOWN_SEEDS = "1..2"
 FRESH_SEEDS = 20
 # An instrumented build simulates ten times as slowly, so that a slow scenario can exceed the CPU limit of a run.
-IS_SAMPLE = IS_SHORT or "build: instrumented" in subprocess.run([binary(), "--version"], capture_output=True, text=True).stdout
+IS_SAMPLE = IS_SHORT or build_kind() == "instrumented"
 # These take several seconds each. A sample omits the scenarios, and runs one seed of the regressions.
 SLOW_SCENARIOS = ("barcode_at_every_write", "long_processor_outage", "refunds_outlast_outage")
 SLOW_REGRESSIONS = ("authorization_gone", "timer_strikes_while_judged")

@@ -1,10 +1,9 @@
 """A checkout and a lone command stay within their budgets, so that new features cannot make them slower unnoticed."""
 import shutil
-import subprocess
 import unittest
 
 import operation_counts
-from bv_node import binary, long_only
+from bv_node import build_kind, long_only
 
 
 class budgets_test(unittest.TestCase):
@@ -23,7 +22,7 @@ class budgets_test(unittest.TestCase):
 
     @long_only
     def test_instructions_of_a_checkout(self) -> None:
-        if "build: release" not in subprocess.run([binary(), "--version"], capture_output=True, text=True).stdout:
+        if build_kind() != "release":
             self.skipTest("the budget is that of a release build")
         if not shutil.which("valgrind"):
             self.skipTest("valgrind is missing")

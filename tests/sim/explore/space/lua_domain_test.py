@@ -1,15 +1,16 @@
 """The explorer finds a bug in a Lua domain without a scenario, and reports nothing for the correct domain.
 
-    BV_BINARY=build/bv python3 tests/sim/explore/space/lua_domain_test.py
+    PYTHONPATH=tests/e2e python3 tests/sim/explore/space/lua_domain_test.py
 """
 import json
-import os
 import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
-BV = Path(os.environ["BV_BINARY"]).resolve()
+from bv_node import binary, build_kind
+
+BV = binary().resolve()
 CORRECT = (Path(__file__).parent / "seat.lua").read_text()
 # Without this line the domain relies on its timer, which is late after a fault such as a pause or a clock jump.
 EXPIRY_CHECK = 'if context.now > state.expires_at then reject("hold_expired", "the hold has expired") end'
@@ -33,7 +34,7 @@ class lua_domain_test(unittest.TestCase):
                         exit_code=exit_code)
 
     def test_a_planted_bug_is_found_within_a_minute_and_replays(self):
-        if "build: instrumented" in subprocess.run([BV, "--version"], capture_output=True, text=True).stdout:
+        if build_kind() == "instrumented":
             self.skipTest("an instrumented build makes a tenth of the runs in that time")
         self.assertIn(EXPIRY_CHECK, CORRECT)
         planted = CORRECT.replace(EXPIRY_CHECK, "")

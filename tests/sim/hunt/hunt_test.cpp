@@ -43,9 +43,14 @@ hunted hunt_in(std::vector<scenario> scenarios, double cpu_seconds_max) {
 }  // namespace
 
 TEST_CASE("hunt: code without a bug breaks nothing until the budget is used up") {
-  const auto caught = hunt_in({purchase("in = [2]")}, 0.2);
+  // The cost of a run depends on the machine and the build, so the budget is a multiple of a measured run.
+  const auto single = hunt_in({purchase("in = [2]")}, 1e-6);
+  REQUIRE(single.seeds_tried == 1);
+  const auto budget_s = 10 * single.cpu_seconds;
+
+  const auto caught = hunt_in({purchase("in = [2]")}, budget_s);
   CHECK_FALSE(caught.found);
-  CHECK(caught.cpu_seconds >= 0.2);
+  CHECK(caught.cpu_seconds >= budget_s);
   CHECK(caught.seeds_tried > 1);
 }
 

@@ -79,7 +79,10 @@ int define(lua_State* in) {
                {}});
   const auto kind = static_cast<definition_kind>(luaL_checkoption(in, 1, nullptr, definition_words.data()));
   lua_remove(in, 1);
-  if (const auto done = around.options.define(definition_in(in, kind, around.chunk)); !done) raise(in, done.error());
+  const auto definition = definition_in(in, kind, around.chunk);
+  result<void> done;
+  around.lua.run_uncharged([&] { done = around.options.define(definition); });
+  if (!done) raise(in, done.error());
   return 0;
 }
 

@@ -15,7 +15,8 @@ int call_function(lua_State* in) {
   const auto& function = *static_cast<const session_extension::function*>(lua_touserdata(in, lua_upvalueindex(1)));
   boost::json::array arguments;
   for (int i = 1; i <= lua_gettop(in); ++i) arguments.push_back(json_at(in, i));
-  const auto given = function(arguments);
+  result<boost::json::value> given;
+  machine::of(in).run_uncharged([&] { given = function(arguments); });
   if (!given) raise(in, given.error());
   if (given->is_null()) return 0;
   push_json(in, *given, nullptr);

@@ -109,6 +109,12 @@ void machine::rest() {
   worked_before_us_ = worked_us_upper_bound();
 }
 
+void machine::run_uncharged(const std::function<void()>& work) {
+  const auto began_us = worked_us();
+  work();
+  worked_before_us_ += worked_us() - began_us;
+}
+
 void machine::charge_for_time() {
   const auto now = std::chrono::steady_clock::now();  // tidy-allow: clock: as in worked_us()
   if (now - std::exchange(looked_, now) < slow_look) return;

@@ -50,6 +50,8 @@ class machine {
 
   /// The script has waited for something: it may go on as long again.
   void rest();
+  /// Calls `work`, which the node or the simulator does on the script's thread, and does not charge for its time.
+  void run_uncharged(const std::function<void()>& work);
   /// For a search in a text; what it took is then charged for.
   [[nodiscard]] search_budget budget() const;
   pattern_cache patterns;
@@ -82,7 +84,7 @@ class machine {
   std::size_t held_bytes_ = 0;
   std::uint64_t steps_ = 0;
   std::chrono::steady_clock::time_point looked_{};
-  std::uint64_t worked_before_us_ = 0;  ///< the thread, when the script last waited
+  std::uint64_t worked_before_us_ = 0;  ///< the thread, when the script last waited, plus uncharged work
   stop stopped_ = stop::none;
   bool refused_ = false;  ///< the last wish for more memory
   std::atomic<bool> interrupted_ = false;

@@ -1,4 +1,6 @@
 // What scripts must not be able to do, each ended with a clear error while the session goes on.
+#include <ctime>
+
 #include "tests/tools/server/lua/interpreter/scripts.hpp"
 
 using namespace bv;
@@ -13,7 +15,37 @@ repl::session_options tight() {
   return how;
 }
 
+/// Uses several times the processor time that tight() allows a script.
+void use_processor() {
+  for (const auto until = std::clock() + CLOCKS_PER_SEC / 5; std::clock() < until;) continue;
+}
+
 }  // namespace
+
+TEST_CASE("repl: the time that the node takes to host a definition is not charged to the script") {
+  auto how = tight();
+  how.define = [](const repl::actor_definition&) {
+    use_processor();
+    return result<void>();
+  };
+  scripts on(how);
+  const std::string handlers = "{decide = function() end, evolve = function() end}";
+  CHECK(on.run("aggregate('coupon', " + handlers + ") for i = 1, 10000 do end return 'done'") == "\"done\"");
+  CHECK(on.code("aggregate('voucher', " + handlers + ") while true do end") == "script_limit");
+}
+
+TEST_CASE("repl: the time that an extension takes is not charged to the script, and does not renew its limit") {
+  auto how = tight();
+  how.extension.library = "host = ...";
+  how.extension.functions["slow"] = [](const boost::json::array&) -> result<boost::json::value> {
+    use_processor();
+    return nullptr;
+  };
+  how.extension.functions["quick"] = [](const boost::json::array&) -> result<boost::json::value> { return nullptr; };
+  scripts on(how);
+  CHECK(on.run("host.slow() for i = 1, 10000 do end return 'done'") == "\"done\"");
+  CHECK(on.code("for i = 1, 1000000 do host.quick() end") == "script_limit");
+}
 
 TEST_CASE("repl: a hostile script is stopped, whatever it catches") {
   scripts on(tight());

@@ -48,11 +48,14 @@ export function frame(message, flags = 0) {
   return Buffer.concat([head, Buffer.from(message)]);
 }
 
-/** A connection of HTTP/2 on which anything can be sent. */
+/** A connection of HTTP/2 on which anything can be sent. The first request opens it, because the server closes idle ones. */
 export function bareLine(server) {
-  const session = connect(`http://${server.address}`, { maxSessionMemory: 100 });
-  after(() => session.destroy());
-  const open = (path, fields) => session.request({ ":method": "POST", ":path": path, "content-type": "application/grpc", te: "trailers", ...fields }).on("error", () => {});
+  let session;
+  after(() => session?.destroy());
+  function open(path, fields) {
+    session ??= connect(`http://${server.address}`, { maxSessionMemory: 100 });
+    return session.request({ ":method": "POST", ":path": path, "content-type": "application/grpc", te: "trailers", ...fields }).on("error", () => {});
+  }
   return {
     open,
     /** Headers and trailers as one; without `body` the request does not end. */

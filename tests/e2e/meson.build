@@ -14,6 +14,8 @@ extra_suites = {'description_test': ['answers'], 'released_test': ['answers'], '
   'region_follower_test': ['rounds', 'long-rounds'], 'region_operations_test': ['rounds', 'long-rounds'],
   'region_privacy_test': ['rounds', 'long-rounds'],
   'cluster_backup_test': ['rounds', 'long-rounds'], 'year_of_a_cluster_test': ['rounds', 'long-rounds']}
+# With TSan, three nodes under load need both cores of a small machine. Beside another test, they keep losing their leaders.
+runs_alone = ['bench_test'] + (get_option('b_sanitize') == 'thread' ? ['cluster_test', 'links_under_load_test'] : [])
 # With the seconds that each may take.
 foreach name, seconds : {
   'backup_cut_rounds': 600,
@@ -102,7 +104,7 @@ foreach name, seconds : {
   'year_of_a_cluster_test': 600,
 }
   test('e2e ' + name, python, args: files(name + '.py'), suite: ['e2e'] + extra_suites.get(name, []), env: e2e_environment, depends: [bv, bv_earlier],
-    is_parallel: name != 'bench_test', timeout: seconds)
+    is_parallel: name not in runs_alone, timeout: seconds)
 endforeach
 test('e2e s3_seaweedfs_test', python, args: files('s3_seaweedfs_test.py'), suite: 'conda', env: e2e_environment, depends: bv, timeout: 900)
 subdir('mqtt')

@@ -129,8 +129,8 @@ class services_case(unittest.TestCase):
         node.start()
 
     @classmethod
-    def bv(cls, *arguments: str, text: str | None = None) -> subprocess.CompletedProcess[str]:
-        return subprocess.run([binary(), *arguments], cwd=cls.folder, input=text, capture_output=True, text=True, timeout=TIMEOUT_S)
+    def bv(cls, *arguments: str, text: str | None = None, timeout_s: int | None = TIMEOUT_S) -> subprocess.CompletedProcess[str]:
+        return subprocess.run([binary(), *arguments], cwd=cls.folder, input=text, capture_output=True, text=True, timeout=timeout_s)
 
     def setUp(self) -> None:
         self.mock.requests.clear()
@@ -328,7 +328,8 @@ distinct = true
 
     def simulate(self, scenario: str, *options: str) -> subprocess.CompletedProcess[str]:
         (self.folder / "scenario.toml").write_text(scenario)
-        return self.bv("sim", "run", "scenario.toml", "--lua", "workflows.lua", *options)
+        # A simulation only computes, so Meson's timeout limits it, which is longer in instrumented builds.
+        return self.bv("sim", "run", "scenario.toml", "--lua", "workflows.lua", *options, timeout_s=None)
 
     def test_a_year_bills_each_month_once_and_on_time(self) -> None:
         for nodes, replicas, seeds in ((1, 0, "1..3"), (3, 3, "1")):

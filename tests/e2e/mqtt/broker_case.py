@@ -1,6 +1,7 @@
 """What the broker's tests share. Tests that share a node use their own topics and client IDs."""
 import itertools
 import re
+import threading
 import unittest
 from collections.abc import Sequence
 from pathlib import Path
@@ -14,6 +15,7 @@ from mqtt_packets import V5, Packet
 MQTT = {"BV_MQTT_ENABLED": "true", "BV_NODE_SAMPLE_DATA": "false"}
 HOUR_S = 3600
 markers = itertools.count()
+cluster_start = threading.Lock()  # concurrent tests would otherwise start more nodes at once than two cores can in time
 
 
 def metric(node: Node, name: str) -> float:
@@ -53,11 +55,12 @@ def start_cluster(case: unittest.TestCase | type[unittest.TestCase], mqtt_ports:
     add_cleanup(cluster.close)
     if not upgraded:
         cluster.nodes["c"].program = earlier_binary()
-    for node, port in zip(cluster.nodes.values(), mqtt_ports):
-        node.settings |= MQTT | {"BV_MQTT_LISTEN": f"127.0.0.1:{port}"}
-        node.spawn()
-    for node in cluster.nodes.values():
-        node.wait_until_ready()
+    with cluster_start:
+        for node, port in zip(cluster.nodes.values(), mqtt_ports):
+            node.settings |= MQTT | {"BV_MQTT_LISTEN": f"127.0.0.1:{port}"}
+            node.spawn()
+        for node in cluster.nodes.values():
+            node.wait_until_ready()
     if upgraded:
         eventually("the new cluster has raised its feature level", lambda: min(cluster.feature_levels().values()) > 1)
     return cluster

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from bv_node import ROOT, Node, binary, eventually, temporary_folder
+from bv_node import ROOT, Node, binary, build_kind, eventually, temporary_folder
 from checked import Checked, bearer
 from mock_service import MockService, Request, Response
 
@@ -328,8 +328,8 @@ distinct = true
 
     def simulate(self, scenario: str, *options: str) -> subprocess.CompletedProcess[str]:
         (self.folder / "scenario.toml").write_text(scenario)
-        # A simulation only computes, so Meson's timeout limits it, which is longer in instrumented builds.
-        return self.bv("sim", "run", "scenario.toml", "--lua", "workflows.lua", *options, timeout_s=None)
+        timeout_s = None if build_kind() == "instrumented" else TIMEOUT_S  # Meson's timeout still applies
+        return self.bv("sim", "run", "scenario.toml", "--lua", "workflows.lua", *options, timeout_s=timeout_s)
 
     def test_a_year_bills_each_month_once_and_on_time(self) -> None:
         for nodes, replicas, seeds in ((1, 0, "1..3"), (3, 3, "1")):

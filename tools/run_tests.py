@@ -55,7 +55,7 @@ def parse_options() -> argparse.Namespace:
                         help="tests and compilers at a time; default: the number of cores. Memory also limits the compilers")
     parser.add_argument("--quick", action="store_true", help="the same as --group default")
     parser.add_argument("--run", action="append", default=[], choices=GROUP_OF_RUN, help="the same as --group; plain is `default`")
-    parser.add_argument("--check-options", action="store_true", help=argparse.SUPPRESS)  # tools/test, before it installs
+    parser.add_argument("--print-groups", action="store_true", help=argparse.SUPPRESS)  # tools/test installs what they need
     options = parser.parse_args()
     if options.jobs < 1:
         parser.error("--jobs must be at least 1")
@@ -157,7 +157,8 @@ def run(options: argparse.Namespace, report: Report) -> int | None:
 
 def main() -> int:
     options = parse_options()
-    if options.check_options:
+    if options.print_groups:
+        print(*(group.name for group in chosen_groups(options)))
         return 0
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the background build ends too
     began, report = time.monotonic(), Report()

@@ -147,6 +147,13 @@ class groups_test(unittest.TestCase):
                 path.write_bytes(valid.replace(right, wrong).encode())
                 self.assertRaisesRegex(ValueError, message, read_groups, path)
 
+    def test_programs_are_installed_for_the_selected_groups_and_not_for_a_word_in_a_test_name(self):
+        def groups_of(*options):
+            return subprocess.check_output([sys.executable, TOOLS / "run_tests.py", "--print-groups", *options], text=True, timeout=60).split()
+        self.assertEqual(groups_of("--test", "read models"), ["default"])
+        self.assertEqual(groups_of("--group=models", "--group", "soak"), ["models", "soak"])
+        self.assertEqual(groups_of("--all"), list(read_groups(TOOLS.parent / "tests/groups.toml")))
+
     def test_a_test_in_no_group_is_an_error(self):
         self.assertEqual(self.errors("cart", "suite:e2e"), [])
         self.assertEqual(self.errors("cart", "node"), ["the test 'kills' is in no group"])

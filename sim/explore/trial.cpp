@@ -81,8 +81,7 @@ void run_trial(const trial& chosen, const search_model& model, const campaign_op
   if (campaign.prepare) campaign.prepare();
   std::optional<run_folder> folder;
   if (chosen.what.where.tier == storage_tier::rocks && folder.emplace(campaign.folder).path().empty())
-    return send(problem_message(
-        {error_kind::internal, "no_folder", "cannot create a directory for the run's files", campaign.folder}));
+    return send(problem_message(no_folder_in(campaign.folder)));
   policy_driver driver(model, chosen.what,
                        [&](const concrete_action& action, const trigger& when) { send(fault_message(action, when)); });
   const auto outcome = sim::run(chosen.what, {.tracing = {},

@@ -111,9 +111,7 @@ class seed_runner {
     std::optional<run_folder> folder;
     if (what.where.tier == storage_tier::rocks) {
       if (!folder_.empty()) folder.emplace(folder_);
-      if (!folder || folder->path().empty())
-        return complain(
-            {error_kind::internal, "no_folder", "cannot create a directory for the run's files", options_.folder});
+      if (!folder || folder->path().empty()) return complain(no_folder_in(options_.folder));
     }
     say({{"begins", to_json(one)}});
     auto outcome = run(apply(std::move(what), one), {.tracing = {}, .folder = folder ? folder->path() : ""});

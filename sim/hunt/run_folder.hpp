@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "base/result.hpp"
+
 namespace bv::sim {
 
 /// A new folder for a run's files, which is gone with it.
@@ -18,5 +20,8 @@ class run_folder {
  private:
   std::string path_;
 };
+
+/// The error of a run that needs a folder and got none.
+error no_folder_in(const std::string& parent);
 
 }  // namespace bv::sim

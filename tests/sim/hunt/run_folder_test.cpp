@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 
@@ -23,4 +24,14 @@ TEST_CASE("run folder: each is new, and gone with what is in it") {
 
 TEST_CASE("run folder: where there can be none its path is empty") {
   CHECK(run_folder("/nowhere/at/all").path().empty());
+}
+
+TEST_CASE("run folder: a missing temporary directory gives no folder, and the error names TMPDIR") {
+  const auto usual = std::filesystem::temp_directory_path();
+  ::setenv("TMPDIR", "/nowhere/at/all", 1);
+  std::string path = "unset";
+  CHECK_NOTHROW(path = run_folder("").path());
+  ::setenv("TMPDIR", usual.c_str(), 1);
+  CHECK(path.empty());
+  CHECK(bv::sim::no_folder_in("").context == "TMPDIR");
 }

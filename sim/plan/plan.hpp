@@ -26,6 +26,8 @@ bool operator==(const processor::mock_options& a, const processor::mock_options&
 
 /// 2030-01-01T00:00:00Z.
 inline constexpr timestamp worlds_begin{1'893'456'000'000'000'000};
+/// 2250-01-01T00:00:00Z. Timestamps overflow in 2262, which leaves room for a last outage and for timers.
+inline constexpr timestamp worlds_end{8'835'955'200'000'000'000};
 
 /// How long whatever is done undisturbed may take.
 inline constexpr duration undisturbed_max = std::chrono::minutes{2};

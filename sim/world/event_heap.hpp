@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -18,7 +19,10 @@ class event_heap {
 
   [[nodiscard]] timestamp now() const { return now_; }
   void at(timestamp due, std::function<void()> action);
-  void after(duration delay, std::function<void()> action) { at(now_ + delay, std::move(action)); }
+  /// A delay beyond the range of timestamps never ends.
+  void after(duration delay, std::function<void()> action) {
+    at(now_ + std::min(delay, duration::max() - duration{now_.ns}), std::move(action));
+  }
   /// Reserves `count` consecutive places in the order of simultaneous events, and returns the first.
   std::uint64_t reserve(std::uint64_t count) { return std::exchange(said_, said_ + count); }
   /// As if at() had been called when `place` was reserved.

@@ -26,6 +26,7 @@ class check {
 
   std::vector<error> all() && {
     check_world();
+    check_phases();
     for (auto& problem : check_recorded_tables(what_)) found_.push_back(std::move(problem));
     check_props();
     check_clients();
@@ -91,6 +92,15 @@ class check {
     // A file can't hold more: TOML's integers have a sign.
     if (what_.processor.seed > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max()))
       complain("plan_seed", "the processor's seed must be below 2^63");
+  }
+
+  void check_phases() {
+    at_ = "phases";
+    auto left = worlds_end - world_begin_of(what_);
+    for (const auto phase : {what_.time.warm_up, what_.time.chaos, what_.time.settle_max, what_.time.linger}) {
+      if (phase > left) return complain("plan_value", "the phases together must end before the year 2250");
+      left -= phase;
+    }
   }
 
   void check_props() {

@@ -94,3 +94,11 @@ TEST_CASE("event heap: an event in a reserved place precedes simultaneous events
   }
   CHECK(digits == 123);
 }
+
+TEST_CASE("event heap: a delay beyond the range of timestamps comes last") {
+  written_down in;
+  in.time.after(duration::max(), in.write('b'));
+  in.time.after(1s, in.write('a'));
+  in.run();
+  CHECK(in.order == "ab");
+}

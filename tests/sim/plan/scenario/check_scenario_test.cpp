@@ -176,3 +176,13 @@ TEST_CASE("check: a seed that no file can hold is refused") {
   what.processor.seed = std::uint64_t{1} << 63;
   CHECK(only_wrong(what).find("plan_seed") == 0);
 }
+
+TEST_CASE("check scenario: the phases end before timestamps overflow") {
+  plan what{.hosted = hosted()};
+  what.time.chaos = std::chrono::days{50'000};
+  CHECK(check_scenario(what).empty());
+  SUBCASE("one phase") { what.time.chaos = bv::duration::max(); }
+  SUBCASE("their sum") { what.time.linger = what.time.chaos; }
+  SUBCASE("a late start") { what.start = "2199-01-01T00:00:00Z"; }
+  CHECK(only_wrong(what).find("before the year 2250") != std::string::npos);
+}

@@ -82,6 +82,7 @@ std::unique_ptr<rpc::node_client> simulated_client::for_principal(std::string pr
 
 /// Of nodes that are a shop each, the first one's is ours.
 result<sim::sim_node*> simulated_client::speaker() const {
+  if (in_.over) return failure(error_kind::conflict, "world_over", "the simulation has ended");
   auto& where = in_.run.where();
   for (const auto& one : where.nodes())
     if (in_.what.where.system_of(one->number()) == 0 && one->serving() && where.belongs(*one)) return one.get();

@@ -35,6 +35,7 @@ struct simulated_place {
   const sim::plan& what;
   sim::runner& run;
   committed_events& events;
+  const bool& over;  ///< after sim.finish()
 };
 
 /// The node of a simulated world that answers at the moment, for one

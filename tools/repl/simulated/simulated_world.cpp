@@ -16,8 +16,6 @@ namespace {
 
 namespace json = boost::json;
 
-/// Between two looks at Ctrl-C.
-constexpr std::uint64_t steps_at_once = 20'000;
 constexpr std::size_t lines_told_max = 100;
 
 /// A value of a [[fault]] block as a scenario file has it. Numbers, true and false are alike in JSON and TOML.
@@ -68,7 +66,7 @@ result<std::unique_ptr<simulated_world>> simulated_world::begin(sim::plan what) 
 }
 
 std::unique_ptr<rpc::node_client> simulated_world::connect(std::string principal) {
-  return std::make_unique<simulated_client>(simulated_place{what_, *run_, events_}, std::move(principal));
+  return std::make_unique<simulated_client>(simulated_place{what_, *run_, events_, over_}, std::move(principal));
 }
 
 duration simulated_world::since_begin() const { return run_->where().time().now() - began_; }
@@ -78,9 +76,13 @@ std::chrono::steady_clock::time_point simulated_world::now() const {
       std::chrono::duration_cast<std::chrono::steady_clock::duration>(since_begin()));
 }
 
+std::chrono::steady_clock::time_point simulated_world::end() const {
+  return std::chrono::steady_clock::time_point(sim::worlds_end - began_);
+}
+
+// One call for the whole wait, because each call begins a phase, in which suspensions start short again.
 void simulated_world::pass(std::chrono::steady_clock::time_point until, const std::function<bool()>& enough) {
-  auto left = steps_at_once;
-  run_->advance_until(began_ + until.time_since_epoch(), [&] { return enough() || left-- == 0; });
+  run_->advance_until(began_ + until.time_since_epoch(), enough);
 }
 
 json::array simulated_world::told() {

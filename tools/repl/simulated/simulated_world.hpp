@@ -25,6 +25,7 @@ class simulated_world final : public session_time {
   [[nodiscard]] session_extension extension();
 
   [[nodiscard]] std::chrono::steady_clock::time_point now() const override;
+  [[nodiscard]] std::chrono::steady_clock::time_point end() const override;
   void pass(std::chrono::steady_clock::time_point until, const std::function<bool()>& enough) override;
 
  private:

@@ -52,7 +52,9 @@ class session_time {
  public:
   virtual ~session_time() = default;
   [[nodiscard]] virtual std::chrono::steady_clock::time_point now() const = 0;
-  /// Lets time pass until `enough` or a moment has come, or for a while: whoever waits looks again.
+  /// Time does not advance beyond this moment.
+  [[nodiscard]] virtual std::chrono::steady_clock::time_point end() const = 0;
+  /// Advances time to `until`, or until `enough` returns true.
   virtual void pass(std::chrono::steady_clock::time_point until, const std::function<bool()>& enough) = 0;
 };
 

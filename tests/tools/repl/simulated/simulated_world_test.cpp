@@ -81,6 +81,50 @@ TEST_CASE("simulated world: a fault is put in by hand, and in the end all is jud
   const auto ended = on.run("return sim.finish()");
   CHECK_MESSAGE(ended.find("\"verdict\":\"ok\"") != ended.npos, ended);
   CHECK(on.run("return sim.finish()").starts_with("world_over: "));
+  CHECK(on.run("return cart(\"ada\").version").starts_with("world_over: "));
+}
+
+TEST_CASE("simulated world: a wait of centuries ends, and a wait beyond 2249 is rejected before time passes") {
+  scripts on;
+  CHECK(on.run("sim.run(7.4e9)").starts_with("number_out_of_range: "));
+  CHECK(on.run("return sim.time() < 1") == "true");
+  CHECK(on.run("sim.run(6.9e9) return now() > at \"2248-01-01T00:00:00Z\"") == "true");
+  CHECK(on.run("sim.run(9e9)").starts_with("number_out_of_range: "));
+  CHECK(on.run("return cart(\"ada\"):add_item{sku = \"MUG\"}.version") == "1");
+}
+
+TEST_CASE("simulated world: an idle cluster passes 40 days in fewer steps than it needs for ten minutes") {
+  const auto steps_for = [](duration span) {
+    const auto world = scripts::begin("[world]\nnodes = 3\nreplicas = 3\n");
+    std::uint64_t steps = 0;
+    world->pass(world->now() + span, [&] { return ++steps == 0; });
+    CHECK(world->now().time_since_epoch() == span);
+    return steps;
+  };
+  CHECK(steps_for(std::chrono::days{40}) < steps_for(std::chrono::minutes{10}));
+}
+
+TEST_CASE("simulated world: an interruption ends a long wait at once") {
+  scripts on("[world]\nnodes = 3\nreplicas = 3\n");
+  struct interrupting_time final : session_time {
+    explicit interrupting_time(simulated_world& simulated) : world(simulated) {}
+    [[nodiscard]] std::chrono::steady_clock::time_point now() const override { return world.now(); }
+    [[nodiscard]] std::chrono::steady_clock::time_point end() const override { return world.end(); }
+    void pass(std::chrono::steady_clock::time_point until, const std::function<bool()>& enough) override {
+      lua->interrupt();
+      world.pass(until, enough);
+    }
+    simulated_world& world;
+    session* lua = nullptr;
+  } time(*on.world);
+  auto options = on.options();
+  options.time = &time;
+  session lua(*on.node, std::move(options));
+  time.lua = &lua;
+  const auto outcome = lua.evaluate("sim.run(60)");
+  REQUIRE_FALSE(outcome.has_value());
+  CHECK(outcome.error().code == "interrupted");
+  CHECK(on.run("return sim.time() < 1") == "true");
 }
 
 TEST_CASE("simulated world: the scenario's clients and faults are at work, and what happened is told") {

@@ -74,8 +74,8 @@ int define(lua_State* in) {
   if (!around.options.define)
     raise(in, {error_kind::unavailable,
                "not_allowed",
-               "this node does not accept definitions from a session: use --embedded, or list the file in its config "
-               "(docs/develop/lua.md)",
+               "this node does not accept definitions from a session: use --embedded, use --lua FILE with --sim, or "
+               "list the file in its config (docs/develop/lua.md)",
                {}});
   const auto kind = static_cast<definition_kind>(luaL_checkoption(in, 1, nullptr, definition_words.data()));
   lua_remove(in, 1);

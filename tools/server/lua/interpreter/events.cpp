@@ -80,7 +80,7 @@ int next_event(lua_State* in) {
     push_event(to, *next, around.find_aggregate(next->entity.type()));
     return 1;
   };
-  return around.work.wait(in, self.from->next(around.work.now() + self.patience, push));
+  return around.work.wait(in, self.from->next(around.work.deadline(self.patience), push));
 }
 
 int close_stream(lua_State* in) {
@@ -101,15 +101,18 @@ int follow_changes(lua_State* in) {
 /// changed(actor, version, seconds): waits until it is beyond that version, and no longer than that.
 int changed(lua_State* in) {
   auto& around = environment::of(in);
-  const auto until = around.work.now() + span_argument(in, 3);
+  const auto until = around.work.deadline(span_argument(in, 3));
   return around.work.wait(
       in, around.changes->beyond(actor_at(in, 1)->key(), static_cast<std::uint64_t>(lua_tointeger(in, 2)), until));
 }
 
 int rest(lua_State* in) {
   auto& around = environment::of(in);
+  const auto span = span_argument(in, 1);
+  if (span > around.work.time_left())
+    raise_invalid(in, "number_out_of_range", "the wait is too long; simulated time ends with the year 2249");
   const auto rested = std::make_shared<awaited>();
-  around.work.at_latest(rested, around.work.now() + span_argument(in, 1), [](lua_State*) { return 0; });
+  around.work.at_latest(rested, around.work.deadline(span), [](lua_State*) { return 0; });
   return around.work.wait(in, rested);
 }
 

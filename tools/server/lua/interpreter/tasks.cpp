@@ -1,5 +1,6 @@
 #include "tools/server/lua/interpreter/tasks.hpp"
 
+#include <algorithm>
 #include <lua.hpp>
 #include <utility>
 
@@ -43,9 +44,16 @@ tasks::~tasks() = default;
 
 steady_time tasks::now() const { return time_ ? time_->now() : std::chrono::steady_clock::now(); }
 
+std::chrono::nanoseconds tasks::time_left() const { return (time_ ? time_->end() : steady_time::max()) - now(); }
+
+steady_time tasks::deadline(std::chrono::nanoseconds span) const {
+  const auto from = now();  // before time_left(), so that the sum stays in range while a real clock advances
+  return from + std::min(span, time_left());
+}
+
 std::vector<inbox::message> tasks::wait_for_mail(steady_time at_most) {
   if (!time_) return mail_->wait(at_most);
-  time_->pass(at_most, [this] { return !mail_->empty(); });
+  time_->pass(at_most, [this] { return !mail_->empty() || machine_.interrupted(); });
   return mail_->take();
 }
 
@@ -94,7 +102,7 @@ void tasks::run_until(lua_State* in, const awaited& done) {
       resume(in, next);
       continue;
     }
-    const auto next_timer = timers_.empty() ? now() + long_time : timers_.begin()->first;
+    const auto next_timer = timers_.empty() ? deadline(long_time) : timers_.begin()->first;
     for (const auto& message : wait_for_mail(next_timer)) message();
     run_timers();
     machine_.rest();

@@ -62,6 +62,10 @@ class tasks {
   identity& who();
   [[nodiscard]] const std::shared_ptr<inbox>& mail() const { return mail_; }
   [[nodiscard]] steady_time now() const;
+  /// The longest possible wait. A longer one would pass the end of the clock's range.
+  [[nodiscard]] std::chrono::nanoseconds time_left() const;
+  /// The moment after `span`, or the end of the clock's range if that is earlier.
+  [[nodiscard]] steady_time deadline(std::chrono::nanoseconds span) const;
 
   /// The chunk has ended, or begins: nothing of an earlier one goes on.
   void reset();

@@ -65,6 +65,7 @@ class machine {
 
   /// Threads: any; may be called by a handler of signals.
   void interrupt() noexcept { interrupted_ = true; }
+  [[nodiscard]] bool interrupted() const { return interrupted_; }
   /// Before another chunk.
   void forget_interrupt() { interrupted_ = false; }
 

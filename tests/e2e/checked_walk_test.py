@@ -46,10 +46,13 @@ class checked_walk_test(unittest.TestCase):
         return [line for line in cls.node.bv("events", "--json").stdout.splitlines() if '"tenantId":"default"' in line and '"eventType":"identity.' not in line
                 and '"partitionKey":"bv_broker/main"' not in line]
 
-    def walk(self, wishes: list[Wish], token: str, without: tuple[str, ...] = ()) -> Iterator[tuple[str, Wish, str]]:
-        before = self.events()
+    def attempts(self, wishes: list[Wish], token: str, without: tuple[str, ...] = ()) -> Iterator[tuple[str, Wish, str]]:
         for name, way in (one for ways in WAYS.values() for one in ways.items() if one[0] not in without):
             yield from ((name, wish, code) for wish, code in zip(wishes, way(self.node, wishes, token), strict=True) if code is not None)
+
+    def walk(self, wishes: list[Wish], token: str, without: tuple[str, ...] = ()) -> Iterator[tuple[str, Wish, str]]:
+        before = self.events()
+        yield from self.attempts(wishes, token, without)
         self.assertEqual(self.events(), before)
 
     def test_without_a_token_there_is_the_catalogue_and_nothing_else(self) -> None:
@@ -76,10 +79,13 @@ class checked_walk_test(unittest.TestCase):
 
     def test_without_its_scope_nothing_is_done_or_shown(self) -> None:
         scopes = {one["scope"] for one in self.wishes}
-        for lacking in sorted(scopes - {"product:read"}):
-            others = self.node.key("boss", "--role", "admin", *(f"--scope={one}:any" for one in scopes - {lacking}))
-            for way, wish, code in self.walk([one for one in self.wishes if one["scope"] == lacking], others):
+        keys = {lacking: self.node.key("boss", "--role", "admin", *(f"--scope={one}:any" for one in scopes - {lacking}))
+                for lacking in sorted(scopes - {"product:read"})}
+        before = self.events()  # once for all scopes, because reading the whole log takes seconds
+        for lacking, others in keys.items():
+            for way, wish, code in self.attempts([one for one in self.wishes if one["scope"] == lacking], others):
                 self.assertEqual(code, "scope_missing", (way, wish))
+        self.assertEqual(self.events(), before)
 
     def test_a_stranger_with_every_scope_gets_at_nothing_of_hers(self) -> None:
         self.assertLessEqual({"cart", "order", "payment", "account", "barcode", "intent", "bv_apikey"}, set(self.ids))

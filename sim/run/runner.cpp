@@ -23,6 +23,8 @@ constexpr duration unskipped_phase_max = 24h;
 /// The same with `skip_idle_eagerly`. It does not apply to the settle phase, where an election after a suspension could
 /// hide a stall.
 constexpr duration eager_unskipped_phase_max = 3min;
+/// The latest end of the settle phase: in 2255, six years before timestamps overflow.
+constexpr timestamp settling_ends = worlds_end + std::chrono::days{6 * 365};
 
 }  // namespace
 
@@ -215,10 +217,12 @@ void runner::let_loose() {
 
 bool runner::settle() {
   const auto rest = [this] { return at_rest(); };
-  bool rests = advance_until(now() + what_.time.settle_max, rest);
+  // settle_max has no upper limit, so it can reach past the range of timestamps.
+  const auto after = [this](duration span) { return now() + std::min(span, settling_ends - now()); };
+  bool rests = advance_until(after(what_.time.settle_max), rest);
   if (rests && what_.time.linger > duration::zero()) {
-    advance_to(now() + what_.time.linger);
-    rests = advance_until(now() + what_.time.settle_max, rest);
+    advance_to(after(what_.time.linger));
+    rests = advance_until(after(what_.time.settle_max), rest);
   }
   if (rests) return true;
   // Who is not answered is why, if anybody is.

@@ -97,8 +97,9 @@ class check {
   void check_phases() {
     at_ = "phases";
     auto left = worlds_end - world_begin_of(what_);
-    for (const auto phase : {what_.time.warm_up, what_.time.chaos, what_.time.settle_max, what_.time.linger}) {
-      if (phase > left) return complain("plan_value", "the phases together must end before the year 2250");
+    for (const auto phase : {what_.time.warm_up, what_.time.chaos, what_.time.linger}) {
+      if (phase > left)
+        return complain("plan_value", "warm_up, chaos and linger together must end before the year 2250");
       left -= phase;
     }
   }

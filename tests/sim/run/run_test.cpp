@@ -185,6 +185,14 @@ TEST_CASE("run: who does not come to rest in time is named") {
   run_well(what);
 }
 
+TEST_CASE("run: a settle_max that reaches past the range of timestamps gives clients the time to finish") {
+  auto what = one_purchase();
+  what.clients.push_back({.name = "eve", .user = {}, .steps = {wait_step{1h}}});
+  what.time.settle_max = std::chrono::days{100'000};
+  what.time.linger = 1s;
+  run_well(what);
+}
+
 TEST_CASE("run: a member that never starts is the first reason why a cluster does not settle") {
   auto what = one_purchase();
   what.where.nodes = 3;

@@ -180,6 +180,7 @@ TEST_CASE("check: a seed that no file can hold is refused") {
 TEST_CASE("check scenario: the phases end before timestamps overflow") {
   plan what{.hosted = hosted()};
   what.time.chaos = std::chrono::days{50'000};
+  what.time.settle_max = std::chrono::days{100'000};  // only a limit, so it is not counted
   CHECK(check_scenario(what).empty());
   SUBCASE("one phase") { what.time.chaos = bv::duration::max(); }
   SUBCASE("their sum") { what.time.linger = what.time.chaos; }

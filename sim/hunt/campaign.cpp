@@ -48,10 +48,9 @@ json::object to_json(const run_outcome& outcome) {
 
 /// One line of what a child says: a run that begins, a run that is over, or why it can't be run.
 void add_line(const json::object& line, seed_outcome& to, std::optional<error>& problem) {
+  const auto text = [](const json::value& list, std::size_t index) { return std::string(list.at(index).as_string()); };
   if (const auto* wrong = line.if_contains("error")) {
-    const auto& texts = wrong->as_array();
-    problem = error{error_kind::invalid, texts[0].as_string().c_str(), texts[1].as_string().c_str(),
-                    texts[2].as_string().c_str()};
+    problem = error{error_kind::invalid, text(*wrong, 0), text(*wrong, 1), text(*wrong, 2)};
     return;
   }
   if (const auto* begins = line.if_contains("begins")) {
@@ -70,8 +69,7 @@ void add_line(const json::object& line, seed_outcome& to, std::optional<error>& 
   to.digest = to.runs == 1 ? digest : to_hex(hash128(to.digest + digest));
   if (!to.violations.empty()) return;
   for (const auto& one : line.at("violations").as_array())
-    to.violations.push_back(
-        {one.at(0).as_string().c_str(), one.at(1).as_string().c_str(), {one.at(2).to_number<std::int64_t>()}});
+    to.violations.push_back({text(one, 0), text(one, 1), {one.at(2).to_number<std::int64_t>()}});
 }
 
 result<seed_outcome> outcome_of(std::uint64_t seed, const child_end& end) {

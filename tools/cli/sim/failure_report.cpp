@@ -18,6 +18,7 @@
 #include "sim/trace/render_text.hpp"
 #include "tools/cli/sim/replay_words.hpp"
 #include "tools/cli/sim/watched_run.hpp"
+#include "tools/repl/terminal/text/plain_text.hpp"
 
 namespace bv::tools {
 namespace {
@@ -139,7 +140,8 @@ void tell_failure(const told_run& about) {
     std::printf("\n%s, seed %lu", about.scenario.name.c_str(), about.outcome.seed);
     if (about.outcome.failed_at.crash) std::printf(", %s", to_text(about.outcome.failed_at).c_str());
     std::printf(", violates these invariants:\n");
-    for (const auto& one : about.outcome.violations) std::printf("  %s: %s\n", one.invariant.c_str(), one.what.c_str());
+    for (const auto& one : about.outcome.violations)
+      std::printf("  %s\n", repl::harmless(one.invariant + ": " + one.what, repl::line_breaks::kept).c_str());
     std::printf("replay: %s\n", replay_command(about).c_str());
     std::fflush(stdout);
   }

@@ -47,6 +47,18 @@ class lua_domain_test(unittest.TestCase):
         self.assertNotEqual(self.sim(planted, "run", scenario, exit_code=1)["verdict"], "ok")
         self.assertEqual(self.sim(CORRECT, "run", scenario, exit_code=0)["verdict"], "ok")
 
+    def test_a_message_with_control_characters_is_reported_whole_and_escaped_for_the_terminal(self):
+        source = CORRECT + r'invariant("odd", {aggregate = "seat", check = function() return "left\0right\27[2J" end})'
+        finding = self.explore(source, "--runs", "15", "--stop-at-first", exit_code=1)["findings"][0]
+        self.assertIn("left\0right\x1b[2J", finding["what"])
+        scenario = self.folder / finding["file"]
+        scenario.write_text(scenario.read_text().replace("expect_violation", "# expect_violation"))
+        replay = subprocess.run([BV, "sim", "run", scenario, "--lua", "seat.lua", "--no-shrink"], cwd=self.folder,
+                                capture_output=True, text=True, timeout=280)
+        self.assertEqual(replay.returncode, 1, replay.stderr)
+        self.assertIn(r"left\u0000right\u001b[2J", replay.stdout)
+        self.assertNotRegex(replay.stdout, "[\0\x1b]")
+
     def test_the_correct_domain_has_no_findings(self):
         report = self.explore(CORRECT, "--runs", "15", exit_code=0)
         self.assertEqual(report["domains"], ["lua", "lua_purchase"])

@@ -280,7 +280,7 @@ int actor_field(lua_State* in) {
 
 /// command_of(actor, name): for commands that are called as a property is.
 int command_of(lua_State* in) {
-  push_command(in, *actor_argument(in, 1, "ask").of, luaL_checkstring(in, 2));
+  push_command(in, *actor_argument(in, 1, "ask").of, text_argument(in, 2));
   return 1;
 }
 

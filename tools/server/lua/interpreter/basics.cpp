@@ -16,7 +16,7 @@ namespace {
 
 /// fail(code, message, context)
 int fail(lua_State* in) {
-  raise_invalid(in, luaL_checkstring(in, 1), luaL_checkstring(in, 2), luaL_optstring(in, 3, ""));
+  raise_invalid(in, text_argument(in, 1), text_argument(in, 2), optional_text_argument(in, 3));
 }
 
 /// raw(table, name): as rawget, whatever the script has made of that.
@@ -43,7 +43,7 @@ int text(lua_State* in) {
 
 /// saga_id(name, id): the ID of a run.
 int run_id(lua_State* in) {
-  push_text(in, sagas::saga_id(luaL_checkstring(in, 1), luaL_checkstring(in, 2)));
+  push_text(in, sagas::saga_id(text_argument(in, 1), text_argument(in, 2)));
   return 1;
 }
 

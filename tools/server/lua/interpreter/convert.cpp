@@ -278,9 +278,7 @@ struct printer {
       default: break;
     }
     if (const auto* amount = money_at(in, index)) return {{"minor", amount->minor}, {"currency", amount->code()}};
-    json::string text(luaL_tolstring(in, index, nullptr));
-    lua_pop(in, 1);
-    return text;
+    return json::string(printed_text(in, index));
   }
 
   json::value table(int index, int depth) {
@@ -296,9 +294,7 @@ struct printer {
     }
     if (luaL_getmetafield(in, index, "__tostring") != LUA_TNIL) {
       lua_pop(in, 1);
-      json::string text(luaL_tolstring(in, index, nullptr));
-      lua_pop(in, 1);
-      return text;
+      return json::string(printed_text(in, index));
     }
     if (const auto length = lua_rawlen(in, index); length > 0 && !has_names(index)) {
       json::array list;
@@ -329,9 +325,7 @@ struct printer {
     std::vector<std::pair<std::string, json::value>> members;
     lua_pushnil(in);
     while (lua_next(in, index) != 0) {
-      lua_pushvalue(in, -2);
-      std::string name(luaL_tolstring(in, -1, nullptr));
-      lua_pop(in, 2);
+      auto name = printed_text(in, -2);
       members.emplace_back(std::move(name), value(-1, depth + 1));
       lua_pop(in, 1);
     }

@@ -36,8 +36,7 @@ boost::json::value declared_at(lua_State* in, int index) {
   if (!lua_istable(in, index)) return nullptr;
   std::map<std::string, boost::json::value> members;
   for (lua_pushnil(in); lua_next(in, index) != 0; lua_pop(in, 1)) {
-    const std::string name = luaL_tolstring(in, -2, nullptr);
-    lua_pop(in, 1);
+    const auto name = printed_text(in, -2);
     members.emplace(name, declared_at(in, -1));
   }
   const auto length = lua_rawlen(in, index);

@@ -50,7 +50,7 @@ int open_stream(lua_State* in) {
     wanted.push_back({one->of->name(), {}});
     only = one->key_text();
   } else if (!lua_isnoneornil(in, 1)) {
-    auto found = rpc::find_events(around.node, {luaL_checkstring(in, 1)});
+    auto found = rpc::find_events(around.node, {text_argument(in, 1)});
     if (!found) raise(in, found.error());
     wanted = *std::move(found);
   }

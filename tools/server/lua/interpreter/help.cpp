@@ -77,13 +77,13 @@ std::string help_of(const schema::aggregate_contract& of) {
 
 /// help_type(name, command): nil if there is no such type.
 int help_type(lua_State* in) {
-  const auto* of = environment::of(in).find_aggregate(luaL_checkstring(in, 1));
+  const auto* of = environment::of(in).find_aggregate(text_argument(in, 1));
   if (!of) return 0;
   if (lua_isnoneornil(in, 2)) {
     push_text(in, help_of(*of));
     return 1;
   }
-  const auto* command = of->find_command(camel_case(luaL_checkstring(in, 2)));
+  const auto* command = of->find_command(camel_case(text_argument(in, 2)));
   if (!command || command->internal) return 0;
   auto text = call_of(*of, *command) + "\n    " + command->doc + "\n";
   append_fields(text, *command->parameters);
@@ -95,8 +95,8 @@ int help_type(lua_State* in) {
 /// help_query(name)
 int help_query(lua_State* in) {
   const auto& all = environment::of(in).node.queries();
-  const auto found = std::ranges::find(all, std::string_view(luaL_checkstring(in, 1)),
-                                       [](const auto* one) { return std::string_view(one->name()); });
+  const auto found =
+      std::ranges::find(all, text_argument(in, 1), [](const auto* one) { return std::string_view(one->name()); });
   if (found == all.end()) return 0;
   auto text = schema::snake_case((*found)->name()) + "{…}: " + (*found)->doc() + "\n";
   append_fields(text, (*found)->parameters());

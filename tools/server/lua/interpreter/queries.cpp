@@ -27,11 +27,10 @@ int query_names(lua_State* in) {
 /// ask_query(name, parameters)
 int ask_query(lua_State* in) {
   auto& around = environment::of(in);
-  const std::string_view name = luaL_checkstring(in, 1);
+  const auto name = text_argument(in, 1);
   const auto& all = around.node.queries();
   const auto found = std::ranges::find(all, name, [](const auto* one) { return std::string_view(one->name()); });
-  if (found == all.end())
-    raise(in, {error_kind::not_found, "unknown_query", "there is no query '" + std::string(name) + "'", {}});
+  if (found == all.end()) raise(in, {error_kind::not_found, "unknown_query", "there is no query '" + name + "'", {}});
   const auto* query = *found;
   std::string body;
   if (lua_istable(in, 2))

@@ -23,6 +23,7 @@ TEST_CASE("repl: money adds up and compares within a currency") {
   CHECK(on.code(R"(usd(1) + eur(1))") == "currency_mixed");
   CHECK(on.code(R"(usd(1) + 1)") == "wrong_type");
   CHECK(on.code(R"(money(12.505, "USD"))") == "bad_money");
+  CHECK(on.code(R"(money("12\0" .. "99", "USD"))") == "bad_money");
   CHECK(on.code(R"(money(9223372036854775807, "USD"))") == "bad_money");
 }
 

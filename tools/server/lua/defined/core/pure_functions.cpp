@@ -83,7 +83,7 @@ bool is_deliberate(lua_State* in) {
 
 /// reject("coupon_used_up", "it was used as often as it may be"). Clients read it, so it tells no line.
 int reject(lua_State* in) {
-  const error why{error_kind::conflict, luaL_checkstring(in, 1), luaL_optstring(in, 2, ""), {}};
+  const error why{error_kind::conflict, text_argument(in, 1), optional_text_argument(in, 2), {}};
   push_error(in, why);
   lua_pushnil(in);
   lua_setfield(in, -2, "position");
@@ -277,7 +277,7 @@ error pure_functions::for_the_author(error raised, std::int64_t handler_line) co
   if (const auto begins = chunk_name_ + ":"; message.starts_with(begins)) {
     std::size_t line = 0;
     const auto* const end = std::from_chars(message.data() + begins.size(), message.data() + message.size(), line).ptr;
-    if (line > 0) message = source_at(line) + end;
+    if (line > 0) message.replace(0, static_cast<std::size_t>(end - message.data()), source_at(line));
   }
   if (raised.code == "script_failed" && message.find("a nil value (global '") != message.npos)
     message += "; handlers can use only locals declared before them, and no clock, randomness or actors";

@@ -45,6 +45,22 @@ std::string_view text_at(lua_State* in, int index) {
   return {text, size};
 }
 
+std::string text_argument(lua_State* in, int index) {
+  luaL_checkstring(in, index);
+  return std::string(text_at(in, index));
+}
+
+std::string optional_text_argument(lua_State* in, int index) {
+  return lua_isnoneornil(in, index) ? std::string() : text_argument(in, index);
+}
+
+std::string printed_text(lua_State* in, int index) {
+  luaL_tolstring(in, index, nullptr);
+  std::string text(text_at(in, -1));
+  lua_pop(in, 1);
+  return text;
+}
+
 void push_error(lua_State* in, const error& what) {
   luaL_checkstack(in, 4, nullptr);
   lua_createtable(in, 0, 5);
@@ -87,14 +103,7 @@ error error_at(lua_State* in, int index) {
               text_field(in, index, "context")};
     }
   }
-  std::string message;
-  {
-    std::size_t size = 0;
-    const char* text = luaL_tolstring(in, index, &size);
-    message.assign(text, size);
-    lua_pop(in, 1);
-  }
-  return {error_kind::invalid, "script_failed", std::move(message), {}};
+  return {error_kind::invalid, "script_failed", printed_text(in, index), {}};
 }
 
 }  // namespace bv::repl

@@ -23,5 +23,9 @@ error error_at(lua_State* in, int index);
 void push_text(lua_State* in, std::string_view text);
 /// Of a value that is a text.
 std::string_view text_at(lua_State* in, int index);
+/// As luaL_checkstring, luaL_optstring with "", and luaL_tolstring, but with the bytes after a NUL too.
+std::string text_argument(lua_State* in, int index);
+std::string optional_text_argument(lua_State* in, int index);
+std::string printed_text(lua_State* in, int index);
 
 }  // namespace bv::repl

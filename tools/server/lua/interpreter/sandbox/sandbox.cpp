@@ -14,7 +14,7 @@
 namespace bv::repl {
 namespace {
 
-int refuse(lua_State* in) { raise_invalid(in, "not_allowed", luaL_checkstring(in, 1)); }
+int refuse(lua_State* in) { raise_invalid(in, "not_allowed", text_argument(in, 1)); }
 
 /// raw(table, name): rawget, which scripts may have replaced.
 int raw_value(lua_State* in) {

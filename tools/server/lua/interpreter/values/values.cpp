@@ -96,9 +96,9 @@ int make_money(lua_State* in) {
     push_money(in, rounded, currency);
     return 1;
   }
-  const char* text = lua_tostring(in, 1);
-  if (!text) raise_invalid(in, "bad_money", "an amount must be a number or a string, as in money(12.50, \"USD\")");
-  const auto minor = common::parse_amount(text, currency);
+  if (lua_isstring(in, 1) == 0)
+    raise_invalid(in, "bad_money", "an amount must be a number or a string, as in money(12.50, \"USD\")");
+  const auto minor = common::parse_amount(text_at(in, 1), currency);
   if (!minor) raise(in, minor.error());
   push_money(in, *minor, currency);
   return 1;

@@ -26,19 +26,24 @@ tl::unexpected<error> bad(std::string_view text) {
                      "\" is not a duration; use an integer and a unit (ns, us, ms, s, m, h, d), such as \"300ms\"");
 }
 
+tl::unexpected<error> duration_too_long(std::string_view text) {
+  return failure(error_kind::invalid, "bad_duration",
+                 "\"" + std::string(text) + "\" is longer than the limit of 106751d");
+}
+
 }  // namespace
 
 result<duration> parse_duration(std::string_view text) {
   std::int64_t number = 0;
   const char* end = text.data() + text.size();
   const auto [stopped, fault] = std::from_chars(text.data(), end, number);
-  if (fault != std::errc{}) return bad(text);
+  if (fault != std::errc{}) return fault == std::errc::result_out_of_range ? duration_too_long(text) : bad(text);
   const std::string_view name(stopped, static_cast<std::size_t>(end - stopped));
   if (number == 0 && name.empty()) return duration{};
   for (const auto& each : units) {
     if (each.name != name) continue;
     std::int64_t ns = 0;
-    if (__builtin_mul_overflow(number, each.ns, &ns)) return bad(text);
+    if (__builtin_mul_overflow(number, each.ns, &ns)) return duration_too_long(text);
     return duration{ns};
   }
   return bad(text);

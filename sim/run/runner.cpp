@@ -23,8 +23,8 @@ constexpr duration unskipped_phase_max = 24h;
 /// The same with `skip_idle_eagerly`. It does not apply to the settle phase, where an election after a suspension could
 /// hide a stall.
 constexpr duration eager_unskipped_phase_max = 3min;
-/// The latest end of the settle phase: in 2255, six years before timestamps overflow.
-constexpr timestamp settling_ends = worlds_end + std::chrono::days{6 * 365};
+/// The latest end of the settle and linger phases: a year after the longest outage, and before timestamps overflow.
+constexpr timestamp settling_ends = worlds_end + std::chrono::days{11 * 365};
 
 }  // namespace
 

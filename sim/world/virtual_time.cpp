@@ -7,8 +7,9 @@ namespace bv::sim {
 
 timestamp node_clock::now() const {
   const auto world = world_.now();
-  // In microseconds: years of nanoseconds times parts per million would not fit.
-  const auto drifted_us = (world - since_).count() / 1000 * setting_.drift_ppm / 1'000'000;
+  // Whole seconds are multiplied separately: years of microseconds times parts per million would overflow.
+  const auto us = (world - since_).count() / 1000;
+  const auto drifted_us = us / 1'000'000 * setting_.drift_ppm + us % 1'000'000 * setting_.drift_ppm / 1'000'000;
   return world + setting_.ahead_by + duration{drifted_us * 1000};
 }
 

@@ -26,12 +26,23 @@ TEST_CASE("times: every unit is read, and written in the largest that fits") {
 }
 
 TEST_CASE("times: what is no duration is refused with an example") {
-  for (const char* text : {"", "5", "s", "5 s", "1.5s", "5sec", "1h30m", "+5s", "99999999999d"}) {
+  for (const char* text : {"", "5", "s", "5 s", "1.5s", "5sec", "1h30m", "+5s"}) {
     CAPTURE(text);
     const auto read = parse_duration(text);
     REQUIRE_FALSE(read.has_value());
     CHECK(read.error().code == "bad_duration");
     CHECK(read.error().message.find("\"300ms\"") != std::string::npos);
+  }
+}
+
+TEST_CASE("times: a duration that is too long is rejected with the limit") {
+  CHECK(parse_duration("106751d").has_value());
+  for (const char* text : {"106752d", "99999999999d", "99999999999999999999ns"}) {
+    CAPTURE(text);
+    const auto read = parse_duration(text);
+    REQUIRE_FALSE(read.has_value());
+    CHECK(read.error().code == "bad_duration");
+    CHECK(read.error().message.ends_with("the limit of 106751d"));
   }
 }
 

@@ -193,6 +193,16 @@ TEST_CASE("run: a settle_max that reaches past the range of timestamps gives cli
   run_well(what);
 }
 
+TEST_CASE("run: a cluster has time to settle after the latest and longest outage") {
+  auto what = one_purchase();
+  what.where.nodes = 3;
+  what.where.replicas = 3;
+  what.time.chaos = worlds_end - worlds_begin - 24h;
+  const outage_fault outage{.target = std::string(outage_fault::all_nodes), .lasts = std::chrono::days{3650}};
+  what.faults.push_back({{.at = what.time.chaos - 1h}, 0, outage});
+  run_well(what);
+}
+
 TEST_CASE("run: a member that never starts is the first reason why a cluster does not settle") {
   auto what = one_purchase();
   what.where.nodes = 3;

@@ -63,6 +63,9 @@ TEST_CASE("node clock: years of drift fit") {
   clock.set({.drift_ppm = 1000});
   world.pass_to(start + 24h * 1000);
   CHECK(clock.now() == start + 24h * 1001);
+  clock.set({.drift_ppm = 100'000});
+  world.pass_to(start + 24h * 11'000 + 500ms);
+  CHECK(clock.now() == start + 24h * 12'000 + 550ms);
 }
 
 TEST_CASE("virtual timer: its action comes once, when it is due") {

@@ -106,6 +106,8 @@ TEST_CASE("lua files: errors tell the line of the file, refusals none") {
   CHECK_HAS(told_twice("function f() end", "f()"), "(global 'f'); handlers can use only locals");
   CHECK(told_twice("", "reject('no', 'not \\255 now')") == "no: not ? now");
   CHECK(told_twice("", "reject('no', 'not\\0now')") == std::string("no: not") + '\0' + "now");
+  CHECK_HAS(told_twice("", "reject('', 'why')"), "`reject` needs a code");
+  CHECK_HAS(told_twice("", "error({})"), "the error is a table without a code");
   CHECK_HAS(
       told_twice("local function f() local t = {'x'} for _ = 1, 28 do t = {t, t} end return t end", "1), more = (f()"),
       "message_too_large");

@@ -84,6 +84,7 @@ bool is_deliberate(lua_State* in) {
 /// reject("coupon_used_up", "it was used as often as it may be"). Clients read it, so it tells no line.
 int reject(lua_State* in) {
   const error why{error_kind::conflict, text_argument(in, 1), optional_text_argument(in, 2), {}};
+  if (why.code.empty()) raise_invalid(in, "script_failed", "`reject` needs a code, such as \"sold_out\"");
   push_error(in, why);
   lua_pushnil(in);
   lua_setfield(in, -2, "position");

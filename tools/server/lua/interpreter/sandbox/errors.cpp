@@ -18,6 +18,12 @@ std::string text_field(lua_State* in, int table, const char* name) {
   return text;
 }
 
+bool has_tostring(lua_State* in, int index) {
+  const bool found = luaL_getmetafield(in, index, "__tostring") != LUA_TNIL;
+  if (found) lua_pop(in, 1);
+  return found;
+}
+
 int error_to_text(lua_State* in) {
   push_text(in, describe(error_at(in, 1)));
   return 1;
@@ -103,6 +109,13 @@ error error_at(lua_State* in, int index) {
               text_field(in, index, "context")};
     }
   }
+  // The text of a table or function is its address, which would differ between two runs of a simulation.
+  const bool has_address = lua_istable(in, index) || lua_isfunction(in, index) || lua_isthread(in, index);
+  if (has_address && !has_tostring(in, index))
+    return {error_kind::invalid,
+            "script_failed",
+            std::string("the error is a ") + luaL_typename(in, index) + " without a code",
+            {}};
   return {error_kind::invalid, "script_failed", printed_text(in, index), {}};
 }
 

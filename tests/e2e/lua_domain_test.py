@@ -203,6 +203,15 @@ class lua_domain_test(unittest.TestCase):
         self.assertEqual(inside.stdout, "1\n", inside.stderr)
         self.assertEqual(self.bv("sim", "run", "crowd.toml", "--lua", "none.lua").returncode, 2)
 
+    def test_an_error_while_loading_is_printed_whole_and_escaped(self) -> None:
+        self.cinema.write_text(r'error("A\27[31mB\0C")')
+        for command in ("repl --embedded cinema.lua", "sim run crowd.toml --lua cinema.lua", "sim explore --lua cinema.lua",
+                        "node --check --config node.toml"):
+            with self.subTest(command):
+                done = self.bv(*command.split())
+                self.assertNotEqual(done.returncode, 0)
+                self.assertIn(r"A\u001b[31mB\u0000C", done.stderr)
+
     def test_an_export_says_where_it_belongs_and_overwrites_nothing(self) -> None:
         export = ("export", "screening", "--lua", "cinema.lua")
         self.assertEqual(self.bv(*export).returncode, 2)

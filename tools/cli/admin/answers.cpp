@@ -5,6 +5,7 @@
 #include <cstdio>
 
 #include "tools/cli/common/exit_codes.hpp"
+#include "tools/cli/common/print_error.hpp"
 
 namespace bv::tools {
 
@@ -23,7 +24,7 @@ void print_table(const std::vector<std::vector<std::string>>& rows) {
 }
 
 int give_up(const std::string& command, const error& why) {
-  std::fprintf(stderr, "bv admin %s: %s\n", command.c_str(), describe(why).c_str());
+  print_error("bv admin " + command, why);
   return why.kind == error_kind::invalid ? exit_usage : exit_failed;
 }
 

@@ -25,6 +25,7 @@
 #include "tools/cli/bv/sim_commands.hpp"
 #include "tools/cli/bv/token_command.hpp"
 #include "tools/cli/common/exit_codes.hpp"
+#include "tools/cli/common/print_error.hpp"
 #include "tools/cli/region/region_commands.hpp"
 
 namespace bv::tools {
@@ -66,7 +67,7 @@ void disable_octal_numbers(CLI::App& command) {
 int run_command_line(int count, char** words, const command_line& shown, program of) {
   open_closed_standard_descriptors();
   if (const auto apart = check_names(*of.domains); !apart) {
-    std::fprintf(stderr, "%s: %s\n", shown.name.c_str(), describe(apart.error()).c_str());
+    print_error(shown.name, apart.error());
     return exit_failed;
   }
   invocation call{std::move(of)};

@@ -10,6 +10,7 @@
 #include "protocols/schema/evolution/compatibility.hpp"
 #include "protocols/schema/shared_contracts.hpp"
 #include "tools/cli/common/exit_codes.hpp"
+#include "tools/cli/common/print_error.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
 
 namespace bv::tools {
@@ -25,7 +26,7 @@ struct contracts_options {
 };
 
 int refuse(const char* command, const error& why) {
-  std::fprintf(stderr, "bv contracts %s: %s\n", command, describe(why).c_str());
+  print_error(std::string("bv contracts ") + command, why);
   return why.kind == error_kind::invalid ? exit_usage : exit_failed;
 }
 

@@ -16,6 +16,7 @@
 #include "sagas/engine/engine.hpp"
 #include "tools/cli/bv/service/service_report.hpp"
 #include "tools/cli/common/exit_codes.hpp"
+#include "tools/cli/common/print_error.hpp"
 #include "tools/server/node/caretaker.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/node/config/connector_checks.hpp"
@@ -198,17 +199,17 @@ int run(node_config config, const program& runs, const taken_signals& signals, l
 int run_node_command(const node_command_options& options) {
   const auto config = load_config(options.config_file, own_environment(), options.runs);
   if (!config) {
-    std::fputs(to_text(config.error()).c_str(), stderr);
+    print_problem(to_text(config.error()));
     return exit_usage;
   }
   for (const auto check : {check_exposure, check_connector_tenants})
     if (const auto problems = check(*config, options.runs); !problems.empty()) {
-      std::fputs(to_text(problems).c_str(), stderr);
+      print_problem(to_text(problems));
       return exit_usage;
     }
   if (options.check_only) {
     if (const auto problems = check_files(*config, options.runs); !problems.empty()) {
-      std::fputs(to_text(problems).c_str(), stderr);
+      print_problem(to_text(problems));
       return exit_usage;
     }
     const auto print_warning = [](const runtime::note& note) {
@@ -218,11 +219,11 @@ int run_node_command(const node_command_options& options) {
     for (const auto& [name, reason] : config->of<tracing::settings>().ignored_variables)
       std::fprintf(stderr, "warning: ignoring %s: %s\n", name.c_str(), reason.c_str());
     if (const auto credentials = s3::check_local_credentials(config->others); !credentials)
-      std::fprintf(stderr, "warning: backups will fail: %s\n", describe(credentials.error()).c_str());
+      print_error("warning: backups will fail", credentials.error());
     const auto whole = with_loaded_domains(options.runs, *config, print_warning);
     const auto problems = whole ? check_connectors(*config, *whole, print_warning) : config_problems{whole.error()};
     if (!problems.empty()) {
-      std::fputs(to_text(problems).c_str(), stderr);
+      print_problem(to_text(problems));
       return exit_usage;
     }
     std::printf("the config is valid: node %s, http %s, data in %s\n", config->node.id.c_str(),

@@ -22,6 +22,7 @@
 #include "tools/cli/bv/one_shot.hpp"
 #include "tools/cli/client/connection.hpp"
 #include "tools/cli/common/exit_codes.hpp"
+#include "tools/cli/common/print_error.hpp"
 #include "tools/cli/sim/find_scenario.hpp"
 #include "tools/repl/embedded/embedded_node.hpp"
 #include "tools/repl/simulated/simulated_world.hpp"
@@ -48,7 +49,7 @@ struct repl_command_options {
 };
 
 int complain(const error& why, int code) {
-  std::fprintf(stderr, "bv repl: %s\n", describe(why).c_str());
+  print_error("bv repl", why);
   return code;
 }
 
@@ -240,7 +241,7 @@ int export_for_a_project(const export_options& asked) {
   const auto project = project_of(asked);
   const auto done = project.and_then([&](const std::string& name) { return export_into(asked, name); });
   if (!done) {
-    std::fprintf(stderr, "bv export: %s\n", describe(done.error()).c_str());
+    print_error("bv export", done.error());
     return project ? exit_failed : exit_usage;
   }
   const auto& name = asked.name;

@@ -11,6 +11,7 @@
 #include "sagas/engine/domain.hpp"
 #include "tools/cli/client/connection.hpp"
 #include "tools/cli/common/exit_codes.hpp"
+#include "tools/cli/common/print_error.hpp"
 #include "tools/cli/handler_sdk/typescript_handler.hpp"
 #include "tools/cli/sdk/typescript.hpp"
 #include "tools/server/node/config/own_environment.hpp"
@@ -83,7 +84,7 @@ struct contract_command {
       run = [=] {
         const auto done = with_contracts(*where, make);
         if (done) return exit_done;
-        std::fprintf(stderr, "%s: %s\n", called.c_str(), describe(done.error()).c_str());
+        print_error(called, done.error());
         return done.error().kind == error_kind::invalid ? exit_usage : exit_failed;
       };
     });

@@ -6,6 +6,7 @@
 
 #include "tools/cli/bv/above_zero.hpp"
 #include "tools/cli/common/exit_codes.hpp"
+#include "tools/cli/common/print_error.hpp"
 #include "tools/cli/sim/explore_command.hpp"
 #include "tools/cli/sim/mutants_command.hpp"
 #include "tools/cli/sim/record_command.hpp"
@@ -25,7 +26,7 @@ template <class Options>
 int run_with_lua(Options options, int (*command)(const Options&), bool needs_definitions = false) {
   const auto hosted = repl::with_lua_files(options.hosted, options.lua_files);
   if (!hosted) {
-    std::fprintf(stderr, "bv sim: %s\n", describe(hosted.error()).c_str());
+    print_error("bv sim", hosted.error());
     return exit_usage;
   }
   if (needs_definitions && (*hosted)->size() == options.hosted->size()) {
@@ -39,7 +40,7 @@ int run_with_lua(Options options, int (*command)(const Options&), bool needs_def
 int record_with_lua(sim_record_options options, const std::vector<std::string>& lua_files) {
   const auto hosted = lua_files.empty() ? options.hosted : repl::with_lua_files(options.hosted, lua_files);
   if (!hosted) {
-    std::fprintf(stderr, "bv sim record: %s\n", describe(hosted.error()).c_str());
+    print_error("bv sim record", hosted.error());
     return exit_usage;
   }
   options.hosted = *hosted;

@@ -16,6 +16,7 @@
 #include "sim/explore/report.hpp"
 #include "sim/hunt/hunt.hpp"
 #include "tools/cli/common/exit_codes.hpp"
+#include "tools/cli/common/print_error.hpp"
 #include "tools/cli/sim/explore_output.hpp"
 #include "tools/cli/sim/find_mutant.hpp"
 #include "tools/cli/sim/find_scenario.hpp"
@@ -139,7 +140,7 @@ result<bool> explore_and_report(const sim_explore_options& options) {
 int run_sim_explore_command(const sim_explore_options& options) {
   const auto found = explore_and_report(options);
   if (found) return *found ? exit_failed : exit_done;
-  std::fprintf(stderr, "bv sim explore: %s\n", describe(found.error()).c_str());
+  print_error("bv sim explore", found.error());
   return exit_usage;
 }
 

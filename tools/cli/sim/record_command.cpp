@@ -12,13 +12,14 @@
 #include "sim/record/node_source.hpp"
 #include "sim/record/record_run.hpp"
 #include "tools/cli/common/exit_codes.hpp"
+#include "tools/cli/common/print_error.hpp"
 #include "tools/repl/terminal/text/plain_text.hpp"
 
 namespace bv::tools {
 namespace {
 
 int wrong(const error& why, int code) {
-  std::fprintf(stderr, "bv sim record: %s\n", describe(why).c_str());
+  print_error("bv sim record", why);
   return code;
 }
 

@@ -13,6 +13,7 @@
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/scenario/draw.hpp"
 #include "tools/cli/common/exit_codes.hpp"
+#include "tools/cli/common/print_error.hpp"
 #include "tools/cli/sim/failure_report.hpp"
 #include "tools/cli/sim/find_mutant.hpp"
 #include "tools/cli/sim/find_scenario.hpp"
@@ -29,7 +30,7 @@ result<void> create_out_folder(const std::string& folder) {
 }
 
 int wrong(const error& why) {
-  std::fprintf(stderr, "bv sim: %s\n", describe(why).c_str());
+  print_error("bv sim", why);
   return exit_usage;
 }
 

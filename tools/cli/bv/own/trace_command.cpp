@@ -10,6 +10,7 @@
 #include "tools/cli/admin/time_line.hpp"
 #include "tools/cli/bv/own/scratch_folder.hpp"
 #include "tools/cli/common/exit_codes.hpp"
+#include "tools/cli/common/print_error.hpp"
 #include "tools/server/node/telemetry/flight_report.hpp"
 
 namespace bv::tools {
@@ -25,7 +26,7 @@ int run_trace_command(const trace_options& options) {
   auto traced =
       options.name == "checkout" ? bench::trace_checkout(folder.path()) : bench::trace_transfer(folder.path());
   if (!traced) {
-    std::fprintf(stderr, "trace %s: %s\n", options.name.c_str(), describe(traced.error()).c_str());
+    print_error("trace " + options.name, traced.error());
     return exit_failed;
   }
   const auto report = flight_report(*std::move(traced), {});

@@ -20,6 +20,8 @@
 //    of its own term: what is not in its log was not committed, and can't be any more with this server's old word for
 //    it, because that was given in a term in which no leader counts any more. So the log ends where the leader's does.
 //
+// A new tail can be of a later term than the server's. That term is saved first, as it is before an append.
+//
 // A tail is one commit. Of holes in what is committed a crash leaves some, which are
 // as safe as they were before they were found, and are found again in the same way.
 //
@@ -31,6 +33,7 @@
 #include <utility>
 
 #include "base/mutation.hpp"
+#include "storage/batch.hpp"
 
 namespace bv::replication {
 namespace {
@@ -39,6 +42,15 @@ using storage::log_entry;
 using storage::log_index;
 
 constexpr std::size_t answer_bytes_max = std::size_t{1} << 20;
+
+/// The group restarts in the term of its last batch. If only that batch held the term, its corruption would return the
+/// server to an earlier term.
+result<void> save_term_of(storage::journal& log, storage::shard_id shard, const log_entry& batch) {
+  BV_ASSIGN(const auto opened, storage::batch_reader::open(batch.data));
+  BV_ASSIGN(const auto saved, log.read_hard_state(shard));
+  if (opened.term() <= saved.term || mutated("repaired-term-not-saved")) return {};
+  return log.write_hard_state(shard, {opened.term(), 0});
+}
 
 }  // namespace
 
@@ -188,6 +200,8 @@ void log_repair::take_tail(const mend_answer& what) {
 }
 
 void log_repair::put(std::vector<log_entry> batches, log_index last) {
+  if (!batches.empty())
+    if (auto saved = save_term_of(around_.log, shard_, batches.back()); !saved) return end(failure(saved.error()));
   repaired_ += batches.size();
   if (auto written = around_.log.repair(shard_, std::move(batches), last); !written)
     return end(failure(written.error()));

@@ -75,6 +75,7 @@ std::vector<mutant> regression_mutants() {
        "settles"},
       {"failed-group-sends-entries", "A sole voter that could not store its term sends an entry that it does not have.",
        "crashes"},
+      {"repaired-term-not-saved", "A repair stores batches of a later term without saving that term.", "promises_kept"},
       {"rejoin-waits-for-followers", "A former primary waits for a quorum of members that have missed its whole epoch.",
        "settles"},
       {"retry-span-dropped", "A saga's retry has no span if the clock is set back during it.", "traces_connected"},

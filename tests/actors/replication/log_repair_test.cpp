@@ -200,6 +200,23 @@ TEST_CASE(
   CHECK(one.store.log->bounds(corrupt_shard).last_offset == storage::event_offset{8});
 }
 
+TEST_CASE("log repair: a tail of a later term raises the saved term, and any other keeps the term and the vote") {
+  const storage::hard_state before{storage::term_number{3}, 7};
+  for (const std::uint64_t term : {2, 3, 4}) {
+    CAPTURE(term);
+    patient server(8, 6);
+    REQUIRE(server.store.log->write_hard_state(corrupt_shard, before));
+    server.corruption(7);
+    server.run();
+    auto response = server.answer(7, 8, 8);
+    response.entries.back() = batch_of(8, term, "theirs");
+    server.repair->receive(response);
+    CHECK(server.at(8) == response.entries.back());
+    const auto expected = term == 4 ? storage::hard_state{storage::term_number{4}, 0} : before;
+    CHECK(*server.store.log->read_hard_state(corrupt_shard) == expected);
+  }
+}
+
 TEST_CASE("log repair: what was said before the log began to be repaired is not listened to") {
   patient one(10, 6);
   one.corruption(10);

@@ -24,8 +24,8 @@ constexpr duration drift_time_max = 1h;
 constexpr duration complex_topology_time_max = 1min;
 /// In an outage of one node, no idle time is skipped until the node counts as lost.
 constexpr duration outage_lost_after_max = 30s;
-/// A saga step with this many calls needs up to this long if each attempt completes one.
 constexpr std::uint32_t usual_step_calls = 8;
+/// Time for about 16 attempts at the longest retry delay of the built-in sagas.
 constexpr duration slow_retries_time = 1h;
 
 /// When the workload ends. Clients that are code work for as long as the chaos phase lasts.
@@ -101,9 +101,14 @@ void shorten_lost_after(plan& target) {
   }
 }
 
-/// After many failures, a saga's attempts are minutes apart. Each completes only as many calls as their shard admits.
+/// After many failures, a saga's attempts are minutes apart. A step still needs several in the settle phase if its shard
+/// admits only some of its calls, or if calls fail at a rate that is a condition of the plan and not a fault.
 void allow_for_slow_retries(plan& target) {
-  if (target.bounds.in_flight_per_shard_max < usual_step_calls)
+  const auto is_unreliable = [](const service_response& response) {
+    return response.fail_percent > 0 || response.lost_percent > 0;
+  };
+  if (target.bounds.in_flight_per_shard_max < usual_step_calls || target.network.loss_percent > 0 ||
+      std::ranges::any_of(target.responses, is_unreliable))
     target.time.settle_max = std::max(target.time.settle_max, slow_retries_time);
 }
 

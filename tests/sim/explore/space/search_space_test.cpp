@@ -94,13 +94,18 @@ TEST_CASE("search space: a change keeps the operations, and the faults before it
   }
 }
 
-TEST_CASE("search space: sagas on a shard that admits one request get an hour to end") {
+TEST_CASE("search space: sagas whose attempts can fail after the faults get an hour to end") {
   const auto plans = space_of({"commerce"});
   auto parent = plans.draw(1);
   parent.time.settle_max = 10min;
   parent.bounds.in_flight_per_shard_max = 64;
+  parent.network = {};
+  parent.responses = {{.service = "locks"}};
   CHECK((plans.mutate(parent, plan_change::reseed, {}, 1).time.settle_max == 10min));
-  parent.bounds.in_flight_per_shard_max = 1;
+  SUBCASE("a shard admits one request") { parent.bounds.in_flight_per_shard_max = 1; }
+  SUBCASE("the network loses messages") { parent.network.loss_percent = 1; }
+  SUBCASE("a service fails requests") { parent.responses[0].fail_percent = 10; }
+  SUBCASE("a service loses responses") { parent.responses[0].lost_percent = 10; }
   CHECK((plans.mutate(parent, plan_change::reseed, {}, 1).time.settle_max == 1h));
 }
 

@@ -7,6 +7,7 @@
 #include "base/text/html.hpp"
 #include "base/text/split.hpp"
 #include "sim/hunt/shrink.hpp"
+#include "sim/trace/visible_text.hpp"
 
 namespace bv::sim::explorer {
 namespace {
@@ -62,7 +63,7 @@ html findings_section(const search_summary& summary, const replay_command_of& re
     section += html::of(
         "<h3>{}{}</h3>\n<pre>{}</pre>\n<p>Failing runs: {}, the first after {} CPU seconds. "
         "<a href=\"{}\">{}</a> has {} of {} steps and faults.{}</p>\n<pre>{}</pre>\n",
-        {found.invariant, found.known ? " (found before)" : "", found.what, std::to_string(found.count),
+        {found.invariant, found.known ? " (found before)" : "", visible_text(found.what), std::to_string(found.count),
          rounded_text(found.cpu_seconds), file, file, std::to_string(size_of(found.failing)),
          std::to_string(found.size), found.reproduced ? "" : " No replay has confirmed it.", replay(found)});
   }

@@ -9,6 +9,7 @@
 #include "sim/trace/page/page_parts.hpp"
 #include "sim/trace/render_json.hpp"
 #include "sim/trace/time_text.hpp"
+#include "sim/trace/visible_text.hpp"
 
 namespace bv::sim {
 namespace {
@@ -19,7 +20,7 @@ std::string escaped(std::string_view text) { return html(text).markup(); }
 std::string violations_of(const run_report& report) {
   if (report.violations.empty()) return "<p>All invariants held.</p>";
   std::string list = "<h2>Broken invariants</h2>\n<ol class=\"violations\">\n";
-  for (const auto& violation : report.violations) list += "<li>" + escaped(violation) + "</li>\n";
+  for (const auto& violation : report.violations) list += "<li>" + escaped(visible_text(violation)) + "</li>\n";
   return list + "</ol>";
 }
 
@@ -41,7 +42,7 @@ std::string render_html(const run_report& report) {
   const std::map<std::string_view, std::string> texts{
       {"title", escaped(fmt::format("{} · seed {} · {}", report.scenario, report.seed, report.verdict))},
       {"style", std::string(page_css)},
-      {"scenario", escaped(report.scenario)},
+      {"scenario", escaped(visible_line(report.scenario))},
       {"verdict", escaped(report.verdict)},
       {"verdict_class", report.failed ? "failed" : "ok"},
       {"seed", std::to_string(report.seed)},

@@ -6,6 +6,7 @@
 
 #include "protocols/schema/validation.hpp"
 #include "sim/trace/time_text.hpp"
+#include "sim/trace/visible_text.hpp"
 
 namespace bv::sim {
 namespace {
@@ -15,24 +16,6 @@ constexpr std::string_view red = "\x1b[1;31m", yellow = "\x1b[33m", green = "\x1
 
 /// Wider places push their line to the right instead of all lines.
 constexpr std::size_t place_width_max = 24;
-
-/// One line of text, whatever a client calls itself: no line breaks, and nothing that a terminal obeys.
-std::string harmless(std::string_view text) {
-  std::string safe;
-  safe.reserve(text.size());
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const auto byte = static_cast<unsigned char>(text[i]);
-    // U+0080 to U+009F are controls too; some terminals take U+009B for the beginning of a command.
-    const bool two_bytes = byte == 0xc2 && i + 1 < text.size() && static_cast<unsigned char>(text[i + 1]) < 0xa0;
-    if (byte >= 0x20 && byte != 0x7f && !two_bytes) {
-      safe += text[i];
-      continue;
-    }
-    safe += "�";
-    if (two_bytes) ++i;
-  }
-  return safe;
-}
 
 std::string padded(std::string text, std::size_t width) {
   const auto has = schema::characters(text);
@@ -46,10 +29,10 @@ std::string in(std::string_view colour_code, bool colour, std::string_view text)
 
 std::string head(const run_report& of, bool colour) {
   auto text =
-      fmt::format("scenario  {}\nseed      {}\nverdict   {}\nhash      {}\nreplay    {}\n", harmless(of.scenario),
-                  of.seed, in(of.failed ? red : green, colour, harmless(of.verdict)), of.hash, of.replay);
+      fmt::format("scenario  {}\nseed      {}\nverdict   {}\nhash      {}\nreplay    {}\n", visible_line(of.scenario),
+                  of.seed, in(of.failed ? red : green, colour, visible_line(of.verdict)), of.hash, of.replay);
   if (!of.violations.empty()) text += "\n";
-  for (const auto& violation : of.violations) text += in(red, colour, "!! " + harmless(violation)) + "\n";
+  for (const auto& violation : of.violations) text += in(red, colour, "!! " + visible_line(violation)) + "\n";
   return text;
 }
 
@@ -75,7 +58,7 @@ std::string render_timeline(const run_report& report, bool colour) {
                     broken  ? "!!"
                     : fault ? ">>"
                             : "  ",
-                    padded(harmless(line.where), place_width), to_string(line.kind), harmless(line.what));
+                    padded(visible_line(line.where), place_width), to_string(line.kind), visible_line(line.what));
     text += (broken || fault ? in(broken ? red : yellow, colour, shown) : shown) + "\n";
   }
   if (report.dropped_lines != 0) text += fmt::format("… {} more lines were not kept …\n", report.dropped_lines);

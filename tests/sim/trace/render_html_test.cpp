@@ -107,6 +107,12 @@ TEST_CASE("html: whatever a text says, it stays text") {
   CHECK(data.at("places").as_array()[0].as_string() == hostile);
 }
 
+TEST_CASE("html: control characters in a violation are visible") {
+  auto report = example_report();
+  report.violations = {std::string("a\0b\nc\x1b", 6)};
+  CHECK(count(render_html(report), "<li>a�b\nc�</li>") == 1);
+}
+
 TEST_CASE("html: lines that were not kept are told, and a run without lines has a page too") {
   auto report = example_report();
   report.dropped_lines = 7;

@@ -1,3 +1,4 @@
+// covers: sim/trace/visible_text.cpp
 #include "sim/trace/render_text.hpp"
 
 #include <doctest/doctest.h>
@@ -63,6 +64,11 @@ TEST_CASE("text: colours only if they are asked for") {
 TEST_CASE("text: what a client calls itself can neither break a line nor command the terminal") {
   const std::vector<trace_line> hostile{{beginning, trace_kind::client, "client a\nb\x1b[2J", "x\r\ty\x7f\u009b2Jµ"}};
   CHECK(render_timeline(with_lines(hostile), false) == "00:00.000000    client a�b�[2J  client   x��y��2Jµ\n");
+}
+
+TEST_CASE("text: characters that change the direction of writing are replaced, and letters are kept") {
+  const std::vector<trace_line> lines{{beginning, trace_kind::client, "a", "\u202ex\u202c\u2066\u05d0\u2069"}};
+  CHECK(render_timeline(with_lines(lines), false) == "00:00.000000    a  client   �x��\u05d0�\n");
 }
 
 TEST_CASE("text: one long place does not push all lines to the right") {

@@ -102,6 +102,20 @@ class check {
         return complain("plan_value", "warm_up, chaos and linger together must end before the year 2250");
       left -= phase;
     }
+    at_ = "clock";
+    for (const auto& setting : what_.clocks) check_clock(setting, left);
+    for (std::size_t i = 0; i < what_.faults.size(); ++i) {
+      at_ = part::fault(i, "clock");
+      if (const auto* jump = std::get_if<clock_fault>(&what_.faults[i].what)) check_clock(jump->to, left);
+    }
+  }
+
+  /// `left` is the time from the end of the phases to `worlds_end`.
+  void check_clock(const clock_setting& setting, duration left) {
+    const auto phases = worlds_end - world_begin_of(what_) - left;
+    const auto gained = phases / 1'000'000 * std::max<std::int64_t>(setting.drift_ppm, 0);
+    if (setting.ahead_by > left - gained)
+      complain("plan_value", "ahead_by and drift_ppm must keep the clock before the year 2250");
   }
 
   void check_props() {

@@ -185,5 +185,13 @@ TEST_CASE("check scenario: the phases end before timestamps overflow") {
   SUBCASE("one phase") { what.time.chaos = bv::duration::max(); }
   SUBCASE("their sum") { what.time.linger = what.time.chaos; }
   SUBCASE("a late start") { what.start = "2199-01-01T00:00:00Z"; }
+  SUBCASE("a clock that is ahead") { what.clocks = {{.ahead_by = bv::duration::max()}}; }
+  SUBCASE("a clock fault with drift") {
+    clock_fault jump{{.ahead_by = std::chrono::days{28'000}}};
+    what.faults.push_back({{.at = bv::duration{}}, 0, jump});
+    CHECK(check_scenario(what).empty());
+    jump.to.drift_ppm = 100'000;
+    what.faults.back().what = jump;
+  }
   CHECK(only_wrong(what).find("before the year 2250") != std::string::npos);
 }

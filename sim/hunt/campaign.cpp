@@ -9,6 +9,7 @@
 #include "actors/common/text.hpp"
 #include "base/hash.hpp"
 #include "sim/hunt/child.hpp"
+#include "sim/hunt/deferred_termination.hpp"
 #include "sim/hunt/run_folder.hpp"
 #include "sim/plan/scenario/draw.hpp"
 
@@ -167,6 +168,7 @@ bool is_surprise(const scenario& of, const seed_outcome& outcome) {
 
 result<void> run_seeds(const scenario& what, const seed_range& seeds, const campaign_options& options,
                        const std::function<bool(const seed_outcome&)>& each) {
+  const deferred_termination until_cleaned_up;
   // Ours, not the children's: what dies does not tidy up.
   const run_folder folder(options.folder);
   // The children inherit ICU's tables, which take tens of milliseconds to load.
@@ -204,6 +206,7 @@ result<void> run_seeds(const scenario& what, const seed_range& seeds, const camp
 }
 
 result<seed_outcome> run_plan(const plan& what, const campaign_options& options) {
+  const deferred_termination until_cleaned_up;
   const run_folder folder(options.folder);
   BV_ASSIGN(const auto end,
             in_child([&](const seed_runner::sayer& say) { seed_runner(options, folder.path(), say).go(what, {}); },

@@ -16,10 +16,14 @@
 #include <utility>
 #include <vector>
 
+#include "sim/hunt/deferred_termination.hpp"
+
 namespace bv::sim {
 namespace {
 
 constexpr std::size_t errors_kept_bytes = 4000;
+/// A deferred signal does not interrupt poll().
+constexpr int termination_check_ms = 100;
 
 void write_all(int to, std::string_view text) {
   while (!text.empty()) {
@@ -42,6 +46,9 @@ void write_all(int to, std::string_view text) {
   ::signal(SIGINT, SIG_DFL);
   ::signal(SIGTERM, SIG_DFL);
   if (::signal(SIGHUP, SIG_DFL) == SIG_IGN) ::signal(SIGHUP, SIG_IGN);  // as under nohup
+  sigset_t none{};
+  ::sigemptyset(&none);
+  ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
   what([said](std::string_view text) { write_all(said, text); });
   std::fflush(stderr);
   // No destructors of the parent's objects: they are the parent's.
@@ -77,7 +84,8 @@ children::~children() {
 }
 
 result<void> children::begin(work what, end_handler ended) {
-  while (running_.size() >= at_once_) wait_for_one();
+  while (running_.size() >= at_once_)
+    if (!wait_for_one()) return failure(error_kind::unavailable, "interrupted", "a signal is ending the process");
   int said[2], errors[2];
   if (::pipe2(said, O_CLOEXEC) != 0) return failure(error_kind::internal, "no_process", std::strerror(errno));
   if (::pipe2(errors, O_CLOEXEC) != 0) {
@@ -103,7 +111,8 @@ result<void> children::begin(work what, end_handler ended) {
 }
 
 void children::finish() {
-  while (!running_.empty()) wait_for_one();
+  while (!running_.empty())
+    if (!wait_for_one()) return;
 }
 
 void children::wait_for(int timeout_ms) {
@@ -112,9 +121,11 @@ void children::wait_for(int timeout_ms) {
   }
 }
 
-void children::wait_for_one() {
+bool children::wait_for_one() {
   // Several may have ended in one look: whoever has is told before the next one, which would wait for nobody.
-  while (!tell_one_end()) read_some(-1);
+  for (; !deferred_termination::pending(); read_some(termination_check_ms))
+    if (tell_one_end()) return true;
+  return false;
 }
 
 void children::read_some(int timeout_ms) {

@@ -36,9 +36,10 @@ class children {
   children(const children&) = delete;
   children& operator=(const children&) = delete;
 
-  /// Begins a child, once there is room for one; calls handlers of others meanwhile. Error: `no_process`.
+  /// Begins a child, once there is room for one; calls handlers of others meanwhile. Errors: `no_process`, and
+  /// `interrupted` if a deferred_termination is pending.
   result<void> begin(work what, end_handler ended);
-  /// Until all have ended.
+  /// Until all have ended, or a deferred_termination is pending.
   void finish();
   /// Waits for output, a signal or the timeout, and calls the handlers of the children that have ended.
   void wait_for(int timeout_ms);
@@ -52,7 +53,8 @@ class children {
     child_end end;
     end_handler ended;
   };
-  void wait_for_one();
+  /// False if a deferred_termination is pending.
+  bool wait_for_one();
   void read_some(int timeout_ms);
   bool tell_one_end();
   void reap(running& one);

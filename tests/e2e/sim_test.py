@@ -7,8 +7,10 @@ what happens in a run on purpose, refresh them:
 # covers: actors/domains/mqtt/sim/*.cpp
 # covers: actors/domains/devices/sim/*.cpp
 # covers: tools/connector_sim/*.cpp
+# covers: sim/hunt/deferred_termination.cpp
 import json
 import os
+import signal
 import subprocess
 import sys
 import tempfile
@@ -16,7 +18,7 @@ import time
 import unittest
 from pathlib import Path
 
-from bv_node import IS_SHORT, binary, build_kind
+from bv_node import IS_SHORT, binary, build_kind, eventually
 
 KNOWN = Path(__file__).parent.parent / "sim" / "known_hashes.json"
 REGRESSIONS = KNOWN.parent / "regressions"
@@ -142,6 +144,28 @@ class sim_test(unittest.TestCase):
 
     def test_a_lua_timer_that_stays_due_fails_the_run(self):
         self.assertIn("timers_fire: n1 dock/main", self.run_dock(DOCK.replace('return {"expired"}', "")))
+
+    def test_a_signal_ends_the_runs_and_removes_their_files(self):
+        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+            with self.subTest(number.name), tempfile.TemporaryDirectory() as folder:
+                command = ["env", "--default-signal", f"TMPDIR={folder}", binary(), "sim", "run", "long_processor_outage"]
+                with subprocess.Popen([*command, "--tier", "rocks"], stdout=subprocess.PIPE) as process:
+                    eventually("a run has files", lambda: list(Path(folder).glob("*/*/*")))
+                    process.send_signal(number)
+                    self.assertEqual(process.communicate(timeout=30)[0], b"")
+                self.assertEqual((process.returncode, os.listdir(folder)), (-number, []))
+
+    def test_a_fault_after_the_chaos_phase_gets_a_warning(self):
+        late = 'name = "late"\n[phases]\nchaos = "2s"\n[[fault]]\ndo = "crash"\nat = "5s"\n'
+        with tempfile.TemporaryDirectory() as folder:
+            scenario = Path(folder, "late.toml")
+            scenario.write_text(late)
+            for command in ("check", "run"):
+                self.assertIn("the fault at 5s does not occur, because the chaos phase ends at 3s", sim(command, str(scenario)).stderr)
+            scenario.write_text(late + '[[fault]]\ndo = "outage"\nof = "processor"\nat = "1s"\nlasts = "9s"\n')
+            extended = sim("run", str(scenario), "--seed", "1", "--timeline")
+            self.assertEqual(extended.stderr, "")
+            self.assertRegex(extended.stdout, r"00:05.000000 >> n1 +fault +crash")
 
     def test_the_last_line_of_a_run_is_its_verdict(self):
         said = sim("run", "happy_path", "--seed", "7").stdout.splitlines()

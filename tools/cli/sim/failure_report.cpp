@@ -9,6 +9,7 @@
 #include <fstream>
 
 #include "sim/hunt/child.hpp"
+#include "sim/hunt/deferred_termination.hpp"
 #include "sim/hunt/run_folder.hpp"
 #include "sim/hunt/shrink.hpp"
 #include "sim/plan/scenario/draw.hpp"
@@ -81,6 +82,7 @@ struct rendered {
   std::string text, file;
 };
 rendered render(const told_run& about, const sim::plan& what, const std::string& shrunk_text) {
+  const sim::deferred_termination until_cleaned_up;
   // Ours, not the child's: what dies does not tidy up.
   const sim::run_folder folder(about.campaign.folder);
   const auto tell = [&](const std::function<void(std::string_view)>& say) {

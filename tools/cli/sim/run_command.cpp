@@ -12,6 +12,7 @@
 #include "sim/hunt/hunt.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/scenario/draw.hpp"
+#include "sim/plan/times.hpp"
 #include "tools/cli/common/exit_codes.hpp"
 #include "tools/cli/common/print_error.hpp"
 #include "tools/cli/sim/failure_report.hpp"
@@ -69,6 +70,22 @@ void explain_expectation(const sim::scenario& scenario, bool met) {
                   : ", but a run did not violate it. If the bug is fixed, remove that line.");
 }
 
+/// Such a scenario would pass without having tested its fault. An outage extends the chaos phase.
+void warn_of_late_faults(const sim::plan& drawn) {
+  auto chaos_ends = drawn.time.warm_up + drawn.time.chaos;
+  auto faults = drawn.faults;
+  std::ranges::sort(faults, {}, [](const sim::fault& planned) { return planned.when.at; });
+  for (const auto& planned : faults) {
+    const auto at = planned.when.at.value_or(chaos_ends);
+    if (at > chaos_ends)
+      return print_problem("bv sim: warning: with seed " + std::to_string(drawn.seed) + ", the fault at " +
+                           sim::to_text(at) + " does not occur, because the chaos phase ends at " +
+                           sim::to_text(chaos_ends) + "; increase chaos in [phases]\n");
+    if (const auto* outage = std::get_if<sim::outage_fault>(&planned.what))
+      chaos_ends = std::max(chaos_ends, at + std::min(outage->lasts, duration::max() - at));
+  }
+}
+
 /// Counts, and says where it stands if somebody watches.
 class tally {
  public:
@@ -120,6 +137,7 @@ int run_sim_run_command(const sim_run_options& options) {
   const auto seeds = options.seeds.empty() ? result<sim::seed_range>(scenario->seeds) : sim::parse_seeds(options.seeds);
   if (!seeds) return wrong(seeds.error());
   if (const auto created = create_out_folder(options.out_folder); !created) return wrong(created.error());
+  warn_of_late_faults(sim::draw(*scenario, seeds->first));
 
   tally sum(seeds->last - seeds->first + 1, options.json);
   std::vector<sim::seed_outcome> outcomes;
@@ -160,6 +178,7 @@ int run_sim_check_command(const domain_list& hosted, const std::string& scenario
   const auto found = find_scenario(hosted, scenario);
   if (!found) return wrong(found.error());
   const auto drawn = sim::draw(*found, found->seeds.first);
+  warn_of_late_faults(drawn);
   std::printf("%s: fine. Seed %lu: %zu clients, %zu faults, %u shards\n", found->file.c_str(), found->seeds.first,
               drawn.clients.size(), drawn.faults.size(), unsigned{drawn.where.shards});
   return exit_done;

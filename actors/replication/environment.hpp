@@ -49,6 +49,8 @@ class group_listener {
   virtual void on_configuration(const configuration& members, storage::log_index index, bool committed) = 0;
   /// A follower can't be brought level from this log.
   virtual void on_feed_failed(server_id follower, const error& why) = 0;
+  /// This leader exchanges no messages until its oldest write completes, so that the others replace it.
+  virtual void on_disk_stalled() {}
   /// The group rested, and has to be ticked again.
   virtual void on_woken() = 0;
   /// The disk failed, or the group met what can't be: it does nothing any more.

@@ -20,6 +20,10 @@ class log_writer {
   result<void> truncate(storage::log_index from);
   /// The journal said so. Returns the newest ticket that is durable now; 0 if none became so.
   result<std::uint64_t> durable(storage::log_index through);
+  /// The last index of the oldest append that is not durable; 0 if there is none.
+  [[nodiscard]] storage::log_index oldest_in_flight() const {
+    return in_flight_.empty() ? storage::log_index{} : in_flight_.front().last;
+  }
   /// A truncation waits.
   [[nodiscard]] bool truncating() const { return !waiting_.empty(); }
 

@@ -109,6 +109,7 @@ result<void> raft_group::run(log_start from) {
 void raft_group::tick() {
   if (!working() || rests()) return;
   if (change_ && told_.leading) around_.listener.on_control_entry();
+  stall_.watch(writer_.oldest_in_flight(), now_ms());
   consensus_->tick();
   look_for_leader();
   if (reads_.under_way() && consensus_->view().serving) ask_round();
@@ -117,6 +118,7 @@ void raft_group::tick() {
 
 void raft_group::receive(message what) {
   if (!working() || what.shard != shard_.value || what.receiver != self_.value || what.sender == self_.value) return;
+  if (stall_.stalled()) return;
   const server_id from{what.sender};
   const auto* const answered = std::get_if<append_answer>(&what.body);
   if (answered == nullptr || answered->rejected > 0) wake();
@@ -195,6 +197,10 @@ void raft_group::receive_answer(server_id from, const append_answer& what) {
   if (what.term != consensus_->view().term.value) return;
   const auto follower = consensus_->follower(from);
   if (!follower) return;
+  if (stall_.overdue() && what.rejected == 0 && !mutated("stalled-leader-stays")) {
+    stall_.on_stored(from, log_index{what.last_index}, consensus_->members());
+    if (stall_.stalled()) around_.listener.on_disk_stalled();
+  }
   if (const auto feed = feeds_.find(from); feed != feeds_.end()) {
     feed->second->on_answer(what, now_ms());
     const bool level = follower->is == pace::streaming ||

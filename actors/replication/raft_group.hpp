@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/replication/consensus.hpp"
+#include "actors/replication/disk_stall.hpp"
 #include "actors/replication/entry_cache.hpp"
 #include "actors/replication/environment.hpp"
 #include "actors/replication/log_feed.hpp"
@@ -192,6 +193,9 @@ class raft_group final : private consensus_world {
   const group_options options_;
   phase phase_ = phase::idle;
   log_writer writer_;
+  /// During a stall the group exchanges no messages, as in a partition. Following the next leader instead would block
+  /// this thread, which would have to save the new term.
+  disk_stall stall_;
   entry_cache cache_;
   storage::event_offset next_offset_{1};
   log_start founded_;             ///< while the founding entry is written

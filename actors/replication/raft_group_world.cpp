@@ -91,7 +91,7 @@ void raft_group::send_entries(server_id to, append_request what, std::size_t ent
 }
 
 void raft_group::send_message(server_id to, body what) {
-  if (!failure_) around_.peers.send({shard_.value, self_.value, to.value, std::move(what)});
+  if (!failure_ && !stall_.stalled()) around_.peers.send({shard_.value, self_.value, to.value, std::move(what)});
 }
 
 // --- The journal -------------------------------------------------------------------------------------------------
@@ -104,6 +104,7 @@ void raft_group::on_journal_failed(const error& why) {
 void raft_group::on_durable(log_index through) {
   if (failure_) return;
   const auto ticket = writer_.durable(through);
+  if (stall_.overdue()) stall_.watch(writer_.oldest_in_flight(), now_ms());
   if (!ticket) {
     fail(ticket.error());
   } else if (phase_ == phase::founding) {

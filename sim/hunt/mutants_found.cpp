@@ -76,6 +76,7 @@ std::vector<mutant> regression_mutants() {
       {"failed-group-sends-entries", "A sole voter that could not store its term sends an entry that it does not have.",
        "crashes"},
       {"repaired-term-not-saved", "A repair stores batches of a later term without saving that term.", "promises_kept"},
+      {"stalled-leader-stays", "A leader whose disk has stalled keeps its followers from electing another.", "awaited"},
       {"rejoin-waits-for-followers", "A former primary waits for a quorum of members that have missed its whole epoch.",
        "settles"},
       {"retry-span-dropped", "A saga's retry has no span if the clock is set back during it.", "traces_connected"},

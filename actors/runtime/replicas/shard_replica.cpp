@@ -124,6 +124,10 @@ void shard_replica::on_control_entry() {
   if (role_ != role::following) served_->seal();
 }
 
+void shard_replica::on_disk_stalled() {
+  around_.notes({note_level::error, name() + " leaves its group until a stalled write completes; check the disk"});
+}
+
 void shard_replica::on_feed_failed(replication::server_id follower, const error& why) {
   around_.notes(
       {note_level::error, name() + ": node " + std::to_string(follower.value) + " cannot catch up: " + describe(why)});

@@ -189,6 +189,7 @@ class shard_replica final : public shard_log, private replication::group_listene
   void on_log_truncated(storage::log_index) override {}
   void on_configuration(const replication::configuration& members, storage::log_index, bool) override;
   void on_feed_failed(replication::server_id follower, const error& why) override;
+  void on_disk_stalled() override;
   void on_failed(const error& why) override;
   void on_woken() override { around_.standing.resting.store(false, std::memory_order_relaxed); }
 
@@ -237,6 +238,7 @@ class shard_replica final : public shard_log, private replication::group_listene
   node_id leader_;
   node_id preferred_, heir_;
   std::uint64_t drain_until_ms_ = 0, preference_at_ms_ = 0;
+  storage::log_index last_at_preference_;  ///< the log's end when the preferred node was last considered
   std::set<node_id> reached_, able_;
   std::map<node_id, std::uint64_t> lost_at_ms_;  ///< of nodes that are not reached any more
   std::vector<node_id> members_;                 ///< of the group, when the log began to be repaired

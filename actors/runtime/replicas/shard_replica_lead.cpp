@@ -34,6 +34,7 @@ void shard_replica::serve_when_level() {
     around_.notes({note_level::info, name() + " is led by this node, in term " +
                                          std::to_string(storage::term_within_epoch(group_->term()))});
   preference_at_ms_ = around_.host.now_ms() + between_preferences_ms;
+  last_at_preference_ = taken_in_;
   look_at_followers();
   publish();
   around_.moved();
@@ -125,12 +126,14 @@ void shard_replica::look_for_preferred() {
   if (role_ != role::serving || now_ms < preference_at_ms_) return;
   preference_at_ms_ = now_ms + between_preferences_ms;
   look_at_followers();
+  const auto earlier_last = std::exchange(last_at_preference_, taken_in_);
   if (preferred_.value == 0 || preferred_ == self_ || changing_) return;
   const auto now = group_->status();
   if (!replication::votes(now.members, preferred_)) return;
   const auto follower = group_->follower(preferred_);
-  if (follower && follower->match.value + entries_behind_max >= now.raft.last.value && may_lead(preferred_))
-    hand_over(preferred_);
+  // A node whose disk has stalled may be only a few entries behind. Each transfer to it would interrupt the shard.
+  if (!follower || follower->match < earlier_last) return;
+  if (follower->match.value + entries_behind_max >= now.raft.last.value && may_lead(preferred_)) hand_over(preferred_);
 }
 
 void shard_replica::look_at_followers() {

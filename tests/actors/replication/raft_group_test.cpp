@@ -285,6 +285,28 @@ TEST_CASE("group: a failed disk stops the server and not the group") {
   sound(world);
 }
 
+TEST_CASE("group: a leader whose disk stalls is replaced only if the others can commit without it") {
+  cluster world({.seed = 31, .group = quick_group()});
+  world.found(3);
+  REQUIRE(world.await_agreement());
+  auto& stalled = *world.leader();
+  auto& follower = follower_of(world);
+  const auto term = stalled.group->term();
+  stalled.disk_stuck = true;
+  SUBCASE("the others are healthy") {}
+  SUBCASE("a second disk stalls") { follower.disk_stuck = true; }
+  REQUIRE(stalled.propose());
+  world.run_for(4900ms);
+  CHECK(stalled.leads());
+  world.run_for(2s);
+  REQUIRE(world.leader() != nullptr);
+  CHECK(stalled.leads() == follower.disk_stuck);
+  CHECK(stalled.group->term() == term);  // saving a new one would block
+  stalled.disk_stuck = follower.disk_stuck = false;
+  CHECK(world.await_agreement());
+  sound(world);
+}
+
 TEST_CASE("group: while a conflict waits to be cut nothing more is taken") {
   cluster world({.seed = 43, .group = quick_group()});
   world.passes = [](const message&) { return false; };

@@ -85,6 +85,7 @@ void runner::look_at_all() {
 /// At rest all have heard of it: what was told, the disks and the processor's books say the same then.
 void runner::read_disks() {
   if (!mutated("disks-read-while-busy")) come_to_rest("when the disks are read");
+  bool has_cluster_log = false;
   for (const auto& node : world_.nodes()) {
     if (!node->up() || !world_.belongs(*node)) continue;
     auto records = node->read_disk();
@@ -92,7 +93,9 @@ void runner::read_disks() {
       broken("log_sound", node->name() + "'s journal can't be read: " + describe(records.error()));
       continue;
     }
-    if (what_.where.clustered() && node.get() != &world_.first_that_belongs()) continue;  // it was compared
+    // The logs of a cluster were compared, so one readable log stands for all. With regions it must be the primary's.
+    if (regions_ && what_.where.clustered() && node.get() != &world_.first_that_belongs()) continue;
+    if (what_.where.clustered() && std::exchange(has_cluster_log, true)) continue;
     for (auto& one : *records) seen_.records.push_back(std::move(one));
   }
   board_.order(seen_.records);

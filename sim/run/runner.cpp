@@ -25,6 +25,14 @@ constexpr duration unskipped_phase_max = 24h;
 constexpr duration eager_unskipped_phase_max = 3min;
 /// The latest end of the settle and linger phases: a year after the longest outage, and before timestamps overflow.
 constexpr timestamp settling_ends = worlds_end + std::chrono::days{11 * 365};
+/// Time for a cluster's background scan to find a corrupt batch that nothing reads.
+constexpr duration corruption_scan_time = 10s;
+
+duration linger_time(const plan& what) {
+  const auto corrupts = [](const fault& planned) { return std::holds_alternative<bit_rot_fault>(planned.what); };
+  const bool needs_scan = what.where.clustered() && std::ranges::any_of(what.faults, corrupts);
+  return needs_scan ? std::max(what.time.linger, corruption_scan_time) : what.time.linger;
+}
 
 }  // namespace
 
@@ -220,8 +228,8 @@ bool runner::settle() {
   // settle_max has no upper limit, so it can reach past the range of timestamps.
   const auto after = [this](duration span) { return now() + std::min(span, settling_ends - now()); };
   bool rests = advance_until(after(what_.time.settle_max), rest);
-  if (rests && what_.time.linger > duration::zero()) {
-    advance_to(after(what_.time.linger));
+  if (const auto linger = linger_time(what_); rests && linger > duration::zero()) {
+    advance_to(after(linger));
     rests = advance_until(after(what_.time.settle_max), rest);
   }
   if (rests) return true;

@@ -70,7 +70,6 @@ void add_restore(plan& target, const inventory& domains, duration time, chooser&
 /// Only one: two corrupted copies of a batch may be all that exist.
 void add_corruption(plan& target, duration time, chooser& random) {
   target.faults.push_back({at_time(time), random.node(target.where.nodes), bit_rot_fault{}});
-  target.time.linger = std::max<duration>(target.time.linger, 10s);  // the scan finds batches that are never read
 }
 
 /// The cluster rejects a change that it cannot survive, so any sequence is allowed.

@@ -102,8 +102,10 @@ class check {
         return complain("plan_value", "warm_up, chaos and linger together must end before the year 2250");
       left -= phase;
     }
-    at_ = "clock";
-    for (const auto& setting : what_.clocks) check_clock(setting, left);
+    for (std::size_t node = 0; node < what_.clocks.size(); ++node) {
+      at_ = part::clock(node);
+      check_clock(what_.clocks[node], left);
+    }
     for (std::size_t i = 0; i < what_.faults.size(); ++i) {
       at_ = part::fault(i, "clock");
       if (const auto* jump = std::get_if<clock_fault>(&what_.faults[i].what)) check_clock(jump->to, left);
@@ -114,8 +116,8 @@ class check {
   void check_clock(const clock_setting& setting, duration left) {
     const auto phases = worlds_end - world_begin_of(what_) - left;
     const auto gained = phases / 1'000'000 * std::max<std::int64_t>(setting.drift_ppm, 0);
-    if (setting.ahead_by > left - gained)
-      complain("plan_value", "ahead_by and drift_ppm must keep the clock before the year 2250");
+    if (setting.ahead_by > left - gained || setting.ahead_by < timestamp{} - world_begin_of(what_))
+      complain("plan_value", "ahead_by and drift_ppm must keep the clock after 1969 and before the year 2250");
   }
 
   void check_props() {

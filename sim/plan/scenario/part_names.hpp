@@ -20,6 +20,7 @@ inline std::string step(std::string_view name, std::size_t place) {
 inline std::string fault(std::size_t place, std::string_view kind) {
   return "fault " + std::to_string(place + 1) + " (" + std::string(kind) + ")";
 }
+inline std::string clock(std::size_t node) { return "clock of n" + std::to_string(node + 1); }
 inline std::string response(std::size_t place) { return "service response " + std::to_string(place + 1); }
 inline std::string history(std::size_t place) { return "history " + std::to_string(place + 1); }
 inline std::string query_result(std::size_t place) { return "query result " + std::to_string(place + 1); }

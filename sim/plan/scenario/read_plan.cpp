@@ -62,6 +62,7 @@ void read_clocks(table_reader& root, plan& drawn) {
       block.move_to(path + "/" + std::to_string(node));
       if (drawn.clocks.size() <= node) drawn.clocks.resize(node + 1);
       format::describe(block, drawn.clocks[node]);
+      root.note(part::clock(node), block.where());
     };
     require(block, "node", "[[clock]]");
     if (block.literal("node") == "each") {

@@ -186,6 +186,7 @@ TEST_CASE("check scenario: the phases end before timestamps overflow") {
   SUBCASE("their sum") { what.time.linger = what.time.chaos; }
   SUBCASE("a late start") { what.start = "2199-01-01T00:00:00Z"; }
   SUBCASE("a clock that is ahead") { what.clocks = {{.ahead_by = bv::duration::max()}}; }
+  SUBCASE("a clock before 1970") { what.clocks = {{.ahead_by = -std::chrono::days{21'916}}}; }
   SUBCASE("a clock fault with drift") {
     clock_fault jump{{.ahead_by = std::chrono::days{28'000}}};
     what.faults.push_back({{.at = bv::duration{}}, 0, jump});

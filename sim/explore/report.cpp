@@ -75,9 +75,9 @@ html coverage_section(const search_summary& summary) {
   html unreached, reached;
   for (const auto& [name, runs] : summary.probe_runs) {
     if (runs == 0)
-      unreached += html::of("<li>{}</li>\n", {name});
+      unreached += html::of("<li>{}</li>\n", {visible_line(name)});
     else
-      reached += html::of("<tr><th>{}</th><td>{}</td></tr>\n", {name, std::to_string(runs)});
+      reached += html::of("<tr><th>{}</th><td>{}</td></tr>\n", {visible_line(name), std::to_string(runs)});
   }
   return html::of(
       "<h2>Coverage</h2>\n<p>Domains: {}. {} states are new. The corpus has {} plans.</p>\n{}{}"

@@ -6,7 +6,7 @@
 namespace bv::sim {
 namespace {
 
-constexpr std::array termination_signals{SIGINT, SIGTERM, SIGHUP};
+constexpr std::array termination_signals{SIGINT, SIGTERM, SIGHUP, SIGPIPE};
 
 }  // namespace
 

@@ -4,8 +4,8 @@
 
 namespace bv::sim {
 
-/// Delays SIGINT, SIGTERM and SIGHUP until its destruction, so that objects declared after it remove their files before
-/// the signal ends the process. Signals that are handled or ignored are not affected. For a process with one thread.
+/// Delays SIGINT, SIGTERM, SIGHUP and SIGPIPE until its destruction, so that objects declared after it remove their
+/// files before the signal ends the process. Handled or ignored signals are not affected. For a process with one thread.
 class deferred_termination {
  public:
   deferred_termination();

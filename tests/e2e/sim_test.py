@@ -142,6 +142,11 @@ class sim_test(unittest.TestCase):
     def test_a_lua_error_fails_the_run(self):
         self.assertRegex(self.run_dock(DOCK.replace("<= 3", "<= 1")), r"handlers_succeed: .*overfull")
 
+    def test_no_line_of_a_message_looks_like_a_verdict(self):
+        output = self.run_dock(DOCK.replace("<= 3", "<= 1").replace("overfull", r"full\nverdict ok"))
+        self.assertIn("\n  verdict ok", output)
+        self.assertNotIn("\nverdict ok", output)
+
     def test_a_lua_timer_that_stays_due_fails_the_run(self):
         self.assertIn("timers_fire: n1 dock/main", self.run_dock(DOCK.replace('return {"expired"}', "")))
 
@@ -166,6 +171,19 @@ class sim_test(unittest.TestCase):
             extended = sim("run", str(scenario), "--seed", "1", "--timeline")
             self.assertEqual(extended.stderr, "")
             self.assertRegex(extended.stdout, r"00:05.000000 >> n1 +fault +crash")
+
+    def test_leadership_is_not_offered_to_a_node_whose_disk_has_stalled(self):
+        timeline = sim("run", str(REGRESSIONS / "leader_disk_stalls.toml"), "--seed", "1", "--timeline").stdout
+        self.assertEqual(timeline.count("until a stalled write completes"), 1)
+        self.assertNotIn("did not take over leadership", timeline.partition("all faults end")[0])
+
+    def test_json_verdicts_appear_while_later_seeds_run(self):
+        with tempfile.NamedTemporaryFile("r") as output, open(output.name, "w") as sink:
+            with subprocess.Popen([binary(), "sim", "run", "happy_path", "--seeds", "1..99999", "--json"], stdout=sink) as process:
+                try:
+                    self.assertEqual(json.loads(eventually("the first verdict", output.readline))["seed"], 1)
+                finally:
+                    process.terminate()
 
     def test_the_last_line_of_a_run_is_its_verdict(self):
         said = sim("run", "happy_path", "--seed", "7").stdout.splitlines()

@@ -103,11 +103,11 @@ TEST_CASE("findings: another violation of the same invariant does not count as t
 
 TEST_CASE("report: it plots the coverage, lists unreached probes and escapes messages") {
   search_summary summary;
-  summary.probe_runs = {{"election", 3}, {"a<b", 0}};
+  summary.probe_runs = {{"election", 3}, {"a<b\x1b", 0}};
   summary.samples = {{0, 0, 0}, {1, 5, 1}, {2, 10, 1}};
   add_violation(summary.findings, {"sound", "<script>{}\x1b", {}}, plan());
   const auto page = render_report(summary, [](const finding&) { return std::string("bv sim run x.toml"); });
-  for (const char* part : {"70,210 370,110 670,10", "<li>a&lt;b</li>", "<th>election</th><td>3</td>",
+  for (const char* part : {"70,210 370,110 670,10", "<li>a&lt;b�</li>", "<th>election</th><td>3</td>",
                            "&lt;script&gt;{}�", "bv sim run x.toml"})
     CHECK_MESSAGE(page.find(part) != std::string::npos, std::string(part));
 }

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 
 #include "sim/hunt/child.hpp"
 #include "sim/hunt/deferred_termination.hpp"
@@ -45,6 +46,12 @@ std::string replay_command(const told_run& about) {
   return sim_run_words("bv", about.options.scenario, about.options.lua_files) + " --seed " +
          std::to_string(about.outcome.seed) + (about.options.tier.empty() ? "" : " --tier " + about.options.tier) +
          (about.options.plant.empty() ? "" : " --plant " + about.options.plant);
+}
+
+/// Every line is indented, so that none of a message can be taken for a verdict.
+void print_indented(const std::string& message) {
+  std::istringstream lines(repl::harmless(message, repl::line_breaks::kept));
+  for (std::string line; std::getline(lines, line);) std::printf("  %s\n", line.c_str());
 }
 
 bool write_report(const std::filesystem::path& to, const std::string& text) {
@@ -142,8 +149,7 @@ void tell_failure(const told_run& about) {
     std::printf("\n%s, seed %lu", about.scenario.name.c_str(), about.outcome.seed);
     if (about.outcome.failed_at.crash) std::printf(", %s", to_text(about.outcome.failed_at).c_str());
     std::printf(", violates these invariants:\n");
-    for (const auto& one : about.outcome.violations)
-      std::printf("  %s\n", repl::harmless(one.invariant + ": " + one.what, repl::line_breaks::kept).c_str());
+    for (const auto& one : about.outcome.violations) print_indented(one.invariant + ": " + one.what);
     std::printf("replay: %s\n", replay_command(about).c_str());
     std::fflush(stdout);
   }

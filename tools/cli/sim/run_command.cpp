@@ -78,10 +78,10 @@ void warn_of_late_faults(const sim::plan& drawn) {
   for (const auto& planned : faults) {
     const auto at = planned.when.at.value_or(chaos_ends);
     if (at > chaos_ends)
-      return print_problem("bv sim: warning: with seed " + std::to_string(drawn.seed) + ", the fault at " +
-                           sim::to_text(at) + " does not occur, because the chaos phase ends at " +
-                           sim::to_text(chaos_ends) + "; increase chaos in [phases]\n");
-    if (const auto* outage = std::get_if<sim::outage_fault>(&planned.what))
+      print_problem("bv sim: warning: with seed " + std::to_string(drawn.seed) + ", the fault at " + sim::to_text(at) +
+                    " does not occur, because the chaos phase ends at " + sim::to_text(chaos_ends) +
+                    "; increase chaos in [phases]\n");
+    else if (const auto* outage = std::get_if<sim::outage_fault>(&planned.what))
       chaos_ends = std::max(chaos_ends, at + std::min(outage->lasts, duration::max() - at));
   }
 }
@@ -145,6 +145,7 @@ int run_sim_run_command(const sim_run_options& options) {
   const auto ran = run_seeds(*scenario, *seeds, *campaign, [&](const sim::seed_outcome& outcome) {
     sum.add(*scenario, outcome);
     outcomes.push_back(outcome);
+    if (options.json) print_verdict(*scenario, outcome, true);  // in order of seeds
     if (is_surprise(*scenario, outcome) && (!worst || outcome.seed < worst->seed)) worst = outcome;
     return true;
   });
@@ -156,7 +157,8 @@ int run_sim_run_command(const sim_run_options& options) {
   if (!options.json && outcomes.size() > 1) sum.print();
   if (!options.json) explain_expectation(*scenario, sum.unexpected() == 0);
   std::ranges::sort(outcomes, {}, &sim::seed_outcome::seed);
-  for (const auto& one : outcomes) print_verdict(*scenario, one, options.json);
+  if (!options.json)
+    for (const auto& one : outcomes) print_verdict(*scenario, one, false);
   return sum.unexpected() == 0 ? exit_done : exit_failed;
 }
 

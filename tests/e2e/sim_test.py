@@ -71,6 +71,33 @@ steps = [
   { await = "order/o-ada", path = "status", in = ["paid"], required = true } ]
 """
 
+# With this seed, the corrupt batch is one that only the background scan reads.
+INTERRUPTED_REPAIR = """
+name = "interrupted_repair"
+seeds = "3"
+[world]
+nodes = 3
+replicas = 3
+shards = 2
+[phases]
+chaos = "20s"
+[[shelf]]
+sku = "MUG"
+[workload]
+users = 4
+trips_max = 3
+[[fault]]
+do = "bit_rot"
+at = "5s"
+[[fault]]
+do = "disk_full"
+on_probe = "log_repair"
+node = "reporter"
+lasts = "5s"
+[[fault]]
+do = "any"
+"""
+
 DOCK = (REGRESSIONS / "same_instant_timer.lua").read_text()
 
 
@@ -184,6 +211,22 @@ class sim_test(unittest.TestCase):
                     self.assertEqual(json.loads(eventually("the first verdict", output.readline))["seed"], 1)
                 finally:
                     process.terminate()
+
+    def run_text(self, text, *options, code=0):
+        with tempfile.TemporaryDirectory() as folder:
+            scenario = Path(folder, "scenario.toml")
+            scenario.write_text(text)
+            return sim("run", str(scenario), "--no-shrink", *options, code=code).stdout
+
+    def test_a_cluster_has_time_to_find_a_corrupt_batch_after_the_faults(self):
+        timeline = self.run_text(INTERRUPTED_REPAIR, "--timeline")
+        self.assertIn("a log scan found a corrupt batch", timeline.partition("all faults end")[2])
+
+    def test_one_lost_journal_is_not_reported_as_lost_commands(self):
+        text = 'name = "lost"\n[world]\nnodes = 3\nreplicas = 3\nshards = 1\n[phases]\nchaos = "5s"\nsettle_max = "5s"\n'
+        text += '[[shelf]]\nsku = "MUG"\n[[fault]]\ndo = "bit_rot"\nat = "4s"\n'
+        result = json.loads(self.run_text(text, "--tier", "rocks", "--seed", "1", "--json", code=1))
+        self.assertEqual({found["invariant"] for found in result["violations"]}, {"node_starts", "settles"})
 
     def test_the_last_line_of_a_run_is_its_verdict(self):
         said = sim("run", "happy_path", "--seed", "7").stdout.splitlines()

@@ -158,14 +158,6 @@ TEST_CASE("run: a node that does not start again is a violation") {
   CHECK(outcome.violations.front().invariant == "node_starts");
 }
 
-TEST_CASE("run: a cluster has time to find a batch that is corrupted at the end of the chaos phase") {
-  auto what = one_purchase();
-  what.where.nodes = 3;
-  what.where.replicas = 3;
-  what.faults = {{.when = {.at = what.time.warm_up + what.time.chaos - 1ms}, .what = bit_rot_fault{}}};
-  for (what.seed = 1; what.seed <= 6; ++what.seed) run_well(what);
-}
-
 TEST_CASE("run: one that takes more steps than it may is over, in whatever phase it is, and says so") {
   auto what = one_purchase();
   what.time.linger = 1h;

@@ -13,7 +13,8 @@ add_project_arguments('-fmacro-prefix-map=@0@/../='.format(meson.project_build_r
 # time if it collects its garbage only from 1 GB on.
 add_project_arguments(cpp.get_supported_arguments('-fno-semantic-interposition', '--param=ggc-min-heapsize=1000000'), language: 'cpp')
 
-# As a part of somebody's project it is the platform alone: no shop, no `bv`, no tests. And quick, also while he debugs his own code.
+# As a part of somebody's project it is the platform alone: no `bv`, no tests, and only the applications that -Dapps names.
+# It is optimized even if that project is a debug build.
 alone = not meson.is_subproject()
 tested = alone and get_option('tests')
 if not alone
@@ -63,20 +64,17 @@ fs = import('fs')
 
 # Layer order: a folder may include only from those above it (tools/tidy checks it).
 subdir('base')
-subdir('protocols/schema')
+subdir('base/schema')
 subdir('storage')
-subdir('actors/replication')
-subdir('actors/runtime')
-subdir('actors/common')
-subdir('sagas/engine')
-subdir('actors/library')
+subdir('runtime')
 subdir('sagas')
-subdir('include/bitvelocity')
 subdir('sim')
-subdir('actors/domains')
 subdir('protocols')
+subdir('include/bitvelocity')
+subdir('actors')
 subdir('tools/cli/sdk')
 subdir('web')
+domains_dep = declare_dependency(link_with: apps_lib, dependencies: [apps_needs, web_files_dep])
 subdir('tools')
 
 if alone

@@ -9,6 +9,62 @@ connector_sources = []  # connectors, and the protocols of brokers and gateways;
 connector_needs = []    # their third-party libraries
 embedded_files = []  # generated; they contain the build directory's path, so ccache never has them
 
+# The domains that protocols need. A domain's meson.build fills these lists, here and in actors/.
+domain_lists = [
+  'aggregates',   # contracts/NAME.capnp, rules/NAME.cpp and tests/NAME_test.cpp each
+  'contracts',    # from contracts/meson.build
+  'sources',      # domain.cpp, other rules, read models and sagas
+  'sim_sources',  # sim/playbook.cpp, invariants, workloads and mutants
+  'scenarios',    # *.toml that the program includes
+  'tests', 'saga_tests', 'sim_tests',
+  'needs',        # third-party libraries
+]
+platform_domains = {
+  'identity': 'identity', 'webhooks': 'webhook/domain', 'notifications': 'notifications/domain',
+  'connectors': 'connector/domain', 'mqtt': 'mqtt/domain',
+}
+platform_sources = []
+platform_sim_sources = []
+platform_contracts = []
+domain_names = ''
+domain_tests = {}
+domain_suites = {}
+foreach domain, folder : platform_domains
+  foreach list : domain_lists
+    set_variable(list, [])
+  endforeach
+  subdir(folder)
+
+  listed = ''
+  foreach name : aggregates
+    listed += 'BV_AGGREGATE(' + name + ')\n'
+    sources += files(folder / 'rules' / name + '.cpp')
+    tests += files(folder / 'tests' / name + '_test.cpp')
+  endforeach
+  made = {'layer': 'protocols', 'domain': domain, 'aggregates': listed}
+  configure_file(input: aggregates_header, output: domain + '_aggregates.hpp', configuration: made)
+  platform_sources += [sources, configure_file(input: aggregates_source, output: domain + '_aggregates.cpp', configuration: made)]
+  foreach generated : contracts
+    platform_contracts += generated
+    platform_sources += [generated[1], generated[4]]
+  endforeach
+
+  domain_names += (sim_sources != [] ? 'BV_SIMULATED_DOMAIN(' : 'BV_DOMAIN(') + domain + ')\n'
+  if sim_sources != []
+    configure_file(input: simulation_header, output: domain + '_simulation.hpp', configuration: made)
+    platform_sim_sources += [sim_sources, custom_target(input: scenarios, output: domain + '_scenarios.cpp',
+      command: [embed_scenarios, '@OUTPUT@', domain, '@INPUT@'])]
+  endif
+  foreach program, files : {'platform_domains': tests, 'platform_domains_sagas': saga_tests, 'platform_domains_sim': sim_tests}
+    domain_tests += {program: domain_tests.get(program, []) + files}
+    domain_suites += {program: 'protocols/domains'}
+  endforeach
+endforeach
+platform_contracts_made = custom_target(input: platform_contracts + [contracts_made], output: 'contracts_made.h', command: touch_once)
+domain_libs = [static_library('platform_domains', platform_sources, platform_contracts_made, cpp_args: whole_events + cold,
+  dependencies: public_api_dep)]
+platform_domains_dep = declare_dependency(link_with: domain_libs, sources: platform_contracts_made, dependencies: public_api_dep)
+
 # What protocols are made with.
 subdir('local')
 subdir('edge')
@@ -40,9 +96,7 @@ protocols = [
   'postgres',
   'webhook',
   'notifications',
-  'card_provider',
-  'stripe',
-  'soap',
+  'xml',
   's3',
   'services',
   'devices',
@@ -86,11 +140,11 @@ links_dep = declare_dependency(dependencies: caf_net_dep,
 typed_dep = declare_dependency(dependencies: http_dep,
   link_with: static_library('typed', typed_sources, cpp_args: cold, dependencies: http_dep))
 
-access_needs = [links_dep, identity_dep, devices_dep, notifications_dep, webhooks_dep, connectors_dep]
+access_needs = [links_dep, platform_domains_dep]
 access_dep = declare_dependency(dependencies: access_needs, link_with: static_library('access', access_sources,
   dependencies: [access_needs, icu_dep, zint_dep, dependency('libargon2'), dependency('libcurl')]))
 
-protocol_needs += [connector_needs, access_dep, mqtt_dep, ingestion_dep, typed_dep]
+protocol_needs += [connector_needs, access_dep, ingestion_dep, typed_dep]
 protocols_dep = declare_dependency(dependencies: protocol_needs,
   link_with: static_library('protocols', caf_gateway_sources, mqtt_sources, connector_sources, protocol_sources, 'protocols.cpp',
     cpp_args: http_args + cold, dependencies: protocol_needs))

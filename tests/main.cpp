@@ -1,7 +1,7 @@
 // The one main() of all doctest executables.
 #ifdef BV_MUTANTS
 
-// With a deliberate bug in the code: BV_MUTANT=acknowledge-before-fsync build-mutants/tests/actors/runtime/runtime_test
+// With a deliberate bug in the code: BV_MUTANT=acknowledge-before-fsync build-mutants/tests/runtime/runtime_test
 #define DOCTEST_CONFIG_IMPLEMENT
 #include <doctest/doctest.h>
 

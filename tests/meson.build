@@ -18,15 +18,15 @@ add_test_setup('default', env: test_environment, is_default: true)
 jthread_args = ['-Wno-maybe-uninitialized']
 
 subdir('base')
-subdir('protocols/schema')
+subdir('base/schema')
 subdir('storage')
-subdir('actors/replication')
-subdir('actors/runtime')
+subdir('runtime/replication')
+subdir('runtime')
 subdir('sagas/engine')
-subdir('actors/common')
-subdir('actors/library')
+subdir('runtime/common')
+subdir('sagas/library')
 subdir('sagas/processor')
-subdir('actors/domains')
+subdir('actors')
 
 subdir('protocols/local')
 subdir('protocols/edge')
@@ -65,9 +65,9 @@ if get_option('b_sanitize').contains('address')
 endif
 
 # A protocol's may lie in its folder.
-foreach name, files : protocol_tests
+foreach name, files : protocol_tests + adapter_tests
   if files.length() > 0
-    test(name, executable(name + '_test', files, include_directories: root_inc, dependencies: [test_dep, protocols_dep, web_files_dep]),
+    test(name, executable(name + '_test', files, include_directories: root_inc, dependencies: [test_dep, adapters_dep, web_files_dep]),
       suite: 'protocols/' + name, timeout: 120)
   endif
 endforeach
@@ -77,6 +77,6 @@ foreach name, files : domain_tests
   if files.length() > 0
     test(name, executable(name + '_test', files, include_directories: root_inc,
       dependencies: [test_dep, domains_dep, saga_world_dep, sim_dep, caf_dep, boost_dep]),
-      suite: 'actors/' + name, timeout: 240)
+      suite: domain_suites[name], timeout: 240)
   endif
 endforeach

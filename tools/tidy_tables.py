@@ -2,15 +2,15 @@
 import re
 
 # A folder may include only what has a lower rank (or itself). `*` stands for one folder name: `actors/domains/*` are the domains.
-LAYERS = ["base", "protocols/schema", "storage", "actors/replication", "actors/runtime", "actors/common", "sagas/engine", "sagas/processor",
-          "include/bitvelocity", "actors/library", "sim", "actors/domains/*", "actors/domains", "protocols/*", "tools", "tests"]
+LAYERS = ["base", "base/schema", "storage", "runtime/replication", "runtime", "runtime/common", "sagas/engine", "sagas/processor",
+          "include/bitvelocity", "sagas/library", "sim", "actors/domains/*", "actors/domains", "protocols/*", "tools", "tests"]
 # Beyond the ranks: pairs that the order alone would permit.
 FORBIDDEN_EDGES = [
     ("protocols/*", "sim", "a protocol runs without the simulator"),
 ]
 # (folder, folder): what includes from one that the build comes to later, and why it may.
-UPWARDS = {("protocols/schema/generator", "protocols/schema"): "the words of contracts' annotations are made before the generator"}
-# Who may name a domain (`actors/domains/commerce/…`, `commerce::…`) beside the domains themselves. All others know it by its contracts alone.
+UPWARDS = {("base/schema/generator", "base/schema"): "the words of contracts' annotations are made before the generator"}
+# Who may name a domain (`actors/shop/commerce/…`, `commerce::…`) beside the domains themselves. All others know it by its contracts alone.
 DOMAIN_KNOWN_IN = {
     "tests": "they try everything with the shop",
     "protocols/mqtt": "it adds sockets to the broker, which is a domain so that the simulator runs it",
@@ -23,7 +23,7 @@ DOMAIN_KNOWN_IN = {
 PLATFORM_DOMAINS = ["connectors", "devices", "identity", "mqtt", "notifications", "telemetry", "webhooks"]
 # These domains are written as an outside developer would write them: against include/bitvelocity.
 PUBLIC_API_DOMAINS = ["chat", "feed", "support"]
-CONTRACT_HEADER = re.compile(r"^(actors/domains/\w+/contracts/\w+|protocols/schema/common)\.hpp$")
+CONTRACT_HEADER = re.compile(r"^(actors/domains/\w+/contracts/\w+|base/schema/common)\.hpp$")
 PUBLIC_OR_STANDARD = re.compile(r"^(bitvelocity/\w+\.hpp|\w+)$")
 
 # Sources that no build file names, and who builds them.
@@ -39,8 +39,8 @@ BUILT_ELSEWHERE = {"protocols/rpc/example/*": "tests/e2e/client_library_test.py,
 
 # Third-party headers and the only layers, or folders, that may see them; the tests of such a layer may too.
 LIBRARIES = [
-    (re.compile(r"^caf/"), "CAF", ["actors/runtime", "sagas/engine", "sim", "protocols/basp", "protocols/caf_gateway", "protocols/cluster"]),
-    (re.compile(r"^raft(/|\.h)"), "libraft", ["actors/replication"]),
+    (re.compile(r"^caf/"), "CAF", ["runtime", "sagas/engine", "sim", "protocols/basp", "protocols/caf_gateway", "protocols/cluster"]),
+    (re.compile(r"^raft(/|\.h)"), "libraft", ["runtime/replication"]),
     (re.compile(r"^rocksdb/"), "RocksDB", ["storage", "tools/bench"]),
     (re.compile(r"^boost/(asio|beast)"), "Beast/Asio", ["protocols/*", "tools/bench"]),
     (re.compile(r"^librdkafka/"), "librdkafka", ["protocols/kafka", "tools/bench"]),
@@ -55,18 +55,18 @@ LIBRARIES = [
     (re.compile(r"^(doctest|rapidcheck)"), "test libraries", ["tests", "include/bitvelocity"]),
 ]
 # Rules and views are pure functions: nothing in them may reach the machine, nor know who calls them. A story reaches no machine either.
-PURE = ["actors/common/*", "actors/domains/*/rules/*", "actors/domains/*/views/*"]
+PURE = ["runtime/common/*", "actors/domains/*/rules/*", "actors/domains/*/views/*"]
 NO_MACHINE = [*PURE, "actors/domains/*/sagas/*", "sagas/processor/*"]
 # Reads reference data that is constant while the process runs.
-REFERENCE_DATA = ["actors/common/zones/zone_database.cpp"]
+REFERENCE_DATA = ["runtime/common/zones/zone_database.cpp"]
 IMPURE = re.compile(r"^(thread|mutex|atomic|condition_variable|future|fstream|iostream|filesystem|random|ctime|"
                     r"unistd\.h|sys/.*|spdlog/.*|boost/.*|rocksdb/.*)$")
 CALLERS = re.compile(r"^(sagas|sim|protocols/(?!schema/)\w+|actors/domains/\w+/(sagas|sim))/")
 SIMULATION = re.compile(r"^(sim/|actors/domains/\w+(/sim/|_simulation\.hpp))")
 
 # What the simulator runs must take time and chance from its seams.
-DETERMINISTIC = ["base", "protocols/schema", "storage", "actors/replication", "actors/runtime", "sagas/engine", "actors/common", "sagas/processor",
-                 "actors/library", "actors/domains/*"]
+DETERMINISTIC = ["base", "base/schema", "storage", "runtime/replication", "runtime", "sagas/engine", "runtime/common", "sagas/processor",
+                 "sagas/library", "actors/domains/*"]
 CALLS = [
     ("clock", re.compile(r"\bchrono::(system|steady|high_resolution)_clock\b|\bgettimeofday\s*\(|"
                          r"\bclock_gettime\s*\(|\bstd::time\s*\("), "reads a clock: take runtime::clock", DETERMINISTIC),

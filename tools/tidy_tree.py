@@ -42,13 +42,13 @@ class Source:
 
 
 def domain_of(name):
-    """`commerce` for all that lies in actors/domains/commerce, None for what is no domain's."""
+    """`commerce` for all that lies in actors/shop/commerce, None for what is no domain's."""
     found = DOMAIN.match(name)
     return found.group(1) if found else None
 
 
 def layer_of(name):
-    """`actors/domains/commerce/rules/cart.cpp` is of layer `actors/domains/commerce`, but its tests are tests, as a protocol's; `tools/server/node/config/config.cpp` is of `tools/server/node`."""
+    """`actors/shop/commerce/rules/cart.cpp` is of layer `actors/shop/commerce`, but its tests are tests, as a protocol's; `tools/server/node/config/config.cpp` is of `tools/server/node`."""
     if domain := domain_of(name):
         return "tests/actors" if name.startswith(f"actors/domains/{domain}/tests/") else f"actors/domains/{domain}"
     parts = name.split("/")[:-1]
@@ -121,8 +121,8 @@ def unit_of(name):
 
 
 def mirrored(name):
-    """Where a source file and its test meet: storage/log for storage/log.cpp and tests/storage/log_test.cpp, actors/domains/commerce/cart for
-    actors/domains/commerce/rules/cart.cpp and actors/domains/commerce/tests/cart_test.cpp."""
+    """Where a source file and its test meet: storage/log for storage/log.cpp and tests/storage/log_test.cpp, actors/shop/commerce/cart for
+    actors/shop/commerce/rules/cart.cpp and actors/shop/commerce/tests/cart_test.cpp."""
     stem = re.sub(r"(_test)?\.cpp$", "", name.removeprefix("tests/")).replace("/tests/", "/")
     domain = domain_of(name)
     return f"actors/domains/{domain}/{stem.rpartition('/')[2]}" if domain else stem

@@ -33,7 +33,7 @@ def main() -> None:
     (copy / "shared/client.ts").write_bytes(subprocess.check_output([Path(client_of_tree).resolve(), ROOT]))
     subprocess.run(["node", "node_modules/vite/bin/vite.js", "build"], cwd=copy, check=True)
     subprocess.run([sys.executable, ROOT / "protocols/http/embed/embed.py", output, "bv::web::built_in_files", work, copy / "dist"], check=True)
-    contracts = [path for folder in ["protocols/schema", "actors"] for path in sorted((ROOT / folder).rglob("*.capnp"))]
+    contracts = [path for folder in ["base", "protocols", "actors"] for path in sorted((ROOT / folder).rglob("*.capnp"))]
     inputs = [*sources(HERE), *contracts, ROOT / TARGETS]
     Path(depfile).write_text(f"{output}: " + " ".join(str(path).replace(" ", "\\ ") for path in inputs) + "\n")
 

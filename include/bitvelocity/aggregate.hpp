@@ -20,9 +20,9 @@
 #include <variant>
 #include <vector>
 
-#include "actors/runtime/entities/aggregate.hpp"
-#include "actors/runtime/refusal.hpp"
 #include "base/overloaded.hpp"
+#include "runtime/entities/aggregate.hpp"
+#include "runtime/refusal.hpp"
 
 namespace bv {
 

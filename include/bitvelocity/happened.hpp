@@ -8,8 +8,8 @@
 #include <utility>
 #include <variant>
 
-#include "actors/runtime/log/event_log.hpp"
 #include "base/signature.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv {
 

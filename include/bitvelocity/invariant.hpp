@@ -17,7 +17,7 @@
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
 
 namespace bv {
 

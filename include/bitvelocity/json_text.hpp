@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "base/result.hpp"
-#include "protocols/schema/json/reflected.hpp"
+#include "base/schema/json/reflected.hpp"
 
 namespace bv {
 

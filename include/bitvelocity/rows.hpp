@@ -13,10 +13,10 @@
 #include <variant>
 #include <vector>
 
-#include "actors/runtime/log/projection.hpp"
-#include "actors/runtime/query.hpp"
-#include "protocols/schema/contract.hpp"
-#include "protocols/schema/ordinal.hpp"
+#include "base/schema/contract.hpp"
+#include "base/schema/ordinal.hpp"
+#include "runtime/log/projection.hpp"
+#include "runtime/query.hpp"
 
 namespace bv {
 

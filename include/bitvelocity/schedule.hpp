@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/schema/sagas/schedule.hpp"
 #include "base/time.hpp"
-#include "protocols/schema/sagas/schedule.hpp"
 #include "sagas/engine/call.hpp"
 #include "sagas/engine/schedules/declaration.hpp"
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/entities/aggregate.hpp"
+#include "runtime/entities/aggregate.hpp"
 
 namespace bv {
 

@@ -12,9 +12,9 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/entities/aggregate.hpp"
-#include "actors/runtime/refusal.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
+#include "runtime/entities/aggregate.hpp"
+#include "runtime/refusal.hpp"
 
 namespace bv::test {
 

@@ -21,7 +21,7 @@
 #include <variant>
 #include <vector>
 
-#include "actors/common/query_of.hpp"
+#include "runtime/common/query_of.hpp"
 #include "sagas/engine/domain.hpp"
 
 namespace bv {

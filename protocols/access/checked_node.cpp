@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "actors/runtime/cluster/features.hpp"
 #include "protocols/access/callers/account_guards.hpp"
 #include "protocols/access/callers/current_rights.hpp"
 #include "protocols/access/callers/link_tokens.hpp"
@@ -14,6 +13,7 @@
 #include "protocols/access/store/joined_guests.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/http_client/guard.hpp"
+#include "runtime/cluster/features.hpp"
 
 namespace bv::access {
 namespace {

@@ -1,13 +1,13 @@
 // Access is no way in: it tells the door who comes and what policies say, and lives on HTTP's port as a provider.
 #include "protocols/edge/protocol.hpp"
 
-#include "actors/runtime/log/log_thread.hpp"
 #include "protocols/access/checked_node.hpp"
 #include "protocols/access/config/policy_files.hpp"
 #include "protocols/access/operators/operations.hpp"
 #include "protocols/access/operators/why.hpp"
 #include "protocols/edge/door/auth_settings.hpp"
 #include "protocols/http/places.hpp"
+#include "runtime/log/log_thread.hpp"
 
 namespace bv::access {
 namespace {

@@ -2,13 +2,13 @@
 
 #include <utility>
 
+#include "base/schema/json/envelope.hpp"
+#include "base/schema/json/json_tape.hpp"
 #include "protocols/caf_gateway/limits.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/edge/spans/request_span.hpp"
 #include "protocols/http/identity.hpp"
-#include "protocols/schema/json/envelope.hpp"
-#include "protocols/schema/json/json_tape.hpp"
 
 namespace bv::caf_gateway {
 namespace {

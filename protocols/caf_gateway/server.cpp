@@ -2,10 +2,10 @@
 
 #include <utility>
 
-#include "actors/runtime/node/node.hpp"
 #include "protocols/basp/middleman.hpp"
 #include "protocols/caf_gateway/acceptor.hpp"
 #include "protocols/caf_gateway/limits.hpp"
+#include "runtime/node/node.hpp"
 
 namespace bv::caf_gateway {
 

@@ -6,7 +6,7 @@
 #include <memory>
 #include <mutex>
 
-#include "actors/runtime/cluster/interconnect.hpp"
+#include "runtime/cluster/interconnect.hpp"
 
 namespace bv::cluster {
 

@@ -6,8 +6,8 @@
 #include <shared_mutex>
 #include <string_view>
 
-#include "actors/runtime/cluster/interconnect.hpp"
 #include "protocols/cluster/channel/outbox.hpp"
+#include "runtime/cluster/interconnect.hpp"
 
 namespace bv::cluster {
 

@@ -6,13 +6,13 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/cluster/interconnect.hpp"
-#include "actors/runtime/random.hpp"
 #include "protocols/cluster/channel/channel.hpp"
 #include "protocols/cluster/channel/credentials.hpp"
 #include "protocols/cluster/channel/introduction.hpp"
 #include "protocols/cluster/link_directory.hpp"
 #include "protocols/cluster/quiet_log.hpp"
+#include "runtime/cluster/interconnect.hpp"
+#include "runtime/random.hpp"
 
 namespace caf {
 class actor_system;

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/cluster/interconnect.hpp"
-#include "actors/runtime/note.hpp"
 #include "protocols/cluster/channel/options.hpp"
 #include "protocols/cluster/channel/status.hpp"
+#include "runtime/cluster/interconnect.hpp"
+#include "runtime/note.hpp"
 
 namespace caf {
 class actor_system;

@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
-#include "actors/runtime/note.hpp"
 #include "base/result.hpp"
 #include "protocols/cluster/channel/options.hpp"
+#include "runtime/note.hpp"
 
 namespace bv::cluster {
 

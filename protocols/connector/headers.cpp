@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
 
 namespace bv::connector {
 namespace {

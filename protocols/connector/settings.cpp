@@ -1,7 +1,7 @@
 #include "protocols/connector/settings.hpp"
 
 #include "base/entity_key.hpp"
-#include "protocols/schema/validation.hpp"
+#include "base/schema/validation.hpp"
 
 namespace bv::connector {
 namespace {

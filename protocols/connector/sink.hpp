@@ -10,10 +10,10 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/runtime/log/event_log.hpp"
 #include "base/result.hpp"
+#include "base/schema/contract.hpp"
 #include "base/time.hpp"
-#include "protocols/schema/contract.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::connector {
 

@@ -1,8 +1,8 @@
 #include "protocols/devices/credential_routes.hpp"
 
-#include "actors/domains/devices/contracts/device.hpp"
-#include "actors/domains/devices/contracts/device_principal.hpp"
-#include "actors/domains/devices/contracts/group.hpp"
+#include "actors/devices/contracts/device.hpp"
+#include "actors/devices/contracts/device_principal.hpp"
+#include "actors/devices/contracts/group.hpp"
 #include "base/sha256.hpp"
 #include "protocols/access/crypto/device_secrets.hpp"
 #include "protocols/access/crypto/json_members.hpp"

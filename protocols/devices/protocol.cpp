@@ -1,6 +1,6 @@
 #include "protocols/edge/protocol.hpp"
 
-#include "actors/domains/devices/contracts/device.hpp"
+#include "actors/devices/contracts/device.hpp"
 #include "protocols/access/config/settings.hpp"
 #include "protocols/devices/credential_routes.hpp"
 #include "protocols/edge/door/door.hpp"

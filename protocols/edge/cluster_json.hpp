@@ -3,8 +3,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/cluster/cluster_status.hpp"
-#include "actors/runtime/log/event_log.hpp"
+#include "runtime/cluster/cluster_status.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::edge {
 

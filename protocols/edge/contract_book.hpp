@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/entity_key.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
 
 namespace bv::edge {
 

@@ -4,10 +4,10 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/gateway.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/made_ids.hpp"
 #include "protocols/edge/contract_book.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/made_ids.hpp"
+#include "runtime/gateway.hpp"
 
 namespace bv::edge {
 

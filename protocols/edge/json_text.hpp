@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
 
 namespace bv::edge {
 

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/metrics.hpp"
+#include "runtime/metrics.hpp"
 
 namespace bv::edge {
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "actors/runtime/gateway.hpp"
 #include "base/entity_key.hpp"
 #include "base/hash.hpp"
+#include "runtime/gateway.hpp"
 
 namespace bv::edge {
 

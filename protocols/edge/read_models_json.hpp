@@ -3,8 +3,8 @@
 #include <span>
 #include <string>
 
-#include "actors/runtime/log/projection.hpp"
 #include "protocols/edge/json_text.hpp"
+#include "runtime/log/projection.hpp"
 
 namespace bv::edge {
 

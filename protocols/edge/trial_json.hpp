@@ -2,8 +2,8 @@
 
 #include <string>
 
-#include "actors/runtime/inspection/inspector.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
+#include "runtime/inspection/inspector.hpp"
 
 namespace bv::edge {
 

@@ -1,7 +1,7 @@
 #include "protocols/graphql/persisted.hpp"
 
+#include "base/schema/json/json_tape.hpp"
 #include "base/text/text_file.hpp"
-#include "protocols/schema/json/json_tape.hpp"
 
 namespace bv::graphql {
 

@@ -2,11 +2,11 @@
 
 #include <utility>
 
+#include "base/schema/json/envelope.hpp"
+#include "base/schema/message.hpp"
 #include "base/text/split.hpp"
 #include "protocols/http/stream_listener.hpp"
 #include "protocols/http/typed/reading.hpp"
-#include "protocols/schema/json/envelope.hpp"
-#include "protocols/schema/message.hpp"
 
 namespace bv::grpc {
 namespace {

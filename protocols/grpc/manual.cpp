@@ -1,8 +1,8 @@
 #include "protocols/grpc/manual.hpp"
 
+#include "base/schema/foreign/example.hpp"
+#include "base/schema/foreign/routes.hpp"
 #include "protocols/grpc/proto/data_messages.hpp"
-#include "protocols/schema/foreign/example.hpp"
-#include "protocols/schema/foreign/routes.hpp"
 
 namespace bv::grpc {
 namespace {

@@ -3,12 +3,12 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/gateway.hpp"
 #include "base/result.hpp"
 #include "protocols/edge/addresses.hpp"
 #include "protocols/edge/door/credentials.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/http/core/message.hpp"
+#include "runtime/gateway.hpp"
 
 namespace bv::http {
 

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <utility>
 
-#include "actors/runtime/tracing/tracer.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::http_client {
 

@@ -7,11 +7,11 @@
 #include <boost/json.hpp>
 #include <mutex>
 
+#include "base/schema/json/base64.hpp"
+#include "base/schema/json/json.hpp"
 #include "protocols/edge/door/door.hpp"
 #include "protocols/http_client/connection.hpp"
 #include "protocols/http_client/guard.hpp"
-#include "protocols/schema/json/base64.hpp"
-#include "protocols/schema/json/json.hpp"
 
 namespace bv::http_client {
 namespace {

@@ -1,10 +1,10 @@
 // Opens no port. It provides the config table `[outbound]` and downloads the pictures of imported products.
 #include "protocols/edge/protocol.hpp"
 
+#include "base/schema/validation.hpp"
 #include "protocols/http_client/authorities.hpp"
 #include "protocols/http_client/downloads.hpp"
 #include "protocols/http_client/guard.hpp"
-#include "protocols/schema/validation.hpp"
 
 namespace bv::http_client {
 namespace {

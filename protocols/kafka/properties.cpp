@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "base/schema/validation.hpp"
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/kafka/client.hpp"
-#include "protocols/schema/validation.hpp"
 
 namespace bv::kafka {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/schema/validation.hpp"
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/http_client/client.hpp"
 #include "protocols/kafka/properties.hpp"
-#include "protocols/schema/validation.hpp"
 
 namespace bv::kafka {
 namespace {

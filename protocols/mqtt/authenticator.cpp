@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <map>
 
-#include "actors/domains/devices/contracts/device.hpp"
-#include "actors/domains/devices/contracts/device_principal.hpp"
-#include "actors/domains/mqtt/packets/topics.hpp"
-#include "actors/domains/mqtt/rules/session_store.hpp"
+#include "actors/devices/contracts/device.hpp"
+#include "actors/devices/contracts/device_principal.hpp"
 #include "protocols/edge/principal.hpp"
+#include "protocols/mqtt/domain/packets/topics.hpp"
+#include "protocols/mqtt/domain/rules/session_store.hpp"
 
 namespace bv::mqtt {
 namespace {

@@ -1,7 +1,7 @@
 // `$bv/events/TYPE/ID/EVENT` carries each event's envelope. A subscription's position is its cursor in the log.
-#include "actors/domains/mqtt/packets/topics.hpp"
-#include "actors/domains/mqtt/rules/session_store.hpp"
 #include "protocols/mqtt/contract_topics.hpp"
+#include "protocols/mqtt/domain/packets/topics.hpp"
+#include "protocols/mqtt/domain/rules/session_store.hpp"
 
 #include "base/trace_context.hpp"
 

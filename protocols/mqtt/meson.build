@@ -1,4 +1,4 @@
-# MQTT's sockets, permissions and topic services. The broker itself is in actors/domains/mqtt.
+# MQTT's sockets, permissions and topic services. The broker itself is in protocols/mqtt/domain.
 mqtt_sources = files(
   'authenticator.cpp', 'event_topics.cpp', 'request_topics.cpp', 'server_thread.cpp', 'service.cpp', 'tcp_listener.cpp',
   'telemetry_topics.cpp', 'topic_service.cpp', 'twin_deltas.cpp', 'twin_patches.cpp', 'websocket_endpoint.cpp',

@@ -4,14 +4,14 @@
 //
 // The response goes to the requesting connection alone: to the request's response topic, or else to the same topic
 // below `$bv/responses/`.
-#include "actors/domains/mqtt/server/connection.hpp"
+#include "base/schema/json/envelope.hpp"
+#include "base/schema/json/json_tape.hpp"
 #include "protocols/edge/call_note.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/http/core/problem.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/mqtt/contract_topics.hpp"
-#include "protocols/schema/json/envelope.hpp"
-#include "protocols/schema/json/json_tape.hpp"
+#include "protocols/mqtt/domain/server/connection.hpp"
 
 namespace bv::mqtt {
 namespace {

@@ -7,7 +7,7 @@
 #include <set>
 #include <thread>
 
-#include "actors/domains/mqtt/server/server.hpp"
+#include "protocols/mqtt/domain/server/server.hpp"
 
 namespace bv::mqtt {
 

@@ -3,7 +3,6 @@
 
 #include <random>
 
-#include "actors/runtime/cluster/ephemeral_channel.hpp"
 #include "protocols/http/places.hpp"
 #include "protocols/mqtt/authenticator.hpp"
 #include "protocols/mqtt/contract_topics.hpp"
@@ -12,6 +11,7 @@
 #include "protocols/mqtt/telemetry_topics.hpp"
 #include "protocols/mqtt/twin_topics.hpp"
 #include "protocols/mqtt/websocket_endpoint.hpp"
+#include "runtime/cluster/ephemeral_channel.hpp"
 
 namespace bv::mqtt {
 namespace {

@@ -1,7 +1,7 @@
 #include "protocols/mqtt/topic_service.hpp"
 
-#include "actors/domains/mqtt/server/connection.hpp"
 #include "protocols/edge/principal.hpp"
+#include "protocols/mqtt/domain/server/connection.hpp"
 
 namespace bv::mqtt {
 

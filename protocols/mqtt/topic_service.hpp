@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "actors/domains/mqtt/server/client_access.hpp"
 #include "protocols/edge/rights/caller.hpp"
 #include "protocols/edge/spans/request_span.hpp"
+#include "protocols/mqtt/domain/server/client_access.hpp"
 
 namespace bv::mqtt {
 

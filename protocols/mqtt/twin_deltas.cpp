@@ -3,12 +3,12 @@
 #include <deque>
 #include <map>
 
-#include "actors/domains/devices/contracts/device.hpp"
-#include "actors/domains/devices/contracts/fleet.hpp"
-#include "actors/domains/mqtt/packets/topics.hpp"
-#include "actors/runtime/log/interest_in.hpp"
-#include "actors/runtime/log/log_thread.hpp"
+#include "actors/devices/contracts/device.hpp"
+#include "actors/devices/contracts/fleet.hpp"
+#include "protocols/mqtt/domain/packets/topics.hpp"
 #include "protocols/mqtt/twin_topics.hpp"
+#include "runtime/log/interest_in.hpp"
+#include "runtime/log/log_thread.hpp"
 
 namespace bv::mqtt {
 namespace {

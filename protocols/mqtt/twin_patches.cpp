@@ -3,8 +3,8 @@
 #include <deque>
 #include <map>
 
-#include "actors/domains/devices/contracts/device.hpp"
-#include "actors/domains/mqtt/packets/topics.hpp"
+#include "actors/devices/contracts/device.hpp"
+#include "protocols/mqtt/domain/packets/topics.hpp"
 #include "protocols/mqtt/twin_topics.hpp"
 
 namespace bv::mqtt {

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "actors/domains/notifications/contracts/letter.hpp"
 #include "protocols/edge/contract_book.hpp"
 #include "protocols/edge/door/checks.hpp"
+#include "protocols/notifications/domain/contracts/letter.hpp"
 #include "protocols/smtp/mail.hpp"
 
 namespace bv::notifications {

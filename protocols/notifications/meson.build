@@ -1,4 +1,4 @@
-# Sends the letters of actors/domains/notifications: by mail, and by web push.
+# Sends the letters of protocols/notifications/domain: by mail, and by web push.
 access_sources += files('courier.cpp', 'link_access.cpp', 'push_cipher.cpp', 'pusher.cpp', 'sender.cpp', 'tenant_links.cpp')
 
 sources = files('protocol.cpp')

@@ -4,8 +4,8 @@
 #include <memory>
 #include <optional>
 
-#include "actors/domains/notifications/contracts/outbox.hpp"
 #include "protocols/edge/door/door.hpp"
+#include "protocols/notifications/domain/contracts/outbox.hpp"
 
 namespace bv::notifications {
 

@@ -4,12 +4,12 @@
 #include <openssl/pem.h>
 
 #include "base/base64url.hpp"
+#include "base/schema/validation.hpp"
 #include "protocols/access/crypto/jwt.hpp"
 #include "protocols/access/crypto/raw.hpp"
 #include "protocols/edge/door/credentials.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/notifications/push_cipher.hpp"
-#include "protocols/schema/validation.hpp"
 
 namespace bv::notifications {
 namespace {

@@ -3,11 +3,11 @@
 #include <future>
 #include <string>
 
-#include "actors/domains/notifications/contracts/letter.hpp"
-#include "actors/domains/notifications/contracts/recipient.hpp"
 #include "base/config/table.hpp"
 #include "protocols/access/crypto/signature_key.hpp"
 #include "protocols/http_client/guarded_client.hpp"
+#include "protocols/notifications/domain/contracts/letter.hpp"
+#include "protocols/notifications/domain/contracts/recipient.hpp"
 #include "protocols/notifications/expiring_map.hpp"
 
 namespace bv::notifications {

@@ -1,7 +1,7 @@
 #include "protocols/notifications/sender.hpp"
 
-#include "actors/runtime/log/interest_in.hpp"
-#include "actors/runtime/shard_of.hpp"
+#include "runtime/log/interest_in.hpp"
+#include "runtime/shard_of.hpp"
 
 namespace bv::notifications {
 namespace {

@@ -6,10 +6,10 @@
 #include <optional>
 #include <set>
 
-#include "actors/runtime/log/log_thread.hpp"
 #include "protocols/edge/environment.hpp"
 #include "protocols/edge/worker_pool.hpp"
 #include "protocols/notifications/courier.hpp"
+#include "runtime/log/log_thread.hpp"
 
 namespace bv::notifications {
 

@@ -1,7 +1,7 @@
 #include "protocols/notifications/tenant_links.hpp"
 
-#include "actors/domains/notifications/contracts/letter_parts.hpp"
 #include "protocols/access/config/tenant_url.hpp"
+#include "protocols/notifications/domain/contracts/letter_parts.hpp"
 
 namespace bv::notifications {
 

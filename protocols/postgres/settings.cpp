@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/schema/tables/event_table.hpp"
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/http_client/authorities.hpp"
-#include "protocols/schema/tables/event_table.hpp"
 
 namespace bv::postgres {
 namespace {

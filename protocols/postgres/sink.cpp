@@ -8,8 +8,8 @@
 #include <thread>
 #include <vector>
 
+#include "base/schema/json/envelope.hpp"
 #include "protocols/postgres/table_writer.hpp"
-#include "protocols/schema/json/envelope.hpp"
 
 namespace bv::postgres {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/schema/tables/event_table.hpp"
 #include "protocols/connector/sink.hpp"
-#include "protocols/schema/tables/event_table.hpp"
 
 namespace bv::postgres {
 

@@ -1,7 +1,7 @@
 // https://www.postgresql.org/docs/15/sql-copy.html
 #include "protocols/postgres/target_tables.hpp"
 
-#include "protocols/schema/event_names.hpp"
+#include "base/schema/event_names.hpp"
 
 namespace bv::postgres {
 namespace {

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/schema/tables/event_table.hpp"
 #include "protocols/connector/settings.hpp"
-#include "protocols/schema/tables/event_table.hpp"
 
 namespace bv::postgres {
 

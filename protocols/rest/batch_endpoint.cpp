@@ -11,6 +11,9 @@
 #include <string>
 #include <vector>
 
+#include "base/schema/json/envelope.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/json_tape.hpp"
 #include "base/text/byte_order_mark.hpp"
 #include "base/text/line_ends.hpp"
 #include "protocols/edge/intake.hpp"
@@ -19,9 +22,6 @@
 #include "protocols/http/core/problem.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/http/negotiation.hpp"
-#include "protocols/schema/json/envelope.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/json_tape.hpp"
 
 namespace bv::rest {
 namespace {

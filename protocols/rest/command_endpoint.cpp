@@ -9,13 +9,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/runtime/refusal.hpp"
+#include "base/schema/json/envelope.hpp"
+#include "base/schema/json/json.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/http/core/problem.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/http/negotiation.hpp"
-#include "protocols/schema/json/envelope.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "runtime/refusal.hpp"
 
 namespace bv::rest {
 namespace {

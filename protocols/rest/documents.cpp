@@ -1,9 +1,9 @@
 #include "protocols/rest/documents.hpp"
 
+#include "base/schema/json/json.hpp"
+#include "base/schema/openapi/openapi.hpp"
 #include "protocols/http/pages/assets.hpp"
 #include "protocols/http/static_endpoint.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/openapi/openapi.hpp"
 
 namespace bv::rest {
 

@@ -3,9 +3,9 @@
 #include <memory>
 #include <vector>
 
+#include "base/schema/openapi/openapi.hpp"
 #include "protocols/http/route_table.hpp"
 #include "protocols/rest/environment.hpp"
-#include "protocols/schema/openapi/openapi.hpp"
 
 namespace bv::rest {
 

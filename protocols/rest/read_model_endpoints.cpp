@@ -2,8 +2,8 @@
 
 #include <cstdint>
 
-#include "actors/runtime/log/projection.hpp"
 #include "protocols/rest/parameters.hpp"
+#include "runtime/log/projection.hpp"
 
 namespace bv::rest {
 namespace {

@@ -1,13 +1,13 @@
 #include "protocols/rest/state_endpoint.hpp"
 
 #include "base/hash.hpp"
+#include "base/schema/file_answer.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/personal.hpp"
 #include "protocols/edge/rights/public_images.hpp"
 #include "protocols/http/core/problem.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/http/negotiation.hpp"
-#include "protocols/schema/file_answer.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/personal.hpp"
 
 namespace bv::rest {
 namespace {

@@ -6,9 +6,9 @@
 #include <map>
 #include <set>
 
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/vocabulary.hpp"
 #include "protocols/rpc/wire_values.hpp"
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/vocabulary.hpp"
 
 namespace bv::rpc {
 namespace {
@@ -31,7 +31,7 @@ class node_collector {
   std::map<std::uint64_t, capnp::schema::Node::Reader> nodes_;
 };
 
-/// What build_aggregate_contract() insists on, as our own generator does (protocols/schema/generator/rules.cpp).
+/// What build_aggregate_contract() insists on, as our own generator does (base/schema/generator/rules.cpp).
 class known_types {
  public:
   bool know(capnp::StructSchema schema) {

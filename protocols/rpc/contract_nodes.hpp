@@ -3,8 +3,8 @@
 #include <memory>
 #include <vector>
 
+#include "base/schema/contract.hpp"
 #include "protocols/rpc/rpc.capnp.h"
-#include "protocols/schema/contract.hpp"
 
 namespace bv::rpc {
 

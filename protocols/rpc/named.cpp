@@ -1,8 +1,8 @@
 #include "protocols/rpc/named.hpp"
 
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/event_names.hpp"
-#include "protocols/schema/nearest.hpp"
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/event_names.hpp"
+#include "base/schema/nearest.hpp"
 
 namespace bv::rpc {
 namespace {

@@ -7,12 +7,12 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/runtime/gateway.hpp"
-#include "actors/runtime/log/event_log.hpp"
 #include "base/bytes.hpp"
 #include "base/entity_key.hpp"
 #include "base/result.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
+#include "runtime/gateway.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::rpc {
 

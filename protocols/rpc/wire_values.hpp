@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/gateway.hpp"
-#include "actors/runtime/log/event_log.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "protocols/rpc/node_client.hpp"
 #include "protocols/rpc/rpc.capnp.h"
+#include "runtime/gateway.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::rpc {
 

@@ -6,7 +6,7 @@
 #include <map>
 #include <system_error>
 
-#include "protocols/schema/validation.hpp"
+#include "base/schema/validation.hpp"
 #include "storage/backup/digest_stream.hpp"
 #include "storage/backup/files.hpp"
 #include "storage/backup/manifest.hpp"

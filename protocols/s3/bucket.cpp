@@ -10,8 +10,8 @@
 #include <optional>
 
 #include "base/config/texts.hpp"
-#include "protocols/schema/json/base64.hpp"
-#include "protocols/soap/xml.hpp"
+#include "base/schema/json/base64.hpp"
+#include "protocols/xml/xml.hpp"
 
 namespace bv::s3 {
 namespace {

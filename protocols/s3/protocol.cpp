@@ -11,12 +11,12 @@
 #include <mutex>
 #include <thread>
 
-#include "actors/runtime/clock.hpp"
 #include "protocols/admin/operation.hpp"
 #include "protocols/edge/door/door.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/s3/schedule.hpp"
 #include "protocols/s3/settings.hpp"
+#include "runtime/clock.hpp"
 
 namespace bv::s3 {
 namespace {

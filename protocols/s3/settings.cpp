@@ -5,12 +5,12 @@
 #include <cstdlib>
 #include <memory>
 
-#include "actors/runtime/clock.hpp"
+#include "base/schema/validation.hpp"
 #include "base/text/split.hpp"
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/http_client/authorities.hpp"
 #include "protocols/http_client/guard.hpp"
-#include "protocols/schema/validation.hpp"
+#include "runtime/clock.hpp"
 #include "sagas/engine/schedules/rule.hpp"
 
 namespace bv::s3 {

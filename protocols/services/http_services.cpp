@@ -9,11 +9,11 @@
 #include <shared_mutex>
 #include <utility>
 
+#include "base/schema/json/base64.hpp"
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/edge/worker_pool.hpp"
 #include "protocols/http_client/dispatcher.hpp"
 #include "protocols/http_client/guard.hpp"
-#include "protocols/schema/json/base64.hpp"
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/http/http_call.hpp"
 

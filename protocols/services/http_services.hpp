@@ -3,8 +3,8 @@
 #include <memory>
 #include <vector>
 
-#include "actors/runtime/note.hpp"
 #include "base/config/values.hpp"
+#include "runtime/note.hpp"
 #include "sagas/engine/resilience/downstream.hpp"
 
 namespace bv::services {

@@ -2,11 +2,11 @@
 // do not tell whether a saga exists.
 #include "protocols/edge/protocol.hpp"
 
+#include "base/schema/validation.hpp"
 #include "protocols/access/keys/json_escapes.hpp"
 #include "protocols/access/keys/keyring.hpp"
 #include "protocols/edge/door/door.hpp"
 #include "protocols/http/places.hpp"
-#include "protocols/schema/validation.hpp"
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/http/callback.hpp"
 

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/schema/validation.hpp"
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/http_client/authorities.hpp"
 #include "protocols/http_client/guard.hpp"
-#include "protocols/schema/validation.hpp"
 #include "protocols/tls/settings.hpp"
 #include "sagas/engine/http/http_call.hpp"
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "base/config/table.hpp"
+#include "base/schema/sagas/http_call.hpp"
 #include "protocols/http_client/client.hpp"
-#include "protocols/schema/sagas/http_call.hpp"
 #include "sagas/engine/http/service_limits.hpp"
 
 namespace bv::services {

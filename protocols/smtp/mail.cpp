@@ -9,10 +9,10 @@
 #include <fstream>
 
 #include "base/config/table.hpp"
+#include "base/schema/validation.hpp"
 #include "base/text/percent.hpp"
 #include "protocols/edge/door/credentials.hpp"
 #include "protocols/edge/ids.hpp"
-#include "protocols/schema/validation.hpp"
 #include "protocols/smtp/rejection.hpp"
 
 namespace bv::smtp {

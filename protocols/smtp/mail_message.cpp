@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <ctime>
 
-#include "protocols/schema/json/base64.hpp"
+#include "base/schema/json/base64.hpp"
 
 namespace bv::smtp {
 namespace {

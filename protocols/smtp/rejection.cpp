@@ -6,7 +6,7 @@
 #include <boost/algorithm/string/predicate.hpp>
 #include <charconv>
 
-#include "protocols/schema/validation.hpp"
+#include "base/schema/validation.hpp"
 
 namespace bv::smtp {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "actors/domains/telemetry/contracts/settings.hpp"
+#include "actors/devices/telemetry/contracts/settings.hpp"
 #include "protocols/telemetry/formats/limits.hpp"
 
 namespace bv::telemetry {

@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/domains/telemetry/contracts/write_queue.hpp"
+#include "actors/devices/telemetry/contracts/write_queue.hpp"
 #include "base/hash.hpp"
 #include "protocols/telemetry/formats/point_sink.hpp"
 

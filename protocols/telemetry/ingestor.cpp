@@ -4,8 +4,8 @@
 #include <atomic>
 #include <utility>
 
-#include "actors/domains/telemetry/contracts/partition.hpp"
-#include "actors/domains/telemetry/contracts/settings.hpp"
+#include "actors/devices/telemetry/contracts/partition.hpp"
+#include "actors/devices/telemetry/contracts/settings.hpp"
 #include "protocols/telemetry/checking_sink.hpp"
 #include "protocols/telemetry/formats/profile_message.hpp"
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/domains/telemetry/contracts/write_queue.hpp"
+#include "actors/devices/telemetry/contracts/write_queue.hpp"
 #include "base/config/values.hpp"
 #include "protocols/edge/door/guard.hpp"
 #include "protocols/edge/metrics.hpp"

@@ -10,13 +10,13 @@
 #include <string>
 #include <thread>
 
-#include "actors/runtime/metrics.hpp"
-#include "actors/runtime/tracing/tracer.hpp"
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/edge/environment.hpp"
 #include "protocols/edge/metrics.hpp"
 #include "protocols/http_client/dispatcher.hpp"
 #include "protocols/tracing/settings.hpp"
+#include "runtime/metrics.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::tracing {
 

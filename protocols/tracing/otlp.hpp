@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/tracing/span.hpp"
 #include "protocols/tracing/settings.hpp"
+#include "runtime/tracing/span.hpp"
 
 namespace bv::tracing {
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/schema/validation.hpp"
 #include "base/text/hex_digit.hpp"
 #include "base/text/split.hpp"
 #include "protocols/access/config/secrets.hpp"
@@ -10,7 +11,6 @@
 #include "protocols/http/core/message.hpp"
 #include "protocols/http_client/authorities.hpp"
 #include "protocols/http_client/guard.hpp"
-#include "protocols/schema/validation.hpp"
 #include "protocols/tracing/standard_variables.hpp"
 
 namespace bv::tracing {

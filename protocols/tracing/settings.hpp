@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/tracing/tracer.hpp"
 #include "base/config/table.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::tracing {
 

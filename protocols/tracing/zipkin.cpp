@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
 
 namespace bv::tracing {
 namespace {

@@ -3,8 +3,8 @@
 #include <span>
 #include <string>
 
-#include "actors/runtime/tracing/span.hpp"
 #include "protocols/tracing/settings.hpp"
+#include "runtime/tracing/span.hpp"
 
 namespace bv::tracing {
 

@@ -2,7 +2,7 @@
 
 #include <boost/json.hpp>
 
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
 
 namespace bv::web {
 namespace {

@@ -4,13 +4,13 @@
 #include <optional>
 #include <vector>
 
-#include "actors/runtime/tracing/tracer.hpp"
 #include "protocols/connector/delivery/inbox.hpp"
 #include "protocols/edge/environment.hpp"
 #include "protocols/http_client/guarded_client.hpp"
 #include "protocols/webhook/courier/courier.hpp"
 #include "protocols/webhook/maker_check.hpp"
 #include "protocols/webhook/signer.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::webhook {
 

@@ -1,9 +1,9 @@
 #include "protocols/webhook/lag.hpp"
 
-#include "actors/domains/connectors/contracts/positions.hpp"
-#include "actors/domains/webhooks/contracts/endpoints.hpp"
+#include "protocols/connector/domain/contracts/positions.hpp"
 #include "protocols/connector/outbound/lag.hpp"
 #include "protocols/webhook/courier/courier.hpp"
+#include "protocols/webhook/domain/contracts/endpoints.hpp"
 
 namespace bv::webhook {
 namespace {

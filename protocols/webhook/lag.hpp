@@ -2,9 +2,9 @@
 
 #include <memory>
 
-#include "actors/runtime/log/event_log.hpp"
-#include "actors/runtime/query.hpp"
 #include "protocols/edge/contract_book.hpp"
+#include "runtime/log/event_log.hpp"
+#include "runtime/query.hpp"
 
 namespace bv::webhook {
 

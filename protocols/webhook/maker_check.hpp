@@ -3,8 +3,8 @@
 #include <functional>
 #include <string_view>
 
-#include "actors/domains/webhooks/contracts/endpoint.hpp"
 #include "protocols/edge/door/door.hpp"
+#include "protocols/webhook/domain/contracts/endpoint.hpp"
 
 namespace bv::webhook {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/runtime/shard_of.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
+#include "runtime/shard_of.hpp"
 
 namespace bv::webhook {
 namespace {

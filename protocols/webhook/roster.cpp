@@ -1,10 +1,10 @@
 #include "protocols/webhook/roster.hpp"
 
-#include "actors/domains/identity/contracts/apikey.hpp"
-#include "actors/domains/identity/contracts/client.hpp"
-#include "actors/domains/identity/contracts/person.hpp"
-#include "actors/domains/webhooks/contracts/endpoints.hpp"
-#include "actors/runtime/log/interest_in.hpp"
+#include "protocols/identity/contracts/apikey.hpp"
+#include "protocols/identity/contracts/client.hpp"
+#include "protocols/identity/contracts/person.hpp"
+#include "protocols/webhook/domain/contracts/endpoints.hpp"
+#include "runtime/log/interest_in.hpp"
 
 namespace bv::webhook {
 

@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/log/event_log.hpp"
-#include "actors/runtime/query.hpp"
 #include "protocols/connector/delivery/inbox.hpp"
+#include "runtime/log/event_log.hpp"
+#include "runtime/query.hpp"
 
 namespace bv::webhook {
 

@@ -1,7 +1,7 @@
 #include "protocols/webhook/signer.hpp"
 
+#include "base/schema/json/base64.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
-#include "protocols/schema/json/base64.hpp"
 
 namespace bv::webhook {
 

@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-#include "actors/domains/webhooks/contracts/endpoint.hpp"
 #include "base/bytes.hpp"
 #include "protocols/http_client/connection.hpp"
+#include "protocols/webhook/domain/contracts/endpoint.hpp"
 
 namespace bv::webhook {
 

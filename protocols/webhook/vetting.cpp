@@ -1,9 +1,9 @@
 #include "protocols/webhook/vetting.hpp"
 
 #include "base/overloaded.hpp"
+#include "base/schema/event_names.hpp"
 #include "protocols/connector/delivery/event_source.hpp"
 #include "protocols/edge/rights/credential_name.hpp"
-#include "protocols/schema/event_names.hpp"
 #include "protocols/webhook/signer.hpp"
 
 namespace bv::webhook {

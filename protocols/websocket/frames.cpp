@@ -10,7 +10,7 @@
 #include <cstring>
 #include <utility>
 
-#include "protocols/schema/validation.hpp"
+#include "base/schema/validation.hpp"
 #include "protocols/websocket/deflate.hpp"
 
 namespace bv::websocket {

@@ -7,9 +7,9 @@
 #include <charconv>
 #include <optional>
 
+#include "base/schema/json/base64.hpp"
 #include "protocols/http/core/field_list.hpp"
 #include "protocols/http/core/problem.hpp"
-#include "protocols/schema/json/base64.hpp"
 
 namespace bv::websocket {
 namespace {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "base/schema/json/json.hpp"
 #include "protocols/http/core/field_list.hpp"
 #include "protocols/http/core/problem.hpp"
-#include "protocols/schema/json/json.hpp"
 
 namespace bv::websocket {
 namespace {

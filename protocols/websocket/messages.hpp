@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
-#include "protocols/schema/json/json_tape.hpp"
+#include "base/schema/json/json_tape.hpp"
 
 namespace bv::websocket {
 

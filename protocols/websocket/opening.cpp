@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/schema/json/envelope.hpp"
 #include "base/trace_context.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/http/origin.hpp"
-#include "protocols/schema/json/envelope.hpp"
 
 namespace bv::websocket {
 namespace {

@@ -4,12 +4,12 @@
 #include <utility>
 
 #include "base/hash.hpp"
+#include "base/schema/json/envelope.hpp"
 #include "protocols/edge/call_note.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/edge/spans/request_span.hpp"
 #include "protocols/http/identity.hpp"
-#include "protocols/schema/json/envelope.hpp"
 #include "protocols/websocket/messages.hpp"
 #include "protocols/websocket/subscription.hpp"
 

@@ -5,10 +5,10 @@
 #include <mutex>
 #include <utility>
 
-#include "actors/runtime/handler_fault.hpp"
-#include "actors/runtime/note_limiter.hpp"
-#include "actors/runtime/read_models/members_projection.hpp"
-#include "actors/runtime/user_code.hpp"
+#include "runtime/handler_fault.hpp"
+#include "runtime/note_limiter.hpp"
+#include "runtime/read_models/members_projection.hpp"
+#include "runtime/user_code.hpp"
 #include "sagas/engine/resilience/service_gate.hpp"
 #include "sagas/engine/schedules/schedules.hpp"
 

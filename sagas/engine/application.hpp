@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/runtime/node/node.hpp"
+#include "runtime/node/node.hpp"
 #include "sagas/engine/domain.hpp"
 #include "sagas/engine/engine.hpp"
 

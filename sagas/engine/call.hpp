@@ -12,7 +12,7 @@
 #include "base/entity_key.hpp"
 #include "base/hash.hpp"
 #include "base/heap_size.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
 
 namespace bv::sagas {
 

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/runtime/entities/aggregate.hpp"
-#include "protocols/schema/sagas/saga.hpp"
+#include "base/schema/sagas/saga.hpp"
+#include "runtime/entities/aggregate.hpp"
 #include "sagas/engine/definition.hpp"
 
 namespace bv::sagas {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/runtime/handler_fault.hpp"
-#include "actors/runtime/refusal.hpp"
-#include "protocols/schema/valid_text.hpp"
+#include "base/schema/valid_text.hpp"
+#include "runtime/handler_fault.hpp"
+#include "runtime/refusal.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/reaction.hpp"
 #include "storage/coding.hpp"

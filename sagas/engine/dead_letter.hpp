@@ -15,8 +15,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/runtime/log/subscription.hpp"
-#include "actors/runtime/note.hpp"
+#include "runtime/log/subscription.hpp"
+#include "runtime/note.hpp"
 #include "sagas/engine/definition.hpp"
 
 namespace bv::sagas {

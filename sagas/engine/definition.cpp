@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/runtime/user_code.hpp"
 #include "base/assert.hpp"
+#include "runtime/user_code.hpp"
 
 namespace bv::sagas {
 

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/schema/sagas/saga.hpp"
+#include "base/schema/sagas/saga.hpp"
 #include "sagas/engine/call.hpp"
 #include "sagas/engine/resilience/retry.hpp"
 

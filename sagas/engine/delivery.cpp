@@ -6,8 +6,8 @@
 #include <set>
 #include <utility>
 
-#include "actors/runtime/user_code.hpp"
 #include "base/mutation.hpp"
+#include "runtime/user_code.hpp"
 #include "sagas/engine/dead_letter.hpp"
 
 namespace bv::sagas {

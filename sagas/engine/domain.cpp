@@ -4,7 +4,7 @@
 #include <iterator>
 #include <set>
 
-#include "protocols/schema/sagas/schedule.hpp"
+#include "base/schema/sagas/schedule.hpp"
 #include "sagas/engine/saga_list.hpp"
 #include "sagas/engine/schedules/schedules.hpp"
 

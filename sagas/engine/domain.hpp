@@ -6,13 +6,13 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/entities/aggregate.hpp"
-#include "actors/runtime/gateway.hpp"
-#include "actors/runtime/log/projection.hpp"
-#include "actors/runtime/log/retention_rule.hpp"
-#include "actors/runtime/query.hpp"
-#include "actors/runtime/settings.hpp"
 #include "base/config/table.hpp"
+#include "runtime/entities/aggregate.hpp"
+#include "runtime/gateway.hpp"
+#include "runtime/log/projection.hpp"
+#include "runtime/log/retention_rule.hpp"
+#include "runtime/query.hpp"
+#include "runtime/settings.hpp"
 #include "sagas/engine/definition.hpp"
 #include "sagas/engine/delivery.hpp"
 #include "sagas/engine/domain_list.hpp"

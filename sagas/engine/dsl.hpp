@@ -23,8 +23,8 @@
 #include <vector>
 
 #include "base/assert.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/reflected.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/reflected.hpp"
 #include "sagas/engine/definition.hpp"
 
 namespace bv::sagas {

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/runtime/entities/aggregate.hpp"
-#include "actors/runtime/metrics.hpp"
-#include "actors/runtime/note.hpp"
+#include "runtime/entities/aggregate.hpp"
+#include "runtime/metrics.hpp"
+#include "runtime/note.hpp"
 #include "sagas/engine/definition.hpp"
 #include "sagas/engine/resilience/downstream.hpp"
 

@@ -6,13 +6,13 @@
 #include <mutex>
 #include <utility>
 
-#include "actors/runtime/entities/upcast.hpp"
-#include "actors/runtime/user_code.hpp"
 #include "base/assert.hpp"
 #include "base/hash.hpp"
 #include "base/mutation.hpp"
+#include "base/schema/sagas/saga.hpp"
 #include "base/signature.hpp"
-#include "protocols/schema/sagas/saga.hpp"
+#include "runtime/entities/upcast.hpp"
+#include "runtime/user_code.hpp"
 #include "sagas/engine/dead_letter.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/reaction_conditions.hpp"

@@ -8,10 +8,10 @@
 #include <variant>
 #include <vector>
 
-#include "actors/runtime/entities/aggregate.hpp"
-#include "actors/runtime/log/subscription.hpp"
-#include "actors/runtime/note.hpp"
-#include "protocols/schema/ordinal.hpp"
+#include "base/schema/ordinal.hpp"
+#include "runtime/entities/aggregate.hpp"
+#include "runtime/log/subscription.hpp"
+#include "runtime/note.hpp"
 #include "sagas/engine/definition.hpp"
 
 namespace bv::sagas {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <memory>
 
-#include "actors/runtime/user_code.hpp"
+#include "runtime/user_code.hpp"
 #include "sagas/engine/reaction.hpp"
 
 namespace bv::sagas {

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/runtime/entities/aggregate.hpp"
-#include "protocols/schema/sagas/saga.hpp"
+#include "base/schema/sagas/saga.hpp"
+#include "runtime/entities/aggregate.hpp"
 #include "sagas/engine/definition.hpp"
 
 namespace bv::sagas {

@@ -13,10 +13,10 @@
 #include <string>
 #include <utility>
 
-#include "actors/common/rows.hpp"
-#include "actors/runtime/log/interest_in.hpp"
-#include "protocols/schema/sagas/saga.hpp"
-#include "protocols/schema/sagas/saga_list.hpp"
+#include "base/schema/sagas/saga.hpp"
+#include "base/schema/sagas/saga_list.hpp"
+#include "runtime/common/rows.hpp"
+#include "runtime/log/interest_in.hpp"
 
 namespace bv::sagas {
 namespace {

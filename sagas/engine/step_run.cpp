@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "actors/runtime/handler_fault.hpp"
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
+#include "runtime/handler_fault.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/dead_letter.hpp"
 

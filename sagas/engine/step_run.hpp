@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/refusal.hpp"
 #include "base/result.hpp"
+#include "runtime/refusal.hpp"
 #include "sagas/engine/definition.hpp"
 
 namespace bv::sagas {

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/common/money.hpp"
 #include "base/time.hpp"
+#include "runtime/common/money.hpp"
 
 namespace bv::processor {
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/common/payment_page.hpp"
-#include "protocols/schema/sagas/payment_processor.hpp"
+#include "base/schema/sagas/payment_processor.hpp"
+#include "runtime/common/payment_page.hpp"
 #include "sagas/engine/call.hpp"
 #include "sagas/engine/resilience/retry.hpp"
 

@@ -4,8 +4,8 @@
 #include <limits>
 #include <utility>
 
-#include "actors/runtime/refusal.hpp"
 #include "base/mutation.hpp"
+#include "runtime/refusal.hpp"
 #include "sagas/processor/calls.hpp"
 
 namespace bv::processor {

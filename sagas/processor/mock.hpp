@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/config/table.hpp"
-#include "protocols/schema/sagas/payment_processor.hpp"
+#include "base/schema/sagas/payment_processor.hpp"
 #include "sagas/engine/resilience/downstream.hpp"
 #include "sagas/engine/resilience/guarded.hpp"
 #include "sagas/processor/authorization.hpp"

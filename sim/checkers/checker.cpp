@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "protocols/schema/nearest.hpp"
+#include "base/schema/nearest.hpp"
 #include "sim/checkers/invariant.hpp"
 #include "sim/plan/playbook.hpp"
 

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/runtime/refusal.hpp"
+#include "runtime/refusal.hpp"
 #include "sim/checkers/invariant.hpp"
 #include "sim/plan/playbook.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/schema/sagas/saga.hpp"
+#include "base/schema/sagas/saga.hpp"
 
 namespace bv::sim {
 

@@ -8,7 +8,7 @@
 #include <cstddef>
 #include <string_view>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "sim/explore/space/search_space.hpp"
 
 namespace bv::sim::explorer {

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "sim/explore/coverage.hpp"
 #include "sim/plan/plan.hpp"
 

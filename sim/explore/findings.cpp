@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "base/hash.hpp"
+#include "base/schema/valid_text.hpp"
 #include "base/text/split.hpp"
 #include "base/text/text_file.hpp"
-#include "protocols/schema/valid_text.hpp"
 #include "sim/explore/corpus.hpp"
 #include "sim/explore/model.hpp"
 #include "sim/hunt/shrink.hpp"

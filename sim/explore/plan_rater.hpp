@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "sim/plan/plan.hpp"
 
 namespace bv::sim::explorer {

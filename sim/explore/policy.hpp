@@ -20,8 +20,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/random.hpp"
 #include "base/result.hpp"
+#include "runtime/random.hpp"
 
 namespace bv::sim {
 

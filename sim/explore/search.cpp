@@ -9,8 +9,8 @@
 #include <optional>
 #include <utility>
 
-#include "actors/common/text.hpp"
 #include "base/text/split.hpp"
+#include "runtime/common/text.hpp"
 #include "sim/hunt/run_folder.hpp"
 #include "sim/plan/probes.hpp"
 #include "storage/rocks/files/folder_lock.hpp"

@@ -6,8 +6,8 @@
 #include <map>
 #include <utility>
 
-#include "actors/common/text.hpp"
 #include "base/hash.hpp"
+#include "runtime/common/text.hpp"
 #include "sim/hunt/child.hpp"
 #include "sim/hunt/deferred_termination.hpp"
 #include "sim/hunt/run_folder.hpp"

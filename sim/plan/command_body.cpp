@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
 
 namespace bv::sim {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "sim/plan/plan.hpp"
 
 /// What those who make people up draw.

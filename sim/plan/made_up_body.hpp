@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/random.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
+#include "runtime/random.hpp"
 
 namespace bv::sim {
 

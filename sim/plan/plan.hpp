@@ -7,9 +7,9 @@
 #include <variant>
 #include <vector>
 
-#include "actors/runtime/limits.hpp"
-#include "actors/runtime/settings.hpp"
 #include "base/time.hpp"
+#include "runtime/limits.hpp"
+#include "runtime/settings.hpp"
 #include "sagas/engine/domain_list.hpp"
 #include "sagas/processor/authorization.hpp"
 #include "sim/plan/trigger.hpp"

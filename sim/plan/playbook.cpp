@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "actors/runtime/cluster/members.hpp"
+#include "runtime/cluster/members.hpp"
 #include "sagas/engine/domain.hpp"
 
 namespace bv::sim {

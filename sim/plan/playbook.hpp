@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
 #include "sagas/engine/domain_list.hpp"
 #include "sim/plan/plan.hpp"
 

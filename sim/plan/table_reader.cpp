@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "protocols/schema/nearest.hpp"
+#include "base/schema/nearest.hpp"
 #include "sim/plan/times.hpp"
 
 namespace bv::sim {

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "sim/plan/document.hpp"
 #include "sim/plan/plan.hpp"
 

@@ -5,9 +5,9 @@
 #include <charconv>
 #include <utility>
 
+#include "base/schema/json/json.hpp"
+#include "base/schema/nearest.hpp"
 #include "base/text/percent.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/nearest.hpp"
 #include "sim/world/batch_records.hpp"
 
 namespace bv::sim {

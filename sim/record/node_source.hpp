@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "protocols/schema/contract.hpp"
-#include "protocols/schema/sagas/saga_timeline.hpp"
+#include "base/schema/contract.hpp"
+#include "base/schema/sagas/saga_timeline.hpp"
 #include "sim/record/source.hpp"
 
 namespace bv::sim {

@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "protocols/schema/json/base64.hpp"
+#include "base/schema/json/base64.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/timeline/redaction.hpp"
 #include "sim/plan/scenario/check_scenario.hpp"

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "protocols/schema/sagas/saga_timeline.hpp"
+#include "base/schema/sagas/saga_timeline.hpp"
 #include "sim/record/recorded_calls.hpp"
 
 namespace bv::sim {

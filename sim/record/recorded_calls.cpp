@@ -5,8 +5,8 @@
 #include <set>
 #include <utility>
 
-#include "actors/runtime/refusal.hpp"
-#include "protocols/schema/json/base64.hpp"
+#include "base/schema/json/base64.hpp"
+#include "runtime/refusal.hpp"
 #include "sagas/engine/http/http_call.hpp"
 #include "sagas/engine/timeline/redaction.hpp"
 #include "sagas/processor/calls.hpp"

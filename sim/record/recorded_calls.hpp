@@ -2,7 +2,7 @@
 
 #include <functional>
 
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
 #include "sim/record/record.hpp"
 #include "sim/record/recorded_runs.hpp"
 

@@ -12,12 +12,12 @@
 #include <set>
 #include <utility>
 
-#include "actors/runtime/entities/entity.hpp"
-#include "actors/runtime/entities/remote_type.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/message.hpp"
-#include "protocols/schema/personal.hpp"
-#include "protocols/schema/wire_layout.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/message.hpp"
+#include "base/schema/personal.hpp"
+#include "base/schema/wire_layout.hpp"
+#include "runtime/entities/entity.hpp"
+#include "runtime/entities/remote_type.hpp"
 #include "sagas/engine/domain.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/timeline/redaction.hpp"

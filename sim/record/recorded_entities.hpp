@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "protocols/schema/types.hpp"
+#include "base/schema/types.hpp"
 #include "sim/record/record.hpp"
 #include "sim/record/recorded_runs.hpp"
 

@@ -5,7 +5,7 @@
 #include <tuple>
 #include <utility>
 
-#include "protocols/schema/nearest.hpp"
+#include "base/schema/nearest.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/http/callback.hpp"

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <memory>
 
-#include "actors/runtime/query.hpp"
+#include "runtime/query.hpp"
 #include "sagas/engine/definition.hpp"
 #include "sagas/engine/domain_list.hpp"
 #include "sim/record/store_source.hpp"

@@ -7,8 +7,8 @@
 #include <span>
 #include <utility>
 
-#include "actors/runtime/node/router.hpp"
-#include "protocols/schema/runtime/stored.hpp"
+#include "base/schema/runtime/stored.hpp"
+#include "runtime/node/router.hpp"
 #include "storage/batch.hpp"
 #include "storage/store.hpp"
 

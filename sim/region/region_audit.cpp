@@ -7,8 +7,8 @@
 #include <tuple>
 #include <utility>
 
-#include "actors/runtime/cluster/members.hpp"
-#include "actors/runtime/region/merge/backlog.hpp"
+#include "runtime/cluster/members.hpp"
+#include "runtime/region/merge/backlog.hpp"
 #include "sim/observe/breach.hpp"
 #include "sim/world/batch_records.hpp"
 

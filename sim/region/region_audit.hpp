@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
 #include "sim/region/region_history.hpp"
 
 /// The checks at the end of a run with regions.

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/region/site.hpp"
+#include "runtime/region/site.hpp"
 #include "sim/region/region_history.hpp"
 #include "sim/region/sim_folder.hpp"
 #include "sim/world/region/node_region.hpp"

@@ -5,8 +5,8 @@
 #include <set>
 #include <string>
 
-#include "actors/runtime/mirror/durable_cell.hpp"
-#include "actors/runtime/region/control/site_folder.hpp"
+#include "runtime/mirror/durable_cell.hpp"
+#include "runtime/region/control/site_folder.hpp"
 #include "sim/world/node_disk.hpp"
 
 namespace bv::sim {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/runtime/refusal.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
+#include "runtime/refusal.hpp"
 #include "sim/run/json_field.hpp"
 #include "sim/world/batch_records.hpp"
 #include "sim/world/region/node_region.hpp"

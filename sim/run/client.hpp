@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "sim/checkers/checker.hpp"
 #include "sim/observe/observation.hpp"
 #include "sim/plan/command_body.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
 #include "sim/run/feedback/fault_policy.hpp"
 #include "sim/run/json_field.hpp"
 #include "sim/trace/fault_bands.hpp"

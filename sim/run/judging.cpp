@@ -5,11 +5,11 @@
 #include <tuple>
 #include <utility>
 
-#include "actors/runtime/read_models/members_projection.hpp"
-#include "actors/runtime/read_models/membership_periods.hpp"
 #include "base/hash.hpp"
 #include "base/mutation.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
+#include "runtime/read_models/members_projection.hpp"
+#include "runtime/read_models/membership_periods.hpp"
 #include "sim/region/region_pair.hpp"
 #include "sim/run/call_expectations.hpp"
 #include "sim/run/json_field.hpp"

@@ -4,8 +4,8 @@
 #include <optional>
 #include <utility>
 
-#include "actors/runtime/random.hpp"
-#include "actors/runtime/user_code.hpp"
+#include "runtime/random.hpp"
+#include "runtime/user_code.hpp"
 #include "sim/checkers/read_events.hpp"
 
 namespace bv::sim {

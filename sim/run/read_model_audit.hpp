@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/log/projection.hpp"
+#include "runtime/log/projection.hpp"
 #include "sim/observe/observation.hpp"
 
 namespace bv::sim {

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/cluster/members.hpp"
 #include "base/text/split.hpp"
+#include "runtime/cluster/members.hpp"
 #include "sim/region/region_host.hpp"
 #include "sim/region/region_pair.hpp"
 #include "sim/run/runner.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/runtime/user_code.hpp"
+#include "runtime/user_code.hpp"
 #include "sagas/engine/domain.hpp"
 #include "sagas/engine/schedules/schedules.hpp"
 #include "sim/checkers/read_events.hpp"

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/entities/aggregate.hpp"
+#include "runtime/entities/aggregate.hpp"
 #include "sagas/engine/domain_list.hpp"
 #include "sim/observe/observation.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "protocols/schema/validation.hpp"
+#include "base/schema/validation.hpp"
 #include "sim/trace/time_text.hpp"
 #include "sim/trace/visible_text.hpp"
 

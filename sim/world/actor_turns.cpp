@@ -6,10 +6,10 @@
 #include <caf/scheduler/test_coordinator.hpp>
 #include <utility>
 
-#include "actors/runtime/random.hpp"
-#include "actors/runtime/turns/inline_actor.hpp"
 #include "base/assert.hpp"
 #include "base/threads/nonblocking.hpp"
+#include "runtime/random.hpp"
+#include "runtime/turns/inline_actor.hpp"
 
 namespace bv::sim {
 

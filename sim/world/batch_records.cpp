@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
-#include "actors/runtime/entities/remembered.hpp"
-#include "actors/runtime/refusal.hpp"
-#include "actors/runtime/shards/rule_revisions.hpp"
+#include "runtime/entities/remembered.hpp"
+#include "runtime/refusal.hpp"
+#include "runtime/shards/rule_revisions.hpp"
 #include "storage/backup/epoch.hpp"
 #include "storage/batch.hpp"
 

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
 #include "sim/observe/observation.hpp"
 
 namespace bv::sim {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "sim/plan/plan.hpp"
 #include "sim/trace/trace.hpp"
 #include "sim/world/event_heap.hpp"

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/cluster/bootstrap.hpp"
+#include "runtime/cluster/bootstrap.hpp"
 #include "sim/world/sim_links.hpp"
 
 namespace bv::sim {

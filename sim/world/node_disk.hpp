@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "sim/plan/plan.hpp"
 #include "sim/world/disk/backup_image.hpp"
 #include "sim/world/disk/fault_disk.hpp"

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/replication/types.hpp"
 #include "base/bytes.hpp"
+#include "runtime/replication/types.hpp"
 #include "sim/world/quorum/voter_book.hpp"
 #include "storage/journal.hpp"
 #include "storage/types.hpp"

@@ -4,10 +4,10 @@
 #include <charconv>
 #include <utility>
 
-#include "actors/runtime/refusal.hpp"
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
 #include "base/probes/probe.hpp"
+#include "runtime/refusal.hpp"
 
 namespace bv::sim {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/engine/http/http_call.hpp"
 #include "sagas/engine/resilience/downstream.hpp"

@@ -19,7 +19,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/cluster/interconnect.hpp"
+#include "runtime/cluster/interconnect.hpp"
 #include "sim/world/event_heap.hpp"
 #include "sim/world/network.hpp"
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/replication/log_start.hpp"
-#include "actors/runtime/cluster/features.hpp"
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
+#include "runtime/cluster/features.hpp"
+#include "runtime/replication/log_start.hpp"
 #include "sim/world/sim_node_process.hpp"
 
 namespace bv::sim {

@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "actors/runtime/node/node.hpp"
 #include "base/probes/probe.hpp"
+#include "runtime/node/node.hpp"
 #include "sagas/engine/application.hpp"
 #include "sim/observe/observation.hpp"
 #include "sim/world/actor_turns.hpp"

@@ -3,13 +3,13 @@
 #include <limits>
 #include <utility>
 
-#include "actors/runtime/entities/upcast.hpp"
-#include "actors/runtime/log/log_cut.hpp"
-#include "actors/runtime/read_models/projection_runner.hpp"
-#include "actors/runtime/replicas/facts_watch.hpp"
 #include "base/assert.hpp"
-#include "protocols/schema/cluster/frames.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/cluster/frames.hpp"
+#include "base/schema/contract.hpp"
+#include "runtime/entities/upcast.hpp"
+#include "runtime/log/log_cut.hpp"
+#include "runtime/read_models/projection_runner.hpp"
+#include "runtime/replicas/facts_watch.hpp"
 #include "sim/observe/breach.hpp"
 #include "sim/world/batch_records.hpp"
 #include "sim/world/sim_node_process.hpp"

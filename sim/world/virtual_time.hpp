@@ -5,7 +5,7 @@
 #include <optional>
 #include <set>
 
-#include "actors/runtime/clock.hpp"
+#include "runtime/clock.hpp"
 #include "sagas/engine/resilience/timer.hpp"
 #include "sim/plan/plan.hpp"
 #include "sim/world/event_heap.hpp"

@@ -4,8 +4,8 @@
 #include <charconv>
 #include <filesystem>
 
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/json_tape.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/json_tape.hpp"
 #include "storage/backup/files.hpp"
 
 namespace bv::storage {

@@ -12,7 +12,7 @@
 #include "base/result.hpp"
 #include "base/strong.hpp"
 #include "base/time.hpp"
-#include "tests/protocols/schema/property.hpp"
+#include "tests/base/schema/property.hpp"
 
 using namespace bv;
 

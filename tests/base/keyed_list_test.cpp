@@ -1,5 +1,5 @@
 #include "base/keyed_list.hpp"
-#include "tests/protocols/schema/property.hpp"
+#include "tests/base/schema/property.hpp"
 
 #include <doctest/doctest.h>
 #include <rapidcheck.h>

@@ -11,12 +11,12 @@
 #include <iostream>
 #include <mutex>
 
+#include "base/schema/foreign/example.hpp"
+#include "base/schema/foreign/names.hpp"
+#include "base/schema/json/json.hpp"
 #include "base/sha256.hpp"
 #include "protocols/grpc/proto/services.hpp"
 #include "protocols/rpc/client/remote_client.hpp"
-#include "protocols/schema/foreign/example.hpp"
-#include "protocols/schema/foreign/names.hpp"
-#include "protocols/schema/json/json.hpp"
 
 using namespace bv;
 namespace json = boost::json;

@@ -1,7 +1,7 @@
 """Device credentials, twins, alerts and shelf sensors on a real node."""
 # covers: protocols/devices/credential_routes.cpp, protocols/devices/protocol.cpp
 # covers: protocols/access/callers/device_credentials.cpp, protocols/access/crypto/device_secrets.cpp
-# covers: protocols/mqtt/twin_deltas.cpp, protocols/mqtt/twin_patches.cpp, actors/domains/devices/sagas/shelf_claims.cpp
+# covers: protocols/mqtt/twin_deltas.cpp, protocols/mqtt/twin_patches.cpp, actors/devices/sagas/shelf_claims.cpp
 import json
 import time
 import unittest

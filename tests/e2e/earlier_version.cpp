@@ -1,6 +1,6 @@
-// `bv` as it was one feature level ago: linked instead of actors/runtime/cluster/feature_level.cpp. A
+// `bv` as it was one feature level ago: linked instead of runtime/cluster/feature_level.cpp. A
 // program of its own, so that the one that people run has no way to say less than it understands.
-#include "actors/runtime/cluster/features.hpp"
+#include "runtime/cluster/features.hpp"
 
 namespace bv::runtime {
 

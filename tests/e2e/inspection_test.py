@@ -1,5 +1,5 @@
 """Looking into a node: lists of entities, their past, commands that are only tried, and traces; and who may not."""
-# covers: actors/runtime/inspection/inspector.cpp, actors/runtime/inspection/past.cpp, actors/runtime/inspection/trace_search.cpp
+# covers: runtime/inspection/inspector.cpp, runtime/inspection/past.cpp, runtime/inspection/trace_search.cpp
 # covers: protocols/edge/door/inspection.cpp, protocols/edge/trial_json.cpp, protocols/rest/inspection_endpoints.cpp, protocols/rest/parameters.cpp
 import json
 import sys

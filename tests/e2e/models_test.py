@@ -1,5 +1,5 @@
 """`bv model` on a real node: training, import, evaluation and rollout, with invalid files and a kill."""
-# covers: actors/domains/models/domain.cpp actors/domains/models/sim/*.cpp
+# covers: actors/shared/models/domain.cpp actors/shared/models/sim/*.cpp
 import json
 import math
 import random

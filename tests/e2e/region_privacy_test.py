@@ -1,5 +1,5 @@
 """Erasures, revocations and personal data among the commands that a failover loses."""
-# covers: actors/runtime/region/control/lost_revocations.cpp, tools/cli/admin/decrypt_command.cpp
+# covers: runtime/region/control/lost_revocations.cpp, tools/cli/admin/decrypt_command.cpp
 import json
 import re
 import shlex

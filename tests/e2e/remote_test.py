@@ -353,7 +353,7 @@ class remote_test(unittest.TestCase):
             "show.capnp 7100": "is not a handler address",
             "absent.capnp unix:handler": "absent.capnp",
             "broken.capnp unix:handler": "broken.capnp:9",
-            "cart.capnp unix:handler": "two contracts have an aggregate 'cart': actors/domains/commerce/contracts/cart.capnp and cart.capnp",
+            "cart.capnp unix:handler": "two contracts have an aggregate 'cart': actors/shop/commerce/contracts/cart.capnp and cart.capnp",
         }.items():
             (self.folder / "node.toml").write_text(f'[remote]\naggregates = ["{line}"]\n[http]\nlisten = "127.0.0.1:0"\n')
             done = subprocess.run([binary(), "node", "--config", "node.toml"], cwd=self.folder, capture_output=True, text=True, timeout=60)

@@ -7,8 +7,8 @@
 #include <cstdlib>
 #include <set>
 
+#include "base/schema/json/json.hpp"
 #include "protocols/rpc/client/remote_client.hpp"
-#include "protocols/schema/json/json.hpp"
 #include "tests/protocols/local/deep_folder.hpp"
 #include "tests/protocols/rpc/answers.hpp"
 #include "tests/protocols/rpc/follower_notes.hpp"

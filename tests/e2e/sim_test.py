@@ -4,8 +4,8 @@ what happens in a run on purpose, refresh them:
 
     BV_BINARY=build/bv python3 tests/e2e/sim_test.py --refresh
 """
-# covers: actors/domains/mqtt/sim/*.cpp
-# covers: actors/domains/devices/sim/*.cpp
+# covers: protocols/mqtt/domain/sim/*.cpp
+# covers: actors/devices/sim/*.cpp
 # covers: tools/connector_sim/*.cpp
 # covers: sim/hunt/deferred_termination.cpp
 import json

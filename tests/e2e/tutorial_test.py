@@ -56,10 +56,10 @@ class tutorial_test(unittest.TestCase):
         (tree / "define.lua").write_text(define)
         self.run_in(tree, "build/bv", "repl", "--embedded", "--data-dir", "tried", "define.lua")
         self.run_in(tree, "build/bv", "repl", "export", "voucher", "--data-dir", "tried")
-        (tree / "voucher.capnp").rename(tree / "actors/domains/commerce/contracts/voucher.capnp")
-        (tree / "voucher.cpp").rename(tree / "actors/domains/commerce/rules/voucher.cpp")
-        (tree / "actors/domains/commerce/tests/voucher_test.cpp").write_text('#include "actors/domains/commerce/contracts/voucher.hpp"\n')
-        listed = tree / "actors/domains/commerce/meson.build"
+        (tree / "voucher.capnp").rename(tree / "actors/shop/commerce/contracts/voucher.capnp")
+        (tree / "voucher.cpp").rename(tree / "actors/shop/commerce/rules/voucher.cpp")
+        (tree / "actors/shop/commerce/tests/voucher_test.cpp").write_text('#include "actors/shop/commerce/contracts/voucher.hpp"\n')
+        listed = tree / "actors/shop/commerce/meson.build"
         listed.write_text(listed.read_text().replace("  'cart',\n", "  'cart',\n  'voucher',\n"))
         self.run_in(tree, "ninja", "-C", "build", "bv")
 
@@ -104,7 +104,7 @@ class tutorial_test(unittest.TestCase):
                          [("file", ".capnp"), ("file", ".cpp"), ("file", ".cpp"), ("insert", ".build")],
                          "one contract, one source file, one test, one line")
         outside = [block for block in apply_blocks(tree, "internals/adding-a-domain.md") if not block[1].startswith("actors/domains/cinema/")]
-        self.assertEqual(outside, [("insert", "actors/domains/meson.build")], "one folder, one word")
+        self.assertEqual(outside, [("insert", "actors/meson.build")], "one folder, one word")
         outside = [block for block in apply_blocks(tree, "internals/adding-a-protocol.md") if not block[1].startswith("protocols/redis/")]
         self.assertEqual(outside, [("insert", "protocols/meson.build")], "one folder, one word")
         self.run_in(tree, tree / "tools" / "tidy", "--root", tree)

@@ -1,7 +1,7 @@
 #include "tests/fuzz/catalogue_targets.hpp"
 
-#include "actors/domains/catalogue/images/image.hpp"
-#include "actors/domains/catalogue/sheets/reader.hpp"
+#include "actors/shop/catalogue/images/image.hpp"
+#include "actors/shop/catalogue/sheets/reader.hpp"
 #include "base/assert.hpp"
 
 namespace bv::fuzz {

@@ -5,25 +5,25 @@ parsers = files(
   '../../protocols/edge/policy/compile.cpp', '../../protocols/edge/policy/decide.cpp', '../../protocols/edge/policy/names.cpp',
   '../../protocols/edge/policy/syntax.cpp', '../../protocols/edge/policy/tokens.cpp', '../../protocols/http/core/http1/chunk_reader.cpp',
   '../../protocols/http/core/http1/request_reader.cpp', '../../protocols/http/core/target.cpp', '../../protocols/http_client/answer_reader.cpp',
-  '../../protocols/schema/json/json_read.cpp', '../../protocols/schema/json/json_tape.cpp', '../../protocols/schema/json/json_values.cpp',
-  '../../protocols/schema/json/json_write.cpp', '../../protocols/schema/message.cpp', '../../protocols/schema/personal.cpp',
+  '../../base/schema/json/json_read.cpp', '../../base/schema/json/json_tape.cpp', '../../base/schema/json/json_values.cpp',
+  '../../base/schema/json/json_write.cpp', '../../base/schema/message.cpp', '../../base/schema/personal.cpp',
   '../../protocols/graphql/language/lexer.cpp', '../../protocols/graphql/language/parser.cpp', '../../protocols/graphql/checks/merging.cpp',
   '../../protocols/graphql/checks/validation.cpp', '../../protocols/graphql/checks/values.cpp', '../../protocols/graphql/run/inputs.cpp',
   '../../protocols/graphql/run/plan.cpp', '../../protocols/grpc/protobuf/codec_read.cpp', '../../protocols/grpc/protobuf/wire.cpp',
   '../../protocols/basp/message_filter.cpp', '../../protocols/websocket/frames.cpp', '../../protocols/websocket/messages.cpp')
 foreach name : ['images/colour_profile', 'images/jpeg_decoder', 'images/read_image', 'images/sizes', 'sheets/cells', 'sheets/columns',
                 'sheets/decoding', 'sheets/export_row', 'sheets/exports', 'sheets/html_text', 'sheets/reader', 'sheets/shopify', 'sheets/woocommerce']
-  parsers += files('../../actors/domains/catalogue' / name + '.cpp')
+  parsers += files('../../actors/shop/catalogue' / name + '.cpp')
 endforeach
 parsers += telemetry_formats_sources + files('telemetry_target.cpp')
 parsers += mqtt_packet_sources + files('mqtt_target.cpp')
-parsers += files('../../protocols/soap/encoding.cpp', '../../protocols/soap/envelope.cpp', '../../protocols/soap/xml.cpp')
+parsers += files('../../protocols/xml/encoding.cpp', '../../actors/shared/soap/envelope.cpp', '../../protocols/xml/xml.cpp')
 libfuzzer = cpp.find_library('clang_rt.fuzzer-' + host_machine.cpu_family(), static: true,
   dirs: run_command('sh', '-c', 'ls -d /usr/lib/llvm-14/lib/clang/*/lib/linux', check: true).stdout().split())
 fuzz = executable('fuzz', 'basp_target.cpp', 'catalogue_targets.cpp', 'coverage.cpp', 'targets.cpp', parsers, schema_fixtures,
   cpp_args: [http_args, '-fsanitize-coverage=trace-pc,trace-cmp', '-fno-profile-arcs', '-fno-test-coverage'],
   link_args: ['-Wl,--wrap=__sanitizer_cov_trace_pc', '-Wl,--allow-multiple-definition'],
-  dependencies: [libfuzzer, access_dep, catalogue_dep, typed_dep, links_dep, openssl_dep])
+  dependencies: [libfuzzer, access_dep, app_domains_dep, typed_dep, links_dep, openssl_dep])
 foreach target : ['http', 'frames', 'basp', 'json', 'wire', 'tokens', 'policies', 'texts', 'telemetry', 'mqtt', 'graphql', 'protobuf', 'soap', 'products', 'pictures']
   test('fuzz ' + target, python, args: [files('fuzz_test.py'), fuzz, meson.current_build_dir() / 'corpus', '10', target], suite: 'fuzz', timeout: 60)
 endforeach

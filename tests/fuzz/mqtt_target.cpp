@@ -1,8 +1,8 @@
 #include "tests/fuzz/mqtt_target.hpp"
 
-#include "actors/domains/mqtt/packets/filter_tree.hpp"
-#include "actors/domains/mqtt/packets/packet.hpp"
 #include "base/assert.hpp"
+#include "protocols/mqtt/domain/packets/filter_tree.hpp"
+#include "protocols/mqtt/domain/packets/packet.hpp"
 
 namespace bv::fuzz {
 namespace {

@@ -4,8 +4,12 @@
 #include <cstring>
 #include <map>
 
-#include "actors/domains/identity/contracts/person.hpp"
+#include "actors/shared/soap/envelope.hpp"
 #include "base/assert.hpp"
+#include "base/schema/cluster/frames.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/json_tape.hpp"
+#include "base/schema/personal.hpp"
 #include "base/text/csv.hpp"
 #include "protocols/access/crypto/jwt.hpp"
 #include "protocols/access/crypto/webauthn.hpp"
@@ -20,18 +24,14 @@
 #include "protocols/grpc/protobuf/codec.hpp"
 #include "protocols/http/core/http1/request_reader.hpp"
 #include "protocols/http_client/answer_reader.hpp"
-#include "protocols/schema/cluster/frames.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/json_tape.hpp"
-#include "protocols/schema/personal.hpp"
-#include "protocols/soap/envelope.hpp"
+#include "protocols/identity/contracts/person.hpp"
 #include "protocols/websocket/frames.hpp"
 #include "protocols/websocket/messages.hpp"
+#include "tests/base/schema/fixtures/sample.hpp"
 #include "tests/fuzz/basp_target.hpp"
 #include "tests/fuzz/catalogue_targets.hpp"
 #include "tests/fuzz/mqtt_target.hpp"
 #include "tests/fuzz/telemetry_target.hpp"
-#include "tests/protocols/schema/fixtures/sample.hpp"
 
 namespace {
 

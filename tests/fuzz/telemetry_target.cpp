@@ -4,7 +4,7 @@
 
 #include "base/assert.hpp"
 #include "base/entity_key.hpp"
-#include "protocols/schema/validation.hpp"
+#include "base/schema/validation.hpp"
 #include "protocols/telemetry/formats/limits.hpp"
 #include "protocols/telemetry/formats/profile_message.hpp"
 #include "protocols/telemetry/formats/values.hpp"

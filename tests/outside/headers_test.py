@@ -8,7 +8,7 @@ from author import AuthorTest
 GOLDEN = Path(__file__).resolve().parent / "golden"
 FLAGS = "-std=c++20 $(pkg-config --cflags bitvelocity)"
 OPTIONAL_LIBRARIES = {"caf_gateway.hpp": "/caf/", "json.hpp": "/boost/"}  # the only headers that may include them
-OF_GENERATED_CODE = ["protocols/schema/contract_builder.hpp", "protocols/schema/message.hpp", "protocols/schema/common.wire.hpp", "protocols/schema/bv.capnp.h"]
+OF_GENERATED_CODE = ["base/schema/contract_builder.hpp", "base/schema/message.hpp", "base/schema/common.wire.hpp", "base/schema/bv.capnp.h"]
 
 
 class headers_test(AuthorTest):

@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/node/node.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
+#include "runtime/node/node.hpp"
 #include "sagas/engine/application.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/engine/resilience/timer.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/domains/domains.hpp"
+#include "actors/domains.hpp"
 #include "sim/plan/playbook.hpp"
 
 /// The simulator knows no domain. Its tests play with the program's own: a shop, and wallets.

@@ -6,25 +6,25 @@ from small_tree import small_tree
 
 class tidy_layout_test(small_tree):
     def test_a_domain_includes_simulation_code_only_in_its_sim_folder(self):
-        self.write("actors/domains/meson.build", "configure_file(output: domain + '_simulation.hpp')\n")
+        self.write("actors/meson.build", "configure_file(output: domain + '_simulation.hpp')\n")
         self.header("sim/plan/plan.hpp")
-        self.header("actors/domains/commerce/sim/people.hpp", '"sim/plan/plan.hpp"')
+        self.header("actors/shop/commerce/sim/people.hpp", '"sim/plan/plan.hpp"')
         self.assert_clean()
-        for target in ("sim/plan/plan.hpp", "actors/domains/commerce/sim/people.hpp", "actors/domains/commerce_simulation.hpp"):
-            self.header("actors/domains/commerce/sagas/checkout.hpp", f'"{target}"')
-            self.assert_found("actors/domains/commerce/sagas/checkout.hpp:2", "simulation", target)
+        for target in ("sim/plan/plan.hpp", "actors/shop/commerce/sim/people.hpp", "actors/commerce_simulation.hpp"):
+            self.header("actors/shop/commerce/sagas/checkout.hpp", f'"{target}"')
+            self.assert_found("actors/shop/commerce/sagas/checkout.hpp:2", "simulation", target)
 
     def test_an_example_domain_includes_only_public_headers_its_own_files_and_contracts(self) -> None:
-        allowed = ["actors/domains/chat/views/keys.hpp", "actors/domains/identity/contracts/person.hpp", "protocols/schema/common.hpp"]
-        inner = ["base/result.hpp", "actors/domains/identity/rules/person.hpp"]
+        allowed = ["actors/chat/views/keys.hpp", "protocols/identity/contracts/person.hpp", "base/schema/common.hpp"]
+        inner = ["base/result.hpp", "protocols/identity/rules/person.hpp"]
         for name in allowed + inner:
             self.header(name)
-        self.header("actors/domains/chat/views/messages.hpp", "<bitvelocity/view.hpp>", "<vector>", *(f'"{name}"' for name in allowed))
-        self.header("actors/domains/chat/sim/people.hpp", '"base/result.hpp"')
+        self.header("actors/chat/views/messages.hpp", "<bitvelocity/view.hpp>", "<vector>", *(f'"{name}"' for name in allowed))
+        self.header("actors/chat/sim/people.hpp", '"base/result.hpp"')
         self.assert_clean()
         for target in ("<fmt/core.h>", "<bitvelocity/base/result.hpp>", *(f'"{name}"' for name in inner)):
-            self.header("actors/domains/chat/views/messages.hpp", target)
-            self.assert_found("actors/domains/chat/views/messages.hpp:2", "public", target[1:-1])
+            self.header("actors/chat/views/messages.hpp", target)
+            self.assert_found("actors/chat/views/messages.hpp:2", "public", target[1:-1])
 
     def test_a_protocol_does_not_include_the_simulator(self):
         self.header("sim/plan/plan.hpp")
@@ -32,8 +32,8 @@ class tidy_layout_test(small_tree):
         self.assert_found("protocols/http/server.hpp:2", "layers", "without the simulator")
 
     def test_a_protocol_does_not_include_the_contract_of_a_business_domain(self):
-        self.header("actors/domains/commerce/contracts/cart.hpp")
-        self.header("protocols/http/server.hpp", '"actors/domains/commerce/contracts/cart.hpp"')
+        self.header("actors/shop/commerce/contracts/cart.hpp")
+        self.header("protocols/http/server.hpp", '"actors/shop/commerce/contracts/cart.hpp"')
         self.assert_found("protocols/http/server.hpp:2", "domains", "commerce")
 
     def test_an_installed_header_includes_only_installed_headers(self):

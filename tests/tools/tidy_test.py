@@ -29,60 +29,60 @@ class tidy_test(small_tree):
         self.assertEqual(self.run_tidy()[0], 2)
 
     def test_a_lower_layer_may_not_include_a_higher_one(self):
-        self.header("actors/runtime/node/node.hpp")
-        self.header("storage/log.hpp", "<vector>", '"actors/runtime/node/node.hpp"')
-        self.assert_found("storage/log.hpp:3", "layers", "actors/runtime/node/node.hpp", "above")
+        self.header("runtime/node/node.hpp")
+        self.header("storage/log.hpp", "<vector>", '"runtime/node/node.hpp"')
+        self.assert_found("storage/log.hpp:3", "layers", "runtime/node/node.hpp", "above")
 
     def test_the_saga_engine_may_not_include_a_domain(self):
-        self.header("actors/domains/commerce/cart.hpp")
-        self.header("sagas/engine/step.hpp", '"actors/domains/commerce/cart.hpp"')
+        self.header("actors/shop/commerce/cart.hpp")
+        self.header("sagas/engine/step.hpp", '"actors/shop/commerce/cart.hpp"')
         self.assert_found("sagas/engine/step.hpp:2", "layers", "above")
 
     def test_rules_and_views_include_neither_sagas_nor_the_simulator_nor_a_wire(self):
         for folder in ("rules", "views"):
-            for target in ("sagas/engine/step.hpp", "sim/world/disk.hpp", "protocols/edge/door.hpp", "actors/domains/commerce/sagas/checkout.hpp"):
+            for target in ("sagas/engine/step.hpp", "sim/world/disk.hpp", "protocols/edge/door.hpp", "actors/shop/commerce/sagas/checkout.hpp"):
                 self.header(target)
-                self.header(f"actors/domains/commerce/{folder}/cart.hpp", "<vector>", f'"{target}"')
-                self.assert_found(f"actors/domains/commerce/{folder}/cart.hpp:3", "purity", target)
-            self.header(f"actors/domains/commerce/{folder}/cart.hpp")
+                self.header(f"actors/shop/commerce/{folder}/cart.hpp", "<vector>", f'"{target}"')
+                self.assert_found(f"actors/shop/commerce/{folder}/cart.hpp:3", "purity", target)
+            self.header(f"actors/shop/commerce/{folder}/cart.hpp")
 
     def test_what_rules_are_written_with_includes_no_saga(self):
         self.header("sagas/engine/step.hpp")
-        self.header("actors/common/money.hpp", '"sagas/engine/step.hpp"')
-        self.assert_found("actors/common/money.hpp:2", "layers", "stands above actors/common")
+        self.header("runtime/common/money.hpp", '"sagas/engine/step.hpp"')
+        self.assert_found("runtime/common/money.hpp:2", "layers", "stands above runtime/common")
 
     def test_a_domain_includes_no_wire(self):
         self.header("protocols/edge/door.hpp")
-        self.header("actors/domains/commerce/sagas/checkout.hpp", '"protocols/edge/door.hpp"')
-        self.assert_found("actors/domains/commerce/sagas/checkout.hpp:2", "layers", "above")
+        self.header("actors/shop/commerce/sagas/checkout.hpp", '"protocols/edge/door.hpp"')
+        self.assert_found("actors/shop/commerce/sagas/checkout.hpp:2", "layers", "above")
 
     def test_a_domains_sagas_may_include_the_engine_and_its_sim_the_simulator(self):
-        for name in ("actors/domains/commerce/cart.hpp", "sagas/engine/step.hpp", "sim/plan/document.hpp"):
+        for name in ("actors/shop/commerce/cart.hpp", "sagas/engine/step.hpp", "sim/plan/document.hpp"):
             self.header(name)
-        includes = ['"actors/domains/commerce/cart.hpp"', '"sagas/engine/step.hpp"', '"sim/plan/document.hpp"']
-        self.header("actors/domains/commerce/sagas/checkout.hpp", *includes[:2])
-        self.header("actors/domains/commerce/sim/people.hpp", *includes)
-        self.write("actors/domains/commerce/domain.cpp", "".join(f"#include {name}\n" for name in includes[:2]))
-        self.write("actors/domains/commerce/tests/commerce_domain_test.cpp", "// covers: actors/domains/commerce/domain.cpp\n")
+        includes = ['"actors/shop/commerce/cart.hpp"', '"sagas/engine/step.hpp"', '"sim/plan/document.hpp"']
+        self.header("actors/shop/commerce/sagas/checkout.hpp", *includes[:2])
+        self.header("actors/shop/commerce/sim/people.hpp", *includes)
+        self.write("actors/shop/commerce/domain.cpp", "".join(f"#include {name}\n" for name in includes[:2]))
+        self.write("actors/shop/commerce/tests/commerce_domain_test.cpp", "// covers: actors/shop/commerce/domain.cpp\n")
         self.assert_clean()
 
     def test_a_domain_is_named_by_nobody_else(self):
-        self.header("actors/domains/commerce/cart.hpp")
-        for name in ("actors/domains/payments/sagas/pay.hpp", "tools/bench/cart.hpp", "tests/storage/a.hpp"):
-            self.header(name, '"actors/domains/commerce/cart.hpp"')
+        self.header("actors/shop/commerce/cart.hpp")
+        for name in ("actors/wallet/sagas/pay.hpp", "tools/bench/cart.hpp", "tests/storage/a.hpp"):
+            self.header(name, '"actors/shop/commerce/cart.hpp"')
         self.header("storage/log.hpp")
         self.assert_clean()
-        self.header("tools/server/node/config/config.hpp", '"actors/domains/commerce/cart.hpp"')
+        self.header("tools/server/node/config/config.hpp", '"actors/shop/commerce/cart.hpp"')
         self.assert_found("tools/server/node/config/config.hpp:2", "domains", "commerce")
         self.write("tools/server/node/config/config.hpp", "#pragma once\n// commerce::cart\nusing bv::commerce::cart;\n")
         self.assert_found("tools/server/node/config/config.hpp:3", "domains", "commerce")
 
     def test_a_domain_whose_contracts_are_the_platforms_is_known_by_its_contracts_only(self) -> None:
-        self.header("actors/domains/identity/rules.hpp")
-        self.header("actors/domains/identity/contracts/person.hpp")
-        self.write("protocols/access/login.hpp", '#pragma once\n#include "actors/domains/identity/contracts/person.hpp"\nusing bv::identity::person;\n')
+        self.header("protocols/identity/rules.hpp")
+        self.header("protocols/identity/contracts/person.hpp")
+        self.write("protocols/access/login.hpp", '#pragma once\n#include "protocols/identity/contracts/person.hpp"\nusing bv::identity::person;\n')
         self.assert_clean()
-        self.header("tools/server/node/node.hpp", '"actors/domains/identity/rules.hpp"')
+        self.header("tools/server/node/node.hpp", '"protocols/identity/rules.hpp"')
         self.assert_found("tools/server/node/node.hpp:2", "domains", "identity")
 
     def test_each_exception_is_still_needed(self):
@@ -134,17 +134,17 @@ class tidy_test(small_tree):
         self.assert_found("protocols/http/server.hpp:2", "libraries", "CAF")
 
     def test_caf_is_seen_in_the_runtime_and_its_tests(self):
-        self.header("actors/runtime/shards/shard.hpp", "<caf/all.hpp>")
-        self.write("tests/actors/runtime/shards/shard_test.cpp", "#include <caf/all.hpp>\n")
+        self.header("runtime/shards/shard.hpp", "<caf/all.hpp>")
+        self.write("tests/runtime/shards/shard_test.cpp", "#include <caf/all.hpp>\n")
         self.assert_clean()
 
     def test_rocksdb_is_seen_in_storage_only(self):
-        self.header("actors/runtime/shards/shard.hpp", "<rocksdb/db.h>")
-        self.assert_found("actors/runtime/shards/shard.hpp:2", "libraries", "RocksDB")
+        self.header("runtime/shards/shard.hpp", "<rocksdb/db.h>")
+        self.assert_found("runtime/shards/shard.hpp:2", "libraries", "RocksDB")
 
     def test_asio_is_seen_in_wire_protocols_only(self):
-        self.header("protocols/schema/json/json.hpp", "<boost/asio.hpp>")
-        self.assert_found("protocols/schema/json/json.hpp:2", "libraries", "Beast/Asio")
+        self.header("base/schema/json/json.hpp", "<boost/asio.hpp>")
+        self.assert_found("base/schema/json/json.hpp:2", "libraries", "Beast/Asio")
 
     def test_a_library_may_belong_to_one_folder_of_a_layer(self):
         self.header("sim/plan/document.hpp", "<toml++/toml.h>")
@@ -157,12 +157,12 @@ class tidy_test(small_tree):
         self.assert_found("storage/log.hpp:2", "libraries", "test libraries")
 
     def test_a_domains_rules_reach_no_thread(self):
-        self.header("actors/domains/commerce/rules/cart.hpp", "<thread>")
-        self.assert_found("actors/domains/commerce/rules/cart.hpp:2", "purity", "<thread>")
+        self.header("actors/shop/commerce/rules/cart.hpp", "<thread>")
+        self.assert_found("actors/shop/commerce/rules/cart.hpp:2", "purity", "<thread>")
 
     def test_a_domains_tests_are_tests(self):
         self.header("include/bitvelocity/testing.hpp")
-        self.header("actors/domains/commerce/tests/any.hpp", "<thread>", "<rapidcheck.h>", '"include/bitvelocity/testing.hpp"')
+        self.header("actors/shop/commerce/tests/any.hpp", "<thread>", "<rapidcheck.h>", '"include/bitvelocity/testing.hpp"')
         self.assert_clean()
 
     def test_a_quoted_include_names_a_file_of_the_tree(self):
@@ -170,12 +170,12 @@ class tidy_test(small_tree):
         self.assert_found("storage/log.hpp:2", "paths", "path from the root")
 
     def test_a_generated_header_is_known_by_its_contract_or_its_meson_build(self):
-        self.write("actors/domains/commerce/cart.capnp", "@0xb1e7c0a1d5f05001;\n")
-        self.write("actors/domains/meson.build", "foreach domain : ['commerce']\n  configure_file(output: domain + '_aggregates.hpp')\nendforeach\n")
-        self.write("actors/domains/commerce/meson.build", "foreach name : ['cart']\n  custom_target(name + '.capnp')\nendforeach\n")
+        self.write("actors/shop/commerce/cart.capnp", "@0xb1e7c0a1d5f05001;\n")
+        self.write("actors/meson.build", "foreach domain : ['commerce']\n  configure_file(output: domain + '_aggregates.hpp')\nendforeach\n")
+        self.write("actors/shop/commerce/meson.build", "foreach name : ['cart']\n  custom_target(name + '.capnp')\nendforeach\n")
         self.write("tools/bench/meson.build", "configure_file(output: 'version.hpp')\n")
-        self.header("tools/bench/main.hpp", '"actors/domains/commerce/cart.hpp"', '"tools/bench/version.hpp"', '"actors/domains/commerce/cart.capnp.h"',
-                    '"actors/domains/commerce_aggregates.hpp"')
+        self.header("tools/bench/main.hpp", '"actors/shop/commerce/cart.hpp"', '"tools/bench/version.hpp"', '"actors/shop/commerce/cart.capnp.h"',
+                    '"actors/commerce_aggregates.hpp"')
         self.assert_clean()
 
     def test_two_files_may_not_include_each_other(self):
@@ -184,19 +184,19 @@ class tidy_test(small_tree):
         self.assert_found("storage/a.hpp:2", "cycles", "storage/a.hpp → storage/b.hpp → storage/a.hpp")
 
     def test_two_folders_may_not_include_each_other(self):
-        self.header("actors/domains/commerce/cart.hpp", '"actors/domains/payments/ledger.hpp"')
-        self.header("actors/domains/commerce/price.hpp")
-        self.header("actors/domains/payments/ledger.hpp")
-        self.header("actors/domains/payments/hold.hpp", '"actors/domains/commerce/price.hpp"')
-        self.assert_found("actors/domains/commerce/cart.hpp:2", "cycles", "actors/domains/commerce → actors/domains/payments → actors/domains/commerce")
+        self.header("actors/shop/commerce/cart.hpp", '"actors/wallet/ledger.hpp"')
+        self.header("actors/shop/commerce/price.hpp")
+        self.header("actors/wallet/ledger.hpp")
+        self.header("actors/wallet/hold.hpp", '"actors/shop/commerce/price.hpp"')
+        self.assert_found("actors/shop/commerce/cart.hpp:2", "cycles", "actors/shop/commerce → actors/wallet → actors/shop/commerce")
 
     def test_a_domains_contracts_rules_and_views_are_one(self):
-        self.header("actors/domains/commerce/commerce.hpp")
-        self.header("actors/domains/commerce/rules/cart.hpp", '"actors/domains/commerce/commerce.hpp"', '"actors/domains/commerce/views/stock.hpp"')
-        self.header("actors/domains/commerce/rules/price.hpp")
-        self.header("actors/domains/commerce/views/stock.hpp", '"actors/domains/commerce/rules/price.hpp"')
-        self.write("actors/domains/commerce/domain.cpp", '#include "actors/domains/commerce/rules/cart.hpp"\n')
-        self.write("actors/domains/commerce/tests/domain_test.cpp", "int a = 1;\n")
+        self.header("actors/shop/commerce/commerce.hpp")
+        self.header("actors/shop/commerce/rules/cart.hpp", '"actors/shop/commerce/commerce.hpp"', '"actors/shop/commerce/views/stock.hpp"')
+        self.header("actors/shop/commerce/rules/price.hpp")
+        self.header("actors/shop/commerce/views/stock.hpp", '"actors/shop/commerce/rules/price.hpp"')
+        self.write("actors/shop/commerce/domain.cpp", '#include "actors/shop/commerce/rules/cart.hpp"\n')
+        self.write("actors/shop/commerce/tests/domain_test.cpp", "int a = 1;\n")
         self.assert_clean()
 
     def test_a_source_file_without_a_test_is_named(self):
@@ -205,9 +205,9 @@ class tidy_test(small_tree):
 
     def test_a_domains_source_file_without_a_test_is_named(self):
         for folder in ("rules", "views", "sagas"):
-            self.write(f"actors/domains/commerce/{folder}/{folder}_of_cart.cpp", "int a = 1;\n")
-            self.assert_found(f"actors/domains/commerce/{folder}/{folder}_of_cart.cpp:1", "mirror", f"actors/domains/commerce/tests/{folder}_of_cart_test.cpp")
-            self.write(f"actors/domains/commerce/tests/{folder}_of_cart_test.cpp", "int a = 1;\n")
+            self.write(f"actors/shop/commerce/{folder}/{folder}_of_cart.cpp", "int a = 1;\n")
+            self.assert_found(f"actors/shop/commerce/{folder}/{folder}_of_cart.cpp:1", "mirror", f"actors/shop/commerce/tests/{folder}_of_cart_test.cpp")
+            self.write(f"actors/shop/commerce/tests/{folder}_of_cart_test.cpp", "int a = 1;\n")
             self.assert_clean()
 
     def test_a_source_file_is_tested_by_name_by_header_or_by_word(self):
@@ -258,22 +258,22 @@ class tidy_test(small_tree):
 
     def test_an_aggregate_is_built_by_its_name_in_a_list(self):
         listed = "foreach name : ['cart']\n  custom_target(name + '.capnp')\nendforeach\n"
-        self.write("meson.build", "project('a', 'cpp')\nsubdir('actors/domains/commerce')\n")
-        self.write("actors/domains/commerce/meson.build", listed)
-        self.write("actors/domains/commerce/cart.capnp", "@0xb1e7c0a1d5f05001;\n")
-        self.write("actors/domains/commerce/rules/cart.cpp", "int a = 1;\n")
-        self.write("actors/domains/commerce/tests/cart_test.cpp", "int a = 1;\n")
+        self.write("meson.build", "project('a', 'cpp')\nsubdir('actors/shop/commerce')\n")
+        self.write("actors/shop/commerce/meson.build", listed)
+        self.write("actors/shop/commerce/cart.capnp", "@0xb1e7c0a1d5f05001;\n")
+        self.write("actors/shop/commerce/rules/cart.cpp", "int a = 1;\n")
+        self.write("actors/shop/commerce/tests/cart_test.cpp", "int a = 1;\n")
         self.assert_clean()
-        self.write("actors/domains/commerce/coupon.capnp", "@0xb1e7c0a1d5f05002;\n")
-        self.assert_found("actors/domains/commerce/coupon.capnp:1", "built", "commerce/meson.build")
-        self.write("actors/domains/commerce/coupon.capnp", "")
-        self.write("actors/domains/commerce/views/cart.cpp", "int a = 1;\n")  # no more than what follows from the name
-        self.assert_found("actors/domains/commerce/views/cart.cpp:1", "built", "commerce/meson.build")
+        self.write("actors/shop/commerce/coupon.capnp", "@0xb1e7c0a1d5f05002;\n")
+        self.assert_found("actors/shop/commerce/coupon.capnp:1", "built", "commerce/meson.build")
+        self.write("actors/shop/commerce/coupon.capnp", "")
+        self.write("actors/shop/commerce/views/cart.cpp", "int a = 1;\n")  # no more than what follows from the name
+        self.assert_found("actors/shop/commerce/views/cart.cpp:1", "built", "commerce/meson.build")
 
     def test_two_aggregates_of_one_name_are_told(self):
         for folder in ("cinema", "commerce"):
             self.write(f"actors/domains/{folder}/cart.capnp", f'@0xb1e7c0a1d5f05001;\n$Bv.aggregate(name = "cart", domain = "{folder}");\n')
-        self.assert_found("actors/domains/commerce/cart.capnp:2", "built", "actors/domains/cinema/cart.capnp")
+        self.assert_found("actors/shop/commerce/cart.capnp:2", "built", "actors/domains/cinema/cart.capnp")
 
     def test_a_file_has_at_most_400_lines(self):
         self.write("storage/log.hpp", "#pragma once\n" + "int a();\n" * 399)
@@ -305,13 +305,13 @@ class tidy_test(small_tree):
         self.assert_found(f"{name}:2", "calls", word)
 
     def test_deterministic_code_reads_no_clock(self):
-        self.assert_call("actors/runtime/a.hpp", "auto a = std::chrono::system_clock::now();", "system_clock")
+        self.assert_call("runtime/a.hpp", "auto a = std::chrono::system_clock::now();", "system_clock")
 
     def test_deterministic_code_draws_no_std_random_numbers(self):
         self.assert_call("sagas/engine/a.hpp", "std::random_device seed;", "random_device")
 
     def test_deterministic_code_calls_no_rand(self):
-        self.assert_call("actors/domains/commerce/a.hpp", "inline int a() { return rand(); }", "rand(")
+        self.assert_call("actors/shop/commerce/a.hpp", "inline int a() { return rand(); }", "rand(")
 
     def test_deterministic_code_reads_no_environment(self):
         self.assert_call("storage/a.hpp", 'auto a = std::getenv("A");', "getenv")
@@ -350,9 +350,9 @@ class tidy_test(small_tree):
     def plant(self, *points):
         """A tree with two mutants, one of them planted at each of `points`."""
         self.write("base/mutation.hpp", '#pragma once\n/// if (mutated("lost")) as an example is no point\n')
-        self.write("actors/domains/commerce/rules/found.hpp", '#pragma once\ninline bool b = mutated("found-twice");\n')
+        self.write("actors/shop/commerce/rules/found.hpp", '#pragma once\ninline bool b = mutated("found-twice");\n')
         self.write("sim/hunt/mutants_lost.cpp", 'auto some = {{"lost", "Something is lost."}};\n')
-        self.write("actors/domains/commerce/sim/mutants.cpp", 'auto more = {{"found-twice", "It is there again."}};\n')
+        self.write("actors/shop/commerce/sim/mutants.cpp", 'auto more = {{"found-twice", "It is there again."}};\n')
         self.write("tests/sim/hunt/mutants_test.cpp", '// covers: sim/hunt/mutants_*.cpp, actors/domains/*/sim/mutants.cpp\nauto a = mutated("lost");\n')
         for name in points:
             self.write(name, '#pragma once\ninline bool a = mutated("lost");\n')
@@ -366,8 +366,8 @@ class tidy_test(small_tree):
         self.assert_found("sim/hunt/mutants_lost.cpp:1", "mutations", "lost", "nowhere")
 
     def test_a_mutant_that_is_planted_twice_is_named(self):
-        self.plant("actors/runtime/a.hpp", "storage/b.hpp")
-        self.assert_found("storage/b.hpp:2", "mutations", "lost", "actors/runtime/a.hpp:2")
+        self.plant("runtime/a.hpp", "storage/b.hpp")
+        self.assert_found("storage/b.hpp:2", "mutations", "lost", "runtime/a.hpp:2")
 
     def test_a_mutant_that_is_listed_nowhere_is_named(self):
         self.plant("storage/a.hpp")

@@ -1,5 +1,5 @@
 // What it costs to check who comes. The clients run in the same process and their CPU is counted, as in `http`.
-#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
 #include "protocols/access/crypto/jwt.hpp"
 #include "protocols/edge/door/weigh.hpp"
 #include "tools/bench/benches.hpp"

@@ -1,7 +1,7 @@
 // The storefront's three heaviest pages: as one query of GraphQL each, and as the requests of REST that tell the same.
 #include <fmt/format.h>
 
-#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/shop/commerce/contracts/order.hpp"
 #include "protocols/graphql/checks/validation.hpp"
 #include "protocols/graphql/contracts/served_schema.hpp"
 #include "protocols/graphql/language/parser.hpp"

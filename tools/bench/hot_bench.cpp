@@ -1,5 +1,5 @@
 // Everybody wants the same SKU: all commands meet in one entity of one shard.
-#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/shop/commerce/contracts/inventory.hpp"
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/loads/shop.hpp"

@@ -1,6 +1,6 @@
 // Add-to-cart as a client sends it: JSON, or protobuf, over keep-alive connections. The clients run in the same process and their CPU
 // is counted; the reference pays for them as well.
-#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
 #include "protocols/grpc/protobuf/wire.hpp"
 #include "protocols/http/settings.hpp"
 #include "tools/bench/benches.hpp"

@@ -1,5 +1,5 @@
 // One client, one command at a time: how much the way through the node adds to what the disk takes anyway.
-#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/harness/references.hpp"

@@ -2,8 +2,8 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/runtime/send_all.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "runtime/send_all.hpp"
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/loads/shop.hpp"

@@ -2,8 +2,8 @@
 // long an entity that was much in use then takes to come back.
 #include <functional>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/runtime/send_all.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "runtime/send_all.hpp"
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/http_load.hpp"

@@ -1,6 +1,6 @@
 // Add-to-cart as a program sends it: Cap'n Proto over one connection of the client library,
 // beside HTTP in the same run. Both clients are in this process, and their CPU is counted.
-#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/rpc/client/remote_client.hpp"
 #include "protocols/rpc/server/settings.hpp"

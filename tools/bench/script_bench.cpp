@@ -1,10 +1,10 @@
 // What a developer's script costs (`bv repl`): a loop of awaited commands beside the same loop of the client
 // library, and many at a time beside HTTP. Scripts, clients and node are in this process; between them is a socket.
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/runtime/send_all.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/rpc/client/remote_client.hpp"
 #include "protocols/rpc/server/settings.hpp"
+#include "runtime/send_all.hpp"
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/loads/shop.hpp"

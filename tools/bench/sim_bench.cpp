@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/domains/domains.hpp"
+#include "actors/domains.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/scenario/draw.hpp"
 #include "sim/run/run.hpp"

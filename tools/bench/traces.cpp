@@ -2,11 +2,11 @@
 
 #include <future>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/domains/payments/contracts/account.hpp"
-#include "actors/runtime/log/interest_in.hpp"
-#include "actors/runtime/send_all.hpp"
-#include "protocols/schema/sagas/saga.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "actors/wallet/contracts/account.hpp"
+#include "base/schema/sagas/saga.hpp"
+#include "runtime/log/interest_in.hpp"
+#include "runtime/send_all.hpp"
 #include "sagas/processor/authorization.hpp"
 #include "tools/bench/harness/log_tail.hpp"
 #include "tools/bench/loads/shop.hpp"

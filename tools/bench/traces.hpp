@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/flight_recorder.hpp"
 #include "base/result.hpp"
+#include "runtime/flight_recorder.hpp"
 
 namespace bv::bench {
 

@@ -1,8 +1,8 @@
 // Money between 10,000 wallets, and from all of them to one merchant. What
 // counts is a transfer that has arrived: the clock stops when the last one has.
-#include "actors/domains/payments/contracts/account.hpp"
-#include "actors/runtime/send_all.hpp"
+#include "actors/wallet/contracts/account.hpp"
 #include "protocols/http/settings.hpp"
+#include "runtime/send_all.hpp"
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/harness/http_load.hpp"

@@ -5,8 +5,8 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <ctime>
 
-#include "actors/runtime/clock.hpp"
 #include "protocols/cluster/certificates/certificates.hpp"
+#include "runtime/clock.hpp"
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/shopper.hpp"

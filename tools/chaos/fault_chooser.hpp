@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "sim/explore/policy.hpp"
 #include "tools/chaos/observed_state.hpp"
 #include "tools/chaos/schedule.hpp"

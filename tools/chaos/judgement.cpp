@@ -13,7 +13,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "actors/domains/domains.hpp"
+#include "actors/domains.hpp"
 #include "base/assert.hpp"
 #include "sim/plan/plan.hpp"
 

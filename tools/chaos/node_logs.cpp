@@ -5,9 +5,9 @@
 #include <map>
 #include <utility>
 
-#include "actors/domains/domains.hpp"
+#include "actors/domains.hpp"
 #include "base/hash.hpp"
-#include "protocols/schema/cluster/members.hpp"
+#include "base/schema/cluster/members.hpp"
 #include "sim/checkers/read_events.hpp"
 #include "sim/observe/breach.hpp"
 #include "sim/plan/playbook.hpp"

@@ -3,7 +3,7 @@
 #include <optional>
 #include <vector>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "tools/chaos/fault.hpp"
 
 namespace bv::chaos {

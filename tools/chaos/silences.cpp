@@ -5,7 +5,7 @@
 #include <limits>
 #include <tuple>
 
-#include "actors/runtime/node/router.hpp"
+#include "runtime/node/router.hpp"
 
 namespace bv::chaos {
 namespace {

@@ -1,4 +1,4 @@
-"""What is said of the sample products (actors/domains/commerce/rules/sample_data.cpp), and the new ones.
+"""What is said of the sample products (actors/shop/commerce/rules/sample_data.cpp), and the new ones.
 
 The new ones have categories of their own, so that lists of the others stay as the manual shows them.
 """

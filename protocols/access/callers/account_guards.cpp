@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <mutex>
 
-#include "actors/domains/identity/contracts/directory.hpp"
 #include "base/signature.hpp"
 #include "protocols/access/callers/standing.hpp"
+#include "protocols/identity/contracts/directory.hpp"
 
 namespace bv::access {
 namespace {

@@ -1,11 +1,11 @@
 #include "protocols/access/callers/api_keys.hpp"
 
-#include "actors/domains/identity/contracts/apikey.hpp"
-#include "actors/domains/identity/contracts/directory.hpp"
 #include "base/sha256.hpp"
 #include "base/signature.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
 #include "protocols/edge/ids.hpp"
+#include "protocols/identity/contracts/apikey.hpp"
+#include "protocols/identity/contracts/directory.hpp"
 
 namespace bv::access {
 

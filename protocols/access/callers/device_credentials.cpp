@@ -7,15 +7,15 @@
 #include <algorithm>
 #include <ctime>
 
-#include "actors/domains/devices/contracts/device.hpp"
-#include "actors/domains/devices/contracts/device_principal.hpp"
-#include "actors/domains/devices/contracts/group.hpp"
-#include "actors/runtime/refusal.hpp"
+#include "actors/devices/contracts/device.hpp"
+#include "actors/devices/contracts/device_principal.hpp"
+#include "actors/devices/contracts/group.hpp"
 #include "base/assert.hpp"
 #include "protocols/access/crypto/device_secrets.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/tls/client_identity.hpp"
+#include "runtime/refusal.hpp"
 
 namespace bv::access {
 namespace {

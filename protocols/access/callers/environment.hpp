@@ -2,13 +2,13 @@
 
 #include <functional>
 
-#include "actors/runtime/query.hpp"
 #include "protocols/access/callers/revocations.hpp"
 #include "protocols/access/callers/roles.hpp"
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/access/keys/signing_keys.hpp"
 #include "protocols/edge/door/credentials.hpp"
 #include "protocols/smtp/mail.hpp"
+#include "runtime/query.hpp"
 
 namespace bv::access {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/domains/devices/contracts/device_principal.hpp"
+#include "actors/devices/contracts/device_principal.hpp"
 #include "base/sha256.hpp"
 #include "protocols/edge/principal.hpp"
 

@@ -1,7 +1,7 @@
 #include "protocols/access/callers/people.hpp"
 
-#include "actors/domains/identity/contracts/login.hpp"
 #include "protocols/edge/ids.hpp"
+#include "protocols/identity/contracts/login.hpp"
 
 namespace bv::access {
 

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/domains/devices/contracts/device.hpp"
-#include "actors/domains/devices/contracts/group.hpp"
-#include "actors/domains/identity/contracts/apikey.hpp"
-#include "actors/domains/identity/contracts/client.hpp"
-#include "actors/domains/identity/contracts/grant.hpp"
-#include "actors/domains/identity/contracts/issuer.hpp"
-#include "actors/domains/identity/contracts/person.hpp"
-#include "actors/runtime/log/interest_in.hpp"
+#include "actors/devices/contracts/device.hpp"
+#include "actors/devices/contracts/group.hpp"
+#include "protocols/identity/contracts/apikey.hpp"
+#include "protocols/identity/contracts/client.hpp"
+#include "protocols/identity/contracts/grant.hpp"
+#include "protocols/identity/contracts/issuer.hpp"
+#include "protocols/identity/contracts/person.hpp"
+#include "runtime/log/interest_in.hpp"
 
 namespace bv::access {
 namespace {

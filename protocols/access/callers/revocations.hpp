@@ -6,8 +6,8 @@
 #include <optional>
 #include <unordered_map>
 
-#include "actors/runtime/log/event_log.hpp"
 #include "protocols/edge/rights/caller.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::access {
 

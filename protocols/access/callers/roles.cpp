@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/schema/vocabulary.hpp"
 #include "protocols/edge/policy/names.hpp"
-#include "protocols/schema/vocabulary.hpp"
 
 namespace bv::access {
 namespace {

@@ -4,10 +4,10 @@
 #include <string>
 #include <string_view>
 
-#include "actors/domains/identity/contracts/client.hpp"
-#include "actors/domains/identity/contracts/grant.hpp"
-#include "actors/domains/identity/contracts/person.hpp"
 #include "protocols/access/callers/environment.hpp"
+#include "protocols/identity/contracts/client.hpp"
+#include "protocols/identity/contracts/grant.hpp"
+#include "protocols/identity/contracts/person.hpp"
 
 /// How people, clients and grants stand now. What does not stand is told as `bad_token`; other errors are those of records.
 namespace bv::access {

@@ -4,10 +4,10 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "base/schema/validation.hpp"
 #include "base/text/text_file.hpp"
 #include "protocols/access/crypto/json_members.hpp"
 #include "protocols/http_client/connection.hpp"
-#include "protocols/schema/validation.hpp"
 
 namespace bv::access {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "actors/runtime/log/retention.hpp"
+#include "base/schema/validation.hpp"
 #include "base/text/split.hpp"
 #include "protocols/access/config/policy_files.hpp"
 #include "protocols/access/config/secrets.hpp"
@@ -11,9 +11,9 @@
 #include "protocols/edge/door/throttle.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/http_client/client.hpp"
-#include "protocols/schema/validation.hpp"
 #include "protocols/smtp/mail.hpp"
 #include "protocols/tls/settings.hpp"
+#include "runtime/log/retention.hpp"
 
 namespace bv::access {
 namespace {

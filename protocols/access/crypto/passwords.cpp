@@ -7,8 +7,8 @@
 #include <set>
 
 #include "base/assert.hpp"
+#include "base/schema/validation.hpp"
 #include "protocols/edge/ids.hpp"
-#include "protocols/schema/validation.hpp"
 
 namespace bv::access {
 namespace {

@@ -5,10 +5,10 @@
 #include <mutex>
 #include <vector>
 
-#include "actors/domains/identity/contracts/issuer.hpp"
 #include "protocols/access/crypto/jwt.hpp"
 #include "protocols/access/keys/keyring.hpp"
 #include "protocols/access/store/records.hpp"
+#include "protocols/identity/contracts/issuer.hpp"
 
 namespace bv::access {
 

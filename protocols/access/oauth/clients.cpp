@@ -1,10 +1,10 @@
 // Who a client is, what it asks for, and what people agree to.
 #include <algorithm>
 
+#include "base/schema/json/base64.hpp"
 #include "base/sha256.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
 #include "protocols/access/oauth/oauth.hpp"
-#include "protocols/schema/json/base64.hpp"
 
 namespace bv::access {
 namespace {

@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "base/base64url.hpp"
+#include "base/schema/ordinal.hpp"
 #include "base/sha256.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
 #include "protocols/access/oauth/oauth.hpp"
 #include "protocols/edge/ids.hpp"
-#include "protocols/schema/ordinal.hpp"
 
 namespace bv::access {
 namespace {

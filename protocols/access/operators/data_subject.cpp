@@ -4,11 +4,11 @@
 #include <map>
 #include <set>
 
+#include "base/schema/personal.hpp"
 #include "base/signature.hpp"
 #include "protocols/access/callers/people.hpp"
 #include "protocols/edge/door/owners.hpp"
 #include "protocols/edge/principal.hpp"
-#include "protocols/schema/personal.hpp"
 
 namespace bv::access {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "actors/common/money.hpp"
+#include "base/schema/json/json.hpp"
 #include "protocols/access/crypto/json_members.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "runtime/common/money.hpp"
 
 namespace bv::access {
 namespace {

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <map>
 
+#include "base/schema/personal.hpp"
 #include "protocols/edge/live/event_page.hpp"
-#include "protocols/schema/personal.hpp"
 
 namespace bv::access {
 namespace {

@@ -3,11 +3,11 @@
 
 #include <set>
 
-#include "actors/domains/identity/contracts/login.hpp"
+#include "base/schema/personal.hpp"
 #include "protocols/access/callers/people.hpp"
 #include "protocols/access/operators/open_items.hpp"
 #include "protocols/access/operators/personal_export.hpp"
-#include "protocols/schema/personal.hpp"
+#include "protocols/identity/contracts/login.hpp"
 
 namespace bv::access {
 namespace {

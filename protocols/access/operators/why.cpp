@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "actors/domains/identity/contracts/why.hpp"
-#include "actors/runtime/refusal.hpp"
+#include "base/schema/json/json.hpp"
 #include "protocols/access/callers/people.hpp"
 #include "protocols/edge/policy/names.hpp"
 #include "protocols/edge/principal.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "protocols/identity/contracts/why.hpp"
+#include "runtime/refusal.hpp"
 
 namespace bv::access {
 namespace {

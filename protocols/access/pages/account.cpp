@@ -1,9 +1,9 @@
 // A person's own page: how he logs in, and who else may act as he.
-#include "actors/domains/identity/contracts/apikey.hpp"
-#include "actors/domains/identity/contracts/directory.hpp"
 #include "protocols/access/oauth/oauth.hpp"
 #include "protocols/access/pages/pages.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
+#include "protocols/identity/contracts/apikey.hpp"
+#include "protocols/identity/contracts/directory.hpp"
 
 namespace bv::access {
 namespace {

@@ -1,9 +1,9 @@
 // POST /auth/keys: a person makes an API key, by the form on his page or by JSON. It is no command of a contract, since
 // its answer is a secret that is kept nowhere.
-#include "actors/domains/identity/contracts/apikey.hpp"
 #include "protocols/access/callers/api_keys.hpp"
 #include "protocols/access/pages/pages.hpp"
 #include "protocols/http/negotiation.hpp"
+#include "protocols/identity/contracts/apikey.hpp"
 
 namespace bv::access {
 namespace {

@@ -3,11 +3,11 @@
 // Limits on tries must not be a way to lock somebody out. So a browser in which he has logged in before has tries of its
 // own (a device cookie, as OWASP describes it); all others share few for each address, and some more for the account. Who
 // finds those used up still gets in by a passkey, or by a link in his mail.
-#include "actors/runtime/refusal.hpp"
 #include "protocols/access/callers/browser_sessions.hpp"
 #include "protocols/access/crypto/passwords.hpp"
 #include "protocols/access/pages/pages.hpp"
 #include "protocols/edge/ids.hpp"
+#include "runtime/refusal.hpp"
 
 namespace bv::access {
 namespace {

@@ -1,7 +1,6 @@
 // Codes of an authenticator app, and those that stand in for it when it is lost.
 #include <zint.h>
 
-#include "actors/runtime/refusal.hpp"
 #include "base/base64url.hpp"
 #include "base/text/percent.hpp"
 #include "protocols/access/crypto/raw.hpp"
@@ -9,6 +8,7 @@
 #include "protocols/access/crypto/totp.hpp"
 #include "protocols/access/pages/pages.hpp"
 #include "protocols/edge/ids.hpp"
+#include "runtime/refusal.hpp"
 
 namespace bv::access {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/domains/identity/contracts/audit_chain.hpp"
-#include "actors/runtime/refusal.hpp"
 #include "protocols/edge/addresses.hpp"
 #include "protocols/edge/ids.hpp"
+#include "protocols/identity/contracts/audit_chain.hpp"
+#include "runtime/refusal.hpp"
 
 namespace bv::access {
 namespace {

@@ -7,8 +7,8 @@
 #include <mutex>
 #include <optional>
 
-#include "actors/domains/identity/contracts/audit.hpp"
 #include "protocols/edge/door/checks.hpp"
+#include "protocols/identity/contracts/audit.hpp"
 
 namespace bv::access {
 

@@ -1,7 +1,7 @@
 #include "protocols/access/store/joined_guests.hpp"
 
-#include "actors/domains/identity/contracts/person.hpp"
 #include "protocols/access/config/settings.hpp"
+#include "protocols/identity/contracts/person.hpp"
 
 namespace bv::access {
 

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string_view>
 
-#include "actors/runtime/gateway.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
+#include "runtime/gateway.hpp"
 
 namespace bv::access {
 

@@ -1,9 +1,9 @@
 #include "protocols/cluster/channel/introduction.hpp"
 
+#include "base/schema/cluster/links.hpp"
+#include "base/schema/cluster/meanings.hpp"
+#include "base/schema/evolution/stored_meaning.hpp"
 #include "protocols/cluster/channel/credentials.hpp"
-#include "protocols/schema/cluster/links.hpp"
-#include "protocols/schema/cluster/meanings.hpp"
-#include "protocols/schema/evolution/stored_meaning.hpp"
 
 namespace bv::cluster {
 namespace {

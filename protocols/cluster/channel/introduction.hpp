@@ -2,10 +2,10 @@
 
 #include <cstdint>
 
-#include "actors/runtime/cluster/interconnect.hpp"
 #include "base/bytes.hpp"
 #include "base/result.hpp"
 #include "protocols/cluster/certificates/certificate_facts.hpp"
+#include "runtime/cluster/interconnect.hpp"
 
 namespace bv::cluster {
 

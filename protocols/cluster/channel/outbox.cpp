@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "actors/runtime/cluster/interconnect.hpp"
+#include "runtime/cluster/interconnect.hpp"
 
 namespace bv::cluster {
 

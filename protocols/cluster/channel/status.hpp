@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/cluster/interconnect.hpp"
+#include "runtime/cluster/interconnect.hpp"
 
 namespace bv::cluster {
 

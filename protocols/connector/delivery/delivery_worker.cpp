@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "base/mutation.hpp"
+#include "base/schema/valid_text.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
 #include "protocols/connector/delivery/start_points.hpp"
-#include "protocols/schema/valid_text.hpp"
 
 namespace bv::connector {
 namespace {

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "base/mutation.hpp"
-#include "protocols/schema/json/envelope.hpp"
-#include "protocols/schema/personal.hpp"
+#include "base/schema/json/envelope.hpp"
+#include "base/schema/personal.hpp"
 
 namespace bv::connector {
 namespace {

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/log/event_log.hpp"
 #include "protocols/connector/sink.hpp"
 #include "protocols/edge/contract_book.hpp"
 #include "protocols/edge/door/checks.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::connector {
 

@@ -4,9 +4,9 @@
 #include <map>
 #include <optional>
 
-#include "actors/domains/connectors/contracts/connector.hpp"
-#include "actors/runtime/random.hpp"
 #include "protocols/connector/delivery/event_source.hpp"
+#include "protocols/connector/domain/contracts/connector.hpp"
+#include "runtime/random.hpp"
 
 namespace bv::connector {
 

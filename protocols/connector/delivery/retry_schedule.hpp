@@ -5,8 +5,8 @@
 #include <chrono>
 #include <optional>
 
-#include "actors/runtime/random.hpp"
 #include "base/time.hpp"
+#include "runtime/random.hpp"
 
 namespace bv::connector {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/domains/connectors/contracts/positions.hpp"
+#include "protocols/connector/domain/contracts/positions.hpp"
 
 namespace bv::connector {
 namespace {

@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/gateway.hpp"
-#include "actors/runtime/tracing/tracer.hpp"
 #include "protocols/connector/delivery/event_source.hpp"
+#include "runtime/gateway.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::connector {
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "actors/runtime/log/interest_in.hpp"
-#include "actors/runtime/shard_of.hpp"
 #include "protocols/connector/delivery/delivery_worker.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
+#include "runtime/log/interest_in.hpp"
+#include "runtime/shard_of.hpp"
 
 namespace bv::connector {
 namespace {

@@ -1,8 +1,8 @@
 #include "protocols/connector/entity/undeclared_watch.hpp"
 
-#include "actors/runtime/log/interest_in.hpp"
-#include "actors/runtime/shard_of.hpp"
 #include "protocols/connector/entity/entity_link.hpp"
+#include "runtime/log/interest_in.hpp"
+#include "runtime/shard_of.hpp"
 
 namespace bv::connector {
 

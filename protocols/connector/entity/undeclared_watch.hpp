@@ -3,10 +3,10 @@
 #include <map>
 #include <set>
 
-#include "actors/domains/connectors/contracts/bv_connectors.hpp"
-#include "actors/runtime/query.hpp"
 #include "protocols/connector/delivery/inbox.hpp"
+#include "protocols/connector/domain/contracts/bv_connectors.hpp"
 #include "protocols/connector/entity/connector_task.hpp"
+#include "runtime/query.hpp"
 
 namespace bv::connector {
 

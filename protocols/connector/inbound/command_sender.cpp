@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/runtime/handler_fault.hpp"
-#include "actors/runtime/refusal.hpp"
 #include "base/mutation.hpp"
+#include "runtime/handler_fault.hpp"
+#include "runtime/refusal.hpp"
 
 namespace bv::connector::inbound {
 namespace {

@@ -1,7 +1,7 @@
 #include "protocols/connector/inbound/record.hpp"
 
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/json_tape.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/json_tape.hpp"
 
 namespace bv::connector::inbound {
 namespace {

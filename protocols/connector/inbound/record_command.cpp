@@ -6,13 +6,13 @@
 
 #include "base/hash.hpp"
 #include "base/mutation.hpp"
+#include "base/schema/foreign/tape_builder.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/personal.hpp"
 #include "base/text/byte_order_mark.hpp"
 #include "protocols/connector/inbound/record_format.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/http/identity.hpp"
-#include "protocols/schema/foreign/tape_builder.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/personal.hpp"
 
 namespace bv::connector::inbound {
 namespace {

@@ -2,12 +2,12 @@
 
 #include <cstdint>
 
-#include "actors/runtime/gateway.hpp"
-#include "actors/runtime/random.hpp"
 #include "protocols/connector/inbound/record.hpp"
 #include "protocols/connector/inbound/settings.hpp"
 #include "protocols/edge/contract_book.hpp"
 #include "protocols/edge/spans/request_span.hpp"
+#include "runtime/gateway.hpp"
+#include "runtime/random.hpp"
 
 namespace bv::connector::inbound {
 

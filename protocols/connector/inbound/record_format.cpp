@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "base/schema/json/json_values.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/http/core/message.hpp"
-#include "protocols/schema/json/json_values.hpp"
 
 namespace bv::connector::inbound {
 namespace {

@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/schema/json/json_tape.hpp"
 #include "protocols/connector/inbound/record.hpp"
 #include "protocols/connector/inbound/settings.hpp"
-#include "protocols/schema/json/json_tape.hpp"
 
 namespace bv::connector::inbound {
 

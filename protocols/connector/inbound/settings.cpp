@@ -1,7 +1,7 @@
 #include "protocols/connector/inbound/settings.hpp"
 
+#include "base/schema/validation.hpp"
 #include "protocols/edge/principal.hpp"
-#include "protocols/schema/validation.hpp"
 
 namespace bv::connector::inbound {
 

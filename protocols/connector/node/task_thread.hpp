@@ -7,8 +7,8 @@
 #include <mutex>
 #include <vector>
 
-#include "actors/runtime/log/log_thread.hpp"
 #include "protocols/connector/entity/connector_task.hpp"
+#include "runtime/log/log_thread.hpp"
 
 namespace bv::connector {
 

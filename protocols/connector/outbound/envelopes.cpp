@@ -4,8 +4,8 @@
 // CloudEvents: https://github.com/cloudevents/spec/blob/v1.0.2/cloudevents/formats/json-format.md
 #include "protocols/connector/outbound/envelopes.hpp"
 
-#include "protocols/schema/json/envelope.hpp"
-#include "protocols/schema/json/text_writer.hpp"
+#include "base/schema/json/envelope.hpp"
+#include "base/schema/json/text_writer.hpp"
 
 namespace bv::connector {
 namespace {

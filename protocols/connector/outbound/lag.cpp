@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/domains/connectors/contracts/bv_connectors.hpp"
-#include "actors/domains/connectors/contracts/positions.hpp"
+#include "protocols/connector/domain/contracts/bv_connectors.hpp"
+#include "protocols/connector/domain/contracts/positions.hpp"
 
 namespace bv::connector {
 

@@ -6,8 +6,8 @@
 #include <memory>
 #include <utility>
 
-#include "actors/runtime/log/event_log.hpp"
-#include "actors/runtime/query.hpp"
+#include "runtime/log/event_log.hpp"
+#include "runtime/query.hpp"
 
 namespace bv::connector {
 

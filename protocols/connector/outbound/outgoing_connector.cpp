@@ -9,13 +9,13 @@
 
 #include <algorithm>
 
-#include "actors/domains/connectors/contracts/positions.hpp"
 #include "base/mutation.hpp"
+#include "base/schema/event_names.hpp"
+#include "base/schema/tables/event_table.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
+#include "protocols/connector/domain/contracts/positions.hpp"
 #include "protocols/connector/outbound/envelopes.hpp"
 #include "protocols/connector/outbound/stored_position.hpp"
-#include "protocols/schema/event_names.hpp"
-#include "protocols/schema/tables/event_table.hpp"
 
 namespace bv::connector {
 namespace {

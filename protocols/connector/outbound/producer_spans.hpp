@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/tracing/tracer.hpp"
 #include "protocols/connector/sink.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::connector {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/domains/connectors/contracts/positions.hpp"
-#include "protocols/schema/json/envelope.hpp"
+#include "base/schema/json/envelope.hpp"
+#include "protocols/connector/domain/contracts/positions.hpp"
 
 namespace bv::connector {
 namespace {

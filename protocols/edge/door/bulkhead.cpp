@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/runtime/limits.hpp"
 #include "base/hash.hpp"
+#include "runtime/limits.hpp"
 
 namespace bv::edge {
 namespace {

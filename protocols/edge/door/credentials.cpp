@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/runtime/clock.hpp"
 #include "base/base64url.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/json_tape.hpp"
+#include "base/schema/vocabulary.hpp"
 #include "base/text/split.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/edge/rights/authorize.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/json_tape.hpp"
-#include "protocols/schema/vocabulary.hpp"
+#include "runtime/clock.hpp"
 
 namespace bv::edge {
 namespace {

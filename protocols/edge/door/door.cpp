@@ -4,9 +4,8 @@
 #include <optional>
 #include <utility>
 
-#include "actors/runtime/cluster/ephemeral_channel.hpp"
-#include "actors/runtime/mirror/pending_topic.hpp"
-#include "actors/runtime/read_models/control.hpp"
+#include "base/schema/nearest.hpp"
+#include "base/schema/tombstone.hpp"
 #include "protocols/edge/cluster_json.hpp"
 #include "protocols/edge/door/inspection.hpp"
 #include "protocols/edge/door/read_gate.hpp"
@@ -18,8 +17,9 @@
 #include "protocols/edge/members/member_index.hpp"
 #include "protocols/edge/read_models_json.hpp"
 #include "protocols/edge/rights/open_views.hpp"
-#include "protocols/schema/nearest.hpp"
-#include "protocols/schema/tombstone.hpp"
+#include "runtime/cluster/ephemeral_channel.hpp"
+#include "runtime/mirror/pending_topic.hpp"
+#include "runtime/read_models/control.hpp"
 
 namespace bv::edge {
 namespace {

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/cluster/gossip.hpp"
-#include "actors/runtime/query.hpp"
 #include "protocols/edge/door/guard.hpp"
 #include "protocols/edge/live/hub.hpp"
+#include "runtime/cluster/gossip.hpp"
+#include "runtime/query.hpp"
 
 namespace bv::connector {
 class registry;

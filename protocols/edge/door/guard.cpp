@@ -6,7 +6,8 @@
 #include <chrono>
 #include <utility>
 
-#include "actors/runtime/shard_of.hpp"
+#include "base/schema/message.hpp"
+#include "base/schema/wire_layout.hpp"
 #include "protocols/edge/door/guard_parts.hpp"
 #include "protocols/edge/door/owners.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
@@ -14,8 +15,7 @@
 #include "protocols/edge/receipts/saga_end.hpp"
 #include "protocols/edge/rights/open_views.hpp"
 #include "protocols/edge/rights/public_images.hpp"
-#include "protocols/schema/message.hpp"
-#include "protocols/schema/wire_layout.hpp"
+#include "runtime/shard_of.hpp"
 
 namespace bv::edge {
 namespace {

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/limits.hpp"
 #include "protocols/edge/contract_book.hpp"
 #include "protocols/edge/door/credentials.hpp"
 #include "protocols/edge/door/shares.hpp"
 #include "protocols/edge/rights/authorize.hpp"
+#include "runtime/limits.hpp"
 
 namespace bv::runtime {
 class tracer;

@@ -5,13 +5,13 @@
 #include <deque>
 #include <utility>
 
-#include "actors/runtime/shard_of.hpp"
-#include "actors/runtime/tracing/tracer.hpp"
 #include "protocols/edge/door/bulkhead.hpp"
 #include "protocols/edge/door/guard.hpp"
 #include "protocols/edge/door/places.hpp"
 #include "protocols/edge/door/weigh.hpp"
 #include "protocols/edge/policy/owner_scopes.hpp"
+#include "runtime/shard_of.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::edge {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/inspection/inspector.hpp"
 #include "protocols/edge/door/door.hpp"
 #include "protocols/edge/spans/span_exchange.hpp"
+#include "runtime/inspection/inspector.hpp"
 
 namespace bv::edge {
 

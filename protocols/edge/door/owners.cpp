@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/schema/message.hpp"
-#include "protocols/schema/wire_layout.hpp"
+#include "base/schema/message.hpp"
+#include "base/schema/wire_layout.hpp"
 
 namespace bv::edge {
 namespace {

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/gateway.hpp"
 #include "protocols/edge/contract_book.hpp"
 #include "protocols/edge/door/checks.hpp"
+#include "runtime/gateway.hpp"
 
 namespace bv::edge {
 

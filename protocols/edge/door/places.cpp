@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/schema/sagas/saga.hpp"
 #include "base/text/percent.hpp"
-#include "protocols/schema/sagas/saga.hpp"
 
 namespace bv::edge {
 

@@ -1,6 +1,6 @@
 #include "protocols/edge/door/read_gate.hpp"
 
-#include "protocols/schema/wire_layout.hpp"
+#include "base/schema/wire_layout.hpp"
 
 namespace bv::edge {
 

@@ -2,12 +2,12 @@
 
 #include <utility>
 
+#include "base/schema/message.hpp"
+#include "base/schema/personal.hpp"
+#include "base/schema/wire_layout.hpp"
 #include "base/signature.hpp"
 #include "protocols/edge/door/owners.hpp"
 #include "protocols/edge/personal/fingerprints.hpp"
-#include "protocols/schema/message.hpp"
-#include "protocols/schema/personal.hpp"
-#include "protocols/schema/wire_layout.hpp"
 
 namespace bv::edge {
 namespace {

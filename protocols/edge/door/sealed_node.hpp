@@ -2,9 +2,9 @@
 
 #include <memory>
 
-#include "actors/runtime/log/event_log.hpp"
 #include "protocols/edge/contract_book.hpp"
 #include "protocols/edge/door/checks.hpp"
+#include "runtime/log/event_log.hpp"
 
 /// A node as it looks from the door: what is `$Bv.personal` is sealed on its way in, and opened on its way out. What has
 /// no such fields passes as it is. What is referred to must outlive what is made.

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "protocols/schema/wire_layout.hpp"
+#include "base/schema/wire_layout.hpp"
 
 namespace bv::edge {
 namespace {

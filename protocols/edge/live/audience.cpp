@@ -17,8 +17,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/runtime/shard_of.hpp"
 #include "protocols/edge/members/member_index.hpp"
+#include "runtime/shard_of.hpp"
 
 namespace bv::edge {
 namespace {

@@ -9,9 +9,9 @@
 #include <unordered_map>
 #include <unordered_set>
 
-#include "actors/runtime/read_models/members_projection.hpp"
 #include "protocols/edge/live/listener.hpp"
 #include "protocols/edge/live/log_merge.hpp"
+#include "runtime/read_models/members_projection.hpp"
 
 namespace bv::edge {
 

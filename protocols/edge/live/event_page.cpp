@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "base/schema/event_names.hpp"
+#include "base/schema/json/envelope.hpp"
 #include "base/text/split.hpp"
 #include "protocols/edge/members/stream_membership.hpp"
 #include "protocols/edge/rights/withheld.hpp"
-#include "protocols/schema/event_names.hpp"
-#include "protocols/schema/json/envelope.hpp"
 
 namespace bv::edge {
 

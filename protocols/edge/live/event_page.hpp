@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/schema/json/json.hpp"
 #include "protocols/edge/live/event_source.hpp"
-#include "protocols/schema/json/json.hpp"
 
 namespace bv::edge {
 

@@ -3,10 +3,10 @@
 #include <functional>
 #include <string>
 
-#include "actors/runtime/cluster/cluster_status.hpp"
-#include "actors/runtime/gateway.hpp"
-#include "actors/runtime/log/event_log.hpp"
 #include "protocols/edge/contract_book.hpp"
+#include "runtime/cluster/cluster_status.hpp"
+#include "runtime/gateway.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::edge {
 

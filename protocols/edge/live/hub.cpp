@@ -5,8 +5,8 @@
 #include <mutex>
 #include <utility>
 
-#include "actors/runtime/log/log_thread.hpp"
 #include "protocols/edge/live/audience.hpp"
+#include "runtime/log/log_thread.hpp"
 
 namespace bv::edge {
 

@@ -3,8 +3,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/log/event_log.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::edge {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/runtime/clock.hpp"
+#include "runtime/clock.hpp"
 
 namespace bv::edge {
 

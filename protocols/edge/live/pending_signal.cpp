@@ -3,9 +3,9 @@
 #include <string>
 #include <utility>
 
+#include "base/schema/cluster/outbox.hpp"
+#include "base/schema/json/json.hpp"
 #include "base/signature.hpp"
-#include "protocols/schema/cluster/outbox.hpp"
-#include "protocols/schema/json/json.hpp"
 
 namespace bv::edge {
 

@@ -6,8 +6,8 @@
 #include <chrono>
 #include <utility>
 
-#include "actors/runtime/cluster/ephemeral_channel.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
+#include "runtime/cluster/ephemeral_channel.hpp"
 
 namespace bv::edge {
 namespace {

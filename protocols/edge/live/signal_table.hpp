@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/query.hpp"
+#include "runtime/query.hpp"
 
 namespace bv::edge {
 

@@ -6,8 +6,8 @@
 #include <charconv>
 #include <utility>
 
-#include "actors/runtime/read_models/cursor_key.hpp"
-#include "actors/runtime/shard_of.hpp"
+#include "runtime/read_models/cursor_key.hpp"
+#include "runtime/shard_of.hpp"
 
 namespace bv::edge {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/runtime/shard_of.hpp"
+#include "runtime/shard_of.hpp"
 
 namespace bv::edge {
 namespace {

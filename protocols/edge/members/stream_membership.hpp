@@ -7,8 +7,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/runtime/read_models/members_projection.hpp"
-#include "actors/runtime/read_models/membership_periods.hpp"
+#include "runtime/read_models/members_projection.hpp"
+#include "runtime/read_models/membership_periods.hpp"
 
 namespace bv::edge {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/schema/message.hpp"
+#include "base/schema/wire_layout.hpp"
 #include "base/sha256.hpp"
-#include "protocols/schema/message.hpp"
-#include "protocols/schema/wire_layout.hpp"
 
 namespace bv::edge {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/gateway.hpp"
-#include "protocols/schema/types.hpp"
+#include "base/schema/types.hpp"
+#include "runtime/gateway.hpp"
 
 namespace bv::edge {
 

@@ -4,9 +4,9 @@
 #include <array>
 #include <chrono>
 
+#include "base/schema/message.hpp"
+#include "base/schema/wire_layout.hpp"
 #include "protocols/edge/policy/policies.hpp"
-#include "protocols/schema/message.hpp"
-#include "protocols/schema/wire_layout.hpp"
 
 namespace bv::edge::policy {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/schema/nearest.hpp"
 #include "base/text/split.hpp"
-#include "protocols/schema/nearest.hpp"
 
 namespace bv::edge::policy {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "protocols/schema/wire_layout.hpp"
+#include "base/schema/wire_layout.hpp"
 
 namespace bv::edge {
 namespace {

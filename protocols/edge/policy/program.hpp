@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/schema/types.hpp"
 #include "protocols/edge/policy/syntax.hpp"
-#include "protocols/schema/types.hpp"
 
 /// The rules that can apply to one action, with names looked up and all decided that does not depend on the request.
 namespace bv::edge::policy {

@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "base/entity_key.hpp"
-#include "protocols/schema/types.hpp"
+#include "base/schema/types.hpp"
 
 /// Ids that a client brings for what his command makes.
 namespace bv::edge {

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "protocols/schema/message.hpp"
-#include "protocols/schema/sagas/saga.capnp.h"
+#include "base/schema/message.hpp"
+#include "base/schema/sagas/saga.capnp.h"
 
 namespace bv::edge {
 namespace {

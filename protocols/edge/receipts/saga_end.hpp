@@ -2,7 +2,7 @@
 
 #include <functional>
 
-#include "actors/runtime/gateway.hpp"
+#include "runtime/gateway.hpp"
 
 namespace bv::edge {
 

@@ -1,6 +1,6 @@
 #include "protocols/edge/rights/authorize.hpp"
 
-#include "protocols/schema/vocabulary.hpp"
+#include "base/schema/vocabulary.hpp"
 
 namespace bv::edge {
 namespace {

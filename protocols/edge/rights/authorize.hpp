@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/schema/contract.hpp"
 #include "protocols/edge/rights/caller.hpp"
-#include "protocols/schema/contract.hpp"
 
 namespace bv::edge {
 

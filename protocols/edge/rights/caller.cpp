@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/schema/vocabulary.hpp"
 #include "base/signature.hpp"
-#include "protocols/schema/vocabulary.hpp"
 
 namespace bv::edge {
 namespace {

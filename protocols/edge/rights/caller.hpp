@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/runtime/gateway.hpp"
+#include "runtime/gateway.hpp"
 
 namespace bv::edge {
 

@@ -2,9 +2,9 @@
 
 #include <vector>
 
-#include "actors/runtime/gateway.hpp"
-#include "actors/runtime/log/event_log.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
+#include "runtime/gateway.hpp"
+#include "runtime/log/event_log.hpp"
 
 /// What somebody is shown who may not see what a contract withholds (`$Bv.withheld`). Streams have it in their filter.
 namespace bv::edge {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "protocols/schema/message.hpp"
-#include "protocols/schema/wire_layout.hpp"
+#include "base/schema/message.hpp"
+#include "base/schema/wire_layout.hpp"
 
 namespace bv::edge {
 namespace {

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "base/bytes.hpp"
+#include "base/schema/contract.hpp"
 #include "base/time.hpp"
-#include "protocols/schema/contract.hpp"
 
 /// What is not for everybody yet (`$Bv.withheld`). Of a contract that has such fields, bytes that are no message are withheld.
 namespace bv::edge {

@@ -6,8 +6,8 @@
 #include <variant>
 #include <vector>
 
+#include "base/schema/sagas/saga.hpp"
 #include "protocols/edge/door/guard_parts.hpp"
-#include "protocols/schema/sagas/saga.hpp"
 
 namespace bv::edge {
 namespace {

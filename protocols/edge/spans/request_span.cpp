@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
-#include "actors/runtime/tracing/tracer.hpp"
+#include "base/schema/json/envelope.hpp"
 #include "protocols/edge/rights/caller.hpp"
-#include "protocols/schema/json/envelope.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::edge {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <string_view>
 
-#include "actors/runtime/gateway.hpp"
-#include "actors/runtime/tracing/span.hpp"
 #include "base/result.hpp"
+#include "runtime/gateway.hpp"
+#include "runtime/tracing/span.hpp"
 
 namespace bv::runtime {
 class tracer;

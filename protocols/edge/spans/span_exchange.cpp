@@ -16,11 +16,11 @@
 #include <utility>
 #include <variant>
 
-#include "actors/runtime/cluster/ephemeral_channel.hpp"
-#include "actors/runtime/tracing/tracer.hpp"
 #include "base/overloaded.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/edge/json_text.hpp"
+#include "runtime/cluster/ephemeral_channel.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::edge {
 namespace {

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/schema/nearest.hpp"
 #include "protocols/graphql/language/fault.hpp"
-#include "protocols/schema/nearest.hpp"
 
 namespace bv::graphql {
 

@@ -2,9 +2,9 @@
 
 #include <optional>
 
+#include "base/schema/foreign/tape_builder.hpp"
 #include "protocols/graphql/language/document.hpp"
 #include "protocols/graphql/types/type_system.hpp"
-#include "protocols/schema/foreign/tape_builder.hpp"
 
 namespace bv::graphql {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "protocols/schema/json/json_field.hpp"
-#include "protocols/schema/wire_layout.hpp"
+#include "base/schema/json/json_field.hpp"
+#include "base/schema/wire_layout.hpp"
 
 namespace bv::graphql {
 namespace {

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/schema/foreign/type_home.hpp"
 #include "protocols/graphql/types/type_system.hpp"
-#include "protocols/schema/foreign/type_home.hpp"
 
 namespace bv::graphql {
 

@@ -1,11 +1,11 @@
 #include <functional>
 
+#include "base/schema/json/envelope.hpp"
+#include "base/schema/json/json_field.hpp"
+#include "base/schema/wire_layout.hpp"
 #include "base/text/split.hpp"
 #include "protocols/graphql/contracts/workshop.hpp"
 #include "protocols/http/typed/reading.hpp"
-#include "protocols/schema/json/envelope.hpp"
-#include "protocols/schema/json/json_field.hpp"
-#include "protocols/schema/wire_layout.hpp"
 
 namespace bv::graphql {
 namespace {

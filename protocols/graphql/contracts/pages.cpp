@@ -5,9 +5,9 @@
 #include <charconv>
 
 #include "base/hash.hpp"
-#include "protocols/schema/json/json_field.hpp"
-#include "protocols/schema/json/json_values.hpp"
-#include "protocols/schema/wire_layout.hpp"
+#include "base/schema/json/json_field.hpp"
+#include "base/schema/json/json_values.hpp"
+#include "base/schema/wire_layout.hpp"
 
 namespace bv::graphql {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
 
 namespace bv::graphql {
 

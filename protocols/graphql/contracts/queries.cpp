@@ -1,9 +1,9 @@
 #include <functional>
 #include <map>
 
+#include "base/schema/foreign/tape_builder.hpp"
 #include "protocols/graphql/contracts/pages.hpp"
 #include "protocols/graphql/contracts/workshop.hpp"
-#include "protocols/schema/foreign/tape_builder.hpp"
 
 namespace bv::graphql {
 namespace {

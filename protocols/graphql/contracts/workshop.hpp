@@ -5,11 +5,11 @@
 #include <utility>
 #include <vector>
 
+#include "base/schema/foreign/example.hpp"
+#include "base/schema/foreign/routes.hpp"
 #include "protocols/graphql/contracts/data_types.hpp"
 #include "protocols/http/typed/manual.hpp"
 #include "protocols/http/typed/offered_command.hpp"
-#include "protocols/schema/foreign/example.hpp"
-#include "protocols/schema/foreign/routes.hpp"
 
 namespace bv::graphql {
 

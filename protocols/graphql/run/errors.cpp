@@ -1,6 +1,6 @@
 #include "protocols/graphql/run/errors.hpp"
 
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
 
 namespace bv::graphql {
 

@@ -4,9 +4,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/schema/foreign/tape_builder.hpp"
 #include "protocols/graphql/language/document.hpp"
 #include "protocols/graphql/types/type_system.hpp"
-#include "protocols/schema/foreign/tape_builder.hpp"
 
 namespace bv::graphql {
 

@@ -4,9 +4,9 @@
 
 #include <functional>
 
+#include "base/schema/wire_layout.hpp"
 #include "protocols/edge/call_note.hpp"
 #include "protocols/graphql/run/errors.hpp"
-#include "protocols/schema/wire_layout.hpp"
 
 namespace bv::graphql {
 namespace {

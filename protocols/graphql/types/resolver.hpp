@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/json_tape.hpp"
 #include "protocols/edge/door/door.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/json_tape.hpp"
 
 namespace bv::graphql {
 

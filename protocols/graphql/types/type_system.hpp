@@ -7,9 +7,9 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/schema/foreign/names.hpp"
 #include "protocols/graphql/types/resolver.hpp"
 #include "protocols/http/typed/operation_counts.hpp"
-#include "protocols/schema/foreign/names.hpp"
 
 namespace bv::graphql {
 

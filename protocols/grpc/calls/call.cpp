@@ -3,11 +3,11 @@
 #include <optional>
 #include <utility>
 
-#include "actors/runtime/refusal.hpp"
 #include "protocols/edge/call_note.hpp"
 #include "protocols/edge/door/credentials.hpp"
 #include "protocols/http/core/field_list.hpp"
 #include "protocols/http/packing/gzip.hpp"
+#include "runtime/refusal.hpp"
 
 namespace bv::grpc {
 namespace {

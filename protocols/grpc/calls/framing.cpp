@@ -2,10 +2,10 @@
 
 #include <utility>
 
+#include "base/schema/json/base64.hpp"
 #include "protocols/http/core/field_list.hpp"
 #include "protocols/http/core/refusal.hpp"
 #include "protocols/http/packing/gzip.hpp"
-#include "protocols/schema/json/base64.hpp"
 
 namespace bv::grpc {
 namespace {

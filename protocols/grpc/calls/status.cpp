@@ -2,11 +2,11 @@
 
 #include <chrono>
 
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/json/base64.hpp"
+#include "base/schema/valid_text.hpp"
 #include "base/text/percent.hpp"
 #include "protocols/grpc/protobuf/codec.hpp"
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/json/base64.hpp"
-#include "protocols/schema/valid_text.hpp"
 
 namespace bv::grpc {
 namespace {

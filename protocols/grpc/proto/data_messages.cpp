@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/foreign/type_home.hpp"
+#include "base/schema/json/json_field.hpp"
 #include "protocols/grpc/proto/standard_files.hpp"
 #include "protocols/grpc/protobuf/codec.hpp"
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/foreign/type_home.hpp"
-#include "protocols/schema/json/json_field.hpp"
 
 namespace bv::grpc {
 namespace {

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/schema/contract.hpp"
+#include "base/schema/foreign/names.hpp"
 #include "protocols/grpc/proto/model.hpp"
-#include "protocols/schema/contract.hpp"
-#include "protocols/schema/foreign/names.hpp"
 
 namespace bv::grpc {
 

@@ -4,9 +4,9 @@
 #include <span>
 #include <utility>
 
+#include "base/schema/foreign/names.hpp"
 #include "protocols/grpc/proto/model.hpp"
 #include "protocols/grpc/protobuf/wire.hpp"
-#include "protocols/schema/foreign/names.hpp"
 
 namespace bv::grpc {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/foreign/routes.hpp"
 #include "protocols/grpc/proto/data_messages.hpp"
 #include "protocols/grpc/proto/standard_files.hpp"
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/foreign/routes.hpp"
 
 namespace bv::grpc {
 namespace {

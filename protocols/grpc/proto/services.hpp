@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
+#include "base/schema/contract.hpp"
 #include "protocols/grpc/proto/model.hpp"
 #include "protocols/grpc/protobuf/codec.hpp"
-#include "protocols/schema/contract.hpp"
 
 namespace bv::grpc {
 

@@ -3,10 +3,10 @@
 #include <string>
 
 #include "base/bytes.hpp"
+#include "base/schema/foreign/tape_builder.hpp"
+#include "base/schema/types.hpp"
 #include "base/time.hpp"
 #include "protocols/grpc/protobuf/wire.hpp"
-#include "protocols/schema/foreign/tape_builder.hpp"
-#include "protocols/schema/types.hpp"
 
 namespace bv::grpc {
 

@@ -3,8 +3,8 @@
 #include <span>
 #include <utility>
 
+#include "base/schema/json/base64.hpp"
 #include "protocols/grpc/protobuf/codec.hpp"
-#include "protocols/schema/json/base64.hpp"
 
 namespace bv::grpc {
 namespace {

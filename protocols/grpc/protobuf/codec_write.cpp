@@ -1,8 +1,8 @@
 #include <chrono>
 
+#include "base/schema/json/json_field.hpp"
+#include "base/schema/wire_layout.hpp"
 #include "protocols/grpc/protobuf/codec.hpp"
-#include "protocols/schema/json/json_field.hpp"
-#include "protocols/schema/wire_layout.hpp"
 
 namespace bv::grpc {
 namespace {

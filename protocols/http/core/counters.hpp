@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <ratio>
 
-#include "actors/runtime/metrics.hpp"
+#include "runtime/metrics.hpp"
 
 namespace bv::http {
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "base/schema/json/json.hpp"
 #include "base/text/percent.hpp"
 #include "protocols/http/core/message.hpp"
-#include "protocols/schema/json/json.hpp"
 
 namespace bv::http {
 

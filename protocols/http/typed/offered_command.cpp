@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/schema/foreign/routes.hpp"
+#include "base/schema/wire_layout.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/http/identity.hpp"
 #include "protocols/http/negotiation.hpp"
 #include "protocols/http/typed/reading.hpp"
-#include "protocols/schema/foreign/routes.hpp"
-#include "protocols/schema/wire_layout.hpp"
 
 namespace bv::http {
 

@@ -4,9 +4,9 @@
 #include <optional>
 #include <string_view>
 
+#include "base/schema/json/made_ids.hpp"
 #include "protocols/edge/door/door.hpp"
 #include "protocols/edge/door/places.hpp"
-#include "protocols/schema/json/made_ids.hpp"
 
 namespace bv::http {
 

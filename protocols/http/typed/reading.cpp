@@ -1,8 +1,8 @@
 #include "protocols/http/typed/reading.hpp"
 
+#include "base/schema/foreign/routes.hpp"
 #include "base/text/split.hpp"
 #include "protocols/http/identity.hpp"
-#include "protocols/schema/foreign/routes.hpp"
 
 namespace bv::http {
 namespace {

@@ -10,8 +10,8 @@
 #include <stop_token>
 #include <utility>
 
-#include "actors/runtime/refusal.hpp"
 #include "base/result.hpp"
+#include "runtime/refusal.hpp"
 
 namespace bv::rpc {
 

@@ -4,13 +4,13 @@
 #include <random>
 
 #include "base/hash.hpp"
+#include "base/schema/json/envelope.hpp"
+#include "base/schema/json/json.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/rpc/client/attempts.hpp"
 #include "protocols/rpc/client/remote_client.hpp"
 #include "protocols/rpc/named.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "protocols/schema/json/envelope.hpp"
-#include "protocols/schema/json/json.hpp"
 
 namespace bv::rpc {
 namespace {

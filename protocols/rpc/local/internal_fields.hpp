@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "actors/runtime/log/event_log.hpp"
 #include "protocols/edge/door/guard.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::rpc {
 

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/log/log_thread.hpp"
 #include "protocols/edge/members/member_index.hpp"
 #include "protocols/rpc/follower_call.hpp"
+#include "runtime/log/log_thread.hpp"
 
 namespace bv::rpc {
 namespace {

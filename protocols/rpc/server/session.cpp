@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <type_traits>
 
-#include "actors/runtime/tracing/tracer.hpp"
+#include "base/schema/json/envelope.hpp"
 #include "protocols/edge/call_note.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/edge/spans/request_span.hpp"
 #include "protocols/rpc/server/event_sender.hpp"
 #include "protocols/rpc/wall_clock.hpp"
 #include "protocols/rpc/wire_values.hpp"
-#include "protocols/schema/json/envelope.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::rpc {
 namespace {

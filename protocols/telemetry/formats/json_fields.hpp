@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/schema/json/json_tape.hpp"
+#include "base/schema/json/json_tape.hpp"
 #include "protocols/telemetry/formats/point_writer.hpp"
 
 namespace bv::telemetry {

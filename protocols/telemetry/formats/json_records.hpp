@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "protocols/schema/json/json_tape.hpp"
+#include "base/schema/json/json_tape.hpp"
 #include "protocols/telemetry/formats/payload.hpp"
 
 /// Plain JSON. A record is an object: `{"device": "a", "time": 1772352000, "air": {"temperature": 19.5}}`.

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <string>
 
-#include "protocols/schema/validation.hpp"
+#include "base/schema/validation.hpp"
 #include "protocols/telemetry/formats/limits.hpp"
 #include "protocols/telemetry/formats/values.hpp"
 

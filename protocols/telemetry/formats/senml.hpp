@@ -1,6 +1,6 @@
 #pragma once
 
-#include "protocols/schema/json/json_tape.hpp"
+#include "base/schema/json/json_tape.hpp"
 #include "protocols/telemetry/formats/payload.hpp"
 
 /// SenML in JSON (RFC 8428).

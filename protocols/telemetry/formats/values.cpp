@@ -7,7 +7,7 @@
 #include <limits>
 #include <utility>
 
-#include "protocols/schema/valid_text.hpp"
+#include "base/schema/valid_text.hpp"
 #include "protocols/telemetry/formats/limits.hpp"
 
 namespace bv::telemetry {

@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "base/result.hpp"
+#include "base/schema/json/json_tape.hpp"
 #include "base/time.hpp"
-#include "protocols/schema/json/json_tape.hpp"
 
 /// Values and times as all payload formats write them.
 namespace bv::telemetry {

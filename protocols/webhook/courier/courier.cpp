@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "actors/domains/webhooks/contracts/attempt.hpp"
+#include "base/schema/event_names.hpp"
+#include "base/schema/json/json.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
-#include "protocols/schema/event_names.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "protocols/webhook/domain/contracts/attempt.hpp"
 
 namespace bv::webhook {
 namespace {

@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "actors/domains/webhooks/contracts/endpoint.hpp"
 #include "protocols/connector/delivery/delivery_worker.hpp"
+#include "protocols/webhook/domain/contracts/endpoint.hpp"
 
 namespace bv::webhook {
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/runtime/refusal.hpp"
 #include "base/mutation.hpp"
+#include "runtime/refusal.hpp"
 #include "sagas/engine/decisions/decisions.hpp"
 #include "sagas/engine/workflow/plan.hpp"
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "actors/runtime/upgrading.hpp"
 #include "base/sha256.hpp"
+#include "runtime/upgrading.hpp"
 #include "sagas/engine/decisions/decisions.hpp"
 #include "sagas/engine/workflow/plan.hpp"
 

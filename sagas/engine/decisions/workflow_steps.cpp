@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/user_code.hpp"
 #include "base/overloaded.hpp"
+#include "runtime/user_code.hpp"
 #include "sagas/engine/dead_letter.hpp"
 #include "sagas/engine/decisions/decisions.hpp"
 #include "sagas/engine/step_run.hpp"

@@ -4,10 +4,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/schema/sagas/saga.hpp"
 #include "base/text/hex_digit.hpp"
 #include "base/text/percent.hpp"
 #include "base/text/split.hpp"
-#include "protocols/schema/sagas/saga.hpp"
 #include "sagas/engine/engine.hpp"
 
 namespace bv::sagas {

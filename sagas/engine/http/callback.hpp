@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/gateway.hpp"
 #include "base/entity_key.hpp"
+#include "runtime/gateway.hpp"
 
 namespace bv::sagas {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "protocols/schema/sagas/http_call.hpp"
+#include "base/schema/sagas/http_call.hpp"
 #include "sagas/engine/call.hpp"
 
 namespace bv::sagas {

@@ -15,7 +15,7 @@
 #include <cstdint>
 
 #include "base/mutation.hpp"
-#include "protocols/schema/validation.hpp"
+#include "base/schema/validation.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/engine/http/header_names.hpp"
 #include "sagas/engine/http/http_call.hpp"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/json/json.hpp"
 
 namespace bv::sagas {
 namespace {

@@ -5,8 +5,8 @@
 #include <mutex>
 #include <vector>
 
-#include "actors/runtime/clock.hpp"
 #include "base/time.hpp"
+#include "runtime/clock.hpp"
 
 namespace bv::sagas {
 

@@ -5,11 +5,11 @@
 #include <optional>
 #include <string>
 
-#include "actors/runtime/clock.hpp"
-#include "actors/runtime/metrics.hpp"
 #include "base/bytes.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
+#include "runtime/clock.hpp"
+#include "runtime/metrics.hpp"
 #include "sagas/engine/resilience/bulkhead.hpp"
 #include "sagas/engine/resilience/circuit_breaker.hpp"
 #include "sagas/engine/resilience/guarded.hpp"

@@ -6,7 +6,7 @@
 #include <memory>
 #include <mutex>
 
-#include "actors/runtime/gateway.hpp"
+#include "runtime/gateway.hpp"
 
 namespace bv::sagas {
 

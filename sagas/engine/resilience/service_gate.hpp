@@ -2,10 +2,10 @@
 
 #include <functional>
 
-#include "actors/runtime/facts.hpp"
-#include "actors/runtime/gateway.hpp"
-#include "actors/runtime/note.hpp"
-#include "actors/runtime/startup_task.hpp"
+#include "runtime/facts.hpp"
+#include "runtime/gateway.hpp"
+#include "runtime/note.hpp"
+#include "runtime/startup_task.hpp"
 #include "sagas/engine/resilience/downstream.hpp"
 
 namespace bv::sagas {

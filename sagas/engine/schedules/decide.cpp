@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/runtime/refusal.hpp"
-#include "actors/runtime/upgrading.hpp"
 #include "base/hash.hpp"
 #include "base/mutation.hpp"
+#include "runtime/refusal.hpp"
+#include "runtime/upgrading.hpp"
 #include "sagas/engine/schedules/rule.hpp"
 
 namespace bv::sagas::schedule {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/schema/sagas/schedule.hpp"
+#include "base/schema/sagas/schedule.hpp"
 #include "sagas/engine/schedules/schedules.hpp"
 
 namespace bv::sagas::schedule {

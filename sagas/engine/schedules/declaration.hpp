@@ -8,7 +8,7 @@
 
 namespace bv::sagas::schedule {
 
-// Defined in protocols/schema/sagas/schedule.hpp, which <bitvelocity/schedule.hpp> includes.
+// Defined in base/schema/sagas/schedule.hpp, which <bitvelocity/schedule.hpp> includes.
 enum class overlap_policy : std::uint16_t;
 enum class missed_policy : std::uint16_t;
 

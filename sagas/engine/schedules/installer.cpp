@@ -5,7 +5,7 @@
 #include <deque>
 #include <utility>
 
-#include "actors/runtime/refusal.hpp"
+#include "runtime/refusal.hpp"
 #include "sagas/engine/schedules/decide.hpp"
 
 namespace bv::sagas::schedule {

@@ -5,10 +5,10 @@
 //   d/<id>            present while it is a declared schedule of the default tenant
 #include <utility>
 
-#include "actors/common/listing.hpp"
-#include "actors/common/query_of.hpp"
-#include "actors/common/rows.hpp"
-#include "protocols/schema/sagas/schedule_list.hpp"
+#include "base/schema/sagas/schedule_list.hpp"
+#include "runtime/common/listing.hpp"
+#include "runtime/common/query_of.hpp"
+#include "runtime/common/rows.hpp"
 #include "sagas/engine/schedules/decide.hpp"
 
 namespace bv::sagas::schedule {

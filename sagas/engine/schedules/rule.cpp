@@ -8,8 +8,8 @@
 #include <optional>
 #include <string>
 
-#include "actors/common/zone_suggestion.hpp"
 #include "base/mutation.hpp"
+#include "runtime/common/zone_suggestion.hpp"
 
 namespace bv::sagas::schedule {
 namespace {

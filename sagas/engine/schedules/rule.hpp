@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "actors/common/calendar.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
+#include "runtime/common/calendar.hpp"
 #include "sagas/engine/schedules/pattern.hpp"
 
 namespace bv::sagas::schedule {

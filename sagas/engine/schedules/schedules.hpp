@@ -9,12 +9,12 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/runtime/entities/aggregate.hpp"
-#include "actors/runtime/log/projection.hpp"
-#include "actors/runtime/metrics.hpp"
-#include "actors/runtime/note.hpp"
-#include "actors/runtime/query.hpp"
-#include "actors/runtime/startup_task.hpp"
+#include "runtime/entities/aggregate.hpp"
+#include "runtime/log/projection.hpp"
+#include "runtime/metrics.hpp"
+#include "runtime/note.hpp"
+#include "runtime/query.hpp"
+#include "runtime/startup_task.hpp"
 #include "sagas/engine/schedules/declaration.hpp"
 
 namespace bv::sagas::schedule {

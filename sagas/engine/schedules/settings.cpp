@@ -3,8 +3,8 @@
 #include <initializer_list>
 #include <string>
 
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/json_tape.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/json_tape.hpp"
 #include "sagas/engine/schedules/decide.hpp"
 #include "sagas/engine/schedules/rule.hpp"
 

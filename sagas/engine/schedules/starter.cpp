@@ -5,11 +5,11 @@
 #include <string>
 #include <utility>
 
-#include "actors/runtime/refusal.hpp"
 #include "base/mutation.hpp"
-#include "protocols/schema/contract.hpp"
-#include "protocols/schema/sagas/saga.hpp"
-#include "protocols/schema/valid_text.hpp"
+#include "base/schema/contract.hpp"
+#include "base/schema/sagas/saga.hpp"
+#include "base/schema/valid_text.hpp"
+#include "runtime/refusal.hpp"
 
 namespace bv::sagas::schedule {
 namespace {

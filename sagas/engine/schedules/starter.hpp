@@ -4,7 +4,7 @@
 #include <memory>
 #include <optional>
 
-#include "actors/runtime/entities/companion.hpp"
+#include "runtime/entities/companion.hpp"
 #include "sagas/engine/schedules/decide.hpp"
 
 namespace bv::sagas::schedule {

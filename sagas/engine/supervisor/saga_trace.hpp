@@ -13,9 +13,9 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/tracing/tracer.hpp"
 #include "base/entity_key.hpp"
-#include "protocols/schema/sagas/saga.hpp"
+#include "base/schema/sagas/saga.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::sagas {
 

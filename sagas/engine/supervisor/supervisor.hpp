@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/entities/companion.hpp"
+#include "runtime/entities/companion.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/step_run.hpp"
 #include "sagas/engine/supervisor/saga_trace.hpp"
@@ -30,7 +30,7 @@ namespace bv::sagas {
 ///
 /// On a single node, "committed" here means appended: states and responses arrive before their fsync. Commands are sent
 /// at once, because they are appended after their causes. These wait for a barrier instead:
-/// calls to services, queries, and a function that runs in another process (actors/runtime/order/commit_order.hpp).
+/// calls to services, queries, and a function that runs in another process (runtime/order/commit_order.hpp).
 ///
 /// A workflow differs only in where its steps come from. When a step has ended, the supervisor runs the function on
 /// working_, and journals the outcomes together with what the function proposes. It adopts the committed plan before it

@@ -5,8 +5,8 @@
 #include <optional>
 #include <utility>
 
-#include "actors/runtime/user_code.hpp"
 #include "base/sha256.hpp"
+#include "runtime/user_code.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/dead_letter.hpp"
 #include "sagas/engine/supervisor/supervisor.hpp"

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <array>
 
-#include "protocols/schema/json/base64.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/json_tape.hpp"
-#include "protocols/schema/message.hpp"
-#include "protocols/schema/personal.hpp"
-#include "protocols/schema/vocabulary.hpp"
-#include "protocols/schema/wire_layout.hpp"
+#include "base/schema/json/base64.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/json_tape.hpp"
+#include "base/schema/message.hpp"
+#include "base/schema/personal.hpp"
+#include "base/schema/vocabulary.hpp"
+#include "base/schema/wire_layout.hpp"
 #include "sagas/engine/http/http_call.hpp"
 #include "sagas/engine/timeline/redaction.hpp"
 #include "sagas/engine/timeline/step_calls.hpp"

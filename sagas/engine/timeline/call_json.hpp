@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/runtime/query.hpp"
-#include "protocols/schema/sagas/saga_timeline.hpp"
+#include "base/schema/sagas/saga_timeline.hpp"
+#include "runtime/query.hpp"
 #include "sagas/engine/definition.hpp"
 
 namespace bv::sagas {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "actors/runtime/log/event_log.hpp"
-#include "protocols/schema/sagas/saga.hpp"
+#include "base/schema/sagas/saga.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::sagas {
 

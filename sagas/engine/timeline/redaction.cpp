@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "protocols/schema/validation.hpp"
+#include "base/schema/validation.hpp"
 #include "sagas/engine/http/header_names.hpp"
 
 namespace bv::sagas {

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/bytes.hpp"
-#include "protocols/schema/sagas/saga.hpp"
+#include "base/schema/sagas/saga.hpp"
 #include "sagas/engine/http/callback.hpp"
 
 namespace bv::sagas {

@@ -2,8 +2,8 @@
 
 #include <memory>
 
-#include "actors/runtime/inspection/inspector.hpp"
-#include "actors/runtime/query.hpp"
+#include "runtime/inspection/inspector.hpp"
+#include "runtime/query.hpp"
 #include "sagas/engine/timeline/call_json.hpp"
 
 namespace bv::sagas {

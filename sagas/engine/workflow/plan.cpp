@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/overloaded.hpp"
-#include "protocols/schema/validation.hpp"
+#include "base/schema/validation.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/dead_letter.hpp"
 #include "sagas/engine/http/callback.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/hash.hpp"
-#include "protocols/schema/valid_text.hpp"
+#include "base/schema/valid_text.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/workflow/plan.hpp"
 

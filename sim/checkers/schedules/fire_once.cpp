@@ -8,7 +8,7 @@
 #include <optional>
 #include <set>
 
-#include "protocols/schema/sagas/schedule.hpp"
+#include "base/schema/sagas/schedule.hpp"
 #include "sagas/engine/schedules/decide.hpp"
 #include "sagas/engine/schedules/rule.hpp"
 #include "sim/checkers/invariant.hpp"

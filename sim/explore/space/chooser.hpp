@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "sim/plan/lots.hpp"
 
 namespace bv::sim::space {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
 #include "sim/plan/scenario/scenario.hpp"
 
 namespace bv::sagas {

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/cluster/features.hpp"
+#include "runtime/cluster/features.hpp"
 #include "sagas/processor/calls.hpp"
 #include "sim/explore/space/clients.hpp"
 #include "sim/explore/space/conditions.hpp"

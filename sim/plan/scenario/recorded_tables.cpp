@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/message.hpp"
-#include "protocols/schema/wire_layout.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/message.hpp"
+#include "base/schema/wire_layout.hpp"
 #include "sagas/engine/domain.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sim/plan/contract_names.hpp"

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/runtime/entities/aggregate.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
+#include "runtime/entities/aggregate.hpp"
 #include "sim/plan/plan.hpp"
 
 namespace bv::sim {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "protocols/schema/json/base64.hpp"
+#include "base/schema/json/base64.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/engine/http/http_call.hpp"
 #include "sagas/processor/calls.hpp"

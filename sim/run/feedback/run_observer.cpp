@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "actors/runtime/cluster/members.hpp"
+#include "runtime/cluster/members.hpp"
 #include "sim/plan/scenario/check_scenario.hpp"
 
 namespace bv::sim {

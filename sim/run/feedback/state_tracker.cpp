@@ -4,9 +4,9 @@
 #include <optional>
 #include <utility>
 
-#include "actors/runtime/cluster/members.hpp"
 #include "base/hash.hpp"
-#include "protocols/schema/sagas/saga.hpp"
+#include "base/schema/sagas/saga.hpp"
+#include "runtime/cluster/members.hpp"
 #include "sim/checkers/read_events.hpp"
 #include "sim/world/region/node_region.hpp"
 

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/log/log_cut.hpp"
+#include "runtime/log/log_cut.hpp"
 #include "storage/journal.hpp"
 #include "storage/stored_cursor.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/runtime/entities/entity.hpp"
+#include "runtime/entities/entity.hpp"
 #include "sim/plan/scenario/recorded_tables.hpp"
 
 namespace bv::sim {

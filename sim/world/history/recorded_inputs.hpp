@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/node/node.hpp"
+#include "runtime/node/node.hpp"
 #include "sim/plan/plan.hpp"
 
 namespace bv::sim {

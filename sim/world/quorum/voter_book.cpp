@@ -4,7 +4,7 @@
 #include <iterator>
 #include <memory>
 
-#include "actors/replication/types.hpp"
+#include "runtime/replication/types.hpp"
 #include "storage/batch.hpp"
 
 namespace bv::sim {

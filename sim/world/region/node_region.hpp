@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "actors/runtime/node/node.hpp"
+#include "runtime/node/node.hpp"
 #include "sagas/engine/application.hpp"
 #include "sim/observe/observation.hpp"
 #include "sim/plan/plan.hpp"

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/runtime/refusal.hpp"
+#include "runtime/refusal.hpp"
 #include "sagas/engine/resilience/retry.hpp"
 #include "sim/world/world.hpp"
 

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/schema/json/base64.hpp"
+#include "base/schema/json/base64.hpp"
 #include "sim/plan/command_body.hpp"
 #include "sim/plan/scenario/services.hpp"
 #include "sim/world/service_endpoint.hpp"

@@ -4,7 +4,7 @@
 #include <utility>
 #include <variant>
 
-#include "actors/runtime/tracing/tracer.hpp"
+#include "runtime/tracing/tracer.hpp"
 #include "sim/world/sim_node_process.hpp"
 
 namespace bv::sim {

@@ -1,6 +1,6 @@
 """Retention and erasure wait for a connector whose broker is down, and for one that has left the config file."""
 # covers: protocols/connector/node/protocol.cpp protocols/connector/node/service.cpp protocols/connector/settings.cpp
-# covers: protocols/connector/node/task_thread.cpp actors/domains/connectors/domain.cpp
+# covers: protocols/connector/node/task_thread.cpp protocols/connector/domain/domain.cpp
 import json
 import unittest
 from hashlib import sha256

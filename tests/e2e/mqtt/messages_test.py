@@ -1,5 +1,5 @@
 """Publishing and subscribing on one node: QoS, filters, retained messages, properties and flow control."""
-# covers: actors/domains/mqtt/server/*.cpp, actors/domains/mqtt/domain.cpp, protocols/mqtt/*.cpp
+# covers: protocols/mqtt/domain/server/*.cpp, protocols/mqtt/domain/domain.cpp, protocols/mqtt/*.cpp
 import itertools
 import unittest
 

@@ -2,12 +2,12 @@
 // "misspelt" if a rule has a `has` that is true for none of its actions, which Cedar takes and we don't.
 #include <iostream>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "base/schema/json/json.hpp"
 #include "protocols/access/crypto/json_members.hpp"
 #include "protocols/edge/door/credentials.hpp"
 #include "protocols/edge/policy/policies.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "tests/protocols/schema/fixtures/sample.hpp"
+#include "tests/base/schema/fixtures/sample.hpp"
 
 namespace {
 

@@ -1,8 +1,8 @@
 // Nodes that would read what is stored as different things do not speak with each other.
-// covers: protocols/schema/evolution/stored_meaning.cpp
+// covers: base/schema/evolution/stored_meaning.cpp
 #include <doctest/doctest.h>
 
-#include "protocols/schema/cluster/meanings.hpp"
+#include "base/schema/cluster/meanings.hpp"
 #include "tests/protocols/cluster/nodes.hpp"
 
 using namespace bv;

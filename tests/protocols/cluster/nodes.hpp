@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/node/node.hpp"
 #include "protocols/cluster/certificates/certificates.hpp"
 #include "protocols/cluster/links.hpp"
+#include "runtime/node/node.hpp"
 
 namespace bv::cluster {
 

@@ -6,17 +6,17 @@
 #include <map>
 #include <set>
 
-#include "actors/domains/connectors/views/connector_list.hpp"
-#include "actors/domains/connectors_aggregates.hpp"
-#include "actors/runtime/shard_of.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
+#include "protocols/connector/domain/views/connector_list.hpp"
 #include "protocols/connector/entity/undeclared_watch.hpp"
 #include "protocols/connector/outbound/lag.hpp"
 #include "protocols/connector/outbound/outgoing_connector.hpp"
-#include "tests/actors/common/read_model.hpp"
+#include "protocols/connectors_aggregates.hpp"
+#include "runtime/shard_of.hpp"
 #include "tests/protocols/webhook/courier/paper_log.hpp"
 #include "tests/protocols/webhook/note.hpp"
+#include "tests/runtime/common/read_model.hpp"
 
 namespace bv::connector::test {
 

@@ -4,9 +4,9 @@ connectors_test = executable('connectors_test', note_contract,
   'outbound/producer_spans_test.cpp', '../webhook/roster_test.cpp', 'inbound/consumer_test.cpp', 'inbound/record_command_test.cpp',
   '../amqp/frames_test.cpp', '../amqp/topology_test.cpp',
   'outbound/stored_position_test.cpp', '../postgres/statements_test.cpp',
-  '../soap/client_test.cpp', '../soap/faults_test.cpp', '../soap/gateway_test.cpp', '../soap/xml_test.cpp',
+  '../../../actors/shared/soap/tests/client_test.cpp', '../../../actors/shared/soap/tests/faults_test.cpp', '../../../actors/shared/soap/tests/gateway_test.cpp', '../xml/xml_test.cpp',
   '../s3/archive_test.cpp', '../s3/bucket_test.cpp', '../s3/retention_test.cpp', '../s3/schedule_test.cpp',
   '../s3/settings_test.cpp', '../s3/signature_test.cpp',
-  '../../../actors/domains/commerce/tests/sagas/shop_world.cpp',
-  cpp_args: jthread_args, dependencies: [test_dep, protocols_dep, web_files_dep, commerce_dep, saga_world_dep])
+  '../../../actors/shop/commerce/tests/sagas/shop_world.cpp',
+  cpp_args: jthread_args, dependencies: [test_dep, adapters_dep, web_files_dep, saga_world_dep])
 test('connector_protocols', connectors_test, suite: 'protocols/connector', timeout: 240)

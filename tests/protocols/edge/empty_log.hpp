@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/runtime/log/event_log.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::edge::test {
 

@@ -3,6 +3,6 @@ test('edge', executable('edge_test', 'addresses_test.cpp', 'cluster_json_test.cp
   'door/guard_members_test.cpp', 'live/signal_table_test.cpp', 'members/member_index_test.cpp', 'members/stream_membership_test.cpp',
   'live/pending_signal_test.cpp', 'spans/span_exchange_test.cpp',
   'live/audience_test.cpp', 'policy/policies_test.cpp', 'spans/request_span_test.cpp',
-  schema_fixtures, dependencies: [test_dep, http_dep, commerce_dep, payments_dep,
+  schema_fixtures, dependencies: [test_dep, http_dep, app_domains_dep,
   schema_compatibility_dep]),
   suite: 'protocols/edge')

@@ -1,6 +1,6 @@
 // Queries and mutations of a real node, judged by graphql-http and graphql.
 // covers: protocols/graphql/contracts/*.cpp, protocols/graphql/types/*.cpp, protocols/graphql/endpoint.cpp, protocols/graphql/request.cpp, protocols/graphql/service.cpp
-// covers: protocols/graphql/run/errors.cpp, protocols/http/typed/*.cpp, protocols/schema/foreign/*.cpp
+// covers: protocols/graphql/run/errors.cpp, protocols/http/typed/*.cpp, base/schema/foreign/*.cpp
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { everything, examplesAt, metric, require, rest, startMirror, startShop } from "../http/typed/servers.mjs";

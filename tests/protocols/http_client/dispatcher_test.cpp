@@ -4,8 +4,8 @@
 
 #include <filesystem>
 
-#include "actors/runtime/clock.hpp"
 #include "protocols/cluster/certificates/certificates.hpp"
+#include "runtime/clock.hpp"
 #include "tests/protocols/http/core/core_fixture.hpp"
 
 namespace bv::http_client {

@@ -4,11 +4,11 @@
 
 #include <filesystem>
 
-#include "actors/runtime/clock.hpp"
-#include "actors/runtime/random.hpp"
 #include "base/text/split.hpp"
 #include "protocols/cluster/certificates/certificates.hpp"
 #include "protocols/http_client/guarded_client.hpp"
+#include "runtime/clock.hpp"
+#include "runtime/random.hpp"
 #include "tests/protocols/http/core/core_fixture.hpp"
 
 namespace bv::http_client {

@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "actors/runtime/entities/aggregate.hpp"
+#include "runtime/entities/aggregate.hpp"
 #include "tests/protocols/rest/contracts/coupon.hpp"
 #include "tests/protocols/rest/contracts/coupon_book.hpp"
 

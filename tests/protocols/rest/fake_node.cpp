@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "protocols/schema/contract.hpp"
-#include "tests/actors/no_facts.hpp"
+#include "base/schema/contract.hpp"
+#include "tests/runtime/no_facts.hpp"
 
 namespace bv::rest::test {
 namespace {}  // namespace

@@ -11,10 +11,10 @@
 #include <thread>
 #include <vector>
 
-#include "actors/runtime/entities/aggregate.hpp"
-#include "actors/runtime/gateway.hpp"
-#include "actors/runtime/log/event_log.hpp"
 #include "base/hash.hpp"
+#include "runtime/entities/aggregate.hpp"
+#include "runtime/gateway.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::rest::test {
 

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "actors/runtime/query.hpp"
+#include "runtime/query.hpp"
 #include "tests/protocols/rest/contracts/coupon_search.hpp"
 
 namespace bv::rest::test {

@@ -1,5 +1,5 @@
-// covers: protocols/schema/file_answer.cpp
-// covers: protocols/schema/tombstone.cpp
+// covers: base/schema/file_answer.cpp
+// covers: base/schema/tombstone.cpp
 #include "protocols/rest/state_endpoint.hpp"
 
 #include "protocols/http/packing/gzip.hpp"

@@ -3,8 +3,8 @@
 #include <capnp/message.h>
 #include <doctest/doctest.h>
 
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/openapi/openapi.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/openapi/openapi.hpp"
 #include "tests/protocols/rest/contracts/coupon.hpp"
 #include "tests/protocols/rest/contracts/coupon_book.hpp"
 #include "tests/protocols/rest/contracts/coupon_search.hpp"

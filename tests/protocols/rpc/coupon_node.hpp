@@ -7,10 +7,10 @@
 #include <optional>
 #include <string>
 
-#include "actors/runtime/clock.hpp"
-#include "actors/runtime/node/node.hpp"
 #include "protocols/edge/door/door.hpp"
 #include "protocols/rpc/local/local_client.hpp"
+#include "runtime/clock.hpp"
+#include "runtime/node/node.hpp"
 #include "storage/memory_store.hpp"
 #include "tests/protocols/rest/coupons.hpp"
 #include "tests/protocols/rest/find_coupons.hpp"

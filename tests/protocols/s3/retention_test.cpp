@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "tests/seeds.hpp"
 
 namespace bv::s3 {

@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "actors/runtime/tracing/span.hpp"
+#include "runtime/tracing/span.hpp"
 
 namespace bv::tracing::test {
 

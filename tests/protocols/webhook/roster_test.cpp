@@ -1,7 +1,7 @@
 #include "protocols/webhook/roster.hpp"
 
-#include "actors/domains/webhooks/contracts/endpoint.hpp"
-#include "actors/domains/webhooks/views/endpoints.hpp"
+#include "protocols/webhook/domain/contracts/endpoint.hpp"
+#include "protocols/webhook/domain/views/endpoints.hpp"
 #include "tests/protocols/connector/connector_world.hpp"
 
 namespace bv::webhook::test {

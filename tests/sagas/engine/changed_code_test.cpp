@@ -1,7 +1,7 @@
-// covers: actors/runtime/log/deployments.cpp
+// covers: runtime/log/deployments.cpp
 #include <doctest/doctest.h>
 
-#include "actors/runtime/log/deployments.hpp"
+#include "runtime/log/deployments.hpp"
 #include "sagas/engine/reaction.hpp"
 #include "storage/memory_store.hpp"
 #include "tests/sagas/engine/shop.hpp"

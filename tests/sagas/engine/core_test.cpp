@@ -5,7 +5,7 @@
 #include <rapidcheck.h>
 
 #include "sagas/engine/core.hpp"
-#include "tests/actors/no_facts.hpp"
+#include "tests/runtime/no_facts.hpp"
 #include "tests/sagas/engine/shop.hpp"
 
 namespace bv::sagas::testing {

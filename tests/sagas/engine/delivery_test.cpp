@@ -7,7 +7,7 @@
 #include <map>
 #include <sstream>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 
 using namespace bv;
 using namespace bv::sagas;

@@ -5,9 +5,9 @@
 #include <map>
 #include <set>
 
-#include "actors/runtime/upgrading.hpp"
-#include "protocols/schema/contract_files.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/contract_files.hpp"
+#include "base/schema/json/json.hpp"
+#include "runtime/upgrading.hpp"
 #include "tests/roots.hpp"
 #include "tests/sagas/engine/workflows.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "protocols/schema/sagas/saga_list.hpp"
+#include "base/schema/sagas/saga_list.hpp"
 #include "sagas/engine/saga_list.hpp"
 #include "tests/sagas/engine/saga_world.hpp"
 #include "tests/sagas/engine/shop.hpp"

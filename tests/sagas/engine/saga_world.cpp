@@ -7,7 +7,7 @@
 #include "base/hash.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/step_run.hpp"
-#include "tests/actors/no_facts.hpp"
+#include "tests/runtime/no_facts.hpp"
 
 namespace bv::sagas::testing {
 namespace {

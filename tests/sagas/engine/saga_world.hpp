@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/clock.hpp"
-#include "actors/runtime/entities/companion.hpp"
-#include "actors/runtime/gateway.hpp"
-#include "actors/runtime/random.hpp"
-#include "actors/runtime/tracing/tracer.hpp"
+#include "runtime/clock.hpp"
+#include "runtime/entities/companion.hpp"
+#include "runtime/gateway.hpp"
+#include "runtime/random.hpp"
+#include "runtime/tracing/tracer.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/resilience/timer.hpp"
 #include "sagas/engine/saga_entity.hpp"

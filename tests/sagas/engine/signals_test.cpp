@@ -2,7 +2,7 @@
 // covers: sagas/engine/decisions/signals.cpp, sagas/engine/decisions/starts.cpp, sagas/engine/decisions/decisions.hpp
 #include <doctest/doctest.h>
 
-#include "protocols/schema/tombstone.hpp"
+#include "base/schema/tombstone.hpp"
 #include "tests/sagas/engine/workflows.hpp"
 
 namespace bv::sagas::testing {

@@ -1,7 +1,7 @@
 // Workflows that continue with a new input.
 #include <doctest/doctest.h>
 
-#include "tests/actors/no_facts.hpp"
+#include "tests/runtime/no_facts.hpp"
 #include "tests/sagas/engine/workflows.hpp"
 
 namespace bv::sagas::testing {

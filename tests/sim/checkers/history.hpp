@@ -6,14 +6,14 @@
 #include <utility>
 #include <vector>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/domains/commerce/contracts/checkout.hpp"
-#include "actors/domains/commerce/contracts/inventory.hpp"
-#include "actors/domains/commerce/contracts/order.hpp"
-#include "actors/domains/commerce/contracts/payment.hpp"
-#include "actors/domains/commerce/contracts/product.hpp"
-#include "protocols/schema/contract.hpp"
-#include "protocols/schema/sagas/saga.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/checkout.hpp"
+#include "actors/shop/commerce/contracts/inventory.hpp"
+#include "actors/shop/commerce/contracts/order.hpp"
+#include "actors/shop/commerce/contracts/payment.hpp"
+#include "actors/shop/commerce/contracts/product.hpp"
+#include "base/schema/contract.hpp"
+#include "base/schema/sagas/saga.hpp"
 #include "sim/checkers/checker.hpp"
 #include "sim/plan/plan.hpp"
 #include "tests/sim/shop.hpp"

@@ -3,8 +3,8 @@
 
 #include <functional>
 
-#include "actors/domains/commerce/sim/cart_model.hpp"
-#include "actors/runtime/random.hpp"
+#include "actors/shop/commerce/sim/cart_model.hpp"
+#include "runtime/random.hpp"
 #include "sim/checkers/linearize.hpp"
 
 namespace bv::sim {

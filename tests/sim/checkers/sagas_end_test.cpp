@@ -1,7 +1,7 @@
-// covers: sim/checkers/saga_book.cpp, actors/domains/commerce/sim/contradictions.cpp, actors/domains/commerce/sim/shop_book.cpp
+// covers: sim/checkers/saga_book.cpp, actors/shop/commerce/sim/contradictions.cpp, actors/shop/commerce/sim/shop_book.cpp
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/rules/order_refunds.hpp"
+#include "actors/shop/commerce/rules/order_refunds.hpp"
 #include "tests/sim/checkers/history.hpp"
 
 namespace bv::sim::testing {

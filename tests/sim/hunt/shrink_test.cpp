@@ -5,7 +5,7 @@
 
 #include <algorithm>
 #include <map>
-#include "actors/domains/commerce/sim/shelf.hpp"
+#include "actors/shop/commerce/sim/shelf.hpp"
 #include "tests/sim/shop.hpp"
 
 using namespace bv;

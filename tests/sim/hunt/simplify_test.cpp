@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "actors/domains/commerce/sim/shelf.hpp"
+#include "actors/shop/commerce/sim/shelf.hpp"
 #include "sim/hunt/shrink.hpp"
 #include "tests/sim/shop.hpp"
 

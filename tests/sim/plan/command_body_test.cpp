@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
 
 using namespace bv::sim;
 namespace cart = bv::commerce::cart;

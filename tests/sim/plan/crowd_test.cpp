@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/domains/commerce/sim/shelf.hpp"
+#include "actors/shop/commerce/sim/shelf.hpp"
 #include "sim/plan/scenario/check_scenario.hpp"
 #include "sim/plan/scenario/draw.hpp"
 #include "tests/sim/shop.hpp"

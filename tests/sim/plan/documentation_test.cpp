@@ -5,7 +5,7 @@
 #include <map>
 #include <sstream>
 
-#include "actors/domains/commerce/sim/workload.hpp"
+#include "actors/shop/commerce/sim/workload.hpp"
 #include "sim/plan/probes.hpp"
 #include "sim/plan/scenario/check_scenario.hpp"
 #include "sim/plan/scenario/draw.hpp"

@@ -2,9 +2,9 @@
 
 #include <map>
 
-#include "actors/domains/commerce/tests/sim/told.hpp"
-#include "protocols/schema/json/envelope.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "actors/shop/commerce/tests/sim/told.hpp"
+#include "base/schema/json/envelope.hpp"
+#include "base/schema/json/json.hpp"
 #include "tests/sim/shop.hpp"
 
 using namespace bv;

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/domains/commerce/sim/record/story.hpp"
+#include "actors/shop/commerce/sim/record/story.hpp"
 #include "sim/plan/scenario/draw.hpp"
 #include "sim/plan/scenario/write_scenario.hpp"
 #include "sim/record/record.hpp"

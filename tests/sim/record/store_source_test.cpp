@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "protocols/schema/runtime/stored.hpp"
+#include "base/schema/runtime/stored.hpp"
 #include "tests/sim/record/replay.hpp"
 #include "tests/storage/batches.hpp"
 

@@ -1,7 +1,7 @@
 // covers: sim/run/runner_audits.cpp, sim/run/read_model_audit.cpp, sim/run/timer_audit.cpp
 #include <stdexcept>
 
-#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/shop/commerce/contracts/inventory.hpp"
 #include "sim/run/timer_audit.hpp"
 #include "tests/sim/run/scripted.hpp"
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/schema/ordinal.hpp"
+#include "base/schema/ordinal.hpp"
 #include "tests/sim/shop.hpp"
 #include "tests/sim/world/shop_in_world.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/domains/commerce/sim/shelf.hpp"
+#include "actors/shop/commerce/sim/shelf.hpp"
 #include "sim/run/run.hpp"
 #include "tests/sim/shop.hpp"
 

@@ -1,5 +1,5 @@
 // covers: sim/world/service_endpoint.cpp
-#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/shop/commerce/contracts/inventory.hpp"
 #include "sagas/engine/dsl.hpp"
 #include "sagas/processor/mock.hpp"
 #include "sim/hunt/shrink.hpp"

@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
 #include "storage/batch.hpp"
 #include "tests/sim/shop.hpp"
 

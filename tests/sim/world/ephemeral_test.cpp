@@ -1,5 +1,5 @@
 // The ephemeral channel between whole nodes, on virtual time.
-// covers: actors/runtime/cluster/ephemeral_channel.cpp
+// covers: runtime/cluster/ephemeral_channel.cpp
 #include <doctest/doctest.h>
 
 #include <algorithm>
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/cluster/ephemeral_channel.hpp"
+#include "runtime/cluster/ephemeral_channel.hpp"
 #include "tests/sim/shop.hpp"
 #include "tests/sim/world/shop_in_world.hpp"
 

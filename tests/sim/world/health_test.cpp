@@ -1,5 +1,5 @@
 // What nodes of a cluster say of their own health, on virtual time.
-// covers: actors/runtime/node/cluster_sight.cpp
+// covers: runtime/node/cluster_sight.cpp
 #include <doctest/doctest.h>
 
 #include <chrono>

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/schema/sagas/payment_processor.hpp"
+#include "base/schema/sagas/payment_processor.hpp"
 #include "tests/sim/shop.hpp"
 
 using namespace bv;

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/domains/commerce/contracts/inventory.hpp"
+#include "actors/shop/commerce/contracts/inventory.hpp"
 #include "sim/world/world.hpp"
 #include "tests/sim/shop.hpp"
 #include "tests/storage/worlds.hpp"

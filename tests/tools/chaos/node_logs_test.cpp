@@ -2,8 +2,8 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "protocols/schema/cluster/members.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "base/schema/cluster/members.hpp"
 #include "storage/batch.hpp"
 #include "storage/store.hpp"
 #include "tests/storage/batches.hpp"

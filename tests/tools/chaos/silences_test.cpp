@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/runtime/node/router.hpp"
+#include "runtime/node/router.hpp"
 
 using namespace bv;
 using namespace bv::chaos;

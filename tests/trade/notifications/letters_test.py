@@ -1,5 +1,5 @@
 """What a shop in auth mode jwt tells its customers, as a mail parser and a browser read it. KEEP_LETTERS names a folder for their HTML."""
-# covers: protocols/notifications/tenant_links.cpp, protocols/notifications/pusher.cpp, protocols/smtp/mail_message.cpp, actors/domains/notifications/letters/order_letter.cpp, actors/domains/notifications/letters/webhook_letter.cpp, actors/domains/notifications/letters/words.cpp
+# covers: protocols/notifications/tenant_links.cpp, protocols/notifications/pusher.cpp, protocols/smtp/mail_message.cpp, actors/shop/letters/order_letter.cpp, protocols/notifications/domain/letters/webhook_letter.cpp, actors/shop/letters/words.cpp
 import json
 import os
 import re

@@ -1,6 +1,6 @@
 # Stripe's protocol, against a double on this machine.
 stripe_modules = custom_target('stripe_client_modules', kwargs: npm_modules, input: ['package.json', 'package-lock.json'])
-stripe_driver = executable('stripe_driver', '../../protocols/stripe/driver.cpp', dependencies: access_dep)
+stripe_driver = executable('stripe_driver', '../../../actors/shared/stripe/tests/driver.cpp', dependencies: [adapters_dep, web_files_dep])
 test('stripe operations', python, env: e2e_environment, depends: [stripe_modules, stripe_driver], suite: ['e2e', 'answers'], timeout: 120,
   args: [files('operations_test.py'), stripe_driver, node.full_path(), meson.current_build_dir() / 'node_modules'])
 test('stripe checkout', python, args: files('checkout_test.py'), env: e2e_environment, depends: bv, suite: 'e2e', timeout: 300)

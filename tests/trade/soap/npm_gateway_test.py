@@ -1,5 +1,5 @@
 """A node that pays at a gateway made with npm's `soap`. Usage: npm_gateway_test.py NODE NODE_MODULES [unittest arguments]"""
-# covers: protocols/soap/provider.cpp
+# covers: actors/shared/soap/provider.cpp
 import json
 import subprocess
 import sys

@@ -1,5 +1,5 @@
 """The simulated gateway of a real node, called by zeep and by the node itself."""
-# covers: protocols/soap/protocol.cpp protocols/soap/settings.cpp
+# covers: actors/shared/soap/protocol.cpp actors/shared/soap/settings.cpp
 import os
 import socket
 import subprocess

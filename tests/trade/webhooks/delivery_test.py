@@ -1,5 +1,5 @@
 """What a partner gets of a real node, judged by the standard's own library."""
-# covers: protocols/webhook/signer.cpp, protocols/webhook/vetting.cpp, actors/domains/webhooks/views/endpoints.cpp, actors/domains/webhooks/domain.cpp
+# covers: protocols/webhook/signer.cpp, protocols/webhook/vetting.cpp, protocols/webhook/domain/views/endpoints.cpp, protocols/webhook/domain/domain.cpp
 # covers: protocols/webhook/lag.cpp
 import json
 import os

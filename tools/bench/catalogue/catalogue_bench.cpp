@@ -1,13 +1,13 @@
 // A large catalogue: how long its import takes, and a search with facets in it.
 #include "tools/bench/catalogue/catalogue_bench.hpp"
 
-#include "actors/domains/catalogue/catalogue.hpp"
-#include "actors/domains/catalogue/sheets/reader.hpp"
-#include "actors/domains/catalogue/views/views.hpp"
-#include "actors/domains/commerce/contracts/inventory.hpp"
-#include "actors/runtime/send_all.hpp"
+#include "actors/shop/catalogue/catalogue.hpp"
+#include "actors/shop/catalogue/sheets/reader.hpp"
+#include "actors/shop/catalogue/views/views.hpp"
+#include "actors/shop/commerce/contracts/inventory.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/rpc/waiting.hpp"
+#include "runtime/send_all.hpp"
 #include "tools/bench/catalogue/goods.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/http_load.hpp"

@@ -5,8 +5,8 @@
 #include <cstring>
 #include <random>
 
-#include "actors/domains/domains.hpp"
-#include "actors/runtime/send_all.hpp"
+#include "actors/domains.hpp"
+#include "runtime/send_all.hpp"
 #include "tools/bench/growth/ballast.hpp"
 #include "tools/bench/growth/growth.hpp"
 #include "tools/bench/loads/shop.hpp"

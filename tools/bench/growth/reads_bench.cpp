@@ -1,7 +1,7 @@
 // What a question about the log costs when the log is long.
-#include "actors/domains/payments/contracts/account.hpp"
-#include "actors/runtime/send_all.hpp"
+#include "actors/wallet/contracts/account.hpp"
 #include "protocols/http/settings.hpp"
+#include "runtime/send_all.hpp"
 #include "tools/bench/growth/growth.hpp"
 #include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/loads/shop.hpp"

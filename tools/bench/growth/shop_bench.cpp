@@ -1,8 +1,8 @@
 // What the shop's commands and checkouts cost with many carts on the disk, and with many shards.
 #include <algorithm>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/runtime/send_all.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "runtime/send_all.hpp"
 #include "tools/bench/growth/growth.hpp"
 #include "tools/bench/loads/carts.hpp"
 #include "tools/bench/loads/checkouts.hpp"

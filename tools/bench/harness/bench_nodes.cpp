@@ -13,7 +13,7 @@
 #include <thread>
 #include <utility>
 
-#include "actors/domains/commerce/rules/sample_data.hpp"
+#include "actors/shop/commerce/rules/sample_data.hpp"
 #include "protocols/http_client/client.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/harness/http_load.hpp"

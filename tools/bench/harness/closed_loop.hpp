@@ -4,7 +4,7 @@
 #include <functional>
 #include <vector>
 
-#include "actors/runtime/gateway.hpp"
+#include "runtime/gateway.hpp"
 #include "tools/bench/harness/bench_result.hpp"
 
 namespace bv::bench {

@@ -12,7 +12,7 @@
 #include <thread>
 #include <utility>
 
-#include "actors/runtime/node/router.hpp"
+#include "runtime/node/router.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/harness/shopper.hpp"

@@ -7,7 +7,7 @@
 #include <thread>
 #include <vector>
 
-#include "actors/runtime/log/event_log.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::bench {
 

@@ -1,7 +1,7 @@
 #include "tools/bench/loads/carts.hpp"
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/runtime/send_all.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "runtime/send_all.hpp"
 #include "tools/bench/harness/shopper.hpp"
 
 namespace bv::bench {

@@ -6,14 +6,14 @@
 #include <mutex>
 #include <vector>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/domains/commerce/contracts/inventory.hpp"
-#include "actors/domains/commerce/contracts/order.hpp"
-#include "actors/domains/commerce/contracts/payment.hpp"
-#include "actors/runtime/log/interest_in.hpp"
-#include "actors/runtime/send_all.hpp"
-#include "protocols/schema/ordinal.hpp"
-#include "protocols/schema/sagas/saga.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/inventory.hpp"
+#include "actors/shop/commerce/contracts/order.hpp"
+#include "actors/shop/commerce/contracts/payment.hpp"
+#include "base/schema/ordinal.hpp"
+#include "base/schema/sagas/saga.hpp"
+#include "runtime/log/interest_in.hpp"
+#include "runtime/send_all.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/harness/log_tail.hpp"
 #include "tools/bench/loads/shop_meter.hpp"

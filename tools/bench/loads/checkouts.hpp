@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
 #include "tools/bench/harness/bench_result.hpp"
 #include "tools/bench/loads/shop.hpp"
 

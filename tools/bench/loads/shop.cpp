@@ -5,11 +5,11 @@
 #include <string>
 #include <thread>
 
-#include "actors/domains/commerce/contracts/inventory.hpp"
-#include "actors/domains/commerce/contracts/product.hpp"
-#include "actors/runtime/send_all.hpp"
+#include "actors/shop/commerce/contracts/inventory.hpp"
+#include "actors/shop/commerce/contracts/product.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/rpc/server/settings.hpp"
+#include "runtime/send_all.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
 
 namespace bv::bench {

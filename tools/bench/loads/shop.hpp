@@ -6,8 +6,8 @@
 #include <memory>
 #include <string>
 
-#include "actors/runtime/node/node.hpp"
 #include "base/result.hpp"
+#include "runtime/node/node.hpp"
 #include "tools/server/node/running_node.hpp"
 #include "tools/server/program/whole_program.hpp"
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "actors/domains/mqtt/packets/client_packets.hpp"
+#include "protocols/mqtt/domain/packets/client_packets.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/client_pool.hpp"
 #include "tools/bench/harness/closed_loop.hpp"

@@ -10,7 +10,7 @@
 #include <map>
 #include <stdexcept>
 
-#include "actors/domains/devices/rules/anomaly_detector.hpp"
+#include "actors/devices/rules/anomaly_detector.hpp"
 #include "base/text/split.hpp"
 #include "tools/bench/nab/scoring.hpp"
 

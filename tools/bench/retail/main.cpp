@@ -12,8 +12,8 @@
 #include <span>
 #include <stdexcept>
 
-#include "actors/domains/commerce/contracts/order.hpp"
-#include "actors/domains/recommendations/views/order_log.hpp"
+#include "actors/shop/commerce/contracts/order.hpp"
+#include "actors/shop/recommendations/views/order_log.hpp"
 #include "tools/bench/retail/invoices.hpp"
 
 namespace bv::bench::retail {

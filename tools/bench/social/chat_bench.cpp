@@ -1,8 +1,8 @@
 // Chat rooms on a node process: delivery over WebSockets, and reads in a room with a long history.
 #include <fmt/format.h>
 
-#include "actors/domains/chat/contracts/room.hpp"
-#include "actors/domains/chat/contracts/user.hpp"
+#include "actors/chat/contracts/room.hpp"
+#include "actors/chat/contracts/user.hpp"
 #include "tools/bench/growth/growth.hpp"
 #include "tools/bench/harness/web_socket.hpp"
 #include "tools/bench/loads/checked_shop.hpp"

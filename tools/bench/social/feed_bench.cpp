@@ -9,7 +9,7 @@
 #include <random>
 #include <set>
 
-#include "actors/domains/feed/contracts/user.hpp"
+#include "actors/feed/contracts/user.hpp"
 #include "base/hash.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/client_pool.hpp"

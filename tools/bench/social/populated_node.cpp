@@ -3,12 +3,12 @@
 #include <filesystem>
 #include <limits>
 
-#include "actors/domains/identity/contracts/client.hpp"
-#include "actors/runtime/send_all.hpp"
 #include "base/sha256.hpp"
 #include "protocols/access/keys/keyring.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
 #include "protocols/edge/ids.hpp"
+#include "protocols/identity/contracts/client.hpp"
+#include "runtime/send_all.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/loads/checked_shop.hpp"
 

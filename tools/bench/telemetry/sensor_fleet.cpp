@@ -4,7 +4,7 @@
 #include <charconv>
 #include <utility>
 
-#include "actors/domains/telemetry/contracts/batch.hpp"
+#include "actors/devices/telemetry/contracts/batch.hpp"
 #include "protocols/edge/door/credentials.hpp"
 #include "tools/bench/harness/bench_result.hpp"
 #include "tools/bench/harness/http_load.hpp"

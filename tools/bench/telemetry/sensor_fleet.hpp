@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/random.hpp"
 #include "base/result.hpp"
 #include "protocols/http_client/client.hpp"
+#include "runtime/random.hpp"
 
 namespace bv::bench {
 

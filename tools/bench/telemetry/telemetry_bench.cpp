@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <boost/json/parse.hpp>
 
-#include "actors/domains/telemetry/contracts/batch.hpp"
-#include "actors/runtime/upgrading.hpp"
+#include "actors/devices/telemetry/contracts/batch.hpp"
+#include "runtime/upgrading.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/telemetry/sensor_fleet.hpp"

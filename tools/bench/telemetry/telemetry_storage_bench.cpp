@@ -6,7 +6,7 @@
 #include <boost/json/parse.hpp>
 #include <filesystem>
 
-#include "actors/domains/telemetry/contracts/batch.hpp"
+#include "actors/devices/telemetry/contracts/batch.hpp"
 #include "storage/rocks/options.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/closed_loop.hpp"

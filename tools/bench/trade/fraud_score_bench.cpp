@@ -6,8 +6,8 @@
 #include <cmath>
 #include <limits>
 
-#include "actors/domains/models/rules/scorer.hpp"
-#include "actors/runtime/random.hpp"
+#include "actors/shared/models/rules/scorer.hpp"
+#include "runtime/random.hpp"
 
 namespace bv::bench {
 namespace {

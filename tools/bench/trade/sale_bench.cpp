@@ -1,10 +1,10 @@
 // A flash sale: every buyer claims one unit over HTTP, as quickly as the node answers. Then those who have one buy it.
 #include <algorithm>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/domains/commerce/contracts/inventory.hpp"
-#include "actors/domains/commerce/contracts/sale.hpp"
-#include "actors/runtime/send_all.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/inventory.hpp"
+#include "actors/shop/commerce/contracts/sale.hpp"
+#include "runtime/send_all.hpp"
 #include "sagas/processor/authorization.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/http_load.hpp"

@@ -1,8 +1,8 @@
 // Checkouts with all that a real shop has, beside those of a shop without.
-#include "actors/domains/commerce/contracts/invoice_book.hpp"
-#include "actors/domains/commerce/contracts/promotion.hpp"
-#include "actors/domains/commerce/contracts/shop.hpp"
-#include "actors/runtime/send_all.hpp"
+#include "actors/shop/commerce/contracts/invoice_book.hpp"
+#include "actors/shop/commerce/contracts/promotion.hpp"
+#include "actors/shop/commerce/contracts/shop.hpp"
+#include "runtime/send_all.hpp"
 #include "sagas/processor/authorization.hpp"
 #include "tools/bench/loads/checkouts.hpp"
 #include "tools/bench/trade/trade.hpp"

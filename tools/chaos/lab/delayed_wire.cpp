@@ -17,7 +17,7 @@
 #include <thread>
 #include <utility>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "tools/chaos/lab/handle.hpp"
 #include "tools/chaos/lab/network_failed.hpp"
 

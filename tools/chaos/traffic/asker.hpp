@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "tools/chaos/traffic/going.hpp"
 #include "tools/chaos/traffic/shop_requests.hpp"
 

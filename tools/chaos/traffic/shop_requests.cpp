@@ -4,10 +4,10 @@
 #include <boost/json.hpp>
 #include <utility>
 
-#include "actors/domains/domains.hpp"
+#include "actors/domains.hpp"
 #include "base/assert.hpp"
+#include "base/schema/json/json.hpp"
 #include "protocols/edge/ids.hpp"
-#include "protocols/schema/json/json.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/world/batch_records.hpp"
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "base/schema/contract.hpp"
 #include "protocols/http_client/connection.hpp"
-#include "protocols/schema/contract.hpp"
 #include "sagas/engine/domain_list.hpp"
 #include "sim/observe/observation.hpp"
 

@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <filesystem>
 
-#include "actors/runtime/log/event_log.hpp"
+#include "runtime/log/event_log.hpp"
 #include "sagas/engine/domain.hpp"
 #include "storage/backup/epoch.hpp"
 #include "storage/backup/restore.hpp"

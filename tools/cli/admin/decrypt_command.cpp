@@ -6,8 +6,8 @@
 #include <cstdio>
 #include <utility>
 
+#include "base/schema/json/json.hpp"
 #include "protocols/access/keys/keyring.hpp"
-#include "protocols/schema/json/json.hpp"
 #include "storage/backup/files.hpp"
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/common/exit_codes.hpp"

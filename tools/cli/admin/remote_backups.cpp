@@ -11,8 +11,8 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "actors/runtime/clock.hpp"
 #include "protocols/s3/settings.hpp"
+#include "runtime/clock.hpp"
 #include "storage/backup/restore.hpp"
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/progress_line.hpp"

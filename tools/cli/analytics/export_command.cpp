@@ -7,11 +7,11 @@
 #include <set>
 #include <utility>
 
+#include "base/schema/event_names.hpp"
+#include "base/schema/json/envelope.hpp"
 #include "base/text/shell_word.hpp"
 #include "protocols/http/packing/gzip.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "protocols/schema/event_names.hpp"
-#include "protocols/schema/json/envelope.hpp"
 #include "tools/cli/analytics/export_directory.hpp"
 #include "tools/cli/analytics/export_format.hpp"
 #include "tools/cli/analytics/export_reader.hpp"

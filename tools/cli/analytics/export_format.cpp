@@ -5,8 +5,8 @@
 #include <exception>
 #include <utility>
 
-#include "protocols/schema/json/envelope.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/envelope.hpp"
+#include "base/schema/json/json.hpp"
 
 namespace bv::tools {
 namespace {

@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/log/event_log.hpp"
-#include "protocols/schema/tables/event_table.hpp"
+#include "base/schema/tables/event_table.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::tools {
 

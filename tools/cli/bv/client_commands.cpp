@@ -5,7 +5,7 @@
 #include <iterator>
 #include <memory>
 
-#include "protocols/schema/sagas/saga.hpp"
+#include "base/schema/sagas/saga.hpp"
 #include "tools/cli/analytics/export_command.hpp"
 #include "tools/cli/bv/one_shot.hpp"
 #include "tools/cli/client/entity_commands.hpp"

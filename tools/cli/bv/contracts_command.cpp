@@ -6,9 +6,9 @@
 #include <filesystem>
 #include <memory>
 
-#include "protocols/schema/cluster/meanings.hpp"
-#include "protocols/schema/evolution/compatibility.hpp"
-#include "protocols/schema/shared_contracts.hpp"
+#include "base/schema/cluster/meanings.hpp"
+#include "base/schema/evolution/compatibility.hpp"
+#include "base/schema/shared_contracts.hpp"
 #include "tools/cli/common/exit_codes.hpp"
 #include "tools/cli/common/print_error.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"

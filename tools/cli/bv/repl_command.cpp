@@ -198,7 +198,7 @@ int export_for_the_shop(const export_options& asked) {
   });
   if (!done) return complain(done.error(), exit_failed);
   std::fprintf(stderr,
-               "Move the files to actors/domains/commerce/contracts and actors/domains/commerce/rules in the source "
+               "Move the files to actors/shop/commerce/contracts and actors/shop/commerce/rules in the source "
                "tree; the source file lists the remaining steps.\n");
   return exit_done;
 }

@@ -1,10 +1,10 @@
 #include "tools/cli/client/audit_commands.hpp"
 
-#include "actors/domains/identity/contracts/audit_chain.hpp"
+#include "base/schema/json/json.hpp"
 #include "base/text/byte_order_mark.hpp"
 #include "protocols/access/crypto/json_members.hpp"
+#include "protocols/identity/contracts/audit_chain.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "protocols/schema/json/json.hpp"
 
 namespace bv::tools {
 namespace {

@@ -5,14 +5,14 @@
 #include <fstream>
 #include <thread>
 
-#include "actors/domains/catalogue/contracts/browse.hpp"
-#include "actors/domains/catalogue/contracts/import_faults.hpp"
-#include "actors/domains/catalogue/images/image.hpp"
-#include "actors/domains/catalogue/sheets/reader.hpp"
+#include "actors/shop/catalogue/contracts/browse.hpp"
+#include "actors/shop/catalogue/contracts/import_faults.hpp"
+#include "actors/shop/catalogue/images/image.hpp"
+#include "actors/shop/catalogue/sheets/reader.hpp"
 #include "base/hash.hpp"
+#include "base/schema/json/json.hpp"
 #include "base/text/byte_order_mark.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "protocols/schema/json/json.hpp"
 
 namespace bv::tools {
 namespace {

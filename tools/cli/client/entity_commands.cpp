@@ -5,13 +5,13 @@
 #include <mutex>
 #include <utility>
 
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/json/envelope.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/tombstone.hpp"
 #include "protocols/edge/intake.hpp"
 #include "protocols/rpc/named.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/json/envelope.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/tombstone.hpp"
 
 namespace bv::tools {
 namespace {

@@ -4,8 +4,8 @@
 #include <boost/json.hpp>
 #include <optional>
 
+#include "base/schema/json/envelope.hpp"
 #include "protocols/rpc/named.hpp"
-#include "protocols/schema/json/envelope.hpp"
 #include "tools/cli/client/log_reading.hpp"
 
 namespace bv::tools {

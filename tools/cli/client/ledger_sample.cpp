@@ -6,14 +6,14 @@
 #include <string>
 #include <thread>
 
-#include "actors/domains/payments/contracts/account.hpp"
-#include "actors/domains/payments/contracts/barcode.hpp"
-#include "actors/domains/payments/contracts/intent.hpp"
-#include "actors/domains/payments/payments.hpp"
-#include "actors/runtime/send_all.hpp"
+#include "actors/wallet/contracts/account.hpp"
+#include "actors/wallet/contracts/barcode.hpp"
+#include "actors/wallet/contracts/intent.hpp"
+#include "actors/wallet/payments.hpp"
 #include "base/ean13.hpp"
 #include "base/hash.hpp"
 #include "protocols/rpc/waiting.hpp"
+#include "runtime/send_all.hpp"
 #include "tools/cli/client/ledger_commands.hpp"
 
 namespace bv::tools {

@@ -2,7 +2,7 @@
 #include <chrono>
 #include <string>
 
-#include "actors/domains/payments/views/audit.hpp"
+#include "actors/wallet/views/audit.hpp"
 #include "protocols/rpc/waiting.hpp"
 #include "tools/cli/client/ledger_commands.hpp"
 #include "tools/cli/client/log_reading.hpp"

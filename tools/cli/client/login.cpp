@@ -7,12 +7,12 @@
 #include <filesystem>
 #include <thread>
 
-#include "actors/runtime/clock.hpp"
 #include "base/config/texts.hpp"
 #include "base/text/percent.hpp"
 #include "base/text/text_file.hpp"
 #include "protocols/access/crypto/json_members.hpp"
 #include "protocols/http_client/connection.hpp"
+#include "runtime/clock.hpp"
 
 namespace bv::tools {
 namespace {

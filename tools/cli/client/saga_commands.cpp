@@ -4,10 +4,10 @@
 #include <boost/json.hpp>
 #include <optional>
 
+#include "base/schema/json/json.hpp"
+#include "base/schema/tombstone.hpp"
 #include "protocols/rpc/named.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/tombstone.hpp"
 #include "sagas/engine/call.hpp"
 #include "tools/cli/client/entity_commands.hpp"
 

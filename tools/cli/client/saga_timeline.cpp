@@ -5,11 +5,11 @@
 #include <iterator>
 #include <utility>
 
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/sagas/saga_timeline.hpp"
 #include "protocols/rpc/named.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/sagas/saga_timeline.hpp"
 #include "tools/repl/terminal/text/plain_text.hpp"
 
 namespace bv::tools {

@@ -6,10 +6,10 @@
 #include <memory>
 #include <semaphore>
 
-#include "actors/common/calendar.hpp"
+#include "base/schema/sagas/schedule.hpp"
 #include "protocols/rpc/named.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "protocols/schema/sagas/schedule.hpp"
+#include "runtime/common/calendar.hpp"
 #include "sagas/engine/schedules/rule.hpp"
 #include "tools/cli/client/entity_commands.hpp"
 #include "tools/cli/client/saga_commands.hpp"

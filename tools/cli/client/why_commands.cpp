@@ -4,12 +4,12 @@
 #include <boost/json.hpp>
 #include <map>
 
-#include "actors/domains/identity/contracts/why.hpp"
+#include "base/schema/json/json.hpp"
 #include "base/text/csv.hpp"
 #include "base/text/split.hpp"
 #include "base/text/text_file.hpp"
+#include "protocols/identity/contracts/why.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "protocols/schema/json/json.hpp"
 
 namespace bv::tools {
 namespace {

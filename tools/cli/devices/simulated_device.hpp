@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/random.hpp"
 #include "base/time.hpp"
+#include "runtime/random.hpp"
 
 namespace bv::tools::devices {
 

@@ -1,5 +1,5 @@
 # The platform as others link it: bv::run(), the shared library, and what builds their contracts.
-library_needs = [cli_dep, identity_dep, webhooks_dep, connectors_dep, mqtt_dep, simulation_deps]
+library_needs = [cli_dep]
 public_lib = static_library('public', 'run.cpp', 'service_doubles.cpp', include_directories: [root_inc, public_inc], dependencies: library_needs)
 public_dep = declare_dependency(link_with: public_lib, include_directories: [root_inc, public_inc], dependencies: library_needs)
 
@@ -23,19 +23,21 @@ configure_file(input: 'bv-build', output: 'bv-build', install_dir: get_option('b
   configuration: {'contracts': join_paths(above) / get_option('includedir') / 'bitvelocity'})
 
 if not alone
-  # Releases had these contracts below protocols/schema. Links keep those import paths and their headers valid.
+  # Links keep the import and include paths of earlier versions valid.
   released = meson.current_build_dir() / 'released'
-  domain_headers = []
-  foreach old, domain : {'identity': 'identity', 'post': 'notifications', 'webhooks': 'webhooks'}
-    domain_headers += get_variable(domain + '_dep').partial_dependency(sources: true)
-    foreach from, to : {released: meson.project_source_root(), meson.project_build_root(): meson.project_build_root()}
-      run_command('sh', '-c', 'mkdir -p "${1%/*}" && ln -sfn "$0" "$1"', to / 'actors/domains' / domain / 'contracts',
-        from / 'protocols/schema' / old, check: true)
+  foreach from, to : {released: meson.project_source_root(), meson.project_build_root(): meson.project_build_root()}
+    foreach paths : released_paths
+      foreach old : [paths[2]] + (paths[1].startswith('protocols/') ? [paths[1]] : [])
+        run_command(make_link, to / paths[0], from / old, check: true)
+      endforeach
     endforeach
+  endforeach
+  foreach folder : ['runtime', 'runtime/common']
+    run_command(make_link, meson.project_source_root() / folder, meson.project_build_root() / released_folders[folder], check: true)
   endforeach
 
   meson.override_dependency('bitvelocity', declare_dependency(link_with: platform_library, include_directories: [root_inc, public_inc],
-    sources: contracts_made, compile_args: defined_events, dependencies: [jemalloc_dep, capnp_dep, domain_headers]))
+    sources: [platform_contracts_made, app_contracts_made], compile_args: defined_events, dependencies: [jemalloc_dep, capnp_dep]))
   meson.override_find_program('capnpc-bv', capnpc_bv)
   meson.override_find_program('bv-build', configure_file(input: 'bv-build', output: 'bv-build-here',
     configuration: {'contracts': meson.project_source_root() + '\\n' + released}))

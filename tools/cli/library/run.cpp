@@ -2,11 +2,11 @@
 #include <memory>
 #include <utility>
 
-#include "actors/domains/connectors/connectors.hpp"
-#include "actors/domains/identity/identity.hpp"
-#include "actors/domains/identity_simulation.hpp"
-#include "actors/domains/mqtt/mqtt.hpp"
-#include "actors/domains/webhooks/webhooks.hpp"
+#include "protocols/connector/domain/connectors.hpp"
+#include "protocols/identity/identity.hpp"
+#include "protocols/identity_simulation.hpp"
+#include "protocols/mqtt/domain/mqtt.hpp"
+#include "protocols/webhook/domain/webhooks.hpp"
 #include "tools/cli/bv/command_line.hpp"
 #include "tools/server/program/platform.hpp"
 

@@ -6,10 +6,10 @@
 #include <cmath>
 #include <utility>
 
-#include "actors/common/text.hpp"
-#include "actors/domains/catalogue/sheets/cells.hpp"
+#include "actors/shop/catalogue/sheets/cells.hpp"
 #include "base/text/csv.hpp"
 #include "base/text/split.hpp"
+#include "runtime/common/text.hpp"
 
 namespace bv::training {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/domains/models/rules/scorer.hpp"
+#include "actors/shared/models/rules/scorer.hpp"
 #include "tools/cli/model/examples.hpp"
 
 namespace bv::training {

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "actors/domains/models/rules/scorer.hpp"
+#include "actors/shared/models/rules/scorer.hpp"
 #include "tools/cli/model/examples.hpp"
 
 namespace bv::training {

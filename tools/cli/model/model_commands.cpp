@@ -7,11 +7,11 @@
 #include <fstream>
 #include <utility>
 
-#include "actors/domains/models/contracts/bv_models.hpp"
+#include "actors/shared/models/contracts/bv_models.hpp"
+#include "base/schema/contract.hpp"
 #include "base/sha256.hpp"
 #include "base/text/text_file.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "protocols/schema/contract.hpp"
 #include "tools/cli/client/saga_commands.hpp"
 #include "tools/cli/model/logistic.hpp"
 #include "tools/cli/model/metrics.hpp"

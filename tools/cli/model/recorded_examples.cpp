@@ -3,10 +3,10 @@
 
 #include <utility>
 
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/json_tape.hpp"
 #include "protocols/rpc/named.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/json_tape.hpp"
 
 namespace bv::training {
 namespace {

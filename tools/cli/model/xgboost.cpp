@@ -14,8 +14,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/schema/json/json_tape.hpp"
 #include "base/text/split.hpp"
-#include "protocols/schema/json/json_tape.hpp"
 
 namespace bv::training {
 namespace {

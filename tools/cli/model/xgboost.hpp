@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/domains/models/rules/scorer.hpp"
+#include "actors/shared/models/rules/scorer.hpp"
 
 namespace bv::training {
 

@@ -2,7 +2,7 @@
 // are a part of `bv`: so `bv client ts` can't make it.
 #include <cstdio>
 
-#include "protocols/schema/contract_files.hpp"
+#include "base/schema/contract_files.hpp"
 #include "tools/cli/sdk/typescript.hpp"
 
 namespace {
@@ -11,8 +11,11 @@ using namespace bv;
 
 result<std::string> client_of(const std::string& root) {
   BV_ASSIGN(auto texts, schema::read_schema_texts(root + "/protocols/schema", "protocols/schema"));
-  BV_ASSIGN(auto of_domains, schema::read_schema_texts(root + "/actors", "actors"));
-  texts.merge(of_domains);
+  for (const std::string layer : {"protocols", "actors"}) {
+    BV_ASSIGN(auto of_domains, schema::read_schema_texts(root + "/" + layer, layer));
+    std::erase_if(of_domains, [](const auto& file) { return file.first.find("/contracts/") == std::string::npos; });
+    texts.merge(of_domains);
+  }
   BV_ASSIGN(const auto all, schema::parse_contracts(texts));
   return tools::sdk::typescript_client(all);
 }

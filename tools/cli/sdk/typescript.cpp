@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "protocols/schema/json/json_values.hpp"
+#include "base/schema/json/json_values.hpp"
 #include "tools/cli/sdk/typescript_types.hpp"
 
 namespace bv::tools::sdk {

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/schema/contract_files.hpp"
+#include "base/schema/contract_files.hpp"
 
 namespace bv::tools::sdk {
 

@@ -4,9 +4,9 @@
 #include <array>
 #include <cctype>
 
-#include "protocols/schema/foreign/published_path.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/json_values.hpp"
+#include "base/schema/foreign/published_path.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/json_values.hpp"
 
 namespace bv::tools::sdk {
 namespace {

@@ -6,11 +6,11 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/schema/types.hpp"
+#include "base/schema/types.hpp"
 
 namespace bv::tools::sdk {
 
-/// Who writes a struct decides which of its fields may be missing (protocols/schema/json/json.hpp).
+/// Who writes a struct decides which of its fields may be missing (base/schema/json/json.hpp).
 enum class written { by_node, by_client, as_patch };
 
 /// TypeScript's types for the JSON of structs: a namespace for each .capnp file, which has no part at run time. So no

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "protocols/schema/nearest.hpp"
+#include "base/schema/nearest.hpp"
 
 namespace bv::tools {
 

@@ -5,8 +5,8 @@
 #include <sstream>
 #include <vector>
 
+#include "base/schema/nearest.hpp"
 #include "base/text/byte_order_mark.hpp"
-#include "protocols/schema/nearest.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/scenario/check_file.hpp"
 

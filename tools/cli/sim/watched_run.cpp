@@ -5,8 +5,8 @@
 #include <memory>
 #include <utility>
 
-#include "actors/runtime/entities/aggregate.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
+#include "runtime/entities/aggregate.hpp"
 #include "sagas/engine/domain.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/schedules/schedules.hpp"

@@ -8,10 +8,10 @@
 #include <set>
 #include <utility>
 
+#include "base/schema/json/json.hpp"
+#include "base/schema/tombstone.hpp"
 #include "protocols/rpc/waiting.hpp"
 #include "protocols/rpc/wall_clock.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/tombstone.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/scenario/check_scenario.hpp"
 #include "sim/plan/scenario/write_scenario.hpp"

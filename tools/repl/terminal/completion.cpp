@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "protocols/schema/contract_builder.hpp"
+#include "base/schema/contract_builder.hpp"
 #include "tools/repl/terminal/lua_meaning.hpp"
 
 namespace bv::repl {

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "protocols/schema/nearest.hpp"
+#include "base/schema/nearest.hpp"
 #include "tools/repl/simulated/scenario_recording.hpp"
 #include "tools/repl/terminal/lua_meaning.hpp"
 #include "tools/repl/terminal/text/plain_text.hpp"

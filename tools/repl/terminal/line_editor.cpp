@@ -12,7 +12,7 @@
 #include <cwchar>
 #include <utility>
 
-#include "protocols/schema/validation.hpp"
+#include "base/schema/validation.hpp"
 #include "tools/repl/terminal/colouring.hpp"
 #include "tools/repl/terminal/text/plain_text.hpp"
 #include "tools/repl/terminal/text/render.hpp"

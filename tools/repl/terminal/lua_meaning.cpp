@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "protocols/schema/contract_builder.hpp"
+#include "base/schema/contract_builder.hpp"
 
 namespace bv::repl {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "protocols/schema/contract_builder.hpp"
+#include "base/schema/contract_builder.hpp"
 
 namespace bv::repl {
 namespace {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
 
 namespace bv::repl {
 

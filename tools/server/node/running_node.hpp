@@ -6,9 +6,9 @@
 #include <memory>
 #include <vector>
 
-#include "actors/runtime/node/node.hpp"
 #include "base/result.hpp"
 #include "protocols/edge/door/door.hpp"
+#include "runtime/node/node.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/node/config/program.hpp"
 #include "tools/server/node/telemetry/logging.hpp"

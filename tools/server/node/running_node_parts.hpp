@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/card_provider/adapter.hpp"
+#include "actors/shared/card_provider/adapter.hpp"
 #include "protocols/edge/door/door.hpp"
 #include "protocols/edge/worker_pool.hpp"
 #include "protocols/services/http_services.hpp"

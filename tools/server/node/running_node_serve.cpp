@@ -1,8 +1,8 @@
 // What the protocols of a node are given.
 #include <utility>
 
-#include "actors/runtime/read_models/members_projection.hpp"
 #include "base/version.hpp"
+#include "runtime/read_models/members_projection.hpp"
 #include "sagas/engine/timeline/timeline.hpp"
 #include "sim/record/scenario_query.hpp"
 #include "tools/server/node/config/settings.hpp"

@@ -2,10 +2,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/shared/soap/provider.hpp"
+#include "actors/shared/stripe/provider.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/services/settings.hpp"
-#include "protocols/soap/provider.hpp"
-#include "protocols/stripe/provider.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/processor/mock.hpp"
 #include "tools/server/node/config/region_settings.hpp"

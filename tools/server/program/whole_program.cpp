@@ -1,6 +1,6 @@
 #include "tools/server/program/whole_program.hpp"
 
-#include "actors/domains/domains.hpp"
+#include "actors/domains.hpp"
 #include "tools/connector_sim/playbook.hpp"
 #include "tools/server/program/platform.hpp"
 

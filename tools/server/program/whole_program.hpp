@@ -4,7 +4,7 @@
 
 namespace bv::tools {
 
-/// What `bv` is: the platform with the domains of actors/domains/meson.build.
+/// What `bv` is: the platform with the domains of actors/meson.build.
 const program& whole_program();
 
 }  // namespace bv::tools

@@ -7,9 +7,9 @@
 #include <limits>
 #include <utility>
 
-#include "actors/runtime/refusal.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/json_tape.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/json_tape.hpp"
+#include "runtime/refusal.hpp"
 #include "tools/server/remote/wide_integers.hpp"
 
 namespace bv::remote {

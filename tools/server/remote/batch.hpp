@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/runtime/entities/remote_type.hpp"
-#include "protocols/schema/json/json_tape.hpp"
+#include "base/schema/json/json_tape.hpp"
+#include "runtime/entities/remote_type.hpp"
 #include "tools/server/remote/handlers_contract.hpp"
 
 namespace bv::remote {

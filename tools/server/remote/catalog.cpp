@@ -4,9 +4,9 @@
 
 #include <utility>
 
-#include "actors/runtime/entities/remote_type.hpp"
 #include "base/signature.hpp"
 #include "protocols/edge/json_text.hpp"
+#include "runtime/entities/remote_type.hpp"
 #include "tools/server/remote/contract_file.hpp"
 #include "tools/server/remote/json_value.hpp"
 

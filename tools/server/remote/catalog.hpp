@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/schema/contract_files.hpp"
+#include "base/schema/contract_files.hpp"
 #include "sagas/engine/domain.hpp"
 #include "tools/server/remote/batch.hpp"
 

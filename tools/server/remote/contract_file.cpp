@@ -12,11 +12,11 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/generator/model.hpp"
-#include "protocols/schema/generator/rules.hpp"
-#include "protocols/schema/shared_contracts.hpp"
-#include "protocols/schema/vocabulary.hpp"
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/generator/model.hpp"
+#include "base/schema/generator/rules.hpp"
+#include "base/schema/shared_contracts.hpp"
+#include "base/schema/vocabulary.hpp"
 
 namespace bv::remote {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/result.hpp"
-#include "protocols/schema/contract_files.hpp"
+#include "base/schema/contract_files.hpp"
 
 namespace bv::remote {
 

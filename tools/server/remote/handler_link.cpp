@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/runtime/entities/entity.hpp"
-#include "actors/runtime/refusal.hpp"
+#include "runtime/entities/entity.hpp"
+#include "runtime/refusal.hpp"
 
 namespace bv::remote {
 namespace {

@@ -13,9 +13,9 @@
 #include <variant>
 #include <vector>
 
-#include "actors/runtime/entities/remote_type.hpp"
-#include "actors/runtime/note.hpp"
 #include "protocols/http_client/connection.hpp"
+#include "runtime/entities/remote_type.hpp"
+#include "runtime/note.hpp"
 #include "tools/server/remote/batch.hpp"
 #include "tools/server/remote/hanging_calls.hpp"
 

@@ -5,9 +5,9 @@
 #include <map>
 #include <utility>
 
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/message.hpp"
-#include "protocols/schema/vocabulary.hpp"
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/message.hpp"
+#include "base/schema/vocabulary.hpp"
 
 namespace bv::remote {
 namespace {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
 
 namespace bv::remote {
 

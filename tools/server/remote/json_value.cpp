@@ -7,8 +7,8 @@
 #include <charconv>
 #include <cmath>
 
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/nearest.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/nearest.hpp"
 #include "tools/server/remote/wide_integers.hpp"
 
 namespace bv::remote {

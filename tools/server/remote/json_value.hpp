@@ -11,8 +11,8 @@
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
-#include "protocols/schema/json/json_tape.hpp"
-#include "protocols/schema/types.hpp"
+#include "base/schema/json/json_tape.hpp"
+#include "base/schema/types.hpp"
 
 namespace bv::remote {
 

@@ -4,4 +4,4 @@ server_sources += files('batch.cpp', 'contract_file.cpp', 'handler_link.cpp', 'h
   'remote_workflow.cpp', 'view_query.cpp')
 
 # A contract is rejected here for the same reasons as by the generator, and with the same messages.
-server_sources += files('../../../protocols/schema/generator/model.cpp', '../../../protocols/schema/generator/rules.cpp')
+server_sources += files('../../../base/schema/generator/model.cpp', '../../../base/schema/generator/rules.cpp')

@@ -7,10 +7,10 @@
 #include <optional>
 #include <utility>
 
+#include "base/schema/json/base64.hpp"
+#include "base/schema/tombstone.hpp"
+#include "base/schema/validation.hpp"
 #include "protocols/edge/json_text.hpp"
-#include "protocols/schema/json/base64.hpp"
-#include "protocols/schema/tombstone.hpp"
-#include "protocols/schema/validation.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/http/http_call.hpp"
 #include "sagas/engine/schedules/rule.hpp"

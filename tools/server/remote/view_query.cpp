@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "actors/common/listing.hpp"
 #include "base/signature.hpp"
 #include "protocols/edge/json_text.hpp"
+#include "runtime/common/listing.hpp"
 
 namespace bv::remote {
 namespace {

@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "protocols/schema/contract.hpp"
-#include "protocols/schema/json/json_tape.hpp"
+#include "base/schema/contract.hpp"
+#include "base/schema/json/json_tape.hpp"
 
 namespace bv::remote {
 

@@ -13,7 +13,7 @@ export const OrderStatus = ({ of }: { of: Pick<Order.State, "status" | "request"
 
 export const countryName = (code: string): string => (code && new Intl.DisplayNames(locale.value, { type: "region" }).of(code.toUpperCase())) ?? code;
 
-/** In the order of the destination's postal service, as on the invoice (actors/domains/commerce/rules/address.cpp). */
+/** In the order of the destination's postal service, as on the invoice (actors/shop/commerce/rules/address.cpp). */
 function labelLines({ name, company, line1, line2, city, region, postalCode, country }: Address.Address): string[] {
   const isIn = (countries: string): boolean => countries.split(" ").includes(country), joined = (...parts: string[]): string => parts.filter(Boolean).join(" ");
   if (isIn("CN JP KR TW")) return [postalCode, joined(region, city), line1, line2, company, name];

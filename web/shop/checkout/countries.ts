@@ -1,4 +1,4 @@
-// How the world writes addresses. The node checks them (actors/domains/commerce/rules/address.cpp); this only asks in the order and the words that people know.
+// How the world writes addresses. The node checks them (actors/shop/commerce/rules/address.cpp); this only asks in the order and the words that people know.
 import type { Address, Shop } from "../../shared/client";
 import { locale, t } from "../../shared/words";
 

@@ -1,4 +1,4 @@
-// What can be told from a code's text alone (actors/domains/payments/contracts/barcode.capnp). Whether it is true, the node alone knows.
+// What can be told from a code's text alone (actors/wallet/contracts/barcode.capnp). Whether it is true, the node alone knows.
 import type { Money } from "../../shared/format";
 
 export interface Code {

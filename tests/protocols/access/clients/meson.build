@@ -1,5 +1,5 @@
 access_modules = custom_target('access_client_modules', kwargs: npm_modules, input: ['package.json', 'package-lock.json'])
-policy_judge = executable('policy_judge', '../policy_judge.cpp', schema_fixtures, dependencies: [http_dep, commerce_dep, boost_dep])
+policy_judge = executable('policy_judge', '../policy_judge.cpp', schema_fixtures, dependencies: [http_dep, app_domains_dep, boost_dep])
 # Only what has the node do something new runs beside sanitizers too.
 foreach name, how : {'provider': [bv, ['e2e']], 'issuers': [bv, ['e2e']], 'issuer_lines': [bv, ['e2e', 'answers']],
   'browser': [bv, ['e2e', 'answers', 'browser']], 'cedar': [policy_judge, ['answers']]}

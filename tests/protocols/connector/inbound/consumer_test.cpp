@@ -6,12 +6,12 @@
 #include <map>
 #include <set>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/domains/commerce/contracts/inventory.hpp"
-#include "actors/runtime/entities/command_chains.hpp"
-#include "actors/runtime/random.hpp"
-#include "actors/runtime/tracing/tracer.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/inventory.hpp"
 #include "protocols/edge/door/guard.hpp"
+#include "runtime/entities/command_chains.hpp"
+#include "runtime/random.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::connector::inbound {
 namespace {

@@ -6,12 +6,12 @@
 
 #include <set>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/domains/commerce/contracts/inventory.hpp"
-#include "actors/runtime/tracing/tracer.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/json_tape.hpp"
-#include "protocols/schema/sagas/saga.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/inventory.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/json_tape.hpp"
+#include "base/schema/sagas/saga.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::connector::inbound {
 namespace {

@@ -1,9 +1,9 @@
 // covers: protocols/connector/headers.cpp
 #include "protocols/connector/outbound/envelopes.hpp"
 
-#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "base/schema/json/envelope.hpp"
 #include "protocols/connector/headers.hpp"
-#include "protocols/schema/json/envelope.hpp"
 #include "tests/protocols/connector/connector_world.hpp"
 
 namespace bv::connector::test {

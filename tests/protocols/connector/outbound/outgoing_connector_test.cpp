@@ -1,7 +1,7 @@
 // covers: protocols/connector/outbound/lag.cpp
 #include "protocols/connector/outbound/outgoing_connector.hpp"
 
-#include "actors/runtime/log/retention.hpp"
+#include "runtime/log/retention.hpp"
 #include "tests/protocols/connector/connector_world.hpp"
 
 namespace bv::connector::test {

@@ -11,14 +11,14 @@
 #include <optional>
 #include <vector>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/domains/commerce/contracts/inventory.hpp"
-#include "actors/domains/commerce/contracts/order.hpp"
-#include "actors/domains/payments/contracts/account.hpp"
-#include "actors/domains/payments/contracts/intent.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/inventory.hpp"
+#include "actors/shop/commerce/contracts/order.hpp"
+#include "actors/wallet/contracts/account.hpp"
+#include "actors/wallet/contracts/intent.hpp"
+#include "base/schema/sagas/saga.hpp"
 #include "protocols/edge/principal.hpp"
-#include "protocols/schema/sagas/saga.hpp"
-#include "tests/protocols/schema/fixtures/sample.hpp"
+#include "tests/base/schema/fixtures/sample.hpp"
 
 using namespace bv;
 using fixtures::sample::contract;

@@ -1,11 +1,11 @@
-// covers: protocols/schema/personal.cpp
+// covers: base/schema/personal.cpp
 #include "protocols/edge/door/sealed_node.hpp"
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/domains/identity/contracts/apikey.hpp"
-#include "actors/domains/identity/contracts/person.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "protocols/identity/contracts/apikey.hpp"
+#include "protocols/identity/contracts/person.hpp"
 
 namespace bv::edge {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <random>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
 
 namespace bv::edge::test {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/domains/commerce/contracts/product.hpp"
-#include "protocols/schema/cluster/outbox.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/product.hpp"
+#include "base/schema/cluster/outbox.hpp"
 
 namespace bv::edge::test {
 

@@ -9,13 +9,13 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/gateway.hpp"
-#include "actors/runtime/read_models/cursor_key.hpp"
-#include "actors/runtime/shard_of.hpp"
+#include "base/schema/contract_files.hpp"
+#include "base/schema/json/json.hpp"
 #include "protocols/edge/contract_book.hpp"
 #include "protocols/edge/members/member_index.hpp"
-#include "protocols/schema/contract_files.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "runtime/gateway.hpp"
+#include "runtime/read_models/cursor_key.hpp"
+#include "runtime/shard_of.hpp"
 #include "tests/roots.hpp"
 
 namespace bv::edge::club {

@@ -1,5 +1,5 @@
 // Live streams on nodes whose log and read model lag.
-// covers: actors/runtime/read_models/members_projection.cpp
+// covers: runtime/read_models/members_projection.cpp
 #include "protocols/edge/members/member_index.hpp"
 
 #include <random>

@@ -1,10 +1,10 @@
-// covers: actors/runtime/read_models/membership_periods.cpp
+// covers: runtime/read_models/membership_periods.cpp
 #include "protocols/edge/members/stream_membership.hpp"
 
 #include <set>
 
+#include "tests/base/schema/property.hpp"
 #include "tests/protocols/edge/members/club_node.hpp"
-#include "tests/protocols/schema/property.hpp"
 
 namespace bv::edge::club {
 namespace {

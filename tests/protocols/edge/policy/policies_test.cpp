@@ -5,8 +5,8 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/domains/commerce/contracts/order.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/order.hpp"
 #include "protocols/edge/door/guard.hpp"
 
 namespace bv::edge::policy {

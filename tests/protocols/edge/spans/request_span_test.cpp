@@ -2,8 +2,8 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/runtime/tracing/tracer.hpp"
 #include "protocols/edge/door/credentials.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::edge::test {
 namespace {

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/cluster/ephemeral_channel.hpp"
-#include "actors/runtime/random.hpp"
-#include "actors/runtime/tracing/tracer.hpp"
+#include "runtime/cluster/ephemeral_channel.hpp"
+#include "runtime/random.hpp"
+#include "runtime/tracing/tracer.hpp"
 
 namespace bv::edge {
 namespace {

@@ -3,9 +3,9 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
+#include "base/schema/contract_files.hpp"
+#include "base/schema/shared_contracts.hpp"
 #include "protocols/graphql/engine.hpp"
-#include "protocols/schema/contract_files.hpp"
-#include "protocols/schema/shared_contracts.hpp"
 #include "tests/protocols/edge/empty_log.hpp"
 
 namespace bv::graphql {

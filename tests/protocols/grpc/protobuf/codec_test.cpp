@@ -4,9 +4,9 @@
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 
-#include "protocols/schema/json/json.hpp"
-#include "tests/protocols/schema/arbitrary.hpp"
-#include "tests/protocols/schema/property.hpp"
+#include "base/schema/json/json.hpp"
+#include "tests/base/schema/arbitrary.hpp"
+#include "tests/base/schema/property.hpp"
 
 namespace bv::grpc {
 namespace {

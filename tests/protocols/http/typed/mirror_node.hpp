@@ -3,10 +3,10 @@
 #include <map>
 #include <mutex>
 
-#include "actors/runtime/gateway.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/wire_layout.hpp"
 #include "protocols/edge/contract_book.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/wire_layout.hpp"
+#include "runtime/gateway.hpp"
 
 namespace bv::http::test {
 

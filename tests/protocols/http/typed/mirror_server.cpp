@@ -2,6 +2,7 @@
 //   mirror_server FOLDER                or, for their .proto files, one after the other:     mirror_server FOLDER protos
 #include <cstdio>
 
+#include "base/schema/contract_files.hpp"
 #include "protocols/edge/door/door.hpp"
 #include "protocols/graphql/service.hpp"
 #include "protocols/grpc/proto/services.hpp"
@@ -10,7 +11,6 @@
 #include "protocols/http/server.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/rest/service.hpp"
-#include "protocols/schema/contract_files.hpp"
 #include "tests/protocols/edge/empty_log.hpp"
 #include "tests/protocols/grpc/interop_service.hpp"
 #include "tests/protocols/http/typed/mirror_node.hpp"

@@ -39,7 +39,7 @@ export async function startShop(settings = {}) {
 
 /** `sample` has all that a contract can say, `query` all that could get in the way. */
 export const mirrored = join(folder, "contracts");
-for (const path of ["protocols/schema/bv.capnp", "protocols/schema/common.capnp", "tests/protocols/schema/fixtures/sample.capnp", "tests/protocols/http/typed/contracts/clash.capnp"])
+for (const path of ["protocols/schema/bv.capnp", "protocols/schema/common.capnp", "tests/base/schema/fixtures/sample.capnp", "tests/protocols/http/typed/contracts/clash.capnp"])
   put(`contracts/${basename(path)}`, readFileSync(join(root, path)));
 
 export async function startMirror() {

@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/schema/ordinal.hpp"
+#include "base/schema/ordinal.hpp"
 #include "tests/protocols/local/deep_folder.hpp"
 #include "tests/protocols/rpc/follower_notes.hpp"
 #include "tests/protocols/rpc/held_node.hpp"

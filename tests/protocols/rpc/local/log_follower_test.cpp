@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/runtime/log/interest_in.hpp"
+#include "runtime/log/interest_in.hpp"
 #include "tests/protocols/rpc/coupon_node.hpp"
 #include "tests/protocols/rpc/follower_notes.hpp"
 

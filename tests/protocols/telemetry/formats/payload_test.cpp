@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "protocols/schema/validation.hpp"
+#include "base/schema/validation.hpp"
 #include "protocols/telemetry/formats/limits.hpp"
 #include "protocols/telemetry/formats/point_writer.hpp"
 #include "protocols/telemetry/formats/values.hpp"

@@ -4,10 +4,10 @@
 
 #include <map>
 
-#include "actors/domains/webhooks_aggregates.hpp"
+#include "base/schema/ordinal.hpp"
 #include "include/bitvelocity/testing.hpp"
-#include "protocols/schema/ordinal.hpp"
 #include "protocols/webhook/courier/courier.hpp"
+#include "protocols/webhooks_aggregates.hpp"
 #include "tests/protocols/webhook/courier/paper_log.hpp"
 #include "tests/protocols/webhook/note.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "actors/runtime/log/event_log.hpp"
+#include "runtime/log/event_log.hpp"
 
 namespace bv::webhook::test {
 

@@ -3,8 +3,8 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/runtime/random.hpp"
-#include "actors/runtime/refusal.hpp"
+#include "runtime/random.hpp"
+#include "runtime/refusal.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/engine/http/service_limits.hpp"
 #include "tests/sagas/engine/saga_world.hpp"

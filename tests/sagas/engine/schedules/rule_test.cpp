@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 
 namespace bv::sagas::schedule {
 namespace {

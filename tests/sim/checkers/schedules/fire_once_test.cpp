@@ -1,6 +1,6 @@
 #include <doctest/doctest.h>
 
-#include "protocols/schema/sagas/schedule.hpp"
+#include "base/schema/sagas/schedule.hpp"
 #include "tests/sim/checkers/history.hpp"
 
 namespace bv::sim::testing {

@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/sim/shelf.hpp"
+#include "actors/shop/commerce/sim/shelf.hpp"
 #include "tests/sim/shop.hpp"
 
 using namespace bv::sim;

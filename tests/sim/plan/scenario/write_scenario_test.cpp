@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/sim/shelf.hpp"
+#include "actors/shop/commerce/sim/shelf.hpp"
 #include "sim/plan/scenario/draw.hpp"
 #include "tests/seeds.hpp"
 #include "tests/sim/shop.hpp"

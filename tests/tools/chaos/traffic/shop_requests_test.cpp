@@ -2,8 +2,8 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "protocols/schema/ordinal.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "base/schema/ordinal.hpp"
 
 using namespace bv;
 using namespace bv::chaos;

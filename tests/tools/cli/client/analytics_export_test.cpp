@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "protocols/schema/ordinal.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "base/schema/ordinal.hpp"
 #include "tools/cli/analytics/export_directory.hpp"
 #include "tools/cli/analytics/export_format.hpp"
 #include "tools/cli/bv/own/scratch_folder.hpp"

@@ -3,8 +3,8 @@
 
 #include <boost/json.hpp>
 
+#include "base/schema/ordinal.hpp"
 #include "protocols/rpc/named.hpp"
-#include "protocols/schema/ordinal.hpp"
 #include "tests/tools/repl/terminal/fake_node.hpp"
 #include "tools/cli/client/entity_commands.hpp"
 #include "tools/cli/client/events_command.hpp"

@@ -9,8 +9,8 @@
 #include <boost/json.hpp>
 #include <set>
 
-#include "actors/domains/payments/contracts/account.hpp"
-#include "actors/domains/payments/contracts/intent.hpp"
+#include "actors/wallet/contracts/account.hpp"
+#include "actors/wallet/contracts/intent.hpp"
 #include "tests/tools/repl/terminal/fake_node.hpp"
 
 namespace bv::tools {

@@ -2,7 +2,7 @@
 
 #include <cmath>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 #include "tools/cli/model/logistic.hpp"
 #include "tools/cli/model/metrics.hpp"
 

@@ -5,7 +5,7 @@
 
 #include <cmath>
 
-#include "actors/runtime/random.hpp"
+#include "runtime/random.hpp"
 
 namespace bv::training {
 namespace {

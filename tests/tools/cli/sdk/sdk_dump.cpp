@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "protocols/schema/contract_files.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/contract_files.hpp"
+#include "base/schema/json/json.hpp"
 #include "tools/cli/sdk/typescript.hpp"
 
 namespace {

@@ -10,7 +10,7 @@ import { accepted, compiled, complaints, dump, folder, load, output, program, pu
 const source = (path) => readFileSync(join(root, path), "utf8");
 const shop = output(program, "client", "ts");
 
-for (const path of ["protocols/schema/bv.capnp", "protocols/schema/common.capnp", "tests/protocols/schema/fixtures/sample.capnp", "tests/tools/cli/sdk/awkward.capnp"])
+for (const path of ["protocols/schema/bv.capnp", "protocols/schema/common.capnp", "tests/base/schema/fixtures/sample.capnp", "tests/tools/cli/sdk/awkward.capnp"])
   put(`contracts/schema/${basename(path)}`, source(path));
 // An aggregate in a file of each name that the hand-written part uses, and in files whose names are alike.
 const words = new Set((source("tools/cli/sdk/api.ts") + source("tools/cli/sdk/runtime.ts")).match(/\b[A-Z]\w*/g));

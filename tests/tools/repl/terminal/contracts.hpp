@@ -2,11 +2,11 @@
 
 #include <vector>
 
-#include "actors/domains/commerce/contracts/cart.hpp"
-#include "actors/domains/commerce/contracts/order.hpp"
-#include "actors/domains/commerce/contracts/product_search.hpp"
-#include "protocols/schema/sagas/saga.hpp"
-#include "protocols/schema/sagas/saga_list.hpp"
+#include "actors/shop/commerce/contracts/cart.hpp"
+#include "actors/shop/commerce/contracts/order.hpp"
+#include "actors/shop/commerce/contracts/product_search.hpp"
+#include "base/schema/sagas/saga.hpp"
+#include "base/schema/sagas/saga_list.hpp"
 #include "tools/repl/terminal/vocabulary.hpp"
 
 namespace bv::repl::test {

@@ -2,9 +2,9 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/runtime/random.hpp"
-#include "actors/runtime/refusal.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
+#include "runtime/random.hpp"
+#include "runtime/refusal.hpp"
 #include "tests/roots.hpp"
 #include "tools/server/remote/contract_file.hpp"
 

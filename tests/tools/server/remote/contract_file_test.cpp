@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
 #include "tools/server/remote/handlers_contract.hpp"
 
 using namespace bv;

@@ -11,8 +11,8 @@
 #include <map>
 #include <optional>
 
-#include "actors/runtime/random.hpp"
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
+#include "runtime/random.hpp"
 #include "sagas/engine/workflow/plan.hpp"
 #include "tests/roots.hpp"
 #include "tools/server/remote/contract_file.hpp"

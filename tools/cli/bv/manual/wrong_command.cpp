@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/schema/nearest.hpp"
+#include "base/schema/nearest.hpp"
 
 namespace bv::tools {
 namespace {

@@ -9,8 +9,8 @@
 #include <boost/json.hpp>
 #include <optional>
 
-#include "actors/common/money.hpp"
 #include "base/time.hpp"
+#include "runtime/common/money.hpp"
 #include "tools/repl/terminal/text/plain_text.hpp"
 #include "tools/repl/terminal/text/table.hpp"
 
@@ -68,7 +68,7 @@ std::string members_in_one_line(const json::object& of) {
 
 bool is_record(const json::value& of) { return of.is_object() && !as_money(of.get_object()); }
 
-// --- Events, in the envelope that every channel carries (protocols/schema/json/envelope.hpp) ---
+// --- Events, in the envelope that every channel carries (base/schema/json/envelope.hpp) ---
 
 bool is_event(const json::value& of) {
   const auto* object = of.if_object();

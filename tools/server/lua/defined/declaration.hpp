@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/result.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
 #include "tools/server/lua/defined/core/contract_writer.hpp"
 
 namespace bv::repl {

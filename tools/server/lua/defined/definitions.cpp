@@ -7,8 +7,8 @@
 #include <iterator>
 #include <set>
 
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/evolution/compatibility.hpp"
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/evolution/compatibility.hpp"
 #include "sagas/engine/schedules/schedules.hpp"
 #include "tools/server/lua/defined/declaration.hpp"
 #include "tools/server/lua/defined/lua_aggregate.hpp"

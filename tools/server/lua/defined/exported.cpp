@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "protocols/schema/contract_builder.hpp"
+#include "base/schema/contract_builder.hpp"
 #include "tools/server/lua/defined/lua_aggregate.hpp"
 
 namespace bv::repl {
@@ -110,15 +110,15 @@ result<exported_aggregate> export_aggregate(const definitions::definition& what,
       "// " + name + ": port the bodies of these functions from the Lua at the end of this file.\n" +
       "// Until then all commands are rejected, states are empty and no timer fires, so do not run it on real data.\n";
   if (inside)
-    source += "// This is actors/domains/commerce/rules/" + name +
-              ".cpp, its contract actors/domains/commerce/contracts/" + name +
-              ".capnp. What else it needs: a test,\n// actors/domains/commerce/tests/" + name + "_test.cpp, and '" +
+    source += "// This is actors/shop/commerce/rules/" + name +
+              ".cpp, its contract actors/shop/commerce/contracts/" + name +
+              ".capnp. What else it needs: a test,\n// actors/shop/commerce/tests/" + name + "_test.cpp, and '" +
               name +
-              "' in the list of actors/domains/commerce/meson.build (docs/internals/adding-an-aggregate.md).\n\n"
-              "#include \"actors/domains/commerce/contracts/" +
+              "' in the list of actors/shop/commerce/meson.build (docs/internals/adding-an-aggregate.md).\n\n"
+              "#include \"actors/shop/commerce/contracts/" +
               name +
-              ".hpp\"\n\n#include \"actors/domains/commerce_aggregates.hpp\"\n"
-              "#include \"actors/common/rejection.hpp\"\n";
+              ".hpp\"\n\n#include \"actors/commerce_aggregates.hpp\"\n"
+              "#include \"runtime/common/rejection.hpp\"\n";
   else
     source += "\n#include \"contracts/" + name + ".hpp\"\n\n#include <bitvelocity/aggregate.hpp>\n";
   source += "\nnamespace " + space + " {\n" + functions_of(*what.contract, inside ? "runtime" : "bv") +

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "base/heap_size.hpp"
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/vocabulary.hpp"
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/vocabulary.hpp"
 #include "tools/server/lua/defined/core/messages.hpp"
 #include "tools/server/lua/defined/core/pure_functions.hpp"
 #include "tools/server/lua/interpreter/values/names.hpp"

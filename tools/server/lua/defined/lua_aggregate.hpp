@@ -3,8 +3,8 @@
 #include <memory>
 #include <string>
 
-#include "actors/runtime/entities/aggregate.hpp"
 #include "base/result.hpp"
+#include "runtime/entities/aggregate.hpp"
 #include "tools/server/lua/session.hpp"
 
 namespace bv::repl {

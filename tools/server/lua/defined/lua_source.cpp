@@ -2,9 +2,9 @@
 
 #include <utility>
 
+#include "base/schema/cluster/meanings.hpp"
+#include "base/schema/message.hpp"
 #include "protocols/rpc/contract_nodes.hpp"
-#include "protocols/schema/cluster/meanings.hpp"
-#include "protocols/schema/message.hpp"
 #include "tools/server/lua/defined/lua_files.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "base/hash.hpp"
+#include "base/schema/json/json.hpp"
 #include "base/signature.hpp"
 #include "base/text/split.hpp"
-#include "protocols/schema/json/json.hpp"
 #include "tools/server/lua/defined/core/contract_writer.hpp"
 #include "tools/server/lua/defined/core/declared_values.hpp"
 #include "tools/server/lua/defined/core/pure_functions.hpp"

@@ -7,8 +7,8 @@
 #include <bitvelocity/rows.hpp>
 #include <lua.hpp>
 
-#include "actors/common/calendar.hpp"
-#include "actors/common/listing.hpp"
+#include "runtime/common/calendar.hpp"
+#include "runtime/common/listing.hpp"
 #include "tools/server/lua/defined/core/messages.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"

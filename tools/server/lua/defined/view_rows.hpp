@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/runtime/log/projection.hpp"
-#include "protocols/schema/types.hpp"
+#include "base/schema/types.hpp"
+#include "runtime/log/projection.hpp"
 
 struct lua_State;
 

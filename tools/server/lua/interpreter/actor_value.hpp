@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "base/entity_key.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
 
 struct lua_State;
 

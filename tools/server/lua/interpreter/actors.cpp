@@ -3,11 +3,11 @@
 #include <lua.hpp>
 #include <utility>
 
+#include "base/schema/json/json.hpp"
+#include "base/schema/nearest.hpp"
+#include "base/schema/tombstone.hpp"
 #include "protocols/edge/ids.hpp"
 #include "protocols/edge/intake.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/nearest.hpp"
-#include "protocols/schema/tombstone.hpp"
 #include "tools/server/lua/interpreter/actor_value.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/event_value.hpp"

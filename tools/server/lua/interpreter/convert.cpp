@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/validation.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/validation.hpp"
 #include "tools/server/lua/interpreter/actor_value.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"

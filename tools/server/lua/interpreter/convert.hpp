@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/schema/types.hpp"
+#include "base/schema/types.hpp"
 #include "tools/server/lua/interpreter/values/names.hpp"
 
 struct lua_State;

@@ -6,7 +6,7 @@
 #include <lua.hpp>
 #include <map>
 
-#include "protocols/schema/nearest.hpp"
+#include "base/schema/nearest.hpp"
 #include "tools/server/lua/interpreter/captured.hpp"
 #include "tools/server/lua/interpreter/library.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/runtime/log/event_log.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
+#include "runtime/log/event_log.hpp"
 
 struct lua_State;
 

@@ -2,9 +2,9 @@
 #include <lua.hpp>
 #include <new>
 
+#include "base/schema/json/envelope.hpp"
+#include "base/schema/json/json.hpp"
 #include "protocols/rpc/named.hpp"
-#include "protocols/schema/json/envelope.hpp"
-#include "protocols/schema/json/json.hpp"
 #include "tools/server/lua/interpreter/actor_value.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/event_stream.hpp"

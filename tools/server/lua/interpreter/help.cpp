@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <lua.hpp>
 
-#include "protocols/schema/contract_builder.hpp"
+#include "base/schema/contract_builder.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/library.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"

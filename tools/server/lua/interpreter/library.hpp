@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/entity_key.hpp"
+#include "base/schema/contract.hpp"
 #include "protocols/rpc/node_client.hpp"
-#include "protocols/schema/contract.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"
 #include "tools/server/lua/interpreter/tasks.hpp"
 #include "tools/server/lua/session.hpp"

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <lua.hpp>
 
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/library.hpp"
 #include "tools/server/lua/interpreter/patience.hpp"

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "protocols/schema/nearest.hpp"
+#include "base/schema/nearest.hpp"
 #include "tools/server/lua/interpreter/event_stream.hpp"
 #include "tools/server/lua/interpreter/library.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"

@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "actors/runtime/cluster/cluster_status.hpp"
+#include "runtime/cluster/cluster_status.hpp"
 
 namespace bv::tools {
 

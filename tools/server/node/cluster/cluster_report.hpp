@@ -3,7 +3,7 @@
 #include <boost/json/fwd.hpp>
 #include <string>
 
-#include "actors/runtime/cluster/cluster_status.hpp"
+#include "runtime/cluster/cluster_status.hpp"
 
 namespace bv::tools {
 

@@ -5,9 +5,9 @@
 #include <thread>
 #include <utility>
 
-#include "actors/runtime/cluster/features.hpp"
+#include "base/schema/evolution/stored_meaning.hpp"
 #include "protocols/basp/middleman.hpp"
-#include "protocols/schema/evolution/stored_meaning.hpp"
+#include "runtime/cluster/features.hpp"
 #include "storage/backup/epoch.hpp"
 #include "tools/server/node/data_folder/identity.hpp"
 

@@ -3,8 +3,8 @@
 #include <functional>
 #include <memory>
 
-#include "actors/runtime/node/node.hpp"
 #include "protocols/cluster/links.hpp"
+#include "runtime/node/node.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/node/telemetry/logging.hpp"
 

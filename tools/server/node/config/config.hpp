@@ -7,13 +7,13 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/limits.hpp"
-#include "actors/runtime/log/retention.hpp"
 #include "base/config/listen_address.hpp"
 #include "base/config/values.hpp"
 #include "base/result.hpp"
 #include "protocols/edge/door/auth_settings.hpp"
 #include "protocols/edge/door/shares.hpp"
+#include "runtime/limits.hpp"
+#include "runtime/log/retention.hpp"
 #include "storage/store.hpp"
 
 namespace bv::tools {

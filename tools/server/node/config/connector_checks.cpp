@@ -1,7 +1,7 @@
 #include "tools/server/node/config/connector_checks.hpp"
 
-#include "actors/domains/connectors/contracts/positions.hpp"
 #include "protocols/access/config/settings.hpp"
+#include "protocols/connector/domain/contracts/positions.hpp"
 #include "protocols/connector/inbound/consumer.hpp"
 #include "protocols/connector/node/declared_tables.hpp"
 #include "protocols/connector/outbound/outgoing_connector.hpp"

@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/note.hpp"
 #include "protocols/edge/protocol.hpp"
+#include "runtime/note.hpp"
 #include "sagas/engine/domain.hpp"
 
 namespace bv::tools {

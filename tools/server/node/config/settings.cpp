@@ -7,9 +7,9 @@
 #include <iterator>
 #include <utility>
 
+#include "actors/shared/soap/settings.hpp"
+#include "actors/shared/stripe/settings.hpp"
 #include "protocols/cluster/certificates/certificates.hpp"
-#include "protocols/soap/settings.hpp"
-#include "protocols/stripe/settings.hpp"
 #include "sagas/processor/mock.hpp"
 #include "tools/server/node/config/payment_settings.hpp"
 #include "tools/server/node/config/region_settings.hpp"

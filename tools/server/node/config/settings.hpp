@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/runtime/settings.hpp"
 #include "base/config/table.hpp"
+#include "runtime/settings.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/node/config/program.hpp"
 

@@ -5,8 +5,8 @@
 #include <map>
 #include <utility>
 
+#include "base/schema/cluster/meanings.hpp"
 #include "protocols/cluster/certificates/whole_file.hpp"
-#include "protocols/schema/cluster/meanings.hpp"
 #include "storage/backup/files.hpp"
 #include "storage/coding.hpp"
 #include "storage/log_rules.hpp"

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
 #include "storage/backup/back_up.hpp"
 #include "storage/store.hpp"
 

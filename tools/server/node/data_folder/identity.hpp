@@ -3,7 +3,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/runtime/cluster/bootstrap.hpp"
+#include "runtime/cluster/bootstrap.hpp"
 
 namespace bv::tools {
 

@@ -4,9 +4,9 @@
 #include <filesystem>
 #include <fstream>
 
+#include "actors/shared/soap/settings.hpp"
+#include "actors/shared/stripe/settings.hpp"
 #include "protocols/access/config/settings.hpp"
-#include "protocols/soap/settings.hpp"
-#include "protocols/stripe/settings.hpp"
 #include "tools/server/node/config/payment_settings.hpp"
 
 namespace bv::tools {

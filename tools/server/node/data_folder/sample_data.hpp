@@ -3,7 +3,7 @@
 #include <functional>
 #include <vector>
 
-#include "actors/runtime/gateway.hpp"
+#include "runtime/gateway.hpp"
 #include "sagas/engine/resilience/timer.hpp"
 
 namespace bv::tools {

@@ -8,10 +8,10 @@
 #include <memory>
 #include <sstream>
 
-#include "actors/runtime/cluster/members.hpp"
+#include "base/schema/cluster/meanings.hpp"
 #include "protocols/cluster/certificates/whole_file.hpp"
 #include "protocols/rpc/contract_nodes.hpp"
-#include "protocols/schema/cluster/meanings.hpp"
+#include "runtime/cluster/members.hpp"
 #include "sagas/engine/domain.hpp"
 #include "tools/server/node/config/program.hpp"
 

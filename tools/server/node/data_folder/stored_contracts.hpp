@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "protocols/schema/contract.hpp"
-#include "protocols/schema/evolution/stored_meaning.hpp"
+#include "base/schema/contract.hpp"
+#include "base/schema/evolution/stored_meaning.hpp"
 #include "sagas/engine/domain_list.hpp"
 
 namespace bv::tools {

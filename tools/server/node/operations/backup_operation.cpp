@@ -7,11 +7,11 @@
 #include <future>
 #include <thread>
 
-#include "actors/runtime/log/deployments.hpp"
-#include "actors/runtime/log/event_log.hpp"
-#include "actors/runtime/mirror/mirror.hpp"
-#include "actors/runtime/node/node.hpp"
 #include "base/version.hpp"
+#include "runtime/log/deployments.hpp"
+#include "runtime/log/event_log.hpp"
+#include "runtime/mirror/mirror.hpp"
+#include "runtime/node/node.hpp"
 #include "storage/backup/back_up.hpp"
 #include "storage/backup/epoch.hpp"
 #include "tools/server/node/data_folder/contract_rollback.hpp"

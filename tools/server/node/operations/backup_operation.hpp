@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/clock.hpp"
-#include "actors/runtime/log/log_cut.hpp"
-#include "actors/runtime/mirror/mirror_cut.hpp"
 #include "protocols/admin/operation.hpp"
+#include "runtime/clock.hpp"
+#include "runtime/log/log_cut.hpp"
+#include "runtime/mirror/mirror_cut.hpp"
 #include "storage/backup/manifest.hpp"
 #include "storage/store.hpp"
 

@@ -3,8 +3,8 @@
 #include <memory>
 #include <vector>
 
-#include "actors/runtime/node/node.hpp"
 #include "protocols/admin/operation.hpp"
+#include "runtime/node/node.hpp"
 
 namespace bv::tools {
 

@@ -2,8 +2,8 @@
 
 #include <memory>
 
-#include "actors/runtime/flight_recorder.hpp"
 #include "protocols/admin/operation.hpp"
+#include "runtime/flight_recorder.hpp"
 
 namespace bv::tools {
 

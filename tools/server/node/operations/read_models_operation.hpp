@@ -2,8 +2,8 @@
 
 #include <memory>
 
-#include "actors/runtime/read_models/control.hpp"
 #include "protocols/admin/operation.hpp"
+#include "runtime/read_models/control.hpp"
 
 namespace bv::tools {
 

@@ -2,8 +2,8 @@
 
 #include <boost/json.hpp>
 
-#include "actors/runtime/region/site.hpp"
 #include "protocols/rpc/waiting.hpp"
+#include "runtime/region/site.hpp"
 #include "tools/server/node/operations/bad_arguments.hpp"
 
 namespace bv::tools {

@@ -5,7 +5,7 @@
 #include <mutex>
 #include <utility>
 
-#include "actors/runtime/mirror/durable_cell.hpp"
+#include "runtime/mirror/durable_cell.hpp"
 #include "storage/backup/files.hpp"
 #include "storage/rocks/files/folder_lock.hpp"
 

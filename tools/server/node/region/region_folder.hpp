@@ -3,7 +3,7 @@
 #include <memory>
 #include <string>
 
-#include "actors/runtime/region/control/site_folder.hpp"
+#include "runtime/region/control/site_folder.hpp"
 
 namespace bv::tools {
 

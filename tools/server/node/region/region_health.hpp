@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/region/control/status.hpp"
 #include "protocols/edge/metrics.hpp"
+#include "runtime/region/control/status.hpp"
 
 namespace bv::tools {
 

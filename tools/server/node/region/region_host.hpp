@@ -6,13 +6,13 @@
 #include <string>
 #include <vector>
 
-#include "actors/runtime/region/site.hpp"
 #include "protocols/cluster/links.hpp"
+#include "runtime/region/site.hpp"
 #include "tools/server/node/config/config.hpp"
 
 namespace bv::tools {
 
-/// Gives a node's site (actors/runtime/region/site.hpp) its directory and its links, for one run of the node in one role.
+/// Gives a node's site (runtime/region/site.hpp) its directory and its links, for one run of the node in one role.
 /// It must outlive the node.
 class region_host {
  public:

@@ -10,8 +10,8 @@
 #include <string>
 #include <thread>
 
-#include "actors/runtime/log/event_log.hpp"
 #include "base/time.hpp"
+#include "runtime/log/event_log.hpp"
 #include "storage/journal.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/node/config/program.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/runtime/flight_recorder.hpp"
-#include "actors/runtime/metrics.hpp"
+#include "runtime/flight_recorder.hpp"
+#include "runtime/metrics.hpp"
 #include "storage/store.hpp"
 
 namespace bv::tools {

@@ -3,7 +3,7 @@
 #include <boost/json/fwd.hpp>
 #include <vector>
 
-#include "actors/runtime/flight_recorder.hpp"
+#include "runtime/flight_recorder.hpp"
 
 namespace bv::tools {
 

@@ -8,7 +8,7 @@
 #include <atomic>
 #include <chrono>
 
-#include "protocols/schema/valid_text.hpp"
+#include "base/schema/valid_text.hpp"
 
 namespace bv::tools {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
-#include "actors/runtime/cluster/features.hpp"
 #include "base/version.hpp"
+#include "runtime/cluster/features.hpp"
 #include "storage/data_format.hpp"
 #include "tools/server/node/telemetry/metrics_page.hpp"
 

@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/node/node.hpp"
 #include "protocols/edge/environment.hpp"
 #include "protocols/edge/metrics.hpp"
+#include "runtime/node/node.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/schedules/schedules.hpp"
 #include "tools/server/node/telemetry/background_meter.hpp"

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/metrics.hpp"
 #include "protocols/edge/metrics.hpp"
+#include "runtime/metrics.hpp"
 
 namespace bv::tools {
 

@@ -8,10 +8,10 @@
 #include <optional>
 #include <vector>
 
-#include "actors/runtime/log/event_log.hpp"
-#include "actors/runtime/log/projection.hpp"
-#include "actors/runtime/user_code.hpp"
 #include "base/result.hpp"
+#include "runtime/log/event_log.hpp"
+#include "runtime/log/projection.hpp"
+#include "runtime/user_code.hpp"
 
 namespace bv::tools {
 

@@ -2,7 +2,7 @@
 // covers: sagas/engine/dead_letter.cpp
 #include <stdexcept>
 
-#include "protocols/schema/sagas/saga_list.hpp"
+#include "base/schema/sagas/saga_list.hpp"
 #include "sagas/engine/dead_letter.hpp"
 #include "tests/tools/server/lua/defined/scripted_node.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/schema/evolution/compatibility.hpp"
+#include "base/schema/evolution/compatibility.hpp"
 #include "tests/tools/server/lua/defined/coupon.hpp"
 
 using namespace bv;

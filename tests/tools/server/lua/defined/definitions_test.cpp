@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "protocols/schema/evolution/stored_meaning.hpp"
+#include "base/schema/evolution/stored_meaning.hpp"
 #include "tests/tools/server/lua/defined/coupon.hpp"
 #include "tools/server/lua/defined/declaration.hpp"
 #include "tools/server/lua/defined/exported.hpp"

@@ -4,8 +4,8 @@
 
 #include <thread>
 
+#include "base/schema/json/json.hpp"
 #include "include/bitvelocity/testing.hpp"
-#include "protocols/schema/json/json.hpp"
 #include "tests/base/probes/heard_probes.hpp"
 #include "tests/tools/server/lua/defined/coupon.hpp"
 #include "tools/server/lua/defined/declaration.hpp"

@@ -3,7 +3,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "actors/runtime/handler_fault.hpp"
+#include "runtime/handler_fault.hpp"
 #include "tests/tools/server/lua/defined/scripted_node.hpp"
 
 using namespace bv;

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
 #include "tests/sagas/hand_run_node.hpp"
 #include "tools/server/lua/defined/lua_files.hpp"
 

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "actors/domains/commerce/commerce.hpp"
-#include "actors/domains/commerce/contracts/orders_by_customer.hpp"
-#include "actors/domains/commerce/views/stock_view.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/sagas/saga_list.hpp"
+#include "actors/shop/commerce/commerce.hpp"
+#include "actors/shop/commerce/contracts/orders_by_customer.hpp"
+#include "actors/shop/commerce/views/stock_view.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/sagas/saga_list.hpp"
 
 namespace bv::test {
 

@@ -13,9 +13,9 @@
 #include <thread>
 #include <vector>
 
-#include "actors/runtime/entities/aggregate.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "protocols/rpc/node_client.hpp"
+#include "runtime/entities/aggregate.hpp"
 
 namespace bv::test {
 

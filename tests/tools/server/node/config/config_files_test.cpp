@@ -2,9 +2,9 @@
 
 #include <fstream>
 
-#include "actors/runtime/clock.hpp"
 #include "protocols/cluster/certificates/certificates.hpp"
 #include "protocols/rpc/server/settings.hpp"
+#include "runtime/clock.hpp"
 #include "tests/storage/worlds.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/program/whole_program.hpp"

@@ -9,8 +9,8 @@
 #include <set>
 #include <sstream>
 
-#include "actors/domains/commerce/rules/shop_rules.hpp"
-#include "actors/domains/payments/rules/wallet_limits.hpp"
+#include "actors/shop/commerce/rules/shop_rules.hpp"
+#include "actors/wallet/rules/wallet_limits.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/rpc/server/settings.hpp"
 #include "tests/roots.hpp"

@@ -1,9 +1,9 @@
 // covers: protocols/tracing/settings.cpp, protocols/tracing/standard_variables.cpp
 #include <doctest/doctest.h>
 
-#include "actors/runtime/random.hpp"
 #include "base/text/percent.hpp"
 #include "protocols/tracing/settings.hpp"
+#include "runtime/random.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/program/whole_program.hpp"
 

@@ -1,5 +1,5 @@
-// covers: actors/domains/domains.cpp
-// Covers: protocols/schema/evolution/stored_meaning.cpp
+// covers: actors/domains.cpp
+// Covers: base/schema/evolution/stored_meaning.cpp
 #include "tools/server/node/data_folder/stored_contracts.hpp"
 
 #include <doctest/doctest.h>
@@ -10,9 +10,9 @@
 #include <future>
 #include <iterator>
 
-#include "actors/domains/domains.hpp"
-#include "protocols/schema/cluster/meanings.hpp"
-#include "protocols/schema/contract_files.hpp"
+#include "actors/domains.hpp"
+#include "base/schema/cluster/meanings.hpp"
+#include "base/schema/contract_files.hpp"
 #include "tests/roots.hpp"
 #include "tests/storage/worlds.hpp"
 #include "tools/server/node/running_node.hpp"

@@ -4,7 +4,7 @@
 
 #include <boost/json.hpp>
 
-#include "actors/runtime/log/event_log.hpp"
+#include "runtime/log/event_log.hpp"
 #include "storage/backup/verify.hpp"
 #include "tests/storage/rocks/damage.hpp"
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "actors/runtime/mirror/durable_cell.hpp"
+#include "runtime/mirror/durable_cell.hpp"
 #include "storage/backup/files.hpp"
 #include "tests/storage/worlds.hpp"
 

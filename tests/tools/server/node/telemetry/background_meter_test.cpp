@@ -7,9 +7,9 @@
 #include <filesystem>
 #include <fstream>
 
-#include "actors/runtime/clock.hpp"
 #include "protocols/cluster/certificates/certificates.hpp"
 #include "protocols/rpc/server/settings.hpp"
+#include "runtime/clock.hpp"
 #include "tests/storage/rocks/damage.hpp"
 #include "tools/server/node/telemetry/process_meter.hpp"
 #include "tools/server/program/whole_program.hpp"

@@ -5,10 +5,10 @@
 #include <boost/json/value.hpp>
 
 #include "base/hash.hpp"
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/nearest.hpp"
-#include "protocols/schema/shared_contracts.hpp"
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/nearest.hpp"
+#include "base/schema/shared_contracts.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 
 namespace bv::repl {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "protocols/schema/contract_files.hpp"
+#include "base/schema/contract_files.hpp"
 
 namespace bv::repl {
 

@@ -4,12 +4,12 @@
 #include <boost/json/value.hpp>
 #include <lua.hpp>
 
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/message.hpp"
+#include "base/schema/nearest.hpp"
+#include "base/schema/wire_layout.hpp"
 #include "base/signature.hpp"
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/message.hpp"
-#include "protocols/schema/nearest.hpp"
-#include "protocols/schema/wire_layout.hpp"
 #include "tools/server/lua/defined/core/contract_writer.hpp"
 #include "tools/server/lua/interpreter/convert.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"

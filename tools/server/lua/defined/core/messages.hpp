@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "actors/runtime/entities/aggregate.hpp"
-#include "actors/runtime/log/event_log.hpp"
-#include "protocols/schema/contract.hpp"
+#include "base/schema/contract.hpp"
+#include "runtime/entities/aggregate.hpp"
+#include "runtime/log/event_log.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 
 namespace bv::repl {

@@ -6,11 +6,11 @@
 #include <lua.hpp>
 #include <utility>
 
-#include "actors/runtime/handler_fault.hpp"
 #include "base/hash.hpp"
 #include "base/probes/probe.hpp"
-#include "protocols/schema/valid_text.hpp"
-#include "protocols/schema/validation.hpp"
+#include "base/schema/valid_text.hpp"
+#include "base/schema/validation.hpp"
+#include "runtime/handler_fault.hpp"
 #include "tools/server/lua/defined/core/rules_prelude.hpp"
 #include "tools/server/lua/interpreter/captured.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"

@@ -5,7 +5,7 @@
 #include <lua.hpp>
 #include <utility>
 
-#include "protocols/schema/validation.hpp"
+#include "base/schema/validation.hpp"
 #include "tools/server/lua/defined/core/contract_writer.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/values/json_codec.hpp"

@@ -1,6 +1,6 @@
 #include <lua.hpp>
 
-#include "protocols/schema/tombstone.hpp"
+#include "base/schema/tombstone.hpp"
 #include "sagas/engine/http/http_call.hpp"
 #include "tools/server/lua/defined/sagas/calls.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"

@@ -6,9 +6,9 @@
 #include <lua.hpp>
 #include <utility>
 
-#include "protocols/schema/contract_builder.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/nearest.hpp"
+#include "base/schema/contract_builder.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/nearest.hpp"
 #include "tools/server/lua/defined/core/contract_writer.hpp"
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/defined/sagas/http_request.hpp"

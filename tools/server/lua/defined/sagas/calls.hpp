@@ -8,8 +8,8 @@
 #include <string>
 #include <utility>
 
-#include "actors/runtime/query.hpp"
-#include "protocols/schema/sagas/saga.hpp"
+#include "base/schema/sagas/saga.hpp"
+#include "runtime/query.hpp"
 #include "sagas/engine/call.hpp"
 #include "tools/server/lua/defined/core/messages.hpp"
 #include "tools/server/lua/defined/sagas/discarded_calls.hpp"

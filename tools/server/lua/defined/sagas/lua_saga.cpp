@@ -4,7 +4,7 @@
 #include <lua.hpp>
 #include <utility>
 
-#include "protocols/schema/json/json.hpp"
+#include "base/schema/json/json.hpp"
 #include "tools/server/lua/defined/core/declared_values.hpp"
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/defined/sagas/lua_workflow.hpp"

@@ -3,7 +3,7 @@
 #include <memory>
 #include <string>
 
-#include "protocols/schema/contract_files.hpp"
+#include "base/schema/contract_files.hpp"
 #include "tools/server/lua/defined/core/pure_functions.hpp"
 #include "tools/server/lua/defined/sagas/calls.hpp"
 

@@ -5,7 +5,7 @@
 #include <lua.hpp>
 #include <utility>
 
-#include "protocols/schema/nearest.hpp"
+#include "base/schema/nearest.hpp"
 #include "tools/server/lua/defined/sagas/arguments.hpp"
 #include "tools/server/lua/defined/sagas/step_options.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"

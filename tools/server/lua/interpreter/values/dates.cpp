@@ -6,8 +6,8 @@
 #include <lua.hpp>
 #include <string>
 
-#include "actors/common/calendar.hpp"
-#include "actors/common/zone_suggestion.hpp"
+#include "runtime/common/calendar.hpp"
+#include "runtime/common/zone_suggestion.hpp"
 #include "sagas/engine/schedules/rule.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"

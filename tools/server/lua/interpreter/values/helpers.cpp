@@ -2,11 +2,11 @@
 
 #include <lua.hpp>
 
-#include "actors/common/text.hpp"
 #include "base/probes/probe.hpp"
+#include "base/schema/valid_text.hpp"
+#include "base/schema/validation.hpp"
 #include "base/sha256.hpp"
-#include "protocols/schema/valid_text.hpp"
-#include "protocols/schema/validation.hpp"
+#include "runtime/common/text.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"

@@ -7,9 +7,9 @@
 #include <lua.hpp>
 #include <vector>
 
-#include "actors/common/currency.hpp"
-#include "protocols/schema/json/json.hpp"
-#include "protocols/schema/json/json_tape.hpp"
+#include "base/schema/json/json.hpp"
+#include "base/schema/json/json_tape.hpp"
+#include "runtime/common/currency.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
 #include "tools/server/lua/interpreter/sandbox/machine.hpp"

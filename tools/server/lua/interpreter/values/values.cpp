@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
-#include "actors/common/currency.hpp"
-#include "actors/common/money.hpp"
+#include "runtime/common/currency.hpp"
+#include "runtime/common/money.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/sandbox/functions.hpp"
 

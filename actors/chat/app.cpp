@@ -1,0 +1,9 @@
+#include "actors/app.hpp"
+
+namespace bv::apps {
+
+app chat() {
+  return {.domains = {"bv_chat"}};
+}
+
+}  // namespace bv::apps

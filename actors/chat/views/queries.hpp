@@ -1,0 +1,36 @@
+// The queries of the chat read model. The API gateway has already checked that the caller may read the room, and it
+// decrypts the $Bv.personal fields of each response.
+#pragma once
+
+#include <bitvelocity/rows.hpp>
+#include <optional>
+#include <string_view>
+
+#include "actors/chat/contracts/bv_chat.hpp"
+
+namespace bv::chat::queries {
+
+// message_queries.cpp
+result<bv_chat_history> list_messages(const list_bv_chat_messages& query, const table& db);
+result<bv_chat_message_result> get_message(const get_bv_chat_message& query, const table& db);
+result<bv_chat_search_page> search_messages(const search_bv_chat_messages& query, const table& db);
+/// A message as it is quoted in a reply or in the list of rooms; `std::nullopt` if there is none.
+result<std::optional<bv_chat_preview>> preview_of(const table& db, std::string_view room_id,
+                                                  std::string_view message_id);
+
+// room_queries.cpp
+result<bv_chat_my_rooms> list_my_rooms(const list_bv_chat_rooms& query, const table& db);
+result<bv_chat_public_rooms_page> list_public_rooms(const list_bv_chat_public_rooms& query, const table& db);
+result<bv_chat_members_page> list_members(const list_bv_chat_members& query, const table& db);
+result<bv_chat_users_page> list_bans(const list_bv_chat_bans& query, const table& db);
+result<bv_chat_users_page> find_users(const find_bv_chat_users& query, const table& db);
+result<bv_chat_presence> get_presence(const get_bv_chat_presence& query, const table& db);
+
+/// Returns the row, or a default-constructed row if the key is absent.
+template <class Row>
+result<Row> row_or_default(const table& db, std::string_view key) {
+  BV_ASSIGN(auto row, db.find<Row>(key));
+  return std::move(row).value_or(Row{});
+}
+
+}  // namespace bv::chat::queries

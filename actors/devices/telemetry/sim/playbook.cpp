@@ -1,0 +1,207 @@
+// `[[sensor]]` in a scenario adds a device that writes through the production write queue. At the end, every node
+// rebuilds its read models from what retention has left, and must return each acknowledged point once.
+#include "sim/plan/playbook.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "actors/devices/telemetry/contracts/series.hpp"
+#include "actors/devices/telemetry/contracts/write_queue.hpp"
+#include "actors/devices/telemetry/sim/mutants.hpp"
+#include "actors/telemetry_simulation.hpp"
+#include "runtime/random.hpp"
+#include "sim/checkers/invariant.hpp"
+#include "sim/run/workload.hpp"
+
+namespace bv::telemetry {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::string_view points_invariant = "points_stored_once", series_of_sensor = "level";
+
+/// The workload reports the violations.
+struct points_checker final : sim::judge {
+  points_checker() : judge(points_invariant) {}
+};
+
+/// The write queue of one process of a node.
+class node_writer final : public runtime::gateway {
+ public:
+  explicit node_writer(sim::sim_node& node) : node_(node), life_(node.life()) {}
+
+  void ask(runtime::command_request request, runtime::receipt_handler answer) override {
+    if (node_.up() && !node_.stopping() && node_.life() == life_)
+      return node_.ask(std::move(request), std::move(answer));
+    answer(failure(error_kind::unavailable, "stopping", "the node is stopping"));
+  }
+  void view(runtime::view_request request, runtime::view_handler answer) override {
+    node_.view(std::move(request), std::move(answer));
+  }
+
+  const write_queue queue{*this};
+
+ private:
+  sim::sim_node& node_;
+  const std::uint64_t life_;
+};
+
+double value_at(std::int64_t at_ms) { return static_cast<double>(at_ms % 997); }
+
+class sensors final : public sim::workload {
+ public:
+  explicit sensors(sim::workload_environment env)
+      : env_(std::move(env)), random_(runtime::derive_seed(env_.what.seed, "sensors")) {}
+
+  void start() override {
+    began_ms_ = to_ms(env_.in.time().now());
+    for (const auto& name : sim::props_called(env_.what, "sensor")) devices_[name];
+    send();
+  }
+  [[nodiscard]] bool done() const override { return done_; }
+
+ private:
+  struct device_history {
+    std::vector<std::int64_t> sent;
+    std::set<std::int64_t> acknowledged;
+  };
+
+  /// How far back a late point may be.
+  static constexpr std::int64_t late_ms_max = 3 * hour_ms;
+
+  /// New points, which are sometimes dense, and sometimes a late or a repeated one.
+  std::vector<std::int64_t> draw_times(const device_history& history) {
+    const auto now_ms = to_ms(env_.in.time().now());
+    std::vector<std::int64_t> times;
+    for (auto count = random_.below(8) == 0 ? 30 : 1 + random_.below(2); count > 0; --count)
+      times.push_back(now_ms - static_cast<std::int64_t>(count));
+    if (random_.below(4) == 0) times.push_back(now_ms - static_cast<std::int64_t>(random_.below(late_ms_max)));
+    if (!history.sent.empty() && random_.below(3) == 0)
+      times.push_back(
+          history.sent[history.sent.size() - 1 - random_.below(std::min<std::size_t>(history.sent.size(), 60))]);
+    return times;
+  }
+
+  void write(const std::string& device, device_history& history, sim::sim_node& node) {
+    const auto times = draw_times(history);
+    history.sent.insert(history.sent.end(), times.begin(), times.end());
+    point_set points;
+    for (const auto at_ms : times) points.add(partition_of(device), device, series_of_sensor, at_ms, value_at(at_ms));
+    const auto& writer = writers_.try_emplace({node.number(), node.life()}, node).first->second;
+    writer.queue.write(entity_key::default_tenant, std::move(points),
+                       [&history, times](const result<write_outcome>& outcome) {
+                         if (outcome) history.acknowledged.insert(times.begin(), times.end());
+                       });
+  }
+
+  void send() {
+    auto& nodes = env_.in.nodes();
+    for (auto& [device, history] : devices_)
+      if (auto& node = *nodes[random_.below(nodes.size())]; node.serving() && random_.below(2) == 0)
+        write(device, history, node);
+    if (to_ms(env_.in.time().now()) < began_ms_ + to_ms(env_.what.time.chaos))
+      return env_.in.time().after(std::chrono::milliseconds{1 + random_.below(random_.below(2) == 0 ? 10 : 500)},
+                                  [this] { send(); });
+    env_.in.time().after(env_.what.time.warm_up, [this] { when_at_rest([this] { rebuild(); }); });
+  }
+
+  void when_at_rest(const std::function<void()>& then) {
+    const auto is_ready = [this](const auto& node) {
+      return !env_.in.belongs(*node) || (node->serving() && !node->rebuilding());
+    };
+    env_.in.time().after(1s, [=, this] {
+      std::ranges::all_of(env_.in.nodes(), is_ready) && env_.in.at_rest() ? then() : when_at_rest(then);
+    });
+  }
+
+  void rebuild() {
+    check_nodes();
+    for (const auto& node : env_.in.nodes())
+      if (env_.in.belongs(*node)) node->rebuild_read_models();
+    when_at_rest([this] {
+      check_nodes();
+      done_ = true;
+    });
+  }
+
+  void check_nodes() {
+    for (const auto& node : env_.in.nodes())
+      for (const auto& [device, history] : devices_)
+        if (const auto checked = env_.in.belongs(*node) ? check(*node, device, history) : result<void>{}; !checked)
+          env_.breach(points_invariant, node->name() + ", device " + device + ": " + checked.error().message);
+  }
+
+  template <class Response, class Query>
+  static result<Response> query(const sim::sim_node& node, const Query& parameters) {
+    BV_ASSIGN(const auto encoded,
+              node.answer(contract_of(parameters).name(), encode(parameters), {}, entity_key::default_tenant));
+    Response response;
+    BV_TRY(decode(encoded, response));
+    return response;
+  }
+
+  [[nodiscard]] result<void> check(const sim::sim_node& node, const std::string& device,
+                                   const device_history& history) const {
+    const auto violation = [](std::string what) { return failure(error_kind::internal, "internal", std::move(what)); };
+    if (history.acknowledged.empty()) return {};
+    const auto from = from_ms(floor_to(began_ms_ - late_ms_max, hour_ms)),
+               until = from_ms(ceil_to(to_ms(env_.in.time().now()), hour_ms));
+    const std::string name(series_of_sensor);
+    BV_ASSIGN(const auto points,
+              query<series::series_points>(node, series::read_series_points{device, name, from, until, 100'000}));
+    const std::set sent(history.sent.begin(), history.sent.end());
+    auto missing = history.acknowledged;
+    double sum = 0;
+    for (const auto& point : points.items) {
+      if (!sent.contains(to_ms(point.at)) || point.value != value_at(to_ms(point.at)))
+        return violation("the point at " + to_rfc3339(point.at) + " was never sent");
+      missing.erase(to_ms(point.at));
+      sum += point.value;
+    }
+    if (!missing.empty())
+      return violation("the acknowledged point at " + to_rfc3339(from_ms(*missing.begin())) + " is missing");
+    for (const char* step : {"1m", "1h"}) {
+      BV_ASSIGN(const auto chart, query<series::series_buckets>(
+                                      node, series::read_series_buckets{device, name, from, until, step, 1, {}}));
+      series::telemetry_bucket total;
+      for (const auto& bucket : chart.items)
+        total = {.count = total.count + bucket.count, .sum = total.sum + bucket.sum};
+      if (total.count != points.items.size() || total.sum != sum)
+        return violation("the roll-ups of " + std::string(step) + " count " + std::to_string(total.count) +
+                         " points, but there are " + std::to_string(points.items.size()));
+    }
+    return {};
+  }
+
+  const sim::workload_environment env_;
+  runtime::random_source random_;
+  std::map<std::string, device_history> devices_;
+  std::map<std::pair<std::uint16_t, std::uint64_t>, node_writer> writers_;  ///< by node and process
+  std::int64_t began_ms_ = 0;
+  bool done_ = false;
+};
+
+}  // namespace
+
+std::shared_ptr<const sim::playbook> playbook() {
+  auto book = std::make_shared<sim::playbook>();
+  book->props = {
+      {"sensor", "device", partition_type, {}, [](const sim::prop&) { return std::vector<sim::client_step>{}; }}};
+  book->make_workload = [](const sim::workload_environment& env) -> std::unique_ptr<sim::workload> {
+    return sim::props_called(env.what, "sensor").empty() ? nullptr : std::make_unique<sensors>(env);
+  };
+  book->invariants = {
+      {{points_invariant, "Every node returns each acknowledged telemetry point, and its roll-ups count it once."},
+       [](const sim::plan&) -> std::unique_ptr<sim::checker> { return std::make_unique<points_checker>(); }}};
+  book->mutants = mutants;
+  book->scenarios = scenarios();
+  book->workloads.push_back({1, R"(
+[[sensor]]
+device = "sensor"
+count = [1, 2]
+)"});
+  return book;
+}
+
+}  // namespace bv::telemetry

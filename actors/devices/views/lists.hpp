@@ -1,0 +1,13 @@
+#pragma once
+
+#include "runtime/common/query_of.hpp"
+
+/// The queries of the registry.
+namespace bv::devices {
+
+std::unique_ptr<runtime::query_handler> make_list_devices(common::view_handle registry);
+std::unique_ptr<runtime::query_handler> make_list_groups(common::view_handle registry);
+std::unique_ptr<runtime::query_handler> make_list_rules(common::view_handle registry);
+std::unique_ptr<runtime::query_handler> make_list_shelves(common::view_handle registry);
+
+}  // namespace bv::devices

@@ -1,9 +1,0 @@
-#include "sagas/engine/domain.hpp"
-
-#include "actors/domains/risk_aggregates.hpp"
-
-namespace bv::risk {
-
-bv::domain domain() { return bv::domain("bv_risk").aggregate(aggregates()); }
-
-}  // namespace bv::risk

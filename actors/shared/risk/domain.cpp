@@ -1,0 +1,9 @@
+#include "sagas/engine/domain.hpp"
+
+#include "actors/risk_aggregates.hpp"
+
+namespace bv::risk {
+
+bv::domain domain() { return bv::domain("bv_risk").aggregate(aggregates()); }
+
+}  // namespace bv::risk

@@ -1,0 +1,33 @@
+#include "actors/shared/risk/contracts/fraud_policy.hpp"
+
+#include "actors/risk_aggregates.hpp"
+#include "actors/shared/risk/contracts/bv_risk.hpp"
+#include "runtime/common/rolling_upgrade.hpp"
+
+namespace bv::risk::fraud_policy {
+
+result<std::vector<event>> decide(const state& current, const policy& cmd, const runtime::context& ctx) {
+  if (const auto id = ctx.self.id(); id != to_string(subject::checkout) && id != to_string(subject::wallet))
+    return malformed("fraud_policy_invalid", "the policy's ID must be `checkout` or `wallet`", "id");
+  const bool is_ordered = 0 <= cmd.review_above && cmd.review_above <= cmd.decline_above && cmd.decline_above <= 1;
+  if (!is_ordered)
+    return malformed("fraud_policy_invalid", "the thresholds must satisfy 0 <= reviewAbove <= declineAbove <= 1",
+                     "enable.reviewAbove");
+  // Without a policy no decision writes an assessment, which version 0.2.0 could not read.
+  BV_TRY(common::require_no_nodes_of_0_2(ctx));
+  if (current.policy == cmd) return std::vector<event>{};
+  return std::vector<event>{enabled{cmd}};
+}
+
+result<std::vector<event>> decide(const state& current, const disable& /*cmd*/, const runtime::context& /*ctx*/) {
+  return current.policy ? std::vector<event>{disabled{}} : std::vector<event>{};
+}
+
+void evolve(state& current, const enabled& evt) { current.policy = evt.policy; }
+void evolve(state& current, const disabled& /*evt*/) { current.policy.reset(); }
+
+}  // namespace bv::risk::fraud_policy
+
+std::unique_ptr<bv::runtime::aggregate_type> bv::risk::make_fraud_policy() {
+  return std::make_unique<runtime::typed_aggregate<fraud_policy::contract>>();
+}

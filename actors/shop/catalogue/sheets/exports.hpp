@@ -1,0 +1,27 @@
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "actors/shop/catalogue/sheets/export_row.hpp"
+
+/// Reads the product exports of other shop systems without a column mapping.
+namespace bv::catalogue::sheets {
+
+/// "Shopify" or "WooCommerce" if these are the headings of such an export; otherwise empty.
+std::string_view export_source(const std::vector<std::string>& headings);
+
+/// Reads the next rows of the export that `at` has the header of. Error: `file_unreadable`.
+result<std::vector<line_read>> read_export(product_import::place& at, std::vector<csv_row> rows, bool last,
+                                           const product_import::begin& file, const habits& formats,
+                                           export_context& context);
+
+// The readers that it uses. Each marks its columns in `header`, and returns one result for each row that it has read.
+
+/// Removes the rows of a product that may continue in the next chunk from `rows`, and keeps them in `at`.
+std::vector<line_read> read_shopify(export_header& header, const export_settings& settings, std::vector<csv_row>& rows,
+                                    bool last, product_import::place& at);
+std::vector<line_read> read_woocommerce(export_header& header, const export_settings& settings,
+                                        const std::vector<csv_row>& rows, export_context& context);
+
+}  // namespace bv::catalogue::sheets

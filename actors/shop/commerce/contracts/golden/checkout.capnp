@@ -1,0 +1,68 @@
+# What the commerce sagas begin with.
+@0xb1e7c0a1d5f06101;
+
+using Cxx = import "/capnp/c++.capnp";
+using Bv = import "/protocols/schema/bv.capnp";
+using Money = import "/protocols/schema/common.capnp".Money;
+using Line = import "/actors/shop/commerce/contracts/line.capnp".Line;
+using Units = import "/actors/shop/commerce/contracts/order.capnp".Units;
+using Particulars = import "/actors/shop/commerce/contracts/bill.capnp".Particulars;
+using Means = import "/actors/shop/commerce/contracts/means.capnp".Means;
+
+$Cxx.namespace("bv::commerce_sagas::wire");
+
+# What an order takes of something that is limited.
+struct Share {
+  promotion @0 :Text $Bv.doc("Either this or a sale.");
+  sale @1 :Text;
+  quantity @2 :UInt32;
+}
+
+# The cart as it was when its owner checked out.
+struct Purchase {
+  orderId @0 :Text $Bv.minLength(1) $Bv.maxLength(100);
+  customer @1 :Text $Bv.minLength(1) $Bv.maxLength(128) $Bv.doc("Their cart has the same id.");
+  lines @2 :List(Line) $Bv.key("sku") $Bv.minLength(1) $Bv.maxLength(100);
+  total @3 :Money;
+  orderedAt @4 :Int64 $Bv.instant;
+  particulars @5 :Particulars $Bv.optional;
+  shares @6 :List(Share);
+}
+
+# An order that its customer wants to be rid of, or of which the merchant gives money back.
+struct Reversal {
+  orderId @0 :Text $Bv.minLength(1) $Bv.maxLength(100);
+  paymentId @1 :Text $Bv.minLength(1) $Bv.maxLength(128);
+  lines @2 :List(Line) $Bv.key("sku") $Bv.maxLength(100) $Bv.doc("What is to return to the shelf.");
+  total @3 :Money;
+  reason @4 :Text $Bv.maxLength(200);
+  refundId @5 :Text $Bv.maxLength(128) $Bv.doc("Of the refund that the merchant has accepted; empty when all is taken back.");
+  refund @6 :Money $Bv.optional $Bv.doc("Its amount; absent: all that is left.");
+  placedAt @7 :Int64 $Bv.instant $Bv.doc("When the order was placed.");
+  customer @8 :Text;
+  means @9 :Means $Bv.optional;
+  shares @10 :List(Share) $Bv.doc("What is to be free for others again.");
+}
+
+# A refund that somebody made on a payment.
+struct Payout {
+  paymentId @0 :Text $Bv.minLength(1) $Bv.maxLength(128);
+  refundId @1 :Text $Bv.minLength(1) $Bv.maxLength(128);
+  amount @2 :Money;
+  customer @3 :Text;
+  means @4 :Means $Bv.optional;
+}
+
+# Goods of an order that are to be sold again.
+struct Homecoming {
+  orderId @0 :Text $Bv.minLength(1) $Bv.maxLength(100);
+  lines @1 :List(Units) $Bv.key("sku") $Bv.minLength(1) $Bv.maxLength(100);
+  placedAt @2 :Int64 $Bv.instant $Bv.doc("When the order was placed.");
+}
+
+# Goods that a customer gets for those that he has sent back.
+struct Exchange {
+  orderId @0 :Text $Bv.minLength(1) $Bv.maxLength(100);
+  returnId @1 :Text $Bv.minLength(1) $Bv.maxLength(128);
+  lines @2 :List(Units) $Bv.key("sku") $Bv.minLength(1) $Bv.maxLength(100);
+}

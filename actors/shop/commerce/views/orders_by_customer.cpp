@@ -1,0 +1,204 @@
+// The read model of orders: each one whole, the lists that it is in, its documents, and what it adds to the day's figures.
+// They are one read model, so that a list, an invoice and a report never tell of different moments.
+
+#include "actors/shop/commerce/views/orders_by_customer.hpp"
+
+#include <algorithm>
+
+#include "actors/shop/commerce/commerce.hpp"
+#include "actors/shop/commerce/contracts/invoice_book.hpp"
+#include "actors/shop/commerce/rules/orders/decisions.hpp"
+#include "actors/shop/commerce/rules/orders/refund_parts.hpp"
+#include "actors/shop/commerce/views/sales.hpp"
+#include "base/schema/message.hpp"
+#include "protocols/identity/contracts/person.hpp"
+#include "runtime/log/interest_in.hpp"
+
+namespace bv::commerce {
+namespace {
+
+using orders_by_customer::order_row;
+
+constexpr std::string_view orders_name = "orders_by_customer";
+
+bool waits_for_staff(const order::comeback& one) {
+  using enum order::return_status;
+  return one.status == asked || one.status == unavailable || one.status == to_send;
+}
+
+order_row row_of(const order::state& now) {
+  const auto* const who = now.particulars ? &now.particulars->parties : nullptr;
+  const auto* const to = who && who->ship_to ? &*who->ship_to : nullptr;
+  const auto* const buyer = who && who->bill_to ? &*who->bill_to : to;
+  return {now.id,
+          now.customer,
+          now.status,
+          now.total,
+          static_cast<std::uint32_t>(now.lines.size()),
+          now.payment_id,
+          now.reason,
+          now.placed_at,
+          now.updated_at,
+          now.request,
+          now.refunded ? now.refunded->minor : 0,
+          now.number,
+          to ? to->country : "",
+          static_cast<std::uint32_t>(std::ranges::count_if(now.returns, waits_for_staff)),
+          buyer ? std::optional(buyer->name) : std::nullopt,
+          who && !who->email.empty() ? std::optional(who->email) : std::nullopt};
+}
+
+/// An order's row is two messages: its `order_row`, which lists and decisions decode alone, and then its state.
+struct stored_order {
+  desk::kept_order kept;
+};
+
+bytes encode(const stored_order& row) { return encode(row_of(row.kept.order)) + encode(row.kept); }
+
+result<void> decode(bytes_view data, stored_order& row) {
+  return decode(data.substr(schema::first_message_size(data)), row.kept);
+}
+
+/// `<table>/<parts>/<newest first><id>`
+common::key_buffer order_index_key(char table, std::initializer_list<std::string_view> parts, const order::state& now) {
+  common::key_buffer key(table, parts);
+  key.append("/").append(common::newest_first(now.placed_at)).append(now.id);
+  return key;
+}
+
+void evolve_and_index(std::string_view tenant, order::state& whole, const order::event& happened,
+                      runtime::projection_rows& rows) {
+  const auto enter = [&](char table, std::initializer_list<std::string_view> parts) {
+    rows.insert(order_index_key(table, parts, whole).view(), whole.id);
+  };
+  const auto leave = [&](char table, std::initializer_list<std::string_view> parts) {
+    rows.remove(bytes(order_index_key(table, parts, whole).view()));
+  };
+  const bool is_new = whole.id.empty();
+  const auto old_status = whole.status;
+  const auto old_request = whole.request;
+  const bool had_returns = std::ranges::any_of(whole.returns, waits_for_staff);
+  evolve(whole, happened);
+  if (is_new) {
+    enter(order_table::customer, {tenant, whole.customer});
+    enter(order_table::all, {tenant});
+    if (!whole.number.empty()) enter(order_table::number, {tenant, whole.number});
+  }
+  if (whole.status != old_status) {
+    if (!is_new) leave(order_table::status, {tenant, to_string(old_status)});
+    enter(order_table::status, {tenant, to_string(whole.status)});
+  }
+  if (whole.request != old_request) {
+    if (old_request != order::request::none) leave(order_table::request, {tenant, to_string(old_request)});
+    if (whole.request != order::request::none) enter(order_table::request, {tenant, to_string(whole.request)});
+  }
+  const bool has_returns = std::ranges::any_of(whole.returns, waits_for_staff);
+  if (has_returns && !had_returns) enter(order_table::returns, {tenant});
+  if (had_returns && !has_returns) leave(order_table::returns, {tenant});
+}
+
+result<void> enter_order(const runtime::logged_event& logged, runtime::projection_rows& rows) {
+  order::event happened;
+  BV_TRY(order::contract::decode(logged.payload, happened));
+  if (std::holds_alternative<order::invoice_due>(happened) || std::holds_alternative<order::customer_due>(happened))
+    return {};
+  const auto tenant = logged.entity.tenant();
+  const common::key_buffer key(order_table::row, {tenant, logged.entity.id()});
+  BV_ASSIGN(const auto edited, common::edit_entity_row<stored_order>(rows, key.view(), logged));
+  auto& kept = edited->value.kept;
+  auto& whole = kept.order;
+  if (whole.id.empty() && !std::holds_alternative<order::placed>(happened))
+    return failure(error_kind::internal, "projection_gap", "an event of an order came before it was placed",
+                   logged.entity.text());
+  if (auto* const made = std::get_if<order::refund_recorded>(&happened); made && made->parts.empty())
+    made->parts = refund_parts(whole, made->refund_id, made->amount.minor);
+  BV_TRY(count_sales(tenant, kept, happened, rows));
+  evolve_and_index(tenant, whole, happened, rows);
+  rows.put_decoded(key.view(), edited);
+  return {};
+}
+
+result<void> enter_documents(const runtime::logged_event& logged, runtime::projection_rows& rows) {
+  invoice_book::event happened;
+  BV_TRY(invoice_book::contract::decode(logged.payload, happened));
+  const auto* const fact = std::get_if<invoice_book::issued>(&happened);
+  if (!fact) return {};
+  const auto tenant = logged.entity.tenant();
+  auto place = ~std::uint64_t{0};
+  for (const auto& one : fact->documents) {
+    auto encoded = encode(one);
+    rows.put(row_key(order_table::invoice, {tenant, one.number}), encoded);
+    rows.put(row_key(order_table::issued, {tenant, common::ascending(~logged.version) + common::ascending(place--)}),
+             std::move(encoded));
+    BV_TRY(change_row<desk::documents>(rows, row_key(order_table::documents, {tenant, one.order_id}),
+                                       [&](auto& row) { row.all.push_back(one); }));
+  }
+  return {};
+}
+
+/// Orders stay under the guest's principal, so one that is placed just after the login is found too.
+result<void> enter_joined_guest(const runtime::logged_event& logged, runtime::projection_rows& rows) {
+  identity::person::event happened;
+  BV_TRY(identity::person::contract::decode(logged.payload, happened));
+  if (const auto* const joined = std::get_if<identity::person::guest_joined>(&happened))
+    rows.put(row_key(order_table::guests, {logged.entity.tenant(), joined->person, joined->guest}), joined->guest);
+  return {};
+}
+
+class orders_projection final : public runtime::projection {
+ public:
+  std::string name() const override { return std::string(orders_name); }
+  std::uint32_t revision() const override { return 6; }
+  std::vector<runtime::event_interest> interests() const override {
+    return {{"order"},
+            {"invoice_book"},
+            runtime::interest_in<identity::person::contract, identity::person::guest_joined>()};
+  }
+
+  result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {
+    if (logged.entity.type() == "order") return enter_order(logged, rows);
+    return logged.entity.type() == "invoice_book" ? enter_documents(logged, rows) : enter_joined_guest(logged, rows);
+  }
+};
+
+}  // namespace
+
+std::optional<order_row> find_order(const runtime::context& about, std::string_view id) {
+  return about.find<order_row>(orders_name, common::key_buffer(order_table::row, {about.self.tenant(), id}).view());
+}
+
+bool was_guest(const runtime::context& about, std::string_view guest) {
+  if (about.principal.empty() || about.principal == guest) return false;
+  return about.known.find(orders_name, row_key(order_table::guests, {about.self.tenant(), about.principal, guest}))
+      .has_value();
+}
+
+result<bool> may_read_order(const runtime::projection_view& view, std::string_view tenant, const runtime::asking& from,
+                            const order::state& order) {
+  if (from.has_scope("order:read:any") || (!from.principal.empty() && from.principal == order.customer)) return true;
+  BV_ASSIGN(const auto joined, view.get(row_key(order_table::guests, {tenant, from.principal, order.customer})));
+  return joined.has_value();
+}
+
+result<order::state> whole_order(const runtime::projection_view& view, std::string_view tenant, std::string_view id) {
+  BV_ASSIGN(auto kept, kept_order_of(view, tenant, id));
+  return std::move(kept.order);
+}
+
+result<desk::kept_order> kept_order_of(const runtime::projection_view& view, std::string_view tenant,
+                                       std::string_view id) {
+  BV_ASSIGN(const auto data, view.get(row_key(order_table::row, {tenant, id})));
+  if (!data) return desk::kept_order{};
+  stored_order row;
+  if (schema::first_message_size(*data) < data->size()) {
+    BV_TRY(decode(*data, row));
+  } else {
+    // The table of an earlier revision is served during a rebuild.
+    BV_ASSIGN(row.kept, row_or_empty<desk::kept_order>(view, row_key(order_table::whole, {tenant, id})));
+  }
+  return std::move(row.kept);
+}
+
+std::unique_ptr<runtime::projection> make_orders_by_customer() { return std::make_unique<orders_projection>(); }
+
+}  // namespace bv::commerce

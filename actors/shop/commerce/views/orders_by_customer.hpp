@@ -1,0 +1,54 @@
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "actors/shop/commerce/contracts/desk.hpp"
+#include "actors/shop/commerce/contracts/order.hpp"
+#include "actors/shop/commerce/contracts/orders_by_customer.hpp"
+#include "runtime/common/listing.hpp"
+#include "runtime/common/rows.hpp"
+#include "runtime/entities/aggregate.hpp"
+#include "runtime/query.hpp"
+
+namespace bv::commerce {
+
+using common::change_row;
+using common::row_key;
+using common::row_or_empty;
+
+/// What the read model of orders tells a decision about one; nothing if it has seen no event of it.
+std::optional<orders_by_customer::order_row> find_order(const runtime::context& about, std::string_view id);
+
+/// Whether the sender of a command had the principal `guest` before logging in.
+bool was_guest(const runtime::context& about, std::string_view guest);
+
+/// Whether the caller of a query may read the order: as its customer, its former guest, or with `order:read:any`.
+result<bool> may_read_order(const runtime::projection_view& view, std::string_view tenant, const runtime::asking& from,
+                            const order::state& order);
+
+/// Without an id if there is none.
+result<order::state> whole_order(const runtime::projection_view& view, std::string_view tenant, std::string_view id);
+
+/// The same, with how the sales figures count it.
+result<desk::kept_order> kept_order_of(const runtime::projection_view& view, std::string_view tenant,
+                                       std::string_view id);
+
+/// Its tables. Those that find orders have `<newest first><id>` at the end of their keys, and the id as their value.
+namespace order_table {
+inline constexpr char row = 'o';    ///< <tenant>/<id>: what lists show, then its state with the parts of every refund
+inline constexpr char whole = 'w';  ///< <tenant>/<id>: its state, up to revision 4
+inline constexpr char all = 'a';    ///< <tenant>/
+inline constexpr char customer = 'c';   ///< <tenant>/<customer>/
+inline constexpr char guests = 'g';     ///< <tenant>/<person>/<guest>: a guest that logged in; the value is the guest
+inline constexpr char status = 's';     ///< <tenant>/<status>/
+inline constexpr char request = 'r';    ///< <tenant>/<request>/
+inline constexpr char returns = 'x';    ///< <tenant>/: with a return that staff have to act on
+inline constexpr char number = 'n';     ///< <tenant>/<number>/
+inline constexpr char documents = 'd';  ///< <tenant>/<id>: its invoice and credit notes
+inline constexpr char invoice = 'i';    ///< <tenant>/<number>: one of these
+inline constexpr char issued = 'j';     ///< <tenant>/<newest first><place in its event>: the same
+inline constexpr char figures = 'f';    ///< see sales.cpp
+}  // namespace order_table
+
+}  // namespace bv::commerce

@@ -1,0 +1,9 @@
+#include "actors/app.hpp"
+
+namespace bv::apps {
+
+app wallet() {
+  return {.domains = {"payments", "providers", "bv_risk", "bv_models", "bv_fraud"}};
+}
+
+}  // namespace bv::apps

@@ -1,0 +1,157 @@
+// What moved on each account, the newest first, and the sums of each day:
+//   l/<tenant>/<account>/<newest version first><last entry first>   the line
+//   d/<tenant>/<account>/<newest day first>                         the day
+//   a/<tenant>/<account>                                            the account's row, for who may read it
+
+#include <chrono>
+
+#include "actors/wallet/contracts/account.hpp"
+#include "actors/wallet/payments.hpp"
+#include "actors/wallet/views/accounts.hpp"
+#include "runtime/common/listing.hpp"
+#include "runtime/common/query_of.hpp"
+#include "runtime/common/rejection.hpp"
+#include "runtime/log/interest_in.hpp"
+
+namespace bv::payments {
+namespace {
+
+using statement::day_row;
+using statement::line;
+
+bytes rows_of(char table, std::string_view tenant, std::string_view account) {
+  bytes key(1, table);
+  key.append("/").append(tenant).append("/").append(account).append("/");
+  return key;
+}
+
+timestamp day_of(timestamp at) {
+  constexpr auto day = duration(std::chrono::days{1}).count();
+  return {at.ns - at.ns % day};
+}
+
+/// Lines of one event, entered under it.
+class entries {
+ public:
+  entries(const runtime::logged_event& of, runtime::projection_rows& rows) : of_(of), rows_(rows) {}
+
+  result<void> add(std::size_t place, const line& one) {
+    rows_.put(rows_of('l', of_.entity.tenant(), of_.entity.id()) + common::ascending(~of_.version) +
+                  common::ascending(~std::uint64_t{place}),
+              encode(one));
+    const auto began = day_of(one.at);
+    auto key = rows_of('d', of_.entity.tenant(), of_.entity.id()) + common::newest_first(began);
+    day_row day{.day = began};
+    BV_ASSIGN(const auto stored, rows_.get(key));
+    if (stored) BV_TRY(decode(*stored, day));
+    (one.minor > 0 ? day.received : day.sent) += std::abs(one.minor);
+    ++(one.minor > 0 ? day.received_count : day.sent_count);
+    day.balance = one.balance;
+    rows_.put(std::move(key), encode(day));
+    return {};
+  }
+
+ private:
+  const runtime::logged_event& of_;
+  runtime::projection_rows& rows_;
+};
+
+class statements_projection final : public runtime::projection {
+ public:
+  std::string name() const override { return "statements"; }
+  std::uint32_t revision() const override { return 1; }
+  runtime::event_order order() const override { return runtime::event_order::per_entity; }
+  std::vector<runtime::event_interest> interests() const override {
+    return {runtime::interest_in<account::contract, account::opened, account::sent, account::received>()};
+  }
+
+  result<void> apply(const runtime::logged_event& logged, runtime::projection_rows& rows) const override {
+    account::event happened;
+    BV_TRY(account::contract::decode(logged.payload, happened));
+    entries to(logged, rows);
+    if (const auto* fact = std::get_if<account::opened>(&happened))
+      rows.put(account_key(logged.entity.tenant(), fact->id),
+               encode(statement::account_row{fact->id, fact->owner, fact->kind, fact->currency}));
+    if (const auto* fact = std::get_if<account::sent>(&happened))
+      return to.add(0, {fact->transfer_id, fact->to, -fact->amount.minor, fact->balance, fact->memo, false, fact->at});
+    if (const auto* fact = std::get_if<account::received>(&happened)) {
+      auto balance = fact->balance;
+      for (const auto& one : fact->entries) balance -= one.minor;
+      for (std::size_t i = 0; i < fact->entries.size(); ++i) {
+        const auto& one = fact->entries[i];
+        BV_TRY(
+            to.add(i, {one.transfer_id, one.from, one.minor, balance += one.minor, one.memo, one.returned, fact->at}));
+      }
+    }
+    return {};
+  }
+};
+
+/// The account, if the caller may read what moved on it.
+result<statement::account_row> readable_account(const std::string& id, const runtime::asking& from,
+                                                std::string_view tenant, const runtime::projection_view& view) {
+  BV_ASSIGN(const auto stored, view.get(account_key(tenant, id)));
+  if (!stored) return common::unknown("account_unknown", "there is no account " + id, "account");
+  statement::account_row of;
+  BV_TRY(decode(*stored, of));
+  if (!from.principal.empty() && from.principal != owner_of(of) && !from.has_scope("wallet:read:any"))
+    return failure(error_kind::forbidden, "not_owner", "account " + of.id + " belongs to another user");
+  return of;
+}
+
+/// Refunds, fees and payouts have the id of what they belong to, and a `~`.
+bool is_part_of(std::string_view transfer, std::string_view whole) {
+  return transfer.starts_with(whole) && (transfer.size() == whole.size() || transfer[whole.size()] == '~');
+}
+
+bool wanted(const statement::statement& by, const line& one) {
+  if (by.direction == (one.minor > 0 ? statement::direction::out : statement::direction::in)) return false;
+  if (by.with && *by.with != one.with) return false;
+  if (by.transfer && !is_part_of(one.transfer_id, *by.transfer)) return false;
+  return one.at >= by.since && (by.until.ns == 0 || one.at < by.until);
+}
+
+/// The rows of a table that `take` wants, on a page.
+template <class Page, class Row, class Query, class Take>
+result<Page> read_page(char table, const Query& query, const runtime::asking& from, std::string_view tenant,
+                       const runtime::projection_view& view, Take take) {
+  BV_ASSIGN(const auto of, readable_account(query.account, from, tenant, view));
+  Page page;
+  page.currency = of.currency;
+  const common::index_range all{rows_of(table, tenant, query.account)};
+  BV_ASSIGN(page.next_cursor, common::fill_page(view, all, table, query.cursor, query.limit,
+                                                [&](const common::index_entry& entry) -> result<bool> {
+                                                  Row next;
+                                                  BV_TRY(decode(entry.value, next));
+                                                  if (!take(next)) return false;
+                                                  page.items.push_back(std::move(next));
+                                                  return true;
+                                                }));
+  return page;
+}
+
+result<statement::statement_page> answer_statement(const statement::statement& query, const runtime::asking& from,
+                                                   std::string_view tenant, const runtime::projection_view& view) {
+  return read_page<statement::statement_page, line>('l', query, from, tenant, view,
+                                                    [&](const line& one) { return wanted(query, one); });
+}
+
+result<statement::day_page> answer_daily_totals(const statement::daily_totals& query, const runtime::asking& from,
+                                                std::string_view tenant, const runtime::projection_view& view) {
+  return read_page<statement::day_page, day_row>('d', query, from, tenant, view, [](const day_row&) { return true; });
+}
+
+}  // namespace
+
+std::unique_ptr<runtime::projection> make_statements() { return std::make_unique<statements_projection>(); }
+
+std::unique_ptr<runtime::query_handler> make_statement(view_handle statements) {
+  return std::make_unique<common::query_of<statement::statement, statement::statement_page>>(std::move(statements),
+                                                                                             answer_statement);
+}
+std::unique_ptr<runtime::query_handler> make_daily_totals(view_handle statements) {
+  return std::make_unique<common::query_of<statement::daily_totals, statement::day_page>>(std::move(statements),
+                                                                                          answer_daily_totals);
+}
+
+}  // namespace bv::payments

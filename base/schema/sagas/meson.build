@@ -1,0 +1,15 @@
+folder_command = [compile_contract, schema_imports / 'sagas/@PLAINNAME@']
+
+# The saga itself, what lists sagas, what they ask for money, and what a provider tells of its own accord.
+foreach name : ['saga', 'saga_list', 'saga_timeline', 'payment_processor', 'dispute', 'http_call']
+  schema_generated += custom_target(name + '.capnp', input: name + '.capnp', output: contract_outputs,
+    command: folder_command, depends: capnpc_bv, depend_files: '../bv.capnp',
+    install: name == 'saga', install_dir: [false, false, schema_installed / 'sagas', false, false])
+endforeach
+
+# Schedules, and their list.
+foreach name : ['schedule', 'schedule_list']
+  schema_generated += custom_target(name + '.capnp', input: name + '.capnp', output: contract_outputs,
+    command: folder_command, depends: capnpc_bv, depend_files: ['../bv.capnp', 'schedule.capnp'],
+    install: name == 'schedule', install_dir: [false, false, schema_installed / 'sagas', false, false])
+endforeach

@@ -1,0 +1,143 @@
+#include "protocols/mqtt/domain/rules/session_store.hpp"
+
+#include <algorithm>
+
+#include "protocols/mqtt/domain/packets/topics.hpp"
+#include "protocols/mqtt/domain/rules/sizes.hpp"
+
+namespace bv::mqtt {
+
+timestamp deadline_of(const broker::session& session) {
+  const auto seconds = std::min(session.expiry_seconds, session.will ? session.will->delay_seconds : UINT32_MAX);
+  return session.changed_at + std::chrono::seconds{seconds};
+}
+
+timestamp expiry_of(const broker::sequenced& message) {
+  const auto seconds = message.message.lifetime_seconds;
+  return seconds == 0 ? timestamp{} : message.at + std::chrono::seconds{seconds};
+}
+
+broker::applied& applied_in(broker::event& event) {
+  auto* const fired = std::get_if<broker::timer_fired>(&event);
+  return fired ? fired->result : std::get<broker::applied>(event);
+}
+
+session_store::session_store(broker::state stored)
+    : sequence_(stored.sequence), epoch_(stored.epoch), checkpoint_(stored.checkpoint) {
+  for (auto& lease : stored.leases) leases_[lease.id] = std::move(lease);
+  for (const auto& group : stored.groups)
+    groups_[group.filter] = {group.cursor, {group.returned.begin(), group.returned.end()}, {}};
+  for (auto& message : stored.retained) {
+    charge(message.quota, size_bytes(message));
+    if (expiry_of(message) != timestamp{}) retained_deadlines_.emplace(expiry_of(message), message.message.topic);
+    auto& entry = retained_[message.message.topic];
+    entry = std::move(message);
+  }
+  for (auto& will : stored.served_wills) {
+    charge(will.quota, size_bytes(will));
+    served_wills_[will.sequence] = std::move(will);
+  }
+  for (auto& each : stored.sessions) {
+    auto& session = sessions_[each.number];
+    session = std::move(each);
+    by_client_id_[session.client_id] = &session;
+    if (session.lease == 0) session_deadlines_.emplace(deadline_of(session), session.number);
+    charge(session.quota, session_bytes(session.client_id, session.principal) + size_bytes(session.will) +
+                              2 * session.unreleased.size());
+    for (const auto& delivery : session.deliveries) charge(session, delivery);
+    for (const auto& subscription : session.subscriptions) {
+      charge(session.quota, size_bytes(subscription));
+      if (is_shared(subscription.filter)) groups_[subscription.filter].members.insert(session.number);
+    }
+  }
+}
+
+broker::state session_store::to_state() const {
+  broker::state state{.sequence = sequence_, .epoch = epoch_, .checkpoint = checkpoint_};
+  for (const auto& [id, lease] : leases_) state.leases.push_back(lease);
+  for (const auto& [number, session] : sessions_) state.sessions.push_back(session);
+  for (const auto& [filter, group] : groups_)
+    state.groups.push_back({filter, group.cursor, {group.returned.begin(), group.returned.end()}});
+  for (const auto& [topic, message] : retained_) state.retained.push_back(message);
+  for (const auto& [sequence, will] : served_wills_) state.served_wills.push_back(will);
+  return state;
+}
+
+timestamp session_store::next_due() const {
+  timestamp next;
+  const auto consider = [&](timestamp due) { next = next == timestamp{} ? due : std::min(next, due); };
+  for (const auto& [id, lease] : leases_) consider(lease.expires_at);
+  if (!session_deadlines_.empty()) consider(session_deadlines_.begin()->first);
+  if (!retained_deadlines_.empty()) consider(retained_deadlines_.begin()->first);
+  return next;
+}
+
+const broker::lease* session_store::find_lease(std::uint64_t id) const {
+  const auto found = leases_.find(id);
+  return found == leases_.end() ? nullptr : &found->second;
+}
+
+const broker::lease* session_store::find_lease_of(std::string_view node) const {
+  for (const auto& [id, lease] : leases_)
+    if (lease.node == node) return &lease;
+  return nullptr;
+}
+
+const broker::session* session_store::find_session(std::string_view client_id) const {
+  const auto found = by_client_id_.find(client_id);
+  return found == by_client_id_.end() ? nullptr : found->second;
+}
+
+void session_store::charge(const std::string& quota, std::size_t size_bytes) {
+  used_bytes_ += size_bytes;
+  if (!quota.empty() && size_bytes > 0) bytes_by_quota_[quota] += size_bytes;
+}
+
+void session_store::refund(const std::string& quota, std::size_t size_bytes) {
+  used_bytes_ -= size_bytes;
+  if (quota.empty() || size_bytes == 0) return;
+  auto& used = bytes_by_quota_.at(quota);
+  used -= size_bytes;
+  if (used == 0) bytes_by_quota_.erase(quota);
+}
+
+void session_store::charge(const broker::session& session, const broker::delivery& delivery) {
+  const auto size = size_bytes(delivery);
+  used_bytes_ += size;
+  delivery_bytes_ += size;
+  if (!session.quota.empty()) delivery_bytes_by_quota_[session.quota] += size;
+}
+
+void session_store::refund(const broker::session& session, const broker::delivery& delivery) {
+  const auto size = size_bytes(delivery);
+  used_bytes_ -= size;
+  delivery_bytes_ -= size;
+  if (session.quota.empty()) return;
+  auto& used = delivery_bytes_by_quota_.at(session.quota);
+  used -= size;
+  if (used == 0) delivery_bytes_by_quota_.erase(session.quota);
+}
+
+bool session_store::is_throttled(const broker::session& session, std::size_t state_bytes_max) const {
+  const auto used = delivery_bytes_by_quota_.find(session.quota);
+  return used_bytes_ > state_bytes_max + delivery_allowance(state_bytes_max) ||
+         (used != delivery_bytes_by_quota_.end() && used->second >= quota_bytes_limit);
+}
+
+bool session_store::is_within(std::string_view quota, std::size_t added_bytes, const broker::batch& limits) const {
+  const auto used = bytes_by_quota_.find(quota);
+  return quota.empty() || (used == bytes_by_quota_.end() ? 0 : used->second) + added_bytes <= limits.quota_bytes;
+}
+
+bool session_store::can_retain(const broker::message& message, std::string_view quota,
+                               const broker::batch& limits) const {
+  if (message.payload.empty()) return true;
+  const auto needed = size_bytes(message) + quota.size();
+  const auto old = retained_.find(message.topic);
+  const auto freed = old == retained_.end() ? 0 : std::min(needed, size_bytes(old->second));
+  const auto added_to_quota = freed > 0 && old->second.quota == quota ? needed - freed : needed;
+  return (needed == freed || used_bytes_ + needed - freed <= limits.state_bytes_max) &&
+         (added_to_quota == 0 || is_within(quota, added_to_quota, limits));
+}
+
+}  // namespace bv::mqtt

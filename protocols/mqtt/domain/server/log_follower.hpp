@@ -1,0 +1,56 @@
+#pragma once
+
+#include <atomic>
+#include <memory>
+
+#include "protocols/mqtt/domain/server/callback_guard.hpp"
+#include "protocols/mqtt/domain/server/environment.hpp"
+
+namespace bv::mqtt {
+
+/// Reads a tenant's broker: its state, then the events since its checkpoint, which hold the queued messages, then each
+/// new event. Server's thread only.
+class log_follower {
+ public:
+  class listener {
+   public:
+    virtual ~listener() = default;
+    virtual void on_state(broker::state state) = 0;
+    /// An event that the state already includes.
+    virtual void on_earlier_event(const broker::applied& event, std::uint64_t offset, std::size_t size_bytes) = 0;
+    /// Once, after the last earlier event.
+    virtual void on_loaded(std::uint64_t offset) = 0;
+    virtual void on_event(broker::applied& event, std::uint64_t offset, std::size_t size_bytes) = 0;
+    /// Nothing follows it.
+    virtual void on_failure(const error& why) = 0;
+  };
+
+  /// `env` and `to` must outlive it.
+  log_follower(const server_environment& env, entity_key entity, listener& to);
+
+  /// Retries a load that has failed.
+  void tick();
+
+ private:
+  enum class phase : std::uint8_t { idle, viewing, replaying, following, failed };
+
+  void load();
+  void take_view(const result<runtime::entity_view>& view, storage::event_offset end_before);
+  void read();
+  result<bool> read_page();
+  void finish_replay();
+
+  const server_environment& env_;
+  const entity_key entity_;
+  const storage::shard_id shard_;
+  const std::vector<runtime::event_interest> interests_;
+  listener& to_;
+  const callback_guard callbacks_;
+  const std::shared_ptr<std::atomic<bool>> read_scheduled_ = std::make_shared<std::atomic<bool>>(false);
+  std::shared_ptr<void> following_;
+  phase phase_ = phase::idle;
+  std::uint64_t version_ = 0;
+  storage::event_offset offset_;
+};
+
+}  // namespace bv::mqtt

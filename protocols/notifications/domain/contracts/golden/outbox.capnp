@@ -1,0 +1,56 @@
+# All letters, for staff and for who sends them.
+@0xfe4298db08a044e6;
+
+using Cxx = import "/capnp/c++.capnp";
+using Bv = import "/protocols/schema/bv.capnp";
+using Parts = import "/protocols/notifications/domain/contracts/letter_parts.capnp";
+using Letter = import "/protocols/notifications/domain/contracts/letter.capnp";
+
+$Cxx.namespace("bv::notifications::outbox::wire");
+
+struct LetterRow {
+  id @0 :Text $Bv.refers("bv_letter");
+  tenant @1 :Text;
+  recipient @2 :Text;
+  email @3 :Text $Bv.personal;
+  topic @4 :Parts.Topic;
+  about @5 :Text;
+  subject @6 :Text;
+  writtenAt @7 :Int64 $Bv.instant;
+  status @8 :Letter.Status;
+  why @9 :Text $Bv.doc("What has stood in its way at the last attempt.");
+}
+
+enum Tray { all @0; due @1; waiting @2; sent @3; withheld @4; failed @5; }
+
+struct ListLetters $Bv.doc("The outbox, newest first.") $Bv.everybodys $Bv.rejects([.cursorInvalid])
+    $Bv.route(method = "GET", path = "/api/outbox") $Bv.scope("letter:read") $Bv.answers("LettersPage") {
+  status @0 :Tray;
+  about @1 :Text $Bv.optional $Bv.maxLength(200) $Bv.doc("Only those about this entity, as order/ID.");
+  oldestFirst @2 :Bool;
+  limit @3 :UInt32 = 50 $Bv.min(1) $Bv.max(200);
+  cursor @4 :Text $Bv.optional $Bv.maxLength(1000) $Bv.doc("nextCursor of the page before.");
+}
+
+struct LettersPage {
+  items @0 :List(LetterRow);
+  nextCursor @1 :Text $Bv.optional;
+  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
+}
+
+enum LetterFormat { html @0; text @1; }
+
+struct PreviewLetter $Bv.doc("A letter as it is mailed.") $Bv.everybodys $Bv.rejects([.letterUnknown])
+    $Bv.route(method = "GET", path = "/api/outbox/preview") $Bv.scope("letter:read") $Bv.answers("LetterPreview") {
+  letter @0 :Text $Bv.entityId $Bv.example("\"5f2b\"");
+  format @1 :LetterFormat;
+}
+
+struct LetterPreview $Bv.file $Bv.mediaTypes(["text/html", "text/plain"]) {
+  mediaType @0 :Text;
+  content @1 :Data;
+  lag @2 :UInt64 $Bv.doc("Events that the view is behind.");
+}
+
+const cursorInvalid :Bv.Rejection = (code = "cursor_invalid", why = "The cursor is not one of this list.");
+const letterUnknown :Bv.Rejection = (code = "letter_unknown", why = "There is no such letter.");

@@ -1,0 +1,16 @@
+#include "protocols/notifications/domain/notifications.hpp"
+#include "protocols/notifications/domain/rules/letter_settings.hpp"
+#include "protocols/notifications/domain/views/outbox.hpp"
+#include "protocols/notifications_aggregates.hpp"
+
+namespace bv::notifications {
+
+bv::domain domain() {
+  return bv::domain("post")
+      .aggregate(aggregates())
+      .view(make_outbox(), {make_list_letters, make_preview_letter})
+      .reaction(reactions())
+      .configured({letters_table(), letters_rows});
+}
+
+}  // namespace bv::notifications

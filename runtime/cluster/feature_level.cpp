@@ -1,0 +1,7 @@
+#include "runtime/cluster/features.hpp"
+
+namespace bv::runtime {
+
+std::uint32_t own_feature_level() { return 6; }
+
+}  // namespace bv::runtime

@@ -1,0 +1,54 @@
+#include "runtime/cluster/features.hpp"
+
+#include <string>
+
+#include "base/assert.hpp"
+
+namespace bv::runtime {
+namespace {
+
+struct entry {
+  std::string_view name;
+  std::uint32_t level;
+};
+
+entry entry_of(feature what) {
+  switch (what) {
+    case feature::lead_notice: return {"lead_notice", 2};
+    case feature::log_mending: return {"log_mending", 2};
+    case feature::resting_groups: return {"resting_groups", 2};
+    case feature::ids_of_people: return {"ids_of_people", 3};
+    case feature::retention: return {"retention", 4};
+    case feature::access: return {"access", 5};
+    case feature::causal_order: return {"causal_order", 6};
+    case feature::deletion: return {"deletion", 6};
+  }
+  BV_ASSERT(false, "a feature has no level");
+  return {};
+}
+
+}  // namespace
+
+std::uint32_t level_of(feature what) { return entry_of(what).level; }
+std::string_view name_of(feature what) { return entry_of(what).name; }
+
+result<void> feature_gate::raise(std::uint32_t level) {
+  auto now = level_.load(std::memory_order_relaxed);
+  while (now < level && !level_.compare_exchange_weak(now, level, std::memory_order_relaxed)) {
+  }
+  if (level <= own_) return {};
+  return failure(error_kind::conflict, "feature_level_too_low",
+                 "the cluster is at feature level " + std::to_string(level) + ", but this version supports " +
+                     std::to_string(own_) + ": start a newer version on this data directory");
+}
+
+result<void> feature_gate::admit(const node_hello& other) const {
+  if (const auto now = level(); other.feature_level < now)
+    return failure(error_kind::forbidden, "feature_level_too_low",
+                   "the cluster is at feature level " + std::to_string(now) + ", but node " + other.name +
+                       " supports " + std::to_string(other.feature_level) +
+                       ": start a newer version on its data directory");
+  return {};
+}
+
+}  // namespace bv::runtime

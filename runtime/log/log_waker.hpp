@@ -1,0 +1,137 @@
+#pragma once
+
+#include <algorithm>
+#include <atomic>
+#include <caf/actor.hpp>
+#include <caf/send.hpp>
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "runtime/log/event_log.hpp"
+#include "runtime/run_action.hpp"
+
+namespace bv::runtime {
+
+/// Sends an actor one run_action when the log has grown, however often it grows before the actor gets to it: at once
+/// if there may be something for it, else a little later, so that its cursor keeps up with what is not for it at
+/// little cost. After each turn the follower may rest, so that under load a turn brings many events.
+/// The rest is longer under sustained load, because a turn has a fixed cost.
+///
+/// A shard is marked before the turn that its growth causes, so a follower may leave unmarked shards for a later turn.
+class log_waker {
+ public:
+  /// `action` runs on `follower`; the first time at once, without growth.
+  log_waker(event_log& log, caf::actor follower, std::span<const event_interest> wanted, duration rest,
+            std::function<void()> action)
+      : state_(std::make_shared<state>()) {
+    state_->follower = std::move(follower);
+    state_->action = std::move(action);
+    state_->wanted = event_kinds::of(wanted);
+    state_->rest = rest;
+    state_->marks = std::vector<std::atomic<bool>>(log.shard_count());
+    mark_all(*state_);
+    following_ = log.follow([state = state_](storage::shard_id shard, const event_kinds& grown) {
+      if (!grown.may_share(state->wanted)) return wake_later(state);
+      state->marks[shard.value] = true;
+      wake(state);
+    });
+    wake(state_);
+  }
+
+  ~log_waker() { state_->closed = true; }
+
+  /// Mails the action without a rest: for a follower that lets others run before it goes on. One such mail is on its way
+  /// at a time.
+  void again() {
+    if (state_->mailed_again.exchange(true)) return;
+    caf::anon_send(state_->follower, run_action{[to = state_] {
+                     to->mailed_again = false;
+                     act(to);
+                   }});
+  }
+
+  /// Causes no turn. Threads: any.
+  void mark(storage::shard_id shard) { state_->marks[shard.value] = true; }
+  [[nodiscard]] bool is_marked(storage::shard_id shard) const { return state_->marks[shard.value]; }
+  /// Call it before reading the shard's end. False if the shard was not marked.
+  bool take_mark(storage::shard_id shard) { return state_->marks[shard.value].exchange(false); }
+
+  /// A callback for any thread that has the same effect as growth that the follower wants.
+  [[nodiscard]] std::function<void()> callback() const {
+    return [weak = std::weak_ptr(state_)] {
+      if (const auto to = weak.lock()) wake(to);
+    };
+  }
+
+  log_waker(const log_waker&) = delete;
+  log_waker& operator=(const log_waker&) = delete;
+
+ private:
+  /// How far a cursor may trail events that its follower does not want.
+  static constexpr std::chrono::milliseconds lag_at_most{100};
+  /// The load is sustained after this many consecutive rests with wanted growth.
+  static constexpr int busy_rests_min = 8, busy_rest_factor = 5;
+  static constexpr duration busy_rest_max = std::chrono::milliseconds{25};
+
+  struct state {
+    caf::actor follower;
+    std::function<void()> action;
+    event_kinds wanted;
+    duration rest;
+    int busy_rests = 0;                    ///< only the follower uses it
+    std::vector<std::atomic<bool>> marks;  ///< by shard
+    std::atomic<bool> grown{false};        ///< since the last turn began
+    std::atomic<bool> mailed{false};       ///< a turn is on its way or being rested from
+    std::atomic<bool> mailed_for_later{false}, mailed_again{false};
+    std::atomic<bool> closed{false};
+  };
+  using shared_state = std::shared_ptr<state>;
+
+  static void mark_all(state& of) {
+    for (auto& mark : of.marks) mark = true;
+  }
+
+  static void act(const shared_state& of) {
+    if (!of->closed) of->action();
+  }
+
+  static void wake(const shared_state& to) {
+    to->grown = true;
+    if (to->mailed.exchange(true)) return;
+    caf::anon_send(to->follower, run_action{[to] {
+                     to->grown = false;
+                     act(to);
+                     if (to->rest <= duration::zero()) return rested(to);
+                     caf::delayed_anon_send(to->follower, next_rest(*to), run_action{[to] { rested(to); }});
+                   }});
+  }
+
+  static duration next_rest(const state& of) {
+    if (of.busy_rests < busy_rests_min) return of.rest;
+    return std::max(of.rest, std::min(of.rest * busy_rest_factor, busy_rest_max));
+  }
+
+  static void rested(const shared_state& from) {
+    from->busy_rests = from->grown ? std::min(from->busy_rests + 1, busy_rests_min) : 0;
+    from->mailed = false;
+    if (from->grown && !from->closed) wake(from);
+  }
+
+  static void wake_later(const shared_state& to) {
+    // Every commit calls this for most followers, and a load is much cheaper than an exchange.
+    if (to->mailed_for_later || to->mailed_for_later.exchange(true)) return;
+    caf::delayed_anon_send(to->follower, lag_at_most, run_action{[to] {
+                             to->mailed_for_later = false;
+                             mark_all(*to);
+                             act(to);
+                           }});
+  }
+
+  shared_state state_;
+  std::shared_ptr<void> following_;
+};
+
+}  // namespace bv::runtime

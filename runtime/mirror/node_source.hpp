@@ -1,0 +1,35 @@
+#pragma once
+
+#include "runtime/mirror/log_source.hpp"
+#include "runtime/order/stamp_tracker.hpp"
+#include "storage/derived_store.hpp"
+#include "storage/journal.hpp"
+
+namespace bv::runtime {
+
+/// The log_source of a node.
+class node_source final : public log_source {
+ public:
+  using cut_closer = std::function<void(bool with_cursors, std::function<void(result<mirror_cut>)>)>;
+
+  node_source(storage::journal& journal, const storage::batch_memory& memory, const stamp_tracker& stamps,
+              cut_closer close)
+      : journal_(journal), memory_(memory), stamps_(stamps), close_(std::move(close)) {}
+
+  [[nodiscard]] std::uint16_t shard_count() const override { return static_cast<std::uint16_t>(committed().size()); }
+  [[nodiscard]] std::vector<storage::log_index> committed() const override { return stamps_.committed().last; }
+  void close_cut(bool with_cursors, std::function<void(result<mirror_cut>)> done) override {
+    close_(with_cursors, std::move(done));
+  }
+  result<std::vector<shared_bytes>> read(storage::shard_id shard, storage::log_index from, storage::log_index through,
+                                         std::size_t size_bytes_max) override;
+  result<log_position> position_at(storage::shard_id shard, storage::log_index index) override;
+
+ private:
+  storage::journal& journal_;
+  const storage::batch_memory& memory_;
+  const stamp_tracker& stamps_;
+  const cut_closer close_;
+};
+
+}  // namespace bv::runtime

@@ -1,0 +1,67 @@
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "runtime/cluster/membership.hpp"
+#include "runtime/gateway.hpp"
+#include "runtime/log/log_waker.hpp"
+#include "runtime/mailed_actor.hpp"
+#include "runtime/node/committed_log.hpp"
+#include "runtime/note.hpp"
+#include "runtime/replicas/shard_links.hpp"
+
+namespace bv::runtime {
+
+/// Keeps a node's membership up to date with the log, and, where the shard of the cluster's membership is led,
+/// keeps that up to date with the world: says how the cluster was founded, which nodes have been silent
+/// for too long, and which are heard again. Runs on CAF's scheduler; takes run_action and membership_tick.
+class membership_keeper final : public mailed_actor {
+ public:
+  struct environment {
+    storage::store& store;
+    event_log& log;
+    gateway& entities;
+    membership& kept;
+    shard_links& links;
+    const limits& bounds;
+    const note_handler& notes;
+    node_id self;
+    duration lost_after;  ///< a silent node counts as lost; 0: never
+  };
+  membership_keeper(caf::actor_config& config, environment around);
+  caf::behavior make_behavior() override;
+  /// The waker holds a reference to this actor: let go of it.
+  void on_exit() override { waker_.reset(); }
+
+ private:
+  static constexpr duration between_ticks = std::chrono::seconds{1};
+  /// Longer than a restart: a copy of a node's data folder that is started meanwhile elsewhere must not take
+  /// the node's place.
+  static constexpr duration moved_after = std::chrono::seconds{5};
+
+  void read_log();
+  void tick();
+  void found();
+  void look_around();
+  /// Where the members are to look for a node that says it is at `said`.
+  [[nodiscard]] std::string address_of(const members::node& one, const std::string& said);
+  void ask(const members::command& what);
+
+  const environment around_;
+  const entity_key key_;
+  const storage::shard_id shard_;
+  const std::unique_ptr<aggregate_type> type_;
+  std::map<std::uint64_t, std::uint32_t> silent_for_;     ///< ticks, by node
+  std::map<std::uint64_t, std::uint32_t> elsewhere_for_;  ///< ticks, by node
+  bool asking_ = false;
+  std::optional<log_waker> waker_;
+};
+
+struct membership_tick {};
+
+}  // namespace bv::runtime
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(bv::runtime::membership_tick)

@@ -1,0 +1,240 @@
+// Which actors a node consists of, and what each is given.
+#include <caf/actor_system.hpp>
+#include <caf/send.hpp>
+#include <utility>
+
+#include "base/mutation.hpp"
+#include "base/schema/contract.hpp"
+#include "runtime/cluster/placement.hpp"
+#include "runtime/log/gathering.hpp"
+#include "runtime/node/facts_rounds.hpp"
+#include "runtime/node/membership_keeper.hpp"
+#include "runtime/node/node_parts.hpp"
+#include "runtime/node/retention_runner.hpp"
+#include "runtime/node/time_closer.hpp"
+#include "runtime/random.hpp"
+#include "runtime/read_models/members_projection.hpp"
+#include "runtime/read_models/projection_runner.hpp"
+#include "runtime/replicas/cursor_announcer.hpp"
+#include "runtime/replicas/facts_watch.hpp"
+#include "runtime/replication/log_start.hpp"
+
+namespace bv::runtime {
+namespace {
+
+/// Actors that read entities back from the disk: enough to keep a disk busy while a core computes.
+constexpr std::size_t recoverer_count = 4;
+
+}  // namespace
+
+shard_actor::environment node::parts::environment_of(storage::shard_id shard) {
+  shard_actor::environment around{.store = store,
+                                  .time = time,
+                                  .types = types,
+                                  .entities = ways,
+                                  .known = known,
+                                  .committed = log,
+                                  .measured = *measured[shard.value],
+                                  .bounds = options.bounds,
+                                  .notes = options.notes,
+                                  .flight = *flight,
+                                  .recoverers = recoverers,
+                                  .tracing = tracing->options().enabled ? tracing.get() : nullptr,
+                                  .shards = options.shards};
+  around.order = log.order();
+  if (mirrored) around.mirrored = &mirrored->log_of(shard);
+  if (!options.cluster) return around;
+  const auto& cluster = *options.cluster;
+  around.cluster.emplace(cluster_place{cluster.self.node, *links, cluster.group, permits, log.stamps()});
+  around.standing = standings[shard.value].get();
+  if (founded_by(cluster.founded, cluster.self.node))
+    around.beginning = {bootstrap_members(shard, cluster.founded), node_id{cluster.founded.history}};
+  return around;
+}
+
+cursor_teller node::parts::cursor_teller_of() {
+  if (!options.cluster) return {};
+  return [this](storage::shard_id shard, const std::string& subscription, storage::event_offset at) {
+    const auto members = who->now();
+    for (const auto& one : members->state.nodes)
+      if (one.id != options.cluster->self.node.value)
+        links->send(node_id{one.id}, shard, frames::cursor{subscription, at.value});
+  };
+}
+
+deployments node::parts::deployments_of() {
+  const bool joins = options.cluster && !founded_by(options.cluster->founded, options.cluster->self.node);
+  return {*store.log, upcast_log, options.handlers, options.notes, time.now(), cursor_teller_of(), joins};
+}
+
+void node::parts::spawn_shards() {
+  if (options.cluster) {
+    who.emplace(options.cluster->founded, options.cluster->members);
+    links.emplace(options.cluster->self, *who, *options.cluster->net, time, options.notes);
+    // The membership of a promoted cluster starts at level 1, and stays there while a founder is down.
+    if (replication::read_common_history(*store.log, {}).value_or(std::nullopt))
+      if (const auto raised = links->features().raise(level_of(feature::causal_order)); !raised)
+        options.notes({note_level::error, describe(raised.error())});
+    known.feature_level = [this] { return links->features().level(); };
+    sight.emplace(time, *who, *links, standings);
+    links->carry(ephemeral);
+    links->on_expelled(options.cluster->on_expelled);
+    links->answer_with(
+        [this] { return status_of(options.cluster->self.node, options.cluster->readiness(), standings); });
+  }
+  for (std::size_t i = 0; i < recoverer_count; ++i)
+    recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));
+  std::vector<shard_metrics*> metrics_of;
+  for (std::uint16_t i = 0; i < options.shards; ++i) {
+    measured.push_back(std::make_unique<shard_metrics>());
+    for (const auto& [name, type] : types)
+      measured.back()->events_by_type.add_type(*type, type->contract().events().size());
+    metrics_of.push_back(measured.back().get());
+    if (options.cluster) standings.push_back(std::make_unique<shard_standing>());
+    const storage::shard_id id{i};
+    mailer.shards.push_back(
+        system.spawn<shard_actor>(id, derive_seed(options.seed, "shard/" + std::to_string(i)), environment_of(id)));
+    if (!mirrored) store.log->listen(id, mailer);
+  }
+  ways.connect(mailer.shards, std::move(metrics_of));
+  if (!links) return;
+  ways.watch(links->stood_still());
+  links->connect(mailer.shards);
+  followers.push_back(system.spawn<cursor_announcer>(deployments_of(), *links));
+  links->watch(followers.back());
+  who->follow([this](const membership::view_ptr& now) {
+    for (const auto& shard : mailer.shards) caf::anon_send(shard, members_changed{now});
+  });
+  followers.push_back(
+      system.spawn<membership_keeper>(membership_keeper::environment{.store = store,
+                                                                     .log = log,
+                                                                     .entities = ways,
+                                                                     .kept = *who,
+                                                                     .links = *links,
+                                                                     .bounds = options.bounds,
+                                                                     .notes = options.notes,
+                                                                     .self = options.cluster->self.node,
+                                                                     .lost_after = options.cluster->lost_after}));
+  heartbeats = system.spawn<heartbeat_timer>(
+      mailer.shards, *links, std::chrono::milliseconds{options.cluster->group.consensus.heartbeat_ms},
+      [this](storage::shard_id shard) { return standings[shard.value]->resting.load(std::memory_order_relaxed); });
+}
+
+void node::parts::start_shards(std::function<void(result<void>)> started) {
+  auto all = std::make_shared<gathering>(mailer.shards.size(), std::move(started));
+  for (const auto& shard : mailer.shards)
+    caf::anon_send(shard, start_shard{[all](result<void> one) { all->done(std::move(one)); }});
+}
+
+void node::parts::spawn_time_closer() {
+  constexpr std::uint64_t fetch_ms_max = 250;
+  closer = system.spawn<time_closer>(log.stamps(), links ? &*links : nullptr, [this](storage::shard_id shard) {
+    caf::anon_send(mailer.shards[shard.value], level_shard{fetch_ms_max, [](const auto&) {}});
+  });
+  if (!links) return;
+  links->stamp_with(log.stamps().clock(), closer);
+  links->watch(closer);
+}
+
+void node::parts::spawn_facts_rounds() {
+  rounds = system.spawn<facts_rounds>([this](duration at_most, auto done) { level(at_most, std::move(done)); });
+  followers.push_back(rounds);
+  ways.connect(rounds, [this] { return sight && sight->leaderless(); });
+  facts_watcher = system.spawn<facts_watch>(
+      facts_watch::environment{.current =
+                                   [this](duration at_most, auto done) {
+                                     caf::anon_send(rounds, ask_current{at_most, std::move(done)});
+                                   },
+                               .reached =
+                                   [this] {
+                                     std::vector<node_id> all;
+                                     if (links)
+                                       for (const auto& one : links->reached())
+                                         if (one.cluster != 0) all.push_back(one.node);
+                                     return all;
+                                   },
+                               .on_level =
+                                   [this](const facts_level& now) {
+                                     knows_facts = true;
+                                     if (serve_alone) return std::exchange(serve_alone, nullptr)();
+                                     if (mirrored) return;
+                                     for (const auto& shard : mailer.shards) caf::anon_send(shard, now);
+                                   },
+                               .notes = options.notes});
+  followers.push_back(facts_watcher);
+  if (links) links->watch(facts_watcher);
+}
+
+void node::parts::run_startup_task(std::function<void()> attempted, bool current) {
+  if (!options.startup || starts_passive()) return attempted();
+  const auto schedule = [address = rounds.address()](duration delay, std::function<void()> action) {
+    const auto runner = caf::actor_cast<caf::actor>(address);
+    if (!runner) return;
+    if (delay > duration::zero()) return caf::delayed_anon_send(runner, delay, run_action{std::move(action)});
+    caf::anon_send(runner, run_action{std::move(action)});
+  };
+  if (!current) {
+    const auto on_round = [this, schedule, attempted](const result<void>& round) {
+      schedule(std::chrono::seconds{round ? 0 : 1},
+               [this, attempted, succeeded = round.has_value()] { run_startup_task(attempted, succeeded); });
+    };
+    return caf::anon_send(rounds, ask_current{std::chrono::seconds{5}, on_round});
+  }
+  const auto find_view = [this](std::string_view name) -> std::shared_ptr<const projection_view> {
+    const auto found = known.by_name.find(name);
+    return found == known.by_name.end() ? nullptr : found->second;
+  };
+  schedule({}, [this, host = startup_host{ways, find_view, schedule, std::move(attempted)}] { options.startup(host); });
+}
+
+result<void> node::parts::spawn_followers() {
+  const std::lock_guard lock(beginning_or_end);
+  if (stopping && !mutated("followers-start-after-stop"))
+    return failure(error_kind::unavailable, "node_stopping", "the node was stopped during startup");
+  const auto close = [this](timestamp stamp, bool urgent) {
+    if (links) caf::anon_send(closer, want_closed{stamp, urgent});
+  };
+  for (const auto& rules : options.projections)
+    if (rules->name() != members_projection::table_name)  // its readers also apply its rules to stored events
+      BV_TRY(upcast_log.check_interests("the read model " + rules->name(), rules->interests()));
+  for (const auto& handler : options.handlers)
+    BV_TRY(upcast_log.check_interests("a reaction or subscription of " + handler->name(), handler->interests()));
+  const auto deployed = deployments_of();
+  if (!starts_passive()) BV_TRY(deployed.record());
+  for (const auto& rules : options.projections)
+    projection_runners.emplace(
+        rules->name(), system.spawn<projection_runner>(
+                           rules, known.by_name.at(rules->name()),
+                           projection_runner::environment{options.bounds, *store.tables, upcast_log, log.stamps(),
+                                                          close, options.notes, *flight, options.pending.get()}));
+  const handler_host host{[this](std::string_view name) -> std::shared_ptr<const projection_view> {
+    const auto found = known.by_name.find(name);
+    return found == known.by_name.end() ? nullptr : found->second;
+  }};
+  for (const auto& handler : options.handlers) {
+    if (starts_passive()) break;
+    subscriptions.push_back(std::make_unique<subscription_metrics>(options.shards));
+    followers.push_back(system.spawn<subscription_runner>(handler, options.bounds, deployed, ways,
+                                                          *subscriptions.back(), cursors, host));
+  }
+  const auto erasable = erasable_types(options.aggregates, options.projections, options.notes);
+  if (!options.retention.rules.empty() || !erasable.empty()) {
+    recoverers.push_back(system.spawn<recovery_actor>(store, log, options.bounds));  // no shard's: it is busy for long
+    std::vector<retention_runner::holder> holders;
+    for (const auto& rules : options.projections)
+      if (rules->holds_events()) holders.push_back({rules, known.by_name.at(rules->name())});
+    std::vector<caf::actor> read_models;
+    for (const auto& [name, runner] : projection_runners) read_models.push_back(runner);
+    followers.push_back(system.spawn<retention_runner>(retention_runner::environment{
+        store, log, time, mailer.shards, recoverers.back(), options.handlers, links ? &links->features() : nullptr,
+        options.notes, options.retention, erasable, ways, std::move(holders), std::move(read_models)}));
+  }
+  follow_runners runners;
+  for (const auto& [name, runner] : projection_runners)
+    if (!known.by_name.at(name)->status().remote) runners.all.push_back(runner);
+  caf::anon_send(rounds, std::move(runners));
+  caf::anon_send(facts_watcher, watch_facts{});
+  return {};
+}
+
+}  // namespace bv::runtime

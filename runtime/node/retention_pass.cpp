@@ -1,0 +1,247 @@
+#include "runtime/node/retention_pass.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "storage/batch.hpp"
+#include "storage/log_rules.hpp"
+
+namespace bv::runtime {
+namespace {
+
+using storage::log_index;
+
+bool is_of(const storage::record_view& record, std::string_view type) {
+  const auto first = record.entity.find('/');
+  return !record.dropped && record.entity.substr(first + 1).starts_with(type) &&
+         record.entity.substr(first + 1 + type.size()).starts_with('/');
+}
+
+std::string cursor_name_of(const retention_rule& rule) {
+  return rule.name.empty() ? rule.type : rule.type + "/" + rule.name;
+}
+
+/// Keys are sorted by tenant first, so this takes at most two seeks per tenant.
+result<bool> shard_has_type(storage::derived_store& derived, storage::shard_id shard, std::string_view type) {
+  for (std::string after;;) {
+    BV_ASSIGN(const auto first, derived.scan(shard, after, 1));
+    if (first.empty()) return false;
+    const auto& key = first.front();
+    if (key.type() == type) return true;
+    after.assign(key.tenant()).append("/").append(type).append("/");
+    if (after < key.text()) after.assign(key.tenant()).push_back('/' + 1);
+  }
+}
+
+}  // namespace
+
+void retention_meter::add(log_index index, std::uint64_t added_bytes, std::uint64_t size_bytes_max) {
+  constexpr std::uint64_t stretches_max = 256;
+  measured = index;
+  if (added_bytes == 0) return;
+  if (stretches.empty() || stretches.back().size_bytes > size_bytes_max / stretches_max) stretches.emplace_back();
+  stretches.back() = {index, stretches.back().size_bytes + added_bytes};
+  for (size_bytes += added_bytes; size_bytes > size_bytes_max; stretches.pop_front()) {
+    size_bytes -= stretches.front().size_bytes;
+    overdue = stretches.front().last;
+  }
+}
+
+result<bool> skip_unused_type(storage::store& store, storage::shard_id shard, const retention_rule& rule) {
+  const storage::event_offset end{store.derived->through(shard).value};
+  BV_ASSIGN(const bool used, shard_has_type(*store.derived, shard, rule.type));
+  if (used) return false;
+  const auto cursor = dropped_cursor(cursor_name_of(rule));
+  BV_ASSIGN(const auto before, store.log->read_cursor(cursor, shard));
+  if (before < end) store.log->write_cursor(cursor, shard, end);
+  return true;
+}
+
+retention_pass::retention_pass(environment around, timestamp now, const retention_options& options)
+    : around_(around),
+      cursor_name_(cursor_name_of(around.rule)),
+      now_(now),
+      rest_(options.rest),
+      way_back_(options.way_back),
+      end_(around.store.derived->through(around.shard)) {}
+
+result<void> retention_pass::each_record(bytes_view batch, const record_visitor& visit) const {
+  BV_ASSIGN(auto reader, storage::batch_reader::open(batch));
+  storage::record_view record;
+  std::vector<storage::event_view> events;
+  while (true) {
+    BV_ASSIGN(const bool more, reader.next(record, events));
+    if (!more) return {};
+    if (!is_of(record, around_.rule.type)) continue;
+    const auto covered = storage::leading_events(events, around_.rule.ordinals);
+    if (covered == 0 && !events.empty()) continue;
+    BV_ASSIGN(const bool on, visit(record, std::span(events).first(covered)));
+    if (!on) return {};
+  }
+}
+
+result<retention_pass::found> retention_pass::measure() {
+  constexpr std::size_t fixed_fields_bytes = 48;
+  auto& log = *around_.store.log;
+  BV_ASSIGN(const auto dropped, log.read_cursor(dropped_cursor(cursor_name_), around_.shard));
+  const auto bounds = log.bounds(around_.shard);
+  const auto from = std::max({around_.meter.measured.next(), log_index{dropped.value + 1}, bounds.first});
+  if (!bounds.sound || from > std::min(end_, bounds.last))
+    return found{.over_limit = around_.meter.overdue.value > dropped.value};
+  BV_ASSIGN(const auto page, log.read(around_.shard, from, page_bytes));
+  for (const auto& one : page) {
+    if (one.index > end_) break;
+    std::uint64_t size_bytes = 0;
+    BV_TRY(each_record(one.data, [&](const auto& record, auto events) -> result<bool> {
+      size_bytes += fixed_fields_bytes + record.entity.size() + record.principal.size() + record.trace.size() +
+                    record.reply.size() + record.state.size();
+      for (const auto& event : events) size_bytes += event.payload.size();
+      return true;
+    }));
+    around_.meter.add(one.index, size_bytes, around_.rule.size_bytes_max);
+  }
+  return found{.more = !page.empty()};
+}
+
+/// The expired batches after `after`.
+result<std::vector<storage::log_entry>> retention_pass::next_page(log_index after) {
+  auto& log = *around_.store.log;
+  states_.clear();
+  const auto bounds = log.bounds(around_.shard);
+  const auto from = std::max(after.next(), bounds.first);
+  std::vector<storage::log_entry> page;
+  if (!bounds.sound || from > std::min(end_, bounds.last)) return page;
+  // Most of the time the next batch is too young, and one look enough.
+  BV_ASSIGN(page, log.read(around_.shard, from, 1));
+  const auto expired = [&](const storage::log_entry& one) -> result<bool> {
+    BV_ASSIGN(const auto batch, storage::batch_reader::open(one.data));
+    // Control batches have no time of their own.
+    return one.index <= end_ &&
+           (batch.is_control() || one.index <= around_.meter.overdue || batch.written_at() <= now_ - around_.rule.keep);
+  };
+  if (!page.empty()) {
+    BV_ASSIGN(const bool begins, expired(page.front()));
+    if (!begins) return std::vector<storage::log_entry>{};
+  }
+  BV_ASSIGN(page, log.read(around_.shard, from, page_bytes));
+  std::size_t count = 0;
+  for (; count < page.size(); ++count) {
+    BV_ASSIGN(const bool old, expired(page[count]));
+    if (!old) break;
+  }
+  page.resize(count);
+  return page;
+}
+
+result<log_index> retention_pass::state_of(const storage::record_view& record) {
+  if (const auto known = states_.find(record.entity); known != states_.end()) return known->second;
+  BV_ASSIGN(const auto entity, entity_key::parse(record.entity));
+  BV_ASSIGN(const auto state, around_.store.derived->state_at(around_.shard, entity));
+  return states_[bytes(record.entity)] = state;
+}
+
+/// A state that has later records is replaced too: once the cursor has passed a record, it is never dropped.
+result<retention_pass::standing> retention_pass::standing_of(const storage::record_view& record, log_index index) {
+  BV_ASSIGN(const auto state, state_of(record));
+  if (state > index) return standing::replaced;
+  if (state < index || record.state.empty()) return standing::needs_state;
+  BV_ASSIGN(const auto entity, entity_key::parse(record.entity));
+  BV_ASSIGN(const auto row, around_.store.derived->find(around_.shard, entity));
+  return row && row->last > index ? standing::needs_state : standing::is_current_state;
+}
+
+result<timestamp> retention_pass::written_at(log_index index) {
+  constexpr std::size_t times_max = 4096;
+  if (const auto known = state_times_.find(index); known != state_times_.end()) return known->second;
+  if (state_times_.size() == times_max) state_times_.clear();
+  BV_ASSIGN(const auto entries, around_.store.log->read(around_.shard, index, 1));
+  if (entries.empty()) return storage::missing_batch(around_.shard, index);
+  BV_ASSIGN(const auto batch, storage::batch_reader::open(entries.front().data));
+  return state_times_[index] = batch.written_at();
+}
+
+result<retention_pass::found> retention_pass::look_for_states() {
+  auto& log = *around_.store.log;
+  const auto cursor = states_cursor(cursor_name_);
+  BV_ASSIGN(const auto looked, log.read_cursor(cursor, around_.shard));
+  BV_ASSIGN(const auto dropped, log.read_cursor(dropped_cursor(cursor_name_), around_.shard));
+  BV_ASSIGN(const auto page, next_page(log_index{std::max(looked, dropped).value}));
+  std::set<entity_key> missing;
+  bool waits = false;  // for a state that is not committed yet, or too young to be replaced
+  for (const auto& one : page) {
+    BV_TRY(each_record(one.data, [&](const auto& record, auto) -> result<bool> {
+      BV_ASSIGN(const auto stands, standing_of(record, one.index));
+      if (stands != standing::needs_state) return true;
+      BV_ASSIGN(auto entity, entity_key::parse(record.entity));
+      BV_ASSIGN(const auto state, state_of(record));
+      BV_ASSIGN(const auto since, state.value == 0 ? timestamp{} : written_at(state));
+      if (requested_.contains(entity) || (state.value > 0 && since > now_ - way_back_ - rounds_to_drop * rest_))
+        waits = true;
+      else
+        missing.insert(std::move(entity));
+      return missing.size() < states_at_once_max;
+    }));
+    if (missing.size() >= states_at_once_max) break;
+  }
+  if (page.empty() || (waits && missing.empty())) return found{};
+  if (missing.empty()) log.write_cursor(cursor, around_.shard, storage::event_offset{page.back().index.value});
+  requested_ = std::move(missing);
+  return found{.more = true, .without_state = {requested_.begin(), requested_.end()}};
+}
+
+result<bool> retention_pass::settled(log_index state) {
+  BV_ASSIGN(const auto since, written_at(state));
+  if (since > now_ - way_back_) return false;
+  if (state <= around_.store.derived->durable_through(around_.shard)) return true;
+  must_flush_ = true;
+  return false;
+}
+
+result<retention_pass::found> retention_pass::drop() {
+  auto& store = around_.store;
+  const auto cursor = dropped_cursor(cursor_name_);
+  BV_ASSIGN(const auto dropped, store.log->read_cursor(cursor, around_.shard));
+  BV_ASSIGN(const auto passed, passed_by_followers(*store.log, around_.shard, around_.followers, around_.rule.type));
+  BV_ASSIGN(auto page, next_page(log_index{dropped.value}));
+  must_flush_ = false;
+  found done;
+  std::vector<storage::log_entry> fresh;
+  for (const auto& one : page) {
+    BV_ASSIGN(const auto head, storage::batch_reader::open(one.data));
+    if (head.event_count() > 0 && head.next_offset().value - 1 > passed.value) break;
+    // Whole batches only: what can't go yet is looked at again.
+    std::map<bytes, log_index, std::less<>> states;
+    bool ready = true;
+    BV_TRY(each_record(one.data, [&](const auto& record, auto) -> result<bool> {
+      if (states.contains(record.entity)) return true;
+      BV_ASSIGN(const auto stands, standing_of(record, one.index));
+      if (stands == standing::is_current_state) return true;
+      BV_ASSIGN(const auto state, state_of(record));
+      BV_ASSIGN(ready, stands == standing::replaced ? settled(state) : false);
+      if (ready) states.emplace(record.entity, state);
+      return ready;
+    }));
+    if (!ready) break;
+    const auto state_for = [&](const storage::record_view& record) {
+      const auto state = states.find(record.entity);
+      return state == states.end() ? log_index{} : state->second;
+    };
+    BV_ASSIGN(auto less, storage::drop_records(one.data, state_for, around_.rule.ordinals));
+    done.freed_bytes += one.data.size() - std::min(one.data.size(), less.size());
+    fresh.push_back({one.index, std::move(less)});
+  }
+  if (fresh.empty()) {
+    // A busy node does that by itself.
+    if (must_flush_) BV_TRY(store.derived->flush());
+    done.more = must_flush_;
+    return done;
+  }
+  const auto last = done.through = fresh.back().index;
+  // All of them, also those that stay as they are: a file goes when nothing in it is the newest any more.
+  if (done.freed_bytes > 0) BV_TRY(store.log->replace(around_.shard, std::move(fresh)));
+  store.log->write_cursor(cursor, around_.shard, storage::event_offset{last.value});
+  done.more = true;
+  return done;
+}
+
+}  // namespace bv::runtime

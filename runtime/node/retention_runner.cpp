@@ -1,0 +1,254 @@
+#include "runtime/node/retention_runner.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "runtime/log/gathering.hpp"
+#include "runtime/read_models/projection_runner.hpp"
+#include "runtime/replicas/shard_actor.hpp"
+
+namespace bv::runtime {
+
+retention_runner::retention_runner(caf::actor_config& config, environment around)
+    : mailed_actor(config), around_(std::move(around)), shard_count_(around_.shards.size()) {
+  for (const auto& one : around_.handlers) followers_.push_back({one->name(), one->interests()});
+  auto& options = around_.wanted;
+  for (const auto& rule : options.rules) {
+    options.rest = std::min(options.rest, rule.keep / 2);
+    if (rule.size_bytes_max > 0 && rule.way_back)
+      options.rest = std::min(options.rest, std::max(*rule.way_back / 2, between_looks));
+  }
+  for (std::uint16_t shard = 0; shard < around_.shards.size(); ++shard)
+    for (const auto& rule : options.rules) places_.push_back({storage::shard_id{shard}, rule, !rule.built_in});
+  if (around_.erasable.empty()) return;
+  options.rest = std::min(options.rest, std::max(options.way_back / 2, between_looks));
+  for (std::uint16_t shard = 0; shard < around_.shards.size(); ++shard)
+    places_.push_back({storage::shard_id{shard}, {std::string(storage::erased_records)}, true, {}, true});
+}
+
+caf::behavior retention_runner::make_behavior() {
+  rest();
+  return {[](const run_action& mail) { mail.action(); }};
+}
+
+void retention_runner::later(duration delay, std::function<void()> action) {
+  caf::delayed_anon_send(caf::actor_cast<caf::actor>(this), delay, run_action{std::move(action)});
+}
+
+void retention_runner::in_background(std::function<void()> work) {
+  caf::anon_send(around_.background, background_work{caf::actor_cast<caf::actor>(this), std::move(work)});
+}
+
+void retention_runner::rest() {
+  later(around_.wanted.rest, [this] { begin_round(); });
+}
+
+void retention_runner::begin_round() {
+  at_ = 0;
+  dropped_bytes_ = 0;
+  if (around_.features && !around_.features->speaks(feature::retention)) return rest();
+  if (!holders_current_ && !around_.holders.empty()) return await_holders();
+  // Built-in rules exist on every node. Where their types are not in use, a round is this one step.
+  in_background([this] {
+    if (const auto read = read_holds(); !read) {
+      if (read.error().code != "projection_not_ready")
+        around_.notes({note_level::warning, "retention is stalled: " + describe(read.error())});
+      return caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this] { rest(); }});
+    }
+    for (auto& one : places_)
+      if (!one.has_entities) one.has_entities = !skip_unused_type(around_.store, one.shard, one.rule).value_or(false);
+    caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this] { begin_places(); }});
+  });
+}
+
+/// A node that is catching up may have old events of one shard, but not yet the entity in another that holds them.
+void retention_runner::await_holders() {
+  around_.entities.when_current({}, [this, weak = address()](const result<void>& current) {
+    const auto self = caf::actor_cast<caf::actor>(weak);
+    if (!self) return;
+    caf::anon_send(self, run_action{[this, current] {
+                     holders_current_ = current.has_value();
+                     holders_current_ ? begin_round() : rest();
+                   }});
+  });
+}
+
+result<void> retention_runner::read_holds() {
+  followers_.resize(around_.handlers.size());
+  for (const auto& [rules, view] : around_.holders) {
+    BV_ASSIGN(const auto holds, rules->holds(*view, around_.time.now()));
+    for (const auto& hold : holds) {
+      BV_ASSIGN(auto follower, follower_of(hold, around_.log));
+      followers_.push_back(std::move(follower));
+    }
+  }
+  return {};
+}
+
+/// A read model that follows an expiring type tolerates missing events, so one that hangs need not stop retention.
+void retention_runner::begin_places() {
+  if (std::ranges::none_of(places_, &place::has_entities)) return end_round();
+  flush_read_models([this](bool /*flushed*/) { begin_place(); });
+}
+
+void retention_runner::flush_read_models(std::function<void(bool)> then) {
+  const auto finish = [pending = std::make_shared<std::function<void(bool)>>(std::move(then))](bool flushed) {
+    if (*pending) std::exchange(*pending, nullptr)(flushed);
+  };
+  later(flush_wait_max, [finish] { finish(false); });
+  flush_projections(around_.read_models, [finish, weak = address()](const result<void>& outcome) {
+    if (const auto self = caf::actor_cast<caf::actor>(weak))
+      caf::anon_send(self, run_action{[finish, flushed = outcome.has_value()] { finish(flushed); }});
+  });
+}
+
+void retention_runner::begin_place() {
+  while (at_ < places_.size() && !places_[at_].has_entities) ++at_;
+  if (at_ == places_.size()) return end_round();
+  auto& current = places_[at_];
+  erasure_.reset();
+  if (current.erases) {
+    if (around_.features && !around_.features->speaks(feature::deletion)) return end_round();
+    erasure_.emplace(erasure_pass::environment{around_.store, current.shard, around_.erasable, followers_},
+                     around_.time.now() - around_.wanted.way_back);
+    return go_on();
+  }
+  pass_.emplace(retention_pass::environment{around_.store, current.shard, current.rule, current.meter, followers_},
+                around_.time.now(), around_.wanted);
+  if (current.rule.size_bytes_max > 0) return measure();
+  // The type's other rules follow: over its limit, no state stays the newest for as long as they would wait.
+  const auto* const before = at_ > 0 ? &places_[at_ - 1] : nullptr;
+  over_limit_ = over_limit_ && before && before->shard == current.shard && before->rule.type == current.rule.type;
+  if (over_limit_) pass_->hurry();
+  go_on();
+}
+
+void retention_runner::go_on() {
+  if (!around_.log.led_here(places_[at_].shard)) return drop();
+  step([this] { return erasure_ ? erasure_->look_for_states() : pass_->look_for_states(); },
+       [this](const auto& seen) { on_states(seen); });
+}
+
+void retention_runner::next() {
+  ++at_;
+  begin_place();
+}
+
+/// What can't be read is looked at again in the next round; in a cluster it may be repaired by then.
+void retention_runner::stumble(const error& why) {
+  around_.notes({note_level::warning, "retention of '" + places_[at_].rule.type + "' is stalled in shard " +
+                                          std::to_string(places_[at_].shard.value) + ": " + describe(why)});
+  next();
+}
+
+void retention_runner::step(std::function<result<retention_step>()> work,
+                            std::function<void(const retention_step&)> then) {
+  in_background([this, work = std::move(work), then = std::move(then)] {
+    const auto done = std::make_shared<const result<retention_step>>(work());
+    caf::anon_send(caf::actor_cast<caf::actor>(this),
+                   run_action{[this, done, then] { *done ? then(**done) : stumble(done->error()); }});
+  });
+}
+
+void retention_runner::measure() {
+  step([this] { return pass_->measure(); },
+       [this](const auto& seen) {
+         if (seen.more) return later(between_pages, [this] { measure(); });
+         over_limit_ = seen.over_limit;
+         if (over_limit_) pass_->hurry();
+         go_on();
+       });
+}
+
+void retention_runner::on_states(const retention_step& seen) {
+  if (!seen.more) return drop();
+  if (seen.without_state.empty()) return later(between_pages, [this] { go_on(); });
+  auto all = std::make_shared<gathering>(
+      seen.without_state.size(), [this, self = caf::actor_cast<caf::actor>(this)](result<void> written) {
+        caf::anon_send(self, run_action{[this, written] {
+                         // Another node may lead by now, or the rule's command asks to be sent again later.
+                         const bool temporary = !written && (written.error().code == "not_leader" ||
+                                                             written.error().code == "leadership_lost" ||
+                                                             written.error().kind == error_kind::overloaded);
+                         if (!written) return temporary ? next() : stumble(written.error());
+                         later(between_looks, [this] { go_on(); });
+                       }});
+      });
+  const auto& current = places_[at_];
+  for (const auto& who : seen.without_state)
+    caf::anon_send(
+        around_.shards[current.shard.value],
+        record_state{who, [all](result<void> one) { all->done(std::move(one)); }, current.rule.before_state});
+}
+
+void retention_runner::drop() {
+  if (erasure_ && around_.time.now() < next_erasure_) return next();
+  step([this] { return erasure_ ? erasure_->drop() : pass_->drop(); },
+       [this](const auto& done) {
+         dropped_bytes_ += done.freed_bytes;
+         if (done.freed_bytes > 0) around_.log.forget(places_[at_].shard, done.through);
+         if (done.more) return later(between_pages, [this] { drop(); });
+         if (erasure_ && erasure_->needs_scrub()) unscrubbed_.push_back(*std::move(erasure_));
+         next();
+       });
+}
+
+void retention_runner::end_round() {
+  unclaimed_bytes_ += dropped_bytes_;
+  if (dropped_bytes_ > 0)
+    around_.notes(
+        {note_level::info, "retention dropped " + std::to_string(dropped_bytes_) + " bytes of expired events"});
+  if (!unscrubbed_.empty()) return scrub();
+  if (unclaimed_bytes_ < unclaimed_bytes_max) return rest();
+  unclaimed_bytes_ = 0;
+  reclaim(0);
+}
+
+/// Read models must have removed their rows, and written the removals, first.
+/// After a failure, a later round finds the same tombstones again.
+void retention_runner::scrub() {
+  const auto rewrite_files = [this] {
+    auto done = around_.store.log->scrub().and_then([this] { return around_.store.derived->scrub(); });
+    caf::anon_send(caf::actor_cast<caf::actor>(this), run_action{[this, done] { end_scrub(done); }});
+  };
+  const auto proceed = [this, rewrite_files](bool ready) {
+    if (ready) return in_background(rewrite_files);
+    unscrubbed_.clear();
+    rest();
+  };
+  around_.entities.when_current({}, [this, proceed, weak = address()](const result<void>& current) {
+    const auto self = caf::actor_cast<caf::actor>(weak);
+    if (!self) return;
+    caf::anon_send(self,
+                   run_action{[this, proceed, current] { current ? flush_read_models(proceed) : proceed(false); }});
+  });
+}
+
+void retention_runner::end_scrub(const result<void>& done) {
+  const auto passes = std::exchange(unscrubbed_, {});
+  if (!done || std::ranges::none_of(passes, &erasure_pass::is_full))
+    next_erasure_ = around_.time.now() + around_.wanted.way_back;
+  if (done) {
+    for (const auto& pass : passes) pass.finish();
+    unclaimed_bytes_ = 0;
+    around_.notes({note_level::info, "deleted entities have been erased from the data directory"});
+  } else {
+    around_.notes({note_level::warning, "deleted entities have not been erased yet: " + describe(done.error())});
+  }
+  rest();
+}
+
+void retention_runner::reclaim(std::uint16_t shard) {
+  if (shard == shard_count_) return rest();
+  in_background([this, shard] {
+    const auto done = around_.store.log->reclaim(storage::shard_id{shard});
+    if (!done)
+      around_.notes(
+          {note_level::warning, "the space of dropped events has not been reclaimed yet: " + describe(done.error())});
+    caf::anon_send(caf::actor_cast<caf::actor>(this),
+                   run_action{[this, shard] { reclaim(static_cast<std::uint16_t>(shard + 1)); }});
+  });
+}
+
+}  // namespace bv::runtime

@@ -1,0 +1,119 @@
+#pragma once
+
+#include <caf/actor.hpp>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "runtime/clock.hpp"
+#include "runtime/cluster/features.hpp"
+#include "runtime/log/subscription.hpp"
+#include "runtime/mailed_actor.hpp"
+#include "runtime/node/committed_log.hpp"
+#include "runtime/node/retention_pass.hpp"
+#include "runtime/note.hpp"
+#include "runtime/stored_data/erasure_pass.hpp"
+
+namespace bv::runtime {
+
+/// Ends the logs of a node as its rules say: goes through shards
+/// and rules one after the other, a page at a time, then rests.
+///
+///     next place → size → (if led here) states → drop → … → space given back → rest
+///
+/// Deleted entities are one more place in each shard. A round that has erased some ends by rewriting the store's files.
+///
+/// What touches the disk runs on `background`, an actor that takes
+/// background_work. Runs on CAF's scheduler; takes run_action.
+class retention_runner final : public mailed_actor {
+ public:
+  /// A read model that says which events to keep: projection::holds().
+  struct holder {
+    std::shared_ptr<const projection> rules;
+    std::shared_ptr<const projection_view> view;
+  };
+  struct environment {
+    storage::store& store;
+    committed_log& log;
+    const runtime::clock& time;  // qualified: CAF actors have a clock() of their own
+    std::vector<caf::actor> shards;
+    caf::actor background;
+    std::span<const std::shared_ptr<event_handler>> handlers;  ///< records wait for them
+    const feature_gate* features;                              ///< of the cluster; null if the node is alone
+    const note_handler& notes;
+    retention_options wanted;
+    contract_list erasable;
+    gateway& entities;
+    std::vector<holder> holders;
+    std::vector<caf::actor> read_models;  ///< their runners
+  };
+
+  retention_runner(caf::actor_config& config, environment around);
+  caf::behavior make_behavior() override;
+  /// Delayed mail may keep this object alive for a while, and the shards with it.
+  void on_exit() override {
+    around_.shards.clear();
+    around_.read_models.clear();
+  }
+
+ private:
+  /// Others shall run as well, and the disk serve them.
+  static constexpr duration between_pages = std::chrono::milliseconds{5};
+  /// Until states that were asked for are committed.
+  static constexpr duration between_looks = std::chrono::milliseconds{100};
+  static constexpr duration flush_wait_max = std::chrono::seconds{5};
+  /// So much may lie about before files are gone through for it.
+  static constexpr std::uint64_t unclaimed_bytes_max = std::uint64_t{64} << 20;
+
+  /// A rule in one shard, or its deleted entities.
+  struct place {
+    storage::shard_id shard;
+    retention_rule rule;
+    bool has_entities = false;  ///< once true, it is not checked again
+    retention_meter meter = {};
+    bool erases = false;
+  };
+
+  void rest();
+  void begin_round();
+  void await_holders();
+  /// In the background.
+  result<void> read_holds();
+  void begin_places();
+  /// Has all read models write their rows. Runs `then` here, with false after an error or after `flush_wait_max`.
+  void flush_read_models(std::function<void(bool flushed)> then);
+  void begin_place();
+  void measure();
+  void go_on();
+  void next();
+  void on_states(const retention_step& seen);
+  void drop();
+  /// Runs a step of the current pass in the background, then `then` here unless it failed.
+  void step(std::function<result<retention_step>()> work, std::function<void(const retention_step&)> then);
+  void end_round();
+  void scrub();
+  void end_scrub(const result<void>& done);
+  /// From that shard on.
+  void reclaim(std::uint16_t shard);
+  void in_background(std::function<void()> work);
+  /// Runs `action` here, after `delay`.
+  void later(duration delay, std::function<void()> action);
+  void stumble(const error& why);
+
+  environment around_;
+  std::vector<log_follower> followers_;  ///< the handlers, then this round's holds
+  bool holders_current_ = false;
+  const std::size_t shard_count_;
+  std::vector<place> places_;
+  std::size_t at_ = 0;                    ///< place of this round
+  bool over_limit_ = false;               ///< the type of that place
+  std::optional<retention_pass> pass_;    ///< of that place
+  std::optional<erasure_pass> erasure_;   ///< of that place, if it erases
+  std::vector<erasure_pass> unscrubbed_;  ///< of this round
+  timestamp next_erasure_;                ///< rewriting the files is expensive, so deletions are collected until then
+  std::uint64_t dropped_bytes_ = 0, unclaimed_bytes_ = 0;
+};
+
+}  // namespace bv::runtime

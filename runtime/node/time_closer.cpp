@@ -1,0 +1,148 @@
+#include "runtime/node/time_closer.hpp"
+
+#include <utility>
+
+#include "runtime/mail_back.hpp"
+#include "runtime/replicas/request_forwarder.hpp"
+
+namespace bv::runtime {
+
+time_closer::time_closer(caf::actor_config& config, stamp_tracker& stamps, shard_links* links,
+                         commit_fetcher fetch_commit)
+    : mailed_actor(config),
+      stamps_(stamps),
+      links_(links),
+      self_(links ? links->self().node : node_id{}),
+      fetch_commit_(std::move(fetch_commit)) {}
+
+caf::behavior time_closer::make_behavior() {
+  if (links_) {
+    check_versions();
+    close_in_background();
+  }
+  return {
+      [](const run_action& mail) { mail.action(); },
+      [this](const want_closed& mail) { want(mail); },
+      [this](close_committed& mail) { on_close_committed(std::move(mail)); },
+      [this](const peer_link&) { check_versions(); },
+      [this](peer_frame& mail) {
+        if (const auto* const request = std::get_if<frames::ask_closed>(&mail.content)) on_request(mail.from, *request);
+        if (auto* const report = std::get_if<frames::closed>(&mail.content)) on_report(mail.from, std::move(*report));
+      },
+  };
+}
+
+void time_closer::on_exit() {
+  while (!pending_.empty())
+    complete(pending_.begin()->first, failure(error_kind::unavailable, "stopping", "the node is stopping"));
+  // Their callbacks refer to this actor.
+  committing_.reset();
+  background_.reset();
+  settling_.clear();
+}
+
+void time_closer::after(duration delay, std::function<void()> action) {
+  caf::delayed_anon_send(caf::actor_cast<caf::actor>(this), delay, run_action{std::move(action)});
+}
+
+void time_closer::check_versions() {
+  auto nodes = links_->reached();
+  nodes.push_back(links_->self());
+  stamps_.set_causal(std::ranges::all_of(nodes, [](const node_hello& node) {
+    return node.cluster == 0 || node.feature_level >= level_of(feature::causal_order);
+  }));
+  if (!stamps_.causal() && !committing_) round_.reset();
+  begin_round();
+}
+
+void time_closer::close_in_background() {
+  const auto close = [this] {
+    want({stamps_.committed().time});
+    close_in_background();
+  };
+  background_ = stamps_.when_open(mail_back(*this, [this, close] { after(background_interval, close); }));
+}
+
+void time_closer::on_close_committed(close_committed request) {
+  const auto number = next_number_++;
+  const auto time = std::max(stamps_.committed().time, request.at_least);
+  pending_[number] = {std::move(request.done),
+                      stamps_.when_closed(time, mail_back(*this, [this, number] { complete(number, {}); }))};
+  after(request.timeout, [this, number] { complete(number, failure(request_forwarder::no_leader())); });
+  if (links_) want({time, true});
+}
+
+void time_closer::complete(std::uint64_t number, const result<void>& outcome) {
+  if (const auto request = pending_.extract(number)) request.mapped().done(outcome);
+}
+
+void time_closer::want(const want_closed& wanted) {
+  wanted_ = std::max(wanted_, wanted.time);
+  if (wanted.urgent) urgent_ = std::max(urgent_, wanted.time);
+  fetch_commits();
+  begin_round();
+}
+
+void time_closer::begin_round() {
+  if (round_ || stamps_.closed() >= (in_interval_ ? urgent_ : wanted_)) return;
+  const auto committed = stamps_.committed();
+  round_.emplace(std::max(wanted_, committed.time), committed.last.size());
+  repeated_ = fetched_ = false;
+  request_reports();
+  start_interval();
+}
+
+void time_closer::start_interval() {
+  if (std::exchange(in_interval_, true)) return;
+  after(round_interval, [this] {
+    in_interval_ = false;
+    if (!round_) return begin_round();
+    if (!committing_) request_reports();
+    start_interval();
+  });
+}
+
+void time_closer::request_reports() {
+  const frames::ask_closed request{round_->time().ns, std::exchange(repeated_, true)};
+  for (const auto& node : links_->reached())
+    if (node.cluster != 0 && node.feature_level >= level_of(feature::causal_order))
+      links_->send(node.node, {}, request);
+  on_request(self_, request);
+}
+
+void time_closer::on_request(node_id requester, const frames::ask_closed& request) {
+  const timestamp time{request.time_ns};
+  const auto respond = [this, requester, time] {
+    if (requester == self_) return on_report(self_, stamps_.promise(time));
+    links_->send(requester, {}, stamps_.promise(time));
+  };
+  // A batch that cannot commit must not withhold this node's terms from the leaders of the other shards.
+  if (request.repeated) return respond();
+  stamps_.clock().observe(time);
+  settling_[requester] = stamps_.when_settled(time, mail_back(*this, respond));
+}
+
+void time_closer::on_report(node_id reporter, frames::closed report) {
+  if (!round_ || committing_) return;
+  round_->add(reporter.value, std::move(report));
+  auto bounds = round_->bounds();
+  if (!bounds) return;
+  const auto finish = [this] {
+    stamps_.close(round_->time());
+    round_.reset();
+    committing_.reset();
+    begin_round();
+  };
+  committing_ = stamps_.when_committed(*std::move(bounds), mail_back(*this, finish));
+  fetch_commits();
+}
+
+void time_closer::fetch_commits() {
+  if (!committing_ || stamps_.closed() >= urgent_ || std::exchange(fetched_, true)) return;
+  const auto bounds = *round_->bounds();
+  const auto committed = stamps_.committed().last;
+  for (std::size_t i = 0; i < bounds.size(); ++i)
+    if (committed[i] < bounds[i]) fetch_commit_(storage::shard_id{static_cast<std::uint16_t>(i)});
+}
+
+}  // namespace bv::runtime

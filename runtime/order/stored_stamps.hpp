@@ -1,0 +1,22 @@
+#pragma once
+
+#include "runtime/order/stamp_tracker.hpp"
+#include "storage/store.hpp"
+
+/// What has to be read from the journal to work with stamps.
+namespace bv::runtime {
+
+/// At a start: sets the clock past the end of each log, and tells the tracker what is committed. A batch that cannot be
+/// read is left to the shard, which reports or repairs it.
+void load_stamps(stamp_tracker& stamps, storage::store& store);
+
+/// Makes every later start stamp past `time`, although no batch may have that stamp.
+void note_stamp_floor(storage::journal& journal, timestamp time);
+
+/// Of the shard's last batch with records; 0 if there is none, or it cannot be read.
+timestamp newest_stamp(storage::journal& journal, storage::shard_id shard);
+
+/// The cut at the closed time. If there is none, or the journal cannot be read, what is committed, marked as not causal.
+log_cut read_closed_cut(const stamp_tracker& stamps, storage::journal& journal);
+
+}  // namespace bv::runtime

@@ -1,0 +1,370 @@
+#include "runtime/replicas/shard_member.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/mutation.hpp"
+#include "base/overloaded.hpp"
+#include "runtime/log/deployments.hpp"
+#include "runtime/random.hpp"
+#include "runtime/replicas/prompt_commit.hpp"
+#include "storage/batch.hpp"
+
+namespace bv::runtime {
+namespace {
+
+error not_leader() {
+  return {error_kind::unavailable, "not_leader", "this node does not lead the shard; nothing was done", {}, 100};
+}
+
+error starting() { return {error_kind::unavailable, "starting", "the node is starting; retry shortly", {}, 1000}; }
+
+error stopping() {
+  return {error_kind::unavailable, "stopping", "the node is stopping; retry with the same command id", {}, 1000};
+}
+
+error not_for_all_yet() {
+  return {error_kind::unavailable,
+          "cluster_upgrading",
+          "ids with @ + | ' & = # are accepted only after every node is upgraded; nothing was done",
+          {},
+          1000};
+}
+
+/// As all ids were in the first release.
+bool is_plain(const entity_key& who) { return who.id().find_first_of("@+|'&=#") == std::string_view::npos; }
+
+error busy(int retry_after_ms) {
+  return {
+      error_kind::overloaded, "overloaded", "too many requests are in flight; nothing was done", {}, retry_after_ms};
+}
+
+}  // namespace
+
+shard_member::shard_member(storage::shard_id shard, std::uint64_t seed, const cluster_place& place, environment around)
+    : shard_(shard),
+      place_(place),
+      around_(std::move(around)),
+      replica_(shard, place.self,
+               {.store = around_.store,
+                .host = around_.host,
+                .peers = *this,
+                .notes = around_.notes,
+                .flight = around_.flight,
+                .standing = around_.standing,
+                .stamps = place.stamps,
+                .moved = [this] { tell_leader(); },
+                .tell = [this](node_id to, const frames::content& what) { place_.links.send(to, shard_, what); }},
+               place.group),
+      seats_(replica_reconciler::environment{
+          .self = place_.self,
+          .group = [this]() -> replication::raft_group& { return replica_.group(); },
+          .permits = place_.permits,
+          .settle = [this](std::uint32_t revision) { settle(revision); },
+          .failed =
+              [this](const error& why) {
+                around_.notes({note_level::warning, "shard " + std::to_string(shard_.value) +
+                                                        ": the membership change is postponed: " + describe(why)});
+              }}),
+      elsewhere_(
+          place.self, mutated("request-numbers-start-over") ? 1 : random_source(seed).next(),
+          {.time = around_.time,
+           .measured = around_.measured,
+           .flight = around_.flight,
+           .send = [this](node_id to, const frames::content& what) { return place_.links.send(to, shard_, what); },
+           .by_clock_of = [this](node_id to, timestamp moment) { return place_.links.by_clock_of(to, moment); },
+           .serve_here = [this](request_forwarder::request what) { serve(std::move(what)); },
+           .tracing = around_.tracing}),
+      level_(shard, random_source(seed).next(), {.ask = [this](std::uint64_t number) { ask_for_end(number); }}) {}
+
+void shard_member::attach(shard& served) {
+  served_ = &served;
+  replica_.attach(served);
+  tell_leader();
+}
+
+void shard_member::tell_leader() {
+  const auto leader = replica_.serving() ? place_.self : replica_.leader();
+  const bool can_be_asked = leader == place_.self ? replica_.serving() : replica_.reaches(leader);
+  elsewhere_.on_leader(can_be_asked ? leader : node_id{});
+  const auto since = elsewhere_.leaderless_since();
+  around_.standing.leaderless_since.store(since.value_or(timestamp{}).ns, std::memory_order_relaxed);
+}
+
+void shard_member::tick(bool in_heartbeat) {
+  in_heartbeat_ = in_heartbeat;
+  replica_.tick(place_.links.features().speaks(feature::resting_groups));
+  in_heartbeat_ = false;
+  seats_.tick(replica_.serving(), around_.host.now_ms());
+  replica_.on_changing(seats_.changing());
+  if (elsewhere_.any()) elsewhere_.tick();
+  if (replica_.joining()) help_newcomer();
+  level_.go_on(around_.host.now_ms(), replica_.taken_in());
+  remind_leader();
+  if (stopping_) go_on_stopping();
+  const bool busy = elsewhere_.any() || level_.any() || seats_.changing() || replica_.joining() || stopping_;
+  around_.standing.resting.store(replica_.rests() && !busy, std::memory_order_relaxed);
+}
+
+void shard_member::on_link(node_id peer, bool up) {
+  told_able_at_ms_.erase(peer);
+  replica_.on_link(peer, up, !place_.links.understands(peer, feature::lead_notice));
+  elsewhere_.on_link(peer, up);
+  tell_leader();
+}
+
+void shard_member::on_members(const membership::view& now) {
+  auto wished = seats_of(now.state, shard_);
+  if (!wished) return;
+  replica_.prefer(wished->voters.empty() ? node_id{} : node_id{wished->voters.front()});
+  // Until the log says something, the group is as it was founded.
+  if (now.version > 0) seats_.on_wish(*std::move(wished));
+  expect_ticks();
+}
+
+void shard_member::settle(std::uint32_t revision) {
+  around_.entities.ask({.entity = members::key(),
+                        .command = members::contract::encode(members::command(members::settle{shard_.value, revision})),
+                        .command_id = {},
+                        .from = {.source = origin::node},
+                        .deadline = {},
+                        .expected_version = {}},
+                       [](const result<receipt>&) {});
+}
+
+// --- Requests of this node ---------------------------------------------------------------------------------------
+
+void shard_member::deliver(request_forwarder::request what) {
+  if (stopping_) return elsewhere_.refuse(std::move(what), stopping());
+  if (const auto* const view = std::get_if<admitted_view>(&what); view && view->request.wanted == consistency::stale) {
+    // Before that it would show what this node itself knows to be over.
+    if (!replica_.level_once()) return elsewhere_.refuse(std::move(what), starting());
+    return serve(std::move(what));
+  }
+  const auto* const command = std::get_if<admitted_command>(&what);
+  if (command && !place_.links.features().speaks(feature::ids_of_people) && !is_plain(command->request.entity))
+    return elsewhere_.refuse(std::move(what), not_for_all_yet());
+  if (replica_.serving()) return serve(std::move(what));
+  expect_ticks();
+  elsewhere_.deliver(std::move(what));
+}
+
+void shard_member::serve(request_forwarder::request what) {
+  if (auto* const command = std::get_if<admitted_command>(&what)) announce_when_committed(*command);
+  std::visit([this](auto& one) { served_->deliver(std::move(one)); }, what);
+}
+
+void shard_member::announce_when_committed(admitted_command& command) {
+  if (!command.request.from.principal.empty() ||
+      command.request.from.effective_correlation() != prompt_commit_correlation)
+    return;
+  command.answer = [this, answer = std::move(command.answer)](result<receipt> said) {
+    if (said && replica_.serving())
+      for (const auto& server : replica_.status().members.servers) {
+        if (server.id == place_.self.value) continue;
+        owed_commits_[node_id{server.id}] = replica_.committed();
+        announce_commit(node_id{server.id});
+      }
+    answer(std::move(said));
+  };
+}
+
+void shard_member::announce_commit(node_id to) {
+  const auto owed = owed_commits_.find(to);
+  if (owed == owed_commits_.end()) return;
+  const auto follower = replica_.serving() ? replica_.group().follower(to) : std::nullopt;
+  if (follower && follower->match < owed->second) return;  // its next response may confirm the batch
+  owed_commits_.erase(owed);
+  if (follower) tell_committed(to);
+}
+
+// --- Frames ------------------------------------------------------------------------------------------------------
+
+void shard_member::send(replication::message what) {
+  const node_id to{what.receiver};
+  replica_.publish_term();
+  if (std::holds_alternative<replication::mend_request>(what.body) &&
+      !place_.links.understands(to, feature::log_mending))
+    return;
+  if (in_heartbeat_ && fits_a_heartbeat(what.body))
+    place_.links.send_in_heartbeat(to, shard_, std::move(what.body));
+  else
+    place_.links.send(to, shard_, std::move(what.body));
+}
+
+void shard_member::on_frame(node_id from, frames::content what, bool in_heartbeat) {
+  in_heartbeat_ = in_heartbeat;
+  std::visit([&](auto& one) { on_content(from, std::move(one)); }, what);
+  in_heartbeat_ = false;
+}
+
+void shard_member::on_content(node_id from, replication::body what) {
+  const bool is_heartbeat = in_heartbeat_ && std::holds_alternative<replication::append_request>(what);
+  replica_.receive({shard_.value, from.value, place_.self.value, std::move(what)});
+  announce_commit(from);
+  if (is_heartbeat) return tick(true);  // the heartbeat_timer leaves its own out
+  if (level_.any()) level_.go_on(around_.host.now_ms(), replica_.taken_in());
+}
+
+result<void> shard_member::admit(const entity_key& who) {
+  if (!around_.types.contains(who.type()))
+    return failure(error_kind::not_found, "unknown_type",
+                   "there is no aggregate type '" + std::string(who.type()) + "' on the node that leads its shard",
+                   "type");
+  if (!replica_.serving() || stopping_) return failure(not_leader());
+  if (around_.measured.in_flight.add(1) <= around_.bounds.in_flight_per_shard_max) return {};
+  around_.measured.in_flight.add(-1);
+  around_.measured.commands_overloaded.add();
+  return failure(busy(around_.bounds.overloaded_retry_after_ms));
+}
+
+void shard_member::on_content(node_id from, frames::ask what) {
+  const auto number = what.number;
+  const auto now = around_.time.now();
+  const auto taken_in =
+      what.taken_in_ns != 0 ? timestamp{what.taken_in_ns} : now - std::chrono::milliseconds{what.waited_ms};
+  auto asked = from_frame(std::move(what), now);
+  const auto admitted = asked ? admit(asked->entity) : failure(asked.error());
+  if (!admitted) return answer(from, number, to_frame(result<receipt>(failure(admitted.error()))));
+  serve(admitted_command{
+      .request = *std::move(asked),
+      .answer = [this, from, number](result<receipt> said) { answer(from, number, to_frame(std::move(said))); },
+      .admitted = now,
+      .taken_in = taken_in,
+      .forwarded = true});
+}
+
+void shard_member::on_content(node_id from, frames::look what) {
+  const auto number = what.number;
+  const auto now = around_.time.now();
+  auto entity = entity_key::parse(what.entity);
+  const auto admitted = entity ? admit(*entity) : failure(entity.error());
+  if (!admitted) return answer(from, number, to_frame(result<entity_view>(failure(admitted.error()))));
+  served_->deliver(
+      admitted_view{{.entity = *std::move(entity),
+                     .deadline = now + std::chrono::milliseconds{what.remaining_ms},
+                     .at_least = what.at_least,
+                     .when_finished = what.when_finished},
+                    [this, from, number](result<entity_view> said) { answer(from, number, to_frame(std::move(said))); },
+                    now});
+}
+
+void shard_member::on_content(node_id from, frames::answer what) { elsewhere_.on_answer(from, std::move(what)); }
+
+void shard_member::on_content(node_id, frames::cursor what) {
+  // From who led before, and late: what is done here is further.
+  if (replica_.serving() && !what.subscription.starts_with(deployment_cursor_prefix)) return;
+  const auto known = around_.store.log->read_cursor(what.subscription, shard_);
+  if (known && known->value < what.offset)
+    cursors_.write(what.subscription, shard_, storage::event_offset{what.offset});
+}
+
+// --- How far the shard is -----------------------------------------------------------------------------------------
+
+void shard_member::level(std::uint64_t at_most_ms, level_handler done) {
+  expect_ticks();
+  const auto now_ms = around_.host.now_ms();
+  level_.wait(now_ms, now_ms + at_most_ms, std::move(done));
+}
+
+void shard_member::help_newcomer() {
+  if (std::exchange(asked_for_newcomer_, true)) return;
+  level(newcomer_ms_max, [this](const result<storage::log_index>& there) {
+    asked_for_newcomer_ = false;
+    if (there) replica_.on_level();
+  });
+}
+
+void shard_member::on_facts_level(const std::vector<node_id>& told) {
+  replica_.on_facts_level();
+  if (stopping_) return;
+  for (const auto peer : told) {
+    tell_whether_able(peer, true);
+    told_able_at_ms_[peer] = around_.host.now_ms();
+  }
+}
+
+/// A full queue may have rejected the notice. A leader of an earlier release also forgets it whenever it reconnects,
+/// which this node does not see.
+void shard_member::remind_leader() {
+  if (stopping_ || !replica_.is_preferred()) return;
+  const auto told = told_able_at_ms_.find(replica_.leader());
+  const auto now_ms = around_.host.now_ms();
+  if (told == told_able_at_ms_.end() || now_ms < told->second + between_reminders_ms) return;
+  told->second = now_ms;
+  tell_whether_able(told->first, true);
+}
+
+void shard_member::ask_for_end(std::uint64_t number) {
+  if (replica_.knows_end())
+    replica_.group().read_barrier([this, number](const result<storage::log_index>& sure) {
+      if (sure) around_.host.post([this, number, end = *sure] { on_end(number, end); });
+    });
+  else if (replica_.leader().value > 0)
+    place_.links.send(replica_.leader(), shard_, frames::ask_end{number});
+}
+
+void shard_member::on_end(std::uint64_t number, storage::log_index committed) {
+  level_.on_end(number, committed);
+  level_.go_on(around_.host.now_ms(), replica_.taken_in());
+}
+
+void shard_member::on_content(node_id from, frames::ask_end what) {
+  // Who does not know yet that all of before is committed would name too little.
+  if (!replica_.knows_end()) return;
+  replica_.group().read_barrier([this, from, number = what.number](const result<storage::log_index>& sure) {
+    if (!sure) return;
+    tell_committed(from);
+    place_.links.send(from, shard_, frames::end{number, sure->value});
+  });
+}
+
+/// An empty append request, which Raft allows at any time. It
+/// names the last entry that is known to be the same in both logs.
+void shard_member::tell_committed(node_id to) {
+  const auto follower = replica_.group().follower(to);
+  const auto last = follower ? replica_.group().find(follower->match) : nullptr;
+  if (!last) return;
+  const auto opened = storage::batch_reader::open(*last);
+  if (!opened) return;
+  place_.links.send(
+      to, shard_,
+      replication::body(replication::append_request{.term = replica_.group().term().value,
+                                                    .previous_index = follower->match.value,
+                                                    .previous_term = opened->term().value,
+                                                    .committed = std::min(replica_.committed(), follower->match).value,
+                                                    .entries = {},
+                                                    .rests = false}));
+}
+
+void shard_member::answer(node_id to, std::uint64_t number, frames::outcome outcome) {
+  place_.links.send(to, shard_, frames::answer{number, replica_.leader().value, std::move(outcome)});
+}
+
+// --- The end -----------------------------------------------------------------------------------------------------
+
+void shard_member::stop(std::function<void()> stopped) {
+  expect_ticks();
+  stopping_ = true;
+  stopped_ = std::move(stopped);
+  stop_until_ms_ = around_.host.now_ms() + stop_ms_max;
+  for (const auto& one : replica_.status().members.servers) tell_whether_able(node_id{one.id}, false);
+  if (const auto heir = replica_.heir(); heir.value > 0) replica_.hand_over(heir);
+  go_on_stopping();
+}
+
+void shard_member::tell_whether_able(node_id to, bool able) {
+  if (to == place_.self || !place_.links.understands(to, feature::lead_notice)) return;
+  place_.links.send(to, shard_, frames::lead_notice{able});
+}
+
+void shard_member::go_on_stopping() {
+  if (!stopped_) return;
+  const bool patient = around_.host.now_ms() < stop_until_ms_;
+  if (patient && (elsewhere_.any() || replica_.handing_over())) return;
+  elsewhere_.fail_all(stopping());
+  level_.fail_all(stopping());
+  served_->stop(std::exchange(stopped_, nullptr));
+}
+
+}  // namespace bv::runtime

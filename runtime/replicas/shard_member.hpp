@@ -1,0 +1,134 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+
+#include "runtime/cluster/level_watch.hpp"
+#include "runtime/cluster/replica_reconciler.hpp"
+#include "runtime/replicas/request_forwarder.hpp"
+#include "runtime/replicas/shard_links.hpp"
+#include "runtime/replicas/shard_replica.hpp"
+#include "storage/backup/cursors.hpp"
+
+namespace bv::runtime {
+
+/// What every shard of a node in a cluster is given alike.
+struct cluster_place {
+  node_id self;
+  shard_links& links;
+  const replication::group_options& group;
+  transfer_permits& permits;
+  stamp_tracker& stamps;
+};
+
+/// A shard's seat in a cluster: its replica, the requests that it sends to whoever
+/// leads, and the frames in between. All members run on the shard's actor.
+class shard_member final : private replication::transport {
+ public:
+  struct environment {
+    storage::store& store;
+    replication::group_host& host;
+    const clock& time;
+    const aggregate_types& types;
+    shard_metrics& measured;
+    shard_standing& standing;
+    gateway& entities;
+    const limits& bounds;
+    const note_handler& notes;
+    flight_recorder& flight;
+    tracer* tracing = nullptr;  ///< null: nothing is traced
+  };
+  /// `seed`: of the numbers that requests bear, another one for each process.
+  shard_member(storage::shard_id shard, std::uint64_t seed, const cluster_place& place, environment around);
+
+  [[nodiscard]] shard_log& log() { return replica_; }
+  [[nodiscard]] shard_replica& replica() { return replica_; }
+  void attach(shard& served);
+
+  /// A request of this node's gateway.
+  void deliver(request_forwarder::request what);
+  /// `in_heartbeat`: what its replica answers may wait for this node's next heartbeat. A leader's heartbeat is a tick as well.
+  void on_frame(node_id from, frames::content what, bool in_heartbeat = false);
+  void on_link(node_id peer, bool up);
+  void on_silence(node_id of, std::uint64_t silent_ms) { replica_.on_silence(of, silent_ms); }
+  /// The cluster's members, or where the shards are to be, have changed.
+  void on_members(const membership::view& now);
+  /// Every heartbeat; `in_heartbeat`: what its replica says may wait for the end of the heartbeat.
+  void tick(bool in_heartbeat = false);
+  /// Calls back once this node has all of the shard that was committed anywhere
+  /// when this was called. Errors as level_watch's, after `at_most_ms`.
+  void level(std::uint64_t at_most_ms, level_handler done);
+  /// What decisions of this node look up was level with the cluster
+  /// since the links to these were made: the shard may be led here.
+  void on_facts_level(const std::vector<node_id>& told);
+  /// Whether a thread that may not block can handle the frame. Needs a steady replica.
+  [[nodiscard]] bool is_brief(node_id from, const frames::content& what);
+  /// Lets another lead, sees what is under way to its end, and calls `stopped`.
+  void stop(std::function<void()> stopped);
+
+ private:
+  /// What is not done in this time after stop() is left undone.
+  static constexpr std::uint64_t stop_ms_max = 3000;
+  static constexpr std::uint64_t between_reminders_ms = 1'000;
+  /// A newcomer that is not level by then asks anew how far it has to come.
+  static constexpr std::uint64_t newcomer_ms_max = 60'000;
+
+  void send(replication::message what) override;
+  void serve(request_forwarder::request what);
+  void on_content(node_id from, replication::body what);
+  void on_content(node_id from, frames::ask what);
+  void on_content(node_id from, frames::look what);
+  void on_content(node_id from, frames::answer what);
+  void on_content(node_id from, frames::cursor what);
+  void on_content(node_id, frames::snapshot what) { replica_.receive(std::move(what)); }
+  void on_content(node_id from, frames::ask_end what);
+  void on_content(node_id, frames::end what) { on_end(what.number, storage::log_index{what.committed}); }
+  void on_content(node_id from, const frames::lead_notice& what) { replica_.on_lead_notice(from, what.able); }
+  // Of the founding: for the node, not for its shards.
+  void on_content(node_id, const frames::welcome&) {}
+  void on_content(node_id, const frames::ask_charter&) {}
+  // The links take it apart.
+  void on_content(node_id, const frames::beat&) {}
+  void on_content(node_id, const frames::gossip&) {}
+  void on_content(node_id, const frames::ask_closed&) {}
+  void on_content(node_id, const frames::closed&) {}
+  void on_content(node_id, const frames::interest&) {}
+  void on_content(node_id, const frames::ephemeral&) {}
+  /// Why a request of another node is not for this shard, here and now.
+  result<void> admit(const entity_key& who);
+  void answer(node_id to, std::uint64_t number, frames::outcome outcome);
+  void tell_leader();
+  void settle(std::uint32_t revision);
+  void ask_for_end(std::uint64_t number);
+  void on_end(std::uint64_t number, storage::log_index committed);
+  /// Of the leader: a follower learns how far the log is committed now, and not with the next heartbeat.
+  void tell_committed(node_id to);
+  /// See prompt_commit.hpp.
+  void announce_when_committed(admitted_command& command);
+  void announce_commit(node_id to);
+  void help_newcomer();
+  void tell_whether_able(node_id to, bool able);
+  void remind_leader();
+  void go_on_stopping();
+  /// Something waits for ticks.
+  void expect_ticks() { around_.standing.resting.store(false, std::memory_order_relaxed); }
+
+  const storage::shard_id shard_;
+  const cluster_place place_;
+  const environment around_;
+  storage::cursor_writer cursors_{*around_.store.log,
+                                  [this] { return std::max(place_.stamps.clock().latest(), around_.time.now()); }};
+  shard_replica replica_;
+  replica_reconciler seats_;
+  request_forwarder elsewhere_;
+  level_watch level_;
+  shard* served_ = nullptr;
+  std::function<void()> stopped_;
+  bool stopping_ = false, in_heartbeat_ = false, asked_for_newcomer_ = false;
+  std::uint64_t stop_until_ms_ = 0;
+  std::map<node_id, std::uint64_t> told_able_at_ms_;    ///< over the link that there is now
+  std::map<node_id, storage::log_index> owed_commits_;  ///< to followers that do not have that batch yet
+};
+
+}  // namespace bv::runtime

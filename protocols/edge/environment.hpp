@@ -57,6 +57,7 @@ struct environment {
   bool is_passive = false;
   /// The status of the node's region, as JSON. Null: the node has no `[region]`. Threads: any; does not block.
   std::function<std::string()> region_report = {};
+  std::vector<std::string> apps = {};  ///< the applications that are on (`[node] apps`)
 };
 
 }  // namespace bv::edge

@@ -73,7 +73,7 @@ subdir('protocols')
 subdir('include/bitvelocity')
 subdir('actors')
 subdir('tools/cli/sdk')
-subdir('web')
+subdir('protocols/web/bundle')
 domains_dep = declare_dependency(link_with: apps_lib, dependencies: [apps_needs, web_files_dep])
 subdir('tools')
 

@@ -5,7 +5,7 @@ import sys
 from tidy_tables import LAYERS
 
 SKIPPED_FOLDERS = {"node_modules", "__pycache__", "golden", "third_party", "template"}  # a template is a project of its own
-GENERATED = ("web/dist/", "web/shared/client.ts")  # web/README.md
+GENERATED = ("protocols/web/dist/", "protocols/web/shared/client.ts")  # protocols/web/pages.md
 OWN_PROJECTS = ("docs/examples/bikes/cpp/",)  # their includes start at their own root
 CPP = {".cpp", ".hpp", ".h", ".cc"}
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<])([^">]+)[">]')

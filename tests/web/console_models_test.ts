@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { burnRate, countsOf, parseObjectives } from "../../web/console/budgets/objectives";
-import { type Span, spanRows } from "../../web/console/entities/span_tree";
+import { burnRate, countsOf, parseObjectives } from "../../protocols/web/console/budgets/objectives";
+import { type Span, spanRows } from "../../protocols/web/console/entities/span_tree";
 
 const shipped = readFileSync(`${process.env["BV_ROOT"]}/deploy/sli-targets.yaml`, "utf8");
 const fileWith = (...lines: string[]): string => ["objectives:", "- name: a", ...lines.map((line) => `  ${line}`)].join("\n");

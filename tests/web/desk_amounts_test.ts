@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseAmount, typeAmount } from "../../web/shared/amounts";
+import { parseAmount, typeAmount } from "../../protocols/web/shared/amounts";
 
 const seed = Number(process.env["BV_SEED"] ?? 24), rounds = 3000;
 const locales = ["en-US", "de-DE", "de-CH", "fr-FR", "en-IN", "es-ES", "ja-JP", "sv-SE", "pt-BR"];

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import type { Order, OrderNotes, Shop } from "../../web/shared/client";
-import { beginningOf, dayMs, hourMs, weekBefore } from "../../web/desk/today/calendar";
+import type { Order, OrderNotes, Shop } from "../../protocols/web/shared/client";
+import { beginningOf, dayMs, hourMs, weekBefore } from "../../actors/shop/web/desk/today/calendar";
 import { button, command, fill, goTo, look, markup, row, submit } from "./desk_steps";
 import { api, eventually, startShop, visit } from "./harness/browser";
 

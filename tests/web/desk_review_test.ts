@@ -1,6 +1,6 @@
 // Staff review held orders and label payments.
 import { test } from "node:test";
-import type { FraudCase, Order } from "../../web/shared/client";
+import type { FraudCase, Order } from "../../protocols/web/shared/client";
 import { button, command, goTo, look, row } from "./desk_steps";
 import { api, eventually, startShop, visit } from "./harness/browser";
 

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
-import type { Directory } from "../../web/shared/client";
+import type { Directory } from "../../protocols/web/shared/client";
 import { serve } from "../protocols/access/clients/node.mjs";
 import { button, command, goTo, look, markup, row } from "./desk_steps";
 import { api, eventually, startShop, visit, visitAs } from "./harness/browser";

@@ -1,8 +1,8 @@
 // The device application's calculations, without a browser.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { splitAtGaps, timeTicks, valueTicks } from "../../web/devices/charts/geometry";
-import { mergePatch, propertiesOf } from "../../web/devices/device/twin_json";
+import { splitAtGaps, timeTicks, valueTicks } from "../../actors/devices/web/charts/geometry";
+import { mergePatch, propertiesOf } from "../../actors/devices/web/device/twin_json";
 
 const hour = 3_600_000;
 const runLengths = (times: number[], count = 1): number[] => splitAtGaps(times.map((at) => ({ at, count, min: 0, max: 0, mean: 0 })), 1).map((run) => run.length);

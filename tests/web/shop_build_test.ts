@@ -4,8 +4,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
-import { german } from "../../web/shop/words/german";
-import { english } from "../../web/shop/words/english";
+import { german } from "../../actors/shop/web/shop/words/german";
+import { english } from "../../actors/shop/web/shop/words/english";
 import { startNode } from "../protocols/access/clients/node.mjs";
 
 const firstPageBytesMax = 40_000;
@@ -20,7 +20,7 @@ test("the first page has at most 40 KB of JavaScript, gzipped", async (t) => {
 
 /** The texts of all that the shop imports, late too. The client is made by the build, and has none. */
 function sources(): string[] {
-  const files = new Set([join(process.env["BV_ROOT"]!, "web/shop/main.tsx")]), texts: string[] = [];
+  const files = new Set([join(process.env["BV_ROOT"]!, "actors/shop/web/shop/main.tsx")]), texts: string[] = [];
   for (const file of files) {
     texts.push(readFileSync(file, "utf8"));
     for (const [, path] of texts.at(-1)!.matchAll(/(?:from |import\()"(\.[^"]+)"/g))

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { paletteOf } from "../../web/shared/palette";
+import { paletteOf } from "../../actors/shop/web/shared/palette";
 import { api, judge, startShop, visit, visitAs } from "./harness/browser";
 import { addToCart, button, heading, link } from "./shop_steps";
 
@@ -19,7 +19,7 @@ function contrast(...colours: [string, string]): number {
 }
 
 test("any accent and banner colour leave all text readable, in both schemes", () => {
-  const tokens = readFileSync(join(process.env["BV_ROOT"]!, "web/design/tokens.css"), "utf8").split("prefers-color-scheme");
+  const tokens = readFileSync(join(process.env["BV_ROOT"]!, "protocols/web/design/tokens.css"), "utf8").split("prefers-color-scheme");
   const levels = ["00", "33", "66", "99", "cc", "ff"], colours = levels.flatMap((red) => levels.flatMap((green) => levels.map((blue) => `#${red}${green}${blue}`)));
   for (const [index, scheme] of (["light", "dark"] as const).entries()) {
     const token = (name: string): string => tokens[index]!.match(`--${name}: (#\\w{6})`)![1]!;

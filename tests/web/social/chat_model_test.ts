@@ -1,13 +1,13 @@
 // The chat page's logic that needs no browser.
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
-import { RecentEvents } from "../../../web/chat/recent_events";
-import { bounded, type History, messagesMax, nextUnquoted, withEvent, withQuotation } from "../../../web/chat/room/history";
-import { mentionedIn, partialMention } from "../../../web/chat/room/mentions";
-import type { RoomEvent } from "../../../web/chat/types";
-import { Backoff } from "../../../web/shared/backoff";
-import { failureOf, parseQueued } from "../../../web/shared/queued";
-import { throttled, throttledQueue } from "../../../web/shared/throttle";
+import { RecentEvents } from "../../../actors/chat/web/recent_events";
+import { bounded, type History, messagesMax, nextUnquoted, withEvent, withQuotation } from "../../../actors/chat/web/room/history";
+import { mentionedIn, partialMention } from "../../../actors/chat/web/room/mentions";
+import type { RoomEvent } from "../../../actors/chat/web/types";
+import { Backoff } from "../../../protocols/web/shared/backoff";
+import { failureOf, parseQueued } from "../../../protocols/web/shared/queued";
+import { throttled, throttledQueue } from "../../../protocols/web/shared/throttle";
 
 const event = (name: string, payload: object): RoomEvent => ({ eventType: `chat.bv_room.${name}.v1`, payload }) as RoomEvent;
 const posted = (number: number, replyTo = ""): RoomEvent =>

@@ -1,0 +1,63 @@
+import type { JSX } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { Dialog } from "../../../../protocols/web/design/dialog";
+import { base64Of } from "../../../../protocols/web/shared/bytes";
+import { fitPicture } from "../../../../protocols/web/shared/fit_picture";
+import { node } from "../../../../protocols/web/shared/node";
+import { useAnswer } from "../../../../protocols/web/shared/use_answer";
+import { type Message, pictureBytesMax, type Post } from "../types";
+
+export type Upload = NonNullable<Post["picture"]>;
+
+const previewSidePx = 320;
+
+/** Returns the reason if the file cannot be sent. */
+export async function uploadOf(file: Blob): Promise<Upload | string> {
+  const fitted = await fitPicture(file, pictureBytesMax, file.type !== "image/png");
+  if (!fitted) return "This file is not a picture that the browser can read.";
+  if (fitted.size > pictureBytesMax) return "This picture is too large, even after compression.";
+  const { width, height } = await createImageBitmap(fitted);
+  return { content: base64Of(new Uint8Array(await fitted.arrayBuffer())), info: { width, height } };
+}
+
+function useObjectUrl(make: () => Blob | undefined, source: unknown): string | undefined {
+  const [url, setUrl] = useState<string>();
+  useEffect(() => {
+    const blob = make(), created = blob && URL.createObjectURL(blob);
+    setUrl(created);
+    return () => created && URL.revokeObjectURL(created);
+  }, [source]);
+  return url;
+}
+
+export function UploadPreview({ upload }: { upload: Upload }): JSX.Element {
+  const url = useObjectUrl(() => new Blob([Uint8Array.from(atob(upload.content), (character) => character.charCodeAt(0))]), upload.content);
+  return <img class="thumbnail" src={url} alt={upload.info?.description || "Attachment"} />;
+}
+
+/** Fetched by the client when it scrolls into view, because an `img` cannot send the user's name in auth mode dev. */
+export function Picture({ room, message, tabIndex }: { room: string; message: Message; tabIndex: number }): JSX.Element {
+  const button = useRef<HTMLButtonElement>(null), [inView, setInView] = useState(false), [enlarged, setEnlarged] = useState(false);
+  const [undecodable, setUndecodable] = useState(false);
+  useEffect(() => {
+    const observer = new IntersectionObserver((entries) => entries.some((entry) => entry.isIntersecting) && setInView(true));
+    if (button.current) observer.observe(button.current);
+    return () => observer.disconnect();
+  }, []);
+  const file = useAnswer<Blob | undefined>(async (signal) => (inView ? node.query("GetBvChatPicture", { room, messageId: message.id }, { signal }) : { ok: true, value: undefined }), [inView]);
+  const url = useObjectUrl(() => file.value, file.value), description = message.picture?.description || "Attachment without a description";
+  if (file.problem || undecodable) return <p class="muted"><i>{file.problem?.status === 404 ? "Picture removed" : "The picture could not be loaded."}</i></p>;
+
+  // The space is reserved, so that the list does not move when the picture arrives.
+  const width = message.picture?.width || previewSidePx, height = message.picture?.height || previewSidePx;
+  const scale = Math.min(1, previewSidePx / Math.max(width, height));
+  return (
+    <>
+      <button ref={button} type="button" class="picture" style={{ width: `${width * scale}px`, aspectRatio: `${width} / ${height}` }} tabIndex={tabIndex}
+        aria-label={`Enlarge: ${description}`} onClick={() => setEnlarged(true)}>
+        {url && <img src={url} alt={description} onError={() => setUndecodable(true)} />}
+      </button>
+      {enlarged && <Dialog title="Picture" onClose={() => setEnlarged(false)}><img class="enlarged" src={url} alt={description} /></Dialog>}
+    </>
+  );
+}

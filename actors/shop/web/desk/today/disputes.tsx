@@ -1,0 +1,23 @@
+import type { JSX } from "preact";
+import { Link } from "wouter-preact";
+import { Badge } from "../../../../../protocols/web/design/states";
+import type { DisputeList } from "../../../../../protocols/web/shared/client";
+import { money } from "../../../../../protocols/web/shared/format";
+import { addressOf } from "../../../../../protocols/web/shared/address";
+import { Card } from "../../../../../protocols/web/design/admin/lists";
+
+export const OpenDisputes = ({ disputes }: { disputes: DisputeList.DisputePage }): JSX.Element => (
+  <Card title="Open disputes">
+    <p class="muted">Respond to these in your payment provider’s dashboard before its deadline.</p>
+    <ul class="plain ruled">
+      {disputes.items.map((dispute) => (
+        <li key={dispute.id} class="row">
+          <Link href={addressOf("orders", dispute.paymentId)}>{dispute.paymentId}</Link>
+          <Badge tone={dispute.inquiry ? "warn" : "bad"}>{dispute.inquiry ? "Inquiry" : "Chargeback"}</Badge>
+          <span class="number last">{money(dispute.amount)}</span>
+        </li>
+      ))}
+    </ul>
+    {disputes.nextCursor && <p class="muted">More appear when these are closed.</p>}
+  </Card>
+);

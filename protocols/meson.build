@@ -69,7 +69,6 @@ platform_domains_dep = declare_dependency(link_with: domain_libs, sources: platf
 subdir('local')
 subdir('edge')
 subdir('basp')
-subdir('telemetry/formats')
 
 # One word a protocol: its folder (docs/internals/adding-a-protocol.md). Each may live on those before it, as REST does on HTTP's port.
 # A folder without `sources` is a library for those behind it.
@@ -78,7 +77,6 @@ protocols = [
   'cluster',
   'http',
   'web',  # those behind it add their paths first
-  'telemetry',
   'http_client',
   'rest',
   'websocket',
@@ -99,7 +97,6 @@ protocols = [
   'xml',
   's3',
   'services',
-  'devices',
   'mqtt',
 ]
 
@@ -144,7 +141,7 @@ access_needs = [links_dep, platform_domains_dep]
 access_dep = declare_dependency(dependencies: access_needs, link_with: static_library('access', access_sources,
   dependencies: [access_needs, icu_dep, zint_dep, dependency('libargon2'), dependency('libcurl')]))
 
-protocol_needs += [connector_needs, access_dep, ingestion_dep, typed_dep]
+protocol_needs += [connector_needs, access_dep, typed_dep]
 protocols_dep = declare_dependency(dependencies: protocol_needs,
   link_with: static_library('protocols', caf_gateway_sources, mqtt_sources, connector_sources, protocol_sources, 'protocols.cpp',
     cpp_args: http_args + cold, dependencies: protocol_needs))

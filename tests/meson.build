@@ -18,7 +18,6 @@ add_test_setup('default', env: test_environment, is_default: true)
 jthread_args = ['-Wno-maybe-uninitialized']
 
 subdir('base')
-subdir('base/schema')
 subdir('storage')
 subdir('runtime/replication')
 subdir('runtime')
@@ -26,6 +25,15 @@ subdir('sagas/engine')
 subdir('runtime/common')
 subdir('sagas/library')
 subdir('sagas/processor')
+
+foreach app, _ : applications
+  if app not in included_apps
+    message('-Dapps omits "@0@", so only the unit tests of base, storage, runtime and sagas are built'.format(app))
+    subdir_done()
+  endif
+endforeach
+
+subdir('base/schema')
 subdir('actors')
 
 subdir('protocols/local')
@@ -45,7 +53,6 @@ subdir('protocols/access')
 subdir('protocols/webhook')
 subdir('protocols/connector')
 subdir('protocols/web')
-subdir('protocols/telemetry')
 subdir('sim')
 subdir('tools')
 subdir('e2e')

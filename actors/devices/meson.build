@@ -4,6 +4,7 @@ libraries = {'devices': ['devices', 'telemetry']}
 
 aggregates = ['device', 'group', 'alert_rule', 'alert', 'shelf', 'monitor']
 subdir('contracts')
+subdir('adapters')
 
 sources = files(
   'domain.cpp',

@@ -17,7 +17,6 @@ access_sources += files(
 )
 access_sources += files(
   'store/joined_guests.cpp', 'callers/link_tokens.cpp', 'operators/data_subject.cpp', 'operators/open_items.cpp',
-  'callers/device_credentials.cpp', 'crypto/device_secrets.cpp',
 )
 access_sources += page_sources
 

@@ -8,8 +8,8 @@
 #include "protocols/mqtt/contract_topics.hpp"
 #include "protocols/mqtt/settings.hpp"
 #include "protocols/mqtt/tcp_listener.hpp"
-#include "protocols/mqtt/telemetry_topics.hpp"
-#include "protocols/mqtt/twin_topics.hpp"
+#include "actors/devices/adapters/telemetry/telemetry_topics.hpp"
+#include "actors/devices/adapters/twin_topics.hpp"
 #include "protocols/mqtt/websocket_endpoint.hpp"
 #include "runtime/cluster/ephemeral_channel.hpp"
 

@@ -1,5 +1,5 @@
 """Devices that authenticate with a certificate of their group's CA, on a real node."""
-# covers: protocols/tls/client_identity.cpp, protocols/access/callers/device_credentials.cpp
+# covers: protocols/tls/client_identity.cpp, actors/devices/adapters/device_credentials.cpp
 import http.client
 import ssl
 import subprocess

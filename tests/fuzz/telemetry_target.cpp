@@ -5,9 +5,9 @@
 #include "base/assert.hpp"
 #include "base/entity_key.hpp"
 #include "base/schema/validation.hpp"
-#include "protocols/telemetry/formats/limits.hpp"
-#include "protocols/telemetry/formats/profile_message.hpp"
-#include "protocols/telemetry/formats/values.hpp"
+#include "actors/devices/adapters/telemetry/formats/limits.hpp"
+#include "actors/devices/adapters/telemetry/formats/profile_message.hpp"
+#include "actors/devices/adapters/telemetry/formats/values.hpp"
 
 namespace bv::fuzz {
 namespace {

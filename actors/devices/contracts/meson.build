@@ -1,4 +1,3 @@
-# protocols/access and protocols/devices include these.
 foreach name : aggregates + ['fleet']
   contracts += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
 endforeach

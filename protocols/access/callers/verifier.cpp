@@ -5,9 +5,9 @@
 #include "base/sha256.hpp"
 #include "protocols/access/callers/api_keys.hpp"
 #include "protocols/access/callers/cookies.hpp"
-#include "protocols/access/callers/device_credentials.hpp"
+#include "actors/devices/adapters/device_credentials.hpp"
 #include "protocols/access/callers/link_tokens.hpp"
-#include "protocols/access/crypto/device_secrets.hpp"
+#include "actors/devices/adapters/device_secrets.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/tls/client_identity.hpp"
 

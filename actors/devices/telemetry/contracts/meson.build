@@ -1,4 +1,3 @@
-# protocols/telemetry includes these.
 foreach name : aggregates + ['series']
   contracts += custom_target(name + '.capnp', input: name + '.capnp', kwargs: contract)
 endforeach

@@ -1,0 +1,192 @@
+#include "actors/devices/adapters/telemetry/endpoints.hpp"
+
+#include <atomic>
+#include <utility>
+
+#include "protocols/edge/json_text.hpp"
+#include "protocols/http/core/kept_request.hpp"
+#include "protocols/http/identity.hpp"
+
+namespace bv::telemetry {
+namespace {
+
+struct route_environment {
+  edge::worker_pool& blocking;
+  const edge::guard& gateway;
+  const ingestor& store;
+};
+
+/// A request's data, which outlives the request.
+struct owned_batch {
+  std::string device, payload;
+  std::optional<duration> precision;
+};
+
+using renderer = void (*)(const http::reply&, const write_outcome&);
+
+result<std::shared_ptr<const owned_batch>> batch_of(const http::request& request, std::string_view device) {
+  owned_batch batch{std::string(device), std::string(request.body), {}};
+  BV_ASSIGN(const auto precision, request.where.one("precision"));
+  if (precision && !precision->empty()) {
+    BV_ASSIGN(batch.precision, parse_precision(*precision));
+  }
+  return std::make_shared<const owned_batch>(std::move(batch));
+}
+
+/// A large batch is parsed on a worker, because the connection's thread has other clients.
+void write_batch(const route_environment& env, const edge::caller& who, std::shared_ptr<const owned_batch> batch,
+                 const http::reply& reply, renderer render) {
+  constexpr std::size_t inline_bytes_max = 4096;
+  if (const auto counted = env.gateway.count(who, true); !counted) return reply.fail(counted.error());
+  const bool small = batch->payload.size() <= inline_bytes_max;
+  auto write = [&store = env.store, who, batch = std::move(batch), reply, render] {
+    store.ingest(who, {batch->device, batch->payload, batch->precision},
+                 [reply, render](const result<write_outcome>& outcome) {
+                   outcome ? render(reply, *outcome) : reply.fail(outcome.error());
+                 });
+  };
+  if (small) return write();
+  if (!env.blocking.run(std::move(write)))
+    reply.fail({error_kind::overloaded, "overloaded", "too many batches are queued; retry shortly", {}, 1000});
+}
+
+void respond_empty(const http::reply& reply) {
+  http::response empty;
+  empty.status = 204;
+  reply.send(std::move(empty));
+}
+
+void respond_with_counts(const http::reply& reply, const write_outcome& outcome) {
+  reply.send([outcome] {
+    edge::json_text json;
+    json.open('{').number("accepted", outcome.accepted).number("rejected", outcome.rejected).open('[', "rejections");
+    for (const auto& one : outcome.examples)
+      json.open('{')
+          .text("device", one.device)
+          .text("series", one.series)
+          .text("code", one.code)
+          .text("message", one.message)
+          .close('}');
+    return http::json_response(200, json.close(']').close('}').take());
+  });
+}
+
+/// Clients such as Telegraf do not repeat a batch after a 400 that says "partial write".
+void respond_as_influxdb(const http::reply& reply, const write_outcome& outcome) {
+  if (outcome.rejected == 0) return respond_empty(reply);
+  const auto message =
+      "partial write: " + outcome.examples.front().message + " dropped=" + std::to_string(outcome.rejected);
+  edge::json_text json;
+  // Version 1 calls the text `error`, and version 2 `message`.
+  json.open('{').text("code", "invalid").text("message", message).text("error", message).close('}');
+  reply.send(http::json_response(400, json.take()));
+}
+
+class batch_endpoint final : public http::endpoint {
+ public:
+  explicit batch_endpoint(route_environment env) : env_(env) {}
+
+  void serve(const http::call& call) const override {
+    auto batch = batch_of(call.asked, call.values.empty() ? std::string_view() : call.values.front());
+    if (!batch) return call.answer.fail(batch.error());
+    write_batch(env_, call.answer.who(), *std::move(batch), call.answer, respond_with_counts);
+  }
+
+ private:
+  const route_environment env_;
+};
+
+/// InfluxDB's clients send `Authorization: Token …`, so this endpoint identifies its callers itself.
+class influxdb_endpoint final : public http::endpoint {
+ public:
+  influxdb_endpoint(route_environment env, std::shared_ptr<std::atomic<std::size_t>> kept_bytes)
+      : env_(env), kept_bytes_(std::move(kept_bytes)) {}
+
+  std::string_view media_type() const override { return {}; }
+  http::visitors is_for() const override { return http::visitors::anybody; }
+
+  void serve(const http::call& call) const override {
+    constexpr std::string_view scheme = "Token ";
+    std::string authorization(call.asked.headers.get("Authorization"));
+    if (http::same_token(std::string_view(authorization).substr(0, scheme.size()), scheme))
+      authorization.replace(0, scheme.size(), "Bearer ");
+    const auto& callers = env_.gateway.callers();
+    edge::credential shown{
+        .wire = "http", .token = http::bearer_token(authorization, callers), .address = call.answer.address()};
+    shown.certified = call.asked.certified;
+    shown.host = call.asked.headers.get("Host");
+    const auto who = callers.identify(shown);
+    edge::credentials::takes_time(who) ? identify_later(call, shown) : write(env_, call.asked, who, call.answer);
+  }
+
+ private:
+  static void write(const route_environment& env, const http::request& request, const result<edge::caller>& who,
+                    const http::reply& reply) {
+    auto batch =
+        who.and_then([&](const edge::caller& known) { return http::check_origin(request, known); }).and_then([&] {
+          return batch_of(request, {});
+        });
+    batch ? write_batch(env, *who, *std::move(batch), reply, respond_as_influxdb) : reply.fail(batch.error());
+  }
+
+  /// Anybody can cause a lookup, so the bodies that wait for one are limited, as on the other routes.
+  void identify_later(const http::call& call, const edge::credential& shown) const {
+    constexpr std::size_t kept_bytes_max = std::size_t{64} << 20;
+    const auto size_bytes = call.asked.body.size();
+    if (kept_bytes_->fetch_add(size_bytes) + size_bytes > kept_bytes_max) {
+      *kept_bytes_ -= size_bytes;
+      return call.answer.fail(
+          {error_kind::overloaded, "overloaded", "too many callers are being looked up; nothing was done"});
+    }
+    const auto kept = std::make_shared<const http::kept_request>(call.asked);
+    env_.gateway.callers().identify(shown, [env = env_, kept_bytes = kept_bytes_, size_bytes, kept,
+                                            reply = call.answer](const result<edge::caller>& who) {
+      *kept_bytes -= size_bytes;
+      write(env, kept->get(), who, reply);
+    });
+  }
+
+  const route_environment env_;
+  const std::shared_ptr<std::atomic<std::size_t>> kept_bytes_;  ///< of the bodies whose callers are being looked up
+};
+
+class forget_endpoint final : public http::endpoint {
+ public:
+  explicit forget_endpoint(route_environment env) : env_(env) {}
+
+  void serve(const http::call& call) const override {
+    // A misspelled parameter must not delete every series.
+    for (const auto& parameter : call.asked.where.query())
+      if (parameter.name != "series")
+        return call.answer.fail(
+            {error_kind::invalid, "unknown_field", "the only parameter is series", std::string(parameter.name)});
+    const auto series =
+        env_.gateway.count(call.answer.who(), true).and_then([&] { return call.asked.where.one("series"); });
+    if (!series) return call.answer.fail(series.error());
+    env_.store.forget(
+        call.answer.who(), call.values.front(), std::optional<std::string>(*series),
+        [reply = call.answer](const result<void>& done) { done ? respond_empty(reply) : reply.fail(done.error()); });
+  }
+
+ private:
+  const route_environment env_;
+};
+
+}  // namespace
+
+result<void> add_routes(const http::places& port, const edge::guard& gateway, const ingestor& store) {
+  const route_environment env{port.blocking, gateway, store};
+  const auto add = [&](http::method verb, std::string_view path,
+                       std::unique_ptr<http::endpoint> endpoint) -> result<void> {
+    auto added = port.routes.add(verb, path, std::move(endpoint));
+    return !added && added.error().code == "route_taken" ? result<void>{} : added;
+  };
+  for (const char* path : {"/api/bv/telemetry", "/api/bv/telemetry/devices/{device}"})
+    BV_TRY(add(http::method::post, path, std::make_unique<batch_endpoint>(env)));
+  const auto kept_bytes = std::make_shared<std::atomic<std::size_t>>(0);
+  for (const char* path : {"/api/v2/write", "/write"})
+    BV_TRY(add(http::method::post, path, std::make_unique<influxdb_endpoint>(env, kept_bytes)));
+  return add(http::method::remove, "/api/bv/telemetry/devices/{device}/series", std::make_unique<forget_endpoint>(env));
+}
+
+}  // namespace bv::telemetry

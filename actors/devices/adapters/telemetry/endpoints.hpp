@@ -1,0 +1,12 @@
+#pragma once
+
+#include "protocols/http/places.hpp"
+#include "actors/devices/adapters/telemetry/ingestor.hpp"
+
+namespace bv::telemetry {
+
+/// Adds the routes that write and delete telemetry. A route that a contract has taken stays the contract's.
+/// The arguments must outlive the routes.
+result<void> add_routes(const http::places& port, const edge::guard& gateway, const ingestor& store);
+
+}  // namespace bv::telemetry

@@ -1,0 +1,13 @@
+#pragma once
+
+#include <memory>
+
+#include "protocols/mqtt/topic_service.hpp"
+#include "actors/devices/adapters/telemetry/ingestor.hpp"
+
+namespace bv::mqtt {
+
+/// Stores the messages of telemetry topics as points. They also reach subscribers.
+std::unique_ptr<topic_service> make_telemetry_topics(telemetry::ingestor store, runtime::tracer& tracer);
+
+}  // namespace bv::mqtt

@@ -185,6 +185,11 @@ edge::checks checked_node::checks_of(const std::shared_ptr<checked_node>& self) 
           .link_token = std::bind_front(make_link_token, std::cref(*self->keys_))};
 }
 
+void checked_node::add_source(const credential_source& source) {
+  revoked_.add_interests(source.revoking_events);
+  verifier_.add_source(source);
+}
+
 result<void> checked_node::add_routes(http::route_table& routes, const edge::guard& door) {
   site paths(around_, routes, waiting_, hashing_);
   if (chosen_.guests) add_guests(paths);

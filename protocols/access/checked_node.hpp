@@ -24,6 +24,8 @@ class checked_node {
 
   /// What a door needs of it, but for policies. They keep `self`.
   static edge::checks checks_of(const std::shared_ptr<checked_node>& self);
+  /// Only before the node serves.
+  void add_source(const credential_source& source);
   /// Error `route_taken`.
   result<void> add_routes(http::route_table& routes, const edge::guard& door);
   [[nodiscard]] const environment& around() const { return around_; }

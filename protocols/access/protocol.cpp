@@ -32,6 +32,7 @@ class service final : public edge::service {
     } else {
       BV_ASSIGN(checked_, checked_node::make(around_, node, roles_));
       how.guarded.with = checked_node::checks_of(checked_);
+      node.add_credential_source = std::bind_front(&checked_node::add_source, checked_.get());
       warn_of_unknown_roles(around_.config.of<edge::rate_limits>());
     }
     if (policies_) how.guarded.with.policies = policies_->in_force();

@@ -67,12 +67,20 @@ result<void> route_table::add(method verb, std::string_view path, std::unique_pt
     if (rest.empty()) break;
   }
   auto& place = at->by_method[static_cast<std::size_t>(verb)];
-  if (place)
+  const bool replaces = std::erase(defaults_, place.get()) > 0;
+  if (place && !replaces)
     return failure(error_kind::conflict, "route_taken",
                    "two contracts claim " + std::string(to_string(verb)) + " " + std::string(path), std::string(path));
   place = std::move(what);
-  if (at->pattern.empty()) at->pattern = path;
+  if (replaces || at->pattern.empty()) at->pattern = path;
   return {};
+}
+
+result<void> route_table::add_default(method verb, std::string_view path, std::unique_ptr<endpoint> what) {
+  const auto* const candidate = what.get();
+  auto added = add(verb, path, std::move(what));
+  if (added) defaults_.push_back(candidate);
+  return !added && added.error().code == "route_taken" ? result<void>{} : added;
 }
 
 const node* route_table::find(const std::vector<std::string_view>& segments,

@@ -32,6 +32,8 @@ class route_table {
 
   /// `path` has parameters in braces. Errors: `route_taken`, `bad_route`.
   result<void> add(method verb, std::string_view path, std::unique_ptr<endpoint> what);
+  /// As add(), but a route from add() has precedence, whether it is added earlier or later. Error: `bad_route`.
+  result<void> add_default(method verb, std::string_view path, std::unique_ptr<endpoint> what);
 
   /// The path's node, or null; `values` gets what stands for the parameters, in order. A slash after a path that is
   /// known without it is passed over.
@@ -51,6 +53,7 @@ class route_table {
 
  private:
   node root_;
+  std::vector<const endpoint*> defaults_;  ///< those that add() may replace
   std::vector<std::pair<std::string, node>> fallbacks_;
   std::vector<std::string> read_as_they_come_;
 };

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <map>
 
-#include "actors/devices/contracts/device.hpp"
-#include "actors/devices/contracts/device_principal.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/mqtt/domain/packets/topics.hpp"
 #include "protocols/mqtt/domain/rules/session_store.hpp"
@@ -12,34 +10,24 @@
 namespace bv::mqtt {
 namespace {
 
-/// `devices/ID` for a device and `users/NAME` for others, with everything below. A filter is within it only if its
-/// first two levels are these.
-bool is_below_own_prefix(const edge::caller& who, std::string_view topic) {
-  const auto device = devices::device_of(who.principal());
+/// The ID in the principal of a client of that kind. Without a kind, the whole principal.
+std::string_view client_name(const client_kind* kind, std::string_view principal) {
+  return principal.substr(kind ? kind->principal_prefix.size() : 0);
+}
+
+/// `ROOT/ID` for a client with a kind and `users/NAME` for others, with everything below. A filter is within it only
+/// if its first two levels are these.
+bool is_below_own_prefix(const client_kind* kind, const edge::caller& who, std::string_view topic) {
+  const auto root = kind ? std::string_view(kind->topic_root) : "users";
   topic_levels levels(topic);
-  if (levels.next() != (device ? "devices" : "users") || who.is().shown == edge::proof::nothing) return false;
+  if (levels.next() != root || who.is().shown == edge::proof::nothing) return false;
   const auto name = levels.next();
-  return name == device.value_or(who.principal()) && name != "+" && name != "#";
+  return name == client_name(kind, who.principal()) && name != "+" && name != "#";
 }
 
 edge::element action_of(std::string_view command) {
   const auto& contract = broker::contract::reflection();
   return edge::element::command_of(contract, *contract.find_command(command));
-}
-
-/// A device that is registered again after a removal has the same principal, but must not resume the old sessions.
-void add_generation(edge::door& door, login admitted, login_handler done) {
-  using contract = devices::device::contract;
-  const auto type = contract::reflection().name();
-  auto entity = entity_key::make(admitted.tenant, type, devices::device_of(admitted.principal).value_or(""));
-  if (!entity || !door.contracts().find(type)) return done(std::move(admitted));
-  door.log().entities.view({.entity = *std::move(entity)}, [admitted = std::move(admitted), done = std::move(done)](
-                                                               const result<runtime::entity_view>& seen) mutable {
-    devices::device::state device;
-    const auto read = seen.and_then([&](const auto& view) { return contract::decode(view.state, device); });
-    admitted.generation = device.generation;
-    done(read ? std::move(admitted) : login{verdict_of(read.error())});
-  });
 }
 
 }  // namespace
@@ -115,7 +103,8 @@ class authenticator::access final : public client_access {
   verdict decide(std::string_view command, const broker::command& input, std::string_view topic) const {
     const auto owns = [&](const auto& service) { return service->is_own(who_, topic); };
     auto action = action_of(command);
-    action.for_other_users = !is_below_own_prefix(who_, topic) && std::ranges::none_of(host_.services_, owns);
+    action.for_other_users = !is_below_own_prefix(host_.kind_of(who_.principal()), who_, topic) &&
+                             std::ranges::none_of(host_.services_, owns);
     auto ruling = host_.weigh(who_, action, input);
     if (!ruling && ruling.error().code == "not_yours")
       ruling = failure(edge::not_yours(who_, action.scope, "the topic " + std::string(topic)));
@@ -128,8 +117,25 @@ class authenticator::access final : public client_access {
   std::map<std::string, std::shared_ptr<feed>, std::less<>> feeds_;
 };
 
-authenticator::authenticator(edge::door& door, std::vector<std::unique_ptr<topic_service>> services)
-    : door_(door), services_(std::move(services)) {}
+authenticator::authenticator(edge::door& door, std::vector<std::unique_ptr<topic_service>> services,
+                             std::vector<client_kind> kinds)
+    : door_(door), services_(std::move(services)), kinds_(std::move(kinds)) {}
+
+const client_kind* authenticator::kind_of(std::string_view principal) const {
+  for (const auto& kind : kinds_)
+    if (principal.starts_with(kind.principal_prefix)) return &kind;
+  return nullptr;
+}
+
+void authenticator::complete(login admitted, login_handler done) const {
+  const auto* const kind = kind_of(admitted.principal);
+  if (!kind) return done(std::move(admitted));
+  kind->admit(door_, std::move(admitted), std::move(done));
+}
+
+void authenticator::measure(edge::metrics& page) const {
+  for (const auto& service : services_) service->measure(page);
+}
 
 result<void> authenticator::weigh(const edge::caller& who, const edge::element& action,
                                   const broker::command& input) const {
@@ -143,7 +149,8 @@ login authenticator::admit(const result<edge::caller>& who, const std::string& c
   if (ruling) {
     const bool for_any = who->reach_of("mqtt:connect") == edge::reach::any;
     const bool has_quota = who->reach_of("mqtt:publish") != edge::reach::any;
-    const bool is_own_id = devices::device_of(who->principal()) == client_id;
+    const auto* const kind = kind_of(who->principal());
+    const bool is_own_id = kind && client_name(kind, who->principal()) == client_id;
     return {
         {}, who->tenant(), who->principal(), for_any || is_own_id, has_quota, std::make_shared<access>(*this, *who)};
   }
@@ -174,9 +181,9 @@ void authenticator::authenticate(const connect_packet& packet, const peer& from,
     shown.user = packet.user_name;
   const std::string client_id(packet.client_id);
   if (proof.who && shown.token.empty() && shown.user.empty())
-    return add_generation(door_, admit(*proof.who, client_id), std::move(done));
+    return complete(admit(*proof.who, client_id), std::move(done));
   callers.identify(shown, [this, client_id, done = std::move(done)](const result<edge::caller>& who) {
-    add_generation(door_, admit(who, client_id), done);
+    complete(admit(who, client_id), done);
   });
 }
 

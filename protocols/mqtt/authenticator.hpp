@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "protocols/edge/door/door.hpp"
-#include "protocols/mqtt/topic_service.hpp"
+#include "protocols/mqtt/extensions.hpp"
 
 namespace bv::mqtt {
 
@@ -20,23 +20,30 @@ struct transport_proof {
 class authenticator {
  public:
   /// `door` must outlive it, and it must outlive its clients.
-  authenticator(edge::door& door, std::vector<std::unique_ptr<topic_service>> services);
+  authenticator(edge::door& door, std::vector<std::unique_ptr<topic_service>> services, std::vector<client_kind> kinds);
 
   /// As server_environment::authenticate.
   void authenticate(const connect_packet& packet, const peer& from, login_handler done) const;
   /// As server_environment::serve_will.
   void serve_will(std::string_view tenant, const broker::sequenced& will, bool in_order, completion done) const;
+  /// Adds the metrics of the topic services.
+  void measure(edge::metrics& page) const;
 
  private:
   class access;
 
   [[nodiscard]] login admit(const result<edge::caller>& who, const std::string& client_id) const;
+  /// Null for an ordinary user.
+  [[nodiscard]] const client_kind* kind_of(std::string_view principal) const;
+  /// Passes a login to `done`, through client_kind::admit if the client has a kind.
+  void complete(login admitted, login_handler done) const;
   /// How the contract and the policies rule on one of the broker's commands. A rejection is audited.
   [[nodiscard]] result<void> weigh(const edge::caller& who, const edge::element& action,
                                    const broker::command& input) const;
 
   edge::door& door_;
   const std::vector<std::unique_ptr<topic_service>> services_;
+  const std::vector<client_kind> kinds_;
 };
 
 }  // namespace bv::mqtt

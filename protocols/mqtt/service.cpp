@@ -8,8 +8,6 @@
 #include "protocols/mqtt/contract_topics.hpp"
 #include "protocols/mqtt/settings.hpp"
 #include "protocols/mqtt/tcp_listener.hpp"
-#include "actors/devices/adapters/telemetry/telemetry_topics.hpp"
-#include "actors/devices/adapters/twin_topics.hpp"
 #include "protocols/mqtt/websocket_endpoint.hpp"
 #include "runtime/cluster/ephemeral_channel.hpp"
 
@@ -18,15 +16,12 @@ namespace {
 
 /// The first service that claims a topic gets it.
 std::vector<std::unique_ptr<topic_service>> make_topic_services(edge::door& door, const edge::environment& env,
-                                                                const telemetry::ingestor& points) {
+                                                                const extensions& added) {
   std::vector<std::unique_ptr<topic_service>> services;
   services.push_back(make_request_topics(door, env.watch));
   services.push_back(make_event_topics(door));
-  if (door.contracts().find("bv_device")) {
-    services.push_back(make_twin_patches(door));
-    services.push_back(make_twin_deltas(door));
-  }
-  services.push_back(make_telemetry_topics(points, door.entities().tracing()));
+  for (const auto& make : added.topic_services)
+    if (auto made = make(door)) services.push_back(std::move(made));
   return services;
 }
 
@@ -61,6 +56,7 @@ class service final : public edge::service {
   ~service() override { service::drain(); }
 
   result<void> equip(edge::node_behind& node, edge::door_options&) override {
+    node.mqtt_extensions = &extensions_;
     node_.emplace(node);
     return {};
   }
@@ -69,8 +65,7 @@ class service final : public edge::service {
     const auto& own = env_.config.of<settings>();
     BV_ASSIGN(auto opened, tls::open_port(env_, own, "mqtt", "\4mqtt"));
     port_ = opened.socket.port();
-    points_.emplace(door.entities(), door.log().entities, env_.config);
-    access_.emplace(door, make_topic_services(door, env_, *points_));
+    access_.emplace(door, make_topic_services(door, env_, extensions_), extensions_.client_kinds);
     thread_.emplace(server_environment_of(own), counts_, own.connections_max);
     const auto on_forwarded = [this, post = thread_->poster()](std::string_view, bytes_view data) {
       post([this, data = bytes(data)] { thread_->host().on_forwarded(data); });
@@ -98,7 +93,7 @@ class service final : public edge::service {
     const auto total = [&](const char* name, const counter& of, const char* help) {
       page.counter(name, help, static_cast<double>(of.value()));
     };
-    if (points_ && points_->available()) points_->measure(page, "telemetry_mqtt");
+    if (access_) access_->measure(page);
     gauge("mqtt_connections_open", counts_.connections_open, "Open connections.");
     gauge("mqtt_sessions", counts_.sessions, "Sessions in the cluster, of the tenants that this node has served.");
     gauge("mqtt_retained_messages", counts_.retained, "Retained messages of those tenants.");
@@ -152,7 +147,7 @@ class service final : public edge::service {
   server_counters counts_;
   log_budget warnings_, client_errors_;
   std::uint16_t port_ = 0;
-  std::optional<telemetry::ingestor> points_;
+  extensions extensions_;
   std::optional<authenticator> access_;
   std::optional<server_thread> thread_;
   std::optional<tcp_listener> listener_;

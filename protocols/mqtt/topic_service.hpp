@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "protocols/edge/metrics.hpp"
 #include "protocols/edge/rights/caller.hpp"
 #include "protocols/edge/spans/request_span.hpp"
 #include "protocols/mqtt/domain/server/client_access.hpp"
@@ -96,6 +97,9 @@ class topic_service {
 
   /// Whether a topic, or all that a filter matches, belongs to the caller although it is outside its own prefix.
   [[nodiscard]] virtual bool is_own(const edge::caller&, std::string_view /*topic*/) const { return false; }
+
+  /// Adds its metrics. Unlike the others, it is called on any thread.
+  virtual void measure(edge::metrics&) const {}
 };
 
 /// The reason code of a failure. It is temporary if the same request may succeed later.

@@ -1,7 +1,8 @@
 """Device credentials, twins, alerts and shelf sensors on a real node."""
 # covers: actors/devices/adapters/credential_routes.cpp, actors/devices/adapters/protocol.cpp
 # covers: actors/devices/adapters/device_credentials.cpp, actors/devices/adapters/device_secrets.cpp
-# covers: actors/devices/adapters/twin_deltas.cpp, actors/devices/adapters/twin_patches.cpp, actors/devices/sagas/shelf_claims.cpp
+# covers: actors/devices/adapters/twin_deltas.cpp, actors/devices/adapters/twin_patches.cpp
+# covers: actors/devices/sagas/shelf_claims.cpp
 import json
 import time
 import unittest

@@ -1,5 +1,6 @@
 """Telemetry over HTTP on real nodes: formats, authorization, and points that outlive their batches."""
-# covers: actors/devices/adapters/telemetry/checking_sink.cpp actors/devices/adapters/telemetry/endpoints.cpp actors/devices/adapters/telemetry/ingestor.cpp
+# covers: actors/devices/adapters/telemetry/checking_sink.cpp actors/devices/adapters/telemetry/endpoints.cpp
+# covers: actors/devices/adapters/telemetry/ingestor.cpp actors/devices/adapters/telemetry/protocol.cpp
 # covers: actors/devices/telemetry/domain.cpp actors/devices/adapters/telemetry/telemetry_topics.cpp
 import gzip
 import secrets

@@ -2,12 +2,12 @@
 
 #include <cmath>
 
-#include "base/assert.hpp"
-#include "base/entity_key.hpp"
-#include "base/schema/validation.hpp"
 #include "actors/devices/adapters/telemetry/formats/limits.hpp"
 #include "actors/devices/adapters/telemetry/formats/profile_message.hpp"
 #include "actors/devices/adapters/telemetry/formats/values.hpp"
+#include "base/assert.hpp"
+#include "base/entity_key.hpp"
+#include "base/schema/validation.hpp"
 
 namespace bv::fuzz {
 namespace {

@@ -1,10 +1,10 @@
 #include "actors/devices/adapters/credential_routes.hpp"
 
+#include "actors/devices/adapters/device_secrets.hpp"
 #include "actors/devices/contracts/device.hpp"
 #include "actors/devices/contracts/device_principal.hpp"
 #include "actors/devices/contracts/group.hpp"
 #include "base/sha256.hpp"
-#include "actors/devices/adapters/device_secrets.hpp"
 #include "protocols/access/crypto/json_members.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
 #include "protocols/edge/ids.hpp"

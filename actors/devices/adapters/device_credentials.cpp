@@ -7,14 +7,16 @@
 #include <algorithm>
 #include <ctime>
 
+#include "actors/devices/adapters/device_secrets.hpp"
 #include "actors/devices/contracts/device.hpp"
 #include "actors/devices/contracts/device_principal.hpp"
 #include "actors/devices/contracts/group.hpp"
 #include "base/assert.hpp"
-#include "actors/devices/adapters/device_secrets.hpp"
+#include "protocols/access/callers/standing.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/tls/client_identity.hpp"
+#include "runtime/log/interest_in.hpp"
 #include "runtime/refusal.hpp"
 
 namespace bv::access {
@@ -81,8 +83,6 @@ result<void> check_not_revoked(const X509& certificate, const devices::device::s
   return {};
 }
 
-}  // namespace
-
 result<edge::bearer> check_device_token(const environment& around, std::string_view token) {
   const auto owner = owner_of_secret(device_token_prefix, token);
   if (!owner || !around.chosen.has_tenant(owner->tenant)) return bad_token("is not a known device token");
@@ -95,6 +95,9 @@ result<edge::bearer> check_device_token(const environment& around, std::string_v
   return device_bearer(around, edge::proof::token, *owner, std::move(on));
 }
 
+/// Checks a DER certificate whose key the client has. Its subject names the device (CN), the group (OU) and, unless it
+/// is the default one, the tenant (O). Registers the device at its first contact. If the subject names no group with
+/// a CA, the certificate is no device's, and the bearer has `proof::nothing` until the group changes. Error: `bad_token`.
 result<edge::bearer> check_device_certificate(const environment& around, bytes_view der) {
   const auto* next = reinterpret_cast<const unsigned char*>(der.data());
   const openssl::certificate certificate(d2i_X509(nullptr, &next, static_cast<long>(der.size())));
@@ -124,6 +127,22 @@ result<edge::bearer> check_device_certificate(const environment& around, bytes_v
   auto made = device_bearer(around, edge::proof::certificate, owner, std::move(on));
   made.expires_at = expires_at;
   return made;
+}
+
+}  // namespace
+
+credential_source device_credentials() {
+  namespace device = devices::device;
+  namespace group = devices::group;
+  using runtime::interest_in;
+  return {
+      .token_prefix = std::string(device_token_prefix),
+      .check_token = check_device_token,
+      .check_certificate = check_device_certificate,
+      .unrelated_certificate_message = "the client certificate's subject has no OU that names a device group with a CA",
+      .revoking_events = {
+          interest_in<device::contract, device::token_revoked, device::disabled, device::moved, device::removed>(),
+          interest_in<group::contract, group::authority_set, group::removed>()}};
 }
 
 }  // namespace bv::access

@@ -4,12 +4,13 @@ adapter_sources += files(
   'telemetry/endpoints.cpp', 'telemetry/protocol.cpp', 'telemetry/telemetry_topics.cpp',
 )
 
-# Every point passes through these files. tests/fuzz compiles the parsers again.
-telemetry_formats_sources = []
-foreach name : ['json_fields', 'json_records', 'line_protocol', 'payload', 'point_writer', 'profile_message', 'profiles', 'senml', 'values']
-  telemetry_formats_sources += files('telemetry/formats' / name + '.cpp')
-endforeach
-hot_adapter_sources += telemetry_formats_sources + files('telemetry/checking_sink.cpp', 'telemetry/ingestor.cpp')
+# Every point passes through these files.
+hot_adapter_sources += files(
+  'telemetry/checking_sink.cpp', 'telemetry/ingestor.cpp',
+  'telemetry/formats/json_fields.cpp', 'telemetry/formats/json_records.cpp', 'telemetry/formats/line_protocol.cpp',
+  'telemetry/formats/payload.cpp', 'telemetry/formats/point_writer.cpp', 'telemetry/formats/profile_message.cpp',
+  'telemetry/formats/profiles.cpp', 'telemetry/formats/senml.cpp', 'telemetry/formats/values.cpp',
+)
 
 adapter_tests += {'ingestion': files(
   'telemetry/tests/checking_sink_test.cpp', 'telemetry/tests/formats/json_records_test.cpp',

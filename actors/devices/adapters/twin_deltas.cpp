@@ -3,10 +3,10 @@
 #include <deque>
 #include <map>
 
+#include "actors/devices/adapters/twin_topics.hpp"
 #include "actors/devices/contracts/device.hpp"
 #include "actors/devices/contracts/fleet.hpp"
 #include "protocols/mqtt/domain/packets/topics.hpp"
-#include "actors/devices/adapters/twin_topics.hpp"
 #include "runtime/log/interest_in.hpp"
 #include "runtime/log/log_thread.hpp"
 

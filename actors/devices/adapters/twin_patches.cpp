@@ -3,9 +3,9 @@
 #include <deque>
 #include <map>
 
+#include "actors/devices/adapters/twin_topics.hpp"
 #include "actors/devices/contracts/device.hpp"
 #include "protocols/mqtt/domain/packets/topics.hpp"
-#include "actors/devices/adapters/twin_topics.hpp"
 
 namespace bv::mqtt {
 namespace {

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/devices/contracts/device.hpp"
-#include "actors/devices/contracts/group.hpp"
 #include "protocols/identity/contracts/apikey.hpp"
 #include "protocols/identity/contracts/client.hpp"
 #include "protocols/identity/contracts/grant.hpp"
@@ -17,17 +15,11 @@ namespace {
 
 std::vector<runtime::event_interest> what_revokes() {
   using namespace identity;
-  namespace device = devices::device;
-  namespace group = devices::group;
   using runtime::interest_in;
   return {interest_in<person::contract, person::sessions_ended, person::consent_withdrawn, person::roles_set,
                       person::suspended, person::erased>(),
-          interest_in<grant::contract, grant::ended>(),
-          interest_in<apikey::contract, apikey::revoked>(),
-          interest_in<client::contract>(),
-          interest_in<issuer::contract>(),
-          interest_in<device::contract, device::token_revoked, device::disabled, device::moved, device::removed>(),
-          interest_in<group::contract, group::authority_set, group::removed>()};
+          interest_in<grant::contract, grant::ended>(), interest_in<apikey::contract, apikey::revoked>(),
+          interest_in<client::contract>(), interest_in<issuer::contract>()};
 }
 
 }  // namespace
@@ -58,6 +50,10 @@ class revocations::watched_gateway final : public runtime::gateway {
 };
 
 revocations::revocations(runtime::event_log& log) : log_(log), interests_(what_revokes()) {}
+
+void revocations::add_interests(const std::vector<runtime::event_interest>& events) {
+  interests_.insert(interests_.end(), events.begin(), events.end());
+}
 
 std::shared_ptr<runtime::gateway> revocations::in_front_of(runtime::gateway& behind) {
   return std::make_shared<watched_gateway>(*this, behind);

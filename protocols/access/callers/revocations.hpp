@@ -19,6 +19,9 @@ class revocations {
   /// `log` must outlive it.
   explicit revocations(runtime::event_log& log);
 
+  /// Adds events that revoke. Only before the node serves.
+  void add_interests(const std::vector<runtime::event_interest>& events);
+
   /// Before the look.
   edge::revocation watch(const entity_key& entity);
 
@@ -33,7 +36,7 @@ class revocations {
   void revoke(const entity_key& entity);
 
   runtime::event_log& log_;
-  const std::vector<runtime::event_interest> interests_;
+  std::vector<runtime::event_interest> interests_;
   std::mutex guard_;
   std::unordered_map<entity_key, std::weak_ptr<std::atomic<bool>>> flags_;
   std::size_t sweep_at_ = 0;

@@ -5,9 +5,8 @@
 #include "base/sha256.hpp"
 #include "protocols/access/callers/api_keys.hpp"
 #include "protocols/access/callers/cookies.hpp"
-#include "actors/devices/adapters/device_credentials.hpp"
 #include "protocols/access/callers/link_tokens.hpp"
-#include "actors/devices/adapters/device_secrets.hpp"
+#include "protocols/access/callers/standing.hpp"
 #include "protocols/edge/principal.hpp"
 #include "protocols/tls/client_identity.hpp"
 
@@ -22,13 +21,13 @@ bytes hash_of_cookie(std::string_view value) { return sha256(value) + "c"; }
 /// A certificate is public, so the same bytes must not be found as a token.
 bytes hash_of_certificate(bytes_view der) { return sha256(der) + "x"; }
 
-/// Empty unless the caller presents a certificate that only a device group's CA can vouch for.
-bytes_view device_certificate(const edge::credential& shown) {
+/// Empty unless the caller presents a certificate that only a credential source can vouch for.
+bytes_view unverified_certificate(const edge::credential& shown) {
   return shown.certified.starts_with(tls::unverified_prefix) ? shown.certified.substr(tls::unverified_prefix.size())
                                                              : "";
 }
 
-/// Only HTTP names a host. There, a certificate that is no device's counts as absent.
+/// Only HTTP names a host. There, an unrelated certificate counts as absent.
 bool is_over_http(const edge::credential& shown) { return !shown.host.empty(); }
 
 }  // namespace
@@ -52,7 +51,7 @@ verifier::proven verifier::nobody_at(std::string_view host) const {
 
 verifier::proven verifier::known(const edge::credential& shown) {
   const auto cookie = find_cookie(around_.chosen, shown.cookies, session_cookie);
-  const auto certificate = cookie.empty() ? device_certificate(shown) : "";
+  const auto certificate = cookie.empty() ? unverified_certificate(shown) : "";
   if (shown.token.empty() && certificate.empty()) {
     if (const auto found = certified_.find(shown.certified); found != certified_.end()) return found->second;
     if (cookie.empty()) return nobody_at(shown.host);
@@ -100,11 +99,25 @@ result<verifier::proven> verifier::check_cookie(const std::string& value, const 
   return session ? keep(hash_of_cookie(value), session->bearer(around_.roles)) : otherwise;
 }
 
+result<verifier::proven> verifier::check_certificate(bytes_view der, const proven& otherwise) {
+  const auto source =
+      std::ranges::find_if(sources_, [](const auto& each) { return each.check_certificate != nullptr; });
+  if (source != sources_.end()) {
+    auto checked = keep(hash_of_certificate(der), source->check_certificate(around_, der));
+    if (!checked || (*checked)->shown != edge::proof::nothing) return checked;
+  }
+  if (otherwise) return otherwise;
+  return failure(error_kind::unauthenticated, "bad_token",
+                 source != sources_.end() ? source->unrelated_certificate_message
+                                          : "the client certificate is from an unknown CA");
+}
+
 void verifier::check_token(const std::string& token, const answer_handler& answer) {
   const auto hash = sha256(token);
   if (token.starts_with(api_key_prefix)) return answer(keep(hash, check_api_key(around_, token)));
-  if (token.starts_with(device_token_prefix)) return answer(keep(hash, check_device_token(around_, token)));
   if (token.starts_with(link_token_prefix)) return answer(keep(hash, check_link_token(around_, token)));
+  for (const auto& source : sources_)
+    if (token.starts_with(source.token_prefix)) return answer(keep(hash, source.check_token(around_, token)));
   auto read = jws::read(token);
   if (!read) return answer(failure(read.error()));
   const auto says = text_in(read->claims, "iss");
@@ -121,16 +134,12 @@ void verifier::check_token(const std::string& token, const answer_handler& answe
 
 void verifier::look_up(const edge::credential& shown, answer_handler answer) {
   // What has changed while it was looked at is looked at once more: mostly it still stands, with other roles.
-  const auto look = [this, token = std::string(shown.token), certificate = bytes(device_certificate(shown)),
+  const auto look = [this, token = std::string(shown.token), certificate = bytes(unverified_certificate(shown)),
                      cookie = std::string(find_cookie(around_.chosen, shown.cookies, session_cookie)),
                      nobody = nobody_at(shown.host), over_http = is_over_http(shown)](const answer_handler& then) {
     if (!token.empty()) return check_token(token, then);
     if (certificate.empty() || !cookie.empty()) return then(check_cookie(cookie, nobody));
-    const auto device = keep(hash_of_certificate(certificate), check_device_certificate(around_, certificate));
-    if (!device || (*device)->shown != edge::proof::nothing) return then(device);
-    if (over_http) return then(nobody);
-    then(failure(error_kind::unauthenticated, "bad_token",
-                 "the client certificate's subject has no OU that names a device group with a CA"));
+    then(check_certificate(certificate, over_http ? nobody : nullptr));
   };
   const bool taken = waiting_.run(
       [=] { look([=](result<proven> is) { is && (*is)->revoked() ? look(answer) : answer(std::move(is)); }); });

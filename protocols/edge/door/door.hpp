@@ -11,8 +11,14 @@
 #include "runtime/cluster/gossip.hpp"
 #include "runtime/query.hpp"
 
+namespace bv::access {
+struct credential_source;
+}
 namespace bv::connector {
 class registry;
+}
+namespace bv::mqtt {
+struct extensions;
 }
 namespace bv::runtime {
 class ephemeral_channel;
@@ -42,6 +48,10 @@ struct node_behind {
   std::shared_ptr<const runtime::projection_view> members = {};  ///< `bv_members`; null if the node does not host it
   connector::registry* connectors = nullptr;      ///< set by the protocol `connector`, for those behind it
   const runtime::tracer* recent_spans = nullptr;  ///< null: the node cannot be asked for spans
+  /// Set by the protocol `access`, for the equip() of later protocols. Null in auth mode dev.
+  std::function<void(const access::credential_source&)> add_credential_source = {};
+  /// Set by the protocol `mqtt`, for the equip() of later protocols. Null if the node does not serve MQTT.
+  mqtt::extensions* mqtt_extensions = nullptr;
 };
 
 struct door_options {

@@ -53,6 +53,18 @@ TEST_CASE("routes: a literal segment wins over a parameter") {
   CHECK(taken.error().code == "route_taken");
 }
 
+TEST_CASE("routes: a route has precedence over a default route, in either order") {
+  route_table routes;
+  auto own = std::make_unique<named_endpoint>();
+  const endpoint* const expected = own.get();
+  REQUIRE(routes.add_default(method::post, "/write", std::make_unique<named_endpoint>()));
+  REQUIRE(routes.add(method::post, "/write", std::move(own)));
+  REQUIRE(routes.add_default(method::post, "/write", std::make_unique<named_endpoint>()));
+  std::vector<std::string_view> values;
+  CHECK(routes.find({"write"}, values)->find(method::post) == expected);
+  CHECK_FALSE(routes.add(method::post, "/write", std::make_unique<named_endpoint>()));
+}
+
 TEST_CASE("front: what is nowhere is a 404, what is otherwise is a 405 with Allow") {
   coupon_server s;
   const auto none = s.ask("GET", "/api/nothing");

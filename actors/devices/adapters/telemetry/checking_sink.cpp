@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "actors/devices/telemetry/contracts/settings.hpp"
 #include "actors/devices/adapters/telemetry/formats/limits.hpp"
+#include "actors/devices/telemetry/contracts/settings.hpp"
 
 namespace bv::telemetry {
 

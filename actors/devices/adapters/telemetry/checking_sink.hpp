@@ -7,9 +7,9 @@
 #include <unordered_map>
 #include <vector>
 
+#include "actors/devices/adapters/telemetry/formats/point_sink.hpp"
 #include "actors/devices/telemetry/contracts/write_queue.hpp"
 #include "base/hash.hpp"
-#include "actors/devices/adapters/telemetry/formats/point_sink.hpp"
 
 namespace bv::telemetry {
 

@@ -1,6 +1,7 @@
 #include "actors/devices/adapters/telemetry/endpoints.hpp"
 
 #include <atomic>
+#include <functional>
 #include <utility>
 
 #include "protocols/edge/json_text.hpp"
@@ -176,11 +177,7 @@ class forget_endpoint final : public http::endpoint {
 
 result<void> add_routes(const http::places& port, const edge::guard& gateway, const ingestor& store) {
   const route_environment env{port.blocking, gateway, store};
-  const auto add = [&](http::method verb, std::string_view path,
-                       std::unique_ptr<http::endpoint> endpoint) -> result<void> {
-    auto added = port.routes.add(verb, path, std::move(endpoint));
-    return !added && added.error().code == "route_taken" ? result<void>{} : added;
-  };
+  const auto add = std::bind_front(&http::route_table::add_default, &port.routes);
   for (const char* path : {"/api/bv/telemetry", "/api/bv/telemetry/devices/{device}"})
     BV_TRY(add(http::method::post, path, std::make_unique<batch_endpoint>(env)));
   const auto kept_bytes = std::make_shared<std::atomic<std::size_t>>(0);

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "protocols/http/places.hpp"
 #include "actors/devices/adapters/telemetry/ingestor.hpp"
+#include "protocols/http/places.hpp"
 
 namespace bv::telemetry {
 

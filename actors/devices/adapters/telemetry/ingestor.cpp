@@ -4,10 +4,10 @@
 #include <atomic>
 #include <utility>
 
-#include "actors/devices/telemetry/contracts/partition.hpp"
-#include "actors/devices/telemetry/contracts/settings.hpp"
 #include "actors/devices/adapters/telemetry/checking_sink.hpp"
 #include "actors/devices/adapters/telemetry/formats/profile_message.hpp"
+#include "actors/devices/telemetry/contracts/partition.hpp"
+#include "actors/devices/telemetry/contracts/settings.hpp"
 
 namespace bv::telemetry {
 namespace {

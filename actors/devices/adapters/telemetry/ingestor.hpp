@@ -6,12 +6,12 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/devices/adapters/telemetry/formats/payload.hpp"
+#include "actors/devices/adapters/telemetry/formats/profiles.hpp"
 #include "actors/devices/telemetry/contracts/write_queue.hpp"
 #include "base/config/values.hpp"
 #include "protocols/edge/door/guard.hpp"
 #include "protocols/edge/metrics.hpp"
-#include "actors/devices/adapters/telemetry/formats/payload.hpp"
-#include "actors/devices/adapters/telemetry/formats/profiles.hpp"
 
 namespace bv::telemetry {
 

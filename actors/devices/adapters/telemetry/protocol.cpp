@@ -1,8 +1,9 @@
-// Telemetry over HTTP (docs/apps/telemetry.md). The MQTT broker has an ingestor of its own, with the same arrival clock.
-#include "protocols/edge/protocol.hpp"
-
-#include "protocols/edge/door/door.hpp"
+// Telemetry over HTTP and MQTT (docs/apps/telemetry.md). Each has an ingestor of its own, with the same arrival clock.
+#include "actors/devices/adapters/protocols.hpp"
 #include "actors/devices/adapters/telemetry/endpoints.hpp"
+#include "actors/devices/adapters/telemetry/telemetry_topics.hpp"
+#include "protocols/edge/door/door.hpp"
+#include "protocols/mqtt/extensions.hpp"
 
 namespace bv::telemetry {
 namespace {
@@ -10,6 +11,15 @@ namespace {
 class service final : public edge::service {
  public:
   explicit service(edge::environment env) : env_(std::move(env)) {}
+
+  result<void> equip(edge::node_behind& node, edge::door_options&) override {
+    if (!node.mqtt_extensions) return {};
+    node.mqtt_extensions->topic_services.emplace_back([this](edge::door& door) {
+      return mqtt::make_telemetry_topics({door.entities(), door.log().entities, env_.config},
+                                         door.entities().tracing());
+    });
+    return {};
+  }
 
   result<void> serve(edge::door& in) override {
     store_.emplace(in.entities(), in.log().entities, env_.config);

@@ -40,6 +40,10 @@ class telemetry_topics final : public topic_service {
 
   bool is_own(const edge::caller& who, std::string_view topic) const override { return store_.is_own(who, topic); }
 
+  void measure(edge::metrics& page) const override {
+    if (store_.available()) store_.measure(page, "telemetry_mqtt");
+  }
+
  private:
   const telemetry::ingestor store_;
   runtime::tracer& tracer_;

@@ -2,8 +2,8 @@
 
 #include <memory>
 
-#include "protocols/mqtt/topic_service.hpp"
 #include "actors/devices/adapters/telemetry/ingestor.hpp"
+#include "protocols/mqtt/topic_service.hpp"
 
 namespace bv::mqtt {
 

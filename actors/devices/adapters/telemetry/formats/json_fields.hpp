@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/schema/json/json_tape.hpp"
 #include "actors/devices/adapters/telemetry/formats/point_writer.hpp"
+#include "base/schema/json/json_tape.hpp"
 
 namespace bv::telemetry {
 

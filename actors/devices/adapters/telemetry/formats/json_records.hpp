@@ -2,8 +2,8 @@
 
 #include <string_view>
 
-#include "base/schema/json/json_tape.hpp"
 #include "actors/devices/adapters/telemetry/formats/payload.hpp"
+#include "base/schema/json/json_tape.hpp"
 
 /// Plain JSON. A record is an object: `{"device": "a", "time": 1772352000, "air": {"temperature": 19.5}}`.
 namespace bv::telemetry {

@@ -2,12 +2,12 @@
 
 #include <string>
 
-#include "base/text/byte_order_mark.hpp"
 #include "actors/devices/adapters/telemetry/formats/json_records.hpp"
 #include "actors/devices/adapters/telemetry/formats/limits.hpp"
 #include "actors/devices/adapters/telemetry/formats/line_protocol.hpp"
 #include "actors/devices/adapters/telemetry/formats/senml.hpp"
 #include "actors/devices/adapters/telemetry/formats/values.hpp"
+#include "base/text/byte_order_mark.hpp"
 
 namespace bv::telemetry {
 namespace {

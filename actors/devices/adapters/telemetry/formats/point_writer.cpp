@@ -4,9 +4,9 @@
 #include <cmath>
 #include <string>
 
-#include "base/schema/validation.hpp"
 #include "actors/devices/adapters/telemetry/formats/limits.hpp"
 #include "actors/devices/adapters/telemetry/formats/values.hpp"
+#include "base/schema/validation.hpp"
 
 namespace bv::telemetry {
 namespace {

@@ -3,9 +3,9 @@
 #include <cstddef>
 #include <string_view>
 
+#include "actors/devices/adapters/telemetry/formats/payload.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
-#include "actors/devices/adapters/telemetry/formats/payload.hpp"
 
 namespace bv::telemetry {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <array>
 
-#include "base/config/texts.hpp"
-#include "base/text/split.hpp"
 #include "actors/devices/adapters/telemetry/formats/limits.hpp"
 #include "actors/devices/adapters/telemetry/formats/point_writer.hpp"
+#include "base/config/texts.hpp"
+#include "base/text/split.hpp"
 
 namespace bv::telemetry {
 namespace {

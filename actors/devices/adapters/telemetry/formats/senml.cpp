@@ -8,10 +8,10 @@
 #include <string>
 #include <utility>
 
-#include "base/entity_key.hpp"
 #include "actors/devices/adapters/telemetry/formats/limits.hpp"
 #include "actors/devices/adapters/telemetry/formats/point_writer.hpp"
 #include "actors/devices/adapters/telemetry/formats/values.hpp"
+#include "base/entity_key.hpp"
 
 namespace bv::telemetry {
 namespace {

@@ -7,8 +7,8 @@
 #include <limits>
 #include <utility>
 
-#include "base/schema/valid_text.hpp"
 #include "actors/devices/adapters/telemetry/formats/limits.hpp"
+#include "base/schema/valid_text.hpp"
 
 namespace bv::telemetry {
 namespace {

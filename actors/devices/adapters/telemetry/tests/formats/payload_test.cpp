@@ -5,11 +5,11 @@
 
 #include <algorithm>
 
-#include "base/schema/validation.hpp"
 #include "actors/devices/adapters/telemetry/formats/limits.hpp"
 #include "actors/devices/adapters/telemetry/formats/point_writer.hpp"
 #include "actors/devices/adapters/telemetry/formats/values.hpp"
 #include "actors/devices/adapters/telemetry/tests/formats/recording_sink.hpp"
+#include "base/schema/validation.hpp"
 
 using namespace bv::telemetry;
 using namespace bv::telemetry::testing;

@@ -189,23 +189,27 @@ void fuzz_soap(std::string_view input) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const char* data, std::size_t size) {
-  static const auto target = std::map<std::string_view, void (*)(std::string_view)>{
-      {"http", fuzz_http},
-      {"frames", fuzz_frames},
-      {"basp", fuzz::basp_stream},
-      {"json", fuzz_json},
-      {"wire", fuzz_wire},
-      {"tokens", fuzz_tokens},
-      {"policies", fuzz_policies},
-      {"texts", fuzz_texts},
-      {"graphql", fuzz_graphql},
-      {"protobuf", fuzz_protobuf},
-      {"soap", fuzz_soap},
-      {"telemetry", fuzz::telemetry_payload},
-      {"mqtt", fuzz::mqtt_stream},
-      {"products", fuzz::product_file},
-      {"pictures",
-       fuzz::picture_file}}.at(std::getenv("BV_FUZZ"));
+  static const auto target =
+      std::map<std::string_view, void (*)(std::string_view)>{
+          {"http", fuzz_http},
+          {"frames", fuzz_frames},
+          {"basp", fuzz::basp_stream},
+          {"json", fuzz_json},
+          {"wire", fuzz_wire},
+          {"tokens", fuzz_tokens},
+          {"policies", fuzz_policies},
+          {"texts", fuzz_texts},
+          {"graphql", fuzz_graphql},
+          {"protobuf", fuzz_protobuf},
+          {"soap", fuzz_soap},
+          {"telemetry", fuzz::telemetry_payload},
+          {"mqtt", fuzz::mqtt_stream},
+#ifdef BV_WITH_SHOP
+          {"products", fuzz::product_file},
+          {"pictures", fuzz::picture_file},
+#endif
+      }
+          .at(std::getenv("BV_FUZZ"));
   target({data, size});
   return 0;
 }

@@ -7,13 +7,16 @@ from builds import ROOT
 from testing.results import Report, say
 
 PERCENT_MIN = 85.0
-COVERED_FOLDERS = ["base", "protocols", "storage", "actors", "sagas", "sim", "tools"]  # generated code is not counted
+COVERED_FOLDERS = ["base", "protocols", "storage", "runtime", "actors", "sagas", "sim", "tools"]  # generated code is not counted
+
+
+def counter_files(folder: Path) -> list[Path]:
+    return [path for path in folder.rglob("*.gcda") if "capnpc-bv.p" not in path.parts]  # the generator runs during the build
 
 
 def reset_counters(folder: Path) -> None:
-    for counters in folder.rglob("*.gcda"):
-        if "capnpc-bv.p" not in counters.parts:  # the generator runs during the build
-            counters.unlink()
+    for path in counter_files(folder):
+        path.unlink()
 
 
 def check_coverage(folder: Path, report: Report) -> None:
@@ -21,14 +24,14 @@ def check_coverage(folder: Path, report: Report) -> None:
     done = subprocess.run(
         ["gcovr", "--root", ROOT, "-j", "2", "--json-summary", summary, "--exclude-unreachable-branches",
          "--exclude-throw-branches", *(f"--filter={ROOT}/{name}/" for name in COVERED_FOLDERS),
-         "--exclude", f"{ROOT}/actors/.*/tests/", folder], cwd=ROOT, capture_output=True, text=True)
+         "--exclude", f"{ROOT}/.*/tests/", folder], cwd=ROOT, capture_output=True, text=True)
     if done.returncode:
         return report.fail(f"gcovr:\n{done.stderr[-2000:]}")
     measured = json.loads(summary.read_text())
     by_folder: dict[str, tuple[int, int]] = {}
     for entry in measured["files"]:
         parts = entry["filename"].split("/")
-        name = "/".join(parts[:1] if parts[0] in ("base", "storage", "sim") else parts[:2])
+        name = "/".join(parts[:1] if parts[0] in ("base", "storage", "runtime", "sim") else parts[:2])
         covered, total = by_folder.get(name, (0, 0))
         by_folder[name] = (covered + entry["line_covered"], total + entry["line_total"])
     for name, (covered, total) in sorted(by_folder.items()):

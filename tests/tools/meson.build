@@ -7,6 +7,7 @@ test('tidy_layout_test', python, args: files('tidy_layout_test.py'), suite: 'tid
 foreach name : ['benchmarks_test', 'error_codes_test', 'lint_test', 'prose_test', 'test_runner_test']
   test(name, python, args: files(name + '.py'), suite: 'tidy', timeout: 120)
 endforeach
+test('test_runs_test', python, args: files('test_runs_test.py'), suite: 'tidy', timeout: 600)
 lint = find_program('../../tools/lint')
 test('lint scripts', lint, args: ['--only', 'flake8', '--only', 'mypy', '--only', 'shellcheck'], suite: 'tidy', timeout: 3600)
 test('lint c++', lint, args: ['--only', 'clang-tidy', '--build', meson.project_build_root()], suite: 'tidy', timeout: 3600,

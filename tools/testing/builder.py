@@ -6,6 +6,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from builds import ROOT, Build, compile_jobs, timed_build_environment
 
 LOW_PRIORITY = [str(ROOT / "tools/low_priority")]
+END_WITH_PARENT = ["setpriv", "--pdeathsig", "TERM"]  # so that a killed run does not continue beside the next one
 
 
 class Builder:
@@ -23,7 +24,7 @@ class Builder:
         if not targets:
             return True
         is_later = self.ninja is not None
-        command = ["ninja", "-C", str(build.folder), "-j", str(self.jobs), "-k", "0", "--quiet", *targets]
+        command = [*END_WITH_PARENT, "ninja", "-C", str(build.folder), "-j", str(self.jobs), "-k", "0", "--quiet", *targets]
         self.ninja = subprocess.Popen(LOW_PRIORITY + command if is_later else command, cwd=ROOT,
                                       start_new_session=is_later, env=timed_build_environment())
         return self.ninja.wait() == 0

@@ -66,6 +66,18 @@ def reason_of(output: str) -> str:
     return "\n".join(line[:400] for line in lines[first:first + REASON_LINES_MAX])
 
 
+def name_of(entry: dict[str, Any]) -> str:
+    return str(entry["name"]).rpartition(" / ")[2]
+
+
+def printed_by(entry: dict[str, Any]) -> str:
+    return COLOUR.sub("", entry.get("stdout", "") + entry.get("stderr", ""))
+
+
+def output_of(entry: dict[str, Any]) -> str:
+    return CPU_TIME.sub("", printed_by(entry))
+
+
 def say(text: str) -> None:
     print(f"== {text}", flush=True)
 
@@ -75,21 +87,27 @@ class Report:
     passed: int = 0
     failed: int = 0
     skipped: list[str] = field(default_factory=list)
+    reused: list[Cases] = field(default_factory=list)  # of tests that passed in an earlier run
     failures: list[str] = field(default_factory=list)
     test_times: list[tuple[float, float, str]] = field(default_factory=list)  # seconds, CPU seconds, name
     unit_times: dict[str, float] = field(default_factory=dict)
 
     def add_test(self, group: str, entry: dict[str, Any]) -> None:
         """`entry` is a line of Meson's testlog.json."""
-        printed = COLOUR.sub("", entry.get("stdout", "") + entry.get("stderr", ""))
-        output = CPU_TIME.sub("", printed)
-        name = f"{group}: {entry['name'].rpartition(' / ')[2]}"
+        output = output_of(entry)
+        name = f"{group}: {name_of(entry)}"
         cases = cases_of(entry["result"], output)
         self.passed += cases.passed
         self.skipped += [f"{name}: {case}" for case in cases.skipped]
-        self.test_times.append((entry["duration"], sum(cpu_times(printed).values()), name))
+        self.test_times.append((entry["duration"], sum(cpu_times(printed_by(entry)).values()), name))
         if cases.failed:
             self.fail(f"{name} ({entry['result']})\n{reason_of(output)}", cases.failed)
+
+    def reuse(self, name: str, cases: Cases) -> None:
+        say(f"{name}: already passed, not run again")
+        self.reused.append(cases)
+        self.passed += cases.passed
+        self.skipped += [f"{name}: {case}" for case in cases.skipped]
 
     def fail(self, reason: str, count: int = 1) -> None:
         self.failed += count
@@ -108,5 +126,8 @@ class Report:
             say(f"failed: {reason}")
         for case in self.skipped:
             say(f"skipped: {case}")
+        if self.reused:
+            say(f"{sum(cases.passed for cases in self.reused)} passed cases of {len(self.reused)} tests are from an earlier run; "
+                "--all --restart runs them again")
         say(f"{seconds:.0f} s in total, {len(self.skipped)} skipped")
         print(f"{self.passed} passed, {self.failed} failed")

@@ -15,5 +15,5 @@ openapi_dump = executable('openapi_dump', 'openapi_dump.cpp', schema_fixtures, i
   dependencies: [schema_dep, app_domains_dep])
 test('openapi', find_program('openapi/check.sh'), args: [openapi_dump, meson.current_build_dir() / 'openapi'],
   suite: 'base/schema', timeout: 180)
-test('generator', import('python').find_installation('python3'), suite: 'protocols/schema',
+test('generator', import('python').find_installation('python3'), suite: 'base/schema',
   args: [files('generator_test.py'), capnpc_bv, meson.project_source_root(), cpp.cmd_array(), whole_events])

@@ -1,6 +1,6 @@
 own_sources = []  # of what `bv` has and other programs on the platform do not
 
-if alone
+if alone and 'shop' in included_apps
   subdir('connector_sim')
 endif
 subdir('server')
@@ -8,9 +8,13 @@ subdir('repl')
 subdir('cli')
 
 if alone
-  subdir('chaos')
+  if 'shop' in included_apps
+    subdir('chaos')
+  endif
   subdir('bench')
-  subdir('cli/devices')
+  if 'devices' in included_apps
+    subdir('cli/devices')
+  endif
   subdir('cli/new')
   subdir('cli/bv/own')
   if get_option('b_sanitize') == 'thread'
@@ -19,5 +23,6 @@ if alone
 
   own_needs = [cli_dep, domains_dep]
   own_dep = declare_dependency(dependencies: own_needs,
-    link_with: static_library('own', bench_sources, own_sources, cpp_args: http_args + cold, dependencies: [own_needs, rocksdb_dep]))
+    link_with: static_library('own', bench_sources, own_sources, cpp_args: http_args + cold + app_flags,
+      dependencies: [own_needs, rocksdb_dep]))
 endif

@@ -19,7 +19,7 @@ struct bench {
   const char* required_variable = nullptr;  ///< `all` omits the benchmark unless the environment has it
 };
 
-/// All benchmarks, in the order in which they are documented. Those
+/// The benchmarks of this build, in the order in which they are documented. Those
 /// of one subject have names that begin alike, up to a hyphen.
 const std::vector<bench>& benches();
 

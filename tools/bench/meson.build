@@ -1,24 +1,40 @@
-subdir('brokers')
-subdir('catalogue')
+# benches.cpp registers each benchmark under the same condition as this file compiles it.
 subdir('growth')
-subdir('mqtt')
-subdir('nab')
-subdir('retail')
-subdir('social')
-subdir('telemetry')
-subdir('webhooks')
-bench_sources = files(
-  'access_bench.cpp', 'benches.cpp', 'checkout_bench.cpp', 'cluster_failover_bench.cpp', 'cluster_idle_bench.cpp',
-  'cluster_load_bench.cpp', 'cluster_transfer_bench.cpp', 'commands_bench.cpp', 'graphql_bench.cpp', 'hot_bench.cpp',
-  'http_bench.cpp', 'journal_bench.cpp', 'latency_bench.cpp', 'live_bench.cpp', 'memory_bench.cpp',
-  'recovery_bench.cpp', 'rpc_bench.cpp', 'script_bench.cpp', 'sim_bench.cpp', 'traces.cpp', 'transfers_bench.cpp',
-  'tracing_bench.cpp', 'websocket_bench.cpp', 'workflow_bench.cpp',
+bench_sources = [ballast_contract] + files(
+  'benches.cpp', 'cluster_idle_bench.cpp', 'journal_bench.cpp', 'workflow_bench.cpp',
   'harness/bench_nodes.cpp', 'harness/bench_result.cpp', 'harness/client_pool.cpp', 'harness/closed_loop.cpp',
   'harness/failover_writers.cpp', 'harness/grpc_wire.cpp', 'harness/http_load.cpp', 'harness/log_tail.cpp',
   'harness/bare_replication.cpp', 'harness/references.cpp', 'harness/web_socket.cpp',
-  'loads/carts.cpp', 'loads/checked_shop.cpp', 'loads/checkouts.cpp', 'loads/shop.cpp', 'loads/shop_meter.cpp',
-  'trade/fraud_score_bench.cpp',
-  'region/region_bench.cpp', 'trade/sale_bench.cpp', 'trade/taxed_bench.cpp',
+  'growth/ballast_bench.cpp', 'growth/growth.cpp', 'loads/checked_shop.cpp', 'loads/shop.cpp', 'mqtt/mqtt_bench.cpp',
 )
-bench_sources += [broker_bench_sources, catalogue_sources, growth_sources, mqtt_bench_sources, social_bench_sources,
-  telemetry_bench_sources, webhooks_bench_sources]
+
+if 'shop' in included_apps
+  subdir('retail')
+  bench_sources += files(
+    'access_bench.cpp', 'checkout_bench.cpp', 'cluster_failover_bench.cpp', 'cluster_load_bench.cpp',
+    'cluster_transfer_bench.cpp', 'commands_bench.cpp', 'graphql_bench.cpp', 'hot_bench.cpp', 'http_bench.cpp',
+    'latency_bench.cpp', 'live_bench.cpp', 'memory_bench.cpp', 'recovery_bench.cpp', 'rpc_bench.cpp',
+    'script_bench.cpp', 'sim_bench.cpp', 'traces.cpp', 'tracing_bench.cpp', 'websocket_bench.cpp',
+    'loads/carts.cpp', 'loads/checkouts.cpp', 'loads/shop_meter.cpp', 'loads/stock.cpp',
+    'region/region_bench.cpp', 'trade/sale_bench.cpp', 'trade/taxed_bench.cpp',
+    'brokers/amqp_bench.cpp', 'brokers/connector_bench.cpp', 'brokers/kafka_bench.cpp', 'brokers/sink_bench.cpp',
+    'catalogue/catalogue_bench.cpp', 'catalogue/goods.cpp', 'growth/shop_bench.cpp',
+    'webhooks/quick_receiver.cpp', 'webhooks/webhooks_bench.cpp',
+  )
+endif
+if 'wallet' in included_apps
+  bench_sources += files('transfers_bench.cpp', 'growth/reads_bench.cpp', 'trade/fraud_score_bench.cpp')
+endif
+if 'chat' in included_apps
+  bench_sources += files('social/chat_bench.cpp', 'social/jetstream.cpp')
+endif
+if 'feed' in included_apps
+  bench_sources += files('social/feed_bench.cpp')
+endif
+if 'chat' in included_apps or 'feed' in included_apps
+  bench_sources += files('social/chat_load.cpp', 'social/populated_node.cpp')
+endif
+if 'devices' in included_apps
+  subdir('nab')
+  bench_sources += files('telemetry/sensor_fleet.cpp', 'telemetry/telemetry_bench.cpp', 'telemetry/telemetry_storage_bench.cpp')
+endif

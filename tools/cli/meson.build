@@ -5,7 +5,9 @@ subdir('admin')
 subdir('region')
 subdir('sim')
 subdir('client')
-subdir('model')
+if 'wallet' in included_apps
+  subdir('model')
+endif
 subdir('analytics')
 subdir('handler_sdk')
 subdir('bv')

@@ -13,12 +13,12 @@
 #include <thread>
 #include <utility>
 
-#include "actors/shop/commerce/rules/sample_data.hpp"
 #include "protocols/http_client/client.hpp"
 #include "tools/bench/harness/closed_loop.hpp"
 #include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/harness/shopper.hpp"
 #include "tools/server/node/open_files.hpp"
+#include "tools/server/program/included_apps.hpp"
 
 namespace bv::bench {
 namespace {
@@ -42,7 +42,7 @@ result<void> await(const std::string& what, const std::function<result<bool>()>&
 }
 
 /// What fills a cart of a node's stock view, once that has caught up and all goods are sold; else nothing.
-result<std::vector<std::string>> goods_at(const processes::node_process& node) {
+result<std::vector<std::string>> goods_at(const processes::node_process& node, std::size_t product_count) {
   BV_ASSIGN(const auto answer, http_client::get(node.address(), "/api/inventory?limit=200", {.within = one_look}));
   boost::system::error_code failed;
   const auto all = json::parse(answer.body, failed);
@@ -51,7 +51,7 @@ result<std::vector<std::string>> goods_at(const processes::node_process& node) {
   const auto* const lag = all.get_object().if_contains("lag");
   if (!lag || !lag->is_number() || lag->to_number<double>() > 0) return skus;
   // Each is stocked by a reaction, which may be put off while a shard has no leader.
-  if (all.at("items").as_array().size() < commerce::sample_catalogue().size()) return skus;
+  if (all.at("items").as_array().size() < product_count) return skus;
   for (const auto& row : all.at("items").as_array()) {
     if (!row.at("onSale").as_bool()) return std::vector<std::string>{};
     // Some are short in the sample data, or sold out.
@@ -108,12 +108,14 @@ result<std::unique_ptr<bench_nodes>> bench_nodes::start(processes::process_clust
 }
 
 result<void> bench_nodes::wait_for_goods() {
+  const std::function<std::size_t()> product_count = BV_IF_SHOP(sample_product_count);
+  if (!product_count) return {};
   std::size_t before = 0;
   return await("the sample data", [&]() -> result<bool> {
-    BV_ASSIGN(skus_, goods_at(nodes_[0]));
+    BV_ASSIGN(skus_, goods_at(nodes_[0], product_count()));
     bool same = !skus_.empty() && std::exchange(before, skus_.size()) == skus_.size();
     for (std::size_t i = 1; i < nodes_.size() && same; ++i) {
-      BV_ASSIGN(const auto there, goods_at(nodes_[i]));
+      BV_ASSIGN(const auto there, goods_at(nodes_[i], product_count()));
       same = there.size() == skus_.size();
     }
     return same;

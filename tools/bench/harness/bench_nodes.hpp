@@ -54,6 +54,9 @@ inline constexpr std::uint16_t cluster_shards = 16;
 /// Between two looks at nodes that are not yet as they shall be.
 inline constexpr std::chrono::milliseconds between_looks{50};
 
+/// The number of products in the sample data. Defined only in builds with the shop.
+std::size_t sample_product_count();
+
 /// The CPU time of a process so far, user and system, in steps of 10 ms.
 double cpu_seconds_of(int pid);
 /// The resident memory of a process.

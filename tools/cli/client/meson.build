@@ -6,4 +6,9 @@ cli_sources += files(
 cli_sources += files('connector_commands.cpp', 'schedule_commands.cpp')
 
 # `bv ledger` and `bv catalog` know a domain, so only `bv` has them.
-own_sources += files('ledger_sample.cpp', 'ledger_verify.cpp', 'catalog_commands.cpp')
+if 'wallet' in included_apps
+  own_sources += files('ledger_sample.cpp', 'ledger_verify.cpp')
+endif
+if 'shop' in included_apps
+  own_sources += files('catalog_commands.cpp')
+endif

@@ -1,1 +1,0 @@
-catalogue_sources = files('catalogue_bench.cpp', 'goods.cpp')

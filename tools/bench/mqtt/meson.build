@@ -1,1 +1,0 @@
-mqtt_bench_sources = files('mqtt_bench.cpp')

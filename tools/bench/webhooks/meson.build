@@ -1,1 +1,0 @@
-webhooks_bench_sources = files('quick_receiver.cpp', 'webhooks_bench.cpp')

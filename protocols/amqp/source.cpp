@@ -4,6 +4,7 @@
 #include <random>
 #include <utility>
 
+#include "base/backoff.hpp"
 #include "protocols/amqp/confirms.hpp"
 #include "protocols/amqp/connection.hpp"
 #include "protocols/amqp/messages.hpp"
@@ -12,8 +13,7 @@
 namespace bv::amqp {
 namespace {
 
-constexpr duration first_reconnect_delay = std::chrono::milliseconds{100};
-constexpr duration reconnect_delay_max = std::chrono::seconds{5};
+constexpr backoff reconnect_backoff{std::chrono::milliseconds{100}, std::chrono::seconds{5}};
 /// A session that lasts this long has worked. One whose first dead letter fails does not clear the problem.
 constexpr duration stable_after = std::chrono::seconds{1};
 constexpr duration drain_time_max = std::chrono::seconds{2};
@@ -139,7 +139,7 @@ void source::join() {
 
 void source::run() {
   std::mt19937_64 jitter(seed_);
-  auto delay = first_reconnect_delay;
+  auto delay = reconnect_backoff.first;
   instant reconnect_at;
   connector::inbound::partition_id partition = 0;
   while (!waiter_->stopping()) {
@@ -154,8 +154,8 @@ void source::run() {
     const auto outcome = session(*this, partition).run();
     consumer_->revoke(partition);
     if (outcome) continue;
-    delay = problem_ ? std::min(2 * delay, reconnect_delay_max) : first_reconnect_delay;
-    reconnect_at = steady_now() + delay / 2 + delay / 2 * static_cast<std::int64_t>(jitter() % 1000) / 1000;
+    delay = problem_ ? reconnect_backoff.next(delay) : reconnect_backoff.first;
+    reconnect_at = steady_now() + jittered(delay, jitter());
     problem_ = outcome.error();
   }
 }

@@ -8,6 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <utility>
 
+#include "base/backoff.hpp"
 #include "protocols/cluster/address.hpp"
 #include "protocols/cluster/connection.hpp"
 #include "protocols/threads/loop_mutex.hpp"
@@ -23,11 +24,7 @@ using runtime::note_level;
 class tcp_dialed_link final : public dialed_link, public std::enable_shared_from_this<tcp_dialed_link> {
  public:
   tcp_dialed_link(link_world& world, std::string address)
-      : world_(world),
-        resolver_(world.place.io),
-        socket_(world.place.io),
-        timer_(world.place.io),
-        backoff_(world.options.backoff_min) {
+      : world_(world), resolver_(world.place.io), socket_(world.place.io), timer_(world.place.io) {
     status_.address = std::move(address);
   }
 
@@ -53,8 +50,8 @@ class tcp_dialed_link final : public dialed_link, public std::enable_shared_from
   void on_ended(const error& why);
   void note_peer();
   void failed(const error& why);
-  void dial_after(milliseconds pause);
-  milliseconds next_pause();
+  void dial_after(duration pause);
+  duration next_pause();
 
   link_world& world_;
   tcp::resolver resolver_;
@@ -65,7 +62,7 @@ class tcp_dialed_link final : public dialed_link, public std::enable_shared_from
   bool wanted_ = true, connecting_ = false;
   std::uint64_t attempt_ = 0;  ///< answers to earlier ones don't count
   instant connect_until_, up_since_;
-  milliseconds backoff_;
+  duration backoff_{};
 };
 
 template <class Handle>
@@ -151,7 +148,7 @@ void tcp_dialed_link::on_ended(const error& why) {
   } else {
     status_.last_error = why.code + ": " + why.message;
     const bool lasted = connection_->established() && std::chrono::steady_clock::now() - up_since_ >= how.backoff_max;
-    if (lasted) backoff_ = how.backoff_min;
+    if (lasted) backoff_ = {};
     dial_after(why.code == "certificate_renewed" ? milliseconds(0) : next_pause());
   }
 }
@@ -167,14 +164,12 @@ void tcp_dialed_link::failed(const error& why) {
   dial_after(next_pause());
 }
 
-milliseconds tcp_dialed_link::next_pause() {
-  const auto pause = backoff_;
-  backoff_ = std::min(backoff_ * 2, world_.options.backoff_max);
-  // Half of it is drawn, so that nodes that lost each other at one moment don't dial at one moment.
-  return pause / 2 + milliseconds(world_.random.below(static_cast<std::uint64_t>(pause.count() / 2 + 1)));
+duration tcp_dialed_link::next_pause() {
+  backoff_ = backoff{world_.options.backoff_min, world_.options.backoff_max}.next(backoff_);
+  return jittered(backoff_, world_.random.next());
 }
 
-void tcp_dialed_link::dial_after(milliseconds pause) {
+void tcp_dialed_link::dial_after(duration pause) {
   ++attempt_;
   status_.state = dial_state::waiting;
   timer_.expires_after(pause);

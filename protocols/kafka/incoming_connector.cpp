@@ -3,12 +3,13 @@
 #include <algorithm>
 #include <random>
 
+#include "base/backoff.hpp"
 #include "protocols/kafka/group_member.hpp"
 
 namespace bv::kafka {
 namespace {
 
-constexpr duration rejoin_delay_min = std::chrono::milliseconds{500}, rejoin_delay_max = std::chrono::seconds{30};
+constexpr backoff rejoin_backoff{std::chrono::milliseconds{500}, std::chrono::seconds{30}};
 /// A missing permission to read shows only after a member has joined.
 constexpr std::chrono::seconds recovered_after{2};
 
@@ -63,16 +64,15 @@ void incoming_connector::request_stop() {
 
 void incoming_connector::run(std::uint64_t seed) {
   std::mt19937_64 random(seed);
-  for (auto delay = rejoin_delay_min;;) {
+  for (auto delay = rejoin_backoff.first;;) {
     auto member = group_member::make(kafka_, incoming_, *commands_, options_);
     const auto served = member ? serve(**member) : failure(member.error());
     if (served) return;
-    delay = failure_ ? std::min(2 * delay, rejoin_delay_max) : rejoin_delay_min;
+    delay = failure_ ? rejoin_backoff.next(delay) : rejoin_backoff.first;
     failure_ = served.error();
     commands_->synchronize(*control_, failure_);
     if (member) member->reset();
-    const auto rejoin_at =
-        steady_time() + duration(std::uniform_int_distribution(delay.count() / 2, delay.count())(random));
+    const auto rejoin_at = steady_time() + jittered(delay, random());
     if (wait_until(steady_time())) return;  // serve() may already have consumed the wake-up of a stop
     while (steady_time() < rejoin_at)
       if (wait_until(rejoin_at)) return;

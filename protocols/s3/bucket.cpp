@@ -9,6 +9,8 @@
 #include <mutex>
 #include <optional>
 
+#include <random>
+#include "base/backoff.hpp"
 #include "base/config/texts.hpp"
 #include "base/schema/json/base64.hpp"
 #include "protocols/xml/xml.hpp"
@@ -89,7 +91,7 @@ result<void> unless_missing(const result<http_client::answer>& response) {
   return failure(response.error());
 }
 
-void wait_before_retry(std::chrono::milliseconds delay, const std::stop_token& stop) {
+void wait_before_retry(duration delay, const std::stop_token& stop) {
   std::mutex mutex;
   std::unique_lock lock(mutex);
   std::condition_variable_any().wait_for(lock, stop, delay, [] { return false; });
@@ -101,8 +103,8 @@ result<http_client::answer> bucket::call(unsigned_request request) {
   const bool is_for_bucket = request.path.empty();
   request.path = options_.path + (is_for_bucket && !options_.path.empty() ? "" : "/") + request.path;
   const auto description = request.method + " " + request.path;
-  auto delay = options_.first_retry_delay;
-  for (unsigned attempt = 1; !options_.stop.stop_requested(); ++attempt, delay *= 2) {
+  const backoff delays{options_.first_retry_delay, duration::max()};
+  for (unsigned attempt = 1; !options_.stop.stop_requested(); ++attempt) {
     BV_ASSIGN(const auto keys, options_.read_credentials());
     auto response = options_.send(sign(request, options_.host, options_.region, keys, options_.now()));
     if (response) {
@@ -113,7 +115,7 @@ result<http_client::answer> bucket::call(unsigned_request request) {
     } else if (attempt == request_attempts_max && !options_.stop.stop_requested()) {
       return failure(error_kind::unavailable, "s3_failed", response.error().message, description);
     }
-    wait_before_retry(delay, options_.stop);
+    wait_before_retry(jittered(delays.after(attempt), std::random_device{}()), options_.stop);
   }
   return failure(error_kind::unavailable, "cancelled", "the request to the storage was cancelled", description);
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/backoff.hpp"
+
 namespace bv::s3 {
 
 backup_schedule::backup_schedule(std::optional<sagas::schedule::time_rule> rule, timestamp started_at)
@@ -48,7 +50,7 @@ void backup_schedule::on_attempt_failed(timestamp started_at, timestamp now) {
 
 void backup_schedule::postpone(timestamp now) {
   retry_at_ = now + retry_delay_;
-  retry_delay_ = std::min(2 * retry_delay_, backup_retry_delay_max);
+  retry_delay_ = backoff{backup_retry_delay_min, backup_retry_delay_max}.next(retry_delay_);
 }
 
 }  // namespace bv::s3

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/backoff.hpp"
 #include "base/mutation.hpp"
 
 namespace bv::runtime {
@@ -154,7 +155,7 @@ void subscription_runner::try_later(event_window::entry& what, const event_windo
     notes_({note_level::warning,
             "the subscription " + handler_->name() + " failed on an event and will retry: " + describe(why),
             what.event.entity.text(), what.event.trace, what.event.correlation});
-  what.pause = std::clamp(what.pause * 2, first_pause, longest_pause);
+  what.pause = backoff{first_pause, longest_pause}.next(what.pause);
   caf::delayed_anon_send(caf::actor_cast<caf::actor>(this), what.pause, run_action{[this, at] {
                            if (auto* const again = shards_[at.shard.value].events.find(at)) hand_over(*again, at);
                          }});

@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "base/backoff.hpp"
 #include "base/mutation.hpp"
 #include "runtime/refusal.hpp"
 #include "runtime/tracing/command_spans.hpp"
@@ -94,7 +95,7 @@ bool request_forwarder::send(std::uint64_t number, waiting_request& one) {
 void request_forwarder::again(waiting_request& one) {
   one.sent_to = {};
   one.ask_at = around_.time.now() + one.pause;
-  one.pause = std::min(one.pause * 2, longest_pause);
+  one.pause = backoff{first_pause, longest_pause}.next(one.pause);
 }
 
 void request_forwarder::on_answer(node_id from, frames::answer answer) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/backoff.hpp"
 #include "base/mutation.hpp"
 
 namespace bv::runtime {
@@ -49,7 +50,7 @@ void wake_schedule::retry(timestamp due, const entity_key& who) {
   near_.push({due, who});
 }
 
-duration wake_schedule::next_backoff(duration previous) { return std::clamp(2 * previous, backoff_min, backoff_max); }
+duration wake_schedule::next_backoff(duration previous) { return backoff{backoff_min, backoff_max}.next(previous); }
 
 duration wake_schedule::back_off(const entity_key& who) {
   auto& pause = backoffs_[who];

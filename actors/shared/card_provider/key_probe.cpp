@@ -3,13 +3,15 @@
 #include <algorithm>
 #include <chrono>
 
+#include <random>
+#include "base/backoff.hpp"
+
 namespace bv::card_provider {
 namespace {
 
-constexpr std::chrono::seconds probe_interval_while_failing{2};
+constexpr backoff probe_backoff{std::chrono::seconds{2}, std::chrono::seconds{60}};
 /// Stripe also limits an account's reads per month, so a working key is tried rarely.
 constexpr std::chrono::seconds probe_interval{3600};
-constexpr std::chrono::seconds probe_interval_while_failing_max{60};
 
 }  // namespace
 
@@ -23,11 +25,10 @@ key_probe::~key_probe() {
 }
 
 void key_probe::run() {
-  auto retry_pause = probe_interval_while_failing;
-  for (;;) {
-    const bool works = check_();
-    const auto pause = works ? probe_interval : retry_pause;
-    retry_pause = works ? probe_interval_while_failing : std::min(2 * retry_pause, probe_interval_while_failing_max);
+  for (std::uint64_t failures = 0;;) {
+    failures = check_() ? 0 : failures + 1;
+    const duration pause =
+        failures == 0 ? probe_interval : jittered(probe_backoff.after(failures), std::random_device{}());
     std::unique_lock lock(mutex_);
     if (stop_requested_.wait_for(lock, pause, [this] { return stopping_; })) return;
   }

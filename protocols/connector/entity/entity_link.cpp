@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/backoff.hpp"
 #include "protocols/connector/delivery/delivery_worker.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
 #include "runtime/log/interest_in.hpp"
@@ -14,8 +15,8 @@ constexpr duration request_retry_delay = std::chrono::seconds{1};
 /// Requests fail during every election. Only a longer failure is the connector's problem.
 constexpr duration request_failure_tolerated = std::chrono::seconds{15};
 /// The limits of the delay between two published problems: after a recovery, and while only the code changes.
-constexpr duration publish_delay_min = std::chrono::seconds{1}, relapse_delay_max = std::chrono::seconds{30},
-                   publish_delay_max = std::chrono::hours{1};
+constexpr duration relapse_delay_max = std::chrono::seconds{30};
+constexpr backoff publish_backoff{std::chrono::seconds{1}, std::chrono::hours{1}};
 /// After so long without a problem, the next one is published at once.
 constexpr duration stable_after = std::chrono::minutes{1};
 constexpr std::size_t problem_code_bytes_max = 100, problem_message_bytes_max = 500, node_name_bytes_max = 200;
@@ -154,7 +155,7 @@ std::optional<timestamp> entity_link::publish_problem() {
   if (!published_) problem_since_ = now_;
   published_ = problem;
   published_at_ = now_;
-  publish_delay_ = std::clamp(2 * publish_delay_, publish_delay_min, publish_delay_max);
+  publish_delay_ = publish_backoff.next(publish_delay_);
   host_.log("a connector is failing", id_, &*published_);
   return std::nullopt;
 }

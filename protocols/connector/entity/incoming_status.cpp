@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/backoff.hpp"
 #include "protocols/connector/delivery/retry_schedule.hpp"
 
 namespace bv::connector {
@@ -9,7 +10,7 @@ namespace {
 
 constexpr duration count_interval = std::chrono::seconds{1};
 /// The delay between two warnings about dead letters doubles within these limits.
-constexpr duration warning_delay_min = std::chrono::seconds{1}, warning_delay_max = std::chrono::hours{1};
+constexpr backoff warning_backoff{std::chrono::seconds{1}, std::chrono::hours{1}};
 /// If a warning has been possible but unnecessary for this long, the delay starts again at its minimum.
 constexpr duration warning_delay_resets_after = std::chrono::minutes{1};
 
@@ -73,7 +74,7 @@ std::optional<timestamp> incoming_status::warn_of_dead_letters(timestamp now) {
   if (count == 0) return std::nullopt;
   if (now < next_warning_at_ && !ending_) return next_warning_at_;
   if (now >= next_warning_at_ + warning_delay_resets_after) warning_delay_ = {};
-  warning_delay_ = std::clamp(2 * warning_delay_, warning_delay_min, warning_delay_max);
+  warning_delay_ = warning_backoff.next(warning_delay_);
   next_warning_at_ = now + warning_delay_;
   logged_dead_letters_ = totals_.dead_letters;
   // The error's message is not logged, because it can quote the record.

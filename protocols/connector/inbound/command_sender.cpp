@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/backoff.hpp"
 #include "base/mutation.hpp"
 #include "runtime/handler_fault.hpp"
 #include "runtime/refusal.hpp"
@@ -17,9 +18,7 @@ constexpr std::uint32_t attempts_before_problem = 5;
 
 duration retry_delay(std::uint32_t failed_attempts, const error& cause, const consumer_options& options,
                      runtime::random_source& random) {
-  constexpr std::uint32_t doublings_max = 16;
-  const duration longest = std::min(options.first_retry_delay * (1 << std::min(failed_attempts - 1, doublings_max)),
-                                    options.retry_delay_max);
+  const auto longest = backoff{options.first_retry_delay, options.retry_delay_max}.after(failed_attempts);
   const duration jitter{static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(longest.count() / 2) + 1))};
   return std::max<duration>(longest / 2, std::chrono::milliseconds{cause.retry_after_ms}) + jitter;
 }

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 
+#include "base/backoff.hpp"
 #include "base/mutation.hpp"
 #include "base/schema/event_names.hpp"
 #include "base/schema/tables/event_table.hpp"
@@ -20,7 +21,7 @@
 namespace bv::connector {
 namespace {
 
-constexpr duration backoff_min = std::chrono::milliseconds{200}, backoff_max = std::chrono::seconds{10};
+constexpr backoff sink_backoff{std::chrono::milliseconds{200}, std::chrono::seconds{10}};
 constexpr duration stalled_after = std::chrono::seconds{30};
 /// A sink can deliver some events before it fails again on the same one. Unless it catches up, its problem therefore
 /// ends only after it has delivered for this long.
@@ -216,7 +217,7 @@ void outgoing_connector::send_batch(timestamp now) {
   if (caught_up || (recovering_since_ != timestamp{} && now >= recovering_since_ + recovered_after)) {
     sink_problem_.reset();
     // An idle connection that keeps breaking has not shown that it works.
-    if (recovering_since_ != timestamp{} || now >= reconnect_at_ + backoff_max) backoff_ = {};
+    if (recovering_since_ != timestamp{} || now >= reconnect_at_ + sink_backoff.longest) backoff_ = {};
   }
 }
 
@@ -225,7 +226,7 @@ void outgoing_connector::fail_sink(error why, timestamp now) {
   if (worker_->in_flight() > 0) window_ = 1;
   close_sink();
   sink_problem_ = std::move(why);
-  backoff_ = std::clamp(2 * backoff_, backoff_min, backoff_max);
+  backoff_ = sink_backoff.next(backoff_);
   const auto half = backoff_ / 2;
   reconnect_at_ = now + half + duration{random_.below(static_cast<std::uint64_t>(half.count()))};
 }

@@ -10,6 +10,7 @@
 #include <stop_token>
 #include <utility>
 
+#include "base/backoff.hpp"
 #include "base/result.hpp"
 #include "runtime/refusal.hpp"
 
@@ -25,7 +26,7 @@ class attempts {
   /// `ask` is given a handler, which it must call once, on any thread. Errors: that of the last attempt, `stopped`.
   template <class T, class Ask>
   result<T> run(Ask ask) {
-    for (auto backoff = backoff_min; !stop_.stop_requested(); backoff = std::min(2 * backoff, backoff_max)) {
+    for (auto delay = delays.first; !stop_.stop_requested(); delay = delays.next(delay)) {
       const auto told = std::make_shared<slot<T>>();
       ask([told](result<T> got) {
         const std::lock_guard lock(told->guard);
@@ -38,7 +39,7 @@ class attempts {
         break;
       }
       if (*told->answer) return *std::move(told->answer);
-      const auto pause = pause_after(told->answer->error(), backoff);
+      const auto pause = pause_after(told->answer->error(), delay);
       if (!pause) return *std::move(told->answer);
       told->changed.wait_for(lock, stop_, *pause, [] { return false; });
     }
@@ -50,7 +51,7 @@ class attempts {
 
  private:
   using milliseconds = std::chrono::milliseconds;
-  static constexpr milliseconds backoff_min{50}, backoff_max{2'000};
+  static constexpr backoff delays{milliseconds{50}, milliseconds{2'000}};
 
   template <class T>
   struct slot {
@@ -60,7 +61,7 @@ class attempts {
   };
 
   /// Nothing if there is to be no further attempt.
-  std::optional<milliseconds> pause_after(const error& why, milliseconds backoff) {
+  std::optional<milliseconds> pause_after(const error& why, duration delay) {
     using enum error_kind;
     if (why.kind == timeout || why.kind == internal) unsure_ = true;
     if (runtime::is_refusal(why.kind)) {
@@ -68,9 +69,8 @@ class attempts {
       if (why.kind != unauthenticated && why.kind != forbidden && !runtime::passes(why)) unsure_ = false;
       return std::nullopt;
     }
-    // By chance, so that clients who lost a node together do not come back together.
-    const auto pause =
-        milliseconds(std::max(why.retry_after_ms, 0)) + backoff / 2 + backoff * (std::random_device()() % 50) / 100;
+    const auto pause = milliseconds(std::max(why.retry_after_ms, 0)) +
+                       std::chrono::ceil<milliseconds>(jittered(delay, std::random_device()()));
     const auto passed = std::chrono::duration_cast<milliseconds>(std::chrono::steady_clock::now() - began_);
     return why.kind == internal || passed + pause > retry_for_ ? std::nullopt : std::optional(pause);
   }

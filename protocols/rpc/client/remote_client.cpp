@@ -6,6 +6,8 @@
 #include <future>
 #include <map>
 
+#include <random>
+#include "base/backoff.hpp"
 #include "protocols/edge/worker_pool.hpp"
 #include "protocols/rpc/client/link.hpp"
 #include "protocols/rpc/contract_nodes.hpp"
@@ -82,7 +84,7 @@ struct remote_client::parts final : runtime::gateway, kj::TaskSet::ErrorHandler 
   void call(timestamp deadline, answer_handler<T> answer, Send send);
 
   kj::Promise<result<void>> connect();
-  kj::Promise<void> keep_connected(milliseconds pause);
+  kj::Promise<void> keep_connected(duration pause);
   void tell(const connection_news& news) const {
     if (how.on_news) how.on_news(news);
   }
@@ -206,19 +208,17 @@ kj::Promise<result<void>> remote_client::parts::connect() {
 }
 
 /// From a connection on: waits until it is lost, and makes the next.
-kj::Promise<void> remote_client::parts::keep_connected(milliseconds pause) {
-  const auto retry = [this](milliseconds after) {
-    return loop.timer()
-        .afterDelay(after.count() * kj::MILLISECONDS)
-        .then([this] { return connect(); })
-        .then([this, after](result<void> outcome) {
-          if (!outcome) why_not = outcome.error();
-          return keep_connected(std::min(2 * after, how.backoff_max));
-        });
-  };
+kj::Promise<void> remote_client::parts::keep_connected(duration pause) {
   if (!to_node) {
-    tell({false, {}, why_not, pause});
-    return retry(pause);
+    const auto delay = std::chrono::ceil<milliseconds>(jittered(pause, std::random_device{}()));
+    tell({false, {}, why_not, delay});
+    return loop.timer()
+        .afterDelay(delay.count() * kj::MILLISECONDS)
+        .then([this] { return connect(); })
+        .then([this, pause](result<void> outcome) {
+          if (!outcome) why_not = outcome.error();
+          return keep_connected(backoff{how.backoff_min, how.backoff_max}.next(pause));
+        });
   }
   tell({true, to_node->node_name(), {}, {}});
   for (const auto& [number, one] : followers) begin(number);

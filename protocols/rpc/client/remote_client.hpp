@@ -33,7 +33,7 @@ struct remote_options {
   /// Of a call that names no deadline. The node's own default is shorter, so that it has the first word.
   std::chrono::milliseconds patience{15'000};
   std::size_t calls_in_flight_max = 1024;  ///< as many as a node takes; beyond: `too_many_calls`
-  /// The pause before the first attempt to connect again, and what it doubles up to.
+  /// The pause before the first attempt to connect again, and what it doubles up to. Jitter takes off up to half.
   std::chrono::milliseconds backoff_min{50}, backoff_max{2'000};
   /// On a thread of the client's; must not block.
   std::function<void(const connection_news&)> on_news = {};

@@ -5,13 +5,14 @@
 #include <deque>
 #include <utility>
 
+#include "base/backoff.hpp"
 #include "runtime/refusal.hpp"
 #include "sagas/engine/schedules/decide.hpp"
 
 namespace bv::sagas::schedule {
 namespace {
 
-constexpr duration install_pause_min = std::chrono::milliseconds{100}, install_pause_max = std::chrono::seconds{10};
+constexpr backoff install_backoff{std::chrono::milliseconds{100}, std::chrono::seconds{10}};
 
 class installer : public std::enable_shared_from_this<installer> {
  public:
@@ -62,10 +63,10 @@ class installer : public std::enable_shared_from_this<installer> {
   }
 
   void retry(const error& cause, void (installer::*action)()) {
-    if (pause_ < install_pause_max && 2 * pause_ >= install_pause_max)
+    if (pause_ < install_backoff.longest && install_backoff.next(pause_) == install_backoff.longest)
       shared_->notes(
           {runtime::note_level::warning, "still waiting to install the declared schedules: " + describe(cause)});
-    pause_ = std::clamp(2 * pause_, install_pause_min, install_pause_max);
+    pause_ = install_backoff.next(pause_);
     end_first_attempt();
     host_.schedule(pause_, std::bind_front(action, shared_from_this()));
   }

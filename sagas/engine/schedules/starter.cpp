@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "base/backoff.hpp"
 #include "base/mutation.hpp"
 #include "base/schema/contract.hpp"
 #include "base/schema/sagas/saga.hpp"
@@ -14,7 +15,7 @@
 namespace bv::sagas::schedule {
 namespace {
 
-constexpr duration step_pause_min = std::chrono::milliseconds{20}, step_pause_max = std::chrono::seconds{10};
+constexpr backoff step_backoff{std::chrono::milliseconds{20}, std::chrono::seconds{10}};
 /// How long a start is retried after its time was queued, if a rolling deployment may still bring or repair its saga.
 constexpr duration deployment_wait_max = std::chrono::minutes{5};
 constexpr std::size_t failure_size_bytes_max = 1000;  // within the contract's limit
@@ -76,7 +77,7 @@ void run_starter::step() {
 void run_starter::end_step() {
   in_step_ = false;
   if (step_version_ != version_) return step();
-  pause_ = std::clamp(2 * pause_, step_pause_min, step_pause_max);
+  pause_ = step_backoff.next(pause_);
   const auto until_due = next_due(state_) - services_.now();
   services_.after(until_due > duration::zero() ? std::min(pause_, until_due) : pause_, [this, number = steps_] {
     if (number == steps_) step();

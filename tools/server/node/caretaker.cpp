@@ -5,6 +5,8 @@
 #include <filesystem>
 #include <utility>
 
+#include "base/backoff.hpp"
+
 namespace bv::tools {
 
 remedy caretaker::look(const result<void>& ready, instant now) {
@@ -25,7 +27,7 @@ remedy caretaker::look(const result<void>& ready, instant now) {
   if (removed) return now - *since_ >= removed_for_at_least ? remedy::end : remedy::none;
   if (now - *since_ < room_for_at_least || (started_again_ && now - *started_again_ < pause_)) return remedy::none;
   const bool soon = started_again_ && now - *started_again_ < 2 * pause_max;
-  pause_ = soon ? std::min(pause_ * 2, pause_max) : pause_min;
+  pause_ = soon ? backoff{pause_min, pause_max}.next(pause_) : pause_min;
   started_again_ = now;
   since_.reset();
   return remedy::start_again;

@@ -42,7 +42,7 @@ class caretaker {
   std::optional<std::string> code_;  ///< why it did not serve at the last look; empty: it did
   std::optional<instant> since_;     ///< that, and for a full disk, there is room
   std::optional<instant> started_again_;
-  std::chrono::seconds pause_ = pause_min;
+  std::chrono::nanoseconds pause_ = pause_min;
 };
 
 /// Whether `folder`'s disk has room for a node to start and to write for a while.

@@ -6,6 +6,8 @@
 #include <map>
 #include <string>
 
+#include "base/backoff.hpp"
+
 namespace bv::remote {
 
 /// The calls that were part of a request that timed out, by name ("command expire of default/show/s1"). A call stays
@@ -38,7 +40,7 @@ class hanging_calls {
   entry on_timeout(const std::string& name, instant now) {
     suspect(name);
     auto& call = calls_.at(name);
-    call.pause = std::clamp(2 * call.pause, pause_min, pause_max);
+    call.pause = std::chrono::ceil<std::chrono::milliseconds>(backoff{pause_min, pause_max}.next(call.pause));
     if (call.pause > pause_min) call.blocked_until = now + call.pause;
     ++call.timeouts;
     return call;

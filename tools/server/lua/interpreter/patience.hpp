@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/backoff.hpp"
 #include "base/result.hpp"
 #include "tools/server/lua/interpreter/sandbox/errors.hpp"
 #include "tools/server/lua/interpreter/tasks.hpp"
@@ -14,7 +15,7 @@ namespace bv::repl {
 
 /// How long a script's call is asked again before its error reaches the script.
 inline constexpr std::chrono::seconds answer_patience{10};
-inline constexpr std::chrono::milliseconds first_pause{5}, longest_pause{500};
+inline constexpr backoff request_backoff{std::chrono::milliseconds{5}, std::chrono::milliseconds{500}};
 
 /// Whether asking again may help. Commands have ids, so it never does harm.
 inline bool worth_another(const error& why) {
@@ -50,7 +51,7 @@ class patient_call : public std::enable_shared_from_this<patient_call<Answer>> {
     const auto now = around_.now();
     if (!outcome && worth_another(outcome.error())) {
       const auto wish = std::chrono::milliseconds(outcome.error().retry_after_ms);
-      const auto pause = std::max(wish, std::exchange(pause_, std::min(pause_ * 2, longest_pause)));
+      const auto pause = std::max<duration>(wish, request_backoff.after(++failures_));
       if (now + pause < until_) return around_.after(now + pause, [self = this->shared_from_this()] { self->send(); });
     }
     around_.finish(*waiting_, [outcome, read = std::move(read_)](lua_State* in) {
@@ -65,7 +66,7 @@ class patient_call : public std::enable_shared_from_this<patient_call<Answer>> {
   reader read_;
   const std::uint64_t chunk_ = around_.chunk();
   const steady_time until_ = around_.now() + answer_patience;
-  std::chrono::milliseconds pause_ = first_pause;
+  std::uint64_t failures_ = 0;
   const shared_awaited waiting_ = std::make_shared<awaited>();
 };
 

@@ -4,6 +4,8 @@
 // Replaces the XXH3 functions with ones that use the processor's widest vectors and return the same values.
 #if defined(__x86_64__) && __has_include(<xxh_x86dispatch.h>)
 #include <xxh_x86dispatch.h>
+
+#include "base/hex.hpp"
 #endif
 
 namespace bv {
@@ -16,13 +18,10 @@ hash128_value hash128(bytes_view data) {
 }
 
 std::string to_hex(hash128_value value) {
-  constexpr std::string_view digits = "0123456789abcdef";
   constexpr std::size_t half_size = 16;
   std::string text(2 * half_size, '0');
-  for (std::size_t at = half_size; at > 0; --at, value.high >>= 4U, value.low >>= 4U) {
-    text[at - 1] = digits[value.high & 0xfU];
-    text[half_size + at - 1] = digits[value.low & 0xfU];
-  }
+  write_hex(std::span(text).first(half_size), value.high);
+  write_hex(std::span(text).last(half_size), value.low);
   return text;
 }
 

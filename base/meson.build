@@ -1,9 +1,9 @@
 base_sources = files(
-  'assert.cpp', 'base64url.cpp', 'ean13.cpp', 'entity_key.cpp', 'hash.cpp', 'mutation.cpp', 'result.cpp',
+  'assert.cpp', 'ean13.cpp', 'entity_key.cpp', 'hash.cpp', 'mutation.cpp', 'result.cpp',
   'sha256.cpp', 'time.cpp', 'trace_context.cpp',
   'config/form.cpp', 'config/listen_address.cpp', 'config/texts.cpp',
   'probes/probe.cpp',
-  'text/csv.cpp', 'text/html.cpp', 'text/text_file.cpp',
+  'text/base64.cpp', 'text/csv.cpp', 'text/html.cpp', 'text/text_file.cpp',
 )
 
 configure_file(output: 'version.hpp',

@@ -3,6 +3,7 @@
 #include <openssl/evp.h>
 
 #include "base/assert.hpp"
+#include "base/hex.hpp"
 
 namespace bv {
 
@@ -17,10 +18,8 @@ bytes sha256(bytes_view data) {
 }
 
 std::string to_hex(bytes_view data) {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string text;
-  text.reserve(2 * data.size());
-  for (const char c : data) (text += digits[static_cast<unsigned char>(c) >> 4]) += digits[c & 15];
+  append_hex(text, data);
   return text;
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/hex.hpp"
+
 namespace bv {
 namespace {
 
@@ -17,11 +19,6 @@ std::optional<std::uint64_t> read_hex_word(std::string_view digits) {
     word = (word << 4) | static_cast<std::uint64_t>(is_decimal ? digit - '0' : digit - 'a' + 10);
   }
   return word;
-}
-
-void write_hex_word(std::string& text, std::size_t start, std::size_t digits, std::uint64_t word) {
-  constexpr std::string_view alphabet = "0123456789abcdef";
-  for (auto i = digits; i > 0; --i, word >>= 4) text[start + i - 1] = alphabet[word & 0xf];
 }
 
 }  // namespace
@@ -48,16 +45,16 @@ std::optional<trace_context> parse_traceparent(std::string_view text) {
 std::string to_traceparent(const trace_context& context) {
   std::string text(traceparent_size, '-');
   text[0] = text[1] = '0';
-  write_hex_word(text, trace_id_start, digits_per_word, context.trace_id.high);
-  write_hex_word(text, trace_id_start + digits_per_word, digits_per_word, context.trace_id.low);
-  write_hex_word(text, span_id_start, digits_per_word, context.span_id);
-  write_hex_word(text, trace_flags_start, trace_flags_digits, context.flags);
+  write_hex({&text[trace_id_start], digits_per_word}, context.trace_id.high);
+  write_hex({&text[trace_id_start + digits_per_word], digits_per_word}, context.trace_id.low);
+  write_hex({&text[span_id_start], digits_per_word}, context.span_id);
+  write_hex({&text[trace_flags_start], trace_flags_digits}, context.flags);
   return text;
 }
 
 std::string span_id_text(std::uint64_t span_id) {
   std::string text(digits_per_word, '0');
-  write_hex_word(text, 0, digits_per_word, span_id);
+  write_hex(text, span_id);
   return text;
 }
 

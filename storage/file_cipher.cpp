@@ -15,6 +15,7 @@
 
 #include "base/assert.hpp"
 #include "base/hash.hpp"
+#include "base/hex.hpp"
 #include "base/text/byte_order_mark.hpp"
 #include "base/text/line_ends.hpp"
 #include "storage/coding.hpp"
@@ -64,12 +65,8 @@ std::array<unsigned char, cipher_block> counter_of(const std::array<unsigned cha
 }
 
 std::string to_hex(bytes_view data) {
-  std::string digits(2 * data.size() + 1, '\0');
-  std::size_t size = 0;
-  const bool done = OPENSSL_buf2hexstr_ex(digits.data(), digits.size(), &size,
-                                          reinterpret_cast<const unsigned char*>(data.data()), data.size(), '\0') == 1;
-  BV_ASSERT(done, "what is to be written in digits has more room than it needs");
-  digits.resize(2 * data.size());
+  std::string digits;
+  append_hex(digits, data, upper_hex_digits);
   return digits;
 }
 

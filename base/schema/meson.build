@@ -65,7 +65,7 @@ schema_sources += files(
   'personal.cpp', 'tombstone.cpp', 'types.cpp', 'validation.cpp',
   'evolution/stored_meaning.cpp',
   'foreign/example.cpp', 'foreign/names.cpp', 'foreign/published_path.cpp',
-  'json/base64.cpp', 'json/envelope.cpp', 'json/json_read.cpp', 'json/json_tape.cpp', 'json/json_values.cpp',
+  'json/envelope.cpp', 'json/json_read.cpp', 'json/json_tape.cpp', 'json/json_values.cpp',
   'json/json_write.cpp', 'json/made_ids.cpp',
   'tables/event_table.cpp',
   'openapi/openapi.cpp', 'openapi/openapi_fixed.cpp', 'openapi/openapi_inspection.cpp', 'openapi/openapi_types.cpp',

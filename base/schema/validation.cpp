@@ -9,6 +9,7 @@
 #include <limits>
 
 #include "base/assert.hpp"
+#include "base/text/utf8.hpp"
 
 namespace bv::schema {
 namespace {
@@ -111,7 +112,7 @@ result<void> pattern::check(std::string_view field, std::string_view text) const
 
 std::size_t characters(std::string_view text) {
   std::size_t count = 0;
-  for (const char c : text) count += (static_cast<unsigned char>(c) & 0xc0) != 0x80 ? 1 : 0;
+  for (const char c : text) count += starts_character(c) ? 1 : 0;
   return count;
 }
 

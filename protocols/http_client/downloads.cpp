@@ -7,8 +7,9 @@
 #include <boost/json.hpp>
 #include <mutex>
 
-#include "base/schema/json/base64.hpp"
 #include "base/schema/json/json.hpp"
+#include "base/text/base64.hpp"
+#include "base/text/percent.hpp"
 #include "protocols/edge/door/door.hpp"
 #include "protocols/http_client/connection.hpp"
 #include "protocols/http_client/guard.hpp"
@@ -22,15 +23,9 @@ constexpr std::chrono::milliseconds picture_download_time_max{12'000};
 
 /// Exports have URLs with spaces and non-ASCII file names, and some have no scheme.
 std::string url_as_a_browser_sends_it(std::string_view text) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
+  constexpr std::string_view punctuation = R"(!"$%&'()*+,-./:;<=>?@[\]^_`{|}~)";
   std::string encoded(text.starts_with("//") ? "https:" : "");
-  for (const char c : text.substr(0, text.find('#'))) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte > ' ' && byte < 0x7f)
-      encoded += c;
-    else
-      encoded += {'%', digits[byte >> 4], digits[byte & 15]};
-  }
+  append_percent_encoded(encoded, text.substr(0, text.find('#')), punctuation);
   return encoded;
 }
 
@@ -74,7 +69,7 @@ class picture_download_query final : public runtime::query_handler {
     if (!only_download)
       return failure(error_kind::overloaded, "too_many_queries", "another picture is being downloaded; retry shortly");
     if (const auto file = download_picture(link, outbound_))
-      response["content"] = schema::to_base64(*file);
+      response["content"] = to_base64(*file);
     else
       response["error"] = file.error().message;
     return schema::to_message(contract().answer(), boost::json::serialize(response));

@@ -12,7 +12,7 @@
 #include <random>
 #include "base/backoff.hpp"
 #include "base/config/texts.hpp"
-#include "base/schema/json/base64.hpp"
+#include "base/text/base64.hpp"
 #include "protocols/xml/xml.hpp"
 
 namespace bv::s3 {
@@ -73,7 +73,7 @@ std::map<std::string, std::string> content_headers(bytes_view content, const cha
   std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
   unsigned size = 0;
   if (EVP_Digest(content.data(), content.size(), digest.data(), &size, EVP_md5(), nullptr) == 1)
-    headers["content-md5"] = schema::to_base64(bytes(digest.begin(), digest.begin() + size));
+    headers["content-md5"] = to_base64(bytes(digest.begin(), digest.begin() + size));
   return headers;
 }
 

@@ -5,24 +5,17 @@
 #include <vector>
 
 #include "base/sha256.hpp"
+#include "base/text/percent.hpp"
 #include "base/text/split.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
 
 namespace bv::s3 {
 namespace {
 
-/// Stricter than append_percent_encoded(), which leaves ':' and '@' as they are.
+/// S3 requires ':' and '@' to be encoded too.
 std::string uri_encoded(std::string_view text, bool keeps_slashes) {
-  constexpr std::string_view digits = "0123456789ABCDEF", unreserved = "-._~";
   std::string encoded;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    const bool is_alphanumeric = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-    if (is_alphanumeric || unreserved.find(c) != std::string_view::npos || (keeps_slashes && c == '/'))
-      encoded += c;
-    else
-      encoded += {'%', digits[byte >> 4], digits[byte & 15]};
-  }
+  append_percent_encoded(encoded, text, keeps_slashes ? "-._~/" : "-._~");
   return encoded;
 }
 

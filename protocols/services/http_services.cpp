@@ -9,7 +9,7 @@
 #include <shared_mutex>
 #include <utility>
 
-#include "base/schema/json/base64.hpp"
+#include "base/text/base64.hpp"
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/edge/worker_pool.hpp"
 #include "protocols/http_client/dispatcher.hpp"
@@ -110,7 +110,7 @@ struct http_services::transport {
     const bool basic = !service.password.empty();
     BV_ASSIGN(const auto secret, secrets.read(basic ? service.password : service.token));
     if (basic) {
-      const auto encoded = schema::to_base64(service.username + ":" + secret);
+      const auto encoded = to_base64(service.username + ":" + secret);
       return credentials{sagas::http_header{"Authorization", "Basic " + encoded}, {encoded, secret}};
     }
     if (!sagas::check_header("Authorization", secret))

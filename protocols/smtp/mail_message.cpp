@@ -5,7 +5,8 @@
 #include <algorithm>
 #include <ctime>
 
-#include "base/schema/json/base64.hpp"
+#include "base/text/base64.hpp"
+#include "base/text/utf8.hpp"
 
 namespace bv::smtp {
 namespace {
@@ -23,9 +24,8 @@ std::string encoded_words(std::string text) {
       text, [](unsigned char c) { return c < ' ' || c == 0x7f; }, ' ');
   std::string words;
   for (std::string_view rest = text; !rest.empty();) {
-    auto size = std::min(rest.size(), encoded_word_bytes_max);
-    while (size > 1 && size < rest.size() && (rest[size] & 0xc0) == 0x80) --size;
-    words += (words.empty() ? "=?utf-8?B?" : "\n =?utf-8?B?") + schema::to_base64(rest.substr(0, size)) + "?=";
+    const auto size = std::max<std::size_t>(utf8_prefix(rest, encoded_word_bytes_max).size(), 1);
+    words += (words.empty() ? "=?utf-8?B?" : "\n =?utf-8?B?") + to_base64(rest.substr(0, size)) + "?=";
     rest.remove_prefix(size);
   }
   return words;

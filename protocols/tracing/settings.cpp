@@ -4,7 +4,7 @@
 #include <array>
 
 #include "base/schema/validation.hpp"
-#include "base/text/hex_digit.hpp"
+#include "base/text/percent.hpp"
 #include "base/text/split.hpp"
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/http/core/field_list.hpp"
@@ -16,16 +16,9 @@
 namespace bv::tracing {
 namespace {
 
-result<std::string> percent_decoded(std::string_view text) {
-  std::string decoded;
-  while (!text.empty()) {
-    const bool is_escape = text.front() == '%';
-    if (is_escape && (text.size() < 3 || hex_digit(text[1]) < 0 || hex_digit(text[2]) < 0))
-      return config::refused("a % must be followed by two hexadecimal digits; write a literal one as %25");
-    decoded += is_escape ? static_cast<char>(hex_digit(text[1]) * 16 + hex_digit(text[2])) : text.front();
-    text.remove_prefix(is_escape ? 3 : 1);
-  }
-  return decoded;
+result<std::string> decode_list_part(std::string_view text) {
+  if (auto decoded = percent_decoded(text)) return std::move(*decoded);
+  return config::refused("a % must be followed by two hexadecimal digits; write a literal one as %25");
 }
 
 /// Protobuf parsers reject a whole request if one of its strings is not UTF-8.
@@ -37,7 +30,7 @@ result<std::string> parse_resource_text(std::string_view text) {
 result<text_map> read_pairs(const std::vector<std::string>& entries, bool is_encoded) {
   const auto read_part = [is_encoded](std::string_view part) -> result<std::string> {
     if (!is_encoded) return parse_resource_text(http::trim(part));
-    BV_ASSIGN(const auto decoded, percent_decoded(http::trim(part)));
+    BV_ASSIGN(const auto decoded, decode_list_part(http::trim(part)));
     return parse_resource_text(decoded);
   };
   text_map pairs;

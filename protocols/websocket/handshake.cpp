@@ -7,7 +7,7 @@
 #include <charconv>
 #include <optional>
 
-#include "base/schema/json/base64.hpp"
+#include "base/text/base64.hpp"
 #include "protocols/http/core/field_list.hpp"
 #include "protocols/http/core/problem.hpp"
 
@@ -34,7 +34,7 @@ std::string proof_for(std::string_view key) {
   const auto text = std::string(key) + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";  // section 1.3
   std::array<unsigned char, SHA_DIGEST_LENGTH> digest;
   SHA1(reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data());
-  return schema::to_base64({reinterpret_cast<const char*>(digest.data()), digest.size()});
+  return to_base64({reinterpret_cast<const char*>(digest.data()), digest.size()});
 }
 
 std::optional<int> window_bits(std::string_view value) {
@@ -93,7 +93,7 @@ result<handshake> shake_hands(const http::request& asked, bool deflate) {
                    "Sec-WebSocket-Version");
   constexpr std::size_t key_size_bytes = 16;
   const auto key = asked.headers.joined("Sec-WebSocket-Key");
-  if (bytes drawn; !schema::from_base64(key, drawn) || drawn.size() != key_size_bytes)
+  if (bytes drawn; !from_base64(key, drawn) || drawn.size() != key_size_bytes)
     return failure(error_kind::invalid, "bad_handshake", "the key must be given once, as 16 bytes in base64",
                    "Sec-WebSocket-Key");
   handshake made{.subprotocols = listed(asked, "Sec-WebSocket-Protocol")};

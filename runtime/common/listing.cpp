@@ -3,13 +3,13 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "base/hex.hpp"
 #include "runtime/common/rejection.hpp"
 
 namespace bv::common {
 namespace {
 
 constexpr std::size_t chunk_entries_min = 64;
-constexpr std::string_view digits = "0123456789abcdef";
 
 auto bad_cursor() {
   return malformed("cursor_invalid", "the cursor was not returned by this list with this sort order", "cursor");
@@ -35,24 +35,14 @@ bytes after_all(bytes_view prefix) {
 
 std::string to_cursor(char mark, bytes_view place) {
   std::string text(1, mark);
-  text.reserve(1 + 2 * place.size());
-  for (const auto c : place) {
-    text += digits[static_cast<unsigned char>(c) >> 4];
-    text += digits[static_cast<unsigned char>(c) & 0xf];
-  }
+  append_hex(text, place);
   return text;
 }
 
 result<bytes> from_cursor(char mark, std::string_view text) {
-  if (text.size() < 3 || text.size() % 2 == 0 || text[0] != mark) return bad_cursor();
-  bytes place;
-  place.reserve(text.size() / 2);
-  for (std::size_t i = 1; i < text.size(); i += 2) {
-    const auto high = digits.find(text[i]), low = digits.find(text[i + 1]);
-    if (high == std::string_view::npos || low == std::string_view::npos) return bad_cursor();
-    place += static_cast<char>(high << 4 | low);
-  }
-  return place;
+  if (text.size() < 3 || text[0] != mark) return bad_cursor();
+  if (auto place = from_lower_hex(text.substr(1))) return std::move(*place);
+  return bad_cursor();
 }
 
 result<std::vector<index_entry>> read_index(const runtime::projection_view& view, const index_range& range,

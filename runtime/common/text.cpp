@@ -15,6 +15,7 @@
 #include <set>
 
 #include "base/assert.hpp"
+#include "base/text/utf8.hpp"
 
 namespace bv::common {
 namespace {
@@ -193,8 +194,7 @@ std::vector<word_in_text> words_spelled_out(std::string_view text) {
 std::string_view beginning_of(std::string_view text, std::size_t characters_max) {
   std::size_t end = 0;
   for (std::size_t seen = 0; end < text.size(); ++end) {
-    const bool begins = (static_cast<unsigned char>(text[end]) & 0xc0) != 0x80;
-    if (begins && seen++ == characters_max) break;
+    if (starts_character(text[end]) && seen++ == characters_max) break;
   }
   return text.substr(0, end);
 }

@@ -13,8 +13,10 @@
 #include <string>
 #include <utility>
 
+#include "base/hex.hpp"
 #include "base/schema/sagas/saga.hpp"
 #include "base/schema/sagas/saga_list.hpp"
+#include "base/sha256.hpp"
 #include "runtime/common/rows.hpp"
 #include "runtime/log/interest_in.hpp"
 
@@ -130,25 +132,9 @@ class saga_list_projection final : public runtime::projection {
 // --- Pages
 // ---------------------------------------------------------------------------------------------------
 
-constexpr std::string_view digits = "0123456789abcdef";
-
-std::string to_cursor(bytes_view place) {
-  std::string text;
-  for (const char c : place) {
-    text += digits[static_cast<unsigned char>(c) >> 4];
-    text += digits[static_cast<unsigned char>(c) & 0xf];
-  }
-  return text;
-}
-
 result<bytes> from_cursor(std::string_view text) {
-  bytes place;
-  for (std::size_t i = 0; i + 1 < text.size(); i += 2) {
-    const auto high = digits.find(text[i]), low = digits.find(text[i + 1]);
-    if (high == digits.npos || low == digits.npos) break;
-    place += static_cast<char>(high << 4 | low);
-  }
-  if (place.size() * 2 != text.size() || place.size() <= time_size_bytes)
+  auto place = from_lower_hex(text).value_or("");
+  if (place.size() <= time_size_bytes)
     return failure(error_kind::invalid, "cursor_invalid", "the cursor was not returned by this list", "cursor");
   return place;
 }
@@ -179,7 +165,7 @@ result<saga_page> page_of(const runtime::projection_view& view, std::string_view
   saga_page page;
   for (std::size_t seen = 0; seen < found.size(); ++seen) {
     if (page.items.size() == wish.limit || seen == rows_per_request_max) {
-      page.next_cursor = to_cursor(found[seen - 1].first);
+      page.next_cursor = to_hex(found[seen - 1].first);
       break;
     }
     BV_ASSIGN(const auto stored, view.get(row_key(tenant, found[seen].second)));

@@ -1,6 +1,6 @@
 #include <bitvelocity/picture.hpp>
 
-#include "base/schema/json/base64.hpp"
+#include "base/text/base64.hpp"
 
 namespace bv {
 namespace {
@@ -21,7 +21,7 @@ std::string_view picture_media_type(std::string_view file) {
 
 std::optional<picture_file> decode_picture(std::string_view base64) {
   picture_file file;
-  if (!schema::from_base64(base64, file.content)) return std::nullopt;
+  if (!from_base64(base64, file.content)) return std::nullopt;
   file.media_type = picture_media_type(file.content);
   if (file.media_type.empty()) return std::nullopt;
   return file;

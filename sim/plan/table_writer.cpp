@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <charconv>
-#include <cstdio>
 
+#include "base/text/escape.hpp"
 #include "sim/plan/plan.hpp"
 #include "sim/plan/times.hpp"
 
@@ -35,16 +35,7 @@ std::string table_writer::quoted(std::string_view text) {
   if (plain && text.find('"') != std::string_view::npos && text.find('\'') == std::string_view::npos)
     return "'" + std::string(text) + "'";
   std::string out = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') out += '\\';
-    if (is_control(c)) {
-      char escape[8];
-      std::snprintf(escape, sizeof escape, "\\u%04x", static_cast<unsigned>(static_cast<unsigned char>(c)));
-      out += escape;
-    } else {
-      out += c;
-    }
-  }
+  append_json_escaped(out, text, /*short_forms=*/"", "\x7f");
   return out + "\"";
 }
 

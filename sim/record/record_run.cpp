@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "base/schema/json/base64.hpp"
+#include "base/text/base64.hpp"
 #include "sagas/engine/engine.hpp"
 #include "sagas/engine/timeline/redaction.hpp"
 #include "sim/plan/scenario/check_scenario.hpp"
@@ -61,7 +61,7 @@ class run_writer {
       }
     }
     body["version"] = saga_.first_version;
-    body["input"] = schema::to_base64(sagas::without_callback_secrets(saga_.input));
+    body["input"] = to_base64(sagas::without_callback_secrets(saga_.input));
     send({.at = start_time()}, "start", body);
   }
 

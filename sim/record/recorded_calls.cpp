@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "base/schema/json/base64.hpp"
+#include "base/text/base64.hpp"
 #include "runtime/refusal.hpp"
 #include "sagas/engine/http/http_call.hpp"
 #include "sagas/engine/timeline/redaction.hpp"
@@ -40,7 +40,7 @@ void set_body(service_response& response, bytes body) {
   if (response.status != 0 && sagas::is_plain_text(body) && body.find("{n}") == bytes::npos)
     response.body = std::move(body);
   else
-    response.body_base64 = schema::to_base64(body);
+    response.body_base64 = to_base64(body);
 }
 
 void set_http_response(service_response& response, sagas::http_response received) {

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <map>
 
+#include "base/text/escape.hpp"
 #include "sim/trace/fault_bands.hpp"
 
 namespace bv::sim {
@@ -16,14 +17,7 @@ constexpr std::string_view document_format = "bv-run/1";
 /// Neither an end tag nor a comment can come about in it.
 void put_string(std::string& json, std::string_view text) {
   json += '"';
-  for (const char c : text) {
-    if (static_cast<unsigned char>(c) < 0x20 || c == '<' || c == '>' || c == '&' || c == 0x7f) {
-      fmt::format_to(std::back_inserter(json), "\\u{:04x}", static_cast<unsigned char>(c));
-      continue;
-    }
-    if (c == '"' || c == '\\') json += '\\';
-    json += c;
-  }
+  append_json_escaped(json, text, /*short_forms=*/"", "<>&\x7f");
   json += '"';
 }
 

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "base/schema/json/base64.hpp"
+#include "base/text/base64.hpp"
 #include "protocols/access/crypto/raw.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
 
@@ -33,7 +33,7 @@ std::optional<bytes> nonce_of(const xml_element& token) {
   const auto* const element = token.child("Nonce");
   if (!element) return nonce;
   const bool is_base64 = element->attribute({}, "EncodingType").value_or(base64_nonce_uri) == base64_nonce_uri;
-  if (!is_base64 || !schema::from_base64(token.value_of("Nonce"), nonce)) return std::nullopt;
+  if (!is_base64 || !from_base64(token.value_of("Nonce"), nonce)) return std::nullopt;
   return nonce;
 }
 
@@ -50,7 +50,7 @@ std::string password_digest(bytes_view nonce, std::string_view created, std::str
   const auto input = std::string(nonce).append(created).append(password);
   bytes digest(SHA_DIGEST_LENGTH, '\0');
   SHA1(access::raw(input), input.size(), access::writable(digest));
-  return schema::to_base64(digest);
+  return to_base64(digest);
 }
 
 std::string write_username_token(const credentials& user, password_type type, bytes_view nonce, timestamp now) {
@@ -62,7 +62,7 @@ std::string write_username_token(const credentials& user, password_type type, by
   block.append(R"(<wsse:Password Type=")").append(is_digest ? digest_password_uri : text_password_uri).append("\">");
   block.append(is_digest ? password_digest(nonce, created, user.password) : escape_xml(user.password));
   block.append(R"(</wsse:Password><wsse:Nonce EncodingType=")").append(base64_nonce_uri).append("\">");
-  block.append(schema::to_base64(nonce)).append("</wsse:Nonce>").append(text_element("wsu:Created", created));
+  block.append(to_base64(nonce)).append("</wsse:Nonce>").append(text_element("wsu:Created", created));
   return block.append("</wsse:UsernameToken></wsse:Security>");
 }
 

@@ -5,8 +5,8 @@
 #include <cstring>
 #include <limits>
 
-#include "base/schema/json/base64.hpp"
 #include "base/schema/nearest.hpp"
+#include "base/text/base64.hpp"
 #include "base/time.hpp"
 
 namespace bv::schema {

@@ -7,13 +7,14 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "base/schema/json/base64.hpp"
 #include "base/schema/json/json_field.hpp"
 #include "base/schema/json/text_writer.hpp"
 #include "base/schema/message.hpp"
 #include "base/schema/valid_text.hpp"
 #include "base/schema/validation.hpp"
 #include "base/schema/wire_layout.hpp"
+#include "base/text/base64.hpp"
+#include "base/text/escape.hpp"
 #include "base/time.hpp"
 
 namespace bv::schema {
@@ -138,32 +139,9 @@ void append_struct(text_writer& out, const struct_type& type, capnp::AnyStruct::
   out << '}';
 }
 
-/// The character as a JSON string writes it; empty if it stands for itself.
-std::string escaped(char c) {
-  switch (c) {
-    case '"': return "\\\"";
-    case '\\': return "\\\\";
-    case '\n': return "\\n";
-    case '\r': return "\\r";
-    case '\t': return "\\t";
-    default: break;
-  }
-  if (static_cast<unsigned char>(c) >= 0x20) return {};
-  constexpr std::string_view digits = "0123456789abcdef";
-  return std::string("\\u00") + digits[static_cast<unsigned char>(c) >> 4] + digits[c & 15];
-}
-
 void append_escaped(std::string& out, std::string_view text) {
   if (!is_utf8(text)) return append_escaped(out, valid_text(text, replacement_character));
-  std::size_t done = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const auto c = static_cast<unsigned char>(text[i]);
-    if (c >= 0x20 && c != '"' && c != '\\') continue;
-    out.append(text, done, i - done);
-    out += escaped(text[i]);
-    done = i + 1;
-  }
-  out.append(text, done);
+  append_json_escaped(out, text);
 }
 
 /// Whether the text is ASCII and needs no escape. It tests eight bytes at a time: subtracting N from an ASCII byte sets

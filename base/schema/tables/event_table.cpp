@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/hash.hpp"
+#include "base/hex.hpp"
 #include "base/schema/contract_builder.hpp"
 #include "base/schema/json/json_field.hpp"
 #include "base/schema/valid_text.hpp"
@@ -231,7 +232,6 @@ result<void> visit_row(const event_table& table, const row_source& event, const 
 }
 
 void append_cell(std::string& out, const table_cell& cell) {
-  constexpr std::string_view hex_digits = "0123456789abcdef";
   switch (cell.type) {
     case column_type::boolean: out += cell.number != 0 ? "true" : "false"; return;
     case column_type::integer: return append_digits(out, cell.number);
@@ -241,12 +241,7 @@ void append_cell(std::string& out, const table_cell& cell) {
       out += std::isnan(cell.real) ? "NaN" : cell.real > 0 ? "Infinity" : "-Infinity";
       return;
     case column_type::instant: out += to_rfc3339({cell.number * ns_per_microsecond}); return;
-    case column_type::binary:
-      for (const char c : cell.text) {
-        out += hex_digits[static_cast<unsigned char>(c) >> 4];
-        out += hex_digits[static_cast<unsigned char>(c) & 15];
-      }
-      return;
+    case column_type::binary: return append_hex(out, cell.text);
     case column_type::text:
     case column_type::json: out += cell.text; return;
   }

@@ -1,8 +1,8 @@
 // Who a client is, what it asks for, and what people agree to.
 #include <algorithm>
 
-#include "base/schema/json/base64.hpp"
 #include "base/sha256.hpp"
+#include "base/text/base64.hpp"
 #include "protocols/access/crypto/symmetric.hpp"
 #include "protocols/access/oauth/oauth.hpp"
 
@@ -25,8 +25,7 @@ bool is_of_openid(std::string_view scope) {
 std::optional<form_fields> basic_credentials(std::string_view field) {
   constexpr std::string_view scheme = "Basic ";
   bytes both;
-  if (!http::same_token(field.substr(0, scheme.size()), scheme) ||
-      !schema::from_base64(field.substr(scheme.size()), both))
+  if (!http::same_token(field.substr(0, scheme.size()), scheme) || !from_base64(field.substr(scheme.size()), both))
     return std::nullopt;
   const auto colon = both.find(':');
   if (colon == both.npos) return std::nullopt;

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <ctime>
 
+#include "base/sha256.hpp"
 #include "protocols/tls/openssl.hpp"
 
 namespace bv::cluster {
@@ -57,12 +58,7 @@ std::string fingerprint_of(const X509& certificate) {
   unsigned char digest[EVP_MAX_MD_SIZE];
   unsigned size = 0;
   if (X509_digest(&certificate, EVP_sha256(), digest, &size) != 1) return {};
-  std::string hex;
-  for (unsigned i = 0; i < size; ++i) {
-    hex += "0123456789abcdef"[digest[i] >> 4];
-    hex += "0123456789abcdef"[digest[i] & 15];
-  }
-  return hex;
+  return to_hex(bytes(digest, digest + size));
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/text/utf8.hpp"
+
 namespace bv::edge::policy {
 namespace {
 
@@ -48,7 +50,7 @@ token next_token(std::string_view& rest, std::size_t line) {
   if (const auto size = rest.find_first_not_of(word_letters)) return take(token::kind::word, size);
   for (const std::string_view pair : {"==", "!=", "<=", ">=", "&&", "||", "::"})
     if (rest.starts_with(pair)) return take(token::kind::sign, 2);
-  const auto whole = std::find_if(rest.begin() + 1, rest.end(), [](char c) { return (c & 0xc0) != 0x80; });
+  const auto whole = std::find_if(rest.begin() + 1, rest.end(), starts_character);
   return take(token::kind::sign, static_cast<std::size_t>(whole - rest.begin()));
 }
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "base/schema/json/base64.hpp"
+#include "base/text/base64.hpp"
 #include "protocols/http/core/field_list.hpp"
 #include "protocols/http/core/refusal.hpp"
 #include "protocols/http/packing/gzip.hpp"
@@ -20,7 +20,7 @@ std::string flagged(form as, char flags, std::string_view message) {
   whole += flags;
   for (int shift = 24; shift >= 0; shift -= 8) whole += static_cast<char>(message.size() >> shift);
   whole += message;
-  return as == form::web_text ? schema::to_base64(whole) : whole;
+  return as == form::web_text ? to_base64(whole) : whole;
 }
 
 auto malformed_frame(std::string message) {
@@ -55,7 +55,7 @@ result<std::string> from_web_text(std::string_view body) {
   while (!body.empty()) {
     const auto piece = body.substr(0, body.find_first_not_of('=', body.find('=')));
     bytes data;
-    if (!schema::from_base64(piece, data)) return malformed_frame("the body is not base64");
+    if (!from_base64(piece, data)) return malformed_frame("the body is not base64");
     whole += data;
     body.remove_prefix(piece.size());
   }

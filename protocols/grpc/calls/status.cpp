@@ -3,8 +3,8 @@
 #include <chrono>
 
 #include "base/schema/contract_builder.hpp"
-#include "base/schema/json/base64.hpp"
 #include "base/schema/valid_text.hpp"
+#include "base/text/base64.hpp"
 #include "base/text/percent.hpp"
 #include "protocols/grpc/protobuf/codec.hpp"
 
@@ -73,7 +73,7 @@ status status::of(const error& why) {
     const std::chrono::milliseconds delay{why.retry_after_ms > 0 ? why.retry_after_ms : 1000};
     put_detail(all, "RetryInfo", [&] { put_instant(all, 1, timestamp{} + delay); });  // a Duration has the same fields
   }
-  made.more = "grpc-status-details-bin: " + schema::to_base64(all) + "\r\nbv-code: ";
+  made.more = "grpc-status-details-bin: " + to_base64(all) + "\r\nbv-code: ";
   append_percent_encoded(made.more, reason);
   made.more += "\r\n";
   return made;

@@ -3,7 +3,7 @@
 #include <span>
 #include <utility>
 
-#include "base/schema/json/base64.hpp"
+#include "base/text/base64.hpp"
 #include "protocols/grpc/protobuf/codec.hpp"
 
 namespace bv::grpc {
@@ -117,7 +117,7 @@ class reader {
         if (!schema::is_utf8(said.data)) return schema::not_utf8("");
         tape.add(shape::text, key).text = said.data;
         break;
-      case schema::kind::data: tape.add(shape::text, key).text = tape.keep(schema::to_base64(said.data)); break;
+      case schema::kind::data: tape.add(shape::text, key).text = tape.keep(to_base64(said.data)); break;
       case schema::kind::enumeration:
         if (said.bits - 1 >= of.enumeration->values.size())
           return failure(error_kind::invalid, "unknown_value",

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/schema/json/base64.hpp"
 #include "base/schema/json/envelope.hpp"
+#include "base/text/base64.hpp"
 #include "runtime/cluster/members.hpp"
 #include "runtime/entities/remote_type.hpp"
 #include "runtime/mirror/mirror_cut.hpp"
@@ -22,7 +22,7 @@ std::string lost_event_json(const schema::aggregate_contract* contract, const st
   std::string payload;
   if (type && schema::append_member_json(payload, contract->event_root(), event.ordinal, event.payload))
     return json.text("eventType", type->type).raw("payload", payload).finish();
-  return json.number("ordinal", event.ordinal).text("message", schema::to_base64(event.payload)).finish();
+  return json.number("ordinal", event.ordinal).text("message", to_base64(event.payload)).finish();
 }
 
 /// A remote handler only decides commands, so it cannot take an import.

@@ -2,7 +2,6 @@
 #include <array>
 
 #include "base/sha256.hpp"
-#include "base/text/hex_digit.hpp"
 #include "base/text/percent.hpp"
 #include "base/text/split.hpp"
 #include "sagas/engine/http/header_names.hpp"
@@ -22,18 +21,6 @@ bool is_alphanumeric(char letter) {
 bool consists_of(std::string_view text, std::string_view punctuation) {
   return std::ranges::all_of(
       text, [&](char letter) { return is_alphanumeric(letter) || punctuation.find(letter) != std::string_view::npos; });
-}
-
-/// Nothing if a percent sign is not followed by two hexadecimal digits.
-std::optional<std::string> percent_decoded(std::string_view text) {
-  std::string decoded;
-  while (!text.empty()) {
-    const bool escaped = text.front() == '%';
-    if (escaped && (text.size() < 3 || hex_digit(text[1]) < 0 || hex_digit(text[2]) < 0)) return std::nullopt;
-    decoded += escaped ? static_cast<char>(hex_digit(text[1]) * 16 + hex_digit(text[2])) : text.front();
-    text.remove_prefix(escaped ? 3 : 1);
-  }
-  return decoded;
 }
 
 /// Some servers decode a path, treat a backslash as a slash, or drop ";parameters" before they resolve "..".

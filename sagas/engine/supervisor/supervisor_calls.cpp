@@ -4,6 +4,7 @@
 
 #include "base/hash.hpp"
 #include "base/mutation.hpp"
+#include "base/text/utf8.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/http/http_call.hpp"
 #include "sagas/engine/reaction.hpp"
@@ -20,8 +21,7 @@ constexpr std::size_t reason_size_max = 200;  // the contract's
 std::string truncated_reason(std::string_view reason) {
   std::size_t size = 0;
   for (std::size_t characters = 0; size < reason.size(); ++size) {
-    const bool starts_character = (static_cast<unsigned char>(reason[size]) & 0xc0) != 0x80;
-    if (starts_character && ++characters > reason_size_max) break;
+    if (starts_character(reason[size]) && ++characters > reason_size_max) break;
   }
   return std::string(reason.substr(0, size));
 }

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <array>
 
-#include "base/schema/json/base64.hpp"
 #include "base/schema/json/json.hpp"
 #include "base/schema/json/json_tape.hpp"
 #include "base/schema/message.hpp"
 #include "base/schema/personal.hpp"
 #include "base/schema/vocabulary.hpp"
 #include "base/schema/wire_layout.hpp"
+#include "base/text/base64.hpp"
 #include "sagas/engine/http/http_call.hpp"
 #include "sagas/engine/timeline/redaction.hpp"
 #include "sagas/engine/timeline/step_calls.hpp"
@@ -31,7 +31,7 @@ std::string json_string(std::string_view text) {
 std::string body_json(bytes_view body) {
   if ((body.starts_with('{') || body.starts_with('[')) && schema::json_tape::parse(body)) return std::string(body);
   if (is_plain_text(body)) return json_string(without_callback_secrets(bytes(body)));
-  return R"({"base64":")" + schema::to_base64(without_callback_secrets(bytes(body))) + "\"}";
+  return R"({"base64":")" + to_base64(without_callback_secrets(bytes(body))) + "\"}";
 }
 
 /// Completes a JSON object with the headers and the body of an HTTP message.

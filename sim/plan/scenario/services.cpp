@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "base/schema/json/base64.hpp"
+#include "base/text/base64.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/engine/http/http_call.hpp"
 #include "sagas/processor/calls.hpp"
@@ -87,7 +87,7 @@ bool request_matches(std::string_view wanted_method, std::string_view pattern, s
 }
 
 result<void> check_response(const plan& what, const service_response& response) {
-  if (bytes body; !schema::from_base64(response.body_base64, body)) return bad_value("\"body_base64\" is not base64");
+  if (bytes body; !from_base64(response.body_base64, body)) return bad_value("\"body_base64\" is not base64");
   if (!response.body.empty() && !response.body_base64.empty())
     return bad_value("give either \"body\" or \"body_base64\"");
   if (response.callback_body.size() > sagas::callback_payload_size_bytes_max)

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/schema/json/base64.hpp"
+#include "base/text/base64.hpp"
 #include "sim/plan/command_body.hpp"
 #include "sim/plan/scenario/services.hpp"
 #include "sim/world/service_endpoint.hpp"
@@ -89,7 +89,7 @@ result<bytes> scripted_service::approve(const incoming& call, const service_resp
   bytes body = scripted.body;
   if (is_http_) fill_in(body, "n", std::to_string(effects_.size() + 1));
   const bool verbatim = !scripted.body_base64.empty();
-  if (verbatim) std::ignore = schema::from_base64(scripted.body_base64, body = {});
+  if (verbatim) std::ignore = from_base64(scripted.body_base64, body = {});
   if (!is_http_) {
     auto response = double_ && !verbatim ? double_(call.call.body, scripted.body) : body;
     if (response) take_effect(call, scripted);

@@ -4,7 +4,7 @@
 #include <bitvelocity/picture.hpp>
 #include <bitvelocity/text.hpp>
 
-#include "base/schema/json/base64.hpp"
+#include "base/text/base64.hpp"
 
 namespace bv {
 
@@ -39,7 +39,7 @@ TEST_CASE("text: a digest is SHA-256") {
 
 TEST_CASE("picture: the format is read from the file's signature") {
   const auto type_of = [](std::string_view file) {
-    return decode_picture(schema::to_base64(file)).value_or(picture_file{"none", ""}).media_type;
+    return decode_picture(to_base64(file)).value_or(picture_file{"none", ""}).media_type;
   };
   CHECK(type_of("\x89PNG\r\n\x1a\n....") == "image/png");
   CHECK(type_of("\xff\xd8\xff\xe0") == "image/jpeg");

@@ -9,6 +9,7 @@
 
 #include "base/schema/json/json.hpp"
 #include "base/schema/json/json_tape.hpp"
+#include "base/text/utf8.hpp"
 #include "runtime/refusal.hpp"
 #include "tools/server/remote/wide_integers.hpp"
 
@@ -26,9 +27,7 @@ constexpr std::int64_t wide_id_step = 4;
 /// What a handler has said may be of any length; a log's line and a client's error are not.
 std::string cut(std::string_view text, std::size_t size_bytes_max = message_to_client_size_bytes_max) {
   if (text.size() <= size_bytes_max) return std::string(text);
-  auto end = size_bytes_max;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;  // not inside a character
-  return std::string(text.substr(0, end)) + "…";
+  return std::string(utf8_prefix(text, size_bytes_max)) + "…";
 }
 
 tl::unexpected<error> lie(std::string_view where, std::string_view what) {

@@ -7,9 +7,9 @@
 #include <optional>
 #include <utility>
 
-#include "base/schema/json/base64.hpp"
 #include "base/schema/tombstone.hpp"
 #include "base/schema/validation.hpp"
+#include "base/text/base64.hpp"
 #include "protocols/edge/json_text.hpp"
 #include "sagas/engine/core.hpp"
 #include "sagas/engine/http/http_call.hpp"
@@ -39,7 +39,7 @@ result<void> write_response(edge::json_text& out, bytes_view encoded) {
     schema::append_json_string(members += ':', value);
   }
   out.number("status", response.status).raw("headers", "{" + members + "}").text("body", response.body);
-  if (!schema::is_utf8(response.body)) out.text("bodyBase64", schema::to_base64(response.body));
+  if (!schema::is_utf8(response.body)) out.text("bodyBase64", to_base64(response.body));
   return {};
 }
 

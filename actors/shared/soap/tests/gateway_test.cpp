@@ -4,7 +4,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/shared/soap/contract.hpp"
-#include "base/schema/json/base64.hpp"
+#include "base/text/base64.hpp"
 #include "base/text/split.hpp"
 
 namespace bv::soap {
@@ -51,7 +51,7 @@ std::string handwritten_token(const std::string& content, const std::string& sib
 TEST_CASE("username token: the digest is that of the decoded nonce, the creation time and the password") {
   // Computed with Python's hashlib.
   bytes nonce;
-  REQUIRE(schema::from_base64("AAECAwQFBgcICQoLDA0ODw==", nonce));
+  REQUIRE(from_base64("AAECAwQFBgcICQoLDA0ODw==", nonce));
   CHECK(password_digest(nonce, "2026-01-02T03:04:05Z", "pässword") == "8BSR6AwiyaJ24mkyk3bsL+5RqZE=");
 }
 

@@ -2,9 +2,9 @@
 #include <doctest/doctest.h>
 #include <rapidcheck.h>
 
-#include "base/schema/json/base64.hpp"
 #include "base/schema/json/json.hpp"
 #include "base/schema/json/text_writer.hpp"
+#include "base/text/base64.hpp"
 #include "tests/base/schema/fixtures/sample.hpp"
 #include "tests/base/schema/property.hpp"
 
@@ -100,17 +100,17 @@ TEST_CASE("text writer: pieces and numbers keep their order wherever its buffer 
 }
 
 TEST_CASE("base64: as RFC 4648 has it") {
-  CHECK(schema::to_base64("") == "");
-  CHECK(schema::to_base64("f") == "Zg==");
-  CHECK(schema::to_base64("fo") == "Zm8=");
-  CHECK(schema::to_base64("foo") == "Zm9v");
-  CHECK(schema::to_base64("\xff\xfe\xfd") == "//79");
+  CHECK(to_base64("") == "");
+  CHECK(to_base64("f") == "Zg==");
+  CHECK(to_base64("fo") == "Zm8=");
+  CHECK(to_base64("foo") == "Zm9v");
+  CHECK(to_base64("\xff\xfe\xfd") == "//79");
   bytes data;
   for (const auto* bad : {"Z", "Zg", "Zg=", "Zg=a", "Z===", "Zh==", "Zm9v=", "Zm 9", "====", "Zg==Zg=="})
-    CHECK_FALSE_MESSAGE(schema::from_base64(bad, data), bad);
+    CHECK_FALSE_MESSAGE(from_base64(bad, data), bad);
   bv::testing::property([](const bytes& any) {
     bytes again;
-    RC_ASSERT(schema::from_base64(schema::to_base64(any), again));
+    RC_ASSERT(from_base64(to_base64(any), again));
     RC_ASSERT(again == any);
   });
 }

@@ -1,5 +1,5 @@
 // covers: protocols/edge/rights/caller.cpp
-// covers: base/base64url.cpp
+// covers: base/text/base64.cpp
 // covers: base/text/split.hpp
 #include "protocols/edge/door/credentials.hpp"
 

@@ -1,9 +1,9 @@
 #include "tools/repl/terminal/text/plain_text.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <cwchar>
 
+#include "base/text/escape.hpp"
 #include "tools/repl/terminal/text/utf8_meanwhile.hpp"
 
 namespace bv::repl {
@@ -30,22 +30,9 @@ void for_each_character(std::string_view text, See see) {
   }
 }
 
-/// Marks and embeddings of right-to-left writing, which make a
-/// line read otherwise than it is; line and paragraph separators.
-bool rearranges(wchar_t code) {
-  return code == 0x061c || code == 0x200e || code == 0x200f || (code >= 0x2028 && code <= 0x202e) ||
-         (code >= 0x2066 && code <= 0x2069);
-}
-
-bool controls(wchar_t code) { return code < 0x20 || (code >= 0x7f && code < 0xa0) || rearranges(code); }
-
-void append_escaped(std::string& out, wchar_t code) {
-  if (code == L'\n') return void(out += "\\n");
-  if (code == L'\t') return void(out += "\\t");
-  if (code == L'\r') return void(out += "\\r");
-  char text[8];
-  std::snprintf(text, sizeof text, "\\u%04x", static_cast<unsigned>(code));
-  out += text;
+/// Includes the marks of right-to-left writing, which change the order in which a line is displayed.
+bool controls(wchar_t code) {
+  return is_unsafe_to_display(static_cast<char32_t>(code)) || code == 0x061c || code == 0x200e || code == 0x200f;
 }
 
 /// Of a character of harmless text.
@@ -63,7 +50,7 @@ std::string harmless(std::string_view text, line_breaks how) {
     if (!next.valid)
       out += "\uFFFD";
     else if (controls(next.code) && !kept)
-      append_escaped(out, next.code);
+      append_json_escape(out, static_cast<char32_t>(next.code));
     else
       out += next.bytes;
     return true;

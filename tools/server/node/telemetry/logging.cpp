@@ -9,6 +9,7 @@
 #include <chrono>
 
 #include "base/schema/valid_text.hpp"
+#include "base/text/escape.hpp"
 
 namespace bv::tools {
 namespace {
@@ -35,19 +36,6 @@ spdlog::level::level_enum spd_level(log_level level) {
   return spdlog::level::err;
 }
 
-void append_point(std::string& out, unsigned point) {
-  constexpr std::string_view hex = "0123456789abcdef";
-  out += "\\u";
-  for (int shift = 12; shift >= 0; shift -= 4) out += hex[(point >> shift) & 15];
-}
-
-/// Whether a terminal or a reader of lines may take it for an order:
-/// a control character, an end of line, a change of direction.
-bool is_order(unsigned point) {
-  return point < 0x20 || (point >= 0x7f && point < 0xa0) || (point >= 0x2028 && point <= 0x202e) ||
-         (point >= 0x2066 && point <= 0x2069);
-}
-
 /// Much of what is logged was written by others, who may send any bytes.
 void append_escaped(std::string& out, std::string_view text) {
   while (!text.empty()) {
@@ -56,16 +44,12 @@ void append_escaped(std::string& out, std::string_view text) {
     unsigned point = lead;
     if (character.size() == 2) point = (lead & 0x1fu) << 6 | (character[1] & 0x3fu);
     if (character.size() == 3) point = (lead & 0x0fu) << 12 | (character[1] & 0x3fu) << 6 | (character[2] & 0x3fu);
-    if (character.empty()) {
-      append_point(out, 0xfffd);
-    } else if (lead == '\n') {
-      out += "\\n";
-    } else if (character.size() < 4 && is_order(point)) {
-      append_point(out, point);
-    } else {
-      if (lead == '"' || lead == '\\') out += '\\';
+    if (character.empty())
+      append_json_escape(out, 0xfffd);
+    else if (lead == '"' || lead == '\\' || (character.size() < 4 && is_unsafe_to_display(point)))
+      append_json_escape(out, point, /*short_forms=*/"n");
+    else
       out += character;
-    }
     text.remove_prefix(std::max<std::size_t>(character.size(), 1));
   }
 }

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/text/utf8.hpp"
 #include "sagas/engine/http/callback.hpp"
 
 namespace bv::tools {
@@ -17,10 +18,9 @@ std::string shortened(std::string_view path) {
   // Also of a malformed callback URL, whose secret may be intact.
   if (const auto start = path.find(sagas::callback_path_prefix); start != std::string_view::npos)
     return std::string(sagas::callback_path_prefix) + "...";
-  std::size_t size = 1024;
+  constexpr std::size_t size = 1024;
   if (path.size() <= size) return std::string(path);
-  while (size > 0 && (static_cast<unsigned char>(path[size]) & 0xc0) == 0x80) --size;  // inside a UTF-8 sequence
-  return std::string(path.substr(0, size)) + "...";
+  return std::string(utf8_prefix(path, size)) + "...";
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "base/probes/probe.hpp"
 #include "base/schema/valid_text.hpp"
 #include "base/schema/validation.hpp"
+#include "base/text/utf8.hpp"
 #include "runtime/handler_fault.hpp"
 #include "tools/server/lua/defined/core/rules_prelude.hpp"
 #include "tools/server/lua/interpreter/captured.hpp"
@@ -117,9 +118,7 @@ void declare_probes_in(std::string_view text) {
 void make_tellable(std::string& text) {
   constexpr std::size_t told_bytes_max = 2000;
   if (!schema::is_utf8(text)) text = schema::valid_text(text);
-  auto size = std::min(text.size(), told_bytes_max);
-  while (size < text.size() && (text[size] & 0xc0) == 0x80) --size;
-  text.resize(size);
+  text.resize(utf8_prefix(text, told_bytes_max).size());
 }
 
 void mark_file_global(rules_text& rules, std::string_view name) {

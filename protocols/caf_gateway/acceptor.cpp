@@ -6,7 +6,6 @@
 
 #include <boost/asio/io_context.hpp>
 #include <caf/actor_system.hpp>
-#include <cerrno>
 #include <utility>
 
 #include "protocols/basp/middleman.hpp"
@@ -28,30 +27,21 @@ acceptor::acceptor(caf::actor_system& system, server_context context, edge::list
       context_(std::move(context)),
       socket_(std::move(socket)),
       certificate_(std::move(certificate)),
-      readiness_(basp::io_of(system), socket_->get()),
       timer_(basp::io_of(system)) {}
 
 void acceptor::start() {
-  wait_for_client();
+  const auto on_failure = [this] {
+    if (context_.watch) context_.watch->out_of_descriptors();
+    return true;
+  };
+  accept_loop_.emplace(basp::io_of(system_), socket_->get(),
+                       threads::accept_loop::options{1, std::bind_front(&acceptor::on_connection, this), on_failure});
   schedule_tick();
 }
 
-void acceptor::wait_for_client() {
-  readiness_.async_wait(readiness_.wait_read, [self = shared_from_this()](const boost::system::error_code&) {
-    if (self->socket_) self->accept();
-  });
-}
-
-void acceptor::accept() {
-  sockaddr_storage peer{};
-  socklen_t size = sizeof peer;
-  const int socket = ::accept4(socket_->get(), reinterpret_cast<sockaddr*>(&peer), &size, SOCK_CLOEXEC | SOCK_NONBLOCK);
-  // Without a free descriptor, the client stays in the queue and the socket stays readable.
-  paused_ = socket < 0 && errno != EAGAIN && errno != ECONNABORTED && errno != EINTR;
-  const bool scarce = socket < 0 ? paused_ : edge::descriptors_left(socket) < edge::descriptors_kept;
+void acceptor::on_connection(int socket, const sockaddr_storage& peer) {
+  const bool scarce = edge::descriptors_left(socket) < edge::descriptors_kept;
   if (scarce && context_.watch) context_.watch->out_of_descriptors();
-  if (!paused_) wait_for_client();
-  if (socket < 0) return;
   if (!scarce && connections_.size() < limits::connections_max) return add_connection(socket, edge::address_text(peer));
   ++context_.counts.connections_refused;
   ::close(socket);
@@ -83,13 +73,12 @@ void acceptor::tick() {
   for (const auto& client : connections_) client->tick(now);
   context_.counts.actors_running = system_.registry().running();
   if (!socket_ && connections_.empty()) return on_drained_();
-  if (socket_ && std::exchange(paused_, false)) wait_for_client();
   schedule_tick();
 }
 
 void acceptor::drain(std::function<void()> on_drained) {
   on_drained_ = std::move(on_drained);
-  readiness_.release();
+  accept_loop_.reset();
   socket_.reset();
   for (const auto& client : connections_) client->drain(std::chrono::steady_clock::now());
   timer_.cancel();  // the next tick comes at once

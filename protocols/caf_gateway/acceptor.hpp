@@ -1,6 +1,5 @@
 #pragma once
 
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <list>
@@ -9,6 +8,7 @@
 
 #include "protocols/caf_gateway/connection.hpp"
 #include "protocols/edge/listening_socket.hpp"
+#include "protocols/threads/accept_loop.hpp"
 #include "protocols/tls/server_certificate.hpp"
 
 namespace bv::caf_gateway {
@@ -26,8 +26,7 @@ class acceptor : public std::enable_shared_from_this<acceptor> {
   void drain(std::function<void()> on_drained);
 
  private:
-  void wait_for_client();
-  void accept();
+  void on_connection(int socket, const sockaddr_storage& peer);
   void add_connection(int socket, std::string address);
   void schedule_tick();
   void tick();
@@ -36,11 +35,10 @@ class acceptor : public std::enable_shared_from_this<acceptor> {
   const server_context context_;
   std::optional<edge::listening_socket> socket_;  ///< empty while draining
   const std::shared_ptr<tls::server_certificate> certificate_;
-  boost::asio::posix::stream_descriptor readiness_;  ///< borrows socket_
+  std::optional<threads::accept_loop> accept_loop_;  ///< borrows socket_
   boost::asio::steady_timer timer_;
   std::list<std::unique_ptr<connection>> connections_;
   std::function<void()> on_drained_;
-  bool paused_ = false;  ///< accepting resumes at the next tick
 };
 
 }  // namespace bv::caf_gateway

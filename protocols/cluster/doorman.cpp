@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/steady_timer.hpp>
+#include <optional>
 #include <utility>
 #include <vector>
 
 #include "protocols/cluster/address.hpp"
 #include "protocols/cluster/connection.hpp"
-#include "protocols/threads/loop_mutex.hpp"
+#include "protocols/threads/accept_loop.hpp"
 
 namespace bv::cluster {
 namespace {
@@ -19,33 +19,35 @@ using asio::ip::tcp;
 using boost::system::error_code;
 
 constexpr int backlog = 128;
-constexpr milliseconds out_of_descriptors_pause{100};
 
 class tcp_doorman final : public doorman {
  public:
-  explicit tcp_doorman(asio::io_context& io) : acceptor_(io), pause_(io) {}
+  explicit tcp_doorman(asio::io_context& io) : acceptor_(io) {}
+  ~tcp_doorman() override { close(); }
 
   result<void> listen(const std::string& where);
   [[nodiscard]] std::uint16_t port() const override { return port_; }
   void open(link_world& world) override {
     world_ = &world;
-    accept();
+    listener_ = acceptor_.release();
+    accept_loop_.emplace(
+        world.place.io, listener_,
+        threads::accept_loop::options{.on_connection = [this](int socket, const auto&) { take(socket); }});
   }
   void tick(instant now) override;
   void close() override;
 
  private:
-  void accept();
-  void take(tcp::socket socket, const tcp::endpoint& from);
+  void take(int socket);
   void sweep();
   void make_room();
 
   tcp::acceptor acceptor_;
-  asio::steady_timer pause_;
+  int listener_ = -1;  ///< taken from acceptor_ by open()
+  std::optional<threads::accept_loop> accept_loop_;
   std::uint16_t port_ = 0;
   link_world* world_ = nullptr;
-  std::vector<std::unique_ptr<connection>> in_;                        ///< the longest there first
-  std::shared_ptr<const bool> open_ = std::make_shared<const bool>();  ///< handlers may run after close()
+  std::vector<std::unique_ptr<connection>> in_;  ///< the longest there first
 };
 
 result<void> tcp_doorman::listen(const std::string& where) {
@@ -68,6 +70,7 @@ result<void> tcp_doorman::listen(const std::string& where) {
   const tcp::endpoint place(number, at.port);
   acceptor_.open(place.protocol(), why);
   if (!why) acceptor_.set_option(asio::socket_base::reuse_address(true), why);
+  if (!why) acceptor_.non_blocking(true, why);
   if (!why) acceptor_.bind(place, why);
   if (!why) acceptor_.listen(backlog, why);
   if (why)
@@ -76,39 +79,19 @@ result<void> tcp_doorman::listen(const std::string& where) {
   return {};
 }
 
-void tcp_doorman::accept() {
-  auto& mutex = threads::loop_mutex::of(world_->place.io);
-  acceptor_.async_accept([this, &mutex, open = std::weak_ptr(open_)](const error_code& why, tcp::socket socket) {
-    const std::lock_guard lock(mutex);
-    if (open.expired()) return;
-    if (!why) {
-      error_code gone;
-      const auto from = socket.remote_endpoint(gone);
-      if (!gone) take(std::move(socket), from);
-      return accept();
-    }
-    // Out of descriptors, most likely: the connection stays in the queue and would come back at once.
-    pause_.expires_after(out_of_descriptors_pause);
-    pause_.async_wait([this, &mutex, open](const error_code&) {
-      const std::lock_guard pause_lock(mutex);
-      if (!open.expired()) accept();
-    });
-  });
-}
-
-void tcp_doorman::take(tcp::socket socket, const tcp::endpoint& from) {
+void tcp_doorman::take(int socket) {
+  tcp::endpoint from;
+  auto size = static_cast<socklen_t>(from.capacity());
+  if (::getpeername(socket, from.data(), &size) != 0) return void(::close(socket));  // already reset
   sweep();
   if (in_.size() >= world_->options.connections_max) {
     world_->counts.connections_turned_away.fetch_add(1, relaxed);
-    return;
+    return void(::close(socket));
   }
   make_room();
   world_->before_handshake();
-  error_code why;
-  const int descriptor = socket.release(why);
-  if (why) return;
-  in_.push_back(std::make_unique<connection>(*world_, descriptor, side::accepts, from.address().to_string(),
-                                             connection::observer{}));
+  in_.push_back(
+      std::make_unique<connection>(*world_, socket, side::accepts, from.address().to_string(), connection::observer{}));
   in_.back()->start();
 }
 
@@ -138,8 +121,8 @@ void tcp_doorman::tick(instant now) {
 void tcp_doorman::close() {
   error_code ignored;
   acceptor_.close(ignored);
-  pause_.cancel();
-  open_.reset();
+  accept_loop_.reset();
+  if (listener_ >= 0) ::close(std::exchange(listener_, -1));
   in_.clear();
 }
 

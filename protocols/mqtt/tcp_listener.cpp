@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <bit>
-#include <cerrno>
 
 #include "protocols/edge/addresses.hpp"
 #include "protocols/edge/descriptors.hpp"
@@ -18,6 +17,7 @@ namespace {
 constexpr std::size_t idle_read_bytes = 128, busy_read_bytes_min = 1024, busy_read_bytes = std::size_t{64} << 10U;
 /// For a closed connection's last packets to leave, and for its client to close too.
 constexpr std::chrono::seconds linger_time{2};
+constexpr int accepted_at_once_max = 256;
 
 class tcp_transport final : public transport, public std::enable_shared_from_this<tcp_transport> {
  public:
@@ -113,44 +113,26 @@ tcp_listener::tcp_listener(server_thread& home, edge::listening_socket socket,
       socket_(std::move(socket)),
       certificate_(std::move(certificate)),
       watch_(watch),
-      readiness_(home.io(), socket_.get()),
-      pause_(home.io()) {
-  accept_waiting();
-}
+      acceptor_(home.io(), socket_.get(),
+                {accepted_at_once_max, std::bind_front(&tcp_listener::on_connection, this), [watch] {
+                   if (watch) watch->out_of_descriptors();
+                   return true;
+                 }}) {}
 
-tcp_listener::~tcp_listener() { readiness_.release(); }
-
-void tcp_listener::accept_waiting() {
-  constexpr int accepted_at_once_max = 256;
-  const auto resume = [this, alive = std::weak_ptr(alive_)](const boost::system::error_code&) {
-    if (!alive.expired()) accept_waiting();
-  };
-  for (int count = 0; count < accepted_at_once_max; ++count) {
-    sockaddr_storage from{};
-    socklen_t size = sizeof from;
-    const int socket =
-        ::accept4(socket_.get(), reinterpret_cast<sockaddr*>(&from), &size, SOCK_CLOEXEC | SOCK_NONBLOCK);
-    if (socket < 0 && (errno == EAGAIN || errno == ECONNABORTED || errno == EINTR)) break;
-    const bool scarce = socket < 0 || edge::descriptors_left(socket) < edge::descriptors_kept;
-    if (scarce && watch_) watch_->out_of_descriptors();
-    if (socket < 0) {
-      // The client stays in the queue, and the socket stays readable.
-      pause_.expires_after(server::tick_interval);
-      return pause_.async_wait(resume);
-    }
-    auto address = edge::address_text(from);
-    if (scarce || home_.is_full()) {
-      home_.host().reject_connection(address);
-      ::close(socket);
-      continue;
-    }
-    const int enabled = 1;
-    ::setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &enabled, sizeof enabled);  // for clients without a keep-alive
-    const auto client = std::make_shared<tcp_transport>(home_, socket, certificate_ ? certificate_->accept() : nullptr);
-    home_.add(client);
-    client->start(std::move(address));
+void tcp_listener::on_connection(int socket, const sockaddr_storage& from) {
+  const bool scarce = edge::descriptors_left(socket) < edge::descriptors_kept;
+  if (scarce && watch_) watch_->out_of_descriptors();
+  auto address = edge::address_text(from);
+  if (scarce || home_.is_full()) {
+    home_.host().reject_connection(address);
+    ::close(socket);
+    return;
   }
-  readiness_.async_wait(readiness_.wait_read, resume);
+  const int enabled = 1;
+  ::setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &enabled, sizeof enabled);  // for clients without a keep-alive
+  const auto client = std::make_shared<tcp_transport>(home_, socket, certificate_ ? certificate_->accept() : nullptr);
+  home_.add(client);
+  client->start(std::move(address));
 }
 
 }  // namespace bv::mqtt

@@ -1,11 +1,11 @@
 #pragma once
 
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <memory>
 
 #include "protocols/edge/listening_socket.hpp"
 #include "protocols/edge/server_watch.hpp"
 #include "protocols/mqtt/server_thread.hpp"
+#include "protocols/threads/accept_loop.hpp"
 #include "protocols/tls/server_certificate.hpp"
 
 namespace bv::mqtt {
@@ -16,20 +16,15 @@ class tcp_listener {
   /// `certificate` is null for plaintext. `watch` may be null.
   tcp_listener(server_thread& home, edge::listening_socket socket, std::shared_ptr<tls::server_certificate> certificate,
                edge::server_watch* watch);
-  ~tcp_listener();
-  tcp_listener(const tcp_listener&) = delete;
-  tcp_listener& operator=(const tcp_listener&) = delete;
 
  private:
-  void accept_waiting();
+  void on_connection(int socket, const sockaddr_storage& from);
 
   server_thread& home_;
   const edge::listening_socket socket_;
   const std::shared_ptr<tls::server_certificate> certificate_;
   edge::server_watch* const watch_;
-  boost::asio::posix::stream_descriptor readiness_;  ///< borrows socket_
-  boost::asio::steady_timer pause_;
-  const std::shared_ptr<const bool> alive_ = std::make_shared<const bool>(true);
+  threads::accept_loop acceptor_;
 };
 
 }  // namespace bv::mqtt

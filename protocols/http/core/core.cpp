@@ -1,16 +1,13 @@
 #include "protocols/http/core/core.hpp"
 
 #include <arpa/inet.h>
-#include <fcntl.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <array>
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <cerrno>
 #include <future>
 #include <optional>
@@ -20,15 +17,14 @@
 #include "protocols/edge/descriptors.hpp"
 #include "protocols/edge/listening_socket.hpp"
 #include "protocols/http/core/loop.hpp"
+#include "protocols/threads/accept_loop.hpp"
 
 namespace bv::http {
 namespace {
 
 namespace asio = boost::asio;
-using boost::system::error_code;
 
 constexpr int accepted_in_one_go_max = 64;
-constexpr milliseconds out_of_descriptors_pause{100};
 constexpr unsigned threads_max = 64;
 
 /// Says 503 and closes, without a look at what the client wants. With TLS nothing can be said so quickly.
@@ -49,60 +45,32 @@ struct core::parts {
   parts(core_options o, edge::listening_socket l, handler& app) : options(std::move(o)), listening(std::move(l)) {
     for (unsigned i = 0; i < options.threads; ++i)
       loops.push_back(std::make_unique<loop>(options.bounds, app, counts, options.watch, options.certificate.get()));
-    acceptor.emplace(loops.front()->context(), ::fcntl(listening->get(), F_DUPFD_CLOEXEC, 0));
-    pause.emplace(loops.front()->context());
   }
 
   core_options options;
   counters counts;
   std::vector<std::unique_ptr<loop>> loops;
   std::optional<edge::listening_socket> listening;
-  std::optional<asio::posix::stream_descriptor> acceptor;  // on the first loop
-  std::optional<asio::steady_timer> pause;
+  std::optional<threads::accept_loop> acceptor;  // on the first loop
   std::size_t next_loop = 0;
   edge::spare_descriptor spare;
   const std::uint16_t port = listening->port();
   bool stopped = false;
 
-  void wait();
-  void accept_waiting();
-  int accept(sockaddr_storage& from);
+  void start_accepting();
   bool turn_next_away();
   void take(int socket, const sockaddr_storage& from);
   void out_of_descriptors();
 };
 
-void core::parts::wait() {
-  acceptor->async_wait(asio::posix::stream_descriptor::wait_read, [this](const error_code& why) {
-    if (!why) accept_waiting();
-  });
-}
-
-void core::parts::accept_waiting() {
-  for (int i = 0; i < accepted_in_one_go_max; ++i) {
-    sockaddr_storage from{};
-    const int socket = accept(from);
-    if (socket >= 0) {
-      take(socket, from);
-    } else if ((errno == EMFILE || errno == ENFILE) && turn_next_away()) {
-      continue;
-    } else if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM) {
-      // The connection stays in the queue and would wake us at once, over and over.
-      pause->expires_after(out_of_descriptors_pause);
-      pause->async_wait([this](const error_code& why) {
-        if (!why) wait();
-      });
-      return;
-    } else if (errno != ECONNABORTED && errno != EINTR) {
-      break;
-    }
-  }
-  wait();
-}
-
-int core::parts::accept(sockaddr_storage& from) {
-  socklen_t size = sizeof from;
-  return ::accept4(acceptor->native_handle(), reinterpret_cast<sockaddr*>(&from), &size, SOCK_NONBLOCK | SOCK_CLOEXEC);
+void core::parts::start_accepting() {
+  const auto on_failure = [this] {
+    if ((errno == EMFILE || errno == ENFILE) && turn_next_away()) return false;
+    return errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM;
+  };
+  acceptor.emplace(
+      loops.front()->context(), listening->get(),
+      threads::accept_loop::options{accepted_in_one_go_max, std::bind_front(&parts::take, this), on_failure});
 }
 
 void core::parts::out_of_descriptors() {
@@ -113,8 +81,7 @@ void core::parts::out_of_descriptors() {
 /// Without a descriptor for him, a client would wait in the kernel's queue and see only silence. False, with
 /// errno, if nobody was turned away.
 bool core::parts::turn_next_away() {
-  sockaddr_storage from{};
-  const int socket = spare.give() ? accept(from) : -1;
+  const int socket = spare.give() ? ::accept4(listening->get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC) : -1;
   const int why = errno;  // EMFILE came before a look at the queue, which may have been empty
   if (socket >= 0 || why != EAGAIN) out_of_descriptors();
   if (socket >= 0) turn_away(socket, !options.certificate);
@@ -148,7 +115,7 @@ result<std::unique_ptr<core>> core::start(core_options options, handler& app) {
   BV_ASSIGN(auto listening, edge::listening_socket::open(options.listen));
   auto p = std::make_unique<parts>(std::move(options), std::move(listening), app);
   for (auto& one : p->loops) one->start(p->options.runs_shards);
-  asio::post(p->loops.front()->context(), [raw = p.get()] { raw->wait(); });
+  asio::post(p->loops.front()->context(), [raw = p.get()] { raw->start_accepting(); });
   return std::unique_ptr<core>(new core(std::move(p)));
 }
 
@@ -166,7 +133,6 @@ void core::stop() {
   asio::post(p.loops.front()->context(), [&] {
     p.acceptor.reset();
     p.listening.reset();
-    p.pause.reset();
     closed.set_value(p.loops.front()->bounds().drain_timeout);
   });
   const auto drain_timeout = closed.get_future().get();

@@ -14,7 +14,6 @@
 #include <system_error>
 #include <utility>
 
-#include "base/assert.hpp"
 #include "protocols/http_client/authorities.hpp"
 
 namespace bv::amqp {
@@ -75,8 +74,7 @@ result<openssl::session> tls_session(const settings& config, const std::string& 
   SSL_set_options(session.get(), SSL_OP_IGNORE_UNEXPECTED_EOF);  // frames carry their own lengths
   if (config.certificate.empty()) return session;
   // This context only reads and checks the files.
-  const openssl::context identity(SSL_CTX_new(TLS_client_method()));
-  BV_ASSERT(identity != nullptr, "OpenSSL has memory");
+  BV_ASSIGN(const auto identity, openssl::new_context(openssl::role::client));
   BV_TRY(openssl::use_certificate(*identity, config.certificate, config.key));
   STACK_OF(X509)* chain = nullptr;
   SSL_CTX_get0_chain_certs(identity.get(), static_cast<void*>(&chain));

@@ -9,10 +9,7 @@ namespace bv::http_client {
 
 result<openssl::session> authorities::session_with(const std::string& host) {
   if (!context_) {
-    openssl::context made(SSL_CTX_new(TLS_client_method()));
-    BV_ASSERT(made != nullptr, "OpenSSL has memory");
-    SSL_CTX_set_min_proto_version(made.get(), TLS1_2_VERSION);
-    SSL_CTX_set_verify(made.get(), SSL_VERIFY_PEER, nullptr);
+    BV_ASSIGN(auto made, openssl::new_context(openssl::role::client));
     if ((file_.empty() ? SSL_CTX_set_default_verify_paths(made.get())
                        : SSL_CTX_load_verify_file(made.get(), file_.c_str())) != 1)
       return failure(error_kind::unavailable, "tls_failed",

@@ -1,11 +1,8 @@
 #include "protocols/postgres/settings.hpp"
 
-#include <openssl/ssl.h>
-
 #include <algorithm>
 #include <utility>
 
-#include "base/assert.hpp"
 #include "base/schema/tables/event_table.hpp"
 #include "protocols/access/config/secrets.hpp"
 #include "protocols/http_client/authorities.hpp"
@@ -69,9 +66,9 @@ config::problems unreadable_tls_files(const settings& all) {
   if (const auto session = http_client::authorities(all.authority).session_with("example.com"); !session)
     return {{error_kind::invalid, "config_value", session.error().message, "authority"}};
   if (all.certificate.empty()) return {};
-  const openssl::context identity(SSL_CTX_new(TLS_client_method()));
-  BV_ASSERT(identity != nullptr, "OpenSSL has memory");
-  const auto used = openssl::use_certificate(*identity, all.certificate, all.key);
+  const auto identity = openssl::new_context(openssl::role::client);
+  const auto used =
+      identity ? openssl::use_certificate(**identity, all.certificate, all.key) : failure(identity.error());
   if (used) return {};
   const char* const key = used.error().context == all.certificate ? "certificate" : "key";
   return {{error_kind::invalid, "config_value", used.error().message, key}};

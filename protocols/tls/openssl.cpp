@@ -18,6 +18,29 @@ void freed::operator()(bio_st* of) const { BIO_free(of); }
 void freed::operator()(ssl_ctx_st* of) const { SSL_CTX_free(of); }
 void freed::operator()(ssl_st* of) const { SSL_free(of); }
 
+result<context> new_context(role use) {
+  context made(SSL_CTX_new(use == role::client   ? TLS_client_method()
+                           : use == role::server ? TLS_server_method()
+                                                 : TLS_method()));
+  if (!made)
+    return failure(error_kind::internal, "openssl_failed", "OpenSSL can't make a TLS context: " + last_words());
+  SSL_CTX_set_min_proto_version(made.get(), use == role::cluster_node ? TLS1_3_VERSION : TLS1_2_VERSION);
+  if (use != role::client) SSL_CTX_set_session_cache_mode(made.get(), SSL_SESS_CACHE_OFF);  // only tickets resume
+  if (use == role::client) {
+    SSL_CTX_set_verify(made.get(), SSL_VERIFY_PEER, nullptr);
+  } else if (use == role::server) {
+    SSL_CTX_set_cipher_list(made.get(), "ECDHE+AESGCM:ECDHE+CHACHA20");  // for TLS 1.2
+    SSL_CTX_set_options(made.get(), SSL_OP_NO_RENEGOTIATION);
+  } else {
+    // AES-128 is strong enough, and the fastest of the three.
+    SSL_CTX_set_ciphersuites(made.get(), "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
+    SSL_CTX_set_verify(made.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
+    SSL_CTX_set_num_tickets(made.get(), 0);  // a resumed session would not verify certificates again
+    SSL_CTX_set_options(made.get(), SSL_OP_NO_TICKET);
+  }
+  return made;
+}
+
 std::string last_words() {
   const auto code = ERR_peek_last_error();
   ERR_clear_error();

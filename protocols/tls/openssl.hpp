@@ -27,6 +27,10 @@ using bio = std::unique_ptr<bio_st, freed>;
 using context = std::unique_ptr<ssl_ctx_st, freed>;
 using session = std::unique_ptr<ssl_st, freed>;
 
+enum class role { client, server, cluster_node };
+/// A context with the role's protocol versions, ciphers, peer verification and resumption. Error: `openssl_failed`.
+result<context> new_context(role use);
+
 /// What OpenSSL has to say about its last failure; empties its queue.
 std::string last_words();
 

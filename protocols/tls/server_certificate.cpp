@@ -9,7 +9,6 @@
 namespace bv::tls {
 namespace {
 
-constexpr const char* ciphers_of_tls_1_2 = "ECDHE+AESGCM:ECDHE+CHACHA20";
 constexpr std::chrono::seconds between_looks{1};
 
 /// Who offers only what is not spoken here is refused, as RFC 7301 section 3.2 asks.
@@ -50,13 +49,7 @@ result<std::shared_ptr<server_certificate>> server_certificate::open(const setti
 }
 
 result<void> server_certificate::read() {
-  openssl::context made(SSL_CTX_new(TLS_server_method()));
-  BV_ASSERT(made != nullptr, "OpenSSL has memory");
-  SSL_CTX_set_min_proto_version(made.get(), TLS1_2_VERSION);
-  SSL_CTX_set_cipher_list(made.get(), ciphers_of_tls_1_2);
-  SSL_CTX_set_options(made.get(), SSL_OP_NO_RENEGOTIATION);
-  // Sessions are resumed by tickets, which clients keep.
-  SSL_CTX_set_session_cache_mode(made.get(), SSL_SESS_CACHE_OFF);
+  BV_ASSIGN(auto made, openssl::new_context(openssl::role::server));
   if (!how_.protocols.empty()) SSL_CTX_set_alpn_select_cb(made.get(), choose_protocol, &how_.protocols);
   BV_TRY(openssl::use_certificate(*made, files_.certificate, files_.key));
   if (!files_.client_authority.empty()) BV_TRY(ask_for_certificates(*made, files_.client_authority));

@@ -9,9 +9,6 @@
 namespace bv::cluster {
 namespace {
 
-// AES-128 is as good as unbreakable and the fastest of the three.
-constexpr const char* cipher_suites = "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256";
-
 tl::unexpected<error> unusable(const char* code, const std::string& file, const std::string& why) {
   return failure(error_kind::invalid, code, file + ": " + why, file);
 }
@@ -35,18 +32,7 @@ result<void> check_own(SSL_CTX& context, const certificate_files& files) {
 }
 
 result<openssl::context> make_context(const certificate_files& files) {
-  openssl::context made(SSL_CTX_new(TLS_method()));
-  if (!made)
-    return failure(error_kind::internal, "openssl_failed",
-                   "OpenSSL can't make a TLS context: " + openssl::last_words());
-  SSL_CTX_set_min_proto_version(made.get(), TLS1_3_VERSION);
-  SSL_CTX_set_ciphersuites(made.get(), cipher_suites);
-  SSL_CTX_set_verify(made.get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
-  // A resumed session would not look at certificates again.
-  SSL_CTX_set_session_cache_mode(made.get(), SSL_SESS_CACHE_OFF);
-  SSL_CTX_set_num_tickets(made.get(), 0);
-  SSL_CTX_set_options(made.get(), SSL_OP_NO_TICKET);
-
+  BV_ASSIGN(auto made, openssl::new_context(openssl::role::cluster_node));
   BV_TRY(openssl::read_certificate(files.authority));
   if (SSL_CTX_load_verify_file(made.get(), files.authority.c_str()) != 1)
     return unusable("certificate_unreadable", files.authority, openssl::last_words());

@@ -32,6 +32,7 @@ std::optional<application> application_of(std::string_view name, std::string_vie
   const auto place = std::min(page.rfind("</body>"), page.size());
   application found{.address = "/" + std::string(name.substr(0, slash)),
                     .title = between(page, "<title>", '<'),
+                    .app = meta(page, "bv-app"),
                     .needs = {},
                     .first = meta(page, "bv-first"),
                     .frame = meta(page, "bv-frame"),

@@ -9,8 +9,9 @@ namespace bv::web {
 
 /// A folder with an index.html, and what that says of itself.
 struct application {
-  std::string address;             ///< "/shop"
+  std::string address;             ///< "/console"
   std::string title;               ///< as it is written there
+  std::string app;                 ///< it is served only if `[node] apps` has this name; empty: always
   std::vector<std::string> needs;  ///< aggregate types: without one of them it is not served
   std::string first;               ///< "SearchCatalogue?limit=24": a query whose answer comes with the page; or empty
   std::string frame;               ///< like `first`, but its result comes with every view

@@ -13,7 +13,7 @@ namespace bv::web {
 /// By their paths, as "shop/index.html".
 using files = std::map<std::string, http::document>;
 
-/// What the build makes of web/, later than this folder: the pages are typed by the contracts of all domains.
+/// Defined by bundle/, which is built later than this folder: the pages are typed by the contracts of all domains.
 std::vector<http::packed_asset> built_in_files();
 
 files unpack(const std::vector<http::packed_asset>& built_in);

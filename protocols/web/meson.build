@@ -1,4 +1,4 @@
-# Web applications on HTTP's port. Their files are protocols/web/bundle/meson.build's.
-http_sources += files('application.cpp', 'files.cpp', 'page_endpoint.cpp')
+# Web applications on HTTP's port. bundle/ builds their files.
+http_sources += files('application.cpp', 'files.cpp', 'page_endpoint.cpp', 'selection.cpp')
 
 sources = files('protocol.cpp')

@@ -5,6 +5,7 @@
 #include "protocols/http/places.hpp"
 #include "protocols/web/files.hpp"
 #include "protocols/web/page_endpoint.hpp"
+#include "protocols/web/selection.hpp"
 
 namespace bv::web {
 namespace {
@@ -25,6 +26,7 @@ class service final : public edge::service {
   result<void> serve(edge::door& in) override {
     const auto& folder = around_.config.of<settings>().folder;
     BV_ASSIGN(auto all, folder.empty() ? result<files>(unpack(built_in_files())) : read_files(folder));
+    select_pages(all, around_.apps);
     for (auto& [name, file] : all) {
       if (auto found = application_of(name, *file.plain)) {
         const auto hosted = [&](const std::string& type) { return in.contracts().find(type) != nullptr; };

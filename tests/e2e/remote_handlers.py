@@ -23,7 +23,7 @@ def compile_project(project: Path, build: Path) -> None:
     sources = build / "sources"
     shutil.copytree(project, sources, ignore=shutil.ignore_patterns("build", "data", "node_modules"))
     subprocess.run([binary(), "handler", "ts", "--config", "node.toml", "--out", sources / "bv.ts"], cwd=project, check=True, timeout=60)
-    modules = Path(os.environ.get("BV_NPM_MODULES", ROOT / "web" / "node_modules"))
+    modules = Path(os.environ.get("BV_NPM_MODULES", ROOT / "protocols/web" / "node_modules"))
     subprocess.run([modules / ".bin" / "tsc", "-p", sources, "--typeRoots", modules / "@types", "--outDir", build], check=True, timeout=180)
 
 

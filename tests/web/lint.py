@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""lint.py BUILT_WEB NODE_MODULES GRAFANA_MODULES: the type checker and the linter over the applications, their tests and the dashboards."""
+"""lint.py BUILT_TREE NODE_MODULES GRAFANA_MODULES: the type checker and the linter over the applications, their tests and the dashboards."""
 import shutil
 import subprocess
 import sys
@@ -17,7 +17,7 @@ def main() -> int:
     # Both find packages beside the sources only.
     with tempfile.TemporaryDirectory() as folder:
         tree = Path(folder)
-        shutil.copytree(built, tree / "web", symlinks=True, ignore=shutil.ignore_patterns("dist"))
+        shutil.copytree(built, tree, symlinks=True, dirs_exist_ok=True, ignore=shutil.ignore_patterns("dist"))
         shutil.copytree(ROOT / "tests/web", tree / "tests/web", ignore=shutil.ignore_patterns("node_modules"))
         (tree / HARNESS).parent.mkdir(parents=True)
         shutil.copy(ROOT / HARNESS, tree / HARNESS)
@@ -29,10 +29,10 @@ def main() -> int:
             assert path.read_text().startswith("// @ts-check"), f"{path} must start with // @ts-check, or tsc ignores its errors"
         tools = modules / ".bin"
         commands: list[list[str | Path]] = [
-            [tools / "tsc", "-p", "web"],
+            [tools / "tsc", "-p", "actors"],  # includes protocols/web
             [tools / "tsc", "-p", "tests/web"],
             [tools / "oxlint", "--deny-warnings", "-c", "tests/web/.oxlintrc.json", "--ignore-pattern", "client.ts",
-             "--ignore-pattern", "node_modules", "web", "tests/web", DASHBOARDS, K6_SCRIPTS],
+             "--ignore-pattern", "node_modules", "actors", "protocols/web", "tests/web", DASHBOARDS, K6_SCRIPTS],
         ]
         return max([subprocess.run(command, cwd=tree).returncode != 0 for command in commands])
 

@@ -1,7 +1,7 @@
 web_test_modules = custom_target('web_test_modules', kwargs: npm_modules, input: ['package.json', 'package-lock.json'])
 web_tools = meson.current_build_dir() / 'node_modules'
 
-test('web lint', python, args: [files('lint.py'), web_files.full_path() + '.p/web', web_tools, grafana_packages],
+test('web lint', python, args: [files('lint.py'), web_files.full_path() + '.p/tree', web_tools, grafana_packages],
   depends: [web_files, web_test_modules, grafana_modules], suite: 'tidy', timeout: 400)
 
 # tests/groups.toml runs these by default, and the suite `browser` on request.

@@ -8,7 +8,7 @@ import { Heading, NoSuchPage } from "../../../protocols/web/design/page";
 import { bubble, pencil } from "../../../protocols/web/design/social/icons";
 import { NoAccess, Welcome } from "../../../protocols/web/design/social/welcome";
 import { Announcements } from "../../../protocols/web/design/toasts";
-import { sliders } from "../../shop/web/desk/icons";
+import { sliders } from "../../../protocols/web/design/admin/icons";
 import { reachable } from "../../../protocols/web/shared/node";
 import { workOffline } from "../../../protocols/web/shared/offline";
 import { idOf } from "../../../protocols/web/shared/path_ids";

@@ -64,7 +64,7 @@ export function PromotePage(): JSX.Element {
         <CommandForm<{ postId: string }> verb="Publish" says="The promotion is published." onDone={({ postId }) => { forgetTimeline(); navigate(postAddress({ author: me, postId })); }}
           send={(form, options) => node.ask(myEntity, "promote", { text: text.trim(), link: form.text("link"), until: form.instant("until") }, options)}>
           <TextArea label="Text" placeholder="What do you want to announce?" rows={4} required text={text} onText={setText} charactersMax={postCharactersMax} />
-          <Field label="Link" hint="Optional. A path such as /shop, or an HTTPS address."><input name="link" pattern="(https://|/).*" autocapitalize="off" /></Field>
+          <Field label="Link" hint="Optional. A path such as /feed/people, or an HTTPS address."><input name="link" pattern="(https://|/).*" autocapitalize="off" /></Field>
           <Field label="Show until"><input name="until" type="datetime-local" required /></Field>
         </CommandForm>
       </div>

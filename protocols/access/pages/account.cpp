@@ -31,8 +31,7 @@ result<html> keys_section(const environment& around, const std::string& tenant, 
                          {one.name, join(one.scopes, " "), day_of(one.expires_at), day_of(one.last_used_at)}),
                 "/auth/account/revoke-key", one.id, "Revoke");
   return section("API keys", rows,
-                 form("/auth/keys",
-                      input("Key name", "name", "text", "off") + input("Scopes", "scopes", "text", "off", "order:read"),
+                 form("/auth/keys", input("Key name", "name", "text", "off") + input("Scopes", "scopes", "text", "off"),
                       "Create a key for 90 days"));
 }
 

@@ -8,7 +8,7 @@ interface Start {
   principal: string;
   roles: string[];
   scopes: string[];
-  /** The provider of card payments: "mock", "stripe" or "soap". */
+  /** The provider of card payments: "mock", "stripe" or "soap". Empty if no application takes payments. */
   paymentProvider: string;
   applications: { address: string; title: string }[];
   /** The answer to the page's `bv-first`, at the application's own address. */
@@ -31,6 +31,9 @@ function believedName(): string {
 export const me = start.believesNames ? believedName() : start.principal;
 export const isGuest = start.roles.includes("guest");
 export const loggedIn = start.believesNames || (start.proof !== "nothing" && !isGuest);
+
+/** Whether the node serves a page at this address. It does not if the page's application is off. */
+export const hasPage = (address: string): boolean => start.applications.some((page) => page.address === address);
 
 /** Cards are entered on the provider's page. The mock and a SOAP gateway have none. */
 export const hasPaymentPage = start.paymentProvider === "stripe";

@@ -2,7 +2,7 @@
 //
 //   built files      from the cache: their names have a hash
 //   pages            from the node; if that is silent, the page that it gives to somebody who shows nothing
-//   the catalogue    from the node; if that is silent, what it has said last
+//   offline paths    from the node; if that is silent, what it has said last
 //   all else         is not touched, so nothing of a person is ever kept here
 //
 // It imports nothing: a chunk that it shared with the pages would make it a module, which not all browsers run as a worker.
@@ -27,7 +27,9 @@ type Manifest = Record<string, { file: string; imports?: string[]; dynamicImport
 const worker = self as unknown as WorkerScope;
 const home = new URL(worker.registration.scope).pathname;
 const filesCache = `bv-files:${home}`, catalogueCache = "bv-catalogue";
-const catalogue = /^\/api\/(catalog\/(search|articles\/[^/]+|pictures\/[^/]+\/file)|shops\/main|bv\/storefront(\/legal)?)$/;
+/** The build joins the patterns of the pages' offline_paths.txt files. */
+declare const OFFLINE_PATHS: string;
+const catalogue = new RegExp(`^(${OFFLINE_PATHS})$`);
 
 /** A node that takes longer counts as silent, if there is something to show in its place. */
 const patienceMs = 5000;

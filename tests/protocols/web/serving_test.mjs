@@ -15,6 +15,14 @@ for (const [name, text] of Object.entries({
   "stall/index.html": page("Stall", ["bv-needs", "cart product"], ["bv-first", "SearchCatalogue?limit=1&text=trap"]),
   "office/index.html": page("Office", ["bv-first", "ListOrders"]),
   "zoo/index.html": page("Zoo", ["bv-needs", "cart zebra"]),
+  "off/index.html": page("Off", ["bv-app", "zoo"], ["bv-needs", "cart product"]),
+  "assets.json": JSON.stringify({
+    "off/index.html": { file: "assets/off-1234.js", imports: ["shared", "missing", 7], css: null },
+    "stall/index.html": { imports: ["shared", "malformed"] },
+    shared: { file: "assets/a-1234.js", imports: ["shared"] },
+    malformed: [],
+  }),
+  "assets/off-1234.js": "export {};",
   "typo/index.html": page("Typo", ["bv-first", "SearchCatalog"]),
   "assets/a-1234.js": "export {};",
   "openapi.json": "{}",
@@ -68,6 +76,37 @@ test("not served: what lacks its types or its query, what is hidden, and what th
   for (const path of ["/zoo", "/typo", "/.secret", "/.git/config"]) assert.equal((await get(path)).status, 404, path);
   assert.ok((await (await get("/openapi.json")).json()).paths);
   for (const path of ["/typo", "/openapi.json"]) assert.match(node.log(), new RegExp(`a page is not served.*${path}`));
+});
+
+test("a page of an application that is off is not served, even if types have the names that it needs", async () => {
+  for (const path of ["/off", "/off/index.html", "/assets/off-1234.js"]) assert.equal((await get(path)).status, 404, path);
+});
+
+test("only the applications that are on have built-in pages, links and assets", async () => {
+  const assetsOf = (entry) => [entry.file, ...(entry.css ?? []), ...(entry.assets ?? [])].map((name) => `/${name}`);
+  let chatScript;
+  for (const [apps, addresses] of [["chat", ["/chat", "/console"]], ["", ["/console"]]]) {
+    const { url } = await startNode({ BV_NODE_APPS: apps });
+    const text = async (path) => (await fetch(url + path)).text();
+    async function expectStatus(path, status) {
+      const response = await fetch(url + path);
+      await response.arrayBuffer();
+      assert.equal(response.status, status, `${path} with apps = [${apps}]`);
+    }
+    for (const path of ["/chat", "/console", "/desk", "/devices", "/feed", "/shop", "/wallet"]) await expectStatus(path, addresses.includes(path) ? 200 : 404);
+
+    const start = startOf(await text("/console"));
+    assert.deepEqual(start.applications.map(({ address }) => address), addresses);
+    assert.equal(start.paymentProvider, "");
+
+    const manifest = JSON.parse(await text("/assets.json"));
+    assert.deepEqual(Object.keys(manifest).filter((name) => name.endsWith(".html")).sort(), addresses.map((address) => `${address.slice(1)}/index.html`));
+    for (const path of new Set(Object.values(manifest).flatMap(assetsOf))) await expectStatus(path, 200);
+    for (const address of addresses)
+      for (const path of (await text(address)).match(/\/assets\/[^"]+/g)) await expectStatus(path, 200);
+    chatScript ??= `/${manifest["chat/index.html"].file}`;
+    await expectStatus(chatScript, apps ? 200 : 404);
+  }
 });
 
 test("a node whose folder of pages is not there does not start, and says so", () => {

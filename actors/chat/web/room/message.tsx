@@ -4,7 +4,7 @@ import { Avatar } from "../../../../protocols/web/design/social/avatar";
 import { pencil } from "../../../../protocols/web/design/social/icons";
 import { QueuedStatus } from "../../../../protocols/web/design/social/queued_status";
 import { ClampedText, UserText } from "../../../../protocols/web/design/social/user_text";
-import { back } from "../../../shop/web/desk/icons";
+import { back } from "../../../../protocols/web/design/admin/icons";
 import { moment } from "../../../../protocols/web/shared/format";
 import type { Queued } from "../../../../protocols/web/shared/queued";
 import { clock } from "../../../../protocols/web/shared/times";

@@ -4,7 +4,7 @@ import { Icon, lens } from "../../../../protocols/web/design/icon";
 import { Heading } from "../../../../protocols/web/design/page";
 import { people } from "../../../../protocols/web/design/social/icons";
 import { Empty, Refusal } from "../../../../protocols/web/design/states";
-import { lock } from "../../../shop/web/desk/icons";
+import { lock } from "../../../../protocols/web/design/admin/icons";
 import { counted } from "../../../../protocols/web/shared/counted";
 import { node } from "../../../../protocols/web/shared/node";
 import { useAct, useAnswer } from "../../../../protocols/web/shared/use_answer";

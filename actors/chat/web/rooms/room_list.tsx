@@ -4,7 +4,7 @@ import { Icon } from "../../../../protocols/web/design/icon";
 import { Avatar } from "../../../../protocols/web/design/social/avatar";
 import { Loaded, Refusal } from "../../../../protocols/web/design/states";
 import { toast } from "../../../../protocols/web/design/toasts";
-import { lock } from "../../../shop/web/desk/icons";
+import { lock } from "../../../../protocols/web/design/admin/icons";
 import { node } from "../../../../protocols/web/shared/node";
 import { age } from "../../../../protocols/web/shared/times";
 import { useAct } from "../../../../protocols/web/shared/use_answer";

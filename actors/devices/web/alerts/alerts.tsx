@@ -12,7 +12,7 @@ import { moment } from "../../../../protocols/web/shared/format";
 import { node } from "../../../../protocols/web/shared/node";
 import { useAct, useAnswer } from "../../../../protocols/web/shared/use_answer";
 import { deviceAddress } from "../addresses";
-import { bell } from "../icons";
+import { bell } from "../../../../protocols/web/design/admin/icons";
 import { can } from "../permissions";
 import { useChanges } from "../../../../protocols/web/shared/refresh";
 import { Severity } from "./conditions";

@@ -2,7 +2,7 @@ import type { JSX } from "preact";
 import { Link } from "wouter-preact";
 import { Page } from "../../../../protocols/web/design/page";
 import { Loaded } from "../../../../protocols/web/design/states";
-import { sliders } from "../../../shop/web/desk/icons";
+import { sliders } from "../../../../protocols/web/design/admin/icons";
 import { useQuery } from "../../../../protocols/web/shared/address";
 import { List } from "../../../../protocols/web/design/admin/lists";
 import { node } from "../../../../protocols/web/shared/node";

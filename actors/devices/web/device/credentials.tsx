@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { useLocation } from "wouter-preact";
-import { lock } from "../../../shop/web/desk/icons";
+import { lock } from "../../../../protocols/web/design/admin/icons";
 import { CommandButton } from "../../../../protocols/web/design/admin/command";
 import { Card, List } from "../../../../protocols/web/design/admin/lists";
 import type { Device } from "../../../../protocols/web/shared/client";

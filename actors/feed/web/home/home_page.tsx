@@ -15,7 +15,7 @@ import { currentOf } from "../posts/versions";
 import { keyOf, myEntity, refOf } from "../types";
 import { checkSoon } from "./live";
 import type { Order } from "./query";
-import { SaleCard, Ticker } from "./sales";
+import { hasShop, SaleCard, Ticker } from "./sales";
 import { dismissResume, entryKey, loadOlder, loadTimeline, order, problem, scroll, setOrder, showWaiting, type Timeline, timeline, waitingMax } from "./timeline";
 
 const orders: Record<Order, string> = { CHRONOLOGICAL: "Latest", RANKED: "Top" };
@@ -67,7 +67,7 @@ function Entries({ shown }: { shown: Timeline }): JSX.Element {
       <div ref={list} class="timeline stack" tabIndex={-1}>
         {entries.map((entry) => {
           // The ticker has the current numbers, and lacks a sale that has ended.
-          const sale = entry.sale && ticker.find(({ saleId }) => saleId === entry.sale?.saleId);
+          const sale = hasShop && entry.sale && ticker.find(({ saleId }) => saleId === entry.sale?.saleId);
           return entry.post ? <PostCard key={entryKey(entry)} post={entry.post} /> : sale && <SaleCard key={entryKey(entry)} sale={sale} />;
         })}
       </div>
@@ -104,7 +104,7 @@ export function HomePage(): JSX.Element {
   return (
     <Page title="Home" acts={switcher}>
       <div class="stack">
-        {!!shown?.ticker.length && <Ticker sales={shown.ticker} />}
+        {hasShop && !!shown?.ticker.length && <Ticker sales={shown.ticker} />}
         <Composer />
         {shown && <Entries shown={shown} />}
         {!shown && !problem.value && (reachable.value ? <p class="loading" role="status">Loading…</p> : <Empty>Posts are shown when the connection returns.</Empty>)}

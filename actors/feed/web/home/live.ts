@@ -3,15 +3,19 @@ import { throttled, throttledQueue } from "../../../../protocols/web/shared/thro
 import { useEvents } from "../../../../protocols/web/shared/use_events";
 import { noteDeleted, refresh } from "../posts/versions";
 import { keyOf, type PostRef } from "../types";
+import { hasShop } from "./sales";
 import { checkNewer, entryKey, loadTimeline, setUnitsLeft, timeline } from "./timeline";
 
 /** docs/apps/feed.md adds up the request rates. */
 const checkIntervalMs = 4000, editIntervalMs = 4000, burst = 5, retryDelayMs = 5000;
 
-const types = [
+const postTypes = [
   "feed.bv_author.posted.v1", "feed.bv_author.edited.v1", "feed.bv_author.deleted.v1",
+] satisfies (keyof Aggregates["bv_author"]["events"])[];
+const saleTypes = [
   "ecommerce.sale_ticker.started.v1", "ecommerce.sale_ticker.counted.v1", "ecommerce.sale_ticker.ended.v1",
-] satisfies (keyof Aggregates["bv_author"]["events"] | keyof Aggregates["sale_ticker"]["events"])[];
+] satisfies (keyof Aggregates["sale_ticker"]["events"])[];
+const types = hasShop ? [...postTypes, ...saleTypes] : postTypes;
 
 let retry: ReturnType<typeof setTimeout> | undefined;
 

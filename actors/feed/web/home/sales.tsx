@@ -2,10 +2,14 @@ import type { JSX } from "preact";
 import { Icon } from "../../../../protocols/web/design/icon";
 import { Avatar } from "../../../../protocols/web/design/social/avatar";
 import { Badge } from "../../../../protocols/web/design/states";
-import { bolt } from "../../../shop/web/desk/icons";
+import { bolt } from "../../../../protocols/web/design/admin/icons";
 import { count, money } from "../../../../protocols/web/shared/format";
 import { Countdown } from "../../../../protocols/web/design/countdown";
+import { hasPage } from "../../../../protocols/web/shared/who";
 import type { Sale } from "../types";
+
+/** The feed may still list sales from before the shop was switched off. */
+export const hasShop = hasPage("/shop");
 
 const productAddress = (sale: Sale): string => `/shop/products/${encodeURIComponent(sale.sku)}`;
 

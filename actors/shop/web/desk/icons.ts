@@ -1,17 +1,13 @@
 export const sun = "M12 16a4 4 0 1 0 0-8 4 4 0 0 0 0 8zM12 3v2M12 19v2M3 12h2M19 12h2M5.6 5.6L7 7M17 17l1.4 1.4M5.6 18.4L7 17M17 7l1.4-1.4";
 export const tray = "M4 13l2.5-8h11l2.5 8v6H4zM4 13h5l1 2.5h4l1-2.5h5";
 export const list = "M4 6.5L5.5 8 8 5M4 12.5L5.5 14 8 11M12 6.5h8M12 12.5h8M12 18.5h8M5 18.5h2";
-export const back = "M8.5 5L4 9.5 8.5 14M4 9.5h11a4.75 4.75 0 0 1 0 9.5h-4";
 export const box = "M12 3l8 4.5v9L12 21l-8-4.5v-9zM4 7.5l8 4.5 8-4.5M12 12v9";
 export const shelves = "M4 13h8v7H4zM12 13h8v7h-8zM8 6h8v7H8zM12 6v2.5";
-export const bolt = "M13 3L5.5 13.5H11L10.5 21l8-10.5H13z";
 export const tag = "M4 4h7.5l9 9-7.5 7.5-9-9zM8.5 8.5h.01";
 export const columns = "M4 20h16M7 16v-4M12 16V5M17 16V9";
 export const pulse = "M3 12h4l3-7 4 14 3-7h4";
 export const sheet = "M6 3.5h8l4 4v13H6zM14 3.5v4h4M9 12.5h6M9 16h6";
 export const plug = "M9 3v4M15 3v4M6.5 7h11v4a5.5 5.5 0 0 1-11 0zM12 16.5V21";
-export const sliders = "M4 7h9M17 7h3M4 17h3M11 17h9M15 9a2 2 0 1 0 0-4 2 2 0 0 0 0 4zM9 19a2 2 0 1 0 0-4 2 2 0 0 0 0 4z";
 export const awning = "M3.5 10L5.5 4.5h13l2 5.5zM5.5 10v9.5h13V10M10 19.5V14h4v5.5";
 export const scanner = "M4 8V5h3M17 5h3v3M20 16v3h-3M7 19H4v-3M8 9v6M12 9v6M16 9v6";
 export const speech = "M4 5h16v11H11l-4 4v-4H4zM8 9h8M8 12h5";
-export const lock = "M5.5 11h13v9h-13zM8.5 11V7.5a3.5 3.5 0 0 1 7 0V11";

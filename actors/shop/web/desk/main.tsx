@@ -9,6 +9,7 @@ import { loggedIn, loginAddress, may } from "../../../../protocols/web/shared/wh
 import { Till } from "./till/till";
 import { LiveSales } from "./analytics/live_sales";
 import { Experiments, flask } from "./experiments/experiments";
+import { back, bolt, lock, sliders } from "../../../../protocols/web/design/admin/icons";
 import * as icons from "./icons";
 import { Coupons } from "./offers/coupons";
 import { Sales } from "./offers/sales";
@@ -46,13 +47,13 @@ const departments: Department[] = [
   { name: "Today", href: "/desk", icon: icons.sun, scope: fulfil, views: { "": Today } },
   { name: "Orders", href: "/desk/orders", icon: icons.tray, scope: fulfil, views: { "": Orders, "/:id": OneOrder } },
   { name: "Picking list", href: "/desk/picking", icon: icons.list, scope: fulfil, views: { "": Picking } },
-  { name: "Returns", href: "/desk/returns", icon: icons.back, scope: fulfil, views: { "": Returns, "/failed-refunds": FailedRefunds } },
+  { name: "Returns", href: "/desk/returns", icon: back, scope: fulfil, views: { "": Returns, "/failed-refunds": FailedRefunds } },
   { name: "Fraud review", href: "/desk/review", icon: shield, scope: "bv_fraud:read:any", views: { "": ReviewQueue } },
   { name: "Support", href: "/desk/support", icon: icons.speech, scope: "bv_support:answer:any", views: { "": SupportQueue, "/:id": OneCase } },
   { name: "Till", href: "/desk/till", icon: icons.scanner, scope: "merchant:manage", views: { "": Till } },
   { name: "Products", href: "/desk/products", icon: icons.box, scope: "product:write", views: { "": Products, "/new": NewProduct, "/import": Import, "/:id": OneProduct } },
   { name: "Stock", href: "/desk/stock", icon: icons.shelves, scope: "inventory:read", views: { "": Stock } },
-  { name: "Sales", href: "/desk/sales", icon: icons.bolt, scope: "sale:read", views: { "": Sales } },
+  { name: "Sales", href: "/desk/sales", icon: bolt, scope: "sale:read", views: { "": Sales } },
   { name: "Coupons", href: "/desk/coupons", icon: icons.tag, scope: "promotion:read", views: { "": Coupons } },
   { name: "Live sales", href: "/desk/live", icon: icons.pulse, scope: fulfil, views: { "": LiveSales } },
   { name: "Reports", href: "/desk/reports", icon: icons.columns, scope: fulfil, views: { "": Reports } },
@@ -61,14 +62,14 @@ const departments: Department[] = [
   { name: "Webhooks", href: "/desk/webhooks", icon: icons.plug, scope: "webhook:read", views: { "": Webhooks, "/:id": OneWebhook } },
   { name: "Staff", href: "/desk/staff", icon: person, scope: "person:read:any", views: { "": Staff } },
   { name: "Storefront", href: "/desk/storefront", icon: icons.awning, scope: "shop:write", views: { "": Storefront } },
-  { name: "Store settings", href: "/desk/terms", icon: icons.sliders, scope: "shop:write", views: { "": Terms } },
+  { name: "Store settings", href: "/desk/terms", icon: sliders, scope: "shop:write", views: { "": Terms } },
 ];
 const mine = departments.filter((one) => may(one.scope));
 
 const KeptOut = (): JSX.Element => (
   <Page title={mine.length ? "You do not have permission to view this page" : "The merchant admin is for the shop’s staff"}>
     <div class="card">
-      <Empty icon={icons.lock}>
+      <Empty icon={lock}>
         {loggedIn ? <p>Your account has no role that allows it. An admin of the shop can give you one.</p> : <a class="button primary" href={loginAddress()}>Log in</a>}
         {!mine.length && <a href="/shop">To the shop</a>}
       </Empty>

@@ -51,7 +51,7 @@ function Notices({ regions: { self, nodes, rejected = [], operation, outboxPendi
       {nodes.map(({ name, followProblem }) => followProblem && <p key={name} class="notice warn anywhere">{name}: {followProblem.message}</p>)}
       {operation?.state === "running" && <p class="notice info">The {operation.kind} is running: {operation.detail}.</p>}
       {operation?.state === "failed" && <p class="notice warn anywhere">The last {operation.kind} failed: {operation.failure?.message}.</p>}
-      {outboxPending > 0 && <p class="notice info">{counted(outboxPending, "chat or feed write waits", "chat or feed writes wait")} for the primary.</p>}
+      {outboxPending > 0 && <p class="notice info">{counted(outboxPending, "write waits", "writes wait")} for the primary.</p>}
     </>
   );
 }

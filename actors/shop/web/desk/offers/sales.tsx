@@ -6,7 +6,7 @@ import { count, money } from "../../../../../protocols/web/shared/format";
 import { node } from "../../../../../protocols/web/shared/node";
 import { useAnswer } from "../../../../../protocols/web/shared/use_answer";
 import { may } from "../../../../../protocols/web/shared/who";
-import { bolt } from "../icons";
+import { bolt } from "../../../../../protocols/web/design/admin/icons";
 import { useQuery } from "../../../../../protocols/web/shared/address";
 import { randomId } from "../../../../../protocols/web/shared/bytes";
 import { CommandButton } from "../../../../../protocols/web/design/admin/command";

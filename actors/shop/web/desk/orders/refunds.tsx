@@ -9,7 +9,7 @@ import { node } from "../../../../../protocols/web/shared/node";
 import type { Standing } from "../../shared/order_status";
 import { useAnswer } from "../../../../../protocols/web/shared/use_answer";
 import { may, me } from "../../../../../protocols/web/shared/who";
-import { back } from "../icons";
+import { back } from "../../../../../protocols/web/design/admin/icons";
 import { addressOf, useQuery } from "../../../../../protocols/web/shared/address";
 import { CommandButton } from "../../../../../protocols/web/design/admin/command";
 import { List } from "../../../../../protocols/web/design/admin/lists";

@@ -7,7 +7,7 @@ import { node } from "../../../../../protocols/web/shared/node";
 import { returnStanding } from "../../shared/order_status";
 import { useAnswer } from "../../../../../protocols/web/shared/use_answer";
 import { me } from "../../../../../protocols/web/shared/who";
-import { back } from "../icons";
+import { back } from "../../../../../protocols/web/design/admin/icons";
 import { useQuery } from "../../../../../protocols/web/shared/address";
 import { CommandButton } from "../../../../../protocols/web/design/admin/command";
 import { Check } from "../../../../../protocols/web/design/admin/fields";

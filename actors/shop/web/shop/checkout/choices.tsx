@@ -8,7 +8,7 @@ import type { Account, Address, Bill, Means, Shop } from "../../../../../protoco
 import { type Money, money } from "../../../../../protocols/web/shared/format";
 import { node } from "../../../../../protocols/web/shared/node";
 import { useAct, useAnswer } from "../../../../../protocols/web/shared/use_answer";
-import { hasPaymentPage, may, me, simulatesPayments, start } from "../../../../../protocols/web/shared/who";
+import { hasPage, hasPaymentPage, may, me, simulatesPayments } from "../../../../../protocols/web/shared/who";
 import { t } from "../../../../../protocols/web/shared/words";
 import { term } from "../words/language";
 import { askQuote } from "./quote";
@@ -50,7 +50,7 @@ interface PaymentProps {
 }
 
 export function Payment({ total, terms, chosen, onChoose }: PaymentProps): JSX.Element {
-  const hasWallets = may("wallet:pay") && start.applications.some((one) => one.address === "/wallet");
+  const hasWallets = may("wallet:pay") && hasPage("/wallet");
   const wallet = useAnswer<Account.State | undefined>(async (signal) => (hasWallets ? node.state(`account/${me}`, { signal }) : { ok: true, value: undefined }), []).value;
   const fits = wallet && total && wallet.currency === total.currency && wallet.available >= total.minor;
   const available = wallet && money({ minor: wallet.available, currency: wallet.currency });

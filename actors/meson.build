@@ -11,6 +11,8 @@ included_apps = get_option('apps') != ['auto'] ? get_option('apps') : []
 if alone and get_option('apps') == ['auto']
   included_apps = applications.keys()
 endif
+# The shop switches the wallet on.
+included_apps += 'shop' in included_apps and 'wallet' not in included_apps ? ['wallet'] : []
 compiled_apps = []
 foreach app : included_apps
   assert(app in applications, '-Dapps: there is no application "@0@"; choose from @1@'.format(app, ', '.join(applications.keys())))
@@ -106,4 +108,4 @@ adapters_dep = declare_dependency(link_with: adapter_libs, dependencies: adapter
 configure_file(output: 'app_names.inc', input: 'names.inc.in', configuration: {'names': app_names})
 configure_file(output: 'domain_names.inc', input: 'names.inc.in', configuration: {'names': domain_names})
 apps_needs = [adapters_dep, sim_dep]
-apps_lib = static_library('apps', platform_sim_sources, app_sources, 'domains.cpp', cpp_args: cold, dependencies: apps_needs)
+apps_lib = static_library('apps', platform_sim_sources, app_sources, 'app_catalog.cpp', 'domains.cpp', cpp_args: cold, dependencies: apps_needs)

@@ -1,29 +1,47 @@
 """What tools/tidy knows of this project: its layers, who may see which library, and what no code says."""
 import re
 
-# A folder may include only what has a lower rank (or itself). `*` stands for one folder name: `actors/domains/*` are the domains.
+# The top-level folders, lowest first.
+TOP_FOLDERS = ["base", "storage", "runtime", "sagas", "sim", "protocols", "include", "actors", "tools"]
+# (files, header): the only includes of public headers from below include/. The last is a user's program; the others implement the header.
+PUBLIC_HEADER_USERS = [("sagas/library/*.cpp", "*.hpp"), ("sim/checkers/public_invariants.cpp", "system_invariant.hpp"),
+                       ("sim/plan/public_playbook.hpp", "invariant.hpp"), ("protocols/caf_gateway/example/order.cpp", "caf_gateway.hpp")]
+
+# Domains and adapters are in several places. The tables below call them `domains/NAME` and `adapters/NAME`, wherever they are.
+ADAPTER_FOLDER = re.compile(r"actors/(?:shared/(stripe|soap|card_provider)|(\w+)/adapters)/")
+DOMAIN_FOLDER = re.compile(r"(?:protocols/(identity)|protocols/(\w+)/domain|actors/(?!\w+/(?:web/|app\.cpp$))"
+                           r"(?:(?:shop|shared)/(\w+)|devices/(telemetry)|(?!shop/|shared/)(\w+)))/")
+DOMAIN_NAMES = {"connector": "connectors", "wallet": "payments", "webhook": "webhooks"}  # where the folder has another name
+# The domains and tests in actors/shared are compiled with this application.
+SHARED_DOMAINS_APP = "shop"
+
+# A layer may include only itself and those before it. `*` stands for one name; `actors` is each app.cpp and the list of applications.
 LAYERS = ["base", "base/schema", "storage", "runtime/replication", "runtime", "runtime/common", "sagas/engine", "sagas/processor",
-          "include/bitvelocity", "sagas/library", "sim", "actors/domains/*", "actors/domains", "protocols/*", "tools", "tests"]
+          "include/bitvelocity", "sagas/library", "sim", "domains/*", "protocols/*", "adapters/*", "actors", "tools", "tests"]
 # Beyond the ranks: pairs that the order alone would permit.
 FORBIDDEN_EDGES = [
     ("protocols/*", "sim", "a protocol runs without the simulator"),
+    ("adapters/*", "sim", "an adapter runs without the simulator"),
 ]
 # (folder, folder): what includes from one that the build comes to later, and why it may.
-UPWARDS = {("base/schema/generator", "base/schema"): "the words of contracts' annotations are made before the generator"}
+UPWARDS = {("base/schema/generator", "base/schema"): "the words of contracts' annotations are made before the generator",
+           ("runtime/common", "runtime"): "it is a layer above the runtime, and is compiled with sagas/"}
 # Who may name a domain (`actors/shop/commerce/…`, `commerce::…`) beside the domains themselves. All others know it by its contracts alone.
 DOMAIN_KNOWN_IN = {
     "tests": "they try everything with the shop",
     "protocols/mqtt": "it adds sockets to the broker, which is a domain so that the simulator runs it",
+    "adapters/devices": "it serves topics of the MQTT broker",
     "tools/bench": "it measures what the shop and the ledger do",
     "tools/cli/client": "the ledger's own commands",
     "tools/cli/model": "it trains and imports models",
-    "tools/cli/library": "people and their logins are in every program",
 }
+# Code outside a domain shares its namespace, so only includes show who uses the domain.
+SHARED_NAMESPACES = ["devices"]
 # Every program has the contracts of these domains, so any folder above the domains may include them.
-PLATFORM_DOMAINS = ["connectors", "devices", "identity", "mqtt", "notifications", "telemetry", "webhooks"]
+PLATFORM_DOMAINS = ["connectors", "identity", "mqtt", "notifications", "webhooks"]
 # These domains are written as an outside developer would write them: against include/bitvelocity.
 PUBLIC_API_DOMAINS = ["chat", "feed", "support"]
-CONTRACT_HEADER = re.compile(r"^(actors/domains/\w+/contracts/\w+|base/schema/common)\.hpp$")
+CONTRACT_HEADER = re.compile(r"^(domains/\w+/contracts/\w+|base/schema/common)\.hpp$")
 PUBLIC_OR_STANDARD = re.compile(r"^(bitvelocity/\w+\.hpp|\w+)$")
 
 # Sources that no build file names, and who builds them.
@@ -39,10 +57,10 @@ BUILT_ELSEWHERE = {"protocols/rpc/example/*": "tests/e2e/client_library_test.py,
 
 # Third-party headers and the only layers, or folders, that may see them; the tests of such a layer may too.
 LIBRARIES = [
-    (re.compile(r"^caf/"), "CAF", ["runtime", "sagas/engine", "sim", "protocols/basp", "protocols/caf_gateway", "protocols/cluster"]),
+    (re.compile(r"^caf/"), "CAF", ["runtime", "sim", "protocols/basp", "protocols/caf_gateway", "protocols/cluster"]),
     (re.compile(r"^raft(/|\.h)"), "libraft", ["runtime/replication"]),
     (re.compile(r"^rocksdb/"), "RocksDB", ["storage", "tools/bench"]),
-    (re.compile(r"^boost/(asio|beast)"), "Beast/Asio", ["protocols/*", "tools/bench"]),
+    (re.compile(r"^boost/(asio|beast)"), "Beast/Asio", ["protocols/*", "adapters/*", "tools/bench"]),
     (re.compile(r"^librdkafka/"), "librdkafka", ["protocols/kafka", "tools/bench"]),
     (re.compile(r"^amqp(_\w+)?\.h"), "librabbitmq", ["protocols/amqp", "tools/bench"]),
     (re.compile(r"^libpq-fe\.h"), "libpq", ["protocols/postgres"]),
@@ -51,22 +69,22 @@ LIBRARIES = [
     (re.compile(r"^(CLI/|toml)"), "the command line's and the config's libraries", ["tools/cli/bv", "tools/cli/region", "tools/cli/sdk", "tools/server/node", "sim/plan"]),
     (re.compile(r"^(lua|lauxlib|lualib)\.h"), "Lua", ["tools/server/lua", "tools/repl/simulated", "tools/repl/terminal"]),
     (re.compile(r"^histedit\.h"), "libedit", ["tools/repl/terminal"]),
-    (re.compile(r"^prometheus/"), "prometheus-cpp", ["protocols/*", "tools/server/node"]),
+    (re.compile(r"^prometheus/"), "prometheus-cpp", ["protocols/*", "adapters/*", "tools/server/node"]),
     (re.compile(r"^(doctest|rapidcheck)"), "test libraries", ["tests", "include/bitvelocity"]),
 ]
 # Rules and views are pure functions: nothing in them may reach the machine, nor know who calls them. A story reaches no machine either.
-PURE = ["runtime/common/*", "actors/domains/*/rules/*", "actors/domains/*/views/*"]
-NO_MACHINE = [*PURE, "actors/domains/*/sagas/*", "sagas/processor/*"]
+PURE = ["runtime/common/*", "domains/*/rules/*", "domains/*/views/*"]
+NO_MACHINE = [*PURE, "domains/*/sagas/*", "domains/letters/*", "sagas/processor/*"]
 # Reads reference data that is constant while the process runs.
 REFERENCE_DATA = ["runtime/common/zones/zone_database.cpp"]
 IMPURE = re.compile(r"^(thread|mutex|atomic|condition_variable|future|fstream|iostream|filesystem|random|ctime|"
                     r"unistd\.h|sys/.*|spdlog/.*|boost/.*|rocksdb/.*)$")
-CALLERS = re.compile(r"^(sagas|sim|protocols/(?!schema/)\w+|actors/domains/\w+/(sagas|sim))/")
-SIMULATION = re.compile(r"^(sim/|actors/domains/\w+(/sim/|_simulation\.hpp))")
+CALLERS = re.compile(r"^(sagas|sim|protocols|adapters|domains/\w+/(sagas|sim))/")
+SIMULATION = re.compile(r"^(sim/|domains/\w+/(sim/|_simulation\.hpp))")
 
 # What the simulator runs must take time and chance from its seams.
 DETERMINISTIC = ["base", "base/schema", "storage", "runtime/replication", "runtime", "sagas/engine", "runtime/common", "sagas/processor",
-                 "sagas/library", "actors/domains/*"]
+                 "sagas/library", "domains/*"]
 CALLS = [
     ("clock", re.compile(r"\bchrono::(system|steady|high_resolution)_clock\b|\bgettimeofday\s*\(|"
                          r"\bclock_gettime\s*\(|\bstd::time\s*\("), "reads a clock: take runtime::clock", DETERMINISTIC),

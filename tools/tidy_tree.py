@@ -1,15 +1,16 @@
 """How tools/tidy reads the tree: its files, the layer of each, their includes, and their code without comments."""
 import re
 import sys
+from functools import cache
 
-from tidy_tables import LAYERS
+from tidy_tables import ADAPTER_FOLDER, DOMAIN_FOLDER, DOMAIN_NAMES, LAYERS
 
 SKIPPED_FOLDERS = {"node_modules", "__pycache__", "golden", "third_party", "template"}  # a template is a project of its own
 GENERATED = ("protocols/web/dist/", "protocols/web/shared/client.ts")  # protocols/web/pages.md
 OWN_PROJECTS = ("docs/examples/bikes/cpp/",)  # their includes start at their own root
 CPP = {".cpp", ".hpp", ".h", ".cc"}
 INCLUDE = re.compile(r'^\s*#\s*include\s+(["<])([^">]+)[">]')
-DOMAIN = re.compile(r"actors/domains/(\w+?)(?:/|_(?:aggregates|simulation)\.hpp$)")  # the build generates these two headers for a domain
+DOMAIN_HEADER = re.compile(r"(?:actors|protocols)/(\w+)(_(?:aggregates|simulation)\.hpp)$")  # the build generates these two headers for a domain
 ALLOW = re.compile(r"tidy-allow: ([\w-]+): \S")
 
 
@@ -41,28 +42,49 @@ class Source:
                    for n in (number - 1, number - 2))
 
 
-def domain_of(name):
+@cache
+def logical(name: str) -> str:
+    """A file's name in tidy_tables.py: `domains/payments/rules/account.cpp` for actors/wallet/rules/account.cpp."""
+    if found := DOMAIN_HEADER.match(name):
+        return f"domains/{found[1]}/{found[2]}"
+    for kind, pattern in (("adapters", ADAPTER_FOLDER), ("domains", DOMAIN_FOLDER)):
+        if found := pattern.match(name):
+            folder = next(group for group in found.groups() if group)
+            return f"{kind}/{DOMAIN_NAMES.get(folder, folder)}/{name[found.end():]}"
+    return re.sub(r"^protocols/schema/", "base/schema/", name)  # a link
+
+
+def domain_of(name: str) -> str | None:
     """`commerce` for all that lies in actors/shop/commerce, None for what is no domain's."""
-    found = DOMAIN.match(name)
-    return found.group(1) if found else None
+    return logical(name).split("/")[1] if logical(name).startswith("domains/") else None
+
+
+def domain_folder(name: str) -> str | None:
+    """The folder of the file's domain. None for a header that the build generates outside it."""
+    found = DOMAIN_FOLDER.match(name)
+    return found[0].rstrip("/") if found and domain_of(name) else None
+
+
+def domain_part(name: str) -> str:
+    """The folder or file directly in the domain's folder: `rules` for actors/wallet/rules/account.cpp."""
+    return logical(name).split("/")[2]
 
 
 def layer_of(name):
-    """`actors/shop/commerce/rules/cart.cpp` is of layer `actors/shop/commerce`, but its tests are tests, as a protocol's; `tools/server/node/config/config.cpp` is of `tools/server/node`."""
-    if domain := domain_of(name):
-        return "tests/actors" if name.startswith(f"actors/domains/{domain}/tests/") else f"actors/domains/{domain}"
-    parts = name.split("/")[:-1]
+    """`actors/shop/commerce/rules/cart.cpp` is of layer `domains/commerce`, but its tests are tests, as a protocol's; `tools/server/node/config/config.cpp` is of `tools/server/node`."""
+    parts = logical(name).split("/")[:-1]
     if not parts:
         return ""
-    if parts[0] == "protocols" and parts[2:3] == ["tests"]:
-        return "tests/protocols"
+    if parts[0] in ("domains", "adapters", "protocols") and "tests" in parts[2:]:
+        return f"tests/{parts[0]}"
     if parts[:2] in (["tools", "server"], ["tools", "cli"], ["tools", "repl"]):
         return "/".join(parts[:3])
-    return parts[0] if parts[0] in ("base", "storage", "sim") else "/".join(parts[:2])
+    inner = "/".join(parts[:2])
+    return parts[0] if parts[0] in ("base", "storage", "runtime", "sim", "actors") and inner not in LAYERS else inner
 
 
 def drawn_as(layer, names):
-    """The box of a layer in the drawing of the folders: its own, that of its kind (`actors/domains/*`), or the one of all above it."""
+    """The box of a layer in the drawing of the folders: its own, that of its kind (`domains/*`), or the one of all above it."""
     return next((name for name in (layer, folder_of(layer) + "/*", layer.split("/")[0]) if name in names), None)
 
 
@@ -115,17 +137,17 @@ def unit_of(name):
     what lists all of the domain stands above them."""
     domain = domain_of(name)
     if not domain:
-        return folder_of(name)
-    part = name.split("/")[3:][:1]
-    return f"actors/domains/{domain}" + (f"/{part[0]}" if part and part[0] in ("sagas", "sim", "tests", "domain.cpp") else "")
+        return name if name.endswith("/app.cpp") else folder_of(name)
+    part = domain_part(name)
+    return f"domains/{domain}" + (f"/{part}" if part in ("sagas", "sim", "tests", "domain.cpp") else "")
 
 
 def mirrored(name):
-    """Where a source file and its test meet: storage/log for storage/log.cpp and tests/storage/log_test.cpp, actors/shop/commerce/cart for
+    """Where a source file and its test meet: storage/log for storage/log.cpp and tests/storage/log_test.cpp, domains/commerce/cart for
     actors/shop/commerce/rules/cart.cpp and actors/shop/commerce/tests/cart_test.cpp."""
     stem = re.sub(r"(_test)?\.cpp$", "", name.removeprefix("tests/")).replace("/tests/", "/")
     domain = domain_of(name)
-    return f"actors/domains/{domain}/{stem.rpartition('/')[2]}" if domain else stem
+    return f"domains/{domain}/{stem.rpartition('/')[2]}" if domain else stem
 
 
 def rank_of(layer):

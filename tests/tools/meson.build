@@ -3,7 +3,7 @@ test('tidy', find_program('../../tools/tidy'), suite: 'tidy', timeout: 120)
 test('prose', find_program('../../tools/prose'), suite: 'tidy', timeout: 120)
 test('reference', find_program('../../tools/reference'), args: ['--check', '--program', bv], suite: 'tidy', timeout: 120)
 test('tidy_test', python, args: files('tidy_test.py'), suite: 'tidy', timeout: 120)
-test('tidy_layout_test', python, args: files('tidy_layout_test.py'), suite: 'tidy')
+test('tidy_layout_test', python, args: files('tidy_layout_test.py'), suite: 'tidy', timeout: 120)
 foreach name : ['benchmarks_test', 'error_codes_test', 'lint_test', 'prose_test', 'test_runner_test']
   test(name, python, args: files(name + '.py'), suite: 'tidy', timeout: 120)
 endforeach

@@ -67,6 +67,7 @@ class tidy_test(small_tree):
         self.assert_clean()
 
     def test_a_domain_is_named_by_nobody_else(self):
+        self.write("actors/meson.build", "applications = {'wallet': ['shop']}\n")
         self.header("actors/shop/commerce/cart.hpp")
         for name in ("actors/wallet/sagas/pay.hpp", "tools/bench/cart.hpp", "tests/storage/a.hpp"):
             self.header(name, '"actors/shop/commerce/cart.hpp"')
@@ -171,7 +172,7 @@ class tidy_test(small_tree):
 
     def test_a_generated_header_is_known_by_its_contract_or_its_meson_build(self):
         self.write("actors/shop/commerce/cart.capnp", "@0xb1e7c0a1d5f05001;\n")
-        self.write("actors/meson.build", "foreach domain : ['commerce']\n  configure_file(output: domain + '_aggregates.hpp')\nendforeach\n")
+        self.write("actors/meson.build", "foreach domain : ['shop/commerce']\n  configure_file(output: domain + '_aggregates.hpp')\nendforeach\n")
         self.write("actors/shop/commerce/meson.build", "foreach name : ['cart']\n  custom_target(name + '.capnp')\nendforeach\n")
         self.write("tools/bench/meson.build", "configure_file(output: 'version.hpp')\n")
         self.header("tools/bench/main.hpp", '"actors/shop/commerce/cart.hpp"', '"tools/bench/version.hpp"', '"actors/shop/commerce/cart.capnp.h"',
@@ -188,7 +189,7 @@ class tidy_test(small_tree):
         self.header("actors/shop/commerce/price.hpp")
         self.header("actors/wallet/ledger.hpp")
         self.header("actors/wallet/hold.hpp", '"actors/shop/commerce/price.hpp"')
-        self.assert_found("actors/shop/commerce/cart.hpp:2", "cycles", "actors/shop/commerce → actors/wallet → actors/shop/commerce")
+        self.assert_found("actors/shop/commerce/cart.hpp:2", "cycles", "domains/commerce → domains/payments → domains/commerce")
 
     def test_a_domains_contracts_rules_and_views_are_one(self):
         self.header("actors/shop/commerce/commerce.hpp")
@@ -271,9 +272,9 @@ class tidy_test(small_tree):
         self.assert_found("actors/shop/commerce/views/cart.cpp:1", "built", "commerce/meson.build")
 
     def test_two_aggregates_of_one_name_are_told(self):
-        for folder in ("cinema", "commerce"):
-            self.write(f"actors/domains/{folder}/cart.capnp", f'@0xb1e7c0a1d5f05001;\n$Bv.aggregate(name = "cart", domain = "{folder}");\n')
-        self.assert_found("actors/shop/commerce/cart.capnp:2", "built", "actors/domains/cinema/cart.capnp")
+        for folder in ("cinema", "shop/commerce"):
+            self.write(f"actors/{folder}/cart.capnp", f'@0xb1e7c0a1d5f05001;\n$Bv.aggregate(name = "cart", domain = "{folder}");\n')
+        self.assert_found("actors/shop/commerce/cart.capnp:2", "built", "actors/cinema/cart.capnp")
 
     def test_a_file_has_at_most_400_lines(self):
         self.write("storage/log.hpp", "#pragma once\n" + "int a();\n" * 399)
@@ -353,7 +354,7 @@ class tidy_test(small_tree):
         self.write("actors/shop/commerce/rules/found.hpp", '#pragma once\ninline bool b = mutated("found-twice");\n')
         self.write("sim/hunt/mutants_lost.cpp", 'auto some = {{"lost", "Something is lost."}};\n')
         self.write("actors/shop/commerce/sim/mutants.cpp", 'auto more = {{"found-twice", "It is there again."}};\n')
-        self.write("tests/sim/hunt/mutants_test.cpp", '// covers: sim/hunt/mutants_*.cpp, actors/domains/*/sim/mutants.cpp\nauto a = mutated("lost");\n')
+        self.write("tests/sim/hunt/mutants_test.cpp", '// covers: sim/hunt/mutants_*.cpp, actors/*/sim/mutants.cpp\nauto a = mutated("lost");\n')
         for name in points:
             self.write(name, '#pragma once\ninline bool a = mutated("lost");\n')
 

@@ -4,8 +4,8 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
-SOURCE_DIRECTORIES = ["actors", "base", "include", "protocols", "sagas", "sim", "storage", "tools"]
-SKIPPED_DIRECTORIES = {"tests", "testing", "template"}
+SOURCE_DIRECTORIES = ["actors", "base", "include", "protocols", "runtime", "sagas", "sim", "storage", "tools"]
+SKIPPED_DIRECTORIES = {"tests", "testing", "template", "node_modules"}
 SUFFIXES = {".cpp", ".hpp", ".capnp", ".lua", ".ts"}
 
 CODE = r'\\?"([a-z][a-z0-9_]*[a-z0-9]|[A-Z]+_[A-Z_]+)\\?"'  # the quotes are escaped in code generators
@@ -35,6 +35,8 @@ def find_codes(root: Path) -> Iterator[tuple[str, Path, int]]:
     for path in sorted(path for directory in SOURCE_DIRECTORIES for path in (root / directory).rglob("*.*")):
         name = path.relative_to(root)
         if path.suffix not in SUFFIXES or SKIPPED_DIRECTORIES.intersection(name.parts):
+            continue
+        if path.suffix == ".ts" and "web" in name.parts:  # the pages are clients
             continue
         text = COMMENT_LINE.sub("", path.read_text(encoding="utf-8"))
         for match in (match for pattern in PATTERNS for match in pattern.finditer(text)):

@@ -1,2 +1,2 @@
 test('domains without simulator', executable('without_simulator_test', 'without_simulator_test.cpp',
-  link_whole: domain_libs, dependencies: [test_dep, app_domains_dep]), suite: 'actors/domains')
+  link_whole: domain_libs, dependencies: [test_dep, app_domains_dep]), suite: 'actors/all')

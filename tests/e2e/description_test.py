@@ -8,14 +8,14 @@ from pathlib import Path
 
 from bv_node import ROOT, Node, binary, eventually, temporary_folder
 
-CHECKS = ROOT / "tests" / "protocols" / "schema" / "openapi"
+CHECKS = ROOT / "tests" / "base" / "schema" / "openapi"
 OF_A_TYPE = 4  # entities of each type that are looked at
 USD = "USD"
 
 
 def validators():
     """The folder with the validators: the one of the test `openapi`."""
-    folder = binary().parent / "tests" / "protocols" / "schema" / "openapi"
+    folder = binary().parent / "tests" / "base" / "schema" / "openapi"
     done = subprocess.run([CHECKS / "install.sh", folder], capture_output=True, text=True, timeout=300)
     if done.returncode == 77:
         raise unittest.SkipTest(done.stdout)

@@ -39,7 +39,7 @@ class trade_test(unittest.TestCase):
 
     def test_after_the_simulators_week_and_a_kill_books_stock_and_reports_agree(self) -> None:
         node = Node(self.folder, {"BV_NODE_SAMPLE_DATA": "false", "BV_HTTP_LISTEN": f"127.0.0.1:{free_ports(1)[0]}"})
-        player = Player(node, ROOT / "actors" / "domains" / "commerce" / "scenarios" / "week_of_trade.toml")
+        player = Player(node, ROOT / "actors" / "shop" / "commerce" / "scenarios" / "week_of_trade.toml")
         node.settings |= {f"BV_PAYMENTS_{key.upper()}": value for key, value in player.scenario["processor"].items()}
         self.started(node)
         with ThreadPoolExecutor(1) as beside:

@@ -40,8 +40,9 @@ class bugs_test(unittest.TestCase):
             self.assertGreater(sum(bug.origin != "invented" for bug in bugs), len(bugs) / 2)
 
     def test_each_bug_is_a_mutant_with_a_general_invariant(self):
-        lists = "".join(path.read_text() for pattern in ("sim/hunt/mutants_*.cpp", "actors/domains/*/sim/mutants.cpp") for path in ROOT.glob(pattern))
-        shipped = {path.stem for path in ROOT.glob("actors/domains/*/scenarios/*.toml")}
+        patterns = ("sim/hunt/mutants_*.cpp", "actors/**/sim/mutants.cpp", "protocols/**/sim/mutants.cpp")
+        lists = "".join(path.read_text() for pattern in patterns for path in ROOT.glob(pattern))
+        shipped = {path.stem for top in ("actors", "protocols") for path in ROOT.glob(f"{top}/**/scenarios/*.toml")}
         for bug in read_bugs():
             with self.subTest(bug.name):
                 self.assertTrue(re.search(rf'\{{"{bug.name}",\s*"[A-Z]', lists))

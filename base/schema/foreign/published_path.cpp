@@ -1,4 +1,4 @@
-#include "protocols/schema/foreign/published_path.hpp"
+#include "base/schema/foreign/published_path.hpp"
 
 #include <utility>
 

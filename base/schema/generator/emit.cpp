@@ -11,14 +11,6 @@ namespace {
 
 constexpr std::string_view banner = "// Generated from {}; do not edit.\n";
 
-/// The path of a contract's generated files, without an extension. Contracts import base/schema by its released path.
-std::string base_name(const std::string& path) {
-  auto name = path.substr(0, path.rfind('.'));
-  for (const std::string own : {"common.capnp", "cluster/", "replication/", "runtime/", "sagas/"})
-    if (path.starts_with("protocols/schema/" + own)) return "base" + name.substr(name.find('/'));
-  return name;
-}
-
 std::string value_type(const field& member) {
   return member.optional ? "std::optional<" + member.of.cpp + ">" : member.of.cpp;
 }

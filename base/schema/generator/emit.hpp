@@ -13,4 +13,12 @@ std::string emit_wire_header(const file& from);
 /// `cart.cpp`.
 std::string emit_source(const file& from);
 
+/// The path of a contract's generated files, without an extension. Contracts import base/schema by its released path.
+inline std::string base_name(const std::string& path) {
+  auto name = path.substr(0, path.rfind('.'));
+  for (const std::string own : {"common.capnp", "cluster/", "replication/", "runtime/", "sagas/"})
+    if (path.starts_with("protocols/schema/" + own)) return "base" + name.substr(name.find('/'));
+  return name;
+}
+
 }  // namespace bv::generator

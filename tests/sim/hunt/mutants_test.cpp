@@ -1,4 +1,4 @@
-// covers: base/mutation.cpp, sim/hunt/mutants_*.cpp, actors/domains/*/sim/mutants.cpp
+// covers: base/mutation.cpp, sim/hunt/mutants_*.cpp, actors/*/sim/mutants.cpp, protocols/*/sim/mutants.cpp
 #include "sim/hunt/mutants.hpp"
 
 #include <doctest/doctest.h>

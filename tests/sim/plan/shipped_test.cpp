@@ -1,4 +1,4 @@
-// covers: actors/domains/*/sim/playbook.cpp
+// covers: actors/*/sim/playbook.cpp, protocols/*/sim/playbook.cpp
 #include "tests/sim/shop.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,5 @@
 // covers: protocols/notifications/domain/domain.cpp protocols/notifications/domain/views/outbox.cpp
+// covers: actors/shop/letters/reactions.cpp
 #include "actors/shop/letters/order_letter.hpp"
 #include "protocols/notifications/domain/contracts/letter.hpp"
 #include "protocols/notifications/domain/contracts/outbox.hpp"

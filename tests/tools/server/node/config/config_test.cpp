@@ -1,4 +1,4 @@
-// covers: protocols/*/protocol.cpp
+// covers: protocols/*/protocol.cpp actors/shared/*/protocol.cpp
 #include "tools/server/node/config/config.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-// covers: actors/domains.cpp
+// covers: actors/domains.cpp actors/*/app.cpp
 // Covers: base/schema/evolution/stored_meaning.cpp
 #include "tools/server/node/data_folder/stored_contracts.hpp"
 

@@ -103,8 +103,8 @@ class tutorial_test(unittest.TestCase):
         self.assertEqual([(kind, Path(name).suffix) for kind, name in apply_blocks(tree, "internals/adding-an-aggregate.md")],
                          [("file", ".capnp"), ("file", ".cpp"), ("file", ".cpp"), ("insert", ".build")],
                          "one contract, one source file, one test, one line")
-        outside = [block for block in apply_blocks(tree, "internals/adding-a-domain.md") if not block[1].startswith("actors/domains/cinema/")]
-        self.assertEqual(outside, [("insert", "actors/meson.build")], "one folder, one word")
+        outside = [block for block in apply_blocks(tree, "internals/adding-a-domain.md") if not block[1].startswith("actors/cinema/")]
+        self.assertEqual(outside, [("insert", "actors/meson.build")], "one folder, one entry")
         outside = [block for block in apply_blocks(tree, "internals/adding-a-protocol.md") if not block[1].startswith("protocols/redis/")]
         self.assertEqual(outside, [("insert", "protocols/meson.build")], "one folder, one word")
         self.run_in(tree, tree / "tools" / "tidy", "--root", tree)

@@ -28,6 +28,8 @@ class checker {
   /// The world or the runner saw a violation of the named invariant (sim/observe/breach.hpp).
   virtual void on_breach(std::string_view, const std::string&, timestamp, std::vector<violation>&) {}
   virtual void at_end(const observations&, std::vector<violation>&) {}
+  /// After at_end(): the first finding that is a violation only in a strict plan, or empty.
+  [[nodiscard]] virtual std::string warning() const { return {}; }
 };
 
 /// The invariants that the plan asks for, all of them if it names none. Error `invariant_unknown`.

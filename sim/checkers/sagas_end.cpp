@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "sagas/engine/domain.hpp"
 #include "sim/checkers/invariant.hpp"
 #include "sim/checkers/read_events.hpp"
 #include "sim/checkers/saga_book.hpp"
@@ -32,6 +33,13 @@ bool has_lost_compensation(const observations& all, std::string_view id) {
   return found;
 }
 
+/// In a user's domain. Version 0.2.0 logged this and made no dead letter, so scenarios of that time pass with it.
+bool is_repeated_start(const plan& of, const saga_facts& parked) {
+  return parked.fault.code == "saga_exists" && of.hosted && std::ranges::any_of(*of.hosted, [&](const domain& source) {
+           return !source.choice && parked.definition.starts_with("reaction." + source.name + ".");
+         });
+}
+
 class sagas_end_checker final : public judge {
  public:
   static constexpr std::string_view invariant_name = "sagas_end";
@@ -52,6 +60,8 @@ class sagas_end_checker final : public judge {
       for (const auto& wrong : book->contradictions(told.sagas())) say(wrong.node, wrong.what);
   }
 
+  std::string warning() const override { return warning_; }
+
  private:
   template <class Say>
   void check_saga(const observations& all, const std::string& id, const saga_record& saga, const Say& say) {
@@ -62,8 +72,11 @@ class sagas_end_checker final : public judge {
       // Its advice is about a node's config, which the simulator does not read.
       if (saga.now.fault.code == "service_unknown")
         why = why.substr(0, why.find(';')) + "; declare it as [[service]] in the scenario or in a --workload file";
-      if (!expects_parked(plan_, id) && !has_lost_compensation(all, id))
-        say("saga/" + id + " is parked: " + saga.now.fault.code + " at '" + saga.now.fault.step + "' (" + why + ")");
+      if (expects_parked(plan_, id) || has_lost_compensation(all, id)) return;
+      const auto finding =
+          "saga/" + id + " is parked: " + saga.now.fault.code + " at '" + saga.now.fault.step + "' (" + why + ")";
+      if (plan_.strict || !is_repeated_start(plan_, saga.now)) return say(finding);
+      if (warning_.empty()) warning_ = "a reaction started a saga again with a different input, so " + finding;
       return;
     }
     say("saga/" + id + " is " + std::string(to_string(saga.now.status)) + " at step " +
@@ -72,6 +85,7 @@ class sagas_end_checker final : public judge {
   }
 
   const plan& plan_;
+  std::string warning_;
 };
 
 }  // namespace

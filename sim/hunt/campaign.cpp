@@ -37,6 +37,7 @@ json::object to_json(const run_outcome& outcome) {
   std::uint64_t writes = 0;
   for (const auto count : outcome.journal_writes) writes += count;
   return {{"violations", std::move(broken)},
+          {"warning", outcome.warning},
           {"hash", outcome.hash},
           {"digest", outcome.digest},
           {"turns", outcome.turns},
@@ -68,6 +69,7 @@ void add_line(const json::object& line, seed_outcome& to, std::optional<error>& 
   const std::string hash(line.at("hash").as_string()), digest(line.at("digest").as_string());
   to.hash = ++to.runs == 1 ? hash : to_hex(hash128(to.hash + hash));
   to.digest = to.runs == 1 ? digest : to_hex(hash128(to.digest + digest));
+  if (to.warning.empty()) to.warning = line.at("warning").as_string();
   if (!to.violations.empty()) return;
   for (const auto& one : line.at("violations").as_array())
     to.violations.push_back({text(one, 0), text(one, 1), {one.at(2).to_number<std::int64_t>()}});

@@ -33,6 +33,7 @@ struct seed_outcome {
   duration virtual_time{};
   double cpu_seconds = 0;
   std::uint64_t memory_max_kb = 0;
+  std::string warning = {};  ///< of the first run that had one
 
   [[nodiscard]] bool ok() const { return violations.empty(); }
   [[nodiscard]] bool breaks(const std::string& invariant) const;

@@ -362,6 +362,7 @@ struct plan {
   std::vector<query_result> query_results = {};
   std::uint32_t trace_percent = 0;  ///< of the clients' commands; 0: they have no traceparent
   bool link_streams = false;  ///< each link has its own random stream, so a message changes no other link's delays
+  bool strict = false;        ///< what is otherwise a warning violates its invariant
   friend bool operator==(const plan&, const plan&) = default;
 };
 

@@ -198,7 +198,10 @@ void runner::judge() {
   std::erase_if(seen_.history, [](const operation& request) { return request.rolled_back; });
   check_undisturbed();
   check_expectations();
-  for (const auto& one : checkers_) one->at_end(seen_, outcome_.violations);
+  for (const auto& one : checkers_) {
+    one->at_end(seen_, outcome_.violations);
+    if (outcome_.warning.empty()) outcome_.warning = one->warning();
+  }
   tell_violations();
 
   bytes all;

@@ -34,6 +34,7 @@ struct run_outcome {
   std::uint64_t commands_accepted = 0, commands_refused = 0, commands_unknown = 0, sagas_ended = 0;
   run_feedback feedback = {};
   std::vector<fault> chosen_faults = {};  ///< by the policy; the plan with these appended replays the run
+  std::string warning = {};               ///< the first checker::warning()
 
   [[nodiscard]] bool ok() const { return violations.empty(); }
 };

@@ -24,6 +24,8 @@ class headers_test(AuthorTest):
             reached |= {name for name in names if not library or library not in name}
         self.assertEqual([name for name in reached if re.search(r"/(caf|rocksdb|boost|raft|spdlog|fmt|re2|openssl)[/.]", name)], [])
         unreached = {str(path.relative_to(home)) for path in home.rglob("*.h*") if str(path) not in reached}
+        forwards = {name: re.fullmatch(r'#pragma once\s+#include "(.*)"\s+', (home / name).read_text()) for name in unreached}
+        unreached -= {name for name, target in forwards.items() if target and str(home / target[1]) in reached}  # released paths
         self.assertEqual({name for name in unreached if not name.startswith(("protocols/rpc/", "protocols/schema/base/"))}, set(), "beside the client's")
 
     def test_a_program_of_each_release_compiles_and_runs(self) -> None:

@@ -7,6 +7,7 @@ from author import AuthorTest
 from bv_node import ROOT, binary
 
 IMPORT_OF_0_2_0 = 'using Person = import "/protocols/schema/identity/person.capnp";\nstruct Member { status @0 :Person.Status; }\n'
+IMPORT_OF_0_3_0 = 'struct Mail { topic @0 :import "/actors/domains/notifications/contracts/letter_parts.capnp".Topic; }\n'
 
 
 class subproject_test(AuthorTest):
@@ -17,7 +18,7 @@ class subproject_test(AuthorTest):
         self.typed(f"{binary()} new shop --git platform")
         contract = self.folder / "shop/contracts/card.capnp"
         generated = contract.read_text()
-        contract.write_text(generated + IMPORT_OF_0_2_0)
+        contract.write_text(generated + IMPORT_OF_0_2_0 + IMPORT_OF_0_3_0)
         self.assertRegex(self.typed("meson setup build --force-fallback-for bitvelocity -Doptimization=1", "shop"), r"bitvelocity\s*: YES")
         planned = self.typed("ninja -C build -n", "shop")
         self.assertIn("libbitvelocity.so", planned)

@@ -165,6 +165,7 @@ plan draw_workload(const inventory& domains, chooser& random) {
   plan drawn;
   if (!domains.workloads.empty()) drawn = draw_declared(domains.workloads, random);
   drawn.hosted = domains.hosted;
+  drawn.strict = true;
   add_generated_clients(drawn, domains, random);
   add_services(drawn, domains, random);
   return drawn;

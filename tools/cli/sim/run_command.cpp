@@ -43,21 +43,22 @@ void print_verdict(const sim::scenario& of, const sim::seed_outcome& outcome, bo
   }
   boost::json::array broken;
   for (const auto& one : outcome.violations) broken.push_back({{"invariant", one.invariant}, {"what", one.what}});
-  const boost::json::object line{{"scenario", of.name},
-                                 {"seed", outcome.seed},
-                                 {"verdict", outcome.ok() ? "ok" : "failed"},
-                                 {"expected", !is_surprise(of, outcome)},
-                                 {"hash", outcome.hash},
-                                 {"digest", outcome.digest},
-                                 {"violations", std::move(broken)},
-                                 {"runs", outcome.runs},
-                                 {"virtual_seconds", static_cast<double>(outcome.virtual_time.count()) / 1e9},
-                                 {"cpu_seconds", outcome.cpu_seconds},
-                                 {"turns", outcome.turns},
-                                 {"events", outcome.events},
-                                 {"journal_writes", outcome.journal_writes},
-                                 {"commands_accepted", outcome.commands_accepted},
-                                 {"sagas_ended", outcome.sagas_ended}};
+  boost::json::object line{{"scenario", of.name},
+                           {"seed", outcome.seed},
+                           {"verdict", outcome.ok() ? "ok" : "failed"},
+                           {"expected", !is_surprise(of, outcome)},
+                           {"hash", outcome.hash},
+                           {"digest", outcome.digest},
+                           {"violations", std::move(broken)},
+                           {"runs", outcome.runs},
+                           {"virtual_seconds", static_cast<double>(outcome.virtual_time.count()) / 1e9},
+                           {"cpu_seconds", outcome.cpu_seconds},
+                           {"turns", outcome.turns},
+                           {"events", outcome.events},
+                           {"journal_writes", outcome.journal_writes},
+                           {"commands_accepted", outcome.commands_accepted},
+                           {"sagas_ended", outcome.sagas_ended}};
+  if (!outcome.warning.empty()) line["warning"] = outcome.warning;
   std::printf("%s\n", boost::json::serialize(line).c_str());
   std::fflush(stdout);
 }
@@ -84,6 +85,14 @@ void warn_of_late_faults(const sim::plan& drawn) {
     else if (const auto* outage = std::get_if<sim::outage_fault>(&planned.what))
       chaos_ends = std::max(chaos_ends, at + std::min(outage->lasts, duration::max() - at));
   }
+}
+
+void print_first_warning(const std::vector<sim::seed_outcome>& outcomes) {
+  const auto has_warning = [](const sim::seed_outcome& outcome) { return !outcome.warning.empty(); };
+  if (const auto first = std::ranges::find_if(outcomes, has_warning); first != outcomes.end())
+    print_problem("bv sim: warning: in " + std::to_string(std::ranges::count_if(outcomes, has_warning)) + " of " +
+                  std::to_string(outcomes.size()) + " seeds, first in seed " + std::to_string(first->seed) + ": " +
+                  first->warning + ". With strict = true in the scenario, this fails the run\n");
 }
 
 /// Counts, and says where it stands if somebody watches.
@@ -157,6 +166,7 @@ int run_sim_run_command(const sim_run_options& options) {
   if (!options.json && outcomes.size() > 1) sum.print();
   if (!options.json) explain_expectation(*scenario, sum.unexpected() == 0);
   std::ranges::sort(outcomes, {}, &sim::seed_outcome::seed);
+  print_first_warning(outcomes);
   if (!options.json)
     for (const auto& one : outcomes) print_verdict(*scenario, one, false);
   return sum.unexpected() == 0 ? exit_done : exit_failed;

@@ -14,10 +14,12 @@ struct app {
   std::vector<std::string> required = {};
   /// The stored names of its domains. Several applications may list the same domain.
   std::vector<std::string> domains = {};
-  /// They start after the platform's protocols. Several applications may list the same protocol.
+  /// They start after the platform's protocols.
   std::vector<edge::protocol> protocols = {};
-  /// Called for each built-in domain, so that the application can add to it. Null: it adds nothing.
-  void (*extend)(domain&) = nullptr;
+  /// Each is called for each built-in domain, so that the application can add to it.
+  std::vector<void (*)(domain&)> extensions = {};
+  /// Its sagas call the payment processor, so it needs the payment providers of actors/shared.
+  bool takes_payments = false;
 };
 
 }  // namespace bv

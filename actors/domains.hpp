@@ -4,7 +4,10 @@
 
 namespace bv {
 
-/// The domains that actors/meson.build lists, in that order, each with its simulation code.
+/// Every domain that was compiled, each with its simulation code.
+std::vector<domain> compiled_domains();
+
+/// The domains that `bv` hosts without `[node] apps`.
 domain_list all_domains();
 
 }  // namespace bv

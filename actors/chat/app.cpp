@@ -2,8 +2,6 @@
 
 namespace bv::apps {
 
-app chat() {
-  return {.domains = {"bv_chat"}};
-}
+app chat() { return {.domains = {"bv_chat"}}; }
 
 }  // namespace bv::apps

@@ -2,8 +2,6 @@
 
 namespace bv::apps {
 
-app feed() {
-  return {.domains = {"bv_feed", "bv_experiments"}};
-}
+app feed() { return {.domains = {"bv_feed", "bv_experiments"}}; }
 
 }  // namespace bv::apps

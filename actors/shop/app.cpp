@@ -7,8 +7,9 @@ namespace bv::apps {
 app shop() {
   // Customers can pay from a wallet, and the end-of-day check reads its ledger.
   return {.required = {"wallet"},
-          .domains = {"commerce", "catalogue", "bv_storefront", "bv_experiments", "bv_analytics", "bv_closing", "bv_recommendations", "bv_support"},
-          .extend = notifications::add_order_letters};
+          .domains = {"commerce", "catalogue", "bv_storefront", "bv_experiments", "bv_analytics", "bv_closing",
+                      "bv_recommendations", "bv_support"},
+          .extensions = {notifications::add_order_letters}};
 }
 
 }  // namespace bv::apps

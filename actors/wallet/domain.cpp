@@ -1,8 +1,10 @@
+#include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/payments.hpp"
 #include "actors/wallet/rules/wallet_limits.hpp"
 #include "actors/wallet/sagas/deliveries.hpp"
 #include "actors/wallet/sagas/payments_sagas.hpp"
 #include "actors/wallet/views/audit.hpp"
+#include "runtime/common/money.hpp"
 #include "runtime/log/retention.hpp"
 
 namespace bv::payments {
@@ -25,18 +27,26 @@ configuration wallets() {
   return {std::move(table), [](const config::values& all) { return settings_of(all.of<wallet_limits>()); }};
 }
 
+result<std::string> open_balance(std::string_view type, bytes_view encoded) {
+  account::state state;
+  if (type == "account") BV_TRY(account::contract::decode(encoded, state));
+  return state.balance == 0 ? "" : "has a balance of " + common::to_text(common::money{state.balance, state.currency});
+}
+
 }  // namespace
 
 bv::domain domain() {
-  return bv::domain("payments")
-      .aggregate(aggregates())
-      .view(make_accounts())
-      .view(make_barcodes(), {make_barcode_picture})
-      .view(make_statements(), {make_statement, make_daily_totals})
-      .saga(payments_sagas::definitions())
-      .reaction(payments_sagas::reactions())
-      .delivery(payments_sagas::money_on_its_way())
-      .configured(wallets());
+  auto made = bv::domain("payments")
+                  .aggregate(aggregates())
+                  .view(make_accounts())
+                  .view(make_barcodes(), {make_barcode_picture})
+                  .view(make_statements(), {make_statement, make_daily_totals})
+                  .saga(payments_sagas::definitions())
+                  .reaction(payments_sagas::reactions())
+                  .delivery(payments_sagas::money_on_its_way())
+                  .configured(wallets());
+  made.open_item = open_balance;
+  return made;
 }
 
 }  // namespace bv::payments

@@ -67,4 +67,14 @@ aggregate make_aggregate(std::uint64_t revision) {
   return std::make_unique<runtime::typed_aggregate<Contract>>(revision);
 }
 
+/// Allows inline turns: the thread that received a request may run the handlers itself, which saves a thread switch.
+/// They must take at most about a millisecond in any state, never wait, and catch no exception of `lookup`.
+using runtime::brief_rules;
+
+/// `make_aggregate<contract>(bv::brief_rules{})`
+template <class Contract>
+aggregate make_aggregate(brief_rules brief, std::uint64_t revision = 0) {
+  return std::make_unique<runtime::typed_aggregate<Contract>>(brief, revision);
+}
+
 }  // namespace bv

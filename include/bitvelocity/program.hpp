@@ -18,7 +18,7 @@ struct program_name {
 };
 
 /// Runs the subcommand (`node`, `repl`, `sim`, `admin`, `ask`, `get` and others) and returns the exit code. User
-/// accounts and logins are hosted in addition to `domains`; the shop is not.
+/// accounts and logins are hosted in addition to `domains`, and so are the applications that `[node] apps` lists.
 int run(int count, char** words, const program_name& called, std::vector<domain> domains);
 
 }  // namespace bv

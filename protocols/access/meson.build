@@ -16,7 +16,7 @@ access_sources += files(
   'web/form_fields.cpp', 'web/html.cpp', 'web/site.cpp',
 )
 access_sources += files(
-  'store/joined_guests.cpp', 'callers/link_tokens.cpp', 'operators/data_subject.cpp', 'operators/open_items.cpp',
+  'store/joined_guests.cpp', 'callers/link_tokens.cpp', 'operators/data_subject.cpp',
 )
 access_sources += page_sources
 

@@ -20,7 +20,7 @@ class service final : public edge::service {
 
   result<void> equip(edge::node_behind& node, edge::door_options& how) override {
     const auto& chosen = around_.config.of<settings>();
-    entities_ = &node.entities;
+    entities_ = node.stored;
     log_ = &node.events;
     node.queries.push_back(why_);
     edge::policy::vocabulary known{node.aggregates, {}, {}};
@@ -113,7 +113,7 @@ class service final : public edge::service {
   }
 
   const edge::environment around_;
-  runtime::gateway* entities_ = nullptr;
+  edge::stored_data* entities_ = nullptr;
   runtime::event_log* log_ = nullptr;
   edge::door* door_ = nullptr;
   role_book roles_;

@@ -30,7 +30,8 @@ link_world::link_world(caf::actor_system& actors, link_options how, runtime::not
            .instance = draw(),
            .meaning = options.meanings.empty() ? 0 : hash64(options.meanings),
            .meanings = {},
-           .caf_node = options.offers_caf ? basp::encoded_node_id(actors) : bytes()},
+           .caf_node = options.offers_caf ? basp::encoded_node_id(actors) : bytes(),
+           .apps = options.apps},
       log(std::move(notes), options.same_note_after),
       random(draw()) {}
 
@@ -53,6 +54,7 @@ void link_world::link_up(const link_peer& peer, route to) {
   counts.links_up.fetch_add(1, relaxed);
   counts.links_made.fetch_add(1, relaxed);
   log.say(runtime::note_level::info, link_name(peer) + " is up (" + std::string(to.transport) + ")");
+  if (options.on_peer) options.on_peer(peer.node.hello.name, peer.node.apps, true);
   directory.add(peer.node.hello.node, std::move(to));
   listener->on_link_up(peer.node.hello);
 }
@@ -62,6 +64,7 @@ void link_world::link_down(const link_peer& peer, const outbox* box, const error
   counts.links_up.fetch_sub(1, relaxed);
   counts.links_lost.fetch_add(1, relaxed);
   log.say(runtime::note_level::warning, link_name(peer), why, std::chrono::steady_clock::now());
+  if (options.on_peer) options.on_peer(peer.node.hello.name, peer.node.apps, false);
   listener->on_link_down(peer.node.hello.node);
 }
 

@@ -33,6 +33,7 @@ struct protocol {
   std::function<void(const config::values&, connector::declared_tables&)> connectors = {};
   /// Null if it is switched off.
   std::function<std::unique_ptr<service>(const environment&)> make;
+  std::vector<std::string> apps = {};  ///< the applications that it belongs to; empty: it belongs to the platform
 };
 
 /// What a program speaks. A protocol may live on those before it: on HTTP's port, for one.

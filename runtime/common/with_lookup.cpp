@@ -7,9 +7,13 @@ class replaced_facts final : public facts {
  public:
   replaced_facts(const context& ctx, const row_lookup& lookup) : ctx_(ctx), lookup_(lookup) {}
 
-  std::optional<bytes> find(std::string_view model, std::string_view key) const override { return lookup_(ctx_, model, key); }
+  std::optional<bytes> find(std::string_view model, std::string_view key) const override {
+    return lookup_(ctx_, model, key);
+  }
   std::shared_ptr<const void> find_cached(std::string_view key) const override { return ctx_.known.find_cached(key); }
-  void cache(std::string_view key, const std::shared_ptr<const void>& value) const override { ctx_.known.cache(key, value); }
+  void cache(std::string_view key, const std::shared_ptr<const void>& value) const override {
+    ctx_.known.cache(key, value);
+  }
 
  private:
   const context& ctx_;
@@ -18,14 +22,21 @@ class replaced_facts final : public facts {
 
 class type_with_lookup final : public aggregate_type {
  public:
-  type_with_lookup(std::shared_ptr<const aggregate_type> rules, row_lookup lookup) : rules_(std::move(rules)), lookup_(std::move(lookup)) {}
+  type_with_lookup(std::shared_ptr<const aggregate_type> rules, row_lookup lookup)
+      : rules_(std::move(rules)), lookup_(std::move(lookup)) {}
 
-  result<std::vector<encoded_event>> handle(entity_state& state, bytes_view command, const context& ctx) const override {
+  result<std::vector<encoded_event>> handle(entity_state& state, bytes_view command,
+                                            const context& ctx) const override {
     return handle_value(state, command, {}, ctx, {});
   }
-  result<std::vector<encoded_event>> handle_value(entity_state& state, bytes_view command, const decoded_value& value, const context& ctx, std::vector<encoded_event>&& spare) const override {
+  result<std::vector<encoded_event>> handle_value(entity_state& state, bytes_view command, const decoded_value& value,
+                                                  const context& ctx,
+                                                  std::vector<encoded_event>&& spare) const override {
     const replaced_facts known(ctx, lookup_);
-    return rules_->handle_value(state, command, value, {ctx.now, ctx.self, ctx.version, ctx.principal, ctx.command_id, ctx.random, known, ctx.by_operator, ctx.trace, ctx.correlation}, std::move(spare));
+    return rules_->handle_value(state, command, value,
+                                {ctx.now, ctx.self, ctx.version, ctx.principal, ctx.command_id, ctx.random, known,
+                                 ctx.by_operator, ctx.trace, ctx.correlation},
+                                std::move(spare));
   }
 
   const schema::aggregate_contract& contract() const override { return rules_->contract(); }

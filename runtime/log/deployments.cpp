@@ -129,7 +129,7 @@ result<void> record_start(const deployments& node) {
   for (const auto& handler : node.handlers) {
     const auto seen_cursor = deployment_cursor("seen/" + handler->name());
     BV_ASSIGN(const auto seen, node.journal.read_cursor(seen_cursor, {}));
-    if (seen.value > 0 && seen < starts && !handler->replays_history()) {
+    if (seen.value > 0 && seen < starts && !handler->replays_history() && !handler->rules().catches_up) {
       BV_ASSIGN(const auto removed, node.journal.read_cursor(start_cursor(seen.next()), {}));
       if (decode_time(removed) > timestamp{}) BV_TRY(record_gap(node, *handler, decode_time(removed)));
     }

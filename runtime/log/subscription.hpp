@@ -20,6 +20,8 @@ struct follow_rules {
   /// A single node hands over events once they are appended, before they are committed. The handler's only effects must
   /// be commands with origin::saga, which a crash then loses together with the event (order/commit_order.hpp).
   bool begins_at_append = false;
+  /// A handler that was removed and returns also gets the events of the meantime (deployments.hpp).
+  bool catches_up = false;
 };
 
 /// What a node offers to a handler that looks into read models or collects events before it acts.

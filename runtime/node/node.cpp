@@ -44,6 +44,7 @@ node::parts::parts(caf::actor_system& actors, storage::store& disk, const clock&
                   : std::make_shared<tracer>(time, tracer_options{.seed = derive_seed(options.seed, "tracer")})),
       ways(time, types, options.bounds, *store.log),
       log(store, options.shards, options.cluster || options.mirror != nullptr) {
+  ways.check_types_with(options.check_type);
   load_stamps(log.stamps(), store);
   if (const auto stamp = log.stamps().clock().latest(); stamp > time.now() + std::chrono::minutes{1})
     options.notes({note_level::warning, "the journal has batches stamped " + to_rfc3339(stamp) +

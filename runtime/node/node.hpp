@@ -101,6 +101,8 @@ struct node_options {
   durable_cell* mirror = nullptr;
   /// In a follower region: the events that the primary does not have yet. Null otherwise.
   std::shared_ptr<pending_events> pending = {};
+  /// Can reject a command or a view by the entity's type, before it is routed. May be empty. Threads: any.
+  std::function<result<void>(std::string_view type)> check_type = {};
 };
 
 /// The runtime of one node over a store: its shards, followers of the log, and the way to them. Everything that is

@@ -20,7 +20,7 @@ void router::connect(std::vector<caf::actor> shards, std::vector<shard_metrics*>
 }
 
 result<void> router::check(const entity_key& who) const {
-  if (types_.contains(who.type())) return {};
+  if (types_.contains(who.type())) return check_type_ ? check_type_(who.type()) : result<void>();
   return failure(error_kind::not_found, "unknown_type",
                  "there is no aggregate type '" + std::string(who.type()) + "' on this node", "type");
 }

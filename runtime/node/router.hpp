@@ -37,6 +37,8 @@ class router final : public gateway {
   bool fence(const error& why);
   /// For a mirror, before the first request: every view is stale, and fails while `readable` does.
   void serve_stale_views(std::function<result<void>()> readable) { readable_ = std::move(readable); }
+  /// Before the first request: node_options::check_type.
+  void check_types_with(std::function<result<void>(std::string_view)> check) { check_type_ = std::move(check); }
 
   void ask(command_request request, receipt_handler answer) override;
   void view(view_request request, view_handler answer) override;
@@ -61,6 +63,7 @@ class router final : public gateway {
   std::function<bool()> leaderless_;
   const standstill* stood_still_ = nullptr;
   std::function<result<void>()> readable_;
+  std::function<result<void>(std::string_view)> check_type_;
   error fence_error_;  ///< written once, between the two flags
   std::atomic<bool> fencing_{false}, fenced_{false};
   std::atomic<bool> closed_{false};

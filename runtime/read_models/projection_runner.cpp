@@ -7,6 +7,7 @@
 #include "runtime/entities/remote_type.hpp"
 #include "runtime/log/gathering.hpp"
 #include "runtime/mail_back.hpp"
+#include "runtime/read_models/drop_read_model.hpp"
 #include "runtime/read_models/pending_events.hpp"
 #include "runtime/user_code.hpp"
 #include "storage/journal.hpp"
@@ -159,6 +160,14 @@ result<void> projection_runner::open_tables() {
   if (served_revision_ != rules_->revision()) BV_TRY(rebuild());
   publish();
   return {};
+}
+
+result<void> drop_read_model(storage::table_store& tables, const std::string& name) {
+  BV_ASSIGN(const auto all, tables.names());
+  for (const auto& table : all)
+    if (table.starts_with(name + ".")) BV_TRY(tables.drop(table));
+  BV_ASSIGN(const auto catalogue, tables.open("projections"));
+  return catalogue->write({{name, std::nullopt}});
 }
 
 result<void> projection_runner::save_catalogue() {

@@ -35,6 +35,8 @@ struct run_input;
 
 namespace bv {
 
+struct app_choice;  // sagas/engine/apps/app_choice.hpp
+
 /// Makes a query over the served table of a read model.
 using make_query =
     std::function<std::unique_ptr<runtime::query_handler>(std::shared_ptr<const runtime::projection_view>)>;
@@ -113,6 +115,13 @@ struct domain {
   std::vector<make_retention> retention_rules;
   std::shared_ptr<const sim::playbook> playbook;  ///< null: the simulator uses only the contracts
   bool replays_history = false;
+
+  /// What is still owed to the owner of an entity of this domain, such as "has an open return"; empty if nothing is. It
+  /// prevents the erasure of the owner's data. May be null.
+  result<std::string> (*open_item)(std::string_view type, bytes_view state) = nullptr;
+
+  std::vector<std::string> apps;             ///< the applications that host it; empty: it is always hosted
+  std::shared_ptr<const app_choice> choice;  ///< that it is hosted under; null for a user's domain
 };
 
 /// Encodes a schedule's JSON input for the latest version of a saga. Errors: `saga_definition_unknown`, the input's.

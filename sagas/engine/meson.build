@@ -1,5 +1,5 @@
 engine_sources = files(
-  'application.cpp', 'dead_letter.cpp', 'definition.cpp', 'delivery.cpp', 'domain.cpp',
+  'application.cpp', 'apps/app_choice.cpp', 'apps/hidden_types.cpp', 'dead_letter.cpp', 'definition.cpp', 'delivery.cpp', 'domain.cpp',
   'evolve.cpp', 'reaction.cpp', 'saga_list.cpp', 'step_run.cpp',
   'decisions/decide.cpp', 'decisions/signals.cpp', 'decisions/starts.cpp', 'decisions/workflow_steps.cpp',
   'supervisor/engine.cpp', 'supervisor/supervisor.cpp', 'supervisor/supervisor_calls.cpp',

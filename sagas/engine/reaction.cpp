@@ -200,6 +200,7 @@ class reactions final : public runtime::event_handler {
         notes_(notes ? std::move(notes) : [](const runtime::note&) {}) {
     rules_.one_by_one = std::ranges::any_of(all, &reaction::needs_entity_order);
     rules_.begins_at_append = true;
+    rules_.catches_up = options_.catches_up;
     for (auto& one : all) by_event_[{one.type, one.ordinal}].push_back(std::move(one));
   }
 

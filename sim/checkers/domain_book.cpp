@@ -1,5 +1,6 @@
 #include "sim/checkers/domain_book.hpp"
 
+#include "sagas/engine/apps/app_choice.hpp"
 #include "sim/checkers/saga_book.hpp"
 #include "sim/plan/playbook.hpp"
 
@@ -9,15 +10,20 @@ books::books(const plan& of) {
   auto sagas = std::make_unique<saga_book>();
   sagas_ = sagas.get();
   all_.push_back(std::move(sagas));
-  for (const auto* playbook : playbooks_of(of.hosted))
-    if (playbook->open_book != nullptr) all_.push_back(playbook->open_book());
+  if (!of.hosted) return;
+  for (const auto& owner : *of.hosted) {
+    if (!owner.playbook || owner.playbook->open_book == nullptr) continue;
+    all_.push_back(owner.playbook->open_book());
+    owners_.push_back(&owner);
+  }
 }
 
 books::~books() = default;
 
 bool books::take(const observed_record& record) {
   bool readable = true;
-  for (const auto& one : all_) readable = one->take(record) && readable;
+  for (std::size_t i = 0; i < all_.size(); ++i)
+    if (!owners_[i] || !is_hidden_from(*owners_[i], record.entity.type())) readable = all_[i]->take(record) && readable;
   return readable;
 }
 

@@ -72,7 +72,8 @@ class books {
 
  private:
   std::vector<std::unique_ptr<domain_book>> all_;
-  const saga_book* sagas_ = nullptr;  ///< the first of them
+  std::vector<const domain*> owners_{nullptr};  ///< of each; the plan keeps them alive
+  const saga_book* sagas_ = nullptr;            ///< the first of them
 };
 
 }  // namespace bv::sim

@@ -107,6 +107,7 @@ foreach name, seconds : {
     is_parallel: name not in runs_alone, timeout: seconds)
 endforeach
 test('e2e s3_seaweedfs_test', python, args: files('s3_seaweedfs_test.py'), suite: 'conda', env: e2e_environment, depends: bv, timeout: 900)
+subdir('apps')
 subdir('mqtt')
 # What it walks, the node itself tells.
 contract_elements = executable('contract_elements', 'contract_elements.cpp', include_directories: root_inc, dependencies: [client_dep, typed_dep, boost_dep])

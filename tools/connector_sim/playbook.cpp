@@ -101,12 +101,8 @@ lost_ack_percent = [0, 3]
 
 }  // namespace
 
-domain_list with_simulated_connectors(const domain_list& domains) {
-  auto all = *domains;
-  const auto connectors = std::ranges::find(all, "bv_connectors", &domain::name);
-  BV_ASSERT(connectors != all.end(), "every program hosts connectors");
-  connectors->playbook = connector_playbook();
-  return std::make_shared<const std::vector<domain>>(std::move(all));
+void add_simulated_brokers(domain& hosted) {
+  if (hosted.name == "bv_connectors") hosted.playbook = connector_playbook();
 }
 
 }  // namespace bv::connector_sim

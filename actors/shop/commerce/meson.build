@@ -19,7 +19,7 @@ sources = files(
   'rules/address.cpp', 'rules/cart_checkout.cpp', 'rules/lines.cpp', 'rules/order_refunds.cpp',
   'rules/sample_data.cpp', 'rules/shop_rules.cpp',
   'rules/payments/payment_methods.cpp', 'rules/payments/payment_waits.cpp', 'sagas/waiting_payments.cpp',
-  'rules/orders/decisions.cpp', 'rules/orders/evolve.cpp', 'rules/orders/parcels.cpp',
+  'rules/orders/open_items.cpp', 'rules/orders/decisions.cpp', 'rules/orders/evolve.cpp', 'rules/orders/parcels.cpp',
   'rules/orders/refund_parts.cpp', 'rules/orders/returns.cpp',
   'rules/orders/refund_reports.cpp', 'sagas/pay_out.cpp',
   'rules/refunds/chargebacks.cpp', 'rules/refunds/refunds.cpp', 'rules/refunds/reports.cpp', 'rules/refunds/requests.cpp',

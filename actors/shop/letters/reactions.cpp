@@ -51,12 +51,14 @@ void add_order_letters(bv::domain& hosted) {
   using sagas::when_with_state;
   const std::string writing = "write-letter";
   const std::string settings(storefront::published_name);
-  hosted.reactions.insert(hosted.reactions.begin(), {when_with_state<order::contract, order::customer_due>(writing, to_customer),
-          when_with_state<payment::contract, payment::customer_awaited>(writing, request_transfer),
-          when_with_state<order::contract, order::invoice_due>("notify-merchant", to_merchant_with_invoice)
-              .only_if(settings, storefront::may_have_merchant_email),
-          when_with_state<order::contract, order::customer_due>("notify-merchant", to_merchant_without_invoice)
-              .only_if(settings, storefront::may_have_merchant_email)});
+  hosted.reactions.insert(
+      hosted.reactions.begin(),
+      {when_with_state<order::contract, order::customer_due>(writing, to_customer),
+       when_with_state<payment::contract, payment::customer_awaited>(writing, request_transfer),
+       when_with_state<order::contract, order::invoice_due>("notify-merchant", to_merchant_with_invoice)
+           .only_if(settings, storefront::may_have_merchant_email),
+       when_with_state<order::contract, order::customer_due>("notify-merchant", to_merchant_without_invoice)
+           .only_if(settings, storefront::may_have_merchant_email)});
 }
 
 }  // namespace bv::notifications

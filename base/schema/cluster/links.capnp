@@ -20,6 +20,7 @@ struct Hello {
   meaning @8 :UInt64 $Bv.doc("Hash of the node's Meanings, the schemas of stored events and states; 0 if not reported.");
   meanings @9 :Data $Bv.doc("The full Meanings. Sent by the dialed node if the dialer's hash differs.");
   cafNode @10 :Data $Bv.doc("The CAF node id that the sender's BASP handshake will have. Empty: it does not offer BASP.");
+  apps @11 :Text $Bv.optional $Bv.maxLength(500) $Bv.pattern("[a-z0-9_,]*") $Bv.doc("The applications that are on, separated by commas. Absent: the program's default.");
 }
 
 struct Refusal {

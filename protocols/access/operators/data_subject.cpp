@@ -20,7 +20,7 @@ using subject_event_visitor =
 /// Visits the tenant's events of every type that has owners, members or personal fields.
 result<void> scan_personal_events(const privacy_request& request, const subject_event_visitor& visit) {
   constexpr std::size_t page_size_bytes = 1 << 20;
-  const auto& contracts = request.door.contracts();
+  const auto& contracts = request.entities.contracts();
   std::vector<runtime::event_interest> types;
   for (const auto* contract : contracts.all())
     if (contract->owned() || contract->for_members() || schema::has_personal(contract->event_root()))
@@ -60,7 +60,7 @@ result<principal_links> find_principal_links(const privacy_request& request, con
     });
   }));
   for (const auto& entity : entities_with_email) {
-    const auto& contract = *request.door.contracts().find(entity.type());
+    const auto& contract = *request.entities.contracts().find(entity.type());
     BV_ASSIGN(const auto view, records(request.entities).look(entity));
     BV_ASSIGN(const auto owner, edge::named_owner(contract, view.state));
     if (!owner.empty()) links.with_email.insert(owner);
@@ -103,7 +103,7 @@ result<subject_traces> find_subject_traces(const privacy_request& request, const
 /// Adds the entity and those that are `$Bv.about` it, if one of the principals owns it.
 result<void> add_if_owned(const privacy_request& request, const entity_key& entity, const words& principals,
                           std::vector<subject_entity>& found) {
-  const auto& contracts = request.door.contracts();
+  const auto& contracts = request.entities.contracts();
   const records stored(request.entities);
   BV_ASSIGN(auto view, stored.look(entity));
   BV_ASSIGN(const bool owned, wait_for<result<bool>>([&](auto done) {

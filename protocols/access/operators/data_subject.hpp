@@ -7,14 +7,15 @@
 #include "protocols/access/callers/environment.hpp"
 #include "protocols/admin/operation.hpp"
 #include "protocols/edge/door/door.hpp"
+#include "protocols/edge/personal/stored_data.hpp"
 
 namespace bv::access {
 
 /// The arguments of an export or erasure, and the node that it runs on.
 struct privacy_request {
   const environment& around;
-  runtime::gateway& entities;  ///< returns personal fields as they are stored
-  runtime::event_log& log;     ///< likewise
+  edge::stored_data& entities;  ///< returns personal fields as they are stored
+  runtime::event_log& log;      ///< likewise
   const edge::door& door;
   const admin::running& progress;
   std::string tenant;

@@ -22,7 +22,7 @@ struct task {
   const environment& around;
   const json::object& said;
   std::string tenant;
-  runtime::gateway& entities;
+  edge::stored_data& entities;
   runtime::event_log& log;
   const edge::door& door;
   const admin::running& now;
@@ -144,7 +144,7 @@ result<json::object> erase_person(const task& it) {
 class access_operation final : public admin::operation {
  public:
   using body = result<json::object> (*)(const task&);
-  access_operation(std::string_view name, body does, const environment& around, runtime::gateway& entities,
+  access_operation(std::string_view name, body does, const environment& around, edge::stored_data& entities,
                    runtime::event_log& log, const edge::door& door)
       : name_(name), does_(does), around_(around), entities_(entities), log_(log), door_(door) {}
 
@@ -162,7 +162,7 @@ class access_operation final : public admin::operation {
   const std::string_view name_;
   const body does_;
   const environment& around_;
-  runtime::gateway& entities_;
+  edge::stored_data& entities_;
   runtime::event_log& log_;
   const edge::door& door_;
 };
@@ -170,7 +170,7 @@ class access_operation final : public admin::operation {
 }  // namespace
 
 void add_operations(std::vector<std::unique_ptr<admin::operation>>& all, const environment& around,
-                    runtime::gateway& entities, runtime::event_log& log, const edge::door& door) {
+                    edge::stored_data& entities, runtime::event_log& log, const edge::door& door) {
   for (const auto& [name, does] : {std::pair{"access-invite", &invite},
                                    {"access-client", &register_client},
                                    {"access-key", &make_key},

@@ -22,7 +22,7 @@ class personal_exporter {
       : request_(request), principals_(subject.principals()) {}
 
   result<void> append_event(json::array& events, runtime::logged_event event, disclosure shown) {
-    const auto& contract = *request_.door.contracts().find(event.entity.type());
+    const auto& contract = *request_.entities.contracts().find(event.entity.type());
     json::array internal_texts;
     BV_TRY(schema::visit_personal(contract.event_root(), event.payload, [&](const auto& field, std::string_view text) {
       // Elsewhere such a field is a credential. Here it is content that only a query serves, such as a picture.
@@ -30,7 +30,9 @@ class personal_exporter {
         internal_texts.emplace_back(internal_text(field, text));
     }));
     BV_ASSIGN(event.payload, with_disclosed_texts(contract.event_root(), event.payload, shown));
-    BV_ASSIGN(const auto envelope, edge::envelope_of(request_.door.log(), event, schema::instants::milliseconds));
+    const edge::event_source source{
+        request_.entities, request_.log, request_.entities.contracts(), request_.door.node_name(), {}};
+    BV_ASSIGN(const auto envelope, edge::envelope_of(source, event, schema::instants::milliseconds));
     auto exported = parse_object(envelope).value_or(json::object());
     if (!internal_texts.empty()) exported["internalTexts"] = std::move(internal_texts);
     events.emplace_back(std::move(exported));

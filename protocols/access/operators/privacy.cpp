@@ -5,7 +5,6 @@
 
 #include "base/schema/personal.hpp"
 #include "protocols/access/callers/people.hpp"
-#include "protocols/access/operators/open_items.hpp"
 #include "protocols/access/operators/personal_export.hpp"
 #include "protocols/identity/contracts/login.hpp"
 
@@ -18,7 +17,7 @@ result<words> entities_with_unencrypted_text(const privacy_request& request, con
   std::set<std::string> found;
   const auto check = [&](const runtime::logged_event& event) -> result<void> {
     if (event.principal.empty()) return {};
-    const auto& type = request.door.contracts().find(event.entity.type())->event_root();
+    const auto& type = request.entities.contracts().find(event.entity.type())->event_root();
     return schema::visit_personal(type, event.payload, [&](const schema::field&, std::string_view text) {
       const bool is_code = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz_-") == text.npos;
       if (!is_code && request.around.keys.open(text) == text) found.emplace(event.entity.type_and_id());
@@ -27,6 +26,16 @@ result<words> entities_with_unencrypted_text(const privacy_request& request, con
   for (const auto& entity : subject.entities) BV_TRY(visit_entity_history(request.log, entity.key, check));
   BV_TRY(visit_contributions(request, subject, check));
   return words(found.begin(), found.end());
+}
+
+/// What is still owed to the subject and could not be delivered after an erasure, one phrase each.
+result<words> open_items_of(const privacy_request& request, const data_subject& subject) {
+  words items;
+  for (const auto& entity : subject.entities) {
+    BV_ASSIGN(const auto item, request.entities.open_item(entity.key.type(), entity.state));
+    if (!item.empty()) items.push_back(std::string(entity.key.type_and_id()) + " " + item);
+  }
+  return items;
 }
 
 result<void> erase_principal(const environment& around, const std::string& tenant, const std::string& principal) {
@@ -64,7 +73,7 @@ result<json::object> export_personal_data(const privacy_request& request) {
 result<json::object> erase_personal_data(const privacy_request& request, bool force) {
   BV_TRY(request.around.keys.check_file());
   BV_ASSIGN(const auto subject, find_data_subject(request));
-  BV_ASSIGN(const auto open_items, open_items_of(subject));
+  BV_ASSIGN(const auto open_items, open_items_of(request, subject));
   if (!open_items.empty() && !force)
     return failure(error_kind::conflict, "person_has_open_items",
                    "nothing was erased, because " + join(open_items, "; ") + ". Settle this first, or add --force");

@@ -33,6 +33,7 @@ bytes encode_hello(const introduction& of) {
   said.meaning = of.meaning;
   said.meanings = of.meanings;
   said.caf_node = of.caf_node;
+  said.apps = of.apps;
   return encoded::encode(said);
 }
 
@@ -47,7 +48,8 @@ result<introduction> decode_hello(bytes_view data) {
                       said.instance,
                       said.meaning,
                       std::move(said.meanings),
-                      std::move(said.caf_node)};
+                      std::move(said.caf_node),
+                      std::move(said.apps)};
 }
 
 bytes encode_refusal(const error& why) {
@@ -92,7 +94,10 @@ result<void> check_meanings(const introduction& other, const introduction& self,
   return failure(error_kind::conflict, "contract_changed",
                  "node " + new_node + " would misread what node " + old_node +
                      " stores: " + schema::in_a_line(change.misread) +
-                     ". Run the same program on both, or a newer one whose contracts only append new members");
+                     ". Run the same program on both, or a newer one whose contracts only append new members" +
+                     (other.apps && other.apps != self.apps ? ". The nodes also differ in [node] apps: switch an "
+                                                              "application off on all nodes before you reuse its names"
+                                                            : ""));
 }
 
 }  // namespace bv::cluster

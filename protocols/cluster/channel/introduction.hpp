@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
@@ -16,6 +17,7 @@ struct introduction {
   std::uint64_t meaning = 0;  ///< hash of its meanings; 0: it does not say
   bytes meanings;             ///< encoded schema::told::meanings; only if it was dialed by a node with another hash
   bytes caf_node = {};        ///< its CAF node id, encoded; empty if it does not offer BASP
+  std::optional<std::string> apps = {};  ///< see link_options
   friend bool operator==(const introduction&, const introduction&) = default;
 };
 

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -29,6 +30,10 @@ struct link_options {
   /// What stored events and states say to this node (schema::told::meanings, encoded). Who reads them as
   /// something else is kept away. Empty: that is not compared.
   bytes meanings;
+  /// This node's applications, separated by commas. Nothing: the program's default.
+  std::optional<std::string> apps;
+  /// Called on the links' thread before a link is used, and after it has ended. May be empty.
+  std::function<void(const std::string& node, const std::optional<std::string>& apps, bool is_up)> on_peer;
   /// False: links behave like those of releases before CAF carried them. For tests of rolling upgrades.
   bool offers_caf = true;
 

@@ -32,6 +32,7 @@ struct event_position;
 namespace bv::edge {
 
 class inspection;
+class stored_data;
 
 /// The node behind a door. All of it must outlive the door, and the answers that it owes.
 struct node_behind {
@@ -52,6 +53,7 @@ struct node_behind {
   std::function<void(const access::credential_source&)> add_credential_source = {};
   /// Set by the protocol `mqtt`, for the equip() of later protocols. Null if the node does not serve MQTT.
   mqtt::extensions* mqtt_extensions = nullptr;
+  stored_data* stored = nullptr;  ///< null in tests only
 };
 
 struct door_options {

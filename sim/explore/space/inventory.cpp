@@ -19,20 +19,13 @@ using selection = std::vector<const domain*>;
 
 constexpr duration awaited_deadline_max = std::chrono::days{400};
 
-bool is_built_in(const domain& candidate) {
-  return std::ranges::any_of(candidate.aggregates, [](const auto& type) {
-    return type->contract().state().home().starts_with("actors/domains/");
-  });
-}
-
 bool declares_workloads(const domain& candidate) {
   return candidate.playbook && !candidate.playbook->workloads.empty();
 }
 
 bool is_application(const domain& candidate) {
   const auto takes_json = [](const sagas::definition& saga) { return static_cast<bool>(saga.input_from_json); };
-  return !is_built_in(candidate) &&
-         (!candidate.aggregates.empty() || std::ranges::any_of(candidate.definitions, takes_json));
+  return !candidate.choice && (!candidate.aggregates.empty() || std::ranges::any_of(candidate.definitions, takes_json));
 }
 
 /// Whether `follower` reacts to an event of `source`.
@@ -119,7 +112,7 @@ result<void> add_workloads(inventory& found, const domain& source) {
 
 void describe_domain(inventory& found, const domain& source) {
   found.domain_names.push_back(source.name);
-  found.built_in = found.built_in && is_built_in(source);
+  found.built_in = found.built_in && source.choice != nullptr;
   found.has_sagas = found.has_sagas || !source.definitions.empty();
   if (declares_workloads(source)) return;  // their tables set settle_max
   for (const auto& saga : source.definitions)

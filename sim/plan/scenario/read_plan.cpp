@@ -7,6 +7,7 @@
 #include <set>
 #include <tuple>
 
+#include "sagas/engine/apps/app_choice.hpp"
 #include "sim/plan/command_body.hpp"
 #include "sim/plan/contract_names.hpp"
 #include "sim/plan/playbook.hpp"
@@ -22,6 +23,15 @@ void require(table_reader& block, std::string_view key, const std::string& name)
   if (!block.has(key)) block.complain(block.where(), name + " must have a key \"" + std::string(key) + "\"");
 }
 
+/// The caller has chosen the domains by apps_of_scenario().
+void check_apps(table_reader& root, const domain_list& hosted) {
+  app_names needed;
+  root.texts("apps", needed);
+  for (const auto& name : needed)
+    if (!hosted || !is_hosted({name}, app_choice_of(*hosted).on))
+      root.complain(root.place_of("apps"), "the application \"" + name + "\" is not hosted");
+}
+
 void read_head(table_reader& root, scenario& head, plan& drawn) {
   require(root, "name", "a scenario");
   head.name = root.literal("name").value_or("");
@@ -35,6 +45,9 @@ void read_head(table_reader& root, scenario& head, plan& drawn) {
   head.expected.violation = root.literal("expect_violation").value_or("");
   head.mutant = root.literal("mutant").value_or("");
   root.texts("invariants", drawn.invariants);
+  drawn.strict = head.expected.violation == "sagas_end";  // it may expect what is otherwise a warning
+  root.flag("strict", drawn.strict);
+  check_apps(root, drawn.hosted);
 }
 
 void read_exhaustive(table_reader& root, scenario& head) {

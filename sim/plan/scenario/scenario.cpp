@@ -1,5 +1,6 @@
 #include "sim/plan/scenario/scenario.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <optional>
 
@@ -38,6 +39,20 @@ result<seed_range> parse_seeds(std::string_view text) {
 std::string to_text(const seed_range& seeds) {
   const auto first = std::to_string(seeds.first);
   return seeds.first == seeds.last ? first : first + ".." + std::to_string(seeds.last);
+}
+
+result<std::optional<std::vector<std::string>>> apps_of_scenario(std::string_view text, const std::string& file) {
+  const auto source = parse_document(text, file);
+  if (!source.problems.empty()) return invalid_scenario(source.problems, file);
+  const auto* const key = std::get<table>(source.root.is).find("apps");
+  if (!key) return std::nullopt;
+  const auto* const list = std::get_if<std::vector<value>>(&key->what.is);
+  if (!list ||
+      !std::ranges::all_of(*list, [](const value& item) { return std::holds_alternative<std::string>(item.is); }))
+    return invalid_scenario({{key->where, "apps must be a list of names; [] means none"}}, file);
+  std::vector<std::string> apps;
+  for (const auto& item : *list) apps.push_back(std::get<std::string>(item.is));
+  return apps;
 }
 
 result<scenario> read_scenario(std::string_view text, const std::string& file, const domain_list& hosted) {

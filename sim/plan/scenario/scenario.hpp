@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -41,6 +42,10 @@ struct scenario {
 
 /// Error `scenario_invalid`: the problems in their order, a line each.
 tl::unexpected<error> invalid_scenario(const std::vector<problem>& problems, const std::string& file);
+
+/// The scenario's `apps`, which select the domains that it is read with. Nothing if it has no such key. Error
+/// `scenario_invalid`.
+result<std::optional<std::vector<std::string>>> apps_of_scenario(std::string_view text, const std::string& file);
 
 /// Reads and checks all that doesn't need the contracts (check_file.hpp does the rest). Error `scenario_invalid`: the
 /// message has one line a problem, `file:line:column: what is wrong and what would be right`.

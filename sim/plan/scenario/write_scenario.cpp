@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sagas/engine/apps/app_choice.hpp"
 #include "sim/plan/scenario/format.hpp"
 #include "sim/plan/scenario/read_faults.hpp"
 #include "sim/plan/table_writer.hpp"
@@ -129,6 +130,9 @@ std::string head_text(const plan& of, const file_head& head) {
   if (!head.expected.violation.empty())
     keys.push_back({"expect_violation", table_writer::quoted(head.expected.violation)});
   if (!of.invariants.empty()) keys.push_back({"invariants", table_writer::list(of.invariants)});
+  if (of.strict) keys.push_back({"strict", "true"});
+  if (of.hosted && app_choice_of(*of.hosted).is_explicit)
+    keys.push_back({"apps", to_toml_list(app_choice_of(*of.hosted).on)});
   std::string text;
   for (const auto& each : keys) text += each.key + " = " + each.text + "\n";
   return text;

@@ -32,6 +32,12 @@ void evolve(tally& current, const event& evt) {
 
 }  // namespace guarded
 
+TEST_CASE("aggregate: inline turns are allowed only on request") {
+  CHECK_FALSE(make_aggregate<contract>()->is_brief());
+  CHECK(make_aggregate<contract>(brief_rules{}, 7)->is_brief());
+  CHECK(make_aggregate<contract>(brief_rules{}, 7)->revision() == 7);
+}
+
 TEST_CASE("dispatch: each command and event reaches its own overload, or else a generic one") {
   scenario<contract> entity(make_aggregate<contract>(), "a");
   entity.given({pinned{"x"}}).when(pin{"y"}).then({pinned{"y"}});

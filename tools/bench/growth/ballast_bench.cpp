@@ -10,7 +10,7 @@
 #include "tools/bench/growth/ballast.hpp"
 #include "tools/bench/growth/growth.hpp"
 #include "tools/bench/loads/shop.hpp"
-#include "tools/server/program/platform.hpp"
+#include "tools/server/program/whole_program.hpp"
 
 namespace bv::bench::ballast {
 
@@ -39,7 +39,9 @@ const tools::program& program_with_ballast() {
   static const auto made = [] {
     auto all = *all_domains();
     all.push_back(domain("bench").aggregate(std::make_unique<runtime::typed_aggregate<ballast::contract>>()));
-    return tools::platform_with(std::make_shared<const std::vector<domain>>(std::move(all)));
+    auto hosted = tools::whole_program();
+    hosted.domains = std::make_shared<const std::vector<domain>>(std::move(all));
+    return hosted;
   }();
   return made;
 }

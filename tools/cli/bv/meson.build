@@ -3,7 +3,7 @@ cli_sources += files(
   'access_commands.cpp', 'admin_command.cpp', 'client_commands.cpp', 'command_line.cpp', 'contracts_command.cpp',
   'manual_commands.cpp', 'node_command.cpp', 'one_shot.cpp', 'repl_command.cpp', 'sdk_commands.cpp',
   'sim_commands.cpp', 'token_command.cpp',
-  'connectors_command.cpp', 'schedules_command.cpp',
+  'connectors_command.cpp', 'schedules_command.cpp', 'apps/apps_option.cpp',
   'manual/man_page.cpp', 'manual/outline.cpp', 'manual/shell_completion.cpp', 'manual/wrong_command.cpp',
   'service/notify_socket.cpp', 'service/service_report.cpp',
 )

@@ -202,13 +202,14 @@ int run_node_command(const node_command_options& options) {
     print_problem(to_text(config.error()));
     return exit_usage;
   }
+  const auto runs = with_apps(options.runs, config->node.apps).value();  // the config has only known ones
   for (const auto check : {check_exposure, check_connector_tenants})
-    if (const auto problems = check(*config, options.runs); !problems.empty()) {
+    if (const auto problems = check(*config, runs); !problems.empty()) {
       print_problem(to_text(problems));
       return exit_usage;
     }
   if (options.check_only) {
-    if (const auto problems = check_files(*config, options.runs); !problems.empty()) {
+    if (const auto problems = check_files(*config, runs); !problems.empty()) {
       print_problem(to_text(problems));
       return exit_usage;
     }
@@ -216,12 +217,14 @@ int run_node_command(const node_command_options& options) {
       if (note.level != runtime::note_level::info)
         std::fprintf(stderr, "warning: %s\n", std::string(note.message).c_str());
     };
+    for (const auto& warning : config->warnings) print_warning({runtime::note_level::warning, warning});
     for (const auto& [name, reason] : config->of<tracing::settings>().ignored_variables)
       std::fprintf(stderr, "warning: ignoring %s: %s\n", name.c_str(), reason.c_str());
     if (const auto credentials = s3::check_local_credentials(config->others); !credentials)
       print_error("warning: backups will fail", credentials.error());
-    const auto whole = with_loaded_domains(options.runs, *config, print_warning);
-    const auto problems = whole ? check_connectors(*config, *whole, print_warning) : config_problems{whole.error()};
+    const auto whole = with_loaded_domains(runs, *config, print_warning);
+    auto problems = whole ? check_connectors(*config, *whole, print_warning) : config_problems{whole.error()};
+    if (whole) std::ranges::move(running_node::check(*config, *whole, print_warning), std::back_inserter(problems));
     if (!problems.empty()) {
       print_problem(to_text(problems));
       return exit_usage;
@@ -237,8 +240,8 @@ int run_node_command(const node_command_options& options) {
   logger log(config->log.level, config->log.format, stderr);
   log.write(log_level::info, "node", "starting",
             {{"id", config->node.id}, {"version", BV_VERSION}, {"data_dir", config->node.data_dir}});
-  warn_if_files_are_few(*config, options.runs, log);
-  return run(*config, options.runs, signals, log, report);
+  warn_if_files_are_few(*config, runs, log);
+  return run(*config, runs, signals, log, report);
 }
 
 }  // namespace bv::tools

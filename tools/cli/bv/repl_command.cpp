@@ -19,6 +19,7 @@
 #include "base/text/line_ends.hpp"
 #include "base/text/text_file.hpp"
 #include "sim/plan/scenario/draw.hpp"
+#include "tools/cli/bv/apps/apps_option.hpp"
 #include "tools/cli/bv/one_shot.hpp"
 #include "tools/cli/client/connection.hpp"
 #include "tools/cli/common/exit_codes.hpp"
@@ -32,6 +33,7 @@
 #include "tools/server/lua/defined/exported.hpp"
 #include "tools/server/lua/defined/lua_files.hpp"
 #include "tools/server/lua/session.hpp"
+#include "tools/server/node/config/own_environment.hpp"
 
 namespace bv::tools {
 namespace {
@@ -162,6 +164,20 @@ int run_at_terminal(const repl_command_options& asked) {
   return done ? exit_done : complain(done.error(), exit_failed);
 }
 
+result<program> with_apps_of_session(const repl_command_options& asked) {
+  const auto& file = asked.node.config_file;
+  if (file.empty()) return with_apps_of_scenario(asked.where.of, asked.scenario);
+  const auto config = load_config(file, own_environment(), asked.where.of);
+  return config ? with_apps_of_file(asked.where.of, config->node.apps, file) : failure(config.error().front());
+}
+
+int run_session(repl_command_options asked) {
+  const auto chosen = with_apps_of_session(asked);
+  if (!chosen) return complain(chosen.error(), exit_failed);
+  asked.where.of = asked.node.of = *chosen;
+  return asked.script.empty() ? run_at_terminal(asked) : run_script(asked);
+}
+
 struct export_options {
   std::string name, data_dir, out = ".", project;
   std::vector<std::string> lua_files;
@@ -287,7 +303,7 @@ void add_repl_command(CLI::App& app, invocation& call) {
                                   "Work with actors in Lua, interactively or from a script. Exit code: 0 done, 1 a "
                                   "check or a command failed, 2 usage. docs/develop/repl.md");
   const auto asked = std::make_shared<repl_command_options>();
-  asked->where.of = asked->node.of = call.of;
+  asked->where.of = call.of;
   repl->add_option("script", asked->script, "A Lua file, or - for standard input; default: an interactive session");
   repl->add_option("arguments", asked->arguments, "Arguments passed to the script as `arg`");
   repl->add_flag("--embedded", asked->embedded, "Use a temporary node in this process, with sample data");
@@ -295,7 +311,8 @@ void add_repl_command(CLI::App& app, invocation& call) {
       ->needs("--embedded");
   repl->add_option("--http", asked->node.http_port, "Serve the embedded node's HTTP API on this port of 127.0.0.1")
       ->needs("--embedded");
-  repl->add_option("--config", asked->node.config_file, "Give the embedded node the [services] of this config file")
+  repl->add_option("--config", asked->node.config_file,
+                   "Give the embedded node the [services] and [node] apps of this config file")
       ->needs("--embedded");
   repl->add_option("--sim", asked->scenario,
                    "Run in the simulator with this scenario (a file or a shipped name); time advances while the script "
@@ -306,6 +323,7 @@ void add_repl_command(CLI::App& app, invocation& call) {
           "--lua", asked->node.lua_files,
           "A Lua file of aggregates, views and sagas to load; requires --embedded or --sim; docs/develop/lua.md")
       ->allow_extra_args(false);
+  add_apps_option(*repl, asked->where.of);
   add_connection_options(*repl, asked->where);
   repl->add_flag("--unsafe", asked->unsafe,
                  "Allow the script to open files, run programs and run without a time limit");
@@ -316,7 +334,7 @@ void add_repl_command(CLI::App& app, invocation& call) {
     if (!repl->get_subcommands().empty()) return;  // that has said what to run
     if (!asked->node.lua_files.empty() && !asked->embedded && asked->scenario.empty())
       throw CLI::RequiresError("--lua", "--embedded or --sim");
-    call.run = [asked] { return asked->script.empty() ? run_at_terminal(*asked) : run_script(*asked); };
+    call.run = [asked] { return run_session(*asked); };
   });
 }
 

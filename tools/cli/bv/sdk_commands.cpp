@@ -9,6 +9,7 @@
 
 #include "protocols/grpc/proto/services.hpp"
 #include "sagas/engine/domain.hpp"
+#include "tools/cli/bv/apps/apps_option.hpp"
 #include "tools/cli/client/connection.hpp"
 #include "tools/cli/common/exit_codes.hpp"
 #include "tools/cli/common/print_error.hpp"
@@ -80,6 +81,7 @@ struct contract_command {
     const auto options = command.get_options();
     for (auto one = options.begin() + static_cast<std::ptrdiff_t>(own_options); one != options.end(); ++one)
       if (*one != connect) (*one)->needs(connect);
+    add_apps_option(command, where->of)->excludes(connect);
     command.callback([=, &run = run] {
       run = [=] {
         const auto done = with_contracts(*where, make);

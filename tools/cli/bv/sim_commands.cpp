@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "tools/cli/bv/above_zero.hpp"
+#include "tools/cli/bv/apps/apps_option.hpp"
 #include "tools/cli/common/exit_codes.hpp"
 #include "tools/cli/common/print_error.hpp"
 #include "tools/cli/sim/explore_command.hpp"
@@ -23,8 +24,12 @@ struct sim_request {
 };
 
 template <class Options>
-int run_with_lua(Options options, int (*command)(const Options&), bool needs_definitions = false) {
-  const auto hosted = repl::with_lua_files(options.hosted, options.lua_files);
+int run_with_lua(const program& whole, const std::string& scenario, Options options, int (*command)(const Options&),
+                 bool needs_definitions = false) {
+  const auto hosted = with_apps_of_scenario(whole, scenario).and_then([&](const program& chosen) {
+    options.hosted = chosen.domains;
+    return repl::with_lua_files(options.hosted, options.lua_files);
+  });
   if (!hosted) {
     print_error("bv sim", hosted.error());
     return exit_usage;
@@ -54,7 +59,6 @@ int check_sim_scenario(const sim_run_options& options) {
 void add_record(CLI::App& sim, invocation& call) {
   const auto asked = std::make_shared<sim_record_options>();
   auto& options = *asked;
-  options.hosted = call.of.domains;
   auto* record = sim.add_subcommand("record", "Write a scenario that replays a saga from production");
   record->add_option("--saga", options.saga, "The saga ID, such as checkout-ORDER")->required();
   auto* from = record->add_option_group("from", "Where to read the saga's events");
@@ -71,14 +75,16 @@ void add_record(CLI::App& sim, invocation& call) {
   const auto lua_files = std::make_shared<std::vector<std::string>>();
   record->add_option("--lua", *lua_files, "With --data-dir: a Lua file of the node; repeatable")
       ->allow_extra_args(false);
-  record->callback(
-      [asked, lua_files, &call] { call.run = [asked, lua_files] { return record_with_lua(*asked, *lua_files); }; });
+  add_apps_option(*record, call.of);
+  record->callback([asked, lua_files, &call] {
+    asked->hosted = call.of.domains;
+    call.run = [asked, lua_files] { return record_with_lua(*asked, *lua_files); };
+  });
 }
 
 void add_explore(CLI::App& sim, invocation& call) {
   const auto asked = std::make_shared<sim_explore_options>();
   auto& options = *asked;
-  options.hosted = call.of.domains;
   auto* explore = sim.add_subcommand("explore", "Search for failures without a scenario, guided by coverage");
   explore->add_option("--minutes", options.minutes, "Stop after this time; default: 1, unless there is another limit")
       ->check(above_zero("a number of minutes, such as 10"));
@@ -110,9 +116,12 @@ void add_explore(CLI::App& sim, invocation& call) {
                       "Directory for the findings and the report; default: " + options.out_folder);
   explore->add_flag("!--no-shrink", options.shrink, "Do not shrink the findings");
   explore->add_flag("--json", options.json, "Print the result as JSON");
+  add_apps_option(*explore, call.of);
   // With empty files, it would explore the built-in domains and pass.
   explore->callback([asked, &call] {
-    call.run = [asked] { return run_with_lua(*asked, run_sim_explore_command, !asked->lua_files.empty()); };
+    call.run = [asked, &call] {
+      return run_with_lua(call.of, asked->workload, *asked, run_sim_explore_command, !asked->lua_files.empty());
+    };
   });
 }
 
@@ -139,7 +148,9 @@ void add_sim_commands(CLI::App& app, invocation& call) {
   run->add_flag("--json", options.json, "Print one JSON object per seed");
   run->add_flag("!--no-shrink", options.shrink, "Do not shrink a failing run");
   run->add_flag("--timeline", options.timeline, "Print the timeline even if the run passes");
-  run->callback([asked, &call] { call.run = [asked] { return run_with_lua(asked->run, run_sim_run_command); }; });
+  run->callback([asked, &call] {
+    call.run = [asked, &call] { return run_with_lua(call.of, asked->run.scenario, asked->run, run_sim_run_command); };
+  });
 
   add_explore(*sim, call);
   add_record(*sim, call);
@@ -167,7 +178,10 @@ void add_sim_commands(CLI::App& app, invocation& call) {
         ->add_option("--lua", options.lua_files,
                      "A Lua file with additional definitions for the nodes; docs/develop/lua.md")
         ->allow_extra_args(false);
-  check->callback([asked, &call] { call.run = [asked] { return run_with_lua(asked->run, check_sim_scenario); }; });
+  for (auto* command : {run, check}) add_apps_option(*command, call.of);
+  check->callback([asked, &call] {
+    call.run = [asked, &call] { return run_with_lua(call.of, asked->run.scenario, asked->run, check_sim_scenario); };
+  });
 }
 
 }  // namespace bv::tools

@@ -43,8 +43,9 @@ sim::plan failed_plan(const told_run& about) {
 }
 
 std::string replay_command(const told_run& about) {
-  return sim_run_words("bv", about.options.scenario, about.options.lua_files) + " --seed " +
-         std::to_string(about.outcome.seed) + (about.options.tier.empty() ? "" : " --tier " + about.options.tier) +
+  return sim_run_words("bv", about.options.scenario, about.options.lua_files) + apps_words(about.options.hosted) +
+         " --seed " + std::to_string(about.outcome.seed) +
+         (about.options.tier.empty() ? "" : " --tier " + about.options.tier) +
          (about.options.plant.empty() ? "" : " --plant " + about.options.plant);
 }
 

@@ -11,26 +11,24 @@
 #include "sim/plan/scenario/check_file.hpp"
 
 namespace bv::tools {
-namespace {
 
-result<sim::scenario> read(const domain_list& hosted, std::string_view text, const std::string& file) {
-  BV_ASSIGN(auto found, sim::read_scenario(text, file, hosted));
+result<sim::scenario> find_scenario(const domain_list& hosted, const std::string& file_or_name) {
+  BV_ASSIGN(const auto source, find_scenario_text(hosted, file_or_name));
+  BV_ASSIGN(auto found, sim::read_scenario(source.text, source.file, hosted));
   BV_TRY(sim::check_file(found));
   return found;
 }
 
-}  // namespace
-
-result<sim::scenario> find_scenario(const domain_list& hosted, const std::string& file_or_name) {
+result<scenario_text> find_scenario_text(const domain_list& hosted, const std::string& file_or_name) {
   for (const auto& one : sim::shipped_scenarios(hosted))
-    if (one.name == file_or_name) return read(hosted, one.text, std::string(one.file));
+    if (one.name == file_or_name) return scenario_text{std::string(one.text), std::string(one.file)};
   std::error_code ignored;
   if (std::ifstream from(file_or_name); from && !std::filesystem::is_directory(file_or_name, ignored)) {
     std::ostringstream text;
     text << from.rdbuf();
     if (is_utf16(text.str()))
       return failure(error_kind::invalid, "scenario_invalid", "its text is UTF-16: save it as UTF-8", file_or_name);
-    return read(hosted, text.str(), file_or_name);
+    return scenario_text{text.str(), file_or_name};
   }
   std::vector<std::string_view> names;
   for (const auto& one : sim::shipped_scenarios(hosted)) names.push_back(one.name);

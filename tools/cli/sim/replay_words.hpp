@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "base/text/shell_word.hpp"
+#include "base/text/split.hpp"
+#include "sagas/engine/apps/app_choice.hpp"
 
 namespace bv::tools {
 
@@ -14,6 +16,13 @@ inline std::string path_word(const std::string& path) {
   constexpr std::string_view plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./";
   const auto word = path.starts_with('-') ? "./" + path : path;
   return word.find_first_not_of(plain) == word.npos ? word : shell_word(word);
+}
+
+/// ` --apps LIST` if the user has chosen applications.
+inline std::string apps_words(const domain_list& hosted) {
+  const auto& choice = app_choice_of(*hosted);
+  if (!choice.is_explicit) return {};
+  return " --apps " + (choice.on.empty() ? "none" : join(choice.on, ","));
 }
 
 /// `PROGRAM sim run SCENARIO --lua FILE …`

@@ -1,12 +1,7 @@
 #include "tools/repl/embedded/embedded_node.hpp"
 
-#include <stdlib.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <chrono>
-#include <cstring>
-#include <filesystem>
 #include <future>
 #include <mutex>
 #include <optional>
@@ -23,6 +18,7 @@
 #include "tools/server/lua/defined/lua_files.hpp"
 #include "tools/server/node/config/own_environment.hpp"
 #include "tools/server/node/data_folder/sample_data.hpp"
+#include "tools/server/node/data_folder/temporary_folder.hpp"
 #include "tools/server/node/running_node.hpp"
 
 namespace bv::repl {
@@ -58,28 +54,7 @@ result<void> take_services(const embedded_options& options, tools::node_config& 
 
 }  // namespace
 
-/// A folder that goes with its owner.
-class temporary_folder {
- public:
-  static result<temporary_folder> make() {
-    std::error_code none;
-    std::string name = (std::filesystem::temp_directory_path(none) / "bv-repl-XXXXXX").string();
-    if (!mkdtemp(name.data()))
-      return failure(error_kind::unavailable, "folder_unusable",
-                     std::string("cannot create a directory: ") + std::strerror(errno), name);
-    return temporary_folder(std::move(name));
-  }
-  temporary_folder(temporary_folder&& from) noexcept : path_(std::exchange(from.path_, {})) {}
-  ~temporary_folder() {
-    std::error_code ignored;
-    if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
-  }
-  [[nodiscard]] const std::string& path() const { return path_; }
-
- private:
-  explicit temporary_folder(std::string path) : path_(std::move(path)) {}
-  std::string path_;
-};
+using tools::temporary_folder;
 
 struct embedded_parts;
 
@@ -255,7 +230,7 @@ result<std::unique_ptr<embedded_node>> embedded_node::start(const embedded_optio
   auto& config = made->config;
   config.node.data_dir = how.data_dir;
   if (how.data_dir.empty()) {
-    BV_ASSIGN(auto folder, temporary_folder::make());
+    BV_ASSIGN(auto folder, temporary_folder::make("bv-repl"));
     made->folder.emplace(std::move(folder));
     config.node.data_dir = made->folder->path();
     config.storage.durability = storage::durability::os;  // nobody will open it again

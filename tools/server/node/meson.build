@@ -1,10 +1,16 @@
+# The default config chooses no applications, because programs have different ones.
+default_config = []
+foreach line : fs.read('../../../deploy/examples/single.toml').split('\n')
+  default_config += line.startswith('apps =') ? [] : [line]
+endforeach
 embedded_config = configure_file(
   input: 'embedded_config.cpp.in', output: 'embedded_config.cpp',
-  configuration: {'config': fs.read('../../../deploy/examples/single.toml')})
+  configuration: {'config': '\n'.join(default_config)})
 
 server_sources += files(
   'caretaker.cpp', 'open_files.cpp', 'running_node.cpp', 'running_node_serve.cpp', 'running_node_start.cpp',
-  'spoken.cpp',
+  'running_node_check.cpp', 'spoken.cpp',
+  'apps/app_agreement.cpp', 'apps/app_record.cpp', 'apps/app_switch.cpp', 'apps/route_owners.cpp', 'apps/stored_entities.cpp',
   'cluster/cluster_progress.cpp', 'cluster/cluster_report.cpp', 'cluster/cluster_start.cpp',
   'config/config.cpp', 'config/config_files.cpp', 'config/connector_checks.cpp', 'config/own_environment.cpp', 'config/program.cpp',
   'config/settings.cpp',

@@ -15,6 +15,7 @@
 #include "sagas/engine/application.hpp"
 #include "sagas/engine/resilience/timer.hpp"
 #include "storage/store.hpp"
+#include "tools/server/node/apps/stored_entities.hpp"
 #include "tools/server/node/cluster/cluster_start.hpp"
 #include "tools/server/node/data_folder/mock_payments.hpp"
 #include "tools/server/node/data_folder/run_marker.hpp"
@@ -40,7 +41,8 @@ struct running_node::parts {
   node_config config;  ///< its live settings change while it runs
   logger& log;
   config_reload reload{whole, config, log, [this](const node_config& read_again) { take_up(read_again); }};
-  std::optional<run_marker> run;  ///< goes after the store
+  app_agreement cluster_apps, region_apps;  ///< a difference between regions is only a warning
+  std::optional<run_marker> run;            ///< goes after the store
   runtime::system_clock time;
   const std::shared_ptr<runtime::flight_recorder> flight = std::make_shared<runtime::flight_recorder>(time);
   const std::shared_ptr<runtime::tracer> tracer = std::make_shared<runtime::tracer>(
@@ -62,6 +64,7 @@ struct running_node::parts {
   std::shared_ptr<void> saga_queries;
   edge::worker_pool saga_query_thread{1, saga_queries_waiting_max};
   std::optional<background_meter> measured;
+  std::unique_ptr<edge::stored_data> stored_data;
   std::optional<edge::door> door;              ///< what all protocols ask in place of the node
   std::unique_ptr<sagas::timer> between_goes;  ///< at the sample data; goes before the node
   std::mutex waits_mutex;
@@ -80,7 +83,9 @@ struct running_node::parts {
 
   result<void> prepare_region(storage::store_options& on_disk);
   result<void> open_region(const folder_history& history, std::function<void()> on_restart_wanted);
+  result<folder_history> adopt_folder(const storage::store_options& on_disk);
   result<void> make_node();
+  result<void> serve();
   void attach_sagas();
   [[nodiscard]] std::vector<const schema::aggregate_contract*> contracts() const;
   std::vector<std::shared_ptr<const runtime::query_handler>> queries();

@@ -61,6 +61,9 @@ result<void> running_node::parts::open_door() {
                            .inside = &node->inside(),
                            .read_models = &node->read_models(),
                            .ephemeral = &cluster_node().ephemeral()};
+  BV_ASSIGN(stored_data, make_stored_data({behind.entities, store, *whole.domains, config.runtime, config.node.data_dir,
+                                           node->events().shard_count()}));
+  behind.stored = stored_data.get();
   behind.recent_spans = &node->tracing();
   behind.members = node->projection_of(runtime::members_projection::table_name);
   edge::door_options how{.guarded = {.operators = config.auth.operators,
@@ -94,6 +97,8 @@ edge::environment running_node::parts::surroundings() {
   around.warnings = [this] { return warnings(); };
   around.staging_backup = [this] { return backup(backup_target::anywhere); };
   if (!simulates_payments(config)) around.payment_provider = cards->name();
+  around.apps = app_choice_of(*whole.domains).on;
+  if (!takes_payments(whole)) around.payment_provider.clear();
   around.is_passive = is_passive();
   if (region) around.region_report = [this] { return to_json(region->site().status()); };
   return around;
@@ -103,6 +108,7 @@ std::vector<std::string> running_node::parts::warnings() const {
   auto codes = cards ? cards->key_problems() : std::vector<std::string>();
   if (has_mock_payments) codes.emplace_back(mock_payments_code);
   if (const auto health = check_health(whole); !health) codes.push_back(health.error().code);
+  if (cluster_apps.differs() || region_apps.differs()) codes.emplace_back(app_agreement::code);
   if (protocols) protocols->add_warnings(codes);
   if (region) add_region_warnings(region->site().status(), codes);
   if (region && holds_payments(*node, hosted)) codes.emplace_back("payments_held");

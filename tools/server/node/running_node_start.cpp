@@ -8,6 +8,8 @@
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/processor/mock.hpp"
+#include "tools/server/node/apps/app_switch.hpp"
+#include "tools/server/node/apps/route_owners.hpp"
 #include "tools/server/node/config/region_settings.hpp"
 #include "tools/server/node/config/settings.hpp"
 #include "tools/server/node/data_folder/contract_rollback.hpp"
@@ -40,6 +42,16 @@ runtime::note_handler notes_to(logger& log, std::string component) {
   };
 }
 
+/// The runtime warns of each due timer of an unknown type. Those of an application wait until it is on again.
+runtime::note_handler without_apps_that_are_off(runtime::note_handler notes, const std::vector<domain>& hosted) {
+  return [notes = std::move(notes), &hosted](const runtime::note& note) {
+    const auto entity = entity_key::parse(note.entity);
+    if (note.level != runtime::note_level::warning || !entity || find_domain_of(hosted, entity->type()) ||
+        !find_domain_of(app_choice_of(hosted).off, entity->type()))
+      notes(note);
+  };
+}
+
 card_provider::key_status::listener key_problems_to(logger& log, const char* component) {
   return [&log, component](const error& problem, bool resolved) {
     const auto* message = resolved ? "a key works again" : "a key is missing or was rejected";
@@ -59,7 +71,7 @@ std::unique_ptr<card_provider::adapter> make_card_provider(const config::values&
 
 std::vector<std::shared_ptr<sagas::downstream>> with_payments(std::vector<std::shared_ptr<sagas::downstream>> services,
                                                               std::shared_ptr<sagas::downstream> payments) {
-  services.push_back(std::move(payments));
+  if (payments) services.push_back(std::move(payments));
   return services;
 }
 
@@ -95,14 +107,17 @@ running_node::parts::parts(const node_config& chosen, program of, logger& to)
     : whole(std::move(of)),
       config(chosen),
       log(to),
+      cluster_apps(*whole.domains, notes_to(log, "cluster")),
+      region_apps(*whole.domains, notes_to(log, "region")),
       actors(chosen.node.threads, [&chosen](auto& system) { configure_networking(chosen, system); }),
       later(sagas::make_thread_timer()),
       cards(make_card_provider(config.others, time, *later, log)),
       http_services(config.others, time, *later, notes_to(log, "services")),
       hosted(*whole.domains,
-             with_payments(
-                 http_services.all(),
-                 cards ? cards->service() : processor::make_mock(config.of<processor::mock_options>(), time, *later)),
+             with_payments(http_services.all(),
+                           !takes_payments(whole) ? nullptr
+                           : cards                ? cards->service()
+                                   : processor::make_mock(config.of<processor::mock_options>(), time, *later)),
              notes_to(log, "saga")) {}
 
 /// Before the store is opened, because a role change truncates the log.
@@ -120,7 +135,9 @@ result<void> running_node::parts::prepare_region(storage::store_options& on_disk
 
 result<void> running_node::parts::open_region(const folder_history& history, std::function<void()> on_restart_wanted) {
   const bool copies_log = seat.options.founded.history != 0 || !seat.options.members.empty();
-  return region->open(actors.system(), store, history.meanings, copies_log,
+  cluster::link_options links{.meanings = history.meanings};
+  region_apps.watch(links);
+  return region->open(actors.system(), store, std::move(links), copies_log,
                       [this, notify = std::move(on_restart_wanted)](const std::string& reason) {
                         log.write(log_level::info, "region", "the node must restart", {{"reason", reason}});
                         wants_restart = true;
@@ -145,6 +162,29 @@ result<void> running_node::parts::find_seat(folder_history history, const std::f
   return {};
 }
 
+result<folder_history> running_node::parts::adopt_folder(const storage::store_options& on_disk) {
+  const bool has_log = has_stored_log(store, on_disk.shards);
+  BV_ASSIGN(
+      const auto planned, plan_app_switch(on_disk.folder, *whole.domains, [&](const storage::record_visitor& visit) {
+        if (has_log)
+          log.write(log_level::info, "node", "the applications have changed: reading the log once to find their data");
+        return storage::scan_log(*store.log, on_disk.shards, visit);
+      }));
+  BV_TRY(apply_app_switch(planned, on_disk.folder, store));
+  BV_TRY(adopt_contracts(contracts(), has_log, on_disk, store));
+  // Other nodes must not reuse the names that have data either.
+  auto stored = contracts();
+  for (const auto* contract : contracts_of(app_choice_of(*whole.domains).off))
+    if (planned.record.types.contains(contract->name())) stored.push_back(contract);
+  return folder_history{has_log, schema::encoded_meanings(stored), &cluster_apps};
+}
+
+result<void> running_node::parts::serve() {
+  BV_TRY(make_node());
+  make_readiness();
+  return protocols->serve(*door).map_error([this](const error& why) { return with_route_advice(why, *whole.domains); });
+}
+
 result<void> running_node::parts::make_node() {
   // Nothing that a restart must repeat depends on the seed: ids of retried commands come from the state.
   runtime::node_options options{.shards = config.cluster.shards,
@@ -153,7 +193,7 @@ result<void> running_node::parts::make_node() {
                                 .aggregates = {},
                                 .projections = {},
                                 .handlers = {},
-                                .notes = notes_to(log, "runtime"),
+                                .notes = without_apps_that_are_off(notes_to(log, "runtime"), *whole.domains),
                                 .settings = {},
                                 .retention = config.retention,
                                 .cluster = {},
@@ -164,6 +204,7 @@ result<void> running_node::parts::make_node() {
     seat.options.readiness = [this] { return ready->check().and_then([this] { return check_health(whole); }); };
     seat.options.on_expelled = [this](const error& why) { expel(why); };
     options.cluster = seat.options;
+    options.check_type = std::bind_front(&app_agreement::check_type, &cluster_apps);
   }
   hosted.register_with(options);
   BV_TRY(check_retention(options.retention.rules, options.aggregates, options.projections));
@@ -265,17 +306,15 @@ result<std::unique_ptr<running_node>> running_node::start(const node_config& con
   on_disk.on_background = [&commits = made->commits](const storage::background_work& done) { commits.observe(done); };
   BV_ASSIGN(made->store, storage::open_rocks_store(on_disk));
   made->run.emplace(config.node.data_dir, before, log);
-  note_exposure(config, of, log);
-  note_mock_payments(config, of, is_new, log);
+  for (const auto& warning : config.warnings) log.write(log_level::warning, "config", warning);
+  note_exposure(config, made->whole, log);
+  note_mock_payments(config, made->whole, is_new, log);
   if (made->cards) made->cards->start_key_checks();
-  const auto history = history_of(made->store, config.cluster.shards, made->contracts());
-  BV_TRY(adopt_contracts(made->contracts(), history.has_log, on_disk, made->store));
+  BV_ASSIGN(const auto history, made->adopt_folder(on_disk));
   made->protocols.emplace(made->whole.protocols, made->surroundings(), log);
   if (config.cluster.wanted()) BV_TRY(made->find_seat(history, cancelled));
   if (made->region) BV_TRY(made->open_region(history, std::move(on_restart_wanted)));
-  BV_TRY(made->make_node());
-  made->make_readiness();
-  BV_TRY(made->protocols->serve(*made->door));
+  BV_TRY(made->serve());
   made->attach_sagas();
   static_cast<void>(check_health(made->whole));  // starts the checks
   const auto recovered = [p = made.get()](result<void> outcome) { p->recovered(std::move(outcome)); };

@@ -4,7 +4,8 @@
 
 namespace bv::tools {
 
-/// These domains on the platform: with every protocol, and every way to bring more domains by the config.
-program platform_with(domain_list domains);
+/// The domains `own`, then the catalog's default ones, with every protocol and every way to bring more domains by the
+/// config.
+program platform_with(std::vector<domain> own, app_catalog catalog);
 
 }  // namespace bv::tools

@@ -206,7 +206,8 @@ tools::domain_source source() {
 result<handler_types> load_handler_types(const tools::program& program, tools::node_config config) {
   config.of<remote_settings>().manifests.clear();
   handler_types types;
-  types.domains = *program.domains;
+  BV_ASSIGN(const auto chosen, tools::with_apps(program, config.node.apps));
+  types.domains = *chosen.domains;
   for (const auto& each : program.sources) {
     BV_ASSIGN(auto loaded, each.load(config, types.domains, [](const runtime::note&) {}));
     std::ranges::move(loaded.domains, std::back_inserter(types.domains));

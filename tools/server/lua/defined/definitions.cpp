@@ -9,6 +9,7 @@
 
 #include "base/schema/contract_builder.hpp"
 #include "base/schema/evolution/compatibility.hpp"
+#include "sagas/engine/apps/app_choice.hpp"
 #include "sagas/engine/schedules/schedules.hpp"
 #include "tools/server/lua/defined/declaration.hpp"
 #include "tools/server/lua/defined/lua_aggregate.hpp"
@@ -122,9 +123,11 @@ result<void> keeps_kinds(const schema::struct_type& before, const schema::struct
   return {};
 }
 
-tl::unexpected<error> programs_own(std::string_view what, const std::string& name) {
-  return failure(error_kind::conflict, "bad_declaration",
-                 "the program already has " + std::string(what) + " '" + name + "': choose another name", "name");
+tl::unexpected<error> programs_own(std::string_view what, const std::string& name, const domain* owner) {
+  return failure(
+      error_kind::conflict, "bad_declaration",
+      "the program already has " + std::string(what) + " '" + name + "': choose another name" + how_to_free_name(owner),
+      "name");
 }
 
 }  // namespace
@@ -168,7 +171,7 @@ result<void> definitions::take(const actor_definition& what, const std::vector<d
 result<void> definitions::take_aggregate(const actor_definition& what, const std::vector<domain>& compiled,
                                          const schema::aggregate_contract* stored) {
   for (const auto* one : contracts_of(compiled))
-    if (one->name() == what.name) return programs_own("an aggregate", what.name);
+    if (one->name() == what.name) return programs_own("an aggregate", what.name, find_domain_of(compiled, what.name));
   const auto* known = find(what.name);
   schema::contract_set before;
   if (known) {
@@ -197,13 +200,15 @@ result<void> definitions::take_view(const actor_definition& what, const std::vec
   BV_ASSIGN(const auto made, make_lua_view(what, contracts(compiled)));
   std::set<std::string> asked;
   for (const auto& make : made.queries) asked.insert(make(table)->contract().name());
-  auto others = built_in_views();
-  for (const auto& one : compiled) others.insert(others.end(), one.views.begin(), one.views.end());
-  for (const auto& other : others) {
-    if (other.rules->name() == what.name) return programs_own("a read model", what.name);
+  std::vector<std::pair<domain_view, const domain*>> others;
+  for (const auto& view : built_in_views()) others.emplace_back(view, nullptr);
+  for (const auto& one : compiled)
+    for (const auto& view : one.views) others.emplace_back(view, &one);
+  for (const auto& [other, owner] : others) {
+    if (other.rules->name() == what.name) return programs_own("a read model", what.name, owner);
     for (const auto& make : other.queries)
       if (const auto query = make(table); asked.contains(query->contract().name()))
-        return programs_own("a query", query->contract().name());
+        return programs_own("a query", query->contract().name(), owner);
   }
   for (const auto& [name, other] : views_) {
     BV_ASSIGN(const auto queries, table_in(other.declaration, "queries", "a view"));
@@ -218,7 +223,7 @@ result<void> definitions::take_view(const actor_definition& what, const std::vec
 result<void> definitions::take_saga(const actor_definition& what, const std::vector<domain>& compiled) {
   for (const auto& one : compiled)
     for (const auto& other : one.definitions)
-      if (other.name == what.name) return programs_own("a saga", what.name);
+      if (other.name == what.name) return programs_own("a saga", what.name, &one);
   BV_ASSIGN(const auto made, make_lua_saga(what, std::make_shared<const call_targets>(contracts(compiled))));
   sagas_[what.name].insert_or_assign(made.steps.version, what);
   return {};
@@ -229,7 +234,7 @@ result<void> definitions::take_schedule(const actor_definition& what, const std:
   std::vector<sagas::definition> versions;
   for (const auto& part : compiled) {
     if (std::ranges::count(part.schedules, what.name, &sagas::schedule::declaration::name) > 0)
-      return programs_own("a schedule", what.name);
+      return programs_own("a schedule", what.name, &part);
     std::ranges::copy_if(part.definitions, std::back_inserter(versions),
                          [&](const sagas::definition& saga) { return saga.name == schedule.saga; });
   }

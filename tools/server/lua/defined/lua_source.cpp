@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "base/schema/cluster/meanings.hpp"
-#include "base/schema/message.hpp"
 #include "protocols/rpc/contract_nodes.hpp"
 #include "tools/server/lua/defined/lua_files.hpp"
 #include "tools/server/node/config/config.hpp"
@@ -21,24 +19,16 @@ result<std::vector<std::string>> parse_lua_files(const std::vector<std::string>&
   return names;
 }
 
-/// Null if the folder has none, or none that can be read: then the node says so itself.
-std::unique_ptr<rpc::received_contracts> contracts_in(const std::string& data_dir) {
-  if (const auto sound = tools::stored_meanings(data_dir); !sound || !*sound) return nullptr;
-  const auto text = tools::contracts_text(data_dir);
-  std::unique_ptr<rpc::received_contracts> found;
-  static_cast<void>(schema::read_message(text, [&](capnp::MessageReader& from) {
-    found = std::make_unique<rpc::received_contracts>(from.getRoot<rpc::wire::Contracts>());
-  }));
-  return found;
-}
-
 result<std::vector<domain>> load_lua(const tools::node_config& config, const std::vector<domain>& compiled,
                                      const runtime::note_handler&) {
   const auto& files = config.of<lua_settings>().files;
   if (files.empty()) return std::vector<domain>();
   // The node would refuse what it misreads by itself, but in the words of numbers that nobody has written.
-  const auto stored = contracts_in(config.node.data_dir);
-  return stored ? domains_of_files(files, compiled, stored->aggregates()) : domains_of_files(files, compiled);
+  const auto stored = tools::read_stored_contracts(config.node.data_dir).value_or(nullptr);
+  if (!stored) return domains_of_files(files, compiled);
+  auto earlier = stored->aggregates();
+  std::erase_if(earlier, [&](const auto* contract) { return belongs_to_app_that_is_off(compiled, *contract); });
+  return domains_of_files(files, compiled, earlier);
 }
 
 }  // namespace

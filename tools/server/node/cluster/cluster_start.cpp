@@ -90,14 +90,11 @@ result<runtime::found_cluster> find_cluster(std::unique_ptr<cluster::links> link
 
 }  // namespace
 
-folder_history history_of(const storage::store& store, std::uint16_t shards,
-                          const std::vector<const schema::aggregate_contract*>& contracts) {
-  // Even a restored log without batches has an epoch to pass on.
-  const bool restored = storage::epoch_of(storage::stored_term(*store.log, storage::shard_id{0})) != 0;
-  folder_history of{.has_log = restored, .meanings = schema::encoded_meanings(contracts)};
+bool has_stored_log(const storage::store& store, std::uint16_t shards) {
   for (std::uint16_t i = 0; i < shards; ++i)
-    of.has_log = of.has_log || store.log->bounds(storage::shard_id{i}).last.value > 0;
-  return of;
+    if (store.log->bounds(storage::shard_id{i}).last.value > 0) return true;
+  // Even a restored log without batches has an epoch to pass on.
+  return storage::epoch_of(storage::stored_term(*store.log, storage::shard_id{0})) != 0;
 }
 
 std::uint64_t fresh_number() {
@@ -112,7 +109,8 @@ void configure_networking(const node_config& config, caf::actor_system_config& a
 
 result<cluster_seat> take_seat(caf::actor_system& actors, const node_config& config, const folder_history& history,
                                logger& log, const runtime::note_handler& notes, const while_waiting& meanwhile) {
-  const auto options = link_options_of(config, history);
+  auto options = link_options_of(config, history);
+  if (history.apps) history.apps->watch(options);
   BV_ASSIGN(auto identity, own_identity(config.node.data_dir));
   if (!identity.copy.empty())
     return failure(error_kind::conflict, "data_folder_copied",

@@ -5,6 +5,7 @@
 
 #include "protocols/cluster/links.hpp"
 #include "runtime/node/node.hpp"
+#include "tools/server/node/apps/app_agreement.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/node/telemetry/logging.hpp"
 
@@ -20,6 +21,7 @@ struct cluster_seat {
 struct folder_history {
   bool has_log = false;  ///< its logs are not empty; if it belongs to no cluster yet, it founds one with that history
   bytes meanings;        ///< what is stored means to this node: encoded schema::told::meanings
+  app_agreement* apps = nullptr;  ///< null: the applications are not compared
 };
 
 /// A node may wait for its cluster for as long as operators like.
@@ -29,8 +31,8 @@ struct while_waiting {
   std::function<void(const error& what)> waits;
 };
 
-folder_history history_of(const storage::store& store, std::uint16_t shards,
-                          const std::vector<const schema::aggregate_contract*>& contracts);
+/// For folder_history::has_log.
+bool has_stored_log(const storage::store& store, std::uint16_t shards);
 
 /// What random numbers this node is known by are drawn from.
 std::uint64_t fresh_number();

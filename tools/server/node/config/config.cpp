@@ -5,7 +5,6 @@
 #include <array>
 #include <charconv>
 #include <deque>
-#include <fstream>
 #include <limits>
 #include <map>
 #include <optional>
@@ -138,8 +137,15 @@ class reader {
 
   config::values values;
   config_problems problems;
+  std::vector<config::table> unused_tables;  ///< of the applications that are off
+  std::vector<std::string> warnings;
+
+  [[nodiscard]] const std::string& place_of(const std::string& key) const { return places_.at(key); }
 
  private:
+  void warn_unused(const std::string& table, const std::string& where) {
+    warnings.push_back(where + ": [" + table + "] has no effect, because its application is not in [node] apps");
+  }
   [[nodiscard]] const config::table* find(std::string_view name) const {
     const auto found = std::ranges::find(tables_, name, &config::table::name);
     return found == tables_.end() ? nullptr : &*found;
@@ -217,7 +223,10 @@ void reader::read_tables(const toml::table& root) {
   for (const auto& [name, node] : root) {
     const auto* const known = find(name.str());
     if (!known) {
-      problems.push_back(unknown_table(name.str(), place(name.source())));
+      if (std::ranges::count(unused_tables, name.str(), &config::table::name) > 0)
+        warn_unused(std::string(name.str()), place(name.source()));
+      else
+        problems.push_back(unknown_table(name.str(), place(name.source())));
       continue;
     }
     const auto* const table = node.as_table();
@@ -298,6 +307,8 @@ void reader::read_environment(const environment& variables) {
     for (const auto& table : tables_)
       if (rest.starts_with(table.name + "_"))
         problems.push_back(unknown_key(table, std::string_view(rest).substr(table.name.size() + 1), name));
+    for (const auto& table : unused_tables)
+      if (rest.starts_with(table.name + "_")) warn_unused(table.name, name);
   }
 }
 
@@ -344,49 +355,43 @@ void reader::check_ports(const program& of) {
 }  // namespace
 
 tl::expected<node_config, config_problems> read_config(std::string_view text, const std::string& name,
-                                                       const environment& variables, const program& of) {
+                                                       const environment& variables, const program& whole) {
   if (is_utf16(text))
     return tl::unexpected<config_problems>(
         {problem("config_syntax", "the text is UTF-16: save it as UTF-8", name + ":1")});
-  reader read(tables_of(of), name);
-  auto& problems = read.problems;
+  toml::table root;
+  config_problems early;
   try {
-    read.read_tables(toml::parse(with_line_feeds(text), name));
+    root = toml::parse(with_line_feeds(text), name);
   } catch (const toml::parse_error& fault) {
-    problems.push_back(problem("config_syntax", std::string(fault.description()),
-                               name + ":" + std::to_string(fault.source().begin.line)));
+    early.push_back(problem("config_syntax", std::string(fault.description()),
+                            name + ":" + std::to_string(fault.source().begin.line)));
   }
+  // The applications determine the other tables.
+  reader first({tables_of(whole).front()}, name);
+  first.read_tables(root);
+  first.read_environment(variables);
+  const auto chosen = with_apps(whole, first.values.of<node_settings>().apps);
+  if (!chosen)
+    early.push_back(problem("config_value", "[node] apps: " + chosen.error().message, first.place_of("[node] apps")));
+  const auto& of = chosen ? *chosen : whole;
+
+  reader read(tables_of(of), name);
+  auto& problems = read.problems = std::move(early);
+  read.unused_tables = unused_tables_of(of);
+  read.read_tables(root);
   std::stable_sort(problems.begin(), problems.end(),
                    [&](const error& a, const error& b) { return line_of(a, name) < line_of(b, name); });
   read.read_environment(variables);
   if (problems.empty()) read.check(of);
   node_config made;
+  made.warnings = std::move(read.warnings);
   set_values(made, std::move(read.values));
   if (problems.empty())
     if (const auto rules = domain_settings(made, of); !rules)
       problems.push_back(problem(rules.error().code, rules.error().message, name));
   if (!problems.empty()) return tl::unexpected<config_problems>(std::move(problems));
   return made;
-}
-
-std::string to_text(const config_problems& problems) {
-  std::string lines;
-  for (const auto& each : problems) lines += each.context + ": " + each.message + " (" + each.code + ")\n";
-  return lines;
-}
-
-tl::expected<node_config, config_problems> load_config(const std::string& path, const environment& variables,
-                                                       const program& of) {
-  if (path.empty()) return read_config(embedded_config, "embedded default", variables, of);
-  std::ifstream file(path);
-  std::ostringstream text;
-  if (file.peek(); file.good()) text << file.rdbuf();  // which calls it a failure if there is nothing
-  if (file.fail() || text.fail())
-    return tl::unexpected<config_problems>(
-        {problem("config_unreadable", "the config file can't be read; check that it exists and is readable", path)});
-  auto read = read_config(text.str(), path, variables, of);
-  if (read) read->file = path;
-  return read;
 }
 
 }  // namespace bv::tools

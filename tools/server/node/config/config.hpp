@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -31,6 +32,7 @@ struct node_settings {
   bool sample_data = false;
   std::uint32_t threads = 0;
   std::chrono::milliseconds stop_delay{0};
+  std::optional<std::vector<std::string>> apps = {};  ///< nothing: the program's default
 };
 
 struct cluster_settings {
@@ -69,7 +71,8 @@ struct node_config {
   auth_settings auth;
   edge::shares door;
   log_settings log;
-  config::values others;  ///< of protocols and domains
+  config::values others;                   ///< of protocols and domains
+  std::vector<std::string> warnings = {};  ///< of settings that have no effect
 
   /// What was chosen for a protocol or a domain, as http::settings.
   template <class Options>

@@ -1,3 +1,6 @@
+#include <fstream>
+#include <sstream>
+
 #include "protocols/cluster/channel/credentials.hpp"
 #include "storage/file_cipher.hpp"
 #include "tools/server/node/config/config.hpp"
@@ -5,6 +8,26 @@
 #include "tools/server/node/config/region_settings.hpp"
 
 namespace bv::tools {
+
+std::string to_text(const config_problems& problems) {
+  std::string lines;
+  for (const auto& each : problems) lines += each.context + ": " + each.message + " (" + each.code + ")\n";
+  return lines;
+}
+
+tl::expected<node_config, config_problems> load_config(const std::string& path, const environment& variables,
+                                                       const program& of) {
+  if (path.empty()) return read_config(embedded_config, "embedded default", variables, of);
+  std::ifstream file(path);
+  std::ostringstream text;
+  if (file.peek(); file.good()) text << file.rdbuf();  // which calls it a failure if there is nothing
+  if (file.fail() || text.fail())
+    return tl::unexpected<config_problems>(
+        {problem("config_unreadable", "the config file can't be read; check that it exists and is readable", path)});
+  auto read = read_config(text.str(), path, variables, of);
+  if (read) read->file = path;
+  return read;
+}
 
 config_problems check_files(const node_config& config, const program& of) {
   config_problems problems;

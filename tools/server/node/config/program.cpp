@@ -23,21 +23,53 @@ result<void> check_aggregate_names(std::vector<const schema::aggregate_contract*
 }
 
 result<void> check_names(const std::vector<domain>& all) {
-  BV_TRY(check_aggregate_names(contracts_of(all)));
-  std::map<std::pair<std::string_view, std::string>, std::string> places;
-  const auto take = [&](std::string_view kind, std::string name, const std::string& place) -> result<void> {
-    const auto [first, fresh] = places.try_emplace({kind, name}, place);
-    if (fresh) return {};
-    return failure(error_kind::invalid, "name_taken",
-                   "two " + std::string(kind) + " have the name " + name + ": " + first->second + " and " + place);
-  };
+  using kind_and_name = std::pair<std::string_view, std::string>;
+  std::map<kind_and_name, const domain*> owners;
   for (const auto& one : all) {
-    const auto of_domain = "one in the domain " + one.name;
-    for (const auto& view : one.views) BV_TRY(take("read models", view.rules->name(), of_domain));
+    std::vector<kind_and_name> names{{"domains", one.name}};
+    for (const auto& type : one.aggregates) names.emplace_back("aggregates", type->contract().name());
+    for (const auto& view : one.views) names.emplace_back("read models", view.rules->name());
     for (const auto& saga : one.definitions)
-      BV_TRY(take("sagas", saga.name + " at version " + std::to_string(saga.version), of_domain));
+      names.emplace_back("sagas", saga.name + " at version " + std::to_string(saga.version));
+    for (const auto& [kind, name] : names) {
+      const auto [first, fresh] = owners.try_emplace({kind, name}, &one);
+      if (fresh) continue;
+      const auto advice = how_to_free_name(first->second) + how_to_free_name(&one);
+      if (kind == "domains" && advice.empty()) continue;
+      auto problem = kind == "aggregates"
+                         ? check_aggregate_names(contracts_of(all)).error()
+                         : error{error_kind::invalid, "name_taken",
+                                 "two " + std::string(kind) + " have the name " + name + ": one in the domain " +
+                                     first->second->name + " and one in the domain " + one.name};
+      problem.message += advice;
+      return failure(std::move(problem));
+    }
   }
-  return {};
+  return check_aggregate_names(contracts_of(all));
+}
+
+result<program> with_apps(program of, const std::optional<app_names>& chosen) {
+  if (!chosen || !of.catalog) return of;
+  BV_ASSIGN(const auto on, of.catalog->resolve(*chosen));
+  if (const auto& present = app_choice_of(*of.domains); present.is_explicit && present.on == on) return of;
+
+  const auto is_built_in = [](const domain& candidate) { return candidate.choice != nullptr; };
+  auto domains = *of.domains;
+  const auto position = std::ranges::find_if(domains, is_built_in) - domains.begin();
+  std::erase_if(domains, is_built_in);
+  std::ranges::move(of.catalog->domains_for(on), std::inserter(domains, domains.begin() + position));
+  of.domains = std::make_shared<const std::vector<domain>>(std::move(domains));
+
+  auto protocols = of.catalog->protocols;
+  std::erase_if(protocols, [&](const edge::protocol& candidate) { return !is_hosted(candidate.apps, on); });
+  if (takes_payments(of)) std::ranges::copy(of.catalog->payment_providers, std::back_inserter(protocols));
+  of.protocols = std::make_shared<const std::vector<edge::protocol>>(std::move(protocols));
+  return of;
+}
+
+bool takes_payments(const program& hosted) {
+  const auto& choice = app_choice_of(*hosted.domains);
+  return !choice.is_explicit || choice.takes_payments;
 }
 
 result<void> check_health(const program& hosted) {
@@ -48,6 +80,7 @@ result<void> check_health(const program& hosted) {
 }
 
 result<program> with_loaded_domains(program of, const node_config& config, const runtime::note_handler& notes) {
+  BV_ASSIGN(of, with_apps(std::move(of), config.node.apps));
   auto all = *of.domains;
   std::vector<decltype(loaded_domains::link)> links;
   for (const auto& source : of.sources) {

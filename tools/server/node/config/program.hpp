@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/app_catalog.hpp"
 #include "protocols/edge/protocol.hpp"
 #include "runtime/note.hpp"
 #include "sagas/engine/domain.hpp"
@@ -43,18 +44,26 @@ struct program {
   domain_list domains;
   edge::protocol_list protocols;
   std::vector<domain_source> sources = {};
-  std::vector<health_check> health_checks = {};  ///< of the loaded domains
+  std::vector<health_check> health_checks = {};     ///< of the loaded domains
+  std::shared_ptr<const app_catalog> catalog = {};  ///< null: no applications can be chosen
 };
+
+/// `of` with the domains and protocols of these applications, in place of those that it has. Nothing leaves it
+/// unchanged. Error `app_unknown`.
+result<program> with_apps(program of, const std::optional<app_names>& chosen);
+
+/// Whether the sagas can call the payment processor.
+bool takes_payments(const program& hosted);
 
 /// The error of the first of its health checks that fails.
 result<void> check_health(const program& hosted);
 
 /// Error `aggregate_name_taken`, with the files of both: whoever asks for one of them would get the other.
 result<void> check_aggregate_names(std::vector<const schema::aggregate_contract*> all);
-/// As that; and error `name_taken` if two read models or sagas have one name.
+/// As that; and error `name_taken` if two read models or sagas have one name, or a domain has that of an application's.
 result<void> check_names(const std::vector<domain>& all);
 
-/// `of` with the domains that the config brings as well. Errors: those of its sources and of check_names().
+/// `of` with the applications and the domains of the config. Errors: those of its sources and of check_names().
 result<program> with_loaded_domains(program of, const node_config& config, const runtime::note_handler& notes);
 
 }  // namespace bv::tools

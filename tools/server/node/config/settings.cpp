@@ -39,10 +39,14 @@ result<std::string> parse_data_dir(std::string_view folder) {
   return std::string(folder);
 }
 
+/// with_apps() checks the names.
+result<app_names> parse_apps(const app_names& names) { return names; }
+
 config::table node_table() {
   return table_of<node_settings>("node")
       .key("id", config::text("1 to 64 of letters, digits, '.', '_' and '-'", parse_id), &node_settings::id)
       .key("data_dir", config::text("a directory; created if missing", parse_data_dir), &node_settings::data_dir)
+      .key("apps", config::list("a list of applications; [] for none", parse_apps), &node_settings::apps)
       .key("sample_data", config::boolean(), &node_settings::sample_data)
       .key("threads", integer(0, 256, "0 (one for each core) to 256"), &node_settings::threads)
       .key("stop_delay_ms", span<milliseconds>(0, 600'000), &node_settings::stop_delay);
@@ -288,8 +292,8 @@ std::vector<config::table> tables_of(const program& of) {
     if (!one.settings.name.empty()) all.push_back(one.settings);
     all.insert(all.end(), one.more_settings.begin(), one.more_settings.end());
   }
-  for (auto make : {cluster_table, region_table, storage_table, retention_table, runtime_table, payments_table})
-    all.push_back(make());
+  for (auto make : {cluster_table, region_table, storage_table, retention_table, runtime_table}) all.push_back(make());
+  if (takes_payments(of)) all.push_back(payments_table());
   for (const auto& one : *of.domains)
     for (const auto& chosen : one.configurations) all.push_back(chosen.table);
   for (const auto& source : of.sources) all.push_back(source.settings);
@@ -297,6 +301,16 @@ std::vector<config::table> tables_of(const program& of) {
   all.push_back(door_table());
   all.push_back(log_table());
   return all;
+}
+
+std::vector<config::table> unused_tables_of(const program& of) {
+  if (!of.catalog || !app_choice_of(*of.domains).is_explicit) return {};
+  auto unused = tables_of(with_apps(of, of.catalog->available).value());
+  const auto used = tables_of(of);
+  std::erase_if(unused, [&](const config::table& table) {
+    return std::ranges::count(used, table.name, &config::table::name) > 0;
+  });
+  return unused;
 }
 
 config::values values_of(const node_config& config) {

@@ -14,6 +14,8 @@ namespace bv::tools {
 /// All tables of the config file: the node's own, those of its protocols, of its domains and of the payment processor.
 /// They are all there is: the parser, the environment, the suggestions and the test of the operators' reference read them.
 std::vector<config::table> tables_of(const program& of);
+/// The tables of the applications that `[node] apps` has switched off.
+std::vector<config::table> unused_tables_of(const program& of);
 
 /// A config as its tables see it, and back.
 config::values values_of(const node_config& config);

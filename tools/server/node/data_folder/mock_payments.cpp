@@ -30,10 +30,7 @@ bool simulates_payments(const node_config& config) {
 }
 
 bool uses_mock_with_logins(const node_config& config, const program& hosted) {
-  const auto takes_payments = [](const domain& candidate) {
-    return candidate.name == "commerce" || candidate.name == "payments";
-  };
-  return !config.auth.believes() && simulates_payments(config) && std::ranges::any_of(*hosted.domains, takes_payments);
+  return !config.auth.believes() && simulates_payments(config) && app_choice_of(*hosted.domains).takes_payments;
 }
 
 bool is_new_data_dir(const node_config& config) {

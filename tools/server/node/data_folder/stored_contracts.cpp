@@ -88,6 +88,19 @@ result<std::optional<schema::told::meanings>> meanings_in_text(const std::string
   return schema::meanings_of(before->aggregates());
 }
 
+result<std::unique_ptr<rpc::received_contracts>> read_stored_contracts(const std::string& folder) {
+  return unpacked(contracts_text(folder), path_in(folder));
+}
+
+result<void> forget_contracts(const std::string& data_dir, const std::set<std::string>& types) {
+  if (types.empty()) return {};
+  BV_ASSIGN(const auto stored, read_stored_contracts(data_dir));
+  BV_ASSERT(stored != nullptr, "only stored contracts are forgotten");
+  auto kept = stored->aggregates();
+  std::erase_if(kept, [&](const auto* contract) { return types.contains(contract->name()); });
+  return cluster::write_whole_file(path_in(data_dir), packed(kept), 0644, cluster::existing::replace);
+}
+
 result<void> check_contracts(const std::string& folder, const std::vector<const schema::aggregate_contract*>& now) {
   BV_ASSIGN(const auto before, stored_meanings(folder));
   return before ? refuse_if_misread(*before, schema::meanings_of(now), folder) : result<void>{};

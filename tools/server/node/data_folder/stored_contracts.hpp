@@ -1,11 +1,14 @@
 #pragma once
 
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "base/schema/contract.hpp"
 #include "base/schema/evolution/stored_meaning.hpp"
+#include "protocols/rpc/contract_nodes.hpp"
 #include "sagas/engine/domain_list.hpp"
 
 namespace bv::tools {
@@ -24,6 +27,11 @@ std::vector<const schema::aggregate_contract*> own_contracts(const std::vector<d
 result<std::optional<schema::told::meanings>> stored_meanings(const std::string& folder);
 /// The same for the content of such a file. Errors name `path`.
 result<std::optional<schema::told::meanings>> meanings_in_text(const std::string& text, const std::string& path);
+
+/// The contracts of that file; null if there is none. Error `contracts_corrupt`.
+result<std::unique_ptr<rpc::received_contracts>> read_stored_contracts(const std::string& folder);
+/// Removes contracts from that file. No entity of theirs may be stored.
+result<void> forget_contracts(const std::string& data_dir, const std::set<std::string>& types);
 
 /// Error `contract_changed` if events or snapshots in the folder would mean something else under the
 /// contracts `now`; it names them. `contracts_corrupt`.

@@ -14,7 +14,9 @@
 #include "runtime/node/node.hpp"
 #include "storage/backup/back_up.hpp"
 #include "storage/backup/epoch.hpp"
+#include "tools/server/node/apps/app_record.hpp"
 #include "tools/server/node/data_folder/contract_rollback.hpp"
+#include "tools/server/node/data_folder/stored_contracts.hpp"
 #include "tools/server/node/operations/bad_arguments.hpp"
 
 namespace bv::tools {
@@ -115,6 +117,8 @@ class backup_operation final : public admin::operation {
       BV_TRY(read.as_is ? end_at_committed(how) : end_at_closed_time(how, now.stop));
     BV_TRY(wait_until_durable(how.through, now.stop));
     how.beside = contract_files_for_backup(data_dir_);
+    if (auto apps = contracts_text(data_dir_, app_record_file); !apps.empty())
+      how.beside.push_back({app_record_file, std::move(apps)});
     how.task.bytes_per_s_max = read.bytes_per_s_max;
     how.task.stop = now.stop;
     how.task.on_progress = [&](const storage::backup_progress& seen) {

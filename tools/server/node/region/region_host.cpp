@@ -78,15 +78,13 @@ region_host::region_host(const node_config& config, const runtime::clock& time, 
       cluster_shards_(prepared.cluster_shards),
       prepared_(std::move(prepared)) {}
 
-result<void> region_host::open(caf::actor_system& system, storage::store& store, bytes meanings, bool copies_log,
-                               std::function<void(const std::string& reason)> restart) {
+result<void> region_host::open(caf::actor_system& system, storage::store& store, cluster::link_options options,
+                               bool copies_log, std::function<void(const std::string& reason)> restart) {
   prepared_.begins_history = is_primary() && !copies_log && !has_history(*store.log, config_.cluster.shards);
   const auto& region = config_.of<region_settings>();
-  cluster::link_options options;
   options.listen = to_text(region.bound());
   options.name = region.link_name(config_.node.id);
   options.insecure = region.insecure;
-  options.meanings = std::move(meanings);
   if (!region.insecure) options.certificates = region.certificates();
   auto& actors = link_actors_.emplace(1, [&](auto& config) { basp::load_middleman(config, options.ping_interval); });
   BV_ASSIGN(links_, cluster::links::open(actors.system(), options, notes_));

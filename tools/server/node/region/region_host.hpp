@@ -32,10 +32,10 @@ class region_host {
   /// Of the cluster that `[cluster]` describes.
   [[nodiscard]] std::uint16_t cluster_shards() const { return cluster_shards_; }
 
-  /// Listens on `[region] listen` and makes the site. `meanings`: see cluster::link_options. `restart`: see
+  /// Listens on `[region] listen` and makes the site. It adds its own settings to `options`. `restart`: see
   /// runtime::region::site_host. `copies_log`: another node of its cluster brings the log. Errors: those of
   /// cluster::links::open().
-  result<void> open(caf::actor_system& system, storage::store& store, bytes meanings, bool copies_log,
+  result<void> open(caf::actor_system& system, storage::store& store, cluster::link_options options, bool copies_log,
                     std::function<void(const std::string& reason)> restart);
   /// After open().
   [[nodiscard]] runtime::region::site& site() { return *site_; }

@@ -1,0 +1,13 @@
+#pragma once
+
+#include <string>
+
+#include "base/bytes.hpp"
+#include "base/result.hpp"
+
+namespace bv::commerce {
+
+/// For domain::open_item: unshipped orders, open returns and unpaid refunds. Error: `malformed_message`.
+result<std::string> open_item(std::string_view type, bytes_view state);
+
+}  // namespace bv::commerce

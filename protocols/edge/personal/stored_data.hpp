@@ -1,0 +1,19 @@
+#pragma once
+
+#include <string>
+
+#include "protocols/edge/contract_book.hpp"
+#include "runtime/gateway.hpp"
+
+namespace bv::edge {
+
+/// All entities that a node stores, for the export and erasure of personal data. Unlike the node's own gateway, view()
+/// also reads those of applications that are switched off, and may block on the disk for them.
+class stored_data : public runtime::gateway {
+ public:
+  [[nodiscard]] virtual const contract_book& contracts() const = 0;
+  /// What is still owed to the entity's owner, such as "has an open return"; empty if nothing is.
+  [[nodiscard]] virtual result<std::string> open_item(std::string_view type, bytes_view state) const = 0;
+};
+
+}  // namespace bv::edge

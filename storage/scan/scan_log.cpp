@@ -1,0 +1,37 @@
+#include "storage/scan/scan_log.hpp"
+
+#include "base/assert.hpp"
+#include "storage/log_rules.hpp"
+#include "storage/replay.hpp"
+#include "storage/rocks/log_db.hpp"
+
+namespace bv::storage {
+namespace {
+
+template <class Log>
+result<void> scan_shards(Log& log, std::uint16_t shards, const record_visitor& visit) {
+  const auto on_record = [&](const record_view&, std::span<const event_view> events, const entity_update& update) {
+    visit(update.entity, update.version, events);
+  };
+  for (shard_id shard{0}; shard.value < shards; ++shard.value)
+    for (auto next = log.bounds(shard).first; next <= log.bounds(shard).last;) {
+      BV_ASSIGN(const auto page, log.read(shard, next, log_page_size_bytes));
+      BV_ASSERT(!page.empty(), "a read within the bounds of a log returns a batch");
+      for (const auto& batch : page) BV_TRY(for_each_update(shard, batch.index, batch.data, on_record));
+      next = page.back().index.next();
+    }
+  return {};
+}
+
+}  // namespace
+
+result<void> scan_log(journal& log, std::uint16_t shards, const record_visitor& visit) {
+  return scan_shards(log, shards, visit);
+}
+
+result<void> scan_log(const store_options& options, const record_visitor& visit) {
+  BV_ASSIGN(const auto log, log_db::open_to_read(options));
+  return scan_shards(*log, options.shards, visit);
+}
+
+}  // namespace bv::storage

@@ -1,0 +1,20 @@
+#pragma once
+
+#include <functional>
+#include <span>
+
+#include "storage/batch.hpp"
+#include "storage/store.hpp"
+
+namespace bv::storage {
+
+using record_visitor =
+    std::function<void(const entity_key& entity, std::uint64_t version, std::span<const event_view> events)>;
+
+/// Visits every record of every shard, each shard in order. Blocks on the disk. Errors: as journal::read().
+result<void> scan_log(journal& log, std::uint16_t shards, const record_visitor& visit);
+
+/// The same for a data directory, which a node may be using. It changes no file.
+result<void> scan_log(const store_options& options, const record_visitor& visit);
+
+}  // namespace bv::storage

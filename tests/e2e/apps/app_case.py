@@ -1,0 +1,62 @@
+"""What the tests of `[node] apps` share."""
+import subprocess
+import unittest
+from pathlib import Path
+
+from bv_node import ROOT, Node, temporary_folder
+
+ORDERS = ROOT / "docs/examples/orders/orders.lua"
+COUNTER = """aggregate("%s", {state = {}, commands = {add = {}}, events = {added = {}},
+  decide = function() return {"added"} end, evolve = function() end})
+"""
+VIEW = COUNTER % "counter" + """view("%s", {row = {id = "text"},
+  on = {["counter.added"] = function(event, rows, meta) rows:put(meta.id, {id = meta.id}) end},
+  queries = {list_counters = {route = "%s", ask = function(query, rows) return rows:page({}) end}}})
+"""
+SAGA = 'saga("%s", {input = {}, run = function() end})'
+
+
+def choose(node, apps, lua=""):
+    """`apps` is a list separated by commas, or None for a config without the key."""
+    node.settings |= {"BV_NODE_APPS": apps, "BV_LUA_FILES": lua, "BV_NODE_SAMPLE_DATA": "false"}
+    if apps is None:
+        del node.settings["BV_NODE_APPS"]
+    return node
+
+
+def run_node(node, *options):
+    return subprocess.run([*node.command(), *options], env=node.environment(), cwd=node.folder, capture_output=True, text=True, timeout=60)
+
+
+def accepted(response):
+    assert response.ok, response.body
+    return response.json
+
+
+class AppCase(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(temporary_folder()))
+
+    def node(self, name="node", **settings):
+        node = Node(self.folder / name, {"BV_CLUSTER_SHARDS": 2, **settings})
+        self.addCleanup(node.close)
+        return node
+
+    def file(self, text, name="own.lua"):
+        (self.folder / name).write_text(text)
+        return self.folder / name
+
+    def assert_rejected(self, node, *parts):
+        """By the check and by a start."""
+        checked, started = run_node(node, "--check"), run_node(node)
+        self.assertEqual(checked.returncode, 2, checked.stderr)
+        self.assertIn(started.returncode, (1, 2), started.stderr)
+        for part in parts:
+            self.assertIn(part, checked.stderr)
+            self.assertIn(part, started.stderr)
+
+    def pay_own_order(self, node):
+        accepted(node.request("POST", "/api/actors/account/ada/deposit", {"amount": 50}))
+        accepted(node.request("POST", "/api/actors/order/o1/place", {"account": "ada", "amount": 20}))
+        node.wait_for_field("/api/sagas/checkout-o1", "status", "completed")
+        self.assertEqual(accepted(node.request("GET", "/api/orders"))["items"], [{"id": "o1"}])

@@ -1,0 +1,139 @@
+"""Applications are switched off and on again over stored data."""
+# covers: storage/scan/scan_log.cpp
+import json
+import subprocess
+import tarfile
+import unittest
+
+from app_case import COUNTER, ORDERS, SAGA, VIEW, AppCase, accepted, choose, run_node
+from bv_node import ROOT, binary, eventually
+from checked import Browser, Checked, bearer
+from cluster import Cluster
+
+MUG = {"sku": "MUG-1", "quantity": 1}
+WAIT = {"Prefer": "wait=30"}
+
+
+def restart(node, apps, lua=""):
+    node.close()
+    return choose(node, apps, lua).start()
+
+
+def wait_for_sagas(node, **options):
+    eventually("all sagas have ended", lambda: not accepted(node.request("GET", "/api/sagas?status=running", **options))["items"])
+
+
+def buy(node, user="ada", headers=WAIT):
+    accepted(node.request("POST", "/api/cart/items", MUG, user=user))
+    return accepted(node.request("POST", "/api/orders", {}, user=user, headers=headers))
+
+
+class switch_test(AppCase):
+    def test_the_data_stays_and_keeps_its_names_also_in_a_backup(self):
+        node = self.node().start()
+        path = "/api/orders/" + buy(node)["id"]
+        wait_for_sagas(node)
+        restart(node, "")
+        self.assertEqual(node.request("GET", path, user="ada").status, 404)
+        self.assertNotIn("ecommerce.order", " ".join(event["eventType"] for event in accepted(node.request("GET", "/api/events?limit=1000"))["items"]))
+        restored = self.node("restored")
+        for words in (["backup", "--to", self.folder / "backup", "--data-dir", node.folder / "data"],
+                      ["restore", "--from", self.folder / "backup", "--data-dir", restored.folder / "data"]):
+            subprocess.run([binary(), "admin", *words], check=True, stdout=subprocess.DEVNULL)
+        node.close()
+        self.assertEqual((restored.folder / "data/apps.json").read_text(), (node.folder / "data/apps.json").read_text())
+        self.assert_rejected(choose(restored, "", ORDERS), "app_data_conflict", "of the application shop")
+        self.assert_rejected(choose(node, "", self.file(SAGA % "checkout")), "runs of the saga 'checkout'")
+        restart(node, None)
+        self.assertEqual(accepted(node.request("GET", path, user="ada"))["status"], "paid")
+        self.assertEqual(buy(node, "bob")["status"], "paid")
+
+    def test_names_without_data_pass_to_the_user_and_then_keep_the_application_off(self):
+        node = choose(self.node(), None).start()
+        self.assertFalse(node.request("POST", "/api/actors/order/none/deliver", {}, key="rejected").ok)
+        self.assertEqual(run_node(choose(node, "", ORDERS), "--check").returncode, 0)
+        self.pay_own_order(restart(node, "", ORDERS))
+        node.close()
+        self.assert_rejected(choose(node, "shop"), "app_data_conflict", "your own type")
+        self.assertEqual(accepted(restart(node, "", ORDERS).request("GET", "/api/actors/order/o1"))["status"], "paid")
+        self.assertNotIn("reading the log once", node.log)
+
+    def test_a_read_model_does_not_inherit_the_rows_of_its_namesake(self):
+        node = self.node().start()
+        stock = accepted(node.request("GET", "/api/inventory"))["items"]
+        restart(node, "", self.file(VIEW % ("stock_view", "/own")))
+        self.assertNotIn("stock_view is being rebuilt", node.log)  # it would serve the old rows meanwhile
+        accepted(node.request("POST", "/api/actors/counter/a/add", {}))
+        self.assertEqual(accepted(node.request("GET", "/own"))["items"], [{"id": "a"}])
+        self.assertEqual(accepted(restart(node, "shop").request("GET", "/api/inventory"))["items"], stock)
+
+    def test_an_unfinished_saga_keeps_its_application_on(self):
+        node = self.node(BV_PAYMENTS_ANSWER_AFTER_MS=20000).start()
+        buy(node, headers={})
+        (run,) = eventually("the checkout runs", lambda: accepted(node.request("GET", "/api/sagas?status=running"))["items"])
+        self.assertIn("app_has_unfinished_sagas", run_node(choose(node, "chat"), "--check").stderr)
+        node.kill()
+        self.assert_rejected(node, "shop cannot be switched off", run["id"])
+        del node.settings["BV_PAYMENTS_ANSWER_AFTER_MS"]
+        wait_for_sagas(restart(node, "shop"))
+        self.assertEqual(restart(node, "chat").request("GET", "/api/cart", user="ada").status, 404)
+
+    def test_data_of_the_first_release_keeps_its_names_without_stored_contracts(self):
+        node = self.node(BV_CLUSTER_SHARDS=16)
+        with tarfile.open(ROOT / "tests/released/1/stopped.tar.xz") as packed:
+            packed.extractall(node.folder)
+        self.assert_rejected(choose(node, "wallet", self.file(COUNTER % "order")), "app_data_conflict")
+
+    def test_export_and_erasure_cover_applications_that_are_off(self):
+        node = Checked.at(self.folder, {"BV_ACCESS_ROLES": "guest order:read order:write"})
+        self.addCleanup(node.close)
+        staff = bearer(node.start().key("clerk", "--role", "staff"))
+        guest, ada, bob = Browser(node), Browser(node).sign_up("ada@example.com"), Browser(node).sign_up("bob@example.com")
+        guest.principal()
+        accepted(guest.request("POST", "/api/cart/items", MUG))
+        order = accepted(guest.request("POST", "/api/orders", {"email": "guest@example.com"}, WAIT))
+        room = "/api/bv/chat/rooms/general"
+        accepted(bob.request("PUT", room, {"name": "General"}))
+        accepted(ada.request("PUT", room + "/membership", {}))
+        member = ada.principal()
+        eventually("the user knows of the room", lambda: b"general" in ada.request("GET", "/api/bv/chat/me/rooms").body)
+        self.assertIn(member, json.dumps(accepted(bob.request("GET", room))["members"]))
+        wait_for_sagas(node, headers=staff)
+
+        del node.settings["BV_ACCESS_ROLES"]
+        restart(node, "")
+        self.assertIn(order["id"], node.bv("privacy", "export", "guest@example.com").stdout)
+        self.assertIn("has not shipped", node.bv("privacy", "erase", "guest@example.com", "--yes").stderr)
+        node.told("privacy", "erase", "guest@example.com", "--yes", "--force")
+        node.told("privacy", "erase", "ada@example.com", "--yes")
+
+        restart(node, None)
+        self.assertIn("guest@example.com", json.dumps(order))
+        self.assertNotIn("guest@example.com", json.dumps(accepted(node.request("GET", "/api/orders/" + order["id"], headers=staff))))
+        eventually("the erased user has left the room", lambda: member not in json.dumps(accepted(bob.request("GET", room))["members"]))
+
+    def test_a_cluster_changes_its_applications_by_a_rolling_restart(self):
+        cluster = Cluster(self.folder, shards=3)
+        self.addCleanup(cluster.close)
+        a, b, c = cluster.start().nodes.values()
+        path = "/api/orders/" + buy(a)["id"]
+        for node in (a, b, c):
+            wait_for_sagas(node)
+
+        def has_warning(node):
+            return b"apps_differ" in node.request("GET", "/readyz").body
+
+        restart(a, "chat")
+        eventually("both sides warn", lambda: has_warning(a) and has_warning(b))
+        rejected = b.request("POST", "/api/cart/items", MUG, user="bob")
+        self.assertEqual(rejected.status, 503)
+        self.assertIn('node a has [node] apps = ["chat"]', rejected.json["detail"])
+        for step, (node, apps) in enumerate([(b, "chat"), (c, "chat"), (a, "chat,shop"), (b, "chat,shop"), (c, "shop,chat")]):
+            accepted(restart(node, apps).request("PUT", f"/api/bv/chat/rooms/r{step}", {"name": "Room"}, user="ada", key=f"room-{step}"))
+        eventually("no node warns", lambda: not any(map(has_warning, (a, b, c))))
+        self.assertEqual(accepted(c.request("GET", path, user="ada"))["status"], "paid")
+        accepted(b.request("POST", "/api/cart/items", MUG, user="bob", key="after"))
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

@@ -1,0 +1,46 @@
+#include "tools/server/node/apps/app_agreement.hpp"
+
+#include "base/text/split.hpp"
+
+namespace bv::tools {
+
+app_agreement::app_agreement(const std::vector<domain>& hosted, runtime::note_handler notes)
+    : hosted_(hosted), choice_(app_choice_of(hosted)), notes_(std::move(notes)) {}
+
+void app_agreement::watch(cluster::link_options& links) {
+  links.apps = join(choice_.on, ",");
+  links.on_peer = std::bind_front(&app_agreement::on_peer, this);
+}
+
+void app_agreement::on_peer(const std::string& node, const std::optional<std::string>& apps, bool is_up) {
+  const auto theirs = apps ? split(*apps, ',') : choice_.by_default;
+  const std::scoped_lock lock(mutex_);
+  differing_.erase(node);
+  if (is_up && theirs != choice_.on) {
+    differing_.emplace(node, theirs);
+    notes_({runtime::note_level::warning, difference_to(node, theirs) + " (" + code + ")"});
+  }
+  differs_ = !differing_.empty();
+}
+
+std::string app_agreement::difference_to(const std::string& node, const app_names& apps) const {
+  return "node " + node + " has [node] apps = " + to_toml_list(apps) + ", but this node has " +
+         to_toml_list(choice_.on) + "; give all nodes the same list";
+}
+
+result<void> app_agreement::check_type(std::string_view type) const {
+  constexpr int retry_after_ms = 1000;
+  const auto* const owner = differs_ ? find_domain_of(hosted_, type) : nullptr;
+  if (!owner) return {};
+  const std::scoped_lock lock(mutex_);
+  for (const auto& [node, apps] : differing_)
+    if (!is_hosted(owner->apps, apps))
+      return failure(error{error_kind::unavailable,
+                           "apps_differ",
+                           "'" + std::string(type) + "' is unavailable: " + difference_to(node, apps),
+                           {},
+                           retry_after_ms});
+  return {};
+}
+
+}  // namespace bv::tools

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <atomic>
+#include <map>
+#include <mutex>
+#include <string>
+
+#include "protocols/cluster/channel/options.hpp"
+#include "sagas/engine/apps/app_choice.hpp"
+
+namespace bv::tools {
+
+/// Compares this node's applications with those of the nodes that it has links to. A leader without an application
+/// would reject its commands permanently, which makes sagas compensate. So while a peer lacks one, this node rejects
+/// the requests for its types as temporarily unavailable. Threads: any.
+class app_agreement {
+ public:
+  static constexpr const char* code = "apps_differ";
+
+  /// `hosted` must outlive it.
+  app_agreement(const std::vector<domain>& hosted, runtime::note_handler notes);
+
+  /// Makes links announce the applications and report their peers. It must outlive them.
+  void watch(cluster::link_options& links);
+
+  [[nodiscard]] bool differs() const { return differs_; }
+  /// Error `apps_differ`.
+  [[nodiscard]] result<void> check_type(std::string_view type) const;
+
+ private:
+  void on_peer(const std::string& node, const std::optional<std::string>& apps, bool is_up);
+  [[nodiscard]] std::string difference_to(const std::string& node, const app_names& apps) const;
+
+  const std::vector<domain>& hosted_;
+  const app_choice& choice_;
+  const runtime::note_handler notes_;
+  mutable std::mutex mutex_;
+  std::map<std::string, app_names> differing_;  ///< by node
+  std::atomic<bool> differs_{false};
+};
+
+}  // namespace bv::tools

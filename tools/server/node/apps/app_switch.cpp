@@ -1,0 +1,212 @@
+#include "tools/server/node/apps/app_switch.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "base/schema/sagas/saga.hpp"
+#include "base/text/split.hpp"
+#include "runtime/log/interest_in.hpp"
+#include "runtime/read_models/drop_read_model.hpp"
+#include "sagas/engine/apps/app_choice.hpp"
+#include "tools/server/node/data_folder/stored_contracts.hpp"
+
+namespace bv::tools {
+namespace {
+
+/// What the log has.
+struct log_contents {
+  app_record::names types, sagas;
+  std::map<entity_key, std::string> unfinished;  ///< runs, with the names of their sagas
+};
+
+result<log_contents> read_log_contents(const log_scanner& scan) {
+  namespace run = sagas::run;
+  const std::vector bounds{
+      runtime::interest_in<run::contract, run::started, run::completed, run::compensated, run::discarded>()};
+  log_contents found;
+  result<void> decoded;
+  BV_TRY(scan([&](const entity_key& entity, std::uint64_t version, std::span<const storage::event_view> events) {
+    if (version > 0) found.types.emplace(entity.type());  // a rejected command has a record too
+    for (const auto& stored : events) {
+      if (!decoded || !runtime::wanted(bounds, entity.type(), stored.ordinal)) continue;
+      run::event event;
+      decoded = run::contract::decode(stored.payload, event);
+      if (const auto* const started = std::get_if<run::started>(&event))
+        found.sagas.insert(found.unfinished[entity] = started->definition);
+      else
+        found.unfinished.erase(entity);
+    }
+  }));
+  BV_TRY(decoded);
+  return found;
+}
+
+/// With its dead letters.
+app_record::names saga_names_of(const domain& part) {
+  app_record::names names;
+  for (const auto& saga : part.definitions) names.insert(saga.name);
+  for (const auto& saga : sagas::dead_letters_of(part.name, part.reactions, {})) names.insert(saga.name);
+  for (const auto& delivery : part.deliveries) names.insert(sagas::dead_letters_of(delivery, {}).name);
+  return names;
+}
+
+class switch_planner {
+ public:
+  switch_planner(const std::vector<domain>& hosted, const rpc::received_contracts* stored, const log_scanner& scan,
+                 app_record before)
+      : hosted_(hosted),
+        choice_(app_choice_of(hosted)),
+        stored_(stored),
+        scan_(scan),
+        were_on_(before.on.begin(), before.on.end()),
+        planned_{std::move(before)} {}
+
+  result<app_switch> plan() && {
+    planned_.record.on = {choice_.on.begin(), choice_.on.end()};
+    for (const auto& part : choice_.off) BV_TRY(switch_off(part));
+    for (const auto& part : hosted_) {
+      if (!part.apps.empty()) BV_TRY(switch_on(part));
+      if (!part.choice) BV_TRY(check_user_domain(part));
+    }
+    return std::move(planned_);
+  }
+
+ private:
+  result<const log_contents*> contents() {
+    if (!contents_) {
+      BV_ASSIGN(contents_, read_log_contents(scan_));
+    }
+    return &contents_.value();
+  }
+
+  [[nodiscard]] const schema::aggregate_contract* stored_contract(const std::string& type) const {
+    if (!stored_) return nullptr;
+    const auto found = std::ranges::find(stored_->aggregates(), type, &schema::aggregate_contract::name);
+    return found == stored_->aggregates().end() ? nullptr : *found;
+  }
+
+  result<void> switch_off(const domain& part) {
+    const bool was_on = is_hosted(part.apps, were_on_);
+    for (const auto& type : part.aggregates) {
+      const auto& name = type->contract().name();
+      // The stored contract is the better evidence, because an earlier version does not update the record.
+      const auto* const stored = stored_contract(name);
+      if (planned_.record.types.contains(name) || !(stored ? have_same_origin(*stored, type->contract()) : was_on))
+        continue;
+      BV_ASSIGN(const auto* log, contents());
+      if (log->types.contains(name))
+        planned_.record.types.insert(name);
+      else if (stored)
+        planned_.unused_contracts.insert(name);
+    }
+    return was_on ? reserve_sagas(part) : result<void>();
+  }
+
+  result<void> reserve_sagas(const domain& part) {
+    BV_ASSIGN(const auto* log, contents());
+    const auto names = saga_names_of(part);
+    std::ranges::set_intersection(names, log->sagas, std::inserter(planned_.record.sagas, planned_.record.sagas.end()));
+    std::vector<std::string> runs;
+    for (const auto& [run, saga] : log->unfinished)
+      if (names.contains(saga)) runs.push_back(run.text());
+    if (runs.empty()) return {};
+    auto apps = part.apps;
+    std::erase_if(apps, [&](const std::string& name) { return !is_hosted({name}, were_on_); });
+    return failure(error_kind::conflict, "app_has_unfinished_sagas",
+                   join(apps, " and ") + " cannot be switched off, because these sagas have not ended: " +
+                       schema::in_a_line(runs) + ". Run the node with apps = " + to_toml_list(were_on_) +
+                       " until they have ended, or cancel or discard them; `bv sagas` and `bv deadletters` list them",
+                   "[node] apps");
+  }
+
+  result<void> switch_on(const domain& part) {
+    for (const auto& type : part.aggregates) {
+      const auto& name = type->contract().name();
+      planned_.record.types.erase(name);
+      if (const auto* const stored = stored_contract(name); !stored || have_same_origin(*stored, type->contract()))
+        continue;
+      BV_ASSIGN(const auto* log, contents());
+      if (log->types.contains(name)) return used_by_user(part, "entities of your own type '" + name + "'");
+      planned_.unused_contracts.insert(name);
+    }
+    for (const auto& name : saga_names_of(part)) {
+      planned_.record.sagas.erase(name);
+      if (planned_.record.user_sagas.erase(name) == 0) continue;
+      BV_ASSIGN(const auto* log, contents());
+      if (log->sagas.contains(name)) return used_by_user(part, "runs of your own saga '" + name + "'");
+    }
+    for (const auto& view : part.views)
+      if (planned_.record.user_read_models.erase(view.rules->name()) > 0)
+        planned_.foreign_read_models.insert(view.rules->name());
+    return {};
+  }
+
+  result<void> check_user_domain(const domain& own) {
+    auto& record = planned_.record;
+    for (const auto& off : choice_.off) {
+      for (const auto& type : own.aggregates)
+        if (const auto& name = type->contract().name();
+            record.types.contains(name) && find_domain_of(choice_.off, name) == &off)
+          return used_by_app(off, "entities of the type '" + name + "'");
+      for (const auto& saga : own.definitions) {
+        if (std::ranges::count(off.definitions, saga.name, &sagas::definition::name) == 0) continue;
+        if (record.sagas.contains(saga.name)) return used_by_app(off, "runs of the saga '" + saga.name + "'");
+        record.user_sagas.insert(saga.name);
+      }
+      for (const auto& view : own.views) {
+        const auto name = view.rules->name();
+        const bool is_shared =
+            std::ranges::any_of(off.views, [&](const domain_view& other) { return other.rules->name() == name; });
+        if (is_shared && record.user_read_models.insert(name).second) planned_.foreign_read_models.insert(name);
+      }
+    }
+    return {};
+  }
+
+  static tl::unexpected<error> used_by_user(const domain& part, const std::string& data) {
+    return failure(error_kind::conflict, "app_data_conflict",
+                   "the data directory has " + data +
+                       ", and an application has the same name. Set [node] apps to a list without " +
+                       join(part.apps, " and "),
+                   "[node] apps");
+  }
+
+  static tl::unexpected<error> used_by_app(const domain& part, const std::string& data) {
+    return failure(error_kind::conflict, "app_data_conflict",
+                   "the data directory has " + data + " of the application " + join(part.apps, " or ") +
+                       ", which are kept while it is off. Give yours another name, or use a new data directory",
+                   "[node] apps");
+  }
+
+  const std::vector<domain>& hosted_;
+  const app_choice& choice_;
+  const rpc::received_contracts* const stored_;
+  const log_scanner& scan_;
+  const app_names were_on_;
+  app_switch planned_;
+  std::optional<log_contents> contents_;
+};
+
+}  // namespace
+
+result<app_switch> plan_app_switch(const std::string& data_dir, const std::vector<domain>& hosted,
+                                   const log_scanner& scan) {
+  const auto& choice = app_choice_of(hosted);
+  BV_ASSIGN(const auto before, read_app_record(data_dir));
+  if (!before && !choice.is_explicit) return app_switch{};
+  BV_ASSIGN(const auto stored, read_stored_contracts(data_dir));
+  const app_record by_default{.on = {choice.by_default.begin(), choice.by_default.end()}};
+  BV_ASSIGN(auto planned, switch_planner(hosted, stored.get(), scan, before.value_or(by_default)).plan());
+  if (!before && choice.by_default.empty()) planned.foreign_read_models.clear();  // no application has made a table
+  planned.writes_record = planned.record != before;
+  return planned;
+}
+
+result<void> apply_app_switch(const app_switch& planned, const std::string& data_dir, storage::store& store) {
+  for (const auto& name : planned.foreign_read_models) BV_TRY(runtime::drop_read_model(*store.tables, name));
+  if (!planned.foreign_read_models.empty()) BV_TRY(store.derived->flush());
+  if (planned.writes_record) BV_TRY(write_app_record(data_dir, planned.record));
+  return forget_contracts(data_dir, planned.unused_contracts);
+}
+
+}  // namespace bv::tools

@@ -1,0 +1,71 @@
+#include "tools/server/node/apps/stored_entities.hpp"
+
+#include <map>
+
+#include "runtime/entities/entity.hpp"
+#include "runtime/shard_of.hpp"
+#include "sagas/engine/apps/app_choice.hpp"
+#include "tools/server/node/data_folder/stored_contracts.hpp"
+
+namespace bv::tools {
+namespace {
+
+class stored_entities final : public edge::stored_data {
+ public:
+  /// A node that joined its cluster later has an application's entities without their stored contracts. So a type
+  /// counts as the application's unless the stored contract is another.
+  stored_entities(const stored_data_source& source, const edge::contract_book& stored) : source_(source) {
+    auto all = contracts_of(source.hosted);
+    for (const auto& part : app_choice_of(source.hosted).off)
+      for (const auto& type : part.aggregates) {
+        const auto& contract = type->contract();
+        if (const auto* known = stored.find(contract.name()); known && !have_same_origin(*known, contract)) continue;
+        switched_off_.emplace(contract.name(), type.get());
+        all.push_back(&contract);
+      }
+    contracts_ = edge::contract_book(std::move(all));
+  }
+
+  const edge::contract_book& contracts() const override { return contracts_; }
+
+  result<std::string> open_item(std::string_view type, bytes_view state) const override {
+    const auto* const owner =
+        find_domain_of(switched_off_.contains(type) ? app_choice_of(source_.hosted).off : source_.hosted, type);
+    return owner && owner->open_item ? owner->open_item(type, state) : std::string();
+  }
+
+  void view(runtime::view_request request, runtime::view_handler answer) override {
+    const auto found = switched_off_.find(request.entity.type());
+    if (found == switched_off_.end()) return source_.entities.view(std::move(request), std::move(answer));
+    answer(read(request.entity, *found->second));
+  }
+  void ask(runtime::command_request request, runtime::receipt_handler answer) override {
+    source_.entities.ask(std::move(request), std::move(answer));
+  }
+  void when_current(timestamp deadline, std::function<void(result<void>)> done) override {
+    source_.entities.when_current(deadline, std::move(done));
+  }
+
+ private:
+  [[nodiscard]] result<runtime::entity_view> read(const entity_key& entity, const runtime::aggregate_type& type) const {
+    BV_ASSIGN(const auto found, runtime::recover_entity(source_.store, runtime::shard_of(entity, source_.shards),
+                                                        entity, type, source_.bounds));
+    return runtime::entity_view{.version = found.version, .state = type.encode(*found.state), .deleted = found.deleted};
+  }
+
+  const stored_data_source source_;
+  std::map<std::string, const runtime::aggregate_type*, std::less<>> switched_off_;
+  edge::contract_book contracts_{std::vector<const schema::aggregate_contract*>()};
+};
+
+}  // namespace
+
+result<std::unique_ptr<edge::stored_data>> make_stored_data(const stored_data_source& source) {
+  if (app_choice_of(source.hosted).off.empty())
+    return std::make_unique<stored_entities>(source, edge::contract_book(contracts_of(source.hosted)));
+  BV_ASSIGN(const auto stored, read_stored_contracts(source.data_dir));
+  BV_ASSERT(stored != nullptr, "a node stores its contracts before it serves");
+  return std::make_unique<stored_entities>(source, edge::contract_book(stored->aggregates()));
+}
+
+}  // namespace bv::tools

@@ -1,0 +1,25 @@
+#pragma once
+
+#include <memory>
+
+#include "protocols/edge/personal/stored_data.hpp"
+#include "runtime/limits.hpp"
+#include "sagas/engine/domain.hpp"
+#include "storage/store.hpp"
+
+namespace bv::tools {
+
+/// All that it refers to must outlive the result of make_stored_data().
+struct stored_data_source {
+  runtime::gateway& entities;
+  storage::store& store;
+  const std::vector<domain>& hosted;
+  const runtime::limits& bounds;
+  const std::string& data_dir;
+  std::uint16_t shards = 0;
+};
+
+/// Error `contracts_corrupt`.
+result<std::unique_ptr<edge::stored_data>> make_stored_data(const stored_data_source& source);
+
+}  // namespace bv::tools

@@ -9,7 +9,6 @@ import shutil
 import ssl
 import subprocess
 import tempfile
-import time
 import unittest
 from collections.abc import Callable
 from pathlib import Path
@@ -17,7 +16,7 @@ from typing import Any
 
 from local import ROOT, output_of  # first: it extends the import path
 
-from bv_node import pause
+from bv_node import eventually
 from ports import free_ports
 
 PROGRAMS = ROOT / "build-kubernetes"  # tools/install.sh puts them there
@@ -73,12 +72,13 @@ class ControlPlane:
             server.wait()
 
     def wait_for(self, description: str, condition: Callable[[], object]) -> None:
-        deadline = time.monotonic() + TIMEOUT_S
-        while not condition():
+        def is_met() -> bool:
+            if condition():
+                return True
             for program, server in self.servers.items():
                 assert server.poll() is None, f"{program} exited:\n{(self.folder / f'{program}.log').read_text()[-3000:]}"
-            assert time.monotonic() < deadline, f"{description}: not within {TIMEOUT_S} s"
-            pause(POLL_INTERVAL_S)
+            return False
+        eventually(description, is_met, TIMEOUT_S, POLL_INTERVAL_S)
 
     def request(self, method: str, path: str, body: object = None) -> tuple[int, bytes]:
         content_type = "application/merge-patch+json" if method == "PATCH" else "application/json"

@@ -22,6 +22,7 @@ IS_SHORT = bool(os.environ.get("BV_SHORT"))
 START_TIMEOUT_S = 60
 STOP_TIMEOUT_S = 60
 REQUEST_TIMEOUT_S = 30
+WAIT_TIMEOUT_S = 30
 
 
 def binary():
@@ -105,13 +106,14 @@ class Node:
                                         "BV_TRACING_", "OTEL_"))}
         return {**kept, **{name: str(value) for name, value in settings.items()}}
 
+    def command(self):
+        return [self.program or binary(), "node", *(["--config", self.config] if self.config else [])]
+
     def spawn(self):
         self.starts += 1
         self.port = 0
         with open(self.log_file, "wb") as log:
-            from_file = ["--config", self.config] if self.config else []
-            self.process = subprocess.Popen([self.program or binary(), "node", *from_file], stdout=log, stderr=log, stdin=subprocess.DEVNULL,
-                                            cwd=self.folder, env=self.environment())
+            self.process = subprocess.Popen(self.command(), stdout=log, stderr=log, stdin=subprocess.DEVNULL, cwd=self.folder, env=self.environment())
 
     def start(self):
         """Starts the node and waits until it is ready and, the first time, until the sample data can be used."""
@@ -186,6 +188,16 @@ class Node:
         with self.connect(timeout_s) as connection:
             return connection.request(method, path, body, user, key, headers)
 
+    def wait_for_field(self, path, name, *values, timeout_s=WAIT_TIMEOUT_S, **request_options):
+        """Returns the JSON at `path` once its field `name` has one of `values`. Without values, any true value ends the wait."""
+        def matching():
+            response = self.request("GET", path, **request_options)
+            if not response.ok:
+                return None
+            value = (response.json or {}).get(name)
+            return response if (value in values if values else value) else None
+        return eventually(f"{name} of {path} is {' or '.join(map(repr, values)) or 'set'}", matching, timeout_s).json
+
     def connect(self, timeout_s=REQUEST_TIMEOUT_S):
         return Connection(self.port, timeout_s)
 
@@ -254,7 +266,7 @@ def pause(seconds):
     select.select([], [], [], seconds)
 
 
-def eventually(what, look, timeout_s=30):
+def eventually(what, look, timeout_s=WAIT_TIMEOUT_S, interval_s=0.02):
     """Looks until `look()` returns something true, and returns it; fails with the last it saw."""
     deadline = time.monotonic() + timeout_s
     while True:
@@ -263,7 +275,7 @@ def eventually(what, look, timeout_s=30):
             return seen
         if time.monotonic() > deadline:
             raise AssertionError(f"{what}: not within {timeout_s} s")
-        pause(0.02)
+        pause(interval_s)
 
 
 def suspend(pid):

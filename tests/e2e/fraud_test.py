@@ -66,7 +66,7 @@ class fraud_test(unittest.TestCase):
         eventually("the cart is unlocked", lambda: not self.send("ann", "GET", "/api/cart")["checkingOut"])
 
     def wait_for(self, order, status):
-        eventually(f"{order} is {status}", lambda: self.request("ann", "GET", f"/api/orders/{order}").json.get("status") == status)
+        self.node.wait_for_field(f"/api/orders/{order}", "status", status, headers=bearer(self.keys["ann"]))
 
     def queue(self):
         return [entry["assessment"]["id"] for entry in self.send("mia", "GET", "/api/bv/fraud/assessments")["items"]]

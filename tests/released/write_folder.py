@@ -44,11 +44,8 @@ class Filling:
         for sku, quantity in items:
             self.send(user, "POST", "/api/cart/items", {"sku": sku, "quantity": quantity})
         order = self.send(user, "POST", "/api/orders", {})["location"].rpartition("/")[2]
-        self.await_state(user, f"/api/orders/{order}", "status", "paid")
+        self.node.wait_for_field(f"/api/orders/{order}", "status", "paid", user=user)
         return order
-
-    def await_state(self, user: str, path: str, name: str, value: object) -> None:
-        eventually(f"{path} has {name} {value}", lambda: (self.node.request("GET", path, user=user).json or {}).get(name) == value)
 
     def shop(self) -> None:
         delivered = self.order("ada", ("MUG-1", 2))
@@ -56,11 +53,11 @@ class Filling:
         self.send("staff", "POST", f"/api/orders/{delivered}/deliver", {})
         cancelled = self.order("ben", ("MUG-1", 3))
         self.send("ben", "POST", f"/api/orders/{cancelled}/cancel", {"reason": "changed my mind"})
-        self.await_state("ben", f"/api/orders/{cancelled}", "status", "cancelled")
+        self.node.wait_for_field(f"/api/orders/{cancelled}", "status", "cancelled", user="ben")
         refunded = self.order("cem", ("MUG-1", 4))
         self.send("staff", "POST", f"/api/orders/{refunded}/ship", {})
         self.send("cem", "POST", f"/api/orders/{refunded}/refund", {"reason": "arrived broken"})
-        self.await_state("cem", f"/api/orders/{refunded}", "status", "refunded")
+        self.node.wait_for_field(f"/api/orders/{refunded}", "status", "refunded", user="cem")
         partly = self.order("dora", ("MUG-1", 5))
         payment = self.node.request("GET", f"/api/orders/{partly}", user="dora").json["paymentId"]
         self.send("staff", "POST", f"/api/payments/{payment}/refunds", {"amount": {"minor": 500, "currency": "USD"}, "reason": "a scratch"})
@@ -77,13 +74,13 @@ class Filling:
         for user, currency in (("alice", "USD"), ("bob", "USD"), ("yuki", "JPY"), ("carla", "EUR")):
             self.send(user, "POST", "/api/wallets", {"currency": currency})
             paid = self.send(user, "POST", "/api/top-ups", {"amount": {"minor": 50_000, "currency": currency}})
-            self.await_state(user, paid["location"], "status", "paid")
+            self.node.wait_for_field(paid["location"], "status", "paid", user=user)
         bakery = self.send("mia", "POST", "/api/merchants", {"name": "Corner Bakery", "currency": "USD"})["location"].rpartition("/")[2]
         for once in (False, True):
             code = self.send("mia", "POST", "/api/barcodes", {"account": bakery, "amount": {"minor": 1250, "currency": "USD"}, "once": once, "memo": "bread"})
             text = self.node.request("GET", code["location"], user="mia").json["code"]
             paid = self.send("alice", "POST", "/api/barcode-payments", {"code": text})
-            self.await_state("alice", paid["location"], "status", "paid")
+            self.node.wait_for_field(paid["location"], "status", "paid", user="alice")
         self.send("mia", "POST", paid["location"] + "/refunds", {"amount": {"minor": 250, "currency": "USD"}, "reason": "one roll too few"})
         self.send("alice", "POST", "/api/transfers", {"to": "bob", "amount": {"minor": 700, "currency": "USD"}, "memo": "lunch"})
         self.send("mia", "POST", f"/api/accounts/{bakery}/settlements", {})

@@ -1,12 +1,12 @@
 """An export directory under test, and a Lua domain that fills it."""
+import contextlib
 import gzip
 import json
 import subprocess
-import time
 from pathlib import Path
 from typing import Any
 
-from bv_node import Node, binary, pause
+from bv_node import Node, binary, eventually
 
 TIMEOUT_S = 120
 METER = """
@@ -72,9 +72,9 @@ class Export:
         state = self.directory / "export.json"
         before = state.exists() and state.read_text()
         process = self.spawn("--batch-bytes", "1", *options)
-        deadline = time.monotonic() + TIMEOUT_S
-        while process.poll() is None and before == (state.exists() and state.read_text()) and time.monotonic() < deadline:
-            pause(0.001)
+        with contextlib.suppress(AssertionError):  # the caller ends the process and checks the files
+            eventually("a batch is committed", lambda: process.poll() is not None or before != (state.exists() and state.read_text()),
+                       TIMEOUT_S, interval_s=0.001)
         return process
 
     def run(self, *options: str, code: int = 0) -> Any:

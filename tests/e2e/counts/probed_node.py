@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from bv_node import ROOT, Node, binary, pause
+from bv_node import ROOT, Node, pause
 
 VGDB_TIMEOUT_S = 120
 CLOCK_NOTICE_S = 0.05  # a change of the clock's speed lies in the future, so that the node's clock never steps back
@@ -44,13 +44,10 @@ class ProbedNode(Node):
         with open(self.folder / "probe", "r+b") as file:
             self.probe = ProbeState.from_buffer(mmap.mmap(file.fileno(), 0))
 
-    def spawn(self) -> None:
-        self.starts += 1
+    def command(self) -> list[str | Path]:
         callgrind = ["valgrind", "--quiet", "--tool=callgrind", "--instr-atstart=no", "--fair-sched=yes", "--dump-line=no",
                      f"--vgdb-prefix={self.folder}/vgdb", f"--callgrind-out-file={self.folder}/callgrind.out"]
-        with open(self.log_file, "wb") as log:
-            self.process = subprocess.Popen([ROOT / "tools/probe/run", *(callgrind if self.under_callgrind else []), binary(), "node"],
-                                            stdout=log, stderr=log, stdin=subprocess.DEVNULL, cwd=self.folder, env=self.environment())
+        return [ROOT / "tools/probe/run", *(callgrind if self.under_callgrind else []), *super().command()]
 
     def close(self) -> None:
         """An orderly stop has timeouts that the probe does not adjust to the changed clock."""

@@ -38,13 +38,8 @@ class StripeNodeTest(unittest.TestCase):
         self.assertTrue(answer.ok, answer.body)
         return answer.json
 
-    def wait_for(self, path: str, field: str, value: Any = None, user: str = "clerk") -> Any:
-        """The state, once the field has this value, or any value."""
-        def look() -> Any:
-            answer = self.node.request("GET", path, user=user)
-            found = answer.json.get(field) if answer.ok else None
-            return answer.json if (found if value is None else found == value) else None
-        return eventually(f"{field} of {path} is {value or 'set'}", look, WITHIN_S)
+    def wait_for(self, path: str, field: str, *values: Any, user: str = "clerk") -> Any:
+        return self.node.wait_for_field(path, field, *values, user=user, timeout_s=WITHIN_S)
 
     def order(self, order: str, **pay_with: Any) -> None:
         self.ask("POST", "/api/cart/items", {"sku": "MUG", "quantity": 1}, user=f"buyer-{order}")

@@ -35,7 +35,7 @@ class stripe_shop_test(unittest.TestCase):
         return answer.json
 
     def wait_for(self, path: str, field: str, value: Any) -> None:
-        eventually(f"{field} of {path} is {value}", lambda: self.node.request("GET", path, user="clerk").json.get(field) == value, WITHIN_S)
+        self.node.wait_for_field(path, field, value, user="clerk", timeout_s=WITHIN_S)
 
     def buy(self, order: str, token: str = "pm_card_visa", ends: str = "paid") -> None:
         self.ask("POST", "/api/cart/items", {"sku": "MUG", "quantity": 1}, user=f"buyer-{order}")

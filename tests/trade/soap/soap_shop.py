@@ -36,8 +36,7 @@ class SoapShopTest(unittest.TestCase):
         return self.node.request("GET", path, user="clerk").json
 
     def wait_for(self, path: str, field: str, *values: Any) -> Any:
-        return eventually(f"{field} of {path} is one of {values}",
-                          lambda: state if (state := self.get(path)).get(field) in values else None, WITHIN_S)
+        return self.node.wait_for_field(path, field, *values, user="clerk", timeout_s=WITHIN_S)
 
     def order(self, order: str, token: str = "tok_approve") -> None:
         self.post("/api/cart/items", {"sku": "MUG", "quantity": 1}, f"buyer-{order}")

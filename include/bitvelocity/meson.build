@@ -44,7 +44,7 @@ released_folders = {
 generated_headers = {'base/schema': ['bv.capnp.h', 'common.capnp.h', 'common.hpp', 'common.wire.hpp'], 'base/schema/sagas': ['saga.hpp', 'schedule.hpp']}
 foreach folder, released : released_folders
   foreach name : inner.get(folder, []) + generated_headers.get(folder, [])
-    install_data(configure_file(input: 'moved.hpp.in', output: (released / name).underscorify(), configuration: {'path': folder / name}),
+    install_data(configure_file(input: 'moved_header.in', output: (released / name).underscorify(), configuration: {'path': folder / name}),
       rename: name, install_dir: get_option('includedir') / 'bitvelocity' / released)
   endforeach
 endforeach

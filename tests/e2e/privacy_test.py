@@ -1,5 +1,5 @@
 """Who may spend a wallet and read an order in auth mode jwt, and what export and erasure cover."""
-# covers: protocols/access/operators/data_subject.cpp, protocols/access/operators/open_items.cpp
+# covers: protocols/access/operators/data_subject.cpp, actors/shop/commerce/rules/orders/open_items.cpp
 # covers: protocols/access/store/joined_guests.cpp, protocols/access/callers/link_tokens.cpp
 # covers: protocols/edge/policy/owner_scopes.cpp, protocols/notifications/link_access.cpp
 import email

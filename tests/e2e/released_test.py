@@ -41,6 +41,21 @@ class released_test(unittest.TestCase):
                 finally:
                     node.close()
 
+    def test_data_of_7629ad82_is_whole_after_a_start_without_the_shop(self) -> None:
+        release = ROOT / "tests/released/1/7629ad82"
+        node = Node(self.enterContext(temporary_folder()), {"BV_NODE_APPS": "wallet"}, stocked=True)
+        self.addCleanup(node.close)
+        with tarfile.open(release / "killed.tar.xz") as packed:
+            packed.extractall(node.folder)
+        node.start().close()
+        node.settings.clear()
+        kept = json.loads((release / "killed.json").read_text())
+        for name, before in kept["entities"].items():
+            if name.startswith(("cart/", "barcode/")):
+                before["state"] = None  # they expire, so only their events are compared
+        self.compare(node.start(), kept)
+        self.go_on(node)
+
     def compare(self, node: Node, kept: dict) -> None:
         with node.connect() as connection:
             for name, before in kept["entities"].items():

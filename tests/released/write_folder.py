@@ -57,6 +57,7 @@ class Filling:
         refunded = self.order("cem", ("MUG-1", 4))
         self.send("staff", "POST", f"/api/orders/{refunded}/ship", {})
         self.send("cem", "POST", f"/api/orders/{refunded}/refund", {"reason": "arrived broken"})
+        self.send("staff", "POST", f"/api/orders/{refunded}/refund/accept", {"everything": True})
         self.node.wait_for_field(f"/api/orders/{refunded}", "status", "refunded", user="cem")
         partly = self.order("dora", ("MUG-1", 5))
         payment = self.node.request("GET", f"/api/orders/{partly}", user="dora").json["paymentId"]
@@ -85,6 +86,7 @@ class Filling:
         self.send("alice", "POST", "/api/transfers", {"to": "bob", "amount": {"minor": 700, "currency": "USD"}, "memo": "lunch"})
         self.send("mia", "POST", f"/api/accounts/{bakery}/settlements", {})
         self.send("boss", "PUT", "/api/limits/wallet", {"perDay": 1_000_000, "approvalAbove": 20_000})
+        eventually("the limit applies", lambda: nothing_is_behind(self.node))
         self.send("alice", "POST", "/api/payment-intents", {"to": "bob", "amount": {"minor": 25_000, "currency": "USD"}})  # waits for an approval
 
 

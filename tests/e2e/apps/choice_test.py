@@ -73,7 +73,7 @@ class choice_test(AppCase):
         self.assertIn("this program has chat, devices", self.bv("client", "ts", "--apps", "chats", exit_code=2))
 
     def test_a_collision_says_how_to_free_the_name(self):
-        for lua in (COUNTER % "order", SAGA % "checkout", VIEW % ("orders_by_customer", "/own"), VIEW % ("own", "/api/orders")):
+        for lua in (COUNTER % "order", SAGA % "checkout", VIEW % ("orders_by_customer", "/api/own"), VIEW % ("own", "/api/orders")):
             with self.subTest(lua):
                 node = choose(self.node(), None, self.file(lua))
                 self.assert_rejected(node, "switch off the application shop", "apps = []")
@@ -87,7 +87,7 @@ class choice_test(AppCase):
 
     def test_a_public_chat_server_needs_no_payment_provider_and_reports_unused_settings(self):
         node = choose(Checked.at(self.folder, {"BV_ACCESS_URL": "https://chat.example"}), "shop")
-        node.config = self.file('[shop]\ncurrency = "EUR"\n', "node.toml")
+        node.config = self.file('[shop]\norder_lines_max = 5\n', "node.toml")
         self.addCleanup(node.close)
         self.assertIn("mock_payments", run_node(node, "--check").stderr)
         self.assertIn("node.toml:1: [shop] has no effect", run_node(choose(node, "chat"), "--check").stderr)

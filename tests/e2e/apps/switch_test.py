@@ -4,6 +4,7 @@ import json
 import subprocess
 import tarfile
 import unittest
+from urllib.parse import quote
 
 from app_case import COUNTER, ORDERS, SAGA, VIEW, AppCase, accepted, choose, run_node
 from bv_node import ROOT, binary, eventually
@@ -61,10 +62,10 @@ class switch_test(AppCase):
     def test_a_read_model_does_not_inherit_the_rows_of_its_namesake(self):
         node = self.node().start()
         stock = accepted(node.request("GET", "/api/inventory"))["items"]
-        restart(node, "", self.file(VIEW % ("stock_view", "/own")))
+        restart(node, "", self.file(VIEW % ("stock_view", "/api/own")))
         self.assertNotIn("stock_view is being rebuilt", node.log)  # it would serve the old rows meanwhile
         accepted(node.request("POST", "/api/actors/counter/a/add", {}))
-        self.assertEqual(accepted(node.request("GET", "/own"))["items"], [{"id": "a"}])
+        self.assertEqual(accepted(node.request("GET", "/api/own"))["items"], [{"id": "a"}])
         self.assertEqual(accepted(restart(node, "shop").request("GET", "/api/inventory"))["items"], stock)
 
     def test_an_unfinished_saga_keeps_its_application_on(self):
@@ -94,7 +95,10 @@ class switch_test(AppCase):
         order = accepted(guest.request("POST", "/api/orders", {"email": "guest@example.com"}, WAIT))
         room = "/api/bv/chat/rooms/general"
         accepted(bob.request("PUT", room, {"name": "General"}))
-        accepted(ada.request("PUT", room + "/membership", {}))
+        for user, name in ((ada, "Ada"), (bob, "Bob")):
+            accepted(user.request("PUT", "/api/bv/chat/me/name", {"name": name}))
+        accepted(bob.request("GET", "/api/bv/chat/users?q=ada"))  # a query waits for the read model that the room uses
+        accepted(bob.request("PUT", f"{room}/members/{quote(ada.principal())}", {}))
         member = ada.principal()
         eventually("the user knows of the room", lambda: b"general" in ada.request("GET", "/api/bv/chat/me/rooms").body)
         self.assertIn(member, json.dumps(accepted(bob.request("GET", room))["members"]))

@@ -1,5 +1,6 @@
 """What a shop in auth mode jwt tells its customers, as a mail parser and a browser read it. KEEP_LETTERS names a folder for their HTML."""
 # covers: protocols/notifications/tenant_links.cpp, protocols/notifications/pusher.cpp, protocols/smtp/mail_message.cpp, actors/shop/letters/order_letter.cpp, protocols/notifications/domain/letters/webhook_letter.cpp, actors/shop/letters/words.cpp
+# covers: runtime/common/with_lookup.cpp, actors/shop/letters/reactions.cpp
 import json
 import os
 import re

@@ -9,7 +9,8 @@ TEST_CASE("published path: a domain's contract keeps the path that it was releas
   CHECK(published_path("protocols/identity/contracts/login.capnp") == "protocols/schema/identity/login.capnp");
   CHECK(published_path("protocols/webhook/domain/contracts/endpoint.capnp") ==
         "protocols/schema/webhooks/endpoint.capnp");
-  CHECK(published_path("protocols/notifications/domain/contracts/letter.capnp") == "protocols/schema/post/letter.capnp");
+  CHECK(published_path("protocols/notifications/domain/contracts/letter.capnp") ==
+        "protocols/schema/post/letter.capnp");
 }
 
 TEST_CASE("published path: other contracts are published under their own path") {

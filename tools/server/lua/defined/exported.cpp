@@ -110,9 +110,8 @@ result<exported_aggregate> export_aggregate(const definitions::definition& what,
       "// " + name + ": port the bodies of these functions from the Lua at the end of this file.\n" +
       "// Until then all commands are rejected, states are empty and no timer fires, so do not run it on real data.\n";
   if (inside)
-    source += "// This is actors/shop/commerce/rules/" + name +
-              ".cpp, its contract actors/shop/commerce/contracts/" + name +
-              ".capnp. What else it needs: a test,\n// actors/shop/commerce/tests/" + name + "_test.cpp, and '" +
+    source += "// This is actors/shop/commerce/rules/" + name + ".cpp, its contract actors/shop/commerce/contracts/" +
+              name + ".capnp. What else it needs: a test,\n// actors/shop/commerce/tests/" + name + "_test.cpp, and '" +
               name +
               "' in the list of actors/shop/commerce/meson.build (docs/internals/adding-an-aggregate.md).\n\n"
               "#include \"actors/shop/commerce/contracts/" +

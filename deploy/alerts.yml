@@ -227,6 +227,17 @@ groups:
             Its commands fail on the shards that this node leads. Restart the handler, or drain the node.
             See docs/operating/troubleshooting.md.
 
+      - alert: BitVelocityAppsDiffer
+        expr: bv_warning{code="apps_differ"} == 1
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          runbook_url: "{{ $externalLabels.bitvelocity_docs }}docs/operating/runbooks.md#bitvelocityappsdiffer"
+          summary: A node that is connected to {{ $labels.instance }} has other applications
+          description: >-
+            An application that one node lacks is unavailable. Give all nodes the same [node] apps.
+            See docs/operating/applications.md.
+
       - alert: BitVelocityReadModelFailed
         expr: bv_projection_failed == 1
         for: 1m

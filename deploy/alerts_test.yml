@@ -21,6 +21,7 @@ tests:
       - {series: 'bv_warning{job="bitvelocity", instance="a", code="provider_key_refused"}', values: 0x120}
       - {series: 'bv_service_breaker_state{job="bitvelocity", instance="a", service="idle"}', values: 1x120}
       - {series: 'bv_service_failures_total{job="bitvelocity", instance="a", service="idle"}', values: 25x120}
+      - {series: 'bv_warning{instance="apps", code="apps_differ"}', values: 1x120}
       - {series: 'bv_projection_failed{job="bitvelocity", instance="a", projection="order_view"}', values: 0x120}
       - {series: 'bv_commands_total{job="bitvelocity", instance="a", outcome="accepted"}', values: 0+995x120}
       - {series: 'bv_commands_total{job="bitvelocity", instance="a", outcome="overloaded"}', values: 0+5x120}
@@ -96,6 +97,7 @@ tests:
           - {labels: '{alertname="BitVelocityPaymentProviderFailing", instance="gateway"}', value: 1}
           - {labels: '{alertname="BitVelocityServiceFailing", instance="outage"}', value: 1}
           - {labels: '{alertname="BitVelocityHandlerUnavailable", instance="handler"}', value: 1}
+          - {labels: '{alertname="BitVelocityAppsDiffer", instance="apps"}', value: 1}
           - {labels: '{alertname="BitVelocityReadModelFailed", instance="read model"}', value: 1}
           - {labels: '{alertname="BitVelocityOverloaded", instance="overloaded"}', value: 1}
           - {labels: '{alertname="BitVelocityCommitsSlow", instance="slow disk"}', value: 1}

@@ -3,6 +3,7 @@
 
 #include "protocols/connector/node/declared_tables.hpp"
 #include "protocols/edge/door/door.hpp"
+#include "protocols/edge/personal/stored_data.hpp"
 #include "protocols/postgres/sink.hpp"
 
 namespace bv::postgres {
@@ -17,7 +18,8 @@ class postgres_service final : public edge::service {
 
   result<void> equip(edge::node_behind& node, edge::door_options&) override {
     for (const auto& entry : database_->config.sinks)
-      BV_TRY(node.connectors->add_outgoing(outgoing_connector(database_, entry.first, node.aggregates)));
+      BV_TRY(
+          node.connectors->add_outgoing(outgoing_connector(database_, entry.first, node.stored->with_events().all())));
     return {};
   }
 

@@ -13,7 +13,8 @@ namespace bv::webhook {
 using maker_check = std::function<void(std::string_view tenant, const webhooks::endpoint::state& state,
                                        std::function<void(result<bool>)> answer)>;
 
-/// Null if `lookup` is, as in auth mode dev. `door` must outlive the responses.
-maker_check make_maker_check(const edge::door& door, edge::rights_lookup lookup);
+/// Null if `lookup` is, as in auth mode dev. `door` and `sent`, the types whose events are sent, must
+/// outlive the responses.
+maker_check make_maker_check(const edge::door& door, const edge::contract_book& sent, edge::rights_lookup lookup);
 
 }  // namespace bv::webhook

@@ -6,6 +6,7 @@
 
 #include "protocols/connector/node/task_thread.hpp"
 #include "protocols/edge/door/sealed_node.hpp"
+#include "protocols/edge/personal/stored_data.hpp"
 #include "protocols/webhook/lag.hpp"
 #include "protocols/webhook/office.hpp"
 #include "protocols/webhook/vetting.hpp"
@@ -25,7 +26,7 @@ class service final : public edge::service {
     if (list == node.queries.end()) return {};  // the program does not host the domain
     auto& checks = how.guarded.with;
     list_ = *list;
-    *list = with_lag(list_, node.events, contracts_.emplace(node.aggregates));
+    *list = with_lag(list_, node.events, contracts_.emplace(node.stored->with_events()));
     log_ = &node.events;
     keys_ = checks.keys;
     current_rights_ = checks.current_rights;
@@ -42,9 +43,13 @@ class service final : public edge::service {
   result<void> serve(edge::door& in) override {
     door_ = &in;
     if (!list_ || around_.is_passive) return {};
-    const office_host host{
-        {*log_, in.contracts(), keys_}, *opened_, *list_, make_maker_check(in, current_rights_), around_, metrics_,
-        in.entities().tracing()};
+    const office_host host{{*log_, *contracts_, keys_},
+                           *opened_,
+                           *list_,
+                           make_maker_check(in, *contracts_, current_rights_),
+                           around_,
+                           metrics_,
+                           in.entities().tracing()};
     thread_.emplace(*log_, roster::interest(),
                     [&host](std::function<void()> wake) { return std::make_unique<office>(host, std::move(wake)); });
     return {};

@@ -14,8 +14,8 @@ RELEASED = sorted((ROOT / "tests" / "released").glob("*/*.tar.xz"))
 
 
 def waits_for_a_time(state: dict) -> bool:
-    """A payment that nobody has approved, the wallet with the money held for it, and the saga that waits for him."""
-    return bool(state.get("holds")) or state.get("status") in ("running", "awaitingApproval")
+    """An idle cart, a payment that nobody has approved, the wallet with the money held for it, and the saga that waits for him."""
+    return "touchedAt" in state or bool(state.get("holds")) or state.get("status") in ("running", "awaitingApproval")
 
 
 class released_test(unittest.TestCase):
@@ -50,9 +50,6 @@ class released_test(unittest.TestCase):
         node.start().close()
         node.settings.clear()
         kept = json.loads((release / "killed.json").read_text())
-        for name, before in kept["entities"].items():
-            if name.startswith(("cart/", "barcode/")):
-                before["state"] = None  # they expire, so only their events are compared
         self.compare(node.start(), kept)
         self.go_on(node)
 

@@ -33,7 +33,8 @@ bytes encode_hello(const introduction& of) {
   said.meaning = of.meaning;
   said.meanings = of.meanings;
   said.caf_node = of.caf_node;
-  said.apps = of.apps;
+  said.apps = of.apps.on;
+  said.reserved_names = of.apps.reserved_names;
   return encoded::encode(said);
 }
 
@@ -49,7 +50,7 @@ result<introduction> decode_hello(bytes_view data) {
                       said.meaning,
                       std::move(said.meanings),
                       std::move(said.caf_node),
-                      std::move(said.apps)};
+                      {std::move(said.apps), std::move(said.reserved_names)}};
 }
 
 bytes encode_refusal(const error& why) {
@@ -91,13 +92,13 @@ result<void> check_meanings(const introduction& other, const introduction& self,
   const auto change = joins ? schema::compare(theirs, ours) : schema::compare(ours, theirs);
   // What is only there on one side is newer than the other.
   if (change.misread.empty()) return {};
-  return failure(error_kind::conflict, "contract_changed",
-                 "node " + new_node + " would misread what node " + old_node +
-                     " stores: " + schema::in_a_line(change.misread) +
-                     ". Run the same program on both, or a newer one whose contracts only append new members" +
-                     (other.apps && other.apps != self.apps ? ". The nodes also differ in [node] apps: switch an "
-                                                              "application off on all nodes before you reuse its names"
-                                                            : ""));
+  return failure(
+      error_kind::conflict, "contract_changed",
+      "node " + new_node + " would misread what node " + old_node + " stores: " + schema::in_a_line(change.misread) +
+          ". Run the same program on both, or a newer one whose contracts only append new members" +
+          (other.apps.on && other.apps.on != self.apps.on ? ". The nodes also differ in [node] apps: switch an "
+                                                            "application off on all nodes before you reuse its names"
+                                                          : ""));
 }
 
 }  // namespace bv::cluster

@@ -1,11 +1,11 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
 #include "protocols/cluster/certificates/certificate_facts.hpp"
+#include "protocols/cluster/channel/options.hpp"
 #include "runtime/cluster/interconnect.hpp"
 
 namespace bv::cluster {
@@ -17,7 +17,7 @@ struct introduction {
   std::uint64_t meaning = 0;  ///< hash of its meanings; 0: it does not say
   bytes meanings;             ///< encoded schema::told::meanings; only if it was dialed by a node with another hash
   bytes caf_node = {};        ///< its CAF node id, encoded; empty if it does not offer BASP
-  std::optional<std::string> apps = {};  ///< see link_options
+  announced_apps apps = {};
   friend bool operator==(const introduction&, const introduction&) = default;
 };
 

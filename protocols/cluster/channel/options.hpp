@@ -5,6 +5,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/bytes.hpp"
 
@@ -20,6 +21,13 @@ struct certificate_files {
   std::string role = "node";  ///< that the certificates of both ends must have: "node" or "region"
 };
 
+/// What a node announces of its applications.
+struct announced_apps {
+  std::optional<std::string> on = {};            ///< separated by commas; nothing: the program's default
+  std::vector<std::string> reserved_names = {};  ///< see Hello in links.capnp
+  friend bool operator==(const announced_apps&, const announced_apps&) = default;
+};
+
 /// How a node's links behave. Every bound has its name here.
 struct link_options {
   std::string listen = "127.0.0.1:9100";  ///< HOST:PORT; port 0 takes a free one
@@ -30,10 +38,9 @@ struct link_options {
   /// What stored events and states say to this node (schema::told::meanings, encoded). Who reads them as
   /// something else is kept away. Empty: that is not compared.
   bytes meanings;
-  /// This node's applications, separated by commas. Nothing: the program's default.
-  std::optional<std::string> apps;
+  announced_apps apps;
   /// Called on the links' thread before a link is used, and after it has ended. May be empty.
-  std::function<void(const std::string& node, const std::optional<std::string>& apps, bool is_up)> on_peer;
+  std::function<void(const std::string& node, const announced_apps& apps, bool is_up)> on_peer;
   /// False: links behave like those of releases before CAF carried them. For tests of rolling upgrades.
   bool offers_caf = true;
 

@@ -11,6 +11,7 @@
 #include "protocols/connector/outbound/lag.hpp"
 #include "protocols/connector/outbound/outgoing_connector.hpp"
 #include "protocols/edge/door/door.hpp"
+#include "protocols/edge/personal/stored_data.hpp"
 
 namespace bv::connector {
 namespace {
@@ -32,7 +33,7 @@ class connector_service final : public edge::service, public registry {
     if (list == node.queries.end()) return {};  // the program does not host the domain
     *list = with_lag(*list, node.events);
     list_ = *list;
-    contracts_.emplace(node.aggregates);
+    contracts_.emplace(node.stored->with_events());
     host_.emplace(connector_host{node.entities,
                                  {node.events, *contracts_, options.guarded.with.keys},
                                  node.name,

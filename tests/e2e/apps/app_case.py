@@ -3,7 +3,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from bv_node import ROOT, Node, temporary_folder
+from bv_node import ROOT, Node, binary, temporary_folder
 
 ORDERS = ROOT / "docs/examples/orders/orders.lua"
 COUNTER = """aggregate("%s", {state = {}, commands = {add = {}}, events = {added = {}},
@@ -41,6 +41,11 @@ class AppCase(unittest.TestCase):
         node = Node(self.folder / name, {"BV_CLUSTER_SHARDS": 2, **settings})
         self.addCleanup(node.close)
         return node
+
+    def bv(self, *words, script="", exit_code=0):
+        done = subprocess.run([binary(), *map(str, words)], input=script, cwd=self.folder, capture_output=True, text=True, timeout=200)
+        self.assertEqual(done.returncode, exit_code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
 
     def file(self, text, name="own.lua"):
         (self.folder / name).write_text(text)

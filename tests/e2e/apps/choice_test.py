@@ -1,11 +1,9 @@
 """What a node, the simulator, the REPL and the generators have for a choice of applications."""
 # covers: actors/*/app.cpp, actors/app_catalog.cpp, sagas/engine/apps/app_choice.cpp
 import json
-import subprocess
 import unittest
 
 from app_case import COUNTER, ORDERS, SAGA, VIEW, AppCase, accepted, choose, run_node
-from bv_node import binary
 from checked import Checked, bearer
 
 ROUTES = {"shop": "/api/cart", "wallet": "/api/wallets", "chat": "/api/bv/chat/", "feed": "/api/bv/feed/", "devices": "/api/bv/devices"}
@@ -14,11 +12,6 @@ SCENARIO = ORDERS.with_name("crashes.toml")
 
 
 class choice_test(AppCase):
-    def bv(self, *words, script="", exit_code=0):
-        done = subprocess.run([binary(), *map(str, words)], input=script, cwd=self.folder, capture_output=True, text=True, timeout=200)
-        self.assertEqual(done.returncode, exit_code, done.stdout + done.stderr)
-        return done.stdout + done.stderr
-
     def test_each_application_starts_with_only_those_that_it_requires(self):
         for app, expected in {"": set(), **{name: {name} for name in ROUTES}, "shop": {"shop", "wallet"}, None: set(ROUTES)}.items():
             with self.subTest(app):
@@ -29,6 +22,7 @@ class choice_test(AppCase):
                 self.assertEqual({name for name, reader in READERS.items() if f'"{reader}"' in metrics}, expected)
                 self.assertEqual({name for name in ROUTES if node.request("GET", "/" + name).ok}, expected)
                 self.assertEqual("telemetry" in metrics, "devices" in expected)
+                self.assertEqual("payment" in metrics, "wallet" in expected)
                 self.assertNotIn("will not receive", node.log)
                 node.close()
 

@@ -1,15 +1,16 @@
 """Applications are switched off and on again over stored data."""
 # covers: storage/scan/scan_log.cpp
 import json
-import subprocess
 import tarfile
 import unittest
+from contextlib import closing
 from urllib.parse import quote
 
 from app_case import COUNTER, ORDERS, SAGA, VIEW, AppCase, accepted, choose, run_node
-from bv_node import ROOT, binary, eventually
+from bv_node import ROOT, eventually
 from checked import Browser, Checked, bearer
 from cluster import Cluster
+from receiver import AT_HOME, Endpoint, Receiver
 
 MUG = {"sku": "MUG-1", "quantity": 1}
 WAIT = {"Prefer": "wait=30"}
@@ -30,6 +31,45 @@ def buy(node, user="ada", headers=WAIT):
 
 
 class switch_test(AppCase):
+    def restore_backup(self, node):
+        restored = self.node("restored", BV_CLUSTER_SHARDS=node.settings["BV_CLUSTER_SHARDS"])
+        self.bv("admin", "backup", "--to", self.folder / "backup", "--data-dir", node.folder / "data")
+        self.bv("admin", "restore", "--from", self.folder / "backup", "--data-dir", restored.folder / "data")
+        return restored
+
+    def test_a_service_with_names_of_the_shop_is_restored(self):
+        node = choose(self.node(), "", ORDERS).start()
+        self.pay_own_order(node)
+        self.bv("contracts", "check", node.folder / "data")
+        self.assertIn("wallet is not in", self.bv("ledger", "verify", "--connect", node.folder / "data/rpc.sock", exit_code=1))
+        restored = choose(self.restore_backup(node), "", ORDERS).start()
+        self.assertEqual(accepted(restored.request("GET", "/api/actors/account/ada"))["balance"], 30)
+
+    def test_readers_with_a_backlog_do_not_skip_events_silently(self):
+        node, receiver = self.node(**AT_HOME).start(), self.enterContext(closing(Receiver()))
+        endpoint = Endpoint(node, receiver.url, ["cart"])
+        accepted(node.request("POST", endpoint.path + "/pause", {}, user="boss"))
+        export = ["analytics", "export", "--to", "exported", "--connect", node.folder / "data/rpc.sock"]
+        self.bv(*export)
+        accepted(node.request("POST", "/api/cart/items", MUG, user="ada"))
+        restart(node, "wallet")
+        self.assertEqual(receiver.requests, [])
+        accepted(node.request("POST", endpoint.path + "/resume", {}, user="boss"))
+        self.assertIn("cart.item_added", receiver.wait_for(1)[0].body)
+        self.assertIn("export_type_missing", self.bv(*export, exit_code=1))
+        self.bv(*export, "--skip-dropped")
+        self.bv(*export)
+
+    def test_a_new_member_reserves_the_names_of_the_data_that_it_receives(self):
+        cluster = Cluster(self.folder, shards=2, names=("a",))
+        self.addCleanup(cluster.close)
+        founder = cluster.start().nodes["a"]
+        buy(founder)
+        wait_for_sagas(founder)
+        restart(founder, "")
+        member = cluster.nodes["b"] = choose(cluster.newcomer("b"), "")
+        self.assert_rejected(choose(self.restore_backup(member.start()), "", ORDERS), "app_data_conflict")
+
     def test_the_data_stays_and_keeps_its_names_also_in_a_backup(self):
         node = self.node().start()
         path = "/api/orders/" + buy(node)["id"]
@@ -37,10 +77,7 @@ class switch_test(AppCase):
         restart(node, "")
         self.assertEqual(node.request("GET", path, user="ada").status, 404)
         self.assertNotIn("ecommerce.order", " ".join(event["eventType"] for event in accepted(node.request("GET", "/api/events?limit=1000"))["items"]))
-        restored = self.node("restored")
-        for words in (["backup", "--to", self.folder / "backup", "--data-dir", node.folder / "data"],
-                      ["restore", "--from", self.folder / "backup", "--data-dir", restored.folder / "data"]):
-            subprocess.run([binary(), "admin", *words], check=True, stdout=subprocess.DEVNULL)
+        restored = self.restore_backup(node)
         node.close()
         self.assertEqual((restored.folder / "data/apps.json").read_text(), (node.folder / "data/apps.json").read_text())
         self.assert_rejected(choose(restored, "", ORDERS), "app_data_conflict", "of the application shop")
@@ -129,6 +166,7 @@ class switch_test(AppCase):
 
         restart(a, "chat")
         eventually("both sides warn", lambda: has_warning(a) and has_warning(b))
+        self.assertIn(b'bv_warning{code="apps_differ"} 1', b.request("GET", "/metrics").body)
         rejected = b.request("POST", "/api/cart/items", MUG, user="bob")
         self.assertEqual(rejected.status, 503)
         self.assertIn('node a has [node] apps = ["chat"]', rejected.json["detail"])

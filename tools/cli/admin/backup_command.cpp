@@ -53,7 +53,7 @@ result<storage::backup_task> task_shown_on(progress_line& line, bool silent, con
 
 /// Whether this program reads what is in a backup for what it is. Of damaged contracts, verifying tells.
 result<void> check_readable(const std::string& backup, const domain_list& hosted) {
-  auto fits = check_contracts(backup, own_contracts(*hosted));
+  auto fits = check_contracts(backup, own_contracts(*hosted, backup));
   return fits || fits.error().code == "contracts_corrupt" ? result<void>{} : fits;
 }
 

@@ -25,6 +25,9 @@ using export_tables = std::map<std::string, std::vector<std::optional<schema::ev
 result<export_tables> select_export_tables(const rpc::node_client& node, const analytics_export_options& options) {
   auto contracts = node.aggregates();
   std::erase_if(contracts, [](const auto* contract) { return !schema::has_tables(*contract); });
+  if (contracts.empty())
+    return failure(error_kind::conflict, "export_type_missing",
+                   "the node has only types with the prefix bv_, which cannot be exported; see [node] apps");
   auto found = schema::find_events(contracts, options.types.empty() ? std::vector<std::string>{"*"} : options.types);
   if (!found) found.error().context = "--type; the platform's own types cannot be exported";
   if (!found) return failure(found.error());
@@ -91,6 +94,17 @@ result<export_state> load_export_state(const export_directory& directory, const 
   return failure(
       error_kind::invalid, "export_options_differ",
       "this directory was exported " + original + implied + "; use the same options and tenant, or a new directory");
+}
+
+/// The cursor would pass the remaining events of a type that the node no longer has.
+result<void> check_exported_types(const export_state& state, const export_tables& tables) {
+  for (const auto& type : state.types)
+    if (!tables.contains(type))
+      return failure(error_kind::conflict, "export_type_missing",
+                     "the last export included the type '" + type +
+                         "', which the node no longer has. Restore it or its application in [node] apps, or add "
+                         "--skip-dropped once to continue without its remaining events");
+  return {};
 }
 
 class export_writer {
@@ -167,6 +181,9 @@ result<void> run_analytics_export(rpc::node_client& node, const analytics_export
   BV_TRY(require_all_owners(node, tables, tenant, how));
   BV_ASSIGN(auto directory, export_directory::open(options.directory));
   BV_ASSIGN(auto state, load_export_state(directory, export_options_text(options, tenant), node.own_tenant()));
+  if (!options.skip_dropped) BV_TRY(check_exported_types(state, tables));
+  state.types.clear();
+  for (const auto& type : tables) state.types.push_back(type.first);
   // Whole types, so that an event that the node's contract lacks is reported and not passed over.
   std::vector<runtime::event_interest> wanted;
   wanted.reserve(tables.size());

@@ -59,10 +59,15 @@ void append_export_value(std::string& out, const schema::table_cell& cell) {
 }  // namespace
 
 std::string export_state_text(const export_state& state) {
-  const boost::json::object object{{"format", export_format_version},  {"options", state.options},
-                                   {"cursor", state.cursor},           {"batches", state.batches},
-                                   {"lastEntity", state.last_entity},  {"lastVersion", state.last_version},
-                                   {"lastTimeNs", state.last_time.ns}, {"tables", state.tables}};
+  const boost::json::object object{{"format", export_format_version},
+                                   {"options", state.options},
+                                   {"cursor", state.cursor},
+                                   {"batches", state.batches},
+                                   {"lastEntity", state.last_entity},
+                                   {"lastVersion", state.last_version},
+                                   {"lastTimeNs", state.last_time.ns},
+                                   {"tables", state.tables},
+                                   {"types", boost::json::value_from(state.types)}};
   return boost::json::serialize(object) + "\n";
 }
 
@@ -82,6 +87,8 @@ result<export_state> parse_export_state(std::string_view text) {
                        .last_version = json.at("lastVersion").to_number<std::uint64_t>(),
                        .last_time = timestamp{json.at("lastTimeNs").to_number<std::int64_t>()},
                        .tables = json.at("tables").as_object()};
+    if (const auto* types = json.as_object().if_contains("types"))
+      state.types = boost::json::value_to<std::vector<std::string>>(*types);
     for (const auto& table : state.tables)
       for (const auto& column : table.value().as_object())
         if (!column.value().is_string()) return invalid_state(damaged);

@@ -28,6 +28,7 @@ struct export_state {
   timestamp last_time;
   /// `{"order__placed": {"_event_id": "VARCHAR", ...}}`: every table and column that was ever selected.
   boost::json::object tables;
+  std::vector<std::string> types = {};  ///< the aggregate types of the last run
 };
 
 std::string export_state_text(const export_state& state);

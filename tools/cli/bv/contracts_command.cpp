@@ -65,8 +65,9 @@ void print_change(const std::string& folder, const schema::meaning_change& chang
 int run_check(const contracts_options& asked) {
   const auto stored = meanings_in(asked.folder);
   if (!stored) return refuse("check", stored.error());
-  const auto change =
-      *stored ? schema::compare(**stored, schema::meanings_of(own_contracts(*asked.hosted))) : schema::meaning_change{};
+  const auto change = *stored
+                          ? schema::compare(**stored, schema::meanings_of(own_contracts(*asked.hosted, asked.folder)))
+                          : schema::meaning_change{};
   if (asked.json)
     std::printf("%s\n", json::serialize(json::object{{"told", stored->has_value()},
                                                      {"misread", json::value_from(change.misread)},

@@ -223,8 +223,7 @@ int run_node_command(const node_command_options& options) {
     if (const auto credentials = s3::check_local_credentials(config->others); !credentials)
       print_error("warning: backups will fail", credentials.error());
     const auto whole = with_loaded_domains(runs, *config, print_warning);
-    auto problems = whole ? check_connectors(*config, *whole, print_warning) : config_problems{whole.error()};
-    if (whole) std::ranges::move(running_node::check(*config, *whole, print_warning), std::back_inserter(problems));
+    const auto problems = whole ? running_node::check(*config, *whole, print_warning) : config_problems{whole.error()};
     if (!problems.empty()) {
       print_problem(to_text(problems));
       return exit_usage;

@@ -2,8 +2,10 @@
 #include <chrono>
 #include <string>
 
+#include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/views/audit.hpp"
 #include "protocols/rpc/waiting.hpp"
+#include "sagas/engine/apps/app_choice.hpp"
 #include "tools/cli/client/ledger_commands.hpp"
 #include "tools/cli/client/log_reading.hpp"
 
@@ -86,6 +88,12 @@ std::vector<std::string> missing_offsets(const runtime::log_cursor& needed, cons
 }  // namespace
 
 result<void> run_ledger_verify(rpc::node_client& node, const client_manner& how) {
+  const auto is_ledger = [](const auto* type) {
+    return have_same_origin(*type, payments::account::contract::reflection());
+  };
+  if (std::ranges::none_of(node.aggregates(), is_ledger))
+    return failure(error_kind::not_found, "app_off",
+                   "the node has no ledger, because wallet is not in its [node] apps");
   BV_ASSIGN(auto end, end_of_log(node, how));
   runtime::log_cursor position{std::vector<storage::event_offset>(end.offsets.size())};
   payments::audit audit(end, how.tenant);

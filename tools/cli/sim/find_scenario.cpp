@@ -7,6 +7,7 @@
 
 #include "base/schema/nearest.hpp"
 #include "base/text/byte_order_mark.hpp"
+#include "sagas/engine/apps/app_choice.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/scenario/check_file.hpp"
 
@@ -34,7 +35,8 @@ result<scenario_text> find_scenario_text(const domain_list& hosted, const std::s
   for (const auto& one : sim::shipped_scenarios(hosted)) names.push_back(one.name);
   const auto close = schema::nearest_name(file_or_name, names);
   return failure(error_kind::not_found, "scenario_not_found",
-                 "there is no file \"" + file_or_name + "\" and no shipped scenario of that name; " +
+                 "there is no file \"" + file_or_name + "\" and no shipped scenario of that name" +
+                     (app_choice_of(*hosted).is_explicit ? " in the applications of --apps; " : "; ") +
                      (close.empty() ? "`bv sim list` lists them" : "did you mean \"" + std::string(close) + "\"?"));
 }
 

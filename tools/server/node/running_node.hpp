@@ -29,8 +29,8 @@ class running_node {
       const node_config& config, const program& of, logger& log,
       const std::function<bool()>& cancelled = [] { return false; }, std::function<void()> on_restart_wanted = [] {});
   /// What start() would reject of `loaded`, which is from with_loaded_domains(): routes, roles, policies, retention
-  /// rules and stored data. It changes nothing in the data directory, which a node may be using, and contacts nobody.
-  /// `warn` hears of what could not be checked.
+  /// rules, connectors and stored data. It changes nothing in the data directory, which a node may be using, and
+  /// contacts nobody. `warn` hears of what could not be checked.
   static config_problems check(const node_config& config, const program& loaded, const runtime::note_handler& warn);
   /// As stop().
   ~running_node();

@@ -5,6 +5,7 @@
 #include "protocols/access/config/settings.hpp"
 #include "protocols/http/settings.hpp"
 #include "tools/server/node/apps/app_switch.hpp"
+#include "tools/server/node/config/connector_checks.hpp"
 #include "tools/server/node/config/region_settings.hpp"
 #include "tools/server/node/data_folder/contract_rollback.hpp"
 #include "tools/server/node/data_folder/temporary_folder.hpp"
@@ -38,7 +39,8 @@ node_config isolated_config(node_config config, const std::string& folder) {
   return config;
 }
 
-result<void> check_stored_data(const node_config& config, const program& loaded, const runtime::note_handler& warn) {
+result<void> check_stored_data(const node_config& config, const program& loaded, reserved_names& reserved,
+                               const runtime::note_handler& warn) {
   if (is_new_data_dir(config)) return {};
   storage::store_options options{.folder = config.node.data_dir, .shards = config.cluster.shards};
   BV_ASSIGN(options.cipher, storage::file_cipher::read_keys(config.storage.encryption_key_file));
@@ -53,6 +55,7 @@ result<void> check_stored_data(const node_config& config, const program& loaded,
     return failure(std::move(problem));
   }
   if (!planned) return failure(planned.error());
+  reserved.reset(planned->record);
   auto contracts = own_contracts(*loaded.domains);
   std::erase_if(contracts, [&](const auto* contract) { return planned->unused_contracts.contains(contract->name()); });
   auto fits = check_contracts(options.folder, contracts);
@@ -81,8 +84,10 @@ config_problems running_node::check(const node_config& config, const program& lo
     made->protocols.emplace(made->whole.protocols, made->surroundings(), log);
     return made->serve();
   };
-  config_problems problems;
-  for (const auto& checked : {assemble(), check_stored_data(config, loaded, warn)})
+  reserved_names reserved(*loaded.domains, config.node.data_dir);
+  const auto stored = check_stored_data(config, loaded, reserved, warn);
+  auto problems = check_connectors(config, loaded, reserved.contracts(), warn);
+  for (const auto& checked : {assemble(), stored})
     if (!checked) problems.push_back(checked.error());
   for (auto& problem : problems)
     if (problem.context.empty()) problem.context = config.file.empty() ? "embedded default" : config.file;

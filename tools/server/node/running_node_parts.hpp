@@ -41,6 +41,7 @@ struct running_node::parts {
   node_config config;  ///< its live settings change while it runs
   logger& log;
   config_reload reload{whole, config, log, [this](const node_config& read_again) { take_up(read_again); }};
+  reserved_names reserved{*whole.domains, config.node.data_dir};
   app_agreement cluster_apps, region_apps;  ///< a difference between regions is only a warning
   std::optional<run_marker> run;            ///< goes after the store
   runtime::system_clock time;

@@ -61,8 +61,10 @@ result<void> running_node::parts::open_door() {
                            .inside = &node->inside(),
                            .read_models = &node->read_models(),
                            .ephemeral = &cluster_node().ephemeral()};
+  auto with_events = behind.aggregates;
+  std::ranges::copy(reserved.contracts(), std::back_inserter(with_events));
   BV_ASSIGN(stored_data, make_stored_data({behind.entities, store, *whole.domains, config.runtime, config.node.data_dir,
-                                           node->events().shard_count()}));
+                                           node->events().shard_count(), edge::contract_book(with_events)}));
   behind.stored = stored_data.get();
   behind.recent_spans = &node->tracing();
   behind.members = node->projection_of(runtime::members_projection::table_name);
@@ -157,7 +159,8 @@ std::string running_node::parts::metrics(edge::metrics_format format) {
                          .event_counts = node->event_counts(),
                          .read_model_writes = store.tables->rows_written(),
                          .format = format,
-                         .is_passive = is_passive()});
+                         .is_passive = is_passive(),
+                         .takes_payments = takes_payments(whole)});
 }
 
 }  // namespace bv::tools

@@ -8,8 +8,8 @@
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/processor/mock.hpp"
+#include "tools/server/node/apps/app_advice.hpp"
 #include "tools/server/node/apps/app_switch.hpp"
-#include "tools/server/node/apps/route_owners.hpp"
 #include "tools/server/node/config/region_settings.hpp"
 #include "tools/server/node/config/settings.hpp"
 #include "tools/server/node/data_folder/contract_rollback.hpp"
@@ -107,8 +107,8 @@ running_node::parts::parts(const node_config& chosen, program of, logger& to)
     : whole(std::move(of)),
       config(chosen),
       log(to),
-      cluster_apps(*whole.domains, notes_to(log, "cluster")),
-      region_apps(*whole.domains, notes_to(log, "region")),
+      cluster_apps(*whole.domains, reserved, notes_to(log, "cluster")),
+      region_apps(*whole.domains, reserved, notes_to(log, "region")),
       actors(chosen.node.threads, [&chosen](auto& system) { configure_networking(chosen, system); }),
       later(sagas::make_thread_timer()),
       cards(make_card_provider(config.others, time, *later, log)),
@@ -172,17 +172,19 @@ result<folder_history> running_node::parts::adopt_folder(const storage::store_op
       }));
   BV_TRY(apply_app_switch(planned, on_disk.folder, store));
   BV_TRY(adopt_contracts(contracts(), has_log, on_disk, store));
+  reserved.reset(planned.record);
   // Other nodes must not reuse the names that have data either.
   auto stored = contracts();
-  for (const auto* contract : contracts_of(app_choice_of(*whole.domains).off))
-    if (planned.record.types.contains(contract->name())) stored.push_back(contract);
+  std::ranges::copy(reserved.contracts(), std::back_inserter(stored));
   return folder_history{has_log, schema::encoded_meanings(stored), &cluster_apps};
 }
 
 result<void> running_node::parts::serve() {
-  BV_TRY(make_node());
-  make_readiness();
-  return protocols->serve(*door).map_error([this](const error& why) { return with_route_advice(why, *whole.domains); });
+  const auto served = make_node().and_then([this] {
+    make_readiness();
+    return protocols->serve(*door);
+  });
+  return served.map_error([this](const error& why) { return with_app_advice(why, *whole.domains); });
 }
 
 result<void> running_node::parts::make_node() {
@@ -306,6 +308,8 @@ result<std::unique_ptr<running_node>> running_node::start(const node_config& con
   on_disk.on_background = [&commits = made->commits](const storage::background_work& done) { commits.observe(done); };
   BV_ASSIGN(made->store, storage::open_rocks_store(on_disk));
   made->run.emplace(config.node.data_dir, before, log);
+  if (const auto& choice = app_choice_of(*made->whole.domains); choice.is_explicit)
+    log.write(log_level::info, "node", "hosting applications", {{"apps", to_toml_list(choice.on)}});
   for (const auto& warning : config.warnings) log.write(log_level::warning, "config", warning);
   note_exposure(config, made->whole, log);
   note_mock_payments(config, made->whole, is_new, log);

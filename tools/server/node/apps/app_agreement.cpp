@@ -4,16 +4,18 @@
 
 namespace bv::tools {
 
-app_agreement::app_agreement(const std::vector<domain>& hosted, runtime::note_handler notes)
-    : hosted_(hosted), choice_(app_choice_of(hosted)), notes_(std::move(notes)) {}
+app_agreement::app_agreement(const std::vector<domain>& hosted, reserved_names& reserved, runtime::note_handler notes)
+    : hosted_(hosted), choice_(app_choice_of(hosted)), reserved_(reserved), notes_(std::move(notes)) {}
 
 void app_agreement::watch(cluster::link_options& links) {
-  links.apps = join(choice_.on, ",");
+  links.apps = {join(choice_.on, ","), reserved_.announced()};
   links.on_peer = std::bind_front(&app_agreement::on_peer, this);
 }
 
-void app_agreement::on_peer(const std::string& node, const std::optional<std::string>& apps, bool is_up) {
-  const auto theirs = apps ? split(*apps, ',') : choice_.by_default;
+void app_agreement::on_peer(const std::string& node, const cluster::announced_apps& apps, bool is_up) {
+  if (const auto stored = reserved_.add(apps.reserved_names); !stored)
+    notes_({runtime::note_level::error, "cannot record which applications have data: " + describe(stored.error())});
+  const auto theirs = apps.on ? split(*apps.on, ',') : choice_.by_default;
   const std::scoped_lock lock(mutex_);
   differing_.erase(node);
   if (is_up && theirs != choice_.on) {

@@ -7,6 +7,7 @@
 
 #include "protocols/cluster/channel/options.hpp"
 #include "sagas/engine/apps/app_choice.hpp"
+#include "tools/server/node/apps/reserved_names.hpp"
 
 namespace bv::tools {
 
@@ -17,8 +18,8 @@ class app_agreement {
  public:
   static constexpr const char* code = "apps_differ";
 
-  /// `hosted` must outlive it.
-  app_agreement(const std::vector<domain>& hosted, runtime::note_handler notes);
+  /// `hosted` and `reserved` must outlive it.
+  app_agreement(const std::vector<domain>& hosted, reserved_names& reserved, runtime::note_handler notes);
 
   /// Makes links announce the applications and report their peers. It must outlive them.
   void watch(cluster::link_options& links);
@@ -28,11 +29,12 @@ class app_agreement {
   [[nodiscard]] result<void> check_type(std::string_view type) const;
 
  private:
-  void on_peer(const std::string& node, const std::optional<std::string>& apps, bool is_up);
+  void on_peer(const std::string& node, const cluster::announced_apps& apps, bool is_up);
   [[nodiscard]] std::string difference_to(const std::string& node, const app_names& apps) const;
 
   const std::vector<domain>& hosted_;
   const app_choice& choice_;
+  reserved_names& reserved_;
   const runtime::note_handler notes_;
   mutable std::mutex mutex_;
   std::map<std::string, app_names> differing_;  ///< by node

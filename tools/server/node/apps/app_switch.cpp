@@ -105,7 +105,8 @@ class switch_planner {
   result<void> reserve_sagas(const domain& part) {
     BV_ASSIGN(const auto* log, contents());
     const auto names = saga_names_of(part);
-    std::ranges::set_intersection(names, log->sagas, std::inserter(planned_.record.sagas, planned_.record.sagas.end()));
+    for (const auto& saga : part.definitions)
+      if (log->sagas.contains(saga.name)) planned_.record.sagas.insert(saga.name);
     std::vector<std::string> runs;
     for (const auto& [run, saga] : log->unfinished)
       if (names.contains(saga)) runs.push_back(run.text());
@@ -163,11 +164,11 @@ class switch_planner {
     return {};
   }
 
-  static tl::unexpected<error> used_by_user(const domain& part, const std::string& data) {
+  [[nodiscard]] tl::unexpected<error> used_by_user(const domain& part, const std::string& data) const {
     return failure(error_kind::conflict, "app_data_conflict",
                    "the data directory has " + data +
                        ", and an application has the same name. Set [node] apps to a list without " +
-                       join(part.apps, " and "),
+                       join(part.apps, " and ") + "; the last start had " + to_toml_list(were_on_),
                    "[node] apps");
   }
 
@@ -193,9 +194,9 @@ result<app_switch> plan_app_switch(const std::string& data_dir, const std::vecto
                                    const log_scanner& scan) {
   const auto& choice = app_choice_of(hosted);
   BV_ASSIGN(const auto before, read_app_record(data_dir));
-  if (!before && !choice.is_explicit) return app_switch{};
-  BV_ASSIGN(const auto stored, read_stored_contracts(data_dir));
   const app_record by_default{.on = {choice.by_default.begin(), choice.by_default.end()}};
+  if (!before && !choice.is_explicit) return app_switch{by_default};
+  BV_ASSIGN(const auto stored, read_stored_contracts(data_dir));
   BV_ASSIGN(auto planned, switch_planner(hosted, stored.get(), scan, before.value_or(by_default)).plan());
   if (!before && choice.by_default.empty()) planned.foreign_read_models.clear();  // no application has made a table
   planned.writes_record = planned.record != before;

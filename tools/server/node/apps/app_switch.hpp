@@ -7,7 +7,7 @@
 
 #include "sagas/engine/domain.hpp"
 #include "storage/scan/scan_log.hpp"
-#include "tools/server/node/apps/app_record.hpp"
+#include "tools/server/node/data_folder/app_record.hpp"
 
 namespace bv::tools {
 

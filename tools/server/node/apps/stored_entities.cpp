@@ -27,6 +27,7 @@ class stored_entities final : public edge::stored_data {
   }
 
   const edge::contract_book& contracts() const override { return contracts_; }
+  const edge::contract_book& with_events() const override { return source_.with_events; }
 
   result<std::string> open_item(std::string_view type, bytes_view state) const override {
     const auto* const owner =

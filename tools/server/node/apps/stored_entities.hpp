@@ -17,6 +17,7 @@ struct stored_data_source {
   const runtime::limits& bounds;
   const std::string& data_dir;
   std::uint16_t shards = 0;
+  edge::contract_book with_events;
 };
 
 /// Error `contracts_corrupt`.

@@ -58,15 +58,19 @@ config_problems check_connector_tenants(const node_config& config, const program
   return problems;
 }
 
-config_problems check_connectors(const node_config& config, const program& loaded, const runtime::note_handler& warn) {
+config_problems check_connectors(const node_config& config, const program& loaded,
+                                 std::vector<const schema::aggregate_contract*> stored,
+                                 const runtime::note_handler& warn) {
   stopped_gateway no_node;
   const edge::guard entities(no_node, contracts_of(*loaded.domains));
+  std::ranges::copy(entities.contracts().all(), std::back_inserter(stored));
+  const edge::contract_book sent(std::move(stored));
   // A policy can permit what no scope does, and only a running node loads policies.
   const bool has_policies = !config.of<access::settings>().policies.empty();
   config_problems problems;
   const auto tables = connector_tables_of(config, loaded);
   for (const auto& [table, settings] : tables.outgoing)
-    if (const auto resolved = connector::declaration_of({.settings = settings}, entities.contracts()); !resolved)
+    if (const auto resolved = connector::declaration_of({.settings = settings}, sent); !resolved)
       problems.push_back(connector_table_problem(config, table, resolved.error()));
   for (const auto& [table, settings] : tables.incoming) {
     const auto made = connector::inbound::consumer::make(entities, settings, {});

@@ -39,8 +39,8 @@ result<std::string> parse_data_dir(std::string_view folder) {
   return std::string(folder);
 }
 
-/// with_apps() checks the names.
-result<app_names> parse_apps(const app_names& names) { return names; }
+/// with_apps() checks the names. `none` is accepted as in --apps.
+result<app_names> parse_apps(const app_names& names) { return names == app_names{"none"} ? app_names() : names; }
 
 config::table node_table() {
   return table_of<node_settings>("node")

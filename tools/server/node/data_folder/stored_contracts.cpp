@@ -14,6 +14,7 @@
 #include "runtime/cluster/members.hpp"
 #include "sagas/engine/domain.hpp"
 #include "tools/server/node/config/program.hpp"
+#include "tools/server/node/data_folder/app_record.hpp"
 
 namespace bv::tools {
 namespace {
@@ -75,6 +76,19 @@ std::string contracts_text(const std::string& folder, const char* name) {
 std::vector<const schema::aggregate_contract*> own_contracts(const std::vector<domain>& hosted) {
   auto all = contracts_of(hosted);
   all.push_back(&runtime::members::contract::reflection());
+  return all;
+}
+
+std::vector<const schema::aggregate_contract*> own_contracts(const std::vector<domain>& hosted,
+                                                             const std::string& folder) {
+  auto all = own_contracts(hosted);
+  const auto record = read_app_record(folder).value_or(std::nullopt);
+  if (!record) return all;
+  std::erase_if(all, [&](const auto* contract) {
+    const auto* const owner = find_domain_of(hosted, contract->name());
+    return owner && !is_hosted(owner->apps, {record->on.begin(), record->on.end()}) &&
+           !record->types.contains(contract->name());
+  });
   return all;
 }
 

@@ -22,6 +22,11 @@ std::string contracts_text(const std::string& folder, const char* name = contrac
 /// Contracts of all that a program can host. They live as long as its domains.
 std::vector<const schema::aggregate_contract*> own_contracts(const std::vector<domain>& hosted);
 
+/// The same without the applications that were off at the last start of a data folder or backup. It may have a user's
+/// types under their names.
+std::vector<const schema::aggregate_contract*> own_contracts(const std::vector<domain>& hosted,
+                                                             const std::string& folder);
+
 /// What a data folder's events and states, or a backup's, said to who stored them. Nothing if the folder does
 /// not tell: it is new, or no version since the first release has opened it. Error `contracts_corrupt`.
 result<std::optional<schema::told::meanings>> stored_meanings(const std::string& folder);

@@ -14,7 +14,7 @@
 #include "runtime/node/node.hpp"
 #include "storage/backup/back_up.hpp"
 #include "storage/backup/epoch.hpp"
-#include "tools/server/node/apps/app_record.hpp"
+#include "tools/server/node/data_folder/app_record.hpp"
 #include "tools/server/node/data_folder/contract_rollback.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
 #include "tools/server/node/operations/bad_arguments.hpp"

@@ -191,8 +191,9 @@ std::string render_metrics(const measured_parts& parts) {
   if (!parts.not_ready_because.empty())
     page.gauges("not_ready", "1 for the reason that the node is not ready.", "reason", {{parts.not_ready_because, 1}});
   metrics_page::labelled warnings;
-  for (const char* const code : {"connector_failing", "handler_unavailable", "mock_payments", "provider_failing",
-                                 "provider_key_refused", "secret_unavailable"})
+  std::vector codes{"apps_differ", "connector_failing", "handler_unavailable", "secret_unavailable"};
+  if (parts.takes_payments) codes.insert(codes.end(), {"mock_payments", "provider_failing", "provider_key_refused"});
+  for (const char* const code : codes)
     warnings.emplace_back(code, std::ranges::count(parts.warnings, code) > 0 ? 1 : 0);
   page.gauges("warning", "1 while /readyz reports this warning.", "code", warnings);
   add_cluster(page, parts.events, parts.cluster, parts.is_passive);

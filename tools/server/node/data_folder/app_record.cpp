@@ -1,4 +1,4 @@
-#include "tools/server/node/apps/app_record.hpp"
+#include "tools/server/node/data_folder/app_record.hpp"
 
 #include <boost/json.hpp>
 #include <filesystem>

@@ -1,4 +1,4 @@
-#include "tools/server/node/apps/route_owners.hpp"
+#include "tools/server/node/apps/app_advice.hpp"
 
 #include <algorithm>
 
@@ -28,7 +28,13 @@ bool has_path(const domain& part, std::string_view path) {
 
 }  // namespace
 
-error with_route_advice(error problem, const std::vector<domain>& hosted) {
+error with_app_advice(error problem, const std::vector<domain>& hosted) {
+  const auto& choice = app_choice_of(hosted);
+  const bool may_name_app =
+      problem.code == "unknown_type" || problem.code == "config_value" || problem.code == "policy_invalid";
+  if (may_name_app && choice.is_explicit && !choice.off.empty())
+    problem.message +=
+        " ([node] apps is " + to_toml_list(choice.on) + ", so the names of other applications do not exist)";
   if (problem.code != "route_taken") return problem;
   const auto owner = std::ranges::find_if(
       hosted, [&](const domain& part) { return !part.apps.empty() && has_path(part, problem.context); });

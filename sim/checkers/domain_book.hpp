@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sagas/engine/domain_list.hpp"
 #include "sim/observe/observation.hpp"
 
 namespace bv::sim {

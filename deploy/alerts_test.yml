@@ -21,7 +21,7 @@ tests:
       - {series: 'bv_warning{job="bitvelocity", instance="a", code="provider_key_refused"}', values: 0x120}
       - {series: 'bv_service_breaker_state{job="bitvelocity", instance="a", service="idle"}', values: 1x120}
       - {series: 'bv_service_failures_total{job="bitvelocity", instance="a", service="idle"}', values: 25x120}
-      - {series: 'bv_warning{instance="apps", code="apps_differ"}', values: 1x120}
+      - {series: 'bv_warning{instance="rolling restart", code="apps_differ"}', values: 0x115 1x4}
       - {series: 'bv_projection_failed{job="bitvelocity", instance="a", projection="order_view"}', values: 0x120}
       - {series: 'bv_commands_total{job="bitvelocity", instance="a", outcome="accepted"}', values: 0+995x120}
       - {series: 'bv_commands_total{job="bitvelocity", instance="a", outcome="overloaded"}', values: 0+5x120}
@@ -62,6 +62,7 @@ tests:
       - {series: 'bv_warning{instance="gateway, briefly", code="provider_failing"}', values: 0x116 1x3}
       - {series: 'bv_service_breaker_state{instance="outage", service="payment-processor"}', values: 1x120}
       - {series: 'bv_service_failures_total{instance="outage", service="payment-processor"}', values: 0+5x120}
+      - {series: 'bv_warning{instance="apps", code="apps_differ"}', values: 1x120}
       - {series: 'bv_warning{instance="handler", code="handler_unavailable"}', values: 1x120}
       - {series: 'bv_projection_failed{instance="read model", projection="order_view"}', values: 1x120}
       - {series: 'bv_commands_total{instance="overloaded", outcome="accepted"}', values: 0+900x120}

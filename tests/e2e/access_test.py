@@ -71,7 +71,10 @@ class access_test(unittest.TestCase):
                 yield from ((name, wish, code) for wish, code in zip(chosen, told, strict=True) if code is not None)
 
     def test_each_protocol_is_walked(self) -> None:
-        listed = re.findall(r"^  '(\w+)',", (Path(__file__).parents[2] / "protocols/meson.build").read_text(), re.M)
+        root = Path(__file__).parents[2]
+        listed = re.findall(r"^  '(\w+)',", (root / "protocols/meson.build").read_text().partition("\nprotocols = [")[2], re.M)
+        for source in (root / "actors").rglob("*.cpp"):
+            listed += re.findall(r'^edge::protocol \w+\(\) \{.*?\.name = "(\w+)"', source.read_text(), re.M | re.S)
         self.assertEqual(set(listed), set(WAYS), "a protocol's ways in are named in wires.py")
         self.assertEqual(self.node.log.count("have no $Bv.scope"), 0)
 

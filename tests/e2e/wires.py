@@ -334,7 +334,7 @@ WAYS: dict[str, dict[str, Way]] = {
     "webhook": {},
     "smtp": {},
     "notifications": {},
-    "card_provider": {},
+    "xml": {},
     "stripe": {},
     "tracing": {},
     "soap": {},  # the simulated gateway reaches no entity

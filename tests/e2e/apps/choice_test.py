@@ -47,7 +47,8 @@ class choice_test(AppCase):
 
     def test_a_finding_of_the_explorer_replays_with_its_applications(self):
         lua = self.file((COUNTER % "order").replace('return {"added"}', 'error("a bug")'))
-        self.bv("sim", "explore", "--apps", "none", "--lua", lua, "--runs", 20, "--seed", 1, "--stop-at-first", "--no-shrink", "--out", "found", exit_code=1)
+        self.bv("sim", "explore", "--apps", "none", "--lua", lua, "--runs", 20, "--seed", 1, "--stop-at-first", "--no-shrink",
+                "--out", "found", exit_code=1)
         finding = next((self.folder / "found").glob("*.toml"))
         self.assertIn("apps = []", finding.read_text())
         self.assertIn("violated it as expected", self.bv("sim", "run", finding, "--lua", lua, "--no-shrink"))

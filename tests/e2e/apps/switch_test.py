@@ -68,7 +68,11 @@ class switch_test(AppCase):
         wait_for_sagas(founder)
         restart(founder, "")
         member = cluster.nodes["b"] = choose(cluster.newcomer("b"), "")
-        self.assert_rejected(choose(self.restore_backup(member.start()), "", ORDERS), "app_data_conflict")
+        member.spawn()
+        eventually("it has asked to join", lambda: "waiting to be admitted" in member.log)
+        self.bv("admin", "--data-dir", founder.folder / "data", "join", "b")
+        member.wait_until_ready()
+        self.assert_rejected(choose(self.restore_backup(member), "", ORDERS), "app_data_conflict")
 
     def test_the_data_stays_and_keeps_its_names_also_in_a_backup(self):
         node = self.node().start()
@@ -76,7 +80,8 @@ class switch_test(AppCase):
         wait_for_sagas(node)
         restart(node, "")
         self.assertEqual(node.request("GET", path, user="ada").status, 404)
-        self.assertNotIn("ecommerce.order", " ".join(event["eventType"] for event in accepted(node.request("GET", "/api/events?limit=1000"))["items"]))
+        events = accepted(node.request("GET", "/api/events?limit=1000"))["items"]
+        self.assertNotIn("ecommerce.order", " ".join(event["eventType"] for event in events))
         restored = self.restore_backup(node)
         node.close()
         self.assertEqual((restored.folder / "data/apps.json").read_text(), (node.folder / "data/apps.json").read_text())

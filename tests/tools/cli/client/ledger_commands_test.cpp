@@ -20,6 +20,8 @@ namespace account = payments::account;
 namespace intent = payments::intent;
 
 struct counting_house {
+  counting_house() { node.host(account::contract::reflection()); }
+
   std::shared_ptr<repl::test::fake_node::told> told = std::make_shared<repl::test::fake_node::told>();
   repl::test::fake_node node{told};
   std::string out;

@@ -27,6 +27,7 @@ class fake_node final : public rpc::node_client, public runtime::gateway {
   };
   explicit fake_node(std::shared_ptr<told> with) : with_(std::move(with)) {}
 
+  void host(const schema::aggregate_contract& type) { shop_.aggregates.push_back(&type); }
   const std::vector<const schema::aggregate_contract*>& aggregates() const override { return shop_.aggregates; }
   const std::vector<const schema::query_contract*>& queries() const override { return shop_.queries; }
   runtime::gateway& entities() override { return *this; }
@@ -65,7 +66,7 @@ class fake_node final : public rpc::node_client, public runtime::gateway {
   void cluster(rpc::answer_handler<std::string> answer) override { answer("{}"); }
 
  private:
-  const shop_contracts shop_;
+  shop_contracts shop_;
   const std::shared_ptr<told> with_;
 };
 

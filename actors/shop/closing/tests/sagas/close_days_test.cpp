@@ -7,6 +7,7 @@
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/shop/commerce/contracts/product.hpp"
 #include "actors/shop/commerce/contracts/shop.hpp"
+#include "actors/shop/tests/shop_notifications.hpp"
 #include "actors/wallet/tests/sagas/hand_run_market.hpp"
 #include "base/schema/sagas/schedule.hpp"
 #include "protocols/notifications/domain/contracts/letter.hpp"
@@ -41,7 +42,7 @@ namespace letter = notifications::letter;
 struct closing_shop : test::hand_run_market {
   closing_shop()
       : hand_run_market({.approve_percent = 100}, {commerce::domain(), providers::domain(), storefront::domain(),
-                                                   notifications::domain(), closing::domain()}) {
+                                                   test::shop_notifications(), closing::domain()}) {
     tell<commerce::product::contract>(
         "p1", commerce::product::create{
                   .sku = "MUG", .name = "Mug", .category = "kitchen", .price = {25'00, "USD"}, .initial_stock = 500});

@@ -3,6 +3,7 @@
 #include "actors/shop/support/contracts/bv_support_view.hpp"
 #include "actors/shop/support/contracts/support_requester.hpp"
 #include "actors/shop/support/contracts/support_team.hpp"
+#include "actors/shop/tests/shop_notifications.hpp"
 #include "protocols/identity/contracts/person.hpp"
 #include "protocols/notifications/domain/contracts/letter.hpp"
 #include "tests/sagas/hand_run_node.hpp"
@@ -30,7 +31,7 @@ using run_status = sagas::run::status;
 namespace letter = notifications::letter;
 
 struct support_node : test::hand_run_node {
-  support_node() : hand_run_node({identity::domain(), storefront::domain(), notifications::domain(), domain()}) {}
+  support_node() : hand_run_node({identity::domain(), storefront::domain(), test::shop_notifications(), domain()}) {}
 
   void settle() {
     for (int turn = 0; turn < 5; ++turn) advance(100ms);

@@ -24,7 +24,7 @@ class released_projects_test(AuthorTest):
     def test_7629ad82_passes_and_hosts_an_application_only_on_request(self):
         self.assertNotIn("bv sim: warning", self.build_and_test("7629ad82"))
         self.assertNotIn("/api/bv/chat", self.typed("build/library client ts", "7629ad82"))
-        script = 'bv_room("general"):create{name = "General"}; print(bv_room("general"):state().name)'
+        script = 'bv_room("general"):create{name = "General"}; print(bv_room("general").state.name)'
         self.assertIn("General", self.typed(f"echo '{script}' | build/library repl --embedded --apps chat -", "7629ad82"))
 
     def test_headers_are_found_under_their_released_paths(self):

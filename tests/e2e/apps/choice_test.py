@@ -40,10 +40,14 @@ class choice_test(AppCase):
         self.assertIn("3 runs, 0 unexpected", self.bv("sim", "run", beside_others, "--lua", ORDERS))
         self.assertIn("omit --apps", self.bv("sim", "run", SCENARIO, "--apps", "chat", exit_code=2))
 
-    def test_the_simulator_of_the_wallet_ignores_own_types_with_names_of_the_shop(self):
-        lua = self.file(ORDERS.read_text().replace("account", "purse") + COUNTER % "cart")
-        text = SCENARIO.read_text().replace("apps = []", 'apps = ["wallet"]').replace("account", "purse") + '[[crowd]]\ntype = "cart"\n'
-        self.assertIn("3 runs, 0 unexpected", self.bv("sim", "run", self.file(text, "wallet.toml"), "--lua", lua))
+    def test_other_applications_and_their_invariants_ignore_own_types_with_names_of_the_shop(self):
+        # The shop's contracts cannot decode these events.
+        unreadable = COUNTER.replace("added = {}", 'added = {numbers = {list = "integer"}}').replace('{"added"}', '{"added", numbers = {1}}')
+        types = ["cart", "order", "payment", "product", "inventory"]
+        steps = ", ".join(f'{{ ask = "{name}/a", command = "add" }}' for name in types)
+        scenario = self.file(f'name = "own"\napps = ["wallet", "feed", "devices"]\n[[client]]\nname = "ada"\nsteps = [{steps}]\n', "own.toml")
+        lua = self.file("".join(unreadable % name for name in types))
+        self.assertEqual(json.loads(self.bv("sim", "run", scenario, "--lua", lua, "--json", "--no-shrink"))["commands_accepted"], len(types))
 
     def test_a_finding_of_the_explorer_replays_with_its_applications(self):
         lua = self.file((COUNTER % "order").replace('return {"added"}', 'error("a bug")'))

@@ -85,7 +85,7 @@ class switch_test(AppCase):
         restored = self.restore_backup(node)
         node.close()
         self.assertEqual((restored.folder / "data/apps.json").read_text(), (node.folder / "data/apps.json").read_text())
-        self.assert_rejected(choose(restored, "", ORDERS), "app_data_conflict", "of the application shop")
+        self.assert_rejected(choose(restored, "", ORDERS), "app_data_conflict", "entities of the type", "of the application shop")
         self.assert_rejected(choose(node, "", self.file(SAGA % "checkout")), "runs of the saga 'checkout'")
         restart(node, None)
         self.assertEqual(accepted(node.request("GET", path, user="ada"))["status"], "paid")

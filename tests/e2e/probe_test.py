@@ -1,5 +1,5 @@
 """`bv probe` against real nodes, and against servers that fail."""
-# covers: tools/cli/bv/own/probe.cpp
+# covers: actors/shop/cli/probe.cpp
 import json
 import socket
 import ssl

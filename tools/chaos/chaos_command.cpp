@@ -10,9 +10,9 @@
 #include <utility>
 
 #include "base/text/shell_word.hpp"
+#include "protocols/command_line/exit_codes.hpp"
 #include "tools/chaos/chaos_run.hpp"
 #include "tools/chaos/run_folder.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::chaos {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "protocols/command_line/interruption.hpp"
 #include "sim/explore/policy.hpp"
 #include "tools/chaos/chaos_report.hpp"
-#include "tools/chaos/interruption.hpp"
 #include "tools/chaos/stop_condition.hpp"
 
 namespace bv::chaos {

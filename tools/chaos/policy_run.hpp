@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "protocols/command_line/interruption.hpp"
 #include "tools/chaos/fault_chooser.hpp"
 #include "tools/chaos/fault_injector.hpp"
-#include "tools/chaos/interruption.hpp"
 #include "tools/chaos/stop_condition.hpp"
 
 namespace bv::chaos {

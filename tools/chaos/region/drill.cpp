@@ -10,7 +10,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "tools/chaos/interruption.hpp"
+#include "protocols/command_line/interruption.hpp"
 #include "tools/chaos/judgement.hpp"
 #include "tools/chaos/region/drill_load.hpp"
 

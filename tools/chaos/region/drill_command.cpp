@@ -4,10 +4,10 @@
 
 #include <filesystem>
 
-#include "tools/chaos/interruption.hpp"
+#include "protocols/command_line/exit_codes.hpp"
+#include "protocols/command_line/interruption.hpp"
 #include "tools/chaos/region/drill.hpp"
 #include "tools/chaos/run_folder.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::chaos {
 

@@ -5,8 +5,8 @@
 #include <boost/json.hpp>
 
 #include "protocols/cluster/certificates/certificates.hpp"
+#include "protocols/command_line/interruption.hpp"
 #include "protocols/http_client/connection.hpp"
-#include "tools/chaos/interruption.hpp"
 #include "tools/chaos/traffic/asker.hpp"
 
 namespace bv::chaos {

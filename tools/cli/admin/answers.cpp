@@ -4,8 +4,8 @@
 #include <boost/json.hpp>
 #include <cstdio>
 
-#include "tools/cli/common/exit_codes.hpp"
-#include "tools/cli/common/print_error.hpp"
+#include "protocols/command_line/exit_codes.hpp"
+#include "protocols/command_line/print_error.hpp"
 
 namespace bv::tools {
 

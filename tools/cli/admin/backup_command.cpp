@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <filesystem>
 
+#include "protocols/command_line/exit_codes.hpp"
 #include "runtime/log/event_log.hpp"
 #include "sagas/engine/domain.hpp"
 #include "storage/backup/epoch.hpp"
@@ -14,7 +15,6 @@
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/progress_line.hpp"
 #include "tools/cli/admin/remote_backups.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
 #include "tools/server/node/operations/backup_operation.hpp"
 

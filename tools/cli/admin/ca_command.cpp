@@ -5,7 +5,7 @@
 #include <cstdio>
 
 #include "base/time.hpp"
-#include "tools/cli/common/exit_codes.hpp"
+#include "protocols/command_line/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

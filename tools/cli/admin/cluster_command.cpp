@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
+#include "protocols/command_line/exit_codes.hpp"
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/progress_line.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

@@ -8,9 +8,9 @@
 
 #include "base/schema/json/json.hpp"
 #include "protocols/access/keys/keyring.hpp"
+#include "protocols/command_line/exit_codes.hpp"
 #include "storage/backup/files.hpp"
 #include "tools/cli/admin/answers.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

@@ -3,9 +3,9 @@
 #include <boost/json.hpp>
 #include <cstdio>
 
+#include "protocols/command_line/exit_codes.hpp"
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/time_line.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 

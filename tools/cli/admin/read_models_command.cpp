@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
+#include "protocols/command_line/exit_codes.hpp"
 #include "tools/cli/admin/answers.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

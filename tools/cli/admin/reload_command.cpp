@@ -3,8 +3,8 @@
 #include <boost/json.hpp>
 #include <cstdio>
 
+#include "protocols/command_line/exit_codes.hpp"
 #include "tools/cli/admin/answers.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

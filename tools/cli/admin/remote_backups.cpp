@@ -11,12 +11,12 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "protocols/command_line/exit_codes.hpp"
 #include "protocols/s3/settings.hpp"
 #include "runtime/clock.hpp"
 #include "storage/backup/restore.hpp"
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/progress_line.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 #include "tools/server/node/config/own_environment.hpp"
 
 namespace bv::tools {

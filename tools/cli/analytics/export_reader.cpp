@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "protocols/command_line/log_reading.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "tools/cli/client/log_reading.hpp"
 
 namespace bv::tools {
 namespace {

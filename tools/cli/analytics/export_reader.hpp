@@ -5,9 +5,9 @@
 #include <functional>
 #include <vector>
 
+#include "protocols/command_line/manner.hpp"
 #include "protocols/rpc/node_client.hpp"
 #include "tools/cli/analytics/export_format.hpp"
-#include "tools/cli/client/manner.hpp"
 
 namespace bv::tools {
 

@@ -9,14 +9,14 @@
 
 #include "protocols/access/crypto/json_members.hpp"
 #include "protocols/access/keys/key_file.hpp"
+#include "protocols/command_line/above_zero.hpp"
+#include "protocols/command_line/exit_codes.hpp"
 #include "tools/cli/admin/admin_client.hpp"
 #include "tools/cli/admin/answers.hpp"
-#include "tools/cli/bv/above_zero.hpp"
 #include "tools/cli/bv/one_shot.hpp"
 #include "tools/cli/client/audit_commands.hpp"
 #include "tools/cli/client/login.hpp"
 #include "tools/cli/client/why_commands.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

@@ -11,6 +11,8 @@
 #include <utility>
 
 #include "base/version.hpp"
+#include "protocols/command_line/exit_codes.hpp"
+#include "protocols/command_line/print_error.hpp"
 #include "storage/data_format.hpp"
 #include "tools/cli/bv/access_commands.hpp"
 #include "tools/cli/bv/admin_command.hpp"
@@ -24,8 +26,6 @@
 #include "tools/cli/bv/sdk_commands.hpp"
 #include "tools/cli/bv/sim_commands.hpp"
 #include "tools/cli/bv/token_command.hpp"
-#include "tools/cli/common/exit_codes.hpp"
-#include "tools/cli/common/print_error.hpp"
 #include "tools/cli/region/region_commands.hpp"
 
 namespace bv::tools {

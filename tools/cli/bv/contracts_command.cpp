@@ -9,8 +9,8 @@
 #include "base/schema/cluster/meanings.hpp"
 #include "base/schema/evolution/compatibility.hpp"
 #include "base/schema/shared_contracts.hpp"
-#include "tools/cli/common/exit_codes.hpp"
-#include "tools/cli/common/print_error.hpp"
+#include "protocols/command_line/exit_codes.hpp"
+#include "protocols/command_line/print_error.hpp"
 #include "tools/server/node/data_folder/stored_contracts.hpp"
 
 namespace bv::tools {

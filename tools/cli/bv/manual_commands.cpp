@@ -7,9 +7,9 @@
 #include <memory>
 
 #include "base/version.hpp"
+#include "protocols/command_line/exit_codes.hpp"
 #include "tools/cli/bv/manual/man_page.hpp"
 #include "tools/cli/bv/manual/shell_completion.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

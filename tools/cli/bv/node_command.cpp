@@ -10,13 +10,13 @@
 #include <string_view>
 
 #include "base/version.hpp"
+#include "protocols/command_line/exit_codes.hpp"
+#include "protocols/command_line/print_error.hpp"
 #include "protocols/http/settings.hpp"
 #include "protocols/s3/settings.hpp"
 #include "protocols/tracing/settings.hpp"
 #include "sagas/engine/engine.hpp"
 #include "tools/cli/bv/service/service_report.hpp"
-#include "tools/cli/common/exit_codes.hpp"
-#include "tools/cli/common/print_error.hpp"
 #include "tools/server/node/caretaker.hpp"
 #include "tools/server/node/config/config.hpp"
 #include "tools/server/node/config/connector_checks.hpp"

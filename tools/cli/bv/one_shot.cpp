@@ -9,9 +9,9 @@
 #include <memory>
 #include <random>
 
-#include "tools/cli/bv/above_zero.hpp"
+#include "protocols/command_line/above_zero.hpp"
+#include "protocols/command_line/exit_codes.hpp"
 #include "tools/cli/client/connection.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

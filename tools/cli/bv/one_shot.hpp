@@ -3,8 +3,8 @@
 #include <functional>
 #include <string>
 
+#include "protocols/command_line/manner.hpp"
 #include "protocols/rpc/node_client.hpp"
-#include "tools/cli/client/manner.hpp"
 
 #include "tools/cli/bv/invocation.hpp"
 

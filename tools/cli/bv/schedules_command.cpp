@@ -2,10 +2,10 @@
 #include <CLI/CLI.hpp>
 #include <memory>
 
+#include "protocols/command_line/exit_codes.hpp"
 #include "tools/cli/bv/client_commands.hpp"
 #include "tools/cli/bv/one_shot.hpp"
 #include "tools/cli/client/schedule_commands.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

@@ -7,12 +7,12 @@
 #include <filesystem>
 #include <memory>
 
+#include "protocols/command_line/exit_codes.hpp"
+#include "protocols/command_line/print_error.hpp"
 #include "protocols/grpc/proto/services.hpp"
 #include "sagas/engine/domain.hpp"
 #include "tools/cli/bv/apps/apps_option.hpp"
 #include "tools/cli/client/connection.hpp"
-#include "tools/cli/common/exit_codes.hpp"
-#include "tools/cli/common/print_error.hpp"
 #include "tools/cli/handler_sdk/typescript_handler.hpp"
 #include "tools/cli/sdk/typescript.hpp"
 #include "tools/server/node/config/own_environment.hpp"

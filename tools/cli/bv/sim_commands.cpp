@@ -4,10 +4,10 @@
 #include <cstdio>
 #include <memory>
 
-#include "tools/cli/bv/above_zero.hpp"
+#include "protocols/command_line/above_zero.hpp"
+#include "protocols/command_line/exit_codes.hpp"
+#include "protocols/command_line/print_error.hpp"
 #include "tools/cli/bv/apps/apps_option.hpp"
-#include "tools/cli/common/exit_codes.hpp"
-#include "tools/cli/common/print_error.hpp"
 #include "tools/cli/sim/explore_command.hpp"
 #include "tools/cli/sim/mutants_command.hpp"
 #include "tools/cli/sim/record_command.hpp"

@@ -4,9 +4,9 @@
 #include <cstdio>
 #include <memory>
 
+#include "protocols/command_line/exit_codes.hpp"
 #include "protocols/edge/door/credentials.hpp"
 #include "protocols/edge/principal.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
+#include "protocols/command_line/manner.hpp"
 #include "protocols/rpc/node_client.hpp"
-#include "tools/cli/client/manner.hpp"
 
 namespace bv::tools {
 

@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "base/schema/json/envelope.hpp"
+#include "protocols/command_line/log_reading.hpp"
 #include "protocols/rpc/named.hpp"
-#include "tools/cli/client/log_reading.hpp"
 
 namespace bv::tools {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "protocols/command_line/manner.hpp"
 #include "protocols/rpc/node_client.hpp"
-#include "tools/cli/client/manner.hpp"
 
 namespace bv::tools {
 

@@ -8,9 +8,9 @@
 #include "base/schema/contract_builder.hpp"
 #include "base/schema/json/json.hpp"
 #include "base/schema/sagas/saga_timeline.hpp"
+#include "protocols/command_line/text/plain_text.hpp"
 #include "protocols/rpc/named.hpp"
 #include "protocols/rpc/waiting.hpp"
-#include "tools/repl/terminal/text/plain_text.hpp"
 
 namespace bv::tools {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <string>
 
+#include "protocols/command_line/manner.hpp"
 #include "protocols/rpc/node_client.hpp"
-#include "tools/cli/client/manner.hpp"
 
 namespace bv::tools {
 

@@ -3,8 +3,8 @@
 #include <cstddef>
 #include <string>
 
+#include "protocols/command_line/manner.hpp"
 #include "protocols/rpc/node_client.hpp"
-#include "tools/cli/client/manner.hpp"
 
 namespace bv::tools {
 

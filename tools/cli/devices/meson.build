@@ -1,2 +1,2 @@
 # `bv devices simulate`.
-own_sources += files('fleet_registry.cpp', 'node_api.cpp', 'simulated_device.cpp', 'simulation.cpp')
+own_sources += files('../../../actors/devices/cli/fleet_registry.cpp', '../../../actors/devices/cli/node_api.cpp', '../../../actors/devices/cli/simulated_device.cpp', '../../../actors/devices/cli/simulation.cpp')

@@ -6,8 +6,8 @@
 #include <optional>
 #include <thread>
 
+#include "protocols/command_line/exit_codes.hpp"
 #include "tools/cli/admin/answers.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 #include "tools/cli/region/region_text.hpp"
 
 namespace bv::tools {

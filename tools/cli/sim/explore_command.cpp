@@ -13,10 +13,10 @@
 #include <thread>
 #include <utility>
 
+#include "protocols/command_line/exit_codes.hpp"
+#include "protocols/command_line/print_error.hpp"
 #include "sim/explore/report.hpp"
 #include "sim/hunt/hunt.hpp"
-#include "tools/cli/common/exit_codes.hpp"
-#include "tools/cli/common/print_error.hpp"
 #include "tools/cli/sim/explore_output.hpp"
 #include "tools/cli/sim/find_mutant.hpp"
 #include "tools/cli/sim/find_scenario.hpp"

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/text/split.hpp"
+#include "protocols/command_line/text/plain_text.hpp"
 #include "sim/hunt/shrink.hpp"
-#include "tools/repl/terminal/text/plain_text.hpp"
 
 namespace bv::tools {
 namespace {

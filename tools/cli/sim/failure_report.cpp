@@ -9,6 +9,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "protocols/command_line/text/plain_text.hpp"
 #include "sim/hunt/child.hpp"
 #include "sim/hunt/deferred_termination.hpp"
 #include "sim/hunt/run_folder.hpp"
@@ -20,7 +21,6 @@
 #include "sim/trace/render_text.hpp"
 #include "tools/cli/sim/replay_words.hpp"
 #include "tools/cli/sim/watched_run.hpp"
-#include "tools/repl/terminal/text/plain_text.hpp"
 
 namespace bv::tools {
 namespace {

@@ -10,12 +10,12 @@
 #include <sstream>
 #include <thread>
 
+#include "protocols/command_line/exit_codes.hpp"
 #include "sim/hunt/child.hpp"
 #include "sim/hunt/hunt.hpp"
 #include "sim/hunt/mutants.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/scenario/write_scenario.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 #include "tools/cli/sim/find_mutant.hpp"
 
 namespace bv::tools {

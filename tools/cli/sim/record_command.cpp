@@ -6,14 +6,14 @@
 #include <memory>
 #include <utility>
 
+#include "protocols/command_line/exit_codes.hpp"
+#include "protocols/command_line/print_error.hpp"
+#include "protocols/command_line/text/plain_text.hpp"
 #include "protocols/http_client/connection.hpp"
 #include "sagas/engine/application.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/record/node_source.hpp"
 #include "sim/record/record_run.hpp"
-#include "tools/cli/common/exit_codes.hpp"
-#include "tools/cli/common/print_error.hpp"
-#include "tools/repl/terminal/text/plain_text.hpp"
 
 namespace bv::tools {
 namespace {

@@ -9,12 +9,12 @@
 #include <optional>
 #include <thread>
 
+#include "protocols/command_line/exit_codes.hpp"
+#include "protocols/command_line/print_error.hpp"
 #include "sim/hunt/hunt.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/scenario/draw.hpp"
 #include "sim/plan/times.hpp"
-#include "tools/cli/common/exit_codes.hpp"
-#include "tools/cli/common/print_error.hpp"
 #include "tools/cli/sim/failure_report.hpp"
 #include "tools/cli/sim/find_mutant.hpp"
 #include "tools/cli/sim/find_scenario.hpp"

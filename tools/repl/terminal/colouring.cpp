@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "protocols/command_line/text/table.hpp"
 #include "tools/repl/terminal/lua_tokens.hpp"
-#include "tools/repl/terminal/text/table.hpp"
 
 namespace bv::repl {
 namespace {

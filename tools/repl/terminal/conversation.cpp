@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "base/schema/nearest.hpp"
+#include "protocols/command_line/text/plain_text.hpp"
+#include "protocols/command_line/text/table.hpp"
 #include "tools/repl/simulated/scenario_recording.hpp"
 #include "tools/repl/terminal/lua_meaning.hpp"
-#include "tools/repl/terminal/text/plain_text.hpp"
-#include "tools/repl/terminal/text/table.hpp"
 
 namespace bv::repl {
 namespace {

@@ -8,10 +8,10 @@
 #include <string>
 #include <string_view>
 
+#include "protocols/command_line/text/render.hpp"
 #include "protocols/rpc/node_client.hpp"
 #include "tools/repl/terminal/line_source.hpp"
 #include "tools/repl/terminal/recording.hpp"
-#include "tools/repl/terminal/text/render.hpp"
 #include "tools/repl/terminal/vocabulary.hpp"
 #include "tools/server/lua/session.hpp"
 

@@ -13,11 +13,11 @@
 #include <utility>
 
 #include "base/schema/validation.hpp"
+#include "protocols/command_line/text/plain_text.hpp"
+#include "protocols/command_line/text/render.hpp"
+#include "protocols/command_line/text/table.hpp"
+#include "protocols/command_line/text/utf8_meanwhile.hpp"
 #include "tools/repl/terminal/colouring.hpp"
-#include "tools/repl/terminal/text/plain_text.hpp"
-#include "tools/repl/terminal/text/render.hpp"
-#include "tools/repl/terminal/text/table.hpp"
-#include "tools/repl/terminal/text/utf8_meanwhile.hpp"
 
 namespace bv::repl {
 namespace {

@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <string>
 
+#include "protocols/command_line/exit_codes.hpp"
 #include "tools/bench/benches.hpp"
 #include "tools/cli/bv/own/scratch_folder.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 
 namespace bv::tools {
 namespace {

@@ -3,8 +3,8 @@
 #include <CLI/CLI.hpp>
 #include <memory>
 
+#include "protocols/command_line/above_zero.hpp"
 #include "tools/chaos/chaos_command.hpp"
-#include "tools/cli/bv/above_zero.hpp"
 
 namespace bv::tools {
 

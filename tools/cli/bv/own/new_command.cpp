@@ -6,8 +6,8 @@
 #include <memory>
 #include <random>
 
+#include "protocols/command_line/exit_codes.hpp"
 #include "tools/cli/bv/one_shot.hpp"
-#include "tools/cli/common/exit_codes.hpp"
 #include "tools/cli/new/project.hpp"
 
 namespace bv::tools {

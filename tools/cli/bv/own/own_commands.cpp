@@ -5,17 +5,17 @@
 #include <initializer_list>
 #include <memory>
 
+#include "actors/devices/cli/devices_command.hpp"
+#include "actors/shop/cli/catalog_command.hpp"
+#include "actors/shop/cli/probe_command.hpp"
+#include "actors/wallet/cli/ledger_command.hpp"
+#include "actors/wallet/cli/model_command.hpp"
 #include "base/version.hpp"
-#include "tools/cli/bv/above_zero.hpp"
+#include "protocols/command_line/above_zero.hpp"
 #include "tools/cli/bv/command_line.hpp"
 #include "tools/cli/bv/own/bench_command.hpp"
-#include "tools/cli/bv/own/catalog_command.hpp"
 #include "tools/cli/bv/own/chaos_command.hpp"
-#include "tools/cli/bv/own/devices_command.hpp"
-#include "tools/cli/bv/own/ledger_command.hpp"
-#include "tools/cli/bv/own/model_command.hpp"
 #include "tools/cli/bv/own/new_command.hpp"
-#include "tools/cli/bv/own/probe_command.hpp"
 #include "tools/cli/bv/own/trace_command.hpp"
 #include "tools/server/program/included_apps.hpp"
 #include "tools/server/program/whole_program.hpp"

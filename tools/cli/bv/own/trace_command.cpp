@@ -5,12 +5,12 @@
 #include <cstdio>
 #include <memory>
 
+#include "protocols/command_line/exit_codes.hpp"
+#include "protocols/command_line/print_error.hpp"
 #include "tools/bench/traces.hpp"
 #include "tools/cli/admin/answers.hpp"
 #include "tools/cli/admin/time_line.hpp"
 #include "tools/cli/bv/own/scratch_folder.hpp"
-#include "tools/cli/common/exit_codes.hpp"
-#include "tools/cli/common/print_error.hpp"
 #include "tools/server/node/telemetry/flight_report.hpp"
 
 namespace bv::tools {

@@ -17,6 +17,12 @@ add_test_setup('default', env: test_environment, is_default: true)
 # At -Og, GCC 12 reports an uninitialized variable inside std::jthread.
 jthread_args = ['-Wno-maybe-uninitialized']
 
+has_shop = 'shop' in included_apps
+has_all_apps = true
+foreach app, _ : applications
+  has_all_apps = has_all_apps and app in included_apps
+endforeach
+
 subdir('base')
 subdir('storage')
 subdir('runtime/replication')
@@ -25,13 +31,6 @@ subdir('sagas/engine')
 subdir('runtime/common')
 subdir('sagas/library')
 subdir('sagas/processor')
-
-foreach app, _ : applications
-  if app not in included_apps
-    message('-Dapps omits "@0@", so only the unit tests of base, storage, runtime and sagas are built'.format(app))
-    subdir_done()
-  endif
-endforeach
 
 subdir('base/schema')
 subdir('actors')

@@ -85,7 +85,7 @@ foreach app, _ : {'shared': []} + applications
         domain_suites += {program: 'actors/' + app}
       endforeach
     endforeach
-    app_libraries += {library: {'sources': library_sources, 'dependencies': [platform_domains_dep, library_needs],
+    app_libraries += {library: {'sources': library_sources, 'dependencies': [platform_domains_dep, processor_dep, library_needs],
       'cpp_args': whole_events + (library in hot_libraries ? [] : cold)}}
   endforeach
 endforeach
@@ -96,7 +96,7 @@ foreach library, described : app_libraries
   domain_libs += static_library(library, app_contracts_made, kwargs: described)
 endforeach
 # The domains link without the simulator and without protocols.
-app_domains_dep = declare_dependency(link_with: domain_libs, sources: app_contracts_made, dependencies: platform_domains_dep)
+app_domains_dep = declare_dependency(link_with: domain_libs, sources: app_contracts_made, dependencies: [platform_domains_dep, processor_dep])
 
 adapter_needs = [app_domains_dep, protocols_dep]
 adapter_libs = [static_library('adapters', adapter_sources, cpp_args: http_args + cold, dependencies: adapter_needs)]
@@ -105,7 +105,12 @@ if hot_adapter_sources != []
 endif
 adapters_dep = declare_dependency(link_with: adapter_libs, dependencies: adapter_needs)
 
+# The applications add their subcommands to the sources of protocols/command_line.
+commands_needs = [adapters_dep, cli11_dep]
+commands_dep = declare_dependency(dependencies: commands_needs,
+  link_with: static_library('commands', command_sources, cpp_args: cold, dependencies: commands_needs))
+
 configure_file(output: 'app_names.inc', input: 'names.inc.in', configuration: {'names': app_names})
 configure_file(output: 'domain_names.inc', input: 'names.inc.in', configuration: {'names': domain_names})
-apps_needs = [adapters_dep, sim_dep]
+apps_needs = [commands_dep, sim_dep]
 apps_lib = static_library('apps', platform_sim_sources, app_sources, 'app_catalog.cpp', 'domains.cpp', cpp_args: cold, dependencies: apps_needs)

@@ -1,9 +1,8 @@
 subdir('engine')
 subdir('library')
-subdir('processor')
 
 # With runtime/common and sagas/library: all that a domain is written with.
-sagas_lib = static_library('sagas', common_sources, engine_sources, processor_sources, library_sources,
+sagas_lib = static_library('sagas', common_sources, engine_sources, library_sources,
   include_directories: public_inc, cpp_args: whole_events, dependencies: [runtime_dep, icu_dep])
 sagas_dep = declare_dependency(link_with: sagas_lib, dependencies: runtime_dep)
 public_api_dep = declare_dependency(include_directories: public_inc, dependencies: sagas_dep)

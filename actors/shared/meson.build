@@ -1,4 +1,5 @@
 # What several applications use. The payment providers are in every program, because a user's sagas may call them too.
+subdir('processor')
 subdir('card_provider')
 subdir('stripe')
 subdir('soap')

@@ -13,7 +13,7 @@ published_folders = ''
 foreach line : fs.read(meson.project_source_root() / 'released_paths.txt').strip().split('\n')
   if not line.startswith('#')
     released_paths += [line.split()]
-    published_folders += '{"@0@/", "@1@/"},\n'.format(line.split()[0], line.split()[1])
+    published_folders += '{"@0@@2@", "@1@@2@"},\n'.format(line.split()[0], line.split()[1], line.endswith('.capnp') ? '' : '/')
   endif
 endforeach
 configure_file(input: 'published_folders.inc.in', output: 'published_folders.inc', configuration: {'rows': published_folders})

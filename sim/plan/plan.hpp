@@ -11,7 +11,7 @@
 #include "runtime/limits.hpp"
 #include "runtime/settings.hpp"
 #include "sagas/engine/domain_list.hpp"
-#include "sagas/processor/authorization.hpp"
+#include "actors/shared/processor/authorization.hpp"
 #include "sim/plan/trigger.hpp"
 
 /// A plan is one run with nothing left to chance but what the seed decides while it runs (whose turn it is, how long a

@@ -9,7 +9,7 @@
 #include "runtime/refusal.hpp"
 #include "sagas/engine/http/http_call.hpp"
 #include "sagas/engine/timeline/redaction.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 #include "sim/plan/playbook.hpp"
 #include "sim/plan/scenario/recorded_tables.hpp"
 #include "sim/record/recorded_entities.hpp"

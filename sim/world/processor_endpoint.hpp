@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "sagas/processor/mock.hpp"
+#include "actors/shared/processor/mock.hpp"
 #include "sim/observe/observation.hpp"
 #include "sim/world/service_endpoint.hpp"
 

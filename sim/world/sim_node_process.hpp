@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "sagas/processor/calls.hpp"
-#include "sagas/processor/mock.hpp"
+#include "actors/shared/processor/calls.hpp"
+#include "actors/shared/processor/mock.hpp"
 #include "sim/plan/scenario/services.hpp"
 #include "sim/world/region/node_region.hpp"
 #include "sim/world/sim_node.hpp"

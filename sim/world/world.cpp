@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "base/assert.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 #include "sim/plan/scenario/recorded_tables.hpp"
 #include "sim/plan/scenario/services.hpp"
 #include "sim/world/region/node_region.hpp"

@@ -17,7 +17,7 @@
 #include "sagas/engine/application.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/engine/resilience/timer.hpp"
-#include "sagas/processor/mock.hpp"
+#include "actors/shared/processor/mock.hpp"
 #include "sim/world/actor_turns.hpp"
 #include "storage/memory_store.hpp"
 

@@ -3,7 +3,7 @@
 #include <utility>
 #include <vector>
 
-#include "sagas/processor/authorization.hpp"
+#include "actors/shared/processor/authorization.hpp"
 #include "tools/bench/benches.hpp"
 #include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/loads/checked_shop.hpp"

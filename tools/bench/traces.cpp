@@ -7,7 +7,7 @@
 #include "base/schema/sagas/saga.hpp"
 #include "runtime/log/interest_in.hpp"
 #include "runtime/send_all.hpp"
-#include "sagas/processor/authorization.hpp"
+#include "actors/shared/processor/authorization.hpp"
 #include "tools/bench/harness/log_tail.hpp"
 #include "tools/bench/loads/shop.hpp"
 

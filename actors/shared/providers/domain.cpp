@@ -3,7 +3,7 @@
 #include "actors/providers_aggregates.hpp"
 #include "actors/shared/providers/providers.hpp"
 #include "actors/shared/providers/sagas/sagas.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::providers {
 

@@ -2,7 +2,7 @@
 aggregates = ['debit', 'payment_hold', 'reconciliation']
 subdir('contracts')
 
-# The contract of disputes is among the sagas': protocols tell of them.
+# The contract of disputes is in ../processor, because the providers' adapters report them.
 sources = files(
   'domain.cpp',
   'rules/dispute.cpp',

@@ -13,7 +13,7 @@
 #include "actors/shared/soap/faults.hpp"
 #include "base/schema/validation.hpp"
 #include "base/sha256.hpp"
-#include "runtime/common/charge_back.hpp"
+#include "actors/shared/processor/charge_back.hpp"
 #include "runtime/common/text.hpp"
 
 namespace bv::soap {

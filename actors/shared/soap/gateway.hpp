@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "actors/shared/soap/settings.hpp"
-#include "sagas/processor/mock.hpp"
+#include "actors/shared/processor/mock.hpp"
 
 namespace bv::soap {
 

@@ -14,7 +14,7 @@
 #include "protocols/edge/worker_pool.hpp"
 #include "protocols/http_client/dispatcher.hpp"
 #include "protocols/http_client/guard.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::soap {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "actors/shared/stripe/intent.hpp"
-#include "base/schema/sagas/dispute.hpp"
+#include "actors/shared/processor/contracts/dispute.hpp"
 
 namespace bv::stripe {
 

@@ -7,7 +7,7 @@
 #include "protocols/access/crypto/json_members.hpp"
 #include "protocols/http/settings.hpp"
 #include "runtime/refusal.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -12,7 +12,7 @@
 #include "actors/shared/stripe/amounts.hpp"
 #include "actors/shared/stripe/hosted_page.hpp"
 #include "actors/shared/stripe/refunds.hpp"
-#include "runtime/common/charge_back.hpp"
+#include "actors/shared/processor/charge_back.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -7,7 +7,7 @@
 #include "actors/shared/stripe/hosted_page.hpp"
 #include "actors/shared/stripe/operations.hpp"
 #include "protocols/edge/worker_pool.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -3,7 +3,7 @@
 #include "actors/shared/stripe/operations.hpp"
 #include "base/entity_key.hpp"
 #include "protocols/access/crypto/json_members.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -4,10 +4,10 @@
 #include "actors/shared/stripe/hosted_page.hpp"
 #include "actors/shared/stripe/refunds.hpp"
 #include "actors/shared/stripe/signature.hpp"
-#include "base/schema/sagas/payment_processor.hpp"
+#include "actors/shared/processor/contracts/payment_processor.hpp"
 #include "protocols/access/crypto/json_members.hpp"
 #include "sagas/engine/reaction.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::stripe {
 namespace {

@@ -11,7 +11,7 @@
 #include "actors/wallet/views/accounts.hpp"
 #include "actors/wallet/views/barcodes.hpp"
 #include "runtime/common/money.hpp"
-#include "runtime/common/payment_page.hpp"
+#include "actors/shared/processor/payment_page.hpp"
 #include "runtime/upgrading.hpp"
 
 namespace bv::payments::intent {

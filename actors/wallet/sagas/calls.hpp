@@ -12,7 +12,7 @@
 #include "actors/wallet/payments.hpp"
 #include "actors/wallet/sagas/payments_sagas.hpp"
 #include "sagas/engine/dsl.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::payments_sagas {
 

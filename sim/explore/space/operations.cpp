@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "runtime/cluster/features.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 #include "sim/explore/space/clients.hpp"
 #include "sim/explore/space/conditions.hpp"
 #include "sim/explore/space/faults.hpp"

@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 #include "sim/plan/command_body.hpp"
 #include "sim/plan/contract_names.hpp"
 #include "sim/plan/playbook.hpp"

@@ -6,7 +6,7 @@
 #include "base/text/base64.hpp"
 #include "sagas/engine/http/callback.hpp"
 #include "sagas/engine/http/http_call.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 #include "sim/plan/playbook.hpp"
 
 namespace bv::sim {

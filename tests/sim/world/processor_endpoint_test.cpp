@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/schema/sagas/payment_processor.hpp"
+#include "actors/shared/processor/contracts/payment_processor.hpp"
 #include "tests/sim/shop.hpp"
 
 using namespace bv;

@@ -5,7 +5,7 @@
 #include "actors/shop/commerce/contracts/inventory.hpp"
 #include "actors/shop/commerce/contracts/sale.hpp"
 #include "runtime/send_all.hpp"
-#include "sagas/processor/authorization.hpp"
+#include "actors/shared/processor/authorization.hpp"
 #include "tools/bench/harness/bench_nodes.hpp"
 #include "tools/bench/harness/http_load.hpp"
 #include "tools/bench/loads/checked_shop.hpp"

@@ -3,7 +3,7 @@
 #include "actors/shop/commerce/contracts/promotion.hpp"
 #include "actors/shop/commerce/contracts/shop.hpp"
 #include "runtime/send_all.hpp"
-#include "sagas/processor/authorization.hpp"
+#include "actors/shared/processor/authorization.hpp"
 #include "tools/bench/loads/checkouts.hpp"
 #include "tools/bench/trade/trade.hpp"
 

@@ -14,7 +14,7 @@
 #include "protocols/rpc/server/settings.hpp"
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/resilience/timer.hpp"
-#include "sagas/processor/authorization.hpp"
+#include "actors/shared/processor/authorization.hpp"
 #include "tools/server/lua/defined/lua_files.hpp"
 #include "tools/server/node/config/own_environment.hpp"
 #include "tools/server/node/data_folder/sample_data.hpp"

@@ -7,7 +7,7 @@
 #include "protocols/edge/ids.hpp"
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/http/callback.hpp"
-#include "sagas/processor/mock.hpp"
+#include "actors/shared/processor/mock.hpp"
 #include "tools/server/node/apps/app_advice.hpp"
 #include "tools/server/node/apps/app_switch.hpp"
 #include "tools/server/node/config/region_settings.hpp"

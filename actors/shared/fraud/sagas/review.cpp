@@ -6,7 +6,7 @@
 #include "actors/shared/risk/sagas/screening.hpp"
 #include "base/mutation.hpp"
 #include "sagas/engine/dsl.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::fraud {
 namespace {

@@ -13,7 +13,7 @@
 #include "actors/shop/commerce/contracts/cart.hpp"
 #include "actors/wallet/contracts/account.hpp"
 #include "actors/wallet/contracts/intent.hpp"
-#include "base/schema/sagas/dispute.hpp"
+#include "actors/shared/processor/contracts/dispute.hpp"
 #include "runtime/common/listing.hpp"
 #include "runtime/common/rows.hpp"
 #include "runtime/log/interest_in.hpp"

@@ -3,7 +3,7 @@
 
 using Cxx = import "/capnp/c++.capnp";
 using Bv = import "/protocols/schema/bv.capnp";
-using Entry = import "/protocols/schema/sagas/payment_processor.capnp".Entry;
+using Entry = import "/actors/shared/processor/contracts/payment_processor.capnp".Entry;
 using Status = import "/actors/shared/providers/contracts/reconciliation.capnp".Status;
 
 $Cxx.namespace("bv::providers::differences::wire");

@@ -4,7 +4,7 @@
 using Cxx = import "/capnp/c++.capnp";
 using Bv = import "/protocols/schema/bv.capnp";
 using Money = import "/protocols/schema/common.capnp".Money;
-using Status = import "/protocols/schema/sagas/dispute.capnp".Status;
+using Status = import "/actors/shared/processor/contracts/dispute.capnp".Status;
 
 $Cxx.namespace("bv::providers::dispute_list::wire");
 

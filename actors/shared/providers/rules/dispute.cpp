@@ -1,4 +1,4 @@
-#include "base/schema/sagas/dispute.hpp"
+#include "actors/shared/processor/contracts/dispute.hpp"
 
 #include "actors/shared/providers/providers.hpp"
 #include "actors/shared/providers/rules/dispute_revision.hpp"

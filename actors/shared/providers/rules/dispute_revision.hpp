@@ -1,7 +1,7 @@
 // Every event of a dispute describes its whole changeable state. These give it in one form.
 #pragma once
 
-#include "base/schema/sagas/dispute.hpp"
+#include "actors/shared/processor/contracts/dispute.hpp"
 
 namespace bv::processor::dispute {
 

@@ -8,9 +8,9 @@
 #include "actors/shared/providers/sagas/sagas.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
-#include "base/schema/sagas/dispute.hpp"
+#include "actors/shared/processor/contracts/dispute.hpp"
 #include "sagas/engine/dsl.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::providers {
 namespace {

@@ -14,7 +14,7 @@
 #include "sagas/engine/dsl.hpp"
 #include "sagas/engine/resilience/guarded.hpp"
 #include "sagas/engine/resilience/service_gate.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::providers {
 namespace {

@@ -3,7 +3,7 @@
 #include "actors/shared/providers/sagas/sagas.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/shop/commerce/sagas/pay_out.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::providers {
 namespace {

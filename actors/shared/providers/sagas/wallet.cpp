@@ -5,7 +5,7 @@
 #include "actors/shared/providers/contracts/errands.hpp"
 #include "actors/shared/providers/sagas/sagas.hpp"
 #include "actors/wallet/sagas/calls.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::providers {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "actors/shared/soap/gateway.hpp"
 #include "actors/shop/commerce/tests/sagas/shop_world.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 #include "tests/seeds.hpp"
 
 namespace bv::soap {

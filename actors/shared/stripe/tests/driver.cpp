@@ -5,7 +5,7 @@
 //
 // The last word of a hosted payment is page:EXPIRES_AT:PAGE_ID, in seconds since the epoch; both may be empty.
 //
-// It, and the node beside it in tests/trade/providers,
+// It, and the node beside it in actors/shared/tests/e2e/stripe,
 // covers: actors/shared/stripe/api.cpp actors/shared/stripe/intent.cpp actors/shared/stripe/intent_finder.cpp
 // covers: actors/shared/stripe/hosted_page.cpp actors/shared/card_provider/key_probe.cpp
 // covers: actors/shared/stripe/operations.cpp actors/shared/stripe/statement.cpp actors/shared/stripe/webhook.cpp
@@ -16,7 +16,7 @@
 
 #include "actors/shared/stripe/provider.hpp"
 #include "actors/shared/stripe/settings.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 int main(int count, char** arguments) {
   using namespace bv;

@@ -14,7 +14,7 @@
 #include "actors/shop/closing/contracts/bv_closing.hpp"
 #include "actors/shop/closing/rules/days.hpp"
 #include "runtime/common/calendar.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::closing {
 namespace {

@@ -18,7 +18,7 @@
 #include "actors/shop/commerce/views/sales.hpp"
 #include "actors/wallet/rules/account_names.hpp"
 #include "actors/wallet/views/accounts.hpp"
-#include "runtime/common/charge_back.hpp"
+#include "actors/shared/processor/charge_back.hpp"
 #include "runtime/common/listing.hpp"
 #include "runtime/common/rejection.hpp"
 

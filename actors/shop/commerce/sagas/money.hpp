@@ -6,7 +6,7 @@
 
 #include "actors/shop/commerce/contracts/means.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::commerce_sagas {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "actors/shop/commerce/contracts/payment.hpp"
-#include "base/schema/sagas/payment_processor.hpp"
+#include "actors/shared/processor/contracts/payment_processor.hpp"
 #include "sagas/engine/dsl.hpp"
 
 namespace bv::commerce_sagas {

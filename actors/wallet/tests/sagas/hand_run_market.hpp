@@ -7,7 +7,7 @@
 #include "actors/wallet/contracts/intent.hpp"
 #include "actors/wallet/contracts/limits.hpp"
 #include "actors/wallet/payments.hpp"
-#include "sagas/processor/mock.hpp"
+#include "actors/shared/processor/mock.hpp"
 #include "tests/sagas/hand_run_node.hpp"
 
 namespace bv::test {

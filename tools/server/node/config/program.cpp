@@ -7,7 +7,7 @@
 
 #include "protocols/services/settings.hpp"
 #include "sagas/engine/linking/link_domains.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 #include "tools/server/node/config/config.hpp"
 
 namespace bv::tools {

@@ -10,7 +10,7 @@
 #include "actors/shared/soap/settings.hpp"
 #include "actors/shared/stripe/settings.hpp"
 #include "protocols/cluster/certificates/certificates.hpp"
-#include "sagas/processor/mock.hpp"
+#include "actors/shared/processor/mock.hpp"
 #include "tools/server/node/config/payment_settings.hpp"
 #include "tools/server/node/config/region_settings.hpp"
 

@@ -13,7 +13,7 @@
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/shop/commerce/contracts/product.hpp"
 #include "actors/wallet/tests/sagas/hand_run_market.hpp"
-#include "base/schema/sagas/dispute.hpp"
+#include "actors/shared/processor/contracts/dispute.hpp"
 
 namespace bv::models {
 bv::domain domain();

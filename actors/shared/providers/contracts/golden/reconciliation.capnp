@@ -6,7 +6,7 @@
 
 using Cxx = import "/capnp/c++.capnp";
 using Bv = import "/protocols/schema/bv.capnp";
-using Entry = import "/protocols/schema/sagas/payment_processor.capnp".Entry;
+using Entry = import "/actors/shared/processor/contracts/payment_processor.capnp".Entry;
 
 $Cxx.namespace("bv::providers::reconciliation::wire");
 $Bv.aggregate(name = "reconciliation", domain = "providers");

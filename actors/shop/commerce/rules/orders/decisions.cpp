@@ -5,7 +5,7 @@
 #include "actors/shop/commerce/rules/orders/refund_parts.hpp"
 #include "base/mutation.hpp"
 #include "base/overloaded.hpp"
-#include "runtime/common/charge_back.hpp"
+#include "actors/shared/processor/charge_back.hpp"
 #include "runtime/refusal.hpp"
 
 namespace bv::commerce::order {

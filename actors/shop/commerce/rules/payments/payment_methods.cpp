@@ -5,7 +5,7 @@
 
 #include "actors/shop/commerce/rules/shop_rules.hpp"
 #include "actors/shop/commerce/views/offers.hpp"
-#include "runtime/common/payment_page.hpp"
+#include "actors/shared/processor/payment_page.hpp"
 #include "runtime/common/rejection.hpp"
 #include "runtime/upgrading.hpp"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "actors/shop/commerce/rules/refunds/refunds.hpp"
-#include "runtime/common/charge_back.hpp"
+#include "actors/shared/processor/charge_back.hpp"
 #include "runtime/common/money.hpp"
 
 namespace bv::commerce::payment {

@@ -5,7 +5,7 @@
 
 #include "base/assert.hpp"
 #include "base/mutation.hpp"
-#include "runtime/common/charge_back.hpp"
+#include "actors/shared/processor/charge_back.hpp"
 #include "runtime/common/rolling_upgrade.hpp"
 #include "runtime/refusal.hpp"
 

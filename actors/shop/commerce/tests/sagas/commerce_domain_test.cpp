@@ -10,7 +10,7 @@
 #include "actors/shop/commerce/contracts/inventory.hpp"
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/product.hpp"
-#include "sagas/processor/mock.hpp"
+#include "actors/shared/processor/mock.hpp"
 #include "tests/sagas/hand_run_node.hpp"
 
 using namespace bv;

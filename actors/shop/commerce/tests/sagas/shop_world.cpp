@@ -3,7 +3,7 @@
 #include "actors/shop/commerce/rules/lines.hpp"
 #include "base/assert.hpp"
 #include "base/hash.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 #include "tests/runtime/no_facts.hpp"
 
 namespace bv::commerce_sagas::testing {

@@ -12,7 +12,7 @@
 #include "actors/shop/commerce/contracts/order.hpp"
 #include "actors/shop/commerce/contracts/payment.hpp"
 #include "actors/shop/commerce/sagas/commerce_sagas.hpp"
-#include "sagas/processor/mock.hpp"
+#include "actors/shared/processor/mock.hpp"
 #include "tests/sagas/engine/saga_world.hpp"
 
 namespace bv::commerce_sagas::testing {

@@ -7,7 +7,7 @@
 #include "actors/shop/commerce/tests/trade/open_shop.hpp"
 #include "include/bitvelocity/testing.hpp"
 #include "runtime/upgrading.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::commerce_sagas::testing {
 namespace {

@@ -1,4 +1,4 @@
-#include "sagas/processor/mock.hpp"
+#include "actors/shared/processor/mock.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -6,7 +6,7 @@
 
 #include "base/mutation.hpp"
 #include "runtime/refusal.hpp"
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 namespace bv::processor {
 namespace {

@@ -7,10 +7,10 @@
 #include <string>
 
 #include "base/config/table.hpp"
-#include "base/schema/sagas/payment_processor.hpp"
+#include "actors/shared/processor/contracts/payment_processor.hpp"
 #include "sagas/engine/resilience/downstream.hpp"
 #include "sagas/engine/resilience/guarded.hpp"
-#include "sagas/processor/authorization.hpp"
+#include "actors/shared/processor/authorization.hpp"
 
 namespace bv::processor {
 

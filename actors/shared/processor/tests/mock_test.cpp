@@ -1,4 +1,4 @@
-#include "sagas/processor/mock.hpp"
+#include "actors/shared/processor/mock.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "sagas/processor/calls.hpp"
+#include "actors/shared/processor/calls.hpp"
 
 #include "base/assert.hpp"
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "base/schema/sagas/payment_processor.hpp"
-#include "runtime/common/payment_page.hpp"
+#include "actors/shared/processor/contracts/payment_processor.hpp"
+#include "actors/shared/processor/payment_page.hpp"
 #include "sagas/engine/call.hpp"
 #include "sagas/engine/resilience/retry.hpp"
 

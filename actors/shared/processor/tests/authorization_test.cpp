@@ -1,4 +1,4 @@
-#include "sagas/processor/authorization.hpp"
+#include "actors/shared/processor/authorization.hpp"
 
 #include <doctest/doctest.h>
 
